@@ -63,8 +63,8 @@ fn measure() -> anyhow::Result<()> {
     };
     // A store gets slower as it fills. So each goal is measured first on a fresh cluster.
     let cluster = start()?;
-    let (put, cost) = sealed_ahead(&mut criterion, &runtime, &cluster)?;
-    sealed_on_the_way(&mut criterion, &runtime, &cluster)?;
+    let (put, cost) = measure_presealed_blocks(&mut criterion, &runtime, &cluster)?;
+    measure_sealing_and_storing(&mut criterion, &runtime, &cluster)?;
     drop(cluster);
     let asked = while_members_ask(&runtime, &start()?)?;
     criterion.final_summary();
@@ -74,7 +74,7 @@ fn measure() -> anyhow::Result<()> {
 }
 
 /// Returns a Criterion benchmark group in which each sample is one round.
-fn group<'a>(criterion: &'a mut Criterion, name: &str) -> BenchmarkGroup<'a, WallTime> {
+fn benchmark_group<'a>(criterion: &'a mut Criterion, name: &str) -> BenchmarkGroup<'a, WallTime> {
     let mut group = criterion.benchmark_group(name);
     group.sampling_mode(SamplingMode::Flat);
     group.measurement_time(Duration::from_secs(4));
@@ -84,9 +84,9 @@ fn group<'a>(criterion: &'a mut Criterion, name: &str) -> BenchmarkGroup<'a, Wal
 /// The rounds of one measurement: the records per round, the time each round took, and the first
 /// error, which Criterion has no way to pass on.
 struct Rounds {
-    what: String,
+    title: String,
     records: usize,
-    taken: Vec<Duration>,
+    durations: Vec<Duration>,
     failed: Option<anyhow::Error>,
     before: Reading,
 }
@@ -95,9 +95,9 @@ impl Rounds {
     fn new(what: String, blocks: usize) -> Self {
         let records = blocks * BATCH;
         Self {
-            what,
+            title: what,
             records,
-            taken: Vec::new(),
+            durations: Vec::new(),
             failed: None,
             before: Reading::take(),
         }
@@ -110,16 +110,16 @@ impl Rounds {
         mut round: impl FnMut() -> anyhow::Result<Duration>,
     ) {
         group.throughput(Throughput::Elements(self.records as u64));
-        let what = self.what.clone();
+        let what = self.title.clone();
         group.bench_function(what, |bencher| {
-            bencher.iter_custom(|count| (0..count).map(|_| self.one(&mut round)).sum());
+            bencher.iter_custom(|count| (0..count).map(|_| self.run_round(&mut round)).sum());
         });
     }
 
-    fn one(&mut self, round: &mut impl FnMut() -> anyhow::Result<Duration>) -> Duration {
+    fn run_round(&mut self, round: &mut impl FnMut() -> anyhow::Result<Duration>) -> Duration {
         match round() {
             Ok(took) => {
-                self.taken.push(took);
+                self.durations.push(took);
                 took
             }
             Err(error) => {
@@ -132,15 +132,15 @@ impl Rounds {
 
     /// Prints the processor time per record, and adds the rates to `goal`. Returns the microseconds
     /// of processor time that a record cost all vaults together, or the first error of any round.
-    fn end(self, goal: Option<&mut Goal>) -> anyhow::Result<f64> {
+    fn finish(self, goal: Option<&mut Goal>) -> anyhow::Result<f64> {
         if let Some(error) = self.failed {
             return Err(error);
         }
-        let records = self.records * self.taken.len();
+        let records = self.records * self.durations.len();
         let reading = Reading::take();
-        reading.print_since(&self.before, &self.what, (records, "record"));
+        reading.print_since(&self.before, &self.title, (records, "record"));
         if let Some(goal) = goal {
-            self.taken
+            self.durations
                 .iter()
                 .for_each(|took| goal.note(self.records, *took));
         }
@@ -148,7 +148,7 @@ impl Rounds {
     }
 }
 
-fn sealed_ahead(
+fn measure_presealed_blocks(
     criterion: &mut Criterion,
     runtime: &Runtime,
     cluster: &BenchCluster,
@@ -160,7 +160,7 @@ fn sealed_ahead(
     );
     let client = cluster.as_edge()?;
     let identity = cluster.sealing_identity()?;
-    let mut group = group(criterion, "put sealed blocks of 1,000 on 3 nodes");
+    let mut group = benchmark_group(criterion, "put sealed blocks of 1,000 on 3 nodes");
     for count in [4, 1] {
         let mut lanes = runtime.block_on(Lanes::open(&client, &identity, count))?;
         let mut rounds = Rounds::new(format!("{count} under way"), count * BLOCKS);
@@ -168,7 +168,7 @@ fn sealed_ahead(
             let blocks = lanes.seal_ahead(BLOCKS)?;
             runtime.block_on(lanes.put(blocks))
         });
-        let vaults = rounds.end((count == 4).then_some(&mut goal))?;
+        let vaults = rounds.finish((count == 4).then_some(&mut goal))?;
         if count == 4 {
             cost = vaults;
         }
@@ -266,7 +266,7 @@ fn while_members_ask(runtime: &Runtime, cluster: &BenchCluster) -> anyhow::Resul
     Ok(goal)
 }
 
-fn sealed_on_the_way(
+fn measure_sealing_and_storing(
     criterion: &mut Criterion,
     runtime: &Runtime,
     cluster: &BenchCluster,
@@ -277,7 +277,7 @@ fn sealed_on_the_way(
     let entered = runtime.enter();
     let sealing = Sealing::start(client, shard(), identity, LANES);
     drop(entered);
-    let mut group = group(criterion, "seal and put 1,000 on 3 nodes");
+    let mut group = benchmark_group(criterion, "seal and put 1,000 on 3 nodes");
     let mut rounds = Rounds::new(format!("{LANES} lanes"), LANES * BLOCKS);
     rounds.run(&mut group, || {
         let jobs: Vec<_> = (0..LANES * BLOCKS).map(|_| to_seal(BATCH, now())).collect();
@@ -291,7 +291,7 @@ fn sealed_on_the_way(
             Ok(begun.elapsed())
         })
     });
-    rounds.end(None)?;
+    rounds.finish(None)?;
     group.finish();
     Ok(())
 }

@@ -20,17 +20,17 @@ fn main() {
     for (needed, members) in COMMITTEES {
         let mut world = World::new(needed, members);
         let committee = format!("{needed}-of-{members} twice");
-        sessions(&mut criterion, &mut world, &committee);
+        measure_sessions(&mut criterion, &mut world, &committee);
         seal(&mut criterion, &mut world, &committee, &mut goal);
-        disclosure(&mut criterion, &mut world, &committee);
+        measure_disclosure(&mut criterion, &mut world, &committee);
     }
-    manifest(&mut criterion, &mut World::new(2, 3));
+    measure_manifest_check(&mut criterion, &mut World::new(2, 3));
     criterion.final_summary();
     goal.print();
 }
 
 /// Measures how long an edge takes to start a session, and an approver to decrypt its part.
-fn sessions(criterion: &mut Criterion, world: &mut World, committee: &str) {
+fn measure_sessions(criterion: &mut Criterion, world: &mut World, committee: &str) {
     let mut group = criterion.benchmark_group("session");
     group.bench_function(format!("open/{committee}"), |bencher| {
         bencher.iter(|| world.open_session());
@@ -74,7 +74,7 @@ fn seal(criterion: &mut Criterion, world: &mut World, committee: &str, goal: &mu
 
 /// Measures how long one approver takes to compute its shares, and a recipient to open the records
 /// with the shares of a quorum of both committees.
-fn disclosure(criterion: &mut Criterion, world: &mut World, committee: &str) {
+fn measure_disclosure(criterion: &mut Criterion, world: &mut World, committee: &str) {
     let (header, mut sealer) = world.open_session();
     let header = world.verify(header);
     let block = sealer
@@ -103,7 +103,7 @@ fn disclosure(criterion: &mut Criterion, world: &mut World, committee: &str) {
 }
 
 /// Measures the verification that every replica performs on a block before it stores it.
-fn manifest(criterion: &mut Criterion, world: &mut World) {
+fn measure_manifest_check(criterion: &mut Criterion, world: &mut World) {
     let (_, mut sealer) = world.open_session();
     let block = sealer
         .seal(&to_seal(BATCH, NOW), 1, NOW)

@@ -32,13 +32,13 @@ fn main() {
     let mut criterion = bailiwick_benches::criterion();
     let folder = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR"))
         .expect("the target folder can be written");
-    applying(&mut criterion, folder.path());
-    log(&mut criterion, folder.path());
-    authenticating(folder.path());
+    measure_applying(&mut criterion, folder.path());
+    measure_log_appends(&mut criterion, folder.path());
+    measure_authentication(folder.path());
     criterion.final_summary();
 }
 
-fn applying(criterion: &mut Criterion, folder: &Path) {
+fn measure_applying(criterion: &mut Criterion, folder: &Path) {
     let mut group = criterion.benchmark_group("apply a block of 1,000");
     group.throughput(Throughput::Elements(BATCH as u64));
     let mut blocks = Blocks::new();
@@ -89,7 +89,7 @@ fn applying(criterion: &mut Criterion, folder: &Path) {
 
 /// Compares the rate of applying blocks with and without authenticating them in the audit log. Then
 /// times the indexing of the store that authenticates them.
-fn authenticating(folder: &Path) {
+fn measure_authentication(folder: &Path) {
     let disk: Arc<dyn Disk> = Arc::new(OsDisk::new(folder.to_owned()));
     let mut stores = [false, true].map(|authenticates| {
         let mut blocks = Blocks::new();
@@ -130,7 +130,7 @@ fn authenticating(folder: &Path) {
 
 /// Measures appends to the write-ahead log until they are on disk: one block at a time, and four
 /// blocks of one group at a time, which share a sync.
-fn log(criterion: &mut Criterion, folder: &Path) {
+fn measure_log_appends(criterion: &mut Criterion, folder: &Path) {
     let mut group = criterion.benchmark_group("log append until synced");
     for (name, bytes, under_way) in [
         ("200 B, 64 under way", 200, 64),

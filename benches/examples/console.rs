@@ -52,29 +52,29 @@ async fn measure(count: usize) -> anyhow::Result<()> {
     open_requests(&cluster, count).await?;
     println!("{count} open cases; at most {GOAL:?} are wanted for each page (median):");
     tokio::select! {
-        measured = pages(&layout) => measured,
+        measured = measure_pages(&layout) => measured,
         () = steps.run() => Ok(()),
         () = clerk::hand_out_answers(&layout) => Ok(()),
     }
 }
 
 /// Measures every page.
-async fn pages(layout: &Layout) -> anyhow::Result<()> {
+async fn measure_pages(layout: &Layout) -> anyhow::Result<()> {
     let anna = Visitor::sign_in(layout, REVIEWER).await?;
     let mila = Visitor::sign_in(layout, CLERK).await?;
     // This adds an order that its officer has signed. The orders of the other open cases are
     // unsigned.
     anna.call("POST /order", FORM, "").await?;
     let start = anna.call("GET /", FORM, "").await?.body;
-    let signed = between(&start, &format!("/{REVIEWER}/cases/"), "\"")?;
+    let signed = text_between(&start, &format!("/{REVIEWER}/cases/"), "\"")?;
     let file = anna.call("POST /file", FORM, "").await?.body;
     let order = mila.drop_file(&file).await?;
     let list = format!("GET /{REVIEWER}?show=all");
     let list = anna.call(&list, FORM, "").await?.body;
-    let after = between(&list, "after=", "\"").unwrap_or_default();
-    let open = between(&list, &format!("/{REVIEWER}/cases/FR/"), "\"")?;
+    let after = text_between(&list, "after=", "\"").unwrap_or_default();
+    let open = text_between(&list, &format!("/{REVIEWER}/cases/FR/"), "\"")?;
 
-    anna.time("the start page", "GET /", "").await?;
+    anna.time_page("the start page", "GET /", "").await?;
     for (name, path) in [
         ("a reviewer's list", String::new()),
         ("its second page", format!("?after={after}")),
@@ -82,11 +82,11 @@ async fn pages(layout: &Layout) -> anyhow::Result<()> {
         ("a case with a signed order", format!("/cases/{signed}")),
     ] {
         let line = format!("GET /{REVIEWER}{path}");
-        anna.time(name, &line, "").await?;
+        anna.time_page(name, &line, "").await?;
     }
     let line = format!("POST /{REVIEWER}/cases/{signed}/review");
     let refuse = "decision=refuse&reason=overbroad";
-    anna.time("the page that asks for a signature", &line, refuse)
+    anna.time_page("the page that asks for a signature", &line, refuse)
         .await?;
     for (name, path) in [
         ("a clerk's list (To do)", String::new()),
@@ -95,7 +95,7 @@ async fn pages(layout: &Layout) -> anyhow::Result<()> {
         ("answers to take", "/packages".to_owned()),
     ] {
         let line = format!("GET /{CLERK}{path}");
-        mila.time(name, &line, "").await?;
+        mila.time_page(name, &line, "").await?;
     }
     Ok(())
 }
@@ -107,7 +107,7 @@ struct Visitor {
 }
 
 /// The headers and body of an HTTP response.
-struct Answer {
+struct HttpResponse {
     head: String,
     body: String,
 }
@@ -121,8 +121,8 @@ impl Visitor {
         };
         let line = format!("GET /{person}/sign-in");
         let page = visitor.call(&line, FORM, "").await?.body;
-        let challenge = between(&page, "data-challenge=\"", "\"")?;
-        let ticket = between(&page, "name=\"ticket\" value=\"", "\"")?;
+        let challenge = text_between(&page, "data-challenge=\"", "\"")?;
+        let ticket = text_between(&page, "name=\"ticket\" value=\"", "\"")?;
         let line = format!("POST /{person}/development/assertion");
         let signed = visitor
             .call(&line, FORM, &format!("challenge={challenge}"))
@@ -136,7 +136,7 @@ impl Visitor {
         );
         let line = format!("POST /{person}/sign-in");
         let answer = visitor.call(&line, FORM, &form).await?;
-        visitor.cookie = between(&answer.head, "set-cookie: ", ";")?.to_owned();
+        visitor.cookie = text_between(&answer.head, "set-cookie: ", ";")?.to_owned();
         Ok(visitor)
     }
 
@@ -150,11 +150,11 @@ impl Visitor {
         let kind = "multipart/form-data; boundary=edge";
         let answer = self.call(&line, kind, &body).await?;
         let address = format!("location: /{CLERK}");
-        Ok(between(&answer.head, &address, "\r\n")?.to_owned())
+        Ok(text_between(&answer.head, &address, "\r\n")?.to_owned())
     }
 
     /// Requests a page repeatedly, and prints the median and the longest response time.
-    async fn time(&self, name: &str, line: &str, form: &str) -> anyhow::Result<()> {
+    async fn time_page(&self, name: &str, line: &str, form: &str) -> anyhow::Result<()> {
         let mut taken = Vec::new();
         for _ in 0..SAMPLES_PER_PAGE {
             let begun = Instant::now();
@@ -170,7 +170,7 @@ impl Visitor {
         Ok(())
     }
 
-    async fn call(&self, line: &str, kind: &str, body: &str) -> anyhow::Result<Answer> {
+    async fn call(&self, line: &str, kind: &str, body: &str) -> anyhow::Result<HttpResponse> {
         let port = self.port;
         let cookie = &self.cookie;
         let length = body.len();
@@ -185,7 +185,7 @@ impl Visitor {
         let (head, body) = answer.split_once("\r\n\r\n").context("an HTTP answer")?;
         let is_done = ["200", "303"].map(|status| head.starts_with(&format!("HTTP/1.1 {status}")));
         ensure!(is_done.contains(&true), "{line}: {head}");
-        Ok(Answer {
+        Ok(HttpResponse {
             head: head.to_owned(),
             body: body.to_owned(),
         })
@@ -194,7 +194,7 @@ impl Visitor {
 
 /// Returns the text between `before` and the next `end`, or all text after `before` if no `end`
 /// follows.
-fn between<'a>(text: &'a str, before: &str, end: &str) -> anyhow::Result<&'a str> {
+fn text_between<'a>(text: &'a str, before: &str, end: &str) -> anyhow::Result<&'a str> {
     let (_, rest) = text.split_once(before).with_context(|| before.to_owned())?;
     Ok(rest.split(end).next().unwrap_or(rest))
 }

@@ -65,7 +65,7 @@ async fn measure(count: usize) -> anyhow::Result<()> {
         ip("account-1", "FR", "192.0.2.7", 40_000, &second),
     ];
     stage.put(records, 1).await.map_err(failed)?;
-    let people = People::of(&stage, window).await?;
+    let people = Participants::connect(&stage, window).await?;
     for number in 0..WARM {
         people.disclose(&format!("warm-{number}")).await?;
     }
@@ -78,12 +78,12 @@ async fn measure(count: usize) -> anyhow::Result<()> {
         last.push(from_approval);
     }
     println!("{count} disclosures of one subject's 2 records, both quorums approving at once:");
-    print("request to plaintext", &mut whole, (25.0, 35.0));
-    print("last approval to plaintext", &mut last, (15.0, 25.0));
+    print_percentiles("request to plaintext", &mut whole, (25.0, 35.0));
+    print_percentiles("last approval to plaintext", &mut last, (15.0, 25.0));
     Reading::take().print_since(&before, "request to acknowledgement", (count, "disclosure"));
     println!(
         "of this machine: one core verifies an Ed25519 signature in {:.0} us",
-        verification().as_secs_f64() * 1e6
+        median_verification_time().as_secs_f64() * 1e6
     );
     stage.end();
     Ok(())
@@ -94,7 +94,7 @@ async fn measure(count: usize) -> anyhow::Result<()> {
 ///
 /// Processors differ by more than a typical optimisation gains, so two runs are comparable only if
 /// this figure is the same.
-fn verification() -> Duration {
+fn median_verification_time() -> Duration {
     let key = SigningKey::from_bytes(&[1; 32]);
     let public = key.verifying_key();
     let signature = key.sign(&[2; 32]);
@@ -112,7 +112,7 @@ fn verification() -> Duration {
 }
 
 /// Prints the median and the 95th percentile in milliseconds, next to their goals.
-fn print(what: &str, taken: &mut [Duration], (median, p95): (f64, f64)) {
+fn print_percentiles(what: &str, taken: &mut [Duration], (median, p95): (f64, f64)) {
     taken.sort();
     let at = |share: f64| {
         let index = (taken.len() as f64 * share) as usize;
@@ -128,7 +128,7 @@ fn print(what: &str, taken: &mut [Duration], (median, p95): (f64, f64)) {
 }
 
 /// The clerk, reviewers and recipient of a disclosure, each with their own connections.
-struct People {
+struct Participants {
     intake: (Cluster, Profile),
     certificate: VerifiedCertificate,
     reviewers: Vec<Reviewer>,
@@ -136,8 +136,8 @@ struct People {
     order: NewRequestOptions,
 }
 
-impl People {
-    async fn of(stage: &Stage, window: Window) -> anyhow::Result<Self> {
+impl Participants {
+    async fn connect(stage: &Stage, window: Window) -> anyhow::Result<Self> {
         let profile = stage.profile(INTAKE).map_err(failed)?;
         let intake = cluster(&profile).map_err(failed)?;
         let trust = profile.trust_file().map_err(failed)?;

@@ -112,9 +112,9 @@ struct Importer {
 }
 
 /// An import process that is killed on drop, so that it cannot outlive the measurement.
-struct Running(Child);
+struct ImportProcess(Child);
 
-impl Drop for Running {
+impl Drop for ImportProcess {
     fn drop(&mut self) {
         // The process may have exited already.
         let _ = self.0.kill();
@@ -138,7 +138,7 @@ impl Importer {
             .stdout(Stdio::null())
             .stderr(File::create(&log)?)
             .spawn();
-        let mut process = Running(process.context("start the import")?);
+        let mut process = ImportProcess(process.context("start the import")?);
         let mut megabytes = 0;
         let status = loop {
             if let Some(status) = process.0.try_wait()? {

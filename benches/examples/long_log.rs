@@ -62,7 +62,7 @@ fn leaf(index: u64) -> OpenedLeaf {
     OpenedLeaf::new(logged_at, LeafContent::Block { manifest }, &manifest.0, 0)
 }
 
-fn rate(what: &str, leaves: u64, took: Duration) {
+fn print_rate(what: &str, leaves: u64, took: Duration) {
     let rate = leaves as f64 / took.as_secs_f64();
     println!("{what}: {:.1} s, {rate:.0} leaves/s", took.as_secs_f64());
 }
@@ -75,13 +75,13 @@ fn main() -> anyhow::Result<()> {
         .unwrap_or(10_000_000);
     let folder = tempfile::tempdir()?;
     println!("{leaves} leaves in {}", folder.path().display());
-    store(folder.path(), leaves)?;
+    measure_store(folder.path(), leaves)?;
     let runtime = tokio::runtime::Runtime::new()?;
-    runtime.block_on(files(folder.path(), leaves))
+    runtime.block_on(measure_publication(folder.path(), leaves))
 }
 
 /// Measures the vault's work: appending the leaves, and building proofs.
-fn store(folder: &Path, leaves: u64) -> anyhow::Result<()> {
+fn measure_store(folder: &Path, leaves: u64) -> anyhow::Result<()> {
     let disk: Arc<dyn Disk> = Arc::new(OsDisk::new(folder.to_owned()));
     let store = RecordStore::open(&disk, "log.redb", &RecordStoreOptions::default())?;
     let begun = Instant::now();
@@ -100,7 +100,7 @@ fn store(folder: &Path, leaves: u64) -> anyhow::Result<()> {
         })?;
     }
     store.checkpoint()?;
-    rate(
+    print_rate(
         "append to the store, until durable",
         leaves,
         begun.elapsed(),
@@ -108,11 +108,11 @@ fn store(folder: &Path, leaves: u64) -> anyhow::Result<()> {
     let bytes = store.file_bytes()?;
     println!("store: {} bytes a leaf", bytes / leaves);
     let view = store.read();
-    let inclusion = time(|| {
+    let inclusion = time_proofs(|| {
         let index = rand::random_range(0..leaves);
         prove_inclusion(&Nodes(&view), index, leaves).map(|proof| proof.len())
     })?;
-    let consistency = time(|| {
+    let consistency = time_proofs(|| {
         let size = rand::random_range(1..leaves);
         prove_consistency(&Nodes(&view), size, leaves).map(|proof| proof.len())
     })?;
@@ -131,7 +131,7 @@ fn store(folder: &Path, leaves: u64) -> anyhow::Result<()> {
     Ok(std::fs::remove_file(folder.join("log.redb"))?)
 }
 
-fn time<E: std::error::Error + Send + Sync + 'static>(
+fn time_proofs<E: std::error::Error + Send + Sync + 'static>(
     prove: impl Fn() -> Result<usize, E>,
 ) -> anyhow::Result<Vec<Duration>> {
     let one = |_| {
@@ -144,7 +144,7 @@ fn time<E: std::error::Error + Send + Sync + 'static>(
 }
 
 /// Measures publication: writing the log as files, mirroring them, and checking the mirror.
-async fn files(folder: &Path, leaves: u64) -> anyhow::Result<()> {
+async fn measure_publication(folder: &Path, leaves: u64) -> anyhow::Result<()> {
     let log = folder.join("log");
     let copy = folder.join("copy");
     let begun = Instant::now();
@@ -170,7 +170,7 @@ async fn files(folder: &Path, leaves: u64) -> anyhow::Result<()> {
     }
     let note = checkpoint(&tree, WITNESSES.len(), NOON)?;
     published.write("checkpoint", note.to_text().as_bytes())?;
-    rate("write as files", leaves, begun.elapsed());
+    print_rate("write as files", leaves, begun.elapsed());
     let begun = Instant::now();
     let source = Source::open(&log.display().to_string())?;
     let copied = LogFolder::new(&copy);
@@ -179,13 +179,13 @@ async fn files(folder: &Path, leaves: u64) -> anyhow::Result<()> {
         mirrored.checkpoint == note,
         "the mirror has come to the checkpoint"
     );
-    rate("mirror", leaves, begun.elapsed());
+    print_rate("mirror", leaves, begun.elapsed());
     // A leaf takes 72 bytes plus its length prefix. Its hash takes 32 bytes, and every 256 hashes
     // add one more hash on the next level.
     println!("files: {:.1} bytes a leaf", 74.0 + 32.0 * 256.0 / 255.0);
     let begun = Instant::now();
     let checked = check(&copied, &policy()?, NOON)?;
     ensure!(checked.findings.is_empty(), "{:?}", checked.findings);
-    rate("check without a network", leaves, begun.elapsed());
+    print_rate("check without a network", leaves, begun.elapsed());
     Ok(())
 }

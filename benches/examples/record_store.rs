@@ -29,7 +29,7 @@ const ACCOUNTS: u64 = 1_000_000;
 /// The number of records that a step of the retention sweep deletes.
 const SWEPT_RECORDS: usize = 4096;
 
-fn scattered(number: u64) -> [u8; 16] {
+fn scattered_id(number: u64) -> [u8; 16] {
     let odd = 0x9e37_79b9_7f4a_7c15_f39c_c060_5ced_c835;
     (u128::from(number) + 1).wrapping_mul(odd).to_be_bytes()
 }
@@ -46,10 +46,10 @@ fn add(rows: &mut dyn WriteStore, number: u64) -> Result<(), StoreError> {
     let position =
         ((block % SESSIONS) << 32) | ((block / SESSIONS) << 16) | (number % BLOCK_RECORDS);
     let position = position.to_be_bytes();
-    let id = scattered(number);
+    let id = scattered_id(number);
     let mut row = [7; 165];
     row[1..17].copy_from_slice(&id);
-    row[17..33].copy_from_slice(&scattered(!(number % ACCOUNTS)));
+    row[17..33].copy_from_slice(&scattered_id(!(number % ACCOUNTS)));
     if rows.get(IDS, &id)?.is_some() {
         return Err(StoreError(format!("record {number} is already stored")));
     }
@@ -85,7 +85,7 @@ fn fill(store: &RecordStore, numbers: Range<u64>) -> Result<(), StoreError> {
 }
 
 /// Deletes all records in steps, removes them from the files, and returns their number.
-fn sweep(store: &RecordStore) -> Result<u64, StoreError> {
+fn delete_all_records(store: &RecordStore) -> Result<u64, StoreError> {
     let mut deleted = 0;
     let mut after = Vec::new();
     loop {
@@ -106,7 +106,7 @@ fn sweep(store: &RecordStore) -> Result<u64, StoreError> {
 
 fn erase_account(store: &RecordStore) -> Result<u64, StoreError> {
     let erased = store.write_durably(|rows| {
-        let found = rows.scan_prefix(SUBJECTS, &scattered(!1), usize::MAX)?;
+        let found = rows.scan_prefix(SUBJECTS, &scattered_id(!1), usize::MAX)?;
         for (key, _) in &found {
             if let Some(row) = rows.get(RECORDS, &key[21..])? {
                 delete(rows, &key[21..], &row)?;
@@ -119,7 +119,9 @@ fn erase_account(store: &RecordStore) -> Result<u64, StoreError> {
 }
 
 /// Runs `work`, and returns its result and its processor time in microseconds.
-fn timed<T>(work: impl FnOnce() -> Result<T, StoreError>) -> anyhow::Result<(T, f64)> {
+fn with_processor_time<T>(
+    work: impl FnOnce() -> Result<T, StoreError>,
+) -> anyhow::Result<(T, f64)> {
     let now = || Duration::try_from(clock_gettime(ClockId::ProcessCPUTime));
     let before = now()?;
     let value = work()?;
@@ -145,7 +147,7 @@ fn main() -> anyhow::Result<()> {
     store.use_files(&shard_layout(GroupId(1)))?;
     let mut stored = 0;
     for end in [total / 100, total / 10, total / 2, total] {
-        let ((), time) = timed(|| fill(&store, stored..end))?;
+        let ((), time) = with_processor_time(|| fill(&store, stored..end))?;
         println!(
             "storing up to {end}: {:.2} µs a record, {} bytes a record, peak memory {}",
             time / (end - stored) as f64,
@@ -154,12 +156,12 @@ fn main() -> anyhow::Result<()> {
         );
         stored = end;
     }
-    let (erased, time) = timed(|| erase_account(&store))?;
+    let (erased, time) = with_processor_time(|| erase_account(&store))?;
     println!(
         "erasing an account's {erased} records: {:.1} ms",
         time / 1e3
     );
-    let (deleted, time) = timed(|| sweep(&store))?;
+    let (deleted, time) = with_processor_time(|| delete_all_records(&store))?;
     ensure!(erased + deleted == total && !store.has_files());
     println!(
         "deleting all: {:.2} µs a record, peak memory {}",

@@ -95,12 +95,12 @@ async fn measure(wanted: usize, only_blocks: bool) -> anyhow::Result<()> {
     } else {
         tokio::time::sleep(SETTLE).await;
         let terms = self::terms(&operator).await?;
-        led(&operator).await?;
-        idle().await?;
+        print_leader_counts(&operator).await?;
+        print_idle_usage().await?;
         terms
     };
     let committee = Committee::new(&layout, &profile)?;
-    blocks(committee, &operator, &codes[..ACTIVE.min(codes.len())]).await?;
+    measure_block_rates(committee, &operator, &codes[..ACTIVE.min(codes.len())]).await?;
     let elections = self::terms(&operator).await?.saturating_sub(terms);
     println!("elections at rest and under load: {elections}, none is wanted");
     drop(fleet);
@@ -155,7 +155,7 @@ async fn enrol(operator: &Operator, code: Jurisdiction, number: usize) -> anyhow
 }
 
 /// Returns the sum of the Raft terms of all groups. It grows by one with every election.
-async fn terms(operator: &Operator) -> anyhow::Result<u64> {
+async fn sum_of_raft_terms(operator: &Operator) -> anyhow::Result<u64> {
     let mut terms = BTreeMap::new();
     for (_, status) in operator.status().await? {
         for group in status?.groups {
@@ -168,7 +168,7 @@ async fn terms(operator: &Operator) -> anyhow::Result<u64> {
 
 /// Prints how many groups each vault leads. This affects its idle load, because a leader sends two
 /// heartbeats for each one that a follower receives.
-async fn led(operator: &Operator) -> anyhow::Result<()> {
+async fn print_leader_counts(operator: &Operator) -> anyhow::Result<()> {
     for (node, status) in operator.status().await? {
         let led = status?
             .groups
@@ -181,22 +181,22 @@ async fn led(operator: &Operator) -> anyhow::Result<()> {
 }
 
 /// Prints the processor and memory use of each vault while it gets no calls.
-async fn idle() -> anyhow::Result<()> {
-    let nodes = children()?;
-    let before: Vec<f64> = nodes.iter().map(|node| seconds(*node)).collect();
+async fn print_idle_usage() -> anyhow::Result<()> {
+    let nodes = child_process_ids()?;
+    let before: Vec<f64> = nodes.iter().map(|node| processor_seconds(*node)).collect();
     tokio::time::sleep(IDLE).await;
     for (node, before) in nodes.into_iter().zip(before) {
-        let share = (seconds(node) - before) / IDLE.as_secs_f64() * 100.0;
+        let share = (processor_seconds(node) - before) / IDLE.as_secs_f64() * 100.0;
         println!(
             "idle: process {node}: {share:.1} % of a core (at most 3 % are wanted), {:.0} MB resident (at most 200 MB), {} threads",
-            status(node, "VmRSS:") * 1024.0 / 1e6,
-            status(node, "Threads:"),
+            read_status_field(node, "VmRSS:") * 1024.0 / 1e6,
+            read_status_field(node, "Threads:"),
         );
     }
     Ok(())
 }
 
-fn children() -> anyhow::Result<Vec<u32>> {
+fn child_process_ids() -> anyhow::Result<Vec<u32>> {
     let own = std::process::id();
     let tasks = Path::new("/proc").join(own.to_string()).join("task");
     let mut children = Vec::new();
@@ -211,7 +211,7 @@ fn children() -> anyhow::Result<Vec<u32>> {
 }
 
 /// Returns the seconds of user and system processor time that a process has used.
-fn seconds(process: u32) -> f64 {
+fn processor_seconds(process: u32) -> f64 {
     let text = std::fs::read_to_string(format!("/proc/{process}/stat")).unwrap_or_default();
     let fields: Vec<f64> = text
         .rsplit_once(')')
@@ -224,7 +224,7 @@ fn seconds(process: u32) -> f64 {
         .map_or(0.0, |ticks| ticks.iter().sum::<f64>() / 100.0)
 }
 
-fn status(process: u32, field: &str) -> f64 {
+fn read_status_field(process: u32, field: &str) -> f64 {
     std::fs::read_to_string(format!("/proc/{process}/status"))
         .unwrap_or_default()
         .lines()
@@ -236,7 +236,7 @@ fn status(process: u32, field: &str) -> f64 {
 /// Measures the records per second that reach a majority's disks, alternately for a single group
 /// and for all groups in `codes`, with the same number of blocks in flight. Each round picks a
 /// different single group, so that its store is no larger than the others.
-async fn blocks(
+async fn measure_block_rates(
     mut committee: Committee,
     operator: &Operator,
     codes: &[Jurisdiction],

@@ -36,7 +36,7 @@ impl Blocks {
         }
     }
 
-    fn next(&mut self) -> Vec<u8> {
+    fn next_command(&mut self) -> Vec<u8> {
         let block = self
             .sealer
             .seal(&to_seal(BATCH, NOW), 1, NOW)
@@ -75,7 +75,7 @@ impl Blocks {
     ) -> Duration {
         let mut took = Duration::ZERO;
         for _ in 0..rounds {
-            let commands: Vec<_> = (0..at_once).map(|_| self.next()).collect();
+            let commands: Vec<_> = (0..at_once).map(|_| self.next_command()).collect();
             let begun = Instant::now();
             take(&mut self.world, &commands);
             took += begun.elapsed();

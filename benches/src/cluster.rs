@@ -94,10 +94,12 @@ impl BenchCluster {
             _folder: folder,
         };
         for number in 1..=NODES {
-            cluster.wait(&format!("vault-{number}"), "/livez").await?;
+            cluster
+                .wait_for_service(&format!("vault-{number}"), "/livez")
+                .await?;
         }
-        cluster.ceremony().await?;
-        cluster.wait(EDGE, "/readyz").await?;
+        cluster.set_up_jurisdiction().await?;
+        cluster.wait_for_service(EDGE, "/readyz").await?;
         Ok(cluster)
     }
 
@@ -123,7 +125,7 @@ impl BenchCluster {
         self.layout.root().join("vault-1/data")
     }
 
-    async fn wait(&self, id: &str, path: &str) -> anyhow::Result<()> {
+    async fn wait_for_service(&self, id: &str, path: &str) -> anyhow::Result<()> {
         let service = self
             .layout
             .service_of(id)
@@ -143,7 +145,7 @@ impl BenchCluster {
 
     /// Creates one jurisdiction with its edge, its policy, and a key certificate for today and
     /// tomorrow.
-    async fn ceremony(&self) -> anyhow::Result<()> {
+    async fn set_up_jurisdiction(&self) -> anyhow::Result<()> {
         let profile = self.profile(OPERATOR)?;
         let operator = Operator::new(connect::cluster(&profile)?);
         let mut nodes = NodesFile::load(&self.layout.root().join("nodes.toml"))?.nodes;
@@ -275,7 +277,7 @@ impl Lanes {
             let _: Accepted = cluster
                 .call(Some(shard()), Operation::OpenSession, &message)
                 .await?;
-            confirmed(cluster, &sealer).await?;
+            wait_until_confirmed(cluster, &sealer).await?;
             sealers.push(sealer);
         }
         Ok(Self {
@@ -330,7 +332,7 @@ impl Lanes {
     }
 }
 
-async fn confirmed(cluster: &Cluster, sealer: &Sealer) -> anyhow::Result<()> {
+async fn wait_until_confirmed(cluster: &Cluster, sealer: &Sealer) -> anyhow::Result<()> {
     let wait = Duration::from_secs(20);
     let message = ReadSession {
         shard: shard(),

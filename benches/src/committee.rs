@@ -78,7 +78,7 @@ impl Committee {
     }
 
     /// Returns the trust file entry for `code`, which is a copy of the first jurisdiction's entry.
-    fn trust_of(&self, code: Jurisdiction) -> anyhow::Result<JurisdictionTrust> {
+    fn jurisdiction_trust(&self, code: Jurisdiction) -> anyhow::Result<JurisdictionTrust> {
         let first = JURISDICTIONS[0].0;
         let file: toml::Table = toml::from_str(&self.trust)?;
         let mut entry = file
@@ -107,7 +107,7 @@ impl Committee {
         code: Jurisdiction,
     ) -> anyhow::Result<Certified> {
         let shard = ShardId::home(code);
-        let trust = self.trust_of(code)?;
+        let trust = self.jurisdiction_trust(code)?;
         let key = IdentityKey::of(&self.edge_key);
         let edge = Enrolment::Edge {
             name: name(EDGE),

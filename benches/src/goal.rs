@@ -10,7 +10,7 @@ use std::time::Duration;
 /// A target rate, together with the rates measured for it.
 #[derive(Debug)]
 pub struct Goal {
-    what: &'static str,
+    title: &'static str,
     records_per_second: f64,
     rates: Vec<f64>,
 }
@@ -19,7 +19,7 @@ impl Goal {
     /// Creates a goal in records per second.
     pub fn new(what: &'static str, records_per_second: f64) -> Self {
         Self {
-            what,
+            title: what,
             records_per_second,
             rates: Vec::new(),
         }
@@ -34,7 +34,7 @@ impl Goal {
     /// samples are listed in order because a store gets slower as it fills.
     pub fn line(&self) -> String {
         let Self {
-            what,
+            title: what,
             records_per_second: goal,
             rates,
         } = self;

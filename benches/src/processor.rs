@@ -31,16 +31,16 @@ impl Reading {
             else {
                 continue;
             };
-            let Some(Stat {
+            let Some(ProcessTimes {
                 parent, seconds, ..
-            }) = stat(pid)
+            }) = read_process_times(pid)
             else {
                 continue;
             };
             if pid == own {
                 *kinds.entry("client".to_owned()).or_default() += seconds;
             } else if parent == own {
-                *kinds.entry(kind(pid)).or_default() += seconds;
+                *kinds.entry(process_kind(pid)).or_default() += seconds;
             }
         }
         Self(kinds)
@@ -77,7 +77,8 @@ impl Reading {
 
 /// Returns the processor seconds of this process, and of its children that have ended.
 pub fn own_seconds() -> f64 {
-    stat(std::process::id()).map_or(0.0, |stat| stat.seconds + stat.ended_children_seconds)
+    read_process_times(std::process::id())
+        .map_or(0.0, |stat| stat.seconds + stat.ended_children_seconds)
 }
 
 /// Returns the processor seconds of a process and all its descendants, whether running or ended.
@@ -89,22 +90,22 @@ pub fn seconds_with_descendants(pid: u32) -> f64 {
         .filter_map(|child| child.parse().ok())
         .map(seconds_with_descendants)
         .sum();
-    running + stat(pid).map_or(0.0, |stat| stat.seconds + stat.ended_children_seconds)
+    running + read_process_times(pid).map_or(0.0, |stat| stat.seconds + stat.ended_children_seconds)
 }
 
 /// A process's parent, and its user and system time.
-struct Stat {
+struct ProcessTimes {
     parent: u32,
     seconds: f64,
     ended_children_seconds: f64,
 }
 
-fn stat(pid: u32) -> Option<Stat> {
+fn read_process_times(pid: u32) -> Option<ProcessTimes> {
     let text = fs::read_to_string(format!("/proc/{pid}/stat")).ok()?;
     // The program's name is in parentheses and may contain any character.
     let fields: Vec<&str> = text.rsplit_once(')')?.1.split_ascii_whitespace().collect();
     let ticks = |at: usize| fields.get(at)?.parse::<f64>().ok();
-    Some(Stat {
+    Some(ProcessTimes {
         parent: fields.get(1)?.parse().ok()?,
         seconds: (ticks(11)? + ticks(12)?) / TICKS,
         ended_children_seconds: (ticks(13)? + ticks(14)?) / TICKS,
@@ -112,7 +113,7 @@ fn stat(pid: u32) -> Option<Stat> {
 }
 
 /// Returns a child's kind, which is the plural of the subcommand that it was started with.
-fn kind(pid: u32) -> String {
+fn process_kind(pid: u32) -> String {
     fs::read(format!("/proc/{pid}/cmdline"))
         .unwrap_or_default()
         .split(|byte| *byte == 0)

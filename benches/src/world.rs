@@ -60,7 +60,7 @@ pub struct World {
     rng: StdRng,
 }
 
-fn committee(
+fn committee_plan(
     threshold: Threshold,
     role: Role,
     members: &BTreeMap<(Role, Slot), MemberKeys>,
@@ -77,7 +77,10 @@ fn committee(
     }
 }
 
-fn plan(threshold: Threshold, members: &BTreeMap<(Role, Slot), MemberKeys>) -> CertificatePlan {
+fn certificate_plan(
+    threshold: Threshold,
+    members: &BTreeMap<(Role, Slot), MemberKeys>,
+) -> CertificatePlan {
     let begin = NOW.minus(Duration::from_secs(3600));
     let period = PlannedPeriod {
         not_before: begin,
@@ -85,8 +88,8 @@ fn plan(threshold: Threshold, members: &BTreeMap<(Role, Slot), MemberKeys>) -> C
         erase_by: begin.plus(DAY * 31),
     };
     CertificatePlan {
-        workflow: committee(threshold, Role::Workflow, members),
-        legal_review: committee(threshold, Role::LegalReview, members),
+        workflow: committee_plan(threshold, Role::Workflow, members),
+        legal_review: committee_plan(threshold, Role::LegalReview, members),
         not_before: begin,
         not_after: begin.plus(DAY),
         periods: vec![period],
@@ -173,14 +176,14 @@ impl World {
         );
         let called = by(
             "operator",
-            CommandBody::CallForKeys(plan(threshold, &keys)),
+            CommandBody::CallForKeys(certificate_plan(threshold, &keys)),
             &mut store,
         );
         let Outcome::Drafted { draft } = called else {
             unreachable!("a call makes a draft")
         };
         for ((role, slot), member) in &keys {
-            let offer = offer(draft, *role, *slot, member, &mut rng);
+            let offer = key_offer(draft, *role, *slot, member, &mut rng);
             by("member", CommandBody::OfferKeys { offer }, &mut store);
         }
         let body = query::drafts(&store)
@@ -355,7 +358,13 @@ impl World {
     }
 }
 
-fn offer(draft: Digest, role: Role, slot: Slot, keys: &MemberKeys, rng: &mut StdRng) -> KeyOffer {
+fn key_offer(
+    draft: Digest,
+    role: Role,
+    slot: Slot,
+    keys: &MemberKeys,
+    rng: &mut StdRng,
+) -> KeyOffer {
     let (_, documents) = DecapsulationKey::generate(rng);
     let member = Member {
         slot,

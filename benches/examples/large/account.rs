@@ -16,9 +16,9 @@ use bailiwick_tests::{Running, eventually, prepared_cluster};
 use bailiwick_types::Minute;
 use serde_json::Value;
 
-use crate::filling::{fill, login};
-use crate::orders::{Orders, prepare};
-use crate::{DAY, known, own_binary, step};
+use crate::filling::{fill, login_record};
+use crate::orders::{Orders, prepare_policy};
+use crate::{DAY, own_binary, run_timed_step, stored_record_count};
 
 const ACCOUNT: &str = "busy";
 const RECORDS: u64 = 1_000_000;
@@ -33,7 +33,7 @@ const PATIENCE: Duration = Duration::from_secs(30 * 60);
 
 /// The cluster that stores the account, the program that runs people's commands against it, and the
 /// minute of the oldest record.
-struct Busy {
+struct BusyAccount {
     cluster: Running,
     clocks: Clocks,
     program: String,
@@ -47,38 +47,38 @@ pub(crate) async fn measure() -> anyhow::Result<()> {
         tokio::time::sleep(left).await;
     }
     let (clocks, program) = Clocks::around(&own_binary()?)?;
-    let start = prepared_cluster(&program, &[], prepare);
-    let busy = Busy {
-        cluster: step("start a cluster", PATIENCE, start).await?,
+    let start = prepared_cluster(&program, &[], prepare_policy);
+    let busy = BusyAccount {
+        cluster: run_timed_step("start a cluster", PATIENCE, start).await?,
         clocks,
         program,
         first: Minute(now().minute().0 - AGO - MINUTES),
     };
     let what = format!("store {RECORDS} records of one account");
-    step(&what, PATIENCE, busy.store()).await?;
-    step("disclose all of them", PATIENCE, busy.disclose_all()).await?;
-    let hold = step("place a hold", PATIENCE, busy.hold()).await?;
-    step("index the day", PATIENCE, busy.next_day()).await?;
-    step("erase nothing that is held", PATIENCE, busy.erase(0)).await?;
-    step("release the hold", PATIENCE, busy.release(&hold)).await?;
-    step("erase the account", PATIENCE, busy.erase(RECORDS)).await?;
-    step("compare all replicas", PATIENCE, busy.is_gone()).await
+    run_timed_step(&what, PATIENCE, busy.store_records()).await?;
+    run_timed_step("disclose all of them", PATIENCE, busy.disclose_all()).await?;
+    let hold = run_timed_step("place a hold", PATIENCE, busy.place_hold()).await?;
+    run_timed_step("index the day", PATIENCE, busy.next_day()).await?;
+    run_timed_step("erase nothing that is held", PATIENCE, busy.erase(0)).await?;
+    run_timed_step("release the hold", PATIENCE, busy.release_hold(&hold)).await?;
+    run_timed_step("erase the account", PATIENCE, busy.erase(RECORDS)).await?;
+    run_timed_step("compare all replicas", PATIENCE, busy.is_gone()).await
 }
 
-impl Busy {
-    async fn done(&self, who: &str, verb: &[&str]) -> anyhow::Result<Value> {
+impl BusyAccount {
+    async fn run_command_as(&self, who: &str, verb: &[&str]) -> anyhow::Result<Value> {
         done_as(&self.cluster, &self.program, who, verb).await
     }
 
     /// Stores the records in the order in which they were seen.
-    async fn store(&self) -> anyhow::Result<()> {
+    async fn store_records(&self) -> anyhow::Result<()> {
         let subject = self.cluster.subject(ACCOUNT)?;
         let begin = self.first.start();
         let gap = 60_000 * u64::from(MINUTES) / RECORDS;
         let edge = ActingEdge::of(&self.cluster, now()).await?;
         let record = move |number: u64| {
             let seen_at = begin.plus(Duration::from_millis(number * gap));
-            login(number, u128::from(number).to_be_bytes(), subject, seen_at)
+            login_record(number, u128::from(number).to_be_bytes(), subject, seen_at)
         };
         fill(edge, RECORDS, record).await
     }
@@ -94,7 +94,7 @@ impl Busy {
         let mut requests = 0;
         let mut windows = vec![(self.first, Minute(self.first.0 + MINUTES))];
         while let Some((from, to)) = windows.pop() {
-            let Some(request) = orders.enter(from, to).await? else {
+            let Some(request) = orders.enter_order(from, to).await? else {
                 let middle = Minute(from.0.midpoint(to.0));
                 windows.extend([(middle, to), (from, middle)]);
                 continue;
@@ -109,7 +109,7 @@ impl Busy {
 
     /// Places a hold on all of the account's records, and has a reviewer agree to it. Returns its
     /// id.
-    async fn hold(&self) -> anyhow::Result<String> {
+    async fn place_hold(&self) -> anyhow::Result<String> {
         let place = ["hold", "place", "--subject", ACCOUNT, "--case", "mod-4711"];
         let why = [
             "--basis",
@@ -118,7 +118,9 @@ impl Busy {
             "FR",
             "--yes",
         ];
-        let placed = self.done(INTAKE, &[&place[..], &why].concat()).await?;
+        let placed = self
+            .run_command_as(INTAKE, &[&place[..], &why].concat())
+            .await?;
         let hold = placed["hold"].as_str().context("a hold")?.to_owned();
         let state = self.sign("anna", "agree", &hold).await?;
         ensure!(state == "active", "the hold is {state}");
@@ -128,10 +130,10 @@ impl Busy {
     /// Has `person` sign the action `what` on a hold. Returns the hold's new state.
     async fn sign(&self, person: &str, what: &str, hold: &str) -> anyhow::Result<Value> {
         let sign = ["hold", what, hold, "--jurisdiction", "FR", "--yes"];
-        Ok(self.done(person, &sign).await?["state"].take())
+        Ok(self.run_command_as(person, &sign).await?["state"].take())
     }
 
-    async fn release(&self, hold: &str) -> anyhow::Result<()> {
+    async fn release_hold(&self, hold: &str) -> anyhow::Result<()> {
         self.sign("anna", "release", hold).await?;
         let state = self.sign("dora", "release", hold).await?;
         ensure!(state == "released", "the hold is {state}");
@@ -144,7 +146,7 @@ impl Busy {
         self.clocks.forward(25)?;
         eventually("the day's index in the log", PATIENCE, || async {
             let tail = ["log", "tail", "FR", "--lines", "1000"];
-            let tail = self.done(AUDITOR, &tail).await?.to_string();
+            let tail = self.run_command_as(AUDITOR, &tail).await?.to_string();
             Ok(tail.contains("index of").then_some(()))
         })
         .await
@@ -155,7 +157,7 @@ impl Busy {
     async fn erase(&self, expected: u64) -> anyhow::Result<()> {
         let erase = ["erase", "request", "--subject", ACCOUNT];
         let erase = [&erase[..], &["--jurisdiction", "FR", "--yes"]].concat();
-        let answer = self.done(INTAKE, &erase).await?;
+        let answer = self.run_command_as(INTAKE, &erase).await?;
         let receipts = answer.as_array().context("receipts")?;
         let sum = |field: &str| -> u64 {
             receipts
@@ -189,14 +191,14 @@ impl Busy {
                 .context("a vault")?
                 .health;
             eventually("a vault without the records", PATIENCE, || async {
-                let left = known(health).await?;
+                let left = stored_record_count(health).await?;
                 ensure!(left == 0, "{name} has {left}");
                 Ok(Some(()))
             })
             .await?;
         }
         let check = ["operator", "replicas", "check", "--jurisdiction", "FR"];
-        let checked = self.done(OPERATOR, &check).await?;
+        let checked = self.run_command_as(OPERATOR, &check).await?;
         ensure!(checked["same"] == true, "{checked}");
         Ok(())
     }

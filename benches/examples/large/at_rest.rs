@@ -10,7 +10,7 @@ use bailiwick_cli::dev::layout::INTAKE;
 use bailiwick_tests::joiner::{done_as, operated};
 use bailiwick_tests::{Running, files};
 
-use crate::step;
+use crate::run_timed_step;
 
 /// The vaults of the French group.
 const VAULTS: [&str; 3] = ["vault-1", "vault-2", "vault-3"];
@@ -26,7 +26,7 @@ const SEARCH_PERIOD: Duration = Duration::from_secs(10);
 pub(crate) async fn print_sizes(cluster: &Running, records: u64) -> anyhow::Result<()> {
     tokio::time::sleep(SETTLING).await;
     for vault in VAULTS {
-        let data = data(cluster, vault);
+        let data = data_folder(cluster, vault);
         let scrape = cluster.scrape(vault).await?;
         let memory = scrape.value("process_resident_memory_bytes", &[]);
         println!(
@@ -46,7 +46,7 @@ pub(crate) async fn compare(cluster: &Running, binary: &str, records: u64) -> an
     let check = [&check[..], &["--wait-seconds", &seconds]].concat();
     let before = Reading::take();
     let compared = operated(cluster, binary, &check);
-    let checked = step("compare all replicas", COMPARE_TIMEOUT, compared).await?;
+    let checked = run_timed_step("compare all replicas", COMPARE_TIMEOUT, compared).await?;
     ensure!(checked["same"] == true, "{checked}");
     Reading::take().print_since(&before, "comparison", (records as usize, "record"));
     Ok(())
@@ -60,7 +60,7 @@ pub(crate) async fn erase(
     account: &str,
     id: [u8; 16],
 ) -> anyhow::Result<u64> {
-    let has_id = |vault: &&str| contains(&data(cluster, vault), &id);
+    let has_id = |vault: &&str| contains(&data_folder(cluster, vault), &id);
     ensure!(VAULTS.iter().all(has_id), "the record is not on disk");
     let erase = ["erase", "request", "--subject", account];
     let erase = [&erase[..], &["--jurisdiction", "FR", "--yes"]].concat();
@@ -71,10 +71,10 @@ pub(crate) async fn erase(
         }
         receipts[0]["erased"].as_u64().context("a receipt")
     };
-    step("erase an account from the disks", ERASURE_DEADLINE, gone).await
+    run_timed_step("erase an account from the disks", ERASURE_DEADLINE, gone).await
 }
 
-fn data(cluster: &Running, vault: &str) -> PathBuf {
+fn data_folder(cluster: &Running, vault: &str) -> PathBuf {
     cluster.root().join(vault).join("data")
 }
 

@@ -15,9 +15,9 @@ use bailiwick_tests::prepared_cluster;
 use bailiwick_tests::sealing::ActingEdge;
 use bailiwick_types::{Minute, SubjectPseudonym};
 
-use crate::filling::{fill_in_blocks, login, scattered};
-use crate::orders::{Orders, prepare};
-use crate::{own_binary, step};
+use crate::filling::{fill_in_blocks, login_record, scattered_id};
+use crate::orders::{Orders, prepare_policy};
+use crate::{own_binary, run_timed_step};
 
 /// The accounts with one record in each block have this many times fewer records.
 const FEWER: u64 = 5;
@@ -29,8 +29,8 @@ const SETTLING: Duration = Duration::from_secs(7);
 
 pub(crate) async fn measure(records: u64) -> anyhow::Result<()> {
     let binary = own_binary()?;
-    let start = prepared_cluster(&binary, &[], prepare);
-    let cluster = step("start a cluster", PATIENCE, start).await?;
+    let start = prepared_cluster(&binary, &[], prepare_policy);
+    let cluster = run_timed_step("start a cluster", PATIENCE, start).await?;
     let minute = Minute(now().minute().0 - 10);
     // Each account has a number of records, a block size, and a distance between its records.
     let accounts = [
@@ -47,13 +47,13 @@ pub(crate) async fn measure(records: u64) -> anyhow::Result<()> {
             let owner = if number % distance == number / distance * 37 % distance {
                 subject
             } else {
-                SubjectPseudonym(scattered(!number))
+                SubjectPseudonym(scattered_id(!number))
             };
-            login(number, scattered(first + number), owner, minute.start())
+            login_record(number, scattered_id(first + number), owner, minute.start())
         };
         let stored = count * distance;
         let what = format!("store {stored} records in blocks of {block}");
-        step(&what, PATIENCE, fill_in_blocks(edge, stored, block, record)).await?;
+        run_timed_step(&what, PATIENCE, fill_in_blocks(edge, stored, block, record)).await?;
         first += stored;
     }
     tokio::time::sleep(SETTLING).await;
@@ -64,11 +64,11 @@ pub(crate) async fn measure(records: u64) -> anyhow::Result<()> {
         };
         let before = Reading::take();
         let disclose = async {
-            let request = orders.enter(minute, Minute(minute.0 + 1)).await?;
+            let request = orders.enter_order(minute, Minute(minute.0 + 1)).await?;
             orders.disclose(request.context("too many records")?).await
         };
         let what = format!("disclose {count} records in blocks of {block}");
-        let disclosed = step(&what, PATIENCE, disclose).await?;
+        let disclosed = run_timed_step(&what, PATIENCE, disclose).await?;
         ensure!(disclosed == count, "only {disclosed} were disclosed");
         Reading::take().print_since(&before, &what, (count as usize, "record"));
     }

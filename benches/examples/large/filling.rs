@@ -26,13 +26,13 @@ const PROGRESS_RECORDS: u64 = 1_000_000;
 
 /// Returns an id or pseudonym for `number`. Those of consecutive numbers lie far apart, as real ones
 /// do.
-pub(crate) fn scattered(number: u64) -> [u8; 16] {
+pub(crate) fn scattered_id(number: u64) -> [u8; 16] {
     let odd = 0x9e37_79b9_7f4a_7c15_f39c_c060_5ced_c835;
     (u128::from(number) + 1).wrapping_mul(odd).to_be_bytes()
 }
 
 /// Returns a login record whose IP address is derived from `number`.
-pub(crate) fn login(
+pub(crate) fn login_record(
     number: u64,
     id: [u8; 16],
     subject: SubjectPseudonym,
@@ -71,15 +71,15 @@ pub(crate) async fn fill_in_blocks<Make>(
 where
     Make: Fn(u64) -> RecordToSeal + Clone + Send + Sync + 'static,
 {
-    let filling = Arc::new(Filling {
+    let filling = Arc::new(FillState {
         edge,
         block_records,
         stored: AtomicU64::new(0),
-        begun: Instant::now(),
+        started_at: Instant::now(),
     });
     let begin = |lane: u64| {
         let numbers = count * lane / LANES..count * (lane + 1) / LANES;
-        tokio::spawn(filling.clone().lane(numbers, record.clone()))
+        tokio::spawn(filling.clone().fill_lane(numbers, record.clone()))
     };
     let lanes: Vec<_> = (0..LANES).map(begin).collect();
     for lane in lanes {
@@ -89,16 +89,16 @@ where
 }
 
 /// The state that the lanes share while they fill the group.
-struct Filling {
+struct FillState {
     edge: ActingEdge,
     block_records: usize,
     stored: AtomicU64,
-    begun: Instant,
+    started_at: Instant,
 }
 
-impl Filling {
+impl FillState {
     /// Stores the records with the given `numbers`, in order.
-    async fn lane(
+    async fn fill_lane(
         self: Arc<Self>,
         numbers: Range<u64>,
         record: impl Fn(u64) -> RecordToSeal,
@@ -131,7 +131,7 @@ impl Filling {
         let before = self.stored.fetch_add(records, Ordering::Relaxed);
         let after = before + records;
         if before / PROGRESS_RECORDS < after / PROGRESS_RECORDS {
-            let seconds = self.begun.elapsed().as_secs_f64();
+            let seconds = self.started_at.elapsed().as_secs_f64();
             println!("  {after} records after {seconds:.0} s");
         }
         Ok(())

@@ -21,7 +21,7 @@ const PATIENCE: Duration = Duration::from_secs(60);
 
 /// Statistics about the records sent so far.
 #[derive(Clone, Copy, Default)]
-pub(crate) struct Flow {
+pub(crate) struct InflowStatistics {
     /// The number of records that the edge has acknowledged.
     pub(crate) acknowledged: u64,
     /// The longest wait for an acknowledgement.
@@ -30,7 +30,7 @@ pub(crate) struct Flow {
 
 /// A background task that sends records until this value is dropped.
 pub(crate) struct Inflow {
-    flow: Arc<watch::Sender<Flow>>,
+    flow: Arc<watch::Sender<InflowStatistics>>,
     task: JoinHandle<anyhow::Result<()>>,
 }
 
@@ -43,8 +43,8 @@ impl Drop for Inflow {
 impl Inflow {
     pub(crate) fn begin(cluster: &Running) -> anyhow::Result<Self> {
         let client = edge(&cluster.stage.profile(BACKEND).map_err(failed)?).map_err(failed)?;
-        let flow = Arc::new(watch::Sender::new(Flow::default()));
-        let task = tokio::spawn(flow_in(client, flow.clone()));
+        let flow = Arc::new(watch::Sender::new(InflowStatistics::default()));
+        let task = tokio::spawn(send_records(client, flow.clone()));
         Ok(Self { flow, task })
     }
 
@@ -52,7 +52,7 @@ impl Inflow {
     ///
     /// # Errors
     /// Returns the error that stopped the sending task.
-    pub(crate) async fn look(&mut self) -> anyhow::Result<Flow> {
+    pub(crate) async fn take_statistics(&mut self) -> anyhow::Result<InflowStatistics> {
         if self.task.is_finished() {
             (&mut self.task).await??;
         }
@@ -63,7 +63,10 @@ impl Inflow {
     }
 }
 
-async fn flow_in(client: EdgeClient, flow: Arc<watch::Sender<Flow>>) -> anyhow::Result<()> {
+async fn send_records(
+    client: EdgeClient,
+    flow: Arc<watch::Sender<InflowStatistics>>,
+) -> anyhow::Result<()> {
     for number in 0_u32.. {
         let at = Timestamp::from_seconds(now().seconds()).to_string();
         let account = format!("inflow-{number}");

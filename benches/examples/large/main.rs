@@ -85,7 +85,7 @@ fn own_binary() -> anyhow::Result<String> {
 }
 
 /// Runs one step with a timeout, and prints how long it took.
-async fn step<T>(
+async fn run_timed_step<T>(
     what: &str,
     within: Duration,
     work: impl Future<Output = anyhow::Result<T>>,
@@ -101,7 +101,7 @@ async fn step<T>(
 }
 
 /// Returns the number of French records in the vault that serves metrics on the port `health`.
-async fn known(health: u16) -> anyhow::Result<u64> {
+async fn stored_record_count(health: u16) -> anyhow::Result<u64> {
     let (_, text) = get(health, "/metrics").await?;
     let french = [("jurisdiction", "FR")];
     let known = Scrape::parse(&text)?.value("bailiwick_group_records", &french);

@@ -37,7 +37,7 @@ const POLICY: &str = include_str!("../../../config/policies/FR.toml");
 
 /// Changes the shipped French policy to have the highest cap, no minimum retention and one-day key
 /// periods. Raises the approvers' budgets so that they can release all the records.
-pub(crate) fn prepare(root: &Path) -> anyhow::Result<()> {
+pub(crate) fn prepare_policy(root: &Path) -> anyhow::Result<()> {
     let policy = POLICY
         .replace("max_records = 10000\n", "max_records = 100000\n")
         .replace(
@@ -77,7 +77,7 @@ pub(crate) struct Orders<'a> {
 
 impl Orders<'_> {
     /// Returns the court's order for a time window, signed by the court's officer.
-    fn order(&self, from: Minute, to: Minute) -> anyhow::Result<OrderPackage> {
+    fn signed_order(&self, from: Minute, to: Minute) -> anyhow::Result<OrderPackage> {
         let now = now();
         let court = JURISDICTIONS[0].2;
         let officer = officer(court);
@@ -97,7 +97,7 @@ impl Orders<'_> {
     }
 
     /// Enters an order as a clerk. Returns `None` if the order matches too many records.
-    pub(crate) async fn enter(
+    pub(crate) async fn enter_order(
         &self,
         from: Minute,
         to: Minute,
@@ -109,7 +109,7 @@ impl Orders<'_> {
         let ask = EnterRequest {
             findings: Some(FINDINGS.to_owned()),
             cap: Some(SELECTION_RECORDS),
-            ..EnterRequest::new(self.order(from, to)?, recipient.name.clone())
+            ..EnterRequest::new(self.signed_order(from, to)?, recipient.name.clone())
         };
         match submit(&intake, home(), &ask, recipient, Path::new("an order")).await {
             Ok(view) => Ok(Some(view.id)),
@@ -121,7 +121,7 @@ impl Orders<'_> {
     /// Has both committees approve the request and the recipient open it. Returns the number of
     /// records.
     pub(crate) async fn disclose(&self, request: RequestId) -> anyhow::Result<u64> {
-        self.reaches(request, RequestState::InReview).await?;
+        self.wait_for_state(request, RequestState::InReview).await?;
         self.cluster.approve(request, &APPROVING).await?;
         let (recipient, opened) = self
             .cluster
@@ -134,11 +134,12 @@ impl Orders<'_> {
         let unopened = &opened.opening.unopened;
         ensure!(unopened.is_empty(), "{} did not open", unopened.len());
         recipient.acknowledge(&opened).await?;
-        self.reaches(request, RequestState::Delivered).await?;
+        self.wait_for_state(request, RequestState::Delivered)
+            .await?;
         Ok(records.len() as u64)
     }
 
-    async fn reaches(&self, request: RequestId, state: RequestState) -> anyhow::Result<()> {
+    async fn wait_for_state(&self, request: RequestId, state: RequestState) -> anyhow::Result<()> {
         eventually(state.as_str(), PATIENCE, || async {
             let view = self.cluster.view(request).await?;
             Ok((view.state == state).then_some(()))

@@ -21,11 +21,11 @@ use bailiwick_vault::NOTE_KEY;
 use toml::Table;
 
 use crate::at_rest::{self, folder_bytes};
-use crate::filling::{fill, login, scattered};
+use crate::filling::{fill, login_record, scattered_id};
 use crate::inflow::Inflow;
-use crate::orders::prepare;
-use crate::slowed::{SLOWER, Slowed};
-use crate::{known, own_binary, step};
+use crate::orders::prepare_policy;
+use crate::slowed::{SLOWER, SlowdownGuard};
+use crate::{own_binary, run_timed_step, stored_record_count};
 
 /// The vault that is lost first.
 const LOST: &str = "vault-3";
@@ -62,8 +62,8 @@ struct Region {
 pub(crate) async fn measure(records: u64, also_slowly: bool) -> anyhow::Result<()> {
     check_room(records)?;
     let binary = own_binary()?;
-    let start = prepared_cluster(&binary, &[], prepare);
-    let cluster = step("start a cluster", SET_UP, start).await?;
+    let start = prepared_cluster(&binary, &[], prepare_policy);
+    let cluster = run_timed_step("start a cluster", SET_UP, start).await?;
     let edge = ActingEdge::of(&cluster, now()).await?;
     let erased = cluster.subject(ERASED)?;
     let subjects = records.div_ceil(SUBJECT_RECORDS);
@@ -71,14 +71,14 @@ pub(crate) async fn measure(records: u64, also_slowly: bool) -> anyhow::Result<(
     let filled = fill(edge, records, move |number| {
         let subject = match number % subjects {
             0 => erased,
-            other => SubjectPseudonym(scattered(!other)),
+            other => SubjectPseudonym(scattered_id(!other)),
         };
-        login(number, scattered(number), subject, seen_at)
+        login_record(number, scattered_id(number), subject, seen_at)
     });
-    step(&format!("store {records} records"), STORE_TIMEOUT, filled).await?;
+    run_timed_step(&format!("store {records} records"), STORE_TIMEOUT, filled).await?;
     at_rest::print_sizes(&cluster, records).await?;
     Box::pin(at_rest::compare(&cluster, &binary, records)).await?;
-    let erasure = at_rest::erase(&cluster, &binary, ERASED, scattered(0));
+    let erasure = at_rest::erase(&cluster, &binary, ERASED, scattered_id(0));
     let records = records - Box::pin(erasure).await?;
     let mut region = Region {
         inflow: Inflow::begin(&cluster)?,
@@ -87,10 +87,10 @@ pub(crate) async fn measure(records: u64, also_slowly: bool) -> anyhow::Result<(
         records,
     };
     region.cluster.stage.kill(LOST).map_err(failed)?;
-    let mut seventh = Box::pin(region.replace(LOST, 7, false)).await?;
+    let mut seventh = Box::pin(region.replace_vault(LOST, 7, false)).await?;
     if also_slowly {
         seventh.kill();
-        Box::pin(region.replace(&seventh.name, 8, true)).await?;
+        Box::pin(region.replace_vault(&seventh.name, 8, true)).await?;
     }
     Ok(())
 }
@@ -112,33 +112,40 @@ fn check_room(records: u64) -> anyhow::Result<()> {
 
 impl Region {
     /// Deletes the data of the stopped vault `lost`, and replaces it with a new vault.
-    async fn replace(&mut self, lost: &str, number: u64, is_slow: bool) -> anyhow::Result<Joiner> {
+    async fn replace_vault(
+        &mut self,
+        lost: &str,
+        number: u64,
+        is_slow: bool,
+    ) -> anyhow::Result<Joiner> {
         std::fs::remove_dir_all(self.cluster.root().join(lost).join("data"))?;
         let mut new = Joiner::new(&self.cluster, &self.binary, number, JURISDICTIONS[0].1)?;
-        self.trust(&new, lost).await.context("change the voters")?;
+        self.update_trust_files(&new, lost)
+            .await
+            .context("change the voters")?;
         new.start()?;
         let slowed = if is_slow {
-            Some(Slowed::begin(new.process()?))
+            Some(SlowdownGuard::begin(new.process()?))
         } else {
             None
         };
         let within = REPLACE_TIMEOUT * if is_slow { SLOWER } else { 1 };
         let manner = if is_slow { ", ten times as slow," } else { "" };
         let what = format!("{}{manner} takes the place of {lost}", new.name);
-        step(&what, within, self.takes_part(&new, lost, within)).await?;
+        run_timed_step(&what, within, self.takes_part(&new, lost, within)).await?;
         drop(slowed);
-        let flow = self.inflow.look().await?;
+        let flow = self.inflow.take_statistics().await?;
         println!(
             "  {} records came in by now, and none waited for longer than {:.2} s",
             flow.acknowledged,
             flow.longest_pause.as_secs_f64(),
         );
-        Box::pin(self.is_whole(&new)).await?;
+        Box::pin(self.check_replica_complete(&new)).await?;
         Ok(new)
     }
 
     /// Replaces the lost vault with the new one in every trust file, and restarts the approvers.
-    async fn trust(&mut self, new: &Joiner, lost: &str) -> anyhow::Result<()> {
+    async fn update_trust_files(&mut self, new: &Joiner, lost: &str) -> anyhow::Result<()> {
         create_private_folder(&new.data())?;
         let key = generate_signing_key(&new.data().join(NOTE_KEY))?.to_string();
         let voter = (new.name.as_str(), key.as_str());
@@ -192,17 +199,17 @@ impl Region {
 
     /// Checks that the new vault has every acknowledged record, and that all replicas are
     /// identical.
-    async fn is_whole(&mut self, new: &Joiner) -> anyhow::Result<()> {
-        let acknowledged = self.records + self.inflow.look().await?.acknowledged;
+    async fn check_replica_complete(&mut self, new: &Joiner) -> anyhow::Result<()> {
+        let acknowledged = self.records + self.inflow.take_statistics().await?.acknowledged;
         eventually("all records on the new vault", CATCH_UP_TIMEOUT, || async {
-            let known = known(new.health()).await?;
+            let known = stored_record_count(new.health()).await?;
             ensure!(known >= acknowledged, "{known} of {acknowledged} are there");
             Ok(Some(()))
         })
         .await?;
         at_rest::compare(&self.cluster, &self.binary, self.records).await?;
         // Reset the longest pause for the next replacement.
-        self.inflow.look().await.map(drop)
+        self.inflow.take_statistics().await.map(drop)
     }
 }
 

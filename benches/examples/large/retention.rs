@@ -14,10 +14,10 @@ use bailiwick_tests::prepared_cluster;
 use bailiwick_tests::sealing::ActingEdge;
 use bailiwick_types::SubjectPseudonym;
 
-use crate::filling::{fill, login, scattered};
+use crate::filling::{fill, login_record, scattered_id};
 use crate::inflow::Inflow;
-use crate::orders::prepare;
-use crate::{DAY, known, own_binary, step};
+use crate::orders::prepare_policy;
+use crate::{DAY, own_binary, run_timed_step, stored_record_count};
 
 /// The lowest expected rate of storing, in records a second.
 const STORED_PER_SECOND: u64 = 30_000;
@@ -31,19 +31,19 @@ const POLL_PERIOD: Duration = Duration::from_millis(100);
 
 pub(crate) async fn measure(records: u64) -> anyhow::Result<()> {
     let binary = own_binary()?;
-    let start = prepared_cluster(&binary, &[], prepare);
-    let cluster = step("start a cluster", PATIENCE, start).await?;
+    let start = prepared_cluster(&binary, &[], prepare_policy);
+    let cluster = run_timed_step("start a cluster", PATIENCE, start).await?;
     let ahead = Duration::from_secs(records / STORED_PER_SECOND + 60);
     let due = now().plus(ahead).minute().start();
     let seen_at = due.minus(30 * DAY);
     let subjects = records.div_ceil(SUBJECT_RECORDS);
     let record = move |number: u64| {
-        let subject = SubjectPseudonym(scattered(number % subjects));
-        login(number, scattered(number), subject, seen_at)
+        let subject = SubjectPseudonym(scattered_id(number % subjects));
+        login_record(number, scattered_id(number), subject, seen_at)
     };
     let edge = ActingEdge::of(&cluster, now()).await?;
     let what = format!("store {records} records");
-    step(&what, PATIENCE, fill(edge, records, record)).await?;
+    run_timed_step(&what, PATIENCE, fill(edge, records, record)).await?;
     ensure!(now() < due, "the records were due before all were stored");
     tokio::time::sleep(due.since(now())).await;
     let leader = cluster
@@ -57,16 +57,16 @@ pub(crate) async fn measure(records: u64) -> anyhow::Result<()> {
         loop {
             let start = (Instant::now(), Reading::take());
             tokio::time::sleep(POLL_PERIOD).await;
-            if look(&mut inflow, health).await?.0 < records {
+            if old_records_and_longest_pause(&mut inflow, health).await?.0 < records {
                 return Ok(start);
             }
         }
     };
-    let (begun, before) = step("wait for the first deletion", START_WITHIN, wait).await?;
+    let (begun, before) = run_timed_step("wait for the first deletion", START_WITHIN, wait).await?;
     let watch = async {
         let mut longest_pause = Duration::ZERO;
         loop {
-            let (left, pause) = look(&mut inflow, health).await?;
+            let (left, pause) = old_records_and_longest_pause(&mut inflow, health).await?;
             longest_pause = longest_pause.max(pause);
             if left == 0 {
                 return Ok(longest_pause);
@@ -74,7 +74,7 @@ pub(crate) async fn measure(records: u64) -> anyhow::Result<()> {
             tokio::time::sleep(POLL_PERIOD).await;
         }
     };
-    let longest_pause = step("delete them", PATIENCE, watch).await?;
+    let longest_pause = run_timed_step("delete them", PATIENCE, watch).await?;
     println!(
         "{:.0} records deleted a second; no new record waited longer than {:.2} s",
         records as f64 / begun.elapsed().as_secs_f64(),
@@ -87,8 +87,13 @@ pub(crate) async fn measure(records: u64) -> anyhow::Result<()> {
 /// Returns the number of old records in the vault that serves metrics on the port `health`, and the
 /// longest wait of a new record since the last call. New records that are stored but not yet
 /// acknowledged count as old ones, so the number is never too low.
-async fn look(inflow: &mut Inflow, health: u16) -> anyhow::Result<(u64, Duration)> {
-    let flow = inflow.look().await?;
-    let left = known(health).await?.saturating_sub(flow.acknowledged);
+async fn old_records_and_longest_pause(
+    inflow: &mut Inflow,
+    health: u16,
+) -> anyhow::Result<(u64, Duration)> {
+    let flow = inflow.take_statistics().await?;
+    let left = stored_record_count(health)
+        .await?
+        .saturating_sub(flow.acknowledged);
     Ok((left, flow.longest_pause))
 }

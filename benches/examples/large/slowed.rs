@@ -13,12 +13,12 @@ pub(crate) const SLOWER: u32 = 10;
 const TURN: Duration = Duration::from_millis(10);
 
 /// A guard that slows a process down. Dropping it restores the full speed.
-pub(crate) struct Slowed {
+pub(crate) struct SlowdownGuard {
     is_over: Arc<AtomicBool>,
     thread: Option<JoinHandle<()>>,
 }
 
-impl Slowed {
+impl SlowdownGuard {
     pub(crate) fn begin(process: u32) -> Self {
         let is_over = Arc::new(AtomicBool::new(false));
         let over = is_over.clone();
@@ -34,7 +34,7 @@ impl Slowed {
     }
 }
 
-impl Drop for Slowed {
+impl Drop for SlowdownGuard {
     fn drop(&mut self) {
         self.is_over.store(true, Ordering::Relaxed);
         if let Some(thread) = self.thread.take() {

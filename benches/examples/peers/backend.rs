@@ -111,14 +111,14 @@ impl Backend {
     }
 
     /// Sends the request, and reads the whole response in its place.
-    async fn exchange(&mut self) -> anyhow::Result<Head> {
+    async fn exchange(&mut self) -> anyhow::Result<ResponseHead> {
         self.stream.write_all(&self.message).await?;
         self.stream.flush().await?;
         self.message.clear();
         loop {
             let read = self.stream.read_buf(&mut self.message).await?;
             ensure!(read > 0, "the edge closed the connection");
-            if let Some(head) = Head::parse(&self.message)?
+            if let Some(head) = ResponseHead::parse(&self.message)?
                 && self.message.len() >= head.length + head.body_length
             {
                 return Ok(head);
@@ -128,13 +128,13 @@ impl Backend {
 }
 
 /// The status line and the headers of a response.
-struct Head {
+struct ResponseHead {
     status: u16,
     length: usize,
     body_length: usize,
 }
 
-impl Head {
+impl ResponseHead {
     /// Parses the start of a response. Returns `None` if the headers are not complete yet.
     fn parse(response: &[u8]) -> anyhow::Result<Option<Self>> {
         let Some(end) = response.windows(4).position(|four| four == b"\r\n\r\n") else {

@@ -9,7 +9,7 @@ use futures::future::{LocalBoxFuture, try_join_all};
 
 use crate::backend::Backend;
 use crate::machine::disk_bytes;
-use crate::system::{Footprint, Load, Sample, System, timed};
+use crate::system::{Footprint, Load, Sample, System, run_clients_timed};
 
 pub(crate) struct Bailiwick {
     cluster: BenchCluster,
@@ -48,7 +48,8 @@ impl System for Bailiwick {
             let (address, tls) = self.cluster.backend()?;
             let connecting = (0..load.clients).map(|_| Backend::connect(&address, &tls));
             let mut clients = try_join_all(connecting).await?;
-            let sample = timed(clients.iter_mut().map(|client| send(client, load))).await?;
+            let sample =
+                run_clients_timed(clients.iter_mut().map(|client| send(client, load))).await?;
             self.records += sample.stored;
             Ok(sample)
         })

@@ -27,7 +27,9 @@ use tokio_rustls::TlsConnector;
 
 use crate::credentials::{self, AUTHORITY, CERTIFICATE, KEY};
 use crate::machine::{disk_bytes, free_ports};
-use crate::system::{Footprint, Load, Sample, System, eventually, output_of, timed};
+use crate::system::{
+    Footprint, Load, Sample, System, retry_until_ok, run_clients_timed, run_for_output,
+};
 
 /// The size of a sealed record without its subject and id.
 const VALUE_BYTES: usize = 133;
@@ -42,7 +44,7 @@ pub(crate) struct Etcd {
 
 impl Etcd {
     pub(crate) async fn start(parent: &Path) -> anyhow::Result<Self> {
-        let version = output_of(command("--version"))
+        let version = run_for_output(command("--version"))
             .await
             .context("install the package etcd-server")?;
         let version = version.split_whitespace().nth(2).unwrap_or_default();
@@ -77,7 +79,7 @@ impl Etcd {
                 .context("cannot run etcd")?;
             etcd.members.push((client.clone(), member));
         }
-        eventually(async || etcd.leader().await)
+        retry_until_ok(async || etcd.leader_address().await)
             .await
             .with_context(|| {
                 let log = std::fs::read_to_string(etcd.folder.path().join("etcd-1.log"));
@@ -103,7 +105,7 @@ impl Etcd {
     }
 
     /// Returns the leader's address.
-    async fn leader(&self) -> anyhow::Result<String> {
+    async fn leader_address(&self) -> anyhow::Result<String> {
         let tls = self.connector("http/1.1")?;
         for (address, _) in &self.members {
             let request = Request::get("/metrics")
@@ -142,10 +144,11 @@ impl System for Etcd {
 
     fn store(&mut self, load: Load) -> LocalBoxFuture<'_, anyhow::Result<Sample>> {
         Box::pin(async move {
-            let leader = eventually(async || self.leader().await).await?;
+            let leader = retry_until_ok(async || self.leader_address().await).await?;
             let tls = self.connector("h2")?;
             let clients = try_join_all((0..load.clients).map(|_| connect(&leader, &tls))).await?;
-            let sample = timed(clients.into_iter().map(|one| send(one, &leader, load))).await?;
+            let sample =
+                run_clients_timed(clients.into_iter().map(|one| send(one, &leader, load))).await?;
             self.records += sample.stored;
             Ok(sample)
         })

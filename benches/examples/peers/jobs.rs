@@ -12,7 +12,7 @@ use bailiwick_benches::processor::{own_seconds, seconds_with_descendants};
 use bailiwick_cli::output::note;
 use clap::ValueEnum;
 
-use crate::machine::megabytes;
+use crate::machine::memory_megabytes;
 use crate::system::{Load, Sample, System};
 
 /// The size of the stores when batches of 1,000 are first measured.
@@ -56,17 +56,20 @@ pub(crate) struct Figures {
 }
 
 impl Figures {
-    pub(crate) fn stored(&self) -> u64 {
-        self.samples.iter().map(|sample| sample.stored).sum()
+    pub(crate) fn stored_records(&self) -> u64 {
+        self.samples
+            .iter()
+            .map(|sample| sample.stored_records)
+            .sum()
     }
 
     pub(crate) fn rates(&self) -> Vec<f64> {
-        let rate = |sample: &Sample| sample.stored as f64 / sample.took.as_secs_f64();
+        let rate = |sample: &Sample| sample.stored as f64 / sample.duration.as_secs_f64();
         self.samples.iter().map(rate).collect()
     }
 
     /// Returns the median of the rounds in records a second, or `None` if there were none.
-    pub(crate) fn rate(&self) -> Option<f64> {
+    pub(crate) fn median_rate(&self) -> Option<f64> {
         median(&self.rates())
     }
 }
@@ -129,7 +132,7 @@ impl Comparison {
         for system in &mut self.systems {
             while takes_part(system.as_ref(), job) && system.records() < size {
                 let load = Load::new(1000, 4, (size - system.records()).min(FILL_TURN));
-                turn(system.as_mut(), load, &self.folder, &mut Figures::default()).await?;
+                run_round(system.as_mut(), load, &self.folder, &mut Figures::default()).await?;
             }
         }
         Ok(())
@@ -151,7 +154,7 @@ impl Comparison {
             for at in (0..count).map(|place| (place + round) % count) {
                 let system = &mut self.systems[at];
                 if takes_part(system.as_ref(), job) {
-                    turn(system.as_mut(), load, &self.folder, &mut figures[at]).await?;
+                    run_round(system.as_mut(), load, &self.folder, &mut figures[at]).await?;
                 }
             }
         }
@@ -160,7 +163,7 @@ impl Comparison {
                 .processes()
                 .into_iter()
                 .filter(|(role, _)| role.starts_with("vault"))
-                .map(|(_, process)| megabytes(process, figure))
+                .map(|(_, process)| memory_megabytes(process, figure))
                 .fold(0.0, f64::max)
         };
         let vault_megabytes = ["VmRSS", "VmHWM"].map(largest);
@@ -180,23 +183,23 @@ fn takes_part(system: &dyn System, job: Job) -> bool {
 
 /// Runs one round of one system, and adds it to `figures`. It then waits for the system's
 /// background work and writes, so that they do not slow down the next system.
-async fn turn(
+async fn run_round(
     system: &mut dyn System,
     load: Load,
     folder: &Path,
     figures: &mut Figures,
 ) -> anyhow::Result<()> {
     let name = system.name();
-    let before = seconds(system);
+    let before = processor_seconds(system);
     let sample = system
         .store(load)
         .await
         .with_context(|| format!("{name} failed"))?;
     ensure!(sample.stored > 0, "{name} stored none of the records");
-    let mut after = seconds(system);
+    let mut after = processor_seconds(system);
     for _ in 0..SETTLE_STEPS {
         tokio::time::sleep(SETTLE_STEP).await;
-        let earlier = std::mem::replace(&mut after, seconds(system));
+        let earlier = std::mem::replace(&mut after, processor_seconds(system));
         let used = after.values().sum::<f64>() - earlier.values().sum::<f64>();
         if used <= IDLE_SHARE * SETTLE_STEP.as_secs_f64() {
             break;
@@ -212,13 +215,13 @@ async fn turn(
     note(&format!(
         "  {name}: {} records in {:.2} s",
         sample.stored,
-        sample.took.as_secs_f64()
+        sample.duration.as_secs_f64()
     ));
     Ok(())
 }
 
 /// Returns the processor seconds that a system and the clients have used so far, by role.
-fn seconds(system: &dyn System) -> BTreeMap<String, f64> {
+fn processor_seconds(system: &dyn System) -> BTreeMap<String, f64> {
     let mut roles = BTreeMap::from([("clients".to_owned(), own_seconds())]);
     for (role, process) in system.processes() {
         *roles.entry(role).or_default() += seconds_with_descendants(process);

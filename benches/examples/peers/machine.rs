@@ -8,8 +8,8 @@ use std::path::Path;
 use anyhow::ensure;
 
 /// Returns the processor's model and the number of cores.
-pub(crate) fn processor() -> String {
-    let field = |name| field("/proc/cpuinfo", name).unwrap_or_else(|| "unknown".to_owned());
+pub(crate) fn describe_processor() -> String {
+    let field = |name| read_field("/proc/cpuinfo", name).unwrap_or_else(|| "unknown".to_owned());
     let cores = std::thread::available_parallelism().map_or(1, usize::from);
     format!(
         "{} (family {}, model {}), {cores} cores",
@@ -20,7 +20,7 @@ pub(crate) fn processor() -> String {
 }
 
 /// Describes the disk and the file system that hold `folder`.
-pub(crate) fn disk(folder: &Path) -> String {
+pub(crate) fn describe_disk(folder: &Path) -> String {
     let mounts = fs::read_to_string("/proc/self/mounts").unwrap_or_default();
     let mount = mounts
         .lines()
@@ -52,8 +52,8 @@ pub(crate) fn disk_bytes(path: &Path) -> u64 {
 }
 
 /// Returns a memory figure of a process in megabytes, such as `VmRSS`.
-pub(crate) fn megabytes(process: u32, name: &str) -> f64 {
-    field(&format!("/proc/{process}/status"), name)
+pub(crate) fn memory_megabytes(process: u32, name: &str) -> f64 {
+    read_field(&format!("/proc/{process}/status"), name)
         .and_then(|value| value.strip_suffix(" kB")?.parse::<f64>().ok())
         .map_or(0.0, |kibibytes| kibibytes * 1024.0 / 1e6)
 }
@@ -69,7 +69,7 @@ pub(crate) fn free_ports<const COUNT: usize>() -> anyhow::Result<[u16; COUNT]> {
 }
 
 /// Returns the value of the first line `name: value` in a file.
-fn field(path: &str, name: &str) -> Option<String> {
+fn read_field(path: &str, name: &str) -> Option<String> {
     fs::read_to_string(path)
         .ok()?
         .lines()

@@ -16,7 +16,7 @@ use tempfile::TempDir;
 
 use crate::credentials::{self, AUTHORITY, CERTIFICATE, KEY, USER};
 use crate::machine::free_ports;
-use crate::system::{Footprint, Load, Sample, System, eventually, output_of};
+use crate::system::{Footprint, Load, Sample, System, retry_until_ok, run_for_output};
 
 /// The folder in which Debian and Ubuntu install each version.
 const VERSIONS: &str = "/usr/lib/postgresql";
@@ -49,15 +49,15 @@ impl Postgres {
         };
         postgres.create_primary().await?;
         postgres.serve("primary", port)?;
-        postgres.version = eventually(async || postgres.query("SHOW server_version").await)
+        postgres.version = retry_until_ok(async || postgres.query("SHOW server_version").await)
             .await
-            .with_context(|| postgres.log("primary"))?;
+            .with_context(|| postgres.read_log("primary"))?;
         let copy = "--pgdata=standby --write-recovery-conf --checkpoint=fast --no-sync";
-        output_of(postgres.command("pg_basebackup", copy)).await?;
+        run_for_output(postgres.command("pg_basebackup", copy)).await?;
         postgres.serve("standby", standby_port)?;
-        eventually(async || postgres.check_standby().await)
+        retry_until_ok(async || postgres.check_standby().await)
             .await
-            .with_context(|| postgres.log("standby"))?;
+            .with_context(|| postgres.read_log("standby"))?;
         postgres.query(include_str!("schema.sql")).await?;
         Ok(postgres)
     }
@@ -73,7 +73,7 @@ impl Postgres {
             chown(folder, Some(user), Some(group))?;
         }
         let create = format!("--pgdata=primary --username={USER} --locale=C --auth=reject");
-        output_of(self.command("initdb", &create)).await?;
+        run_for_output(self.command("initdb", &create)).await?;
         let access = ["all", "replication"]
             .map(|database| format!("hostssl {database} {USER} 127.0.0.1/32 cert\n"));
         fs::write(folder.join("primary/pg_hba.conf"), access.concat())?;
@@ -122,7 +122,7 @@ impl Postgres {
         self.folder.path().join(format!("{role}.log"))
     }
 
-    fn log(&self, role: &str) -> String {
+    fn read_log(&self, role: &str) -> String {
         let log = fs::read_to_string(self.log_path(role)).unwrap_or_default();
         format!("the log of the {role}:\n{log}")
     }
@@ -130,10 +130,10 @@ impl Postgres {
     async fn query(&self, sql: &str) -> anyhow::Result<String> {
         let mut psql = self.command("psql", "--no-psqlrc --no-align --tuples-only --quiet");
         psql.arg(format!("--command={sql}"));
-        output_of(psql).await
+        run_for_output(psql).await
     }
 
-    async fn number(&self, sql: &str) -> anyhow::Result<u64> {
+    async fn query_number(&self, sql: &str) -> anyhow::Result<u64> {
         let answer = self.query(sql).await?;
         answer
             .parse()
@@ -143,25 +143,25 @@ impl Postgres {
     async fn check_standby(&self) -> anyhow::Result<()> {
         let sql = "SELECT count(*) FROM pg_stat_replication JOIN pg_stat_ssl USING (pid) \
                    WHERE sync_state = 'sync' AND ssl";
-        let standbys = self.number(sql).await?;
+        let standbys = self.query_number(sql).await?;
         ensure!(standbys == 1, "there is no synchronous standby with TLS");
         Ok(())
     }
 
     /// Returns the number of rows that were inserted into a table. A session reports its rows when
     /// it ends, so this first waits for those of `pgbench`.
-    async fn inserted(&self, table: &str) -> anyhow::Result<u64> {
+    async fn inserted_rows(&self, table: &str) -> anyhow::Result<u64> {
         let sessions = "SELECT count(*) FROM pg_stat_activity WHERE application_name = 'pgbench'";
-        eventually(async || {
+        retry_until_ok(async || {
             ensure!(
-                self.number(sessions).await? == 0,
+                self.query_number(sessions).await? == 0,
                 "pgbench is still connected"
             );
             Ok(())
         })
         .await?;
         let rows = format!("SELECT n_tup_ins FROM pg_stat_user_tables WHERE relname = '{table}'");
-        self.number(&rows).await
+        self.query_number(&rows).await
     }
 }
 
@@ -193,24 +193,24 @@ impl System for Postgres {
                 1 => ("plain_records", "single.sql"),
                 _ => ("records", "batch.sql"),
             };
-            let before = self.inserted(table).await?;
+            let before = self.inserted_rows(table).await?;
             let arguments = format!(
                 "--no-vacuum --protocol=prepared --client={clients} --transactions={calls} \
                  --define=batch={batch} --file={script}"
             );
-            let report = output_of(self.command("pgbench", &arguments)).await?;
+            let report = run_for_output(self.command("pgbench", &arguments)).await?;
             let calls_per_second: f64 = report
                 .lines()
                 .filter_map(|line| line.strip_prefix("tps = ")?.split(' ').next()?.parse().ok())
                 .next_back()
                 .with_context(|| format!("pgbench reported no rate:\n{report}"))?;
-            let stored = self.inserted(table).await? - before;
+            let stored = self.inserted_rows(table).await? - before;
             if batch > 1 {
                 self.records += stored;
             }
             Ok(Sample {
                 stored,
-                took: Duration::from_secs_f64((clients * calls) as f64 / calls_per_second),
+                duration: Duration::from_secs_f64((clients * calls) as f64 / calls_per_second),
             })
         })
     }
@@ -219,9 +219,11 @@ impl System for Postgres {
         Box::pin(async move {
             Ok(Footprint {
                 data_bytes: self
-                    .number("SELECT pg_total_relation_size('records')")
+                    .query_number("SELECT pg_total_relation_size('records')")
                     .await?,
-                log_bytes: self.number("SELECT sum(size) FROM pg_ls_waldir()").await?,
+                log_bytes: self
+                    .query_number("SELECT sum(size) FROM pg_ls_waldir()")
+                    .await?,
             })
         })
     }

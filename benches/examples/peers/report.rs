@@ -11,8 +11,8 @@ pub(crate) async fn print(comparison: &Comparison, folder: &Path) -> anyhow::Res
     let rows = &comparison.rows;
     println!(
         "Processor: {}. Disk: {}.",
-        machine::processor(),
-        machine::disk(folder)
+        machine::describe_processor(),
+        machine::describe_disk(folder)
     );
     if cfg!(debug_assertions) {
         println!("This build is not optimised, so its figures mean nothing. Add --release.");
@@ -30,10 +30,10 @@ pub(crate) async fn print(comparison: &Comparison, folder: &Path) -> anyhow::Res
         let records = system.records();
         if records > 0 {
             let footprint = system.footprint().await?;
-            let each = |bytes: u64| grouped(bytes as f64 / records as f64);
+            let each = |bytes: u64| with_thousands_separators(bytes as f64 / records as f64);
             print_line(&[
                 system.name(),
-                grouped(records as f64),
+                with_thousands_separators(records as f64),
                 each(footprint.data_bytes),
                 each(footprint.data_bytes + footprint.log_bytes),
             ]);
@@ -52,10 +52,10 @@ fn print_rates(names: &[String], rows: &[Row]) {
     head.extend(names[1..].iter().flat_map(|peer| [peer.as_str(), "Ratio"]));
     print_head(&head);
     for row in rows {
-        let ours = row.figures[0].rate().unwrap_or_default();
-        let mut cells = vec![row.title.clone(), grouped(ours)];
-        for theirs in row.figures[1..].iter().map(Figures::rate) {
-            cells.push(theirs.map(grouped).unwrap_or_default());
+        let ours = row.figures[0].median_rate().unwrap_or_default();
+        let mut cells = vec![row.title.clone(), with_thousands_separators(ours)];
+        for theirs in row.figures[1..].iter().map(Figures::median_rate) {
+            cells.push(theirs.map(with_thousands_separators).unwrap_or_default());
             cells.push(
                 theirs
                     .map(|rate| format!("{:.2}", ours / rate))
@@ -69,11 +69,11 @@ fn print_rates(names: &[String], rows: &[Row]) {
 /// Compares Bailiwick's rate in each large store with its rate in the small one.
 fn print_growth(rows: &[Row]) {
     let small = rows.iter().find(|row| row.job == Job::Batches1000);
-    let Some(small) = small.and_then(|row| row.figures[0].rate()) else {
+    let Some(small) = small.and_then(|row| row.figures[0].median_rate()) else {
         return;
     };
     for row in rows.iter().filter(|row| row.job == Job::Growth) {
-        let share = row.figures[0].rate().unwrap_or_default() / small;
+        let share = row.figures[0].median_rate().unwrap_or_default() / small;
         println!(
             "\n{}: {share:.2} of Bailiwick's rate at 100,000.",
             row.title
@@ -92,7 +92,7 @@ fn print_processor_time(names: &[String], rows: &[Row]) {
     ]);
     for row in rows {
         for (name, figures) in names.iter().zip(&row.figures) {
-            let stored = figures.stored();
+            let stored = figures.stored_records();
             if stored == 0 {
                 continue;
             }
@@ -109,7 +109,11 @@ fn print_processor_time(names: &[String], rows: &[Row]) {
                 name.clone(),
                 micros(figures.seconds.values().sum()),
                 parts.join(", "),
-                format!("{} to {}", grouped(slowest), grouped(fastest)),
+                format!(
+                    "{} to {}",
+                    with_thousands_separators(slowest),
+                    with_thousands_separators(fastest)
+                ),
                 figures.sent.saturating_sub(stored).to_string(),
             ]);
         }
@@ -129,7 +133,7 @@ fn print_line(cells: &[String]) {
 }
 
 /// Rounds a number, and separates its thousands with commas.
-fn grouped(number: f64) -> String {
+fn with_thousands_separators(number: f64) -> String {
     let mut text = format!("{number:.0}");
     for at in (1..text.len().saturating_sub(2)).rev().step_by(3) {
         text.insert(at, ',');

@@ -39,7 +39,7 @@ pub(crate) struct Sample {
     /// The number of records that the system reported as newly stored.
     pub(crate) stored: u64,
     /// The time of the round, without connecting.
-    pub(crate) took: Duration,
+    pub(crate) duration: Duration,
 }
 
 /// The disk space that one node of a system uses.
@@ -73,7 +73,7 @@ pub(crate) trait System {
 }
 
 /// Runs all clients at once. Each returns the number of records that it has stored.
-pub(crate) async fn timed(
+pub(crate) async fn run_clients_timed(
     clients: impl Iterator<Item = impl Future<Output = anyhow::Result<u64>>>,
 ) -> anyhow::Result<Sample> {
     let begun = Instant::now();
@@ -82,12 +82,12 @@ pub(crate) async fn timed(
     let stored: Vec<u64> = futures::TryStreamExt::try_collect(clients).await?;
     Ok(Sample {
         stored: stored.iter().sum(),
-        took: begun.elapsed(),
+        duration: begun.elapsed(),
     })
 }
 
 /// Repeats `attempt` until it succeeds, and returns its last error after a minute.
-pub(crate) async fn eventually<T>(
+pub(crate) async fn retry_until_ok<T>(
     attempt: impl AsyncFn() -> anyhow::Result<T>,
 ) -> anyhow::Result<T> {
     let attempts = async {
@@ -106,7 +106,7 @@ pub(crate) async fn eventually<T>(
 }
 
 /// Runs a program to its end, and returns its output.
-pub(crate) async fn output_of(command: std::process::Command) -> anyhow::Result<String> {
+pub(crate) async fn run_for_output(command: std::process::Command) -> anyhow::Result<String> {
     let program = command.get_program().to_string_lossy().into_owned();
     let output = tokio::process::Command::from(command)
         .kill_on_drop(true)

@@ -24,10 +24,10 @@ use bailiwick_types::limits::REQUEST_LIFETIME;
 use bailiwick_types::{Digest, HoldId, KeyId, Role, SessionId, ShardId, Slot, Timestamp};
 use tempfile::TempDir;
 
-use super::follow::log_store_tests::{ORIGIN, leaves, step};
+use super::follow::log_store_tests::{ORIGIN, fold_and_store_step, leaves};
 use super::keys::keystore::Keystore;
-use super::keys::keystore_tests::{certificate, france, held, opens_documents};
-use super::succession::parts::tests::supplied;
+use super::keys::keystore_tests::{certificate, france, held_periods, opens_documents};
+use super::succession::parts::tests::sample_supplied_part;
 use crate::wrapping::MasterSource;
 
 /// The environment variable that passes the folder to the child process.
@@ -53,7 +53,7 @@ const MOST_STEPS: u32 = 200;
 const SIGKILL: i32 = 9;
 
 /// A scenario: one piece of disk work to interrupt at every step.
-struct Story {
+struct Scenario {
     /// The name of the test, which the child process runs too.
     test: &'static str,
     /// Whether the keys are stored wrapped. The scenario runs once for each value.
@@ -68,8 +68,8 @@ struct Story {
     parts: usize,
 }
 
-impl Story {
-    fn tell(&self) {
+impl Scenario {
+    fn run_scenario(&self) {
         if let Some(folder) = std::env::var_os(FOLDER) {
             for _ in 0..MARKS {
                 std::fs::write("/dev/null", [0]).expect("a mark");
@@ -78,14 +78,14 @@ impl Story {
             return;
         }
         for is_wrapped in self.wrapped {
-            let undisturbed = self.prepared(*is_wrapped);
+            let undisturbed = self.prepare_folder(*is_wrapped);
             (self.work)(&open(undisturbed.path()));
             assert_eq!((self.progress)(&open(undisturbed.path())), self.parts);
-            let left = lengths(undisturbed.path());
+            let left = file_lengths(undisturbed.path());
             let mut seen = BTreeSet::new();
             for call in CALLS {
                 let mut steps = 1..MOST_STEPS;
-                let interrupted = |step| self.interrupted(*is_wrapped, (call, step), &left);
+                let interrupted = |step| self.kill_and_repeat(*is_wrapped, (call, step), &left);
                 seen.extend(steps.by_ref().map_while(interrupted));
                 assert!(!steps.is_empty(), "the work never finishes: {call:?}");
             }
@@ -96,10 +96,10 @@ impl Story {
 
     /// Creates and prepares a folder on an in-memory file system. The writes of a killed process
     /// survive without a real disk.
-    fn prepared(&self, is_wrapped: bool) -> TempDir {
+    fn prepare_folder(&self, is_wrapped: bool) -> TempDir {
         let folder = tempfile::tempdir_in("/dev/shm").expect("a folder");
         if is_wrapped {
-            files::write_secret(&master(folder.path()), &[2; 32]).expect("written");
+            files::write_secret(&master_key_path(folder.path()), &[2; 32]).expect("written");
         }
         (self.prepare)(&open(folder.path()));
         folder
@@ -107,13 +107,13 @@ impl Story {
 
     /// Kills the work at one step, restarts, and repeats the work. Returns the progress that the
     /// restart found, or `None` if the work finished before that step.
-    fn interrupted(
+    fn kill_and_repeat(
         &self,
         is_wrapped: bool,
         at: ((&str, u32), u32),
         left: &BTreeMap<PathBuf, u64>,
     ) -> Option<usize> {
-        let folder = self.prepared(is_wrapped);
+        let folder = self.prepare_folder(is_wrapped);
         let killed = is_killed(self.test, folder.path(), at);
         let found = (self.progress)(&open(folder.path()));
         if killed {
@@ -121,19 +121,19 @@ impl Story {
         }
         let again = (self.progress)(&open(folder.path()));
         assert_eq!(again, self.parts, "{at:?}, wrapped: {is_wrapped}");
-        let files = lengths(folder.path());
+        let files = file_lengths(folder.path());
         assert_eq!(files, *left, "{at:?}, wrapped: {is_wrapped}");
         killed.then_some(found)
     }
 }
 
-fn master(folder: &Path) -> PathBuf {
+fn master_key_path(folder: &Path) -> PathBuf {
     folder.join("master.key")
 }
 
 /// Opens the key store, as an approver does when it starts.
 fn open(folder: &Path) -> Keystore {
-    let master = master(folder);
+    let master = master_key_path(folder);
     let source = master.exists().then_some(MasterSource::KeyFile(master));
     Keystore::open(&folder.join("data"), source.as_ref()).expect("opens")
 }
@@ -160,7 +160,7 @@ fn is_killed(test: &str, folder: &Path, ((call, marks), step): ((&str, u32), u32
 }
 
 /// Returns the length of every file under a folder.
-fn lengths(folder: &Path) -> BTreeMap<PathBuf, u64> {
+fn file_lengths(folder: &Path) -> BTreeMap<PathBuf, u64> {
     let mut found = BTreeMap::new();
     let mut folders = vec![folder.to_owned()];
     while let Some(next) = folders.pop() {
@@ -187,29 +187,34 @@ const HOLD: HoldId = HoldId([1; 32]);
 const PAGES: [[u32; 2]; 2] = [[1, 2], [3, 4]];
 
 /// Appends the pages of re-supplied parts that are still missing, as a successor does.
-fn resupply(store: &Keystore, period: KeyId) {
+fn append_missing_pages(store: &Keystore, period: KeyId) {
     let place = (ShardId::home(france()), period);
     let mut file = store.open_parts(place.0, period).expect("opens");
     for page in PAGES {
         if file.last() < page[0] {
             store
-                .append_parts(place, &mut file, &page.map(supplied))
+                .append_parts(place, &mut file, &page.map(sample_supplied_part))
                 .expect("kept");
         }
     }
 }
 
 /// Returns the number of stored pages of re-supplied parts, and asserts that none is incomplete.
-fn pages(store: &Keystore, period: KeyId) -> usize {
+fn stored_page_count(store: &Keystore, period: KeyId) -> usize {
     let shard = ShardId::home(france());
     let all = PAGES.as_flattened();
-    let sessions: Vec<SessionId> = all.iter().map(|number| supplied(*number).sid).collect();
-    let found = store.supplied(shard, period, &sessions).expect("read");
+    let sessions: Vec<SessionId> = all
+        .iter()
+        .map(|number| sample_supplied_part(*number).sid)
+        .collect();
+    let found = store
+        .find_supplied_parts(shard, period, &sessions)
+        .expect("read");
     let last = store.open_parts(shard, period).expect("opens").last();
     let whole: BTreeMap<_, _> = all
         .iter()
         .filter(|number| **number <= last)
-        .map(|number| supplied(*number))
+        .map(|number| sample_supplied_part(*number))
         .map(|part| (part.sid, part.part))
         .collect();
     assert_eq!(found, whole);
@@ -224,26 +229,28 @@ fn a_key_is_there_or_destroyed() {
     fn period() -> KeyId {
         kid(&certificate().body.id(), 0)
     }
-    let story = Story {
+    let story = Scenario {
         test: "a_key_is_there_or_destroyed",
         wrapped: &[false, true],
         prepare: |store| {
             let keys = DraftKeys::from_bytes(&[SEED; 3].concat()).expect("three keys");
             store.keep_certificate(&certificate(), &keys).expect("kept");
-            resupply(store, period());
+            append_missing_pages(store, period());
         },
         work: |store| {
-            store.destroy(france(), period()).expect("destroyed");
+            store
+                .destroy_period_key(france(), period())
+                .expect("destroyed");
             let mut parts = std::fs::read_dir(store.data.join("FR/parts")).expect("a folder");
             assert!(parts.next().is_none(), "parts go with their key");
         },
         progress: |store| {
-            let gone = match held(store).expect("loads").as_slice() {
+            let gone = match held_periods(store).expect("loads").as_slice() {
                 [0, 1] => false,
                 [1] => true,
                 other => panic!("keys of periods {other:?}"),
             };
-            let files = lengths(&store.data);
+            let files = file_lengths(&store.data);
             let mut ends = files.keys().filter_map(|path| path.extension());
             assert!(!ends.any(|end| end == "gone"), "a wrapping key is left");
             if store.wrapping.is_none() {
@@ -256,14 +263,14 @@ fn a_key_is_there_or_destroyed() {
         },
         parts: 1,
     };
-    story.tell();
+    story.run_scenario();
 }
 
 /// The key that decrypts orders is destroyed once none of those orders can lead to a release. After
 /// a crash it is either intact or gone, and the periods' keys are unchanged.
 #[test]
 fn a_key_to_orders_is_there_or_destroyed() {
-    let story = Story {
+    let story = Scenario {
         test: "a_key_to_orders_is_there_or_destroyed",
         wrapped: &[false, true],
         prepare: |store| {
@@ -287,12 +294,12 @@ fn a_key_to_orders_is_there_or_destroyed() {
             assert_eq!(gone, [certificate().body.id()]);
         },
         progress: |store| {
-            assert_eq!(held(store).expect("loads"), [0, 1]);
+            assert_eq!(held_periods(store).expect("loads"), [0, 1]);
             usize::from(!opens_documents(store, &SEED))
         },
         parts: 1,
     };
-    story.tell();
+    story.run_scenario();
 }
 
 /// The one-day delay survives restarts of the approver. An approver that restarts constantly still
@@ -342,7 +349,7 @@ fn capsules(period: KeyId, key: &HoldKey) -> Vec<Capsule> {
     (0..3).map(capsule).collect()
 }
 
-fn keep(store: &Keystore, period: KeyId) {
+fn store_capsules(store: &Keystore, period: KeyId) {
     let key = store.new_hold_key(france(), HOLD).expect("a key");
     store
         .keep_capsules(france(), (HOLD, period), &capsules(period, &key))
@@ -350,8 +357,8 @@ fn keep(store: &Keystore, period: KeyId) {
 }
 
 /// Destroys any capsules of a key period that a restarted approver finds.
-fn end(store: &Keystore, period: KeyId) {
-    for place in store.held(france()).expect("listed") {
+fn destroy_capsules(store: &Keystore, period: KeyId) {
+    for place in store.list_stored_capsules(france()).expect("listed") {
         if place == (HOLD, period) {
             store.destroy_capsules(france(), place).expect("destroyed");
         }
@@ -361,10 +368,10 @@ fn end(store: &Keystore, period: KeyId) {
 /// Returns whether a release could use a period's capsules. Asserts that they are complete, and
 /// stored with the key that they were made with.
 fn is_kept(store: &Keystore, period: KeyId) -> bool {
-    held(store).expect("loads");
+    held_periods(store).expect("loads");
     let key = store.hold_key(france(), HOLD).expect("a whole key or none");
     let kept = store
-        .capsules(france(), (HOLD, period))
+        .read_capsules(france(), (HOLD, period))
         .expect("whole capsules or none");
     let (Some(key), Some(kept)) = (key, kept) else {
         return false;
@@ -375,49 +382,49 @@ fn is_kept(store: &Keystore, period: KeyId) -> bool {
 
 #[test]
 fn capsules_are_kept_or_absent() {
-    let story = Story {
+    let story = Scenario {
         test: "capsules_are_kept_or_absent",
         wrapped: &[false, true],
         prepare: |_| {},
-        work: |store| keep(store, PERIOD),
+        work: |store| store_capsules(store, PERIOD),
         progress: |store| usize::from(is_kept(store, PERIOD)),
         parts: 1,
     };
-    story.tell();
+    story.run_scenario();
 }
 
 /// The hold's key is destroyed together with its last capsules.
 #[test]
 fn a_hold_stands_or_is_destroyed() {
-    let story = Story {
+    let story = Scenario {
         test: "a_hold_stands_or_is_destroyed",
         wrapped: &[false, true],
-        prepare: |store| keep(store, PERIOD),
-        work: |store| end(store, PERIOD),
+        prepare: |store| store_capsules(store, PERIOD),
+        work: |store| destroy_capsules(store, PERIOD),
         progress: |store| usize::from(!is_kept(store, PERIOD)),
         parts: 1,
     };
-    story.tell();
+    story.run_scenario();
 }
 
 /// The hold's key must remain for its other period. Wrapping makes no difference here.
 #[test]
 fn capsules_of_one_period_are_there_or_destroyed() {
-    let story = Story {
+    let story = Scenario {
         test: "capsules_of_one_period_are_there_or_destroyed",
         wrapped: &[false],
         prepare: |store| {
-            keep(store, PERIOD);
-            keep(store, OTHER_PERIOD);
+            store_capsules(store, PERIOD);
+            store_capsules(store, OTHER_PERIOD);
         },
-        work: |store| end(store, PERIOD),
+        work: |store| destroy_capsules(store, PERIOD),
         progress: |store| {
             assert!(is_kept(store, OTHER_PERIOD));
             usize::from(!is_kept(store, PERIOD))
         },
         parts: 1,
     };
-    story.tell();
+    story.run_scenario();
 }
 
 /// A hold may end while its capsules are being written. The unfinished file is found, and destroyed
@@ -426,33 +433,33 @@ fn capsules_of_one_period_are_there_or_destroyed() {
 fn capsules_that_were_never_in_place_are_destroyed() {
     let folder = tempfile::tempdir().expect("a folder");
     let store = open(folder.path());
-    keep(&store, PERIOD);
+    store_capsules(&store, PERIOD);
     let name = format!("FR/holds/{}.{}", Digest(HOLD.0), Digest(PERIOD.0));
     let path = store.data.join(name);
     std::fs::rename(&path, path.with_added_extension("new")).expect("not in place");
     assert!(!is_kept(&store, PERIOD));
-    end(&store, PERIOD);
-    assert_eq!(lengths(folder.path()), BTreeMap::new());
+    destroy_capsules(&store, PERIOD);
+    assert_eq!(file_lengths(folder.path()), BTreeMap::new());
 }
 
 #[test]
 fn parts_are_there_by_whole_pages() {
-    let story = Story {
+    let story = Scenario {
         test: "parts_are_there_by_whole_pages",
         wrapped: &[false],
         prepare: |_| {},
-        work: |store| resupply(store, PERIOD),
-        progress: |store| pages(store, PERIOD),
+        work: |store| append_missing_pages(store, PERIOD),
+        progress: |store| stored_page_count(store, PERIOD),
         parts: 2,
     };
-    story.tell();
+    story.run_scenario();
 }
 
 /// Re-supplied parts are also stored in whole pages after a power cut has torn the first page.
 /// Cutting off the torn end is a separate step.
 #[test]
 fn parts_go_on_behind_a_torn_end() {
-    let story = Story {
+    let story = Scenario {
         test: "parts_go_on_behind_a_torn_end",
         wrapped: &[false],
         prepare: |store| {
@@ -461,19 +468,19 @@ fn parts_go_on_behind_a_torn_end() {
             let torn = folder.join(format!("{PERIOD}-0"));
             std::fs::write(torn, [0, 0, 4]).expect("written");
         },
-        work: |store| resupply(store, PERIOD),
-        progress: |store| pages(store, PERIOD),
+        work: |store| append_missing_pages(store, PERIOD),
+        progress: |store| stored_page_count(store, PERIOD),
         parts: 2,
     };
-    story.tell();
+    story.run_scenario();
 }
 
 /// The log sizes at which the steps of the followed log end.
 const ENDS: [usize; 3] = [2, 4, 6];
 
-fn followed(store: &Keystore) -> LogFollower {
+fn load_follower(store: &Keystore) -> LogFollower {
     store
-        .follower(france(), ORIGIN)
+        .load_follower(france(), ORIGIN)
         .expect("a whole state, and whole steps")
 }
 
@@ -481,26 +488,26 @@ fn followed(store: &Keystore) -> LogFollower {
 /// write replace the whole state.
 #[test]
 fn a_followed_log_is_at_the_end_of_a_step() {
-    let story = Story {
+    let story = Scenario {
         test: "a_followed_log_is_at_the_end_of_a_step",
         wrapped: &[false],
         prepare: |_| {},
         work: |store| {
             let log = leaves(6, "");
-            let mut follower = followed(store);
+            let mut follower = load_follower(store);
             for end in ENDS {
                 if follower.size() < end as u64 {
-                    follower = step(store, &follower, &log, end);
+                    follower = fold_and_store_step(store, &follower, &log, end);
                 }
             }
-            store.persist(france(), &follower).expect("persisted");
+            store.save_follower(france(), &follower).expect("persisted");
         },
         progress: |store| {
-            let size = followed(store).size() as usize;
+            let size = load_follower(store).size() as usize;
             assert!(size == 0 || ENDS.contains(&size), "{size} leaves");
             ENDS.iter().filter(|end| **end <= size).count()
         },
         parts: 3,
     };
-    story.tell();
+    story.run_scenario();
 }

@@ -120,7 +120,7 @@ struct Approver {
     followed: FollowedLogs,
     /// The reason why the console's socket could not be served, if it failed.
     console_fault: Arc<OnceLock<String>>,
-    reasons: Arc<report::Reasons>,
+    reasons: Arc<report::WaitReasons>,
 }
 
 type FollowedLogs = BTreeMap<Jurisdiction, Arc<ArcSwapOption<LogFollower>>>;
@@ -157,7 +157,7 @@ pub fn run(
         let _lock = DataLock::take(&config.data).context("cannot lock the data folder")?;
         let keystore = Keystore::open(&config.data, config.wrapping.as_ref())
             .context("cannot open the key store")?;
-        let source = own_trust::source(&config);
+        let source = own_trust::trust_source(&config);
         let trust_file =
             own_trust::read(&config, &source, &keystore).context("cannot use the trust file")?;
         if rest_in_clear(&config) {
@@ -174,7 +174,7 @@ pub fn run(
                 &mut registry,
                 &config.jurisdictions,
             )),
-            followed: followed_logs(&config),
+            followed: empty_followed_logs(&config),
             console_fault: Arc::default(),
             reasons: Arc::default(),
             keys: Arc::new(Mutex::new(keys)),
@@ -217,7 +217,7 @@ fn pseudonym_keys(config: &ApproverConfig) -> anyhow::Result<BTreeMap<Jurisdicti
 }
 
 /// Returns an empty place for each jurisdiction's log, or none if there is no console.
-fn followed_logs(config: &ApproverConfig) -> FollowedLogs {
+fn empty_followed_logs(config: &ApproverConfig) -> FollowedLogs {
     config
         .jurisdictions
         .iter()
@@ -235,24 +235,24 @@ fn rest_in_clear(config: &ApproverConfig) -> bool {
 
 impl Approver {
     /// Creates the follower of one jurisdiction, from this approver's trust file and policy files.
-    async fn follower(
+    async fn new_follower(
         self: &Arc<Self>,
         jurisdiction: Jurisdiction,
     ) -> anyhow::Result<JurisdictionFollower> {
-        let trust = self.trust(jurisdiction)?.clone();
-        let seat = self.seat(&*self.keys.lock().await, &trust)?;
+        let trust = self.jurisdiction_trust(jurisdiction)?.clone();
+        let seat = self.checked_seat(&*self.keys.lock().await, &trust)?;
         let policies = policy_copies(&self.config, &trust)?;
         let resting = self
             .resting_keys(jurisdiction)
             .await
             .context("cannot load the period keys")?;
         let follower = JurisdictionFollower::new(self.clone(), seat, trust, policies, resting)?;
-        self.show_followed(jurisdiction, follower.log.follower());
+        self.publish_followed_log(jurisdiction, follower.log.follower());
         Ok(follower)
     }
 
     /// Returns this approver's slot in a trust file, which must be the configured one.
-    fn seat(&self, keys: &MemberKeys, trust: &JurisdictionTrust) -> anyhow::Result<Seat> {
+    fn checked_seat(&self, keys: &MemberKeys, trust: &JurisdictionTrust) -> anyhow::Result<Seat> {
         let seat = keys
             .seat(trust)
             .context("cannot find this approver's slot")?;
@@ -271,7 +271,7 @@ impl Approver {
     }
 
     /// Returns the trust file's section for a jurisdiction.
-    fn trust(&self, of: Jurisdiction) -> anyhow::Result<&JurisdictionTrust> {
+    fn jurisdiction_trust(&self, of: Jurisdiction) -> anyhow::Result<&JurisdictionTrust> {
         self.trust_file
             .jurisdiction(of)
             .with_context(|| format!("the trust file has no jurisdiction {of}"))
@@ -279,7 +279,7 @@ impl Approver {
 
     /// Publishes a copy of a followed log for the console's pages, so that they need not read the
     /// disk. The copy is cheap.
-    fn show_followed(&self, of: Jurisdiction, log: &LogFollower) {
+    fn publish_followed_log(&self, of: Jurisdiction, log: &LogFollower) {
         if let Some(shown) = self.followed.get(&of) {
             shown.store(Some(Arc::new(log.clone())));
         }
@@ -334,7 +334,7 @@ impl Health for Approver {
     }
 
     fn missing(&self) -> Vec<String> {
-        self.metrics.missing(&self.config.jurisdictions)
+        self.metrics.readiness_problems(&self.config.jurisdictions)
     }
 
     fn degraded(&self) -> Vec<String> {
@@ -342,7 +342,7 @@ impl Health for Approver {
             .config
             .jurisdictions
             .iter()
-            .filter(|code| self.trust(**code).is_ok_and(|trust| trust.budget().orders.allows_none()))
+            .filter(|code| self.jurisdiction_trust(**code).is_ok_and(|trust| trust.budget().orders.allows_none()))
             .map(|code| format!("{code}: its trust file has no budget of orders, so it answers none: set `budget.orders`"));
         self.source
             .fault()

@@ -169,17 +169,22 @@ impl ApproverMetrics {
 
     /// Adds the series of a jurisdiction that the approver begins to serve.
     pub(super) fn add(&self, jurisdiction: Jurisdiction) {
-        self.attending.set(jurisdiction, false);
-        self.forked(jurisdiction, None);
-        self.keys_due.set(jurisdiction, 0);
-        self.keyless.set(jurisdiction, false);
-        self.unsupplied.set(jurisdiction, 0);
-        self.over_budget.set(jurisdiction, 0);
+        self.attending.set_value(jurisdiction, false);
+        self.mark_forked(jurisdiction, None);
+        self.keys_due.set_value(jurisdiction, 0);
+        self.keyless.set_value(jurisdiction, false);
+        self.unsupplied.set_value(jurisdiction, 0);
+        self.over_budget.set_value(jurisdiction, 0);
     }
 
     /// Sets the metric for the number of further members whose keys an attacker needs for a
     /// committee's quorum. Members that were removed as untrustworthy count as already compromised.
-    pub(super) fn effective(&self, jurisdiction: Jurisdiction, role: Role, threshold: u8) {
+    pub(super) fn set_effective_threshold(
+        &self,
+        jurisdiction: Jurisdiction,
+        role: Role,
+        threshold: u8,
+    ) {
         let labels = (jurisdiction.into(), [("role", role.as_str())]);
         self.effective
             .get_or_create(&labels)
@@ -187,14 +192,14 @@ impl ApproverMetrics {
     }
 
     /// Counts an assessment.
-    pub(super) fn assessed(&self, disposition: &'static str) {
+    pub(super) fn count_assessment(&self, disposition: &'static str) {
         self.assessed.get_or_create(&[("state", disposition)]).inc();
     }
 
     /// Marks a log as forked, with the path of the evidence. `None` clears the mark after an
     /// operator has acted.
-    pub(super) fn forked(&self, jurisdiction: Jurisdiction, evidence: Option<PathBuf>) {
-        self.forked.set(jurisdiction, evidence.is_some());
+    pub(super) fn mark_forked(&self, jurisdiction: Jurisdiction, evidence: Option<PathBuf>) {
+        self.forked.set_value(jurisdiction, evidence.is_some());
         let mut paths = self
             .evidence
             .lock()
@@ -207,7 +212,7 @@ impl ApproverMetrics {
 
     /// Returns one line for each jurisdiction in which this approver cannot work: it is not
     /// connected to a leader, the log is forked, or its private keys are missing.
-    pub(super) fn missing(&self, all: &[Jurisdiction]) -> Vec<String> {
+    pub(super) fn readiness_problems(&self, all: &[Jurisdiction]) -> Vec<String> {
         let evidence = self
             .evidence
             .lock()

@@ -18,7 +18,7 @@ use super::{beside_trust, policy_copies};
 use crate::config::ApproverConfig;
 
 /// Returns the approver's trust file on disk.
-pub(super) fn source(config: &ApproverConfig) -> Arc<TrustSource> {
+pub(super) fn trust_source(config: &ApproverConfig) -> Arc<TrustSource> {
     TrustSource::open(&config.trust, &config.data, config.trust_signer)
 }
 
@@ -26,8 +26,10 @@ pub(super) fn source(config: &ApproverConfig) -> Arc<TrustSource> {
 ///
 /// # Errors
 /// Fails if the file cannot be read or parsed, or lacks the signature that it needs.
-pub(super) fn on_disk(config: &ApproverConfig) -> anyhow::Result<TrustFile> {
-    let text = source(config).read().context("cannot use the trust file")?;
+pub(super) fn read_trust_file(config: &ApproverConfig) -> anyhow::Result<TrustFile> {
+    let text = trust_source(config)
+        .read()
+        .context("cannot use the trust file")?;
     TrustFile::parse(&text).context("cannot parse the trust file")
 }
 
@@ -42,7 +44,7 @@ pub(super) fn read(
 ) -> anyhow::Result<TrustFile> {
     let read = source.load(
         |text| Ok(TrustFile::parse(text)?),
-        |trust| obstacles(config, Some(keystore), trust, clock::now()),
+        |trust| find_trust_problems(config, Some(keystore), trust, clock::now()),
     )?;
     if read.fault.is_none() {
         keep_policy_copies(config, &read.trust)?;
@@ -59,7 +61,7 @@ pub(super) fn check(
     keystore: &Keystore,
     trust: &TrustFile,
 ) -> anyhow::Result<()> {
-    let found = obstacles(config, Some(keystore), trust, clock::now());
+    let found = find_trust_problems(config, Some(keystore), trust, clock::now());
     anyhow::ensure!(found.is_empty(), "{}", found.join("; "));
     Ok(())
 }
@@ -90,10 +92,15 @@ pub fn trust_obstacles(config: &ApproverConfig, trust: &TrustFile) -> anyhow::Re
         .then(|| Keystore::open(&config.data, None))
         .transpose()
         .context("cannot open the key store")?;
-    Ok(obstacles(config, keystore.as_ref(), trust, clock::now()))
+    Ok(find_trust_problems(
+        config,
+        keystore.as_ref(),
+        trust,
+        clock::now(),
+    ))
 }
 
-fn obstacles(
+fn find_trust_problems(
     config: &ApproverConfig,
     keystore: Option<&Keystore>,
     trust: &TrustFile,
@@ -104,7 +111,7 @@ fn obstacles(
         // A damaged certificate is ignored here, and reported when the keys are loaded.
         keystore
             .filter(|_| has_some)
-            .map(|keystore| keystore.certificates(code))
+            .map(|keystore| keystore.read_certificates(code))
             .and_then(Result::ok)
             .unwrap_or_default()
     };

@@ -20,7 +20,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::config::ApproverConfig;
 use crate::follow::jurisdiction_follower::JurisdictionFollower;
-use crate::{Approver, console, followed_logs, own_trust, pseudonym_keys};
+use crate::{Approver, console, empty_followed_logs, own_trust, pseudonym_keys};
 
 /// The delay before trying again to build a follower, after a fault of the disk.
 const RETRY: Duration = Duration::from_secs(5);
@@ -51,7 +51,7 @@ impl Followers {
             tasks: JoinSet::new(),
         };
         for code in &approver.config.jurisdictions {
-            let follower = approver.follower(*code).await?;
+            let follower = approver.new_follower(*code).await?;
             followers.spawn(*code, Some(Box::new(follower)));
         }
         Ok(followers)
@@ -59,8 +59,12 @@ impl Followers {
 
     fn spawn(&mut self, code: Jurisdiction, first: Option<Box<JurisdictionFollower>>) {
         if self.started.insert(code) {
-            self.tasks
-                .spawn(follow(code, first, self.current.clone(), self.stop.clone()));
+            self.tasks.spawn(run_followers(
+                code,
+                first,
+                self.current.clone(),
+                self.stop.clone(),
+            ));
         }
     }
 
@@ -82,7 +86,7 @@ impl Followers {
     async fn apply(&mut self, version: Version, console: Option<&Switch>) -> anyhow::Result<()> {
         let before = self.current.get();
         let (next, routes) = spawn_blocking(move || {
-            let next = Arc::new(before.successor(&version)?);
+            let next = Arc::new(before.with_new_trust(&version)?);
             let routes = console::router(next.clone())?;
             next.source.save(&version)?;
             own_trust::keep_policy_copies(&next.config, &next.trust_file)?;
@@ -104,7 +108,7 @@ impl Followers {
 }
 
 /// Runs one follower after the other for a jurisdiction, until `stop` is cancelled.
-async fn follow(
+async fn run_followers(
     code: Jurisdiction,
     mut next: Option<Box<JurisdictionFollower>>,
     current: Arc<Current<Approver>>,
@@ -125,7 +129,8 @@ async fn follow(
         }
         // Reading a long log and unwrapping keys must not hold up the other jurisdictions.
         let runtime = Handle::current();
-        let built = spawn_blocking(move || runtime.block_on(approver.follower(code)).map(Box::new));
+        let built =
+            spawn_blocking(move || runtime.block_on(approver.new_follower(code)).map(Box::new));
         match built.await.unwrap_or_else(|error| Err(error.into())) {
             Ok(follower) => next = Some(follower),
             Err(error) => {
@@ -140,7 +145,7 @@ async fn follow(
 impl Approver {
     /// Builds the state for a new version of the trust file, with the jurisdictions that the
     /// configuration file names now. It blocks, and changes nothing.
-    fn successor(&self, version: &Version) -> anyhow::Result<Self> {
+    fn with_new_trust(&self, version: &Version) -> anyhow::Result<Self> {
         let mut config = self.config.clone();
         if let Some(file) = &self.config.file {
             let on_disk = ApproverConfig::load(file)?;
@@ -149,7 +154,7 @@ impl Approver {
         }
         let trust_file = TrustFile::parse(version.text())?;
         own_trust::check(&config, &self.keystore, &trust_file)?;
-        let mut followed = followed_logs(&config);
+        let mut followed = empty_followed_logs(&config);
         for (code, log) in &mut followed {
             if let Some(known) = self.followed.get(code) {
                 *log = known.clone();
@@ -180,10 +185,10 @@ impl Approver {
 
     /// Finds the mistakes that would stop a follower, while the old follower still runs.
     fn check_successor(&self, next: &Self, code: Jurisdiction) -> anyhow::Result<()> {
-        let trust = next.trust(code)?;
-        next.seat(&self.keys.blocking_lock(), trust)?;
+        let trust = next.jurisdiction_trust(code)?;
+        next.checked_seat(&self.keys.blocking_lock(), trust)?;
         anyhow::ensure!(!trust.voters().is_empty(), "it lists no voters");
-        if let Ok(before) = self.trust(code) {
+        if let Ok(before) = self.jurisdiction_trust(code) {
             anyhow::ensure!(
                 before.origin() == trust.origin() || trust.continuation().is_some(),
                 "it changes `origin` without `continues`"

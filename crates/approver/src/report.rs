@@ -16,19 +16,19 @@ const WAITING_REPORTED: usize = 512;
 
 /// The reasons why this approver is not signing a key certificate or releasing a request.
 #[derive(Default)]
-pub(crate) struct Reasons {
-    by_jurisdiction: Mutex<BTreeMap<Jurisdiction, HeldBack>>,
+pub(crate) struct WaitReasons {
+    by_jurisdiction: Mutex<BTreeMap<Jurisdiction, JurisdictionWaits>>,
     pub(crate) trust: TrustComparison,
 }
 
 #[derive(Default)]
-struct HeldBack {
+struct JurisdictionWaits {
     keys: Option<String>,
     requests: BTreeMap<RequestId, String>,
 }
 
-impl Reasons {
-    fn lock(&self) -> MutexGuard<'_, BTreeMap<Jurisdiction, HeldBack>> {
+impl WaitReasons {
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<Jurisdiction, JurisdictionWaits>> {
         self.by_jurisdiction
             .lock()
             .unwrap_or_else(PoisonError::into_inner)
@@ -65,7 +65,7 @@ impl Reporting for Approver {
             .config
             .jurisdictions
             .iter()
-            .filter_map(|code| self.trust(*code).ok())
+            .filter_map(|code| self.jurisdiction_trust(*code).ok())
         {
             let code = trust.jurisdiction();
             let mut report =

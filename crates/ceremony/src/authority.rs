@@ -41,8 +41,8 @@ impl Authority {
         params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
         params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
         params.distinguished_name.push(DnType::CommonName, title);
-        params.not_before = date(validity.start)?;
-        params.not_after = date(validity.end)?;
+        params.not_before = to_date_time(validity.start)?;
+        params.not_after = to_date_time(validity.end)?;
         let key = KeyPair::generate()?;
         Ok(Self {
             certificate: params.self_signed(&key)?.pem(),
@@ -101,8 +101,8 @@ impl Authority {
             ExtendedKeyUsagePurpose::ServerAuth,
             ExtendedKeyUsagePurpose::ClientAuth,
         ];
-        params.not_before = date(validity.start)?;
-        params.not_after = date(validity.end)?;
+        params.not_before = to_date_time(validity.start)?;
+        params.not_after = to_date_time(validity.end)?;
         let certificate = params.signed_by(&key, &self.issuer)?;
         Ok((certificate.pem(), sha256(certificate.der())))
     }
@@ -122,14 +122,14 @@ impl Authority {
         for (serial, at) in revoked {
             revoked_certs.push(RevokedCertParams {
                 serial_number: serial.into(),
-                revocation_time: date(at)?,
+                revocation_time: to_date_time(at)?,
                 reason_code: None,
                 invalidity_date: None,
             });
         }
         let params = CertificateRevocationListParams {
-            this_update: date(validity.start)?,
-            next_update: date(validity.end)?,
+            this_update: to_date_time(validity.start)?,
+            next_update: to_date_time(validity.end)?,
             crl_number: number.into(),
             issuing_distribution_point: None,
             revoked_certs,
@@ -175,11 +175,11 @@ pub(crate) fn check_request(request: &str) -> Result<(), CeremonyError> {
 ///
 /// # Errors
 /// Fails if the text has no certificate, or has anything else, such as a private key.
-pub(crate) fn subjects(authorities: &str) -> Result<Vec<Vec<u8>>, CeremonyError> {
-    blocks(authorities, "CERTIFICATE", AUTHORITIES_BYTES)?
+pub(crate) fn certificate_subjects(authorities: &str) -> Result<Vec<Vec<u8>>, CeremonyError> {
+    parse_pem_blocks(authorities, "CERTIFICATE", AUTHORITIES_BYTES)?
         .iter()
         .map(|block| {
-            let certificate = block.parse_x509().map_err(unreadable)?;
+            let certificate = block.parse_x509().map_err(certificate_error)?;
             Ok(certificate.subject().as_raw().to_vec())
         })
         .collect()
@@ -188,9 +188,10 @@ pub(crate) fn subjects(authorities: &str) -> Result<Vec<Vec<u8>>, CeremonyError>
 /// Checks that each revocation list is signed by one of the authorities. A list under the other
 /// organisation's name could otherwise lock that organisation out.
 pub(crate) fn check_lists(lists: &str, authorities: &str) -> Result<(), CeremonyError> {
-    let authorities = blocks(authorities, "CERTIFICATE", AUTHORITIES_BYTES)?;
-    for block in blocks(lists, "X509 CRL", LISTS_BYTES)? {
-        let (_, list) = CertificateRevocationList::from_der(&block.contents).map_err(unreadable)?;
+    let authorities = parse_pem_blocks(authorities, "CERTIFICATE", AUTHORITIES_BYTES)?;
+    for block in parse_pem_blocks(lists, "X509 CRL", LISTS_BYTES)? {
+        let (_, list) =
+            CertificateRevocationList::from_der(&block.contents).map_err(certificate_error)?;
         let is_own = authorities.iter().any(|block| {
             block.parse_x509().is_ok_and(|authority| {
                 authority.subject().as_raw() == list.issuer().as_raw()
@@ -210,7 +211,7 @@ pub(crate) fn check_lists(lists: &str, authorities: &str) -> Result<(), Ceremony
 /// # Security
 /// Services read the same text with another parser, which also ends a line at a lone carriage return.
 /// The text must be plain enough that both parsers find the same blocks.
-fn blocks(text: &str, label: &str, most_bytes: usize) -> Result<Vec<Pem>, CeremonyError> {
+fn parse_pem_blocks(text: &str, label: &str, most_bytes: usize) -> Result<Vec<Pem>, CeremonyError> {
     /// The most certificates or lists that one organisation needs, with room for a changeover.
     const MOST: usize = 16;
     require!(
@@ -220,7 +221,7 @@ fn blocks(text: &str, label: &str, most_bytes: usize) -> Result<Vec<Pem>, Ceremo
     let blocks: Vec<Pem> = Pem::iter_from_buffer(text.as_bytes())
         .take(MOST + 1)
         .collect::<Result<_, _>>()
-        .map_err(unreadable)?;
+        .map_err(certificate_error)?;
     let begin = format!("-----BEGIN {label}-----");
     let end = format!("-----END {label}-----");
     let is_plain = (text.lines().map(str::trim_end)).all(|line| {
@@ -235,11 +236,11 @@ fn blocks(text: &str, label: &str, most_bytes: usize) -> Result<Vec<Pem>, Ceremo
     Ok(blocks)
 }
 
-fn unreadable(error: impl ToString) -> CeremonyError {
+fn certificate_error(error: impl ToString) -> CeremonyError {
     CeremonyError::Certificate(error.to_string())
 }
 
-fn date(at: Timestamp) -> Result<OffsetDateTime, CeremonyError> {
-    let seconds = i64::try_from(at.seconds()).map_err(unreadable)?;
-    OffsetDateTime::from_unix_timestamp(seconds).map_err(unreadable)
+fn to_date_time(at: Timestamp) -> Result<OffsetDateTime, CeremonyError> {
+    let seconds = i64::try_from(at.seconds()).map_err(certificate_error)?;
+    OffsetDateTime::from_unix_timestamp(seconds).map_err(certificate_error)
 }

@@ -20,7 +20,7 @@ use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 
 use crate::card::Kind;
-use crate::error::{CeremonyError, invalid, require};
+use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::roster::{Member, Roster, Rosters};
 use crate::shared_keys::SharedKeys;
 use crate::signed::Document;
@@ -104,8 +104,9 @@ impl Bundle {
     /// Fails if the organisation has not admitted this name with this key.
     pub fn member(&self, name: &Name, identity: IdentityKey) -> Result<&Member, CeremonyError> {
         let organisation = &self.own.organisation;
-        let member = (self.own.member(name))
-            .ok_or_else(|| invalid(format!("{name} is not in the roster of {organisation}")))?;
+        let member = (self.own.member(name)).ok_or_else(|| {
+            invalid_input_error(format!("{name} is not in the roster of {organisation}"))
+        })?;
         require!(
             member.card.identity == identity,
             "{organisation} has admitted another card with the name {name}"
@@ -148,7 +149,7 @@ impl Bundle {
             Some((sealed, key)) => SharedKeys::open(sealed, name, key)?,
             None => SharedKeys::default(),
         };
-        for (path, digest) in rosters.shared_keys_of(member.card.kind) {
+        for (path, digest) in rosters.shared_keys_for_role(member.card.kind) {
             add(&path, Some(hex::encode(keys.key(&digest)?) + "\n"));
         }
         for recipient in rosters.provider.all(Kind::Recipient) {
@@ -174,7 +175,7 @@ impl Bundle {
 
 impl Rosters<'_> {
     /// Returns the path and the digest of each shared key that a role gets.
-    pub(crate) fn shared_keys_of(self, kind: Kind) -> Vec<(String, Digest)> {
+    pub(crate) fn shared_keys_for_role(self, kind: Kind) -> Vec<(String, Digest)> {
         let provider = self.provider;
         let record = (provider.record_key)
             .filter(|_| kind == Kind::Edge)

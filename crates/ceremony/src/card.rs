@@ -13,8 +13,8 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 use serde::{Deserialize, Serialize};
 
 use crate::authority::check_request;
-use crate::code::{Code, digest_of};
-use crate::error::{CeremonyError, invalid, require};
+use crate::code::{Code, labelled_digest};
+use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::signed::Document;
 
 /// The maximum length of an address in bytes, as the directory of vaults limits it.
@@ -110,8 +110,10 @@ impl TryFrom<String> for EncryptionKey {
     type Error = CeremonyError;
 
     fn try_from(text: String) -> Result<Self, Self::Error> {
-        let bytes = BASE64_STANDARD.decode(text).map_err(invalid)?;
-        EncapsulationKey::new(&bytes).map(Self).map_err(invalid)
+        let bytes = BASE64_STANDARD.decode(text).map_err(invalid_input_error)?;
+        EncapsulationKey::new(&bytes)
+            .map(Self)
+            .map_err(invalid_input_error)
     }
 }
 
@@ -200,7 +202,7 @@ impl Card {
 
     /// Returns the code that the card's owner and the organisation compare. It covers every field.
     pub fn code(&self) -> Code {
-        Code::short(digest_of("card", self))
+        Code::short_from_digest(labelled_digest("card", self))
     }
 
     /// Returns the host name or IP address in the card's address.
@@ -242,7 +244,8 @@ impl Card {
             "the address of {name} is not HOST:PORT"
         );
         if let Some(key) = &self.encryption {
-            check_recipient(&key.0).map_err(|_| invalid(format!("{name} has an invalid key")))?;
+            check_recipient(&key.0)
+                .map_err(|_| invalid_input_error(format!("{name} has an invalid key")))?;
         }
         check_request(&self.request)
     }

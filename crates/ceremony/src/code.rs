@@ -17,13 +17,13 @@ pub struct Code(String);
 
 impl Code {
     /// Returns a code of 100 bits, for a value that an attacker must match but cannot choose.
-    pub(crate) fn short(digest: Digest) -> Self {
+    pub(crate) fn short_from_digest(digest: Digest) -> Self {
         Self::with_groups(digest, 4)
     }
 
     /// Returns a code of 150 bits. An attacker between the two organisations chooses a part of what
     /// each of them hashes, so this code must resist a search for collisions.
-    pub(crate) fn long(digest: Digest) -> Self {
+    pub(crate) fn long_from_digest(digest: Digest) -> Self {
         Self::with_groups(digest, 6)
     }
 
@@ -63,7 +63,7 @@ impl fmt::Display for Code {
 }
 
 /// Computes `H("setup", label, value as JSON)`.
-pub(crate) fn digest_of(label: &str, value: &impl Serialize) -> Digest {
+pub(crate) fn labelled_digest(label: &str, value: &impl Serialize) -> Digest {
     let json = serde_json::to_vec(value).expect("the maps of this crate have only text as keys");
     hash(HashTag::Setup, |e| {
         e.text(label).bytes(&json);

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use crate::bundle::Bundle;
 use crate::card::Kind;
-use crate::error::{CeremonyError, invalid};
+use crate::error::{CeremonyError, invalid_input_error};
 use crate::roster::Member;
 
 /// The places of a machine's files, as its configuration names them.
@@ -51,19 +51,19 @@ impl Generator<'_> {
     pub fn configuration(self) -> Result<toml::Table, CeremonyError> {
         let card = &self.member.card;
         let (port, own) = match card.kind {
-            Kind::Vault => (7421, self.vault()),
-            Kind::Approver => (7431, self.approver()),
-            Kind::Edge => (7401, self.edge()),
-            Kind::Desk => (7421, self.desk()),
+            Kind::Vault => (7421, self.vault_settings()),
+            Kind::Approver => (7431, self.approver_settings()),
+            Kind::Edge => (7401, self.edge_settings()),
+            Kind::Desk => (7421, self.desk_settings()),
             _ => return self.profile(),
         };
         let service = json!({
-            "data": text(&self.paths.data),
+            "data": path_text(&self.paths.data),
             "health": format!("127.0.0.1:{port}"),
-            "listen": card.address.as_deref().map(listen),
+            "listen": card.address.as_deref().map(listen_address),
             "trust_signer": (card.kind != Kind::Vault).then_some(self.bundle.own.key),
         });
-        table([self.common(), service, own])
+        merge_into_table([self.common_settings(), service, own])
     }
 
     /// Returns the member's profile for the command line.
@@ -72,11 +72,11 @@ impl Generator<'_> {
     /// Fails if a value cannot be written as TOML.
     pub fn profile(self) -> Result<toml::Table, CeremonyError> {
         let Member { card, slot, .. } = self.member;
-        let key = text(&self.paths.identity_key);
+        let key = path_text(&self.paths.identity_key);
         let own = match card.kind {
             Kind::Operator | Kind::Desk => json!({"signing_key": key}),
             Kind::Clerk => json!({"signing_key": key, "caseworker_key": key}),
-            Kind::Recipient => json!({"recipient_key": text(&self.paths.encryption_key)}),
+            Kind::Recipient => json!({"recipient_key": path_text(&self.paths.encryption_key)}),
             Kind::Panel => json!({"panel": {"seat": slot, "key": key}}),
             Kind::Reviewer => json!({"reviewer": {
                 "role": self.bundle.own.committee,
@@ -95,61 +95,67 @@ impl Generator<'_> {
         let has_policies = matches!(card.kind, Kind::Operator | Kind::Desk | Kind::Clerk);
         let writes_letters = matches!(card.kind, Kind::Recipient | Kind::Desk | Kind::Clerk);
         let profile = json!({
-            "jurisdiction": self.codes().first(),
-            "policies": has_policies.then(|| self.unpacked("policies")),
+            "jurisdiction": self.served_jurisdictions().first(),
+            "policies": has_policies.then(|| self.unpacked_path("policies")),
             "register": self.register().filter(|_| writes_letters),
         });
-        table([self.common(), profile, own])
+        merge_into_table([self.common_settings(), profile, own])
     }
 
-    fn common(self) -> Value {
+    fn common_settings(self) -> Value {
         let card = &self.member.card;
         let seeds: Vec<String> = (self.bundle.rosters().provider.vaults().into_iter())
             .map(|vault| vault.address)
             .collect();
-        let pseudonym_keys: BTreeMap<Jurisdiction, String> = (self.codes().into_iter())
-            .map(|code| (code, self.unpacked(&format!("keys/pseudonym-{code}.key"))))
-            .collect();
+        let pseudonym_keys: BTreeMap<Jurisdiction, String> =
+            (self.served_jurisdictions().into_iter())
+                .map(|code| {
+                    (
+                        code,
+                        self.unpacked_path(&format!("keys/pseudonym-{code}.key")),
+                    )
+                })
+                .collect();
         json!({
             "name": card.name,
             "trust_domain": self.bundle.own.trust_domain,
             "seeds": seeds,
-            "trust": self.unpacked("trust.toml"),
+            "trust": self.unpacked_path("trust.toml"),
             "pseudonym_keys": card.kind.has_pseudonym_keys().then_some(pseudonym_keys),
-            "tls": self.tls(),
+            "tls": self.tls_settings(),
         })
     }
 
     /// Each organisation's authority vouches only for that organisation's roles.
-    fn tls(self) -> Value {
+    fn tls_settings(self) -> Value {
         let certificate = if self
             .bundle
             .certificates
             .contains_key(&self.member.card.name)
         {
-            self.unpacked("tls/certificate.pem")
+            self.unpacked_path("tls/certificate.pem")
         } else {
-            text(&self.paths.own_certificate)
+            path_text(&self.paths.own_certificate)
         };
         let mut tls = json!({
             "certificate": certificate,
-            "key": text(&self.paths.tls_key),
-            "authorities": self.unpacked("tls/workflow.pem"),
+            "key": path_text(&self.paths.tls_key),
+            "authorities": self.unpacked_path("tls/workflow.pem"),
             "families": [
-                {"roles": ["reviewer"], "authorities": self.unpacked("tls/workflow.pem")},
+                {"roles": ["reviewer"], "authorities": self.unpacked_path("tls/workflow.pem")},
                 {
                     "roles": ["approver-legal-review", "reviewer"],
-                    "authorities": self.unpacked("tls/legal-review.pem"),
+                    "authorities": self.unpacked_path("tls/legal-review.pem"),
                 },
             ],
         });
         if self.bundle.revocations().is_some() {
-            tls["revocations"] = json!(self.unpacked("tls/revocations.pem"));
+            tls["revocations"] = json!(self.unpacked_path("tls/revocations.pem"));
         }
         tls
     }
 
-    fn vault(self) -> Value {
+    fn vault_settings(self) -> Value {
         json!({
             "node": self.member.node,
             "region": self.member.card.region,
@@ -158,28 +164,28 @@ impl Generator<'_> {
         })
     }
 
-    fn approver(self) -> Value {
+    fn approver_settings(self) -> Value {
         json!({
             "role": self.bundle.own.committee,
             "slot": self.member.slot,
             "organisation": self.bundle.own.organisation,
-            "identity_key": text(&self.paths.identity_key),
-            "wrapping": {"key-file": text(&self.paths.wrapping_key)},
-            "jurisdictions": self.codes(),
+            "identity_key": path_text(&self.paths.identity_key),
+            "wrapping": {"key-file": path_text(&self.paths.wrapping_key)},
+            "jurisdictions": self.served_jurisdictions(),
             "least_days": 30,
         })
     }
 
-    fn edge(self) -> Value {
+    fn edge_settings(self) -> Value {
         json!({
-            "signing_key": text(&self.paths.identity_key),
-            "record_key": self.unpacked("keys/record.key"),
-            "unknown": self.codes().first(),
+            "signing_key": path_text(&self.paths.identity_key),
+            "record_key": self.unpacked_path("keys/record.key"),
+            "unknown": self.served_jurisdictions().first(),
             "opaque_accounts": true,
         })
     }
 
-    fn desk(self) -> Value {
+    fn desk_settings(self) -> Value {
         let provider = &self.bundle.own;
         let callers: Vec<&Name> = (provider.members.iter().map(|one| &one.card))
             .filter(|card| card.calls_desk || matches!(card.kind, Kind::Clerk | Kind::Panel))
@@ -187,31 +193,31 @@ impl Generator<'_> {
             .chain(&provider.clerks)
             .collect();
         let recipients: Vec<String> = (provider.all(Kind::Recipient))
-            .map(|one| self.unpacked(&format!("keys/{}.card.toml", one.card.name)))
+            .map(|one| self.unpacked_path(&format!("keys/{}.card.toml", one.card.name)))
             .collect();
         let is_first = provider.all(Kind::Desk).next() == Some(self.member);
         json!({
-            "panel_key": is_first.then(|| text(&self.paths.encryption_key)),
+            "panel_key": is_first.then(|| path_text(&self.paths.encryption_key)),
             "callers": callers,
             "recipients": recipients,
-            "policies": self.unpacked("policies"),
+            "policies": self.unpacked_path("policies"),
             "register": self.register(),
-            "signing_key": text(&self.paths.identity_key),
+            "signing_key": path_text(&self.paths.identity_key),
         })
     }
 
-    fn codes(self) -> Vec<Jurisdiction> {
+    fn served_jurisdictions(self) -> Vec<Jurisdiction> {
         (self.bundle.rosters().provider.jurisdictions.iter())
             .map(|served| served.code)
             .collect()
     }
 
     fn register(self) -> Option<String> {
-        (self.bundle.register.is_some()).then(|| self.unpacked("register.toml"))
+        (self.bundle.register.is_some()).then(|| self.unpacked_path("register.toml"))
     }
 
-    fn unpacked(self, path: &str) -> String {
-        text(&self.paths.unpacked.join(path))
+    fn unpacked_path(self, path: &str) -> String {
+        path_text(&self.paths.unpacked.join(path))
     }
 }
 
@@ -231,7 +237,7 @@ pub fn overlay(generated: &mut toml::Table, own: toml::Table) {
 }
 
 /// Returns the address on which a service listens, given the one at which others reach it.
-fn listen(address: &str) -> String {
+fn listen_address(address: &str) -> String {
     match address.parse::<SocketAddr>() {
         Ok(socket) if socket.ip().is_loopback() => address.to_owned(),
         Ok(SocketAddr::V6(socket)) => format!("[::]:{}", socket.port()),
@@ -240,14 +246,14 @@ fn listen(address: &str) -> String {
 }
 
 /// Joins JSON objects into one table. A later key replaces an earlier one, and null removes it.
-fn table(parts: [Value; 3]) -> Result<toml::Table, CeremonyError> {
+fn merge_into_table(parts: [Value; 3]) -> Result<toml::Table, CeremonyError> {
     let mut all: BTreeMap<&String, &Value> = (parts.iter().filter_map(Value::as_object))
         .flatten()
         .collect();
     all.retain(|_, value| !value.is_null());
-    toml::Table::try_from(all).map_err(invalid)
+    toml::Table::try_from(all).map_err(invalid_input_error)
 }
 
-fn text(path: &Path) -> String {
+fn path_text(path: &Path) -> String {
     path.display().to_string()
 }

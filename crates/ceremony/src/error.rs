@@ -84,6 +84,6 @@ macro_rules! require {
 pub(crate) use require;
 
 /// Converts the error of a library into [`CeremonyError::Invalid`].
-pub(crate) fn invalid(error: impl ToString) -> CeremonyError {
+pub(crate) fn invalid_input_error(error: impl ToString) -> CeremonyError {
     CeremonyError::Invalid(error.to_string())
 }

@@ -11,7 +11,7 @@ use bailiwick_types::Digest;
 use serde::Serialize;
 
 use crate::card::{Card, Kind};
-use crate::code::{Code, digest_of};
+use crate::code::{Code, labelled_digest};
 use crate::roster::{Member, Roster, Rosters};
 
 /// A description for people, and the digest of all values behind it.
@@ -20,8 +20,8 @@ struct Fact {
     digest: Digest,
 }
 
-fn fact(label: &str, text: String, values: &impl Serialize) -> Fact {
-    let digest = digest_of(label, values);
+fn new_fact(label: &str, text: String, values: &impl Serialize) -> Fact {
+    let digest = labelled_digest(label, values);
     Fact { text, digest }
 }
 
@@ -36,12 +36,12 @@ impl Roster {
         let (needed, size) = self.quorum();
         let keys = (self.key, &self.encryption, &self.authority, self.record_key);
         let mut facts = vec![
-            fact(
+            new_fact(
                 "keys",
                 format!("organisation {organisation}, with its keys and certificate authority"),
                 &(organisation, committee, trust_domain, keys),
             ),
-            fact(
+            new_fact(
                 "quorum",
                 format!("committee {committee}, which needs {needed} of {size}"),
                 &(needed, size),
@@ -50,7 +50,7 @@ impl Roster {
         // A roster gets its first list when it is first signed.
         if self.version > 0 && self.revocations.is_none() {
             let text = "no revocation list, so neither organisation can revoke a certificate";
-            facts.push(fact("no list", text.to_owned(), &()));
+            facts.push(new_fact("no list", text.to_owned(), &()));
         }
         facts.extend(self.jurisdictions.iter().map(|served| {
             let regions: Vec<&str> = served.regions.iter().map(|one| one.as_str()).collect();
@@ -61,7 +61,7 @@ impl Roster {
                 policy_digest(&served.policy)
             );
             let key = self.pseudonym_keys.get(&served.code);
-            fact("jurisdiction", text, &(served, key))
+            new_fact("jurisdiction", text, &(served, key))
         }));
         facts.extend(
             (self.members.iter())
@@ -69,9 +69,10 @@ impl Roster {
                 .map(|member| self.member_fact(member)),
         );
         facts.extend(
-            (self.clerks.iter()).map(|name| fact("clerk", format!("console clerk {name}"), name)),
+            (self.clerks.iter())
+                .map(|name| new_fact("clerk", format!("console clerk {name}"), name)),
         );
-        facts.extend((self.passkeys.iter()).map(|one| fact("passkey", one.to_string(), one)));
+        facts.extend((self.passkeys.iter()).map(|one| new_fact("passkey", one.to_string(), one)));
         facts.extend(self.former.iter().map(|one| {
             let people: Vec<&str> = (one.reviewers.iter())
                 .map(|reviewer| reviewer.person.as_str())
@@ -84,11 +85,11 @@ impl Roster {
                 let people = people.join(", ");
                 format!("former approver {} ({departure}), with {people}", one.name)
             };
-            fact("former", text, one)
+            new_fact("former", text, one)
         }));
         facts.extend(self.retired_edges().map(|one| {
             let text = format!("retired edge {}, whose records still open", one.name);
-            fact("retired edge", text, one)
+            new_fact("retired edge", text, one)
         }));
         facts
     }
@@ -104,7 +105,7 @@ impl Roster {
             ..member.card.clone()
         };
         let values = (&card, member.node, member.slot, member.certificate);
-        fact("member", card.to_string(), &values)
+        new_fact("member", card.to_string(), &values)
     }
 
     /// Describes the roster, with one line for each fact.
@@ -143,6 +144,6 @@ impl Rosters<'_> {
         let facts = self.both().map(|roster| -> Vec<Digest> {
             roster.facts().iter().map(|fact| fact.digest).collect()
         });
-        Code::long(digest_of("rosters", &facts))
+        Code::long_from_digest(labelled_digest("rosters", &facts))
     }
 }

@@ -8,7 +8,7 @@ use bailiwick_types::{Jurisdiction, Name, NodeId, Slot, Timestamp};
 use rand_core::CryptoRng;
 
 use crate::card::{Card, Kind, Passkey};
-use crate::error::{CeremonyError, invalid, require};
+use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::organisation::Organisation;
 use crate::roster::{Departed, Member, Roster, Served};
 
@@ -33,14 +33,15 @@ impl Organisation {
                 continue;
             }
             if let Some(known) = roster.position_of_owner(&card) {
-                self.issue(&card, now, rng)?;
+                self.issue_certificate(&card, now, rng)?;
                 self.state.roster.members[known].card = card;
                 continue;
             }
             let slot = match (&card.approver, card.kind) {
                 (Some(approver), _) => {
                     let found = (roster.all(Kind::Approver)).find(|one| one.card.name == *approver);
-                    let unknown = || invalid(format!("{card}: the roster has no such approver"));
+                    let unknown =
+                        || invalid_input_error(format!("{card}: the roster has no such approver"));
                     found.ok_or_else(unknown)?.slot
                 }
                 (None, Kind::Approver | Kind::Panel) => Some(roster.free_slot(card.kind)?),
@@ -50,7 +51,7 @@ impl Organisation {
                 self.state.last_node += 1;
                 NodeId(self.state.last_node)
             });
-            let certificate = self.issue(&card, now, rng)?;
+            let certificate = self.issue_certificate(&card, now, rng)?;
             self.state.roster.members.push(Member {
                 node,
                 slot,
@@ -121,7 +122,7 @@ impl Organisation {
             self.roster().is_provider(),
             "only the organisation of the workflow committee adds jurisdictions"
         );
-        let mut keys = self.shared_keys()?.unwrap_or_default();
+        let mut keys = self.open_shared_keys()?.unwrap_or_default();
         let roster = &mut self.state.roster;
         let given = pseudonym_key.map(|key| keys.insert(key));
         let digest = *(roster.pseudonym_keys.entry(code))
@@ -183,15 +184,15 @@ impl Organisation {
         };
         let mut leaving = vec![member.clone()];
         if member.card.kind == Kind::Approver {
-            let reviewers = (roster.reviewers_of(&member))
-                .flat_map(|one| roster.keys_of(one))
+            let reviewers = (roster.approver_reviewers(&member))
+                .flat_map(|one| roster.reviewer_keys(one))
                 .collect();
             if departure.lowers_the_threshold() {
-                leaving.extend(roster.reviewers_of(&member).cloned());
+                leaving.extend(roster.approver_reviewers(&member).cloned());
             }
             roster.add_former(&member, reviewers, departure);
         } else {
-            let keys = roster.keys_of(&member);
+            let keys = roster.reviewer_keys(&member);
             roster.retire_reviewer_keys(&member, keys);
         }
         for Member { card, .. } in leaving {
@@ -237,11 +238,11 @@ impl Roster {
         (1..=u8::MAX)
             .map_while(|number| Slot::new(number).ok())
             .find(|slot| self.all(kind).all(|one| one.slot != Some(*slot)))
-            .ok_or_else(|| invalid(format!("all places for the role {kind} are taken")))
+            .ok_or_else(|| invalid_input_error(format!("all places for the role {kind} are taken")))
     }
 
     /// Returns a person's key file and passkeys, as trust files list them.
-    fn keys_of(&self, member: &Member) -> Vec<TrustedReviewer> {
+    fn reviewer_keys(&self, member: &Member) -> Vec<TrustedReviewer> {
         let person = &member.card.name;
         std::iter::once(member.card.identity)
             .chain(self.passkeys_of(person).map(|one| one.passkey.identity()))

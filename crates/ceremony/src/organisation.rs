@@ -16,7 +16,7 @@ use crate::authority::{Authority, new_tls_key, signing_request};
 use crate::bundle::Bundle;
 use crate::card::{Card, EncryptionKey};
 use crate::code::Code;
-use crate::error::{CeremonyError, invalid, require};
+use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::renewal::Renewal;
 use crate::roster::{Roster, Rosters};
 use crate::shared_keys::SharedKeys;
@@ -60,7 +60,7 @@ pub struct State {
     pub(crate) roster: Roster,
     peer: Option<Roster>,
     #[serde(default)]
-    issued: Vec<Issued>,
+    issued: Vec<IssuedCertificate>,
 }
 
 impl State {
@@ -73,7 +73,7 @@ impl State {
 /// A certificate that has not expired yet.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Issued {
+struct IssuedCertificate {
     name: Name,
     serial: u64,
     not_after: Timestamp,
@@ -143,7 +143,7 @@ impl Organisation {
             Some(certificate) => (certificate, None),
             None => {
                 let title = format!("Bailiwick {committee} authority");
-                let authority = Authority::create(&title, validity(now, AUTHORITY_DAYS))?;
+                let authority = Authority::create(&title, validity_for_days(now, AUTHORITY_DAYS))?;
                 (authority.certificate().to_owned(), Some(authority))
             }
         };
@@ -299,17 +299,19 @@ impl Organisation {
         let half = now.plus(days(CERTIFICATE_DAYS / 2));
         let due: Vec<Card> = (self.roster().members.iter())
             .map(|member| &member.card)
-            .filter(|card| (self.current(&card.name)).is_none_or(|one| one.not_after < half))
+            .filter(|card| {
+                (self.current_certificate(&card.name)).is_none_or(|one| one.not_after < half)
+            })
             .cloned()
             .collect();
         for card in &due {
-            self.issue(card, now, rng)?;
+            self.issue_certificate(card, now, rng)?;
         }
         self.state.roster.revocations = (self.revocation_list(now)?).or(own.revocations.clone());
         self.state.roster.version += 1;
         self.roster().check()?;
         self.rosters().map(Rosters::check).transpose()?;
-        let keys = self.shared_keys()?;
+        let keys = self.open_shared_keys()?;
         if let (Some(peer), Some(keys)) = (self.peer(), &keys)
             && self.roster().is_provider()
         {
@@ -318,7 +320,7 @@ impl Organisation {
             self.state.roster.sealed_keys = Some(sealed);
         }
         let bundle = (self.peer().zip(keys.as_ref()))
-            .map(|(peer, keys)| self.bundle(peer, keys, own, rng))
+            .map(|(peer, keys)| self.build_bundle(peer, keys, own, rng))
             .transpose()?;
         Ok(Published {
             roster: Document::Roster.sign(self.roster(), &self.keys.signing)?,
@@ -326,7 +328,7 @@ impl Organisation {
         })
     }
 
-    fn bundle(
+    fn build_bundle(
         &self,
         peer: &Roster,
         keys: &SharedKeys,
@@ -338,10 +340,10 @@ impl Organisation {
         let mut sealed_keys = BTreeMap::new();
         for card in self.roster().members.iter().map(|member| &member.card) {
             let name = &card.name;
-            if let Some(issued) = self.current(name) {
+            if let Some(issued) = self.current_certificate(name) {
                 certificates.insert(name.clone(), issued.certificate.clone());
             }
-            let digests: Vec<Digest> = (rosters.shared_keys_of(card.kind).into_iter())
+            let digests: Vec<Digest> = (rosters.shared_keys_for_role(card.kind).into_iter())
                 .map(|(_, digest)| digest)
                 .collect();
             if let Some(to) = card.encryption.as_ref().filter(|_| !digests.is_empty()) {
@@ -384,10 +386,10 @@ impl Organisation {
     ) -> Result<(), CeremonyError> {
         let member = (self.state.roster.members.iter_mut())
             .find(|member| member.card.name == name)
-            .ok_or_else(|| invalid(format!("{name} is not in the roster")))?;
+            .ok_or_else(|| invalid_input_error(format!("{name} is not in the roster")))?;
         member.card.request = request;
         let card = member.card.clone();
-        self.issue(&card, now, rng).map(drop)
+        self.issue_certificate(&card, now, rng).map(drop)
     }
 
     /// Returns a certificate and its private key, both as PEM, with which the organisation gives its
@@ -402,7 +404,9 @@ impl Organisation {
         rng: &mut impl CryptoRng,
     ) -> Result<(String, Zeroizing<String>), CeremonyError> {
         let Some(authority) = &self.keys.authority else {
-            return Err(invalid("the organisation has no certificate authority"));
+            return Err(invalid_input_error(
+                "the organisation has no certificate authority",
+            ));
         };
         let identity = Identity {
             trust_domain: self.roster().trust_domain.clone(),
@@ -424,13 +428,16 @@ impl Organisation {
             .members
             .iter()
             .map(|member| &member.card.name)
-            .filter(|name| self.current(name).is_some_and(|one| one.not_after < time))
+            .filter(|name| {
+                self.current_certificate(name)
+                    .is_some_and(|one| one.not_after < time)
+            })
             .collect()
     }
 
     /// Issues a certificate, and returns its digest. With an own issuer, nothing is issued and the
     /// digest is that of the signing request.
-    pub(crate) fn issue(
+    pub(crate) fn issue_certificate(
         &mut self,
         card: &Card,
         now: Timestamp,
@@ -441,7 +448,7 @@ impl Organisation {
         };
         // TOML has only signed integers.
         let serial = (rng.next_u64() >> 1) | 1;
-        let validity = validity(now, CERTIFICATE_DAYS);
+        let validity = validity_for_days(now, CERTIFICATE_DAYS);
         let not_after = validity.end;
         let (certificate, digest) = authority.issue(
             &self.state.roster.identity_of(card),
@@ -450,7 +457,7 @@ impl Organisation {
             serial,
             validity,
         )?;
-        self.state.issued.push(Issued {
+        self.state.issued.push(IssuedCertificate {
             name: card.name.clone(),
             serial,
             not_after,
@@ -467,12 +474,12 @@ impl Organisation {
         }
     }
 
-    fn current(&self, name: &Name) -> Option<&Issued> {
+    fn current_certificate(&self, name: &Name) -> Option<&IssuedCertificate> {
         (self.state.issued.iter()).rfind(|one| one.name == *name && one.revoked_at.is_none())
     }
 
     /// Opens the shared keys. Returns `None` if the provider has not sent them yet.
-    pub(crate) fn shared_keys(&self) -> Result<Option<SharedKeys>, CeremonyError> {
+    pub(crate) fn open_shared_keys(&self) -> Result<Option<SharedKeys>, CeremonyError> {
         let sealed = if self.roster().is_provider() {
             self.state.sealed_keys.as_ref()
         } else {
@@ -504,6 +511,6 @@ fn days(count: u64) -> Duration {
     Duration::from_secs(count * 86_400)
 }
 
-fn validity(now: Timestamp, count: u64) -> Range<Timestamp> {
+fn validity_for_days(now: Timestamp, count: u64) -> Range<Timestamp> {
     now.minus(BACKDATED)..now.plus(days(count))
 }

@@ -9,7 +9,7 @@ use bailiwick_types::{Digest, Name};
 use serde::{Deserialize, Serialize};
 
 use crate::card::Card;
-use crate::error::{CeremonyError, invalid, require};
+use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::roster::Roster;
 use crate::signed::Document;
 
@@ -50,7 +50,7 @@ impl Renewal {
         let name = &renewal.name;
         let card = &roster
             .member(name)
-            .ok_or_else(|| invalid(format!("{name} is not in your roster")))?
+            .ok_or_else(|| invalid_input_error(format!("{name} is not in your roster")))?
             .card;
         require!(
             card.identity == renewal.identity,

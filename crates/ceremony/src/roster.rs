@@ -13,10 +13,10 @@ use bailiwick_types::{
 };
 use serde::{Deserialize, Serialize};
 
-use crate::authority::{check_lists, subjects};
+use crate::authority::{certificate_subjects, check_lists};
 use crate::card::{Card, EncryptionKey, Kind, Passkey};
-use crate::code::{Code, digest_of};
-use crate::error::{CeremonyError, invalid, require};
+use crate::code::{Code, labelled_digest};
+use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::signed::Document;
 
 /// The maximum length of each list in a roster.
@@ -123,7 +123,7 @@ impl Served {
     pub fn parsed_policy(&self) -> Result<Policy, CeremonyError> {
         let code = self.code;
         let policy = Policy::parse(&self.policy)
-            .map_err(|error| invalid(format!("the policy of {code}: {error}")))?;
+            .map_err(|error| invalid_input_error(format!("the policy of {code}: {error}")))?;
         let owner = policy.jurisdiction();
         require!(owner == code, "{code} has the policy of {owner}");
         Ok(policy)
@@ -143,7 +143,7 @@ impl Roster {
 
     /// Returns the code by which the organisation's machines recognise its key.
     pub fn code(&self) -> Code {
-        Code::short(digest_of("organisation", &self.key))
+        Code::short_from_digest(labelled_digest("organisation", &self.key))
     }
 
     /// Returns whether this is the provider's roster.
@@ -162,7 +162,7 @@ impl Roster {
     }
 
     /// Iterates over the reviewers of an approver.
-    pub(crate) fn reviewers_of(&self, approver: &Member) -> impl Iterator<Item = &Member> {
+    pub(crate) fn approver_reviewers(&self, approver: &Member) -> impl Iterator<Item = &Member> {
         let slot = approver.slot;
         self.all(Kind::Reviewer).filter(move |one| one.slot == slot)
     }
@@ -216,7 +216,7 @@ impl Roster {
             missing.push(format!("a quorum from 2 to {} (it has {needed})", size - 1));
         }
         for approver in self.all(Kind::Approver) {
-            if self.reviewers_of(approver).next().is_none() {
+            if self.approver_reviewers(approver).next().is_none() {
                 missing.push(format!("a reviewer for {}", approver.card.name));
             }
         }
@@ -273,8 +273,8 @@ impl Roster {
             "a list in the roster has more than {ENTRIES} entries"
         );
         self.check_claims()?;
-        check_recipient(&self.encryption.0).map_err(invalid)?;
-        subjects(&self.authority)?;
+        check_recipient(&self.encryption.0).map_err(invalid_input_error)?;
+        certificate_subjects(&self.authority)?;
         if let Some(lists) = &self.revocations {
             check_lists(lists, &self.authority)?;
         }
@@ -325,7 +325,7 @@ impl Roster {
 
     fn check_members(&self) -> Result<(), CeremonyError> {
         let mut names = BTreeSet::new();
-        for name in self.names() {
+        for name in self.member_names() {
             require!(names.insert(name), "the name {name} is already taken");
         }
         let mut keys = BTreeSet::from([self.key]);
@@ -372,7 +372,7 @@ impl Roster {
     }
 
     /// Iterates over the ids in use. A retired edge keeps its id, because its records carry it.
-    fn names(&self) -> impl Iterator<Item = &Name> {
+    fn member_names(&self) -> impl Iterator<Item = &Name> {
         (self.members.iter().map(|one| &one.card.name))
             .chain(&self.clerks)
             .chain(self.retired_edges().map(|one| &one.name))
@@ -394,7 +394,7 @@ impl Roster {
     }
 
     /// Iterates over every key that the roster brings into a trust file, with its owner.
-    fn keys(&self) -> impl Iterator<Item = (IdentityKey, &Name)> {
+    fn keys_with_owners(&self) -> impl Iterator<Item = (IdentityKey, &Name)> {
         let former = self.former.iter().flat_map(|one| {
             (one.reviewers.iter())
                 .map(|reviewer| (reviewer.key, &reviewer.person))
@@ -454,19 +454,25 @@ impl<'a> Rosters<'a> {
             provider.trust_domain,
             counsel.trust_domain
         );
-        let taken: BTreeSet<&Name> = provider.names().chain(provider.former_names()).collect();
-        for name in counsel.names().chain(counsel.former_names()) {
+        let taken: BTreeSet<&Name> = provider
+            .member_names()
+            .chain(provider.former_names())
+            .collect();
+        for name in counsel.member_names().chain(counsel.former_names()) {
             require!(!taken.contains(name), "both rosters have the name {name}");
         }
-        let taken: BTreeMap<IdentityKey, &Name> = provider.keys().collect();
-        for (key, name) in counsel.keys() {
+        let taken: BTreeMap<IdentityKey, &Name> = provider.keys_with_owners().collect();
+        for (key, name) in counsel.keys_with_owners() {
             if let Some(other) = taken.get(&key) {
-                return Err(invalid(format!("{name} and {other} have the same key")));
+                return Err(invalid_input_error(format!(
+                    "{name} and {other} have the same key"
+                )));
             }
         }
-        let taken = subjects(&provider.authority)?;
+        let taken = certificate_subjects(&provider.authority)?;
         require!(
-            (subjects(&counsel.authority)?.iter()).all(|subject| !taken.contains(subject)),
+            (certificate_subjects(&counsel.authority)?.iter())
+                .all(|subject| !taken.contains(subject)),
             "both organisations have a certificate authority of the same name"
         );
         provider.check_complete()?;

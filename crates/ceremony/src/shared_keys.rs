@@ -14,7 +14,7 @@ use rand_core::CryptoRng;
 use zeroize::Zeroizing;
 
 use crate::card::EncryptionKey;
-use crate::error::{CeremonyError, invalid};
+use crate::error::{CeremonyError, invalid_input_error};
 
 /// Shared keys in the clear, by their digests.
 #[derive(Default)]
@@ -38,10 +38,9 @@ impl SharedKeys {
     }
 
     pub(crate) fn key(&self, digest: &Digest) -> Result<&[u8; 32], CeremonyError> {
-        self.0
-            .get(digest)
-            .map(|key| &**key)
-            .ok_or_else(|| invalid("a sealed key is not the one that the provider's roster names"))
+        self.0.get(digest).map(|key| &**key).ok_or_else(|| {
+            invalid_input_error("a sealed key is not the one that the provider's roster names")
+        })
     }
 
     /// Encrypts the keys with the given digests to one receiver.
@@ -56,7 +55,8 @@ impl SharedKeys {
         for digest in digests {
             plaintext.extend_from_slice(self.key(digest)?);
         }
-        let sealed = hpke::seal(rng, &to.0, &context(receiver), &plaintext).map_err(invalid)?;
+        let sealed = hpke::seal(rng, &to.0, &hpke_info(receiver), &plaintext)
+            .map_err(invalid_input_error)?;
         Ok(BASE64_STANDARD.encode(sealed))
     }
 
@@ -65,9 +65,12 @@ impl SharedKeys {
         receiver: &Name,
         key: &DecapsulationKey,
     ) -> Result<Self, CeremonyError> {
-        let sealed = BASE64_STANDARD.decode(sealed).map_err(invalid)?;
-        let plaintext = hpke::open(key, &context(receiver), &sealed)
-            .map_err(|_| invalid(format!("the shared keys are not sealed to {receiver}")))?;
+        let sealed = BASE64_STANDARD
+            .decode(sealed)
+            .map_err(invalid_input_error)?;
+        let plaintext = hpke::open(key, &hpke_info(receiver), &sealed).map_err(|_| {
+            invalid_input_error(format!("the shared keys are not sealed to {receiver}"))
+        })?;
         let mut keys = Self::default();
         for key in plaintext.as_chunks::<32>().0 {
             keys.insert(key);
@@ -76,7 +79,7 @@ impl SharedKeys {
     }
 }
 
-fn context(receiver: &Name) -> Vec<u8> {
+fn hpke_info(receiver: &Name) -> Vec<u8> {
     HpkeTag::Setup.info(|e| {
         e.text(receiver.as_str());
     })

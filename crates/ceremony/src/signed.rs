@@ -17,7 +17,7 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::error::{CeremonyError, invalid, require};
+use crate::error::{CeremonyError, invalid_input_error, require};
 
 /// The maximum size of a card, roster or bundle in bytes. A member takes about 4 KB, and a
 /// jurisdiction about 40 KB.
@@ -61,7 +61,7 @@ impl Document {
         let body = format!(
             "{} This file is public. Any change breaks its signature.\n{}",
             self.heading(),
-            toml::to_string(value).map_err(invalid)?
+            toml::to_string(value).map_err(invalid_input_error)?
         );
         let signature = keys::sign(key, SignatureTag::Setup, |e| {
             e.text(self.as_str()).bytes(body.as_bytes());

@@ -45,14 +45,14 @@ fn card(kind: Kind, id: &str) -> Card {
     }
 }
 
-fn reviewer(id: &str, approver: &str) -> Card {
+fn reviewer_card(id: &str, approver: &str) -> Card {
     Card {
         approver: Some(name(approver)),
         ..card(Kind::Reviewer, id)
     }
 }
 
-fn served(code: &str) -> Served {
+fn served_jurisdiction(code: &str) -> Served {
     Served {
         code: code.parse().unwrap(),
         regions: vec![name("eu")],
@@ -63,13 +63,13 @@ fn served(code: &str) -> Served {
 }
 
 /// An organisation with its own files.
-struct Side {
+struct TestOrganisation {
     organisation: Organisation,
-    own: OwnFiles,
+    own_files: OwnFiles,
     rng: StdRng,
 }
 
-impl Side {
+impl TestOrganisation {
     /// Creates an organisation with four approvers, `<prefix>-1` and so on, and their reviewers.
     fn new(title: &str, committee: Role, prefix: &str, seed: u64) -> Self {
         let mut rng = StdRng::seed_from_u64(seed);
@@ -82,12 +82,12 @@ impl Side {
         };
         let mut side = Self {
             organisation,
-            own,
+            own_files: own,
             rng,
         };
         for number in 1..=4 {
             let approver = format!("{prefix}-{number}");
-            let person = reviewer(&format!("{approver}-person"), &approver);
+            let person = reviewer_card(&format!("{approver}-person"), &approver);
             side.admit(vec![person, card(Kind::Approver, &approver)]);
         }
         side
@@ -116,7 +116,10 @@ impl Side {
     }
 
     fn serve(&mut self, code: &str) {
-        (self.organisation.serve(served(code), None, &mut self.rng)).unwrap();
+        (self
+            .organisation
+            .serve(served_jurisdiction(code), None, &mut self.rng))
+        .unwrap();
     }
 
     fn remove(&mut self, id: &str, departure: Departure) {
@@ -124,14 +127,15 @@ impl Side {
     }
 
     fn publish(&mut self) -> Result<Published, CeremonyError> {
-        self.organisation.publish(&self.own, now(), &mut self.rng)
+        self.organisation
+            .publish(&self.own_files, now(), &mut self.rng)
     }
 
-    fn roster(&mut self) -> String {
+    fn publish_roster(&mut self) -> String {
         self.publish().unwrap().roster
     }
 
-    fn bundle(&mut self) -> Bundle {
+    fn publish_bundle(&mut self) -> Bundle {
         self.publish().unwrap().bundle.unwrap()
     }
 
@@ -142,24 +146,24 @@ impl Side {
     }
 
     /// Signs a changed roster without any check, as a hostile organisation could.
-    fn forge(&self, change: impl FnOnce(&mut Roster)) -> String {
+    fn forge_roster(&self, change: impl FnOnce(&mut Roster)) -> String {
         let mut roster = self.organisation.roster().clone();
         roster.version += 1;
         change(&mut roster);
         (Document::Roster.sign(&roster, &self.organisation.keys().signing)).unwrap()
     }
 
-    fn refusal(&self, roster: &str) -> String {
+    fn refusal_message(&self, roster: &str) -> String {
         self.organisation.examine(roster).unwrap_err().to_string()
     }
 }
 
 /// Returns the provider and its counsel after a complete set-up.
-fn both() -> (Side, Side) {
-    let mut provider = Side::provider();
-    let mut counsel = Side::counsel();
-    provider.accept(&counsel.roster());
-    counsel.accept(&provider.roster());
+fn set_up_both_organisations() -> (TestOrganisation, TestOrganisation) {
+    let mut provider = TestOrganisation::provider();
+    let mut counsel = TestOrganisation::counsel();
+    provider.accept(&counsel.publish_roster());
+    counsel.accept(&provider.publish_roster());
     (provider, counsel)
 }
 
@@ -168,7 +172,7 @@ fn unpack(bundle: &Bundle, id: &str) -> Result<Vec<UnpackedFile>, CeremonyError>
     bundle.unpack(member, Some(&encryption_key(id)))
 }
 
-fn file(bundle: &Bundle, id: &str, path: &str) -> Option<String> {
+fn unpacked_file(bundle: &Bundle, id: &str, path: &str) -> Option<String> {
     let files = unpack(bundle, id).unwrap();
     let found = files.iter().find(|file| file.path == path)?;
     Some(found.content.as_str().to_owned())
@@ -176,48 +180,48 @@ fn file(bundle: &Bundle, id: &str, path: &str) -> Option<String> {
 
 #[test]
 fn both_organisations_compute_one_digest_and_keep_their_own_budgets() {
-    let mut provider = Side::provider();
-    let mut counsel = Side::counsel();
-    let first = provider.roster();
-    let digest = provider.accept(&counsel.roster()).digest;
+    let mut provider = TestOrganisation::provider();
+    let mut counsel = TestOrganisation::counsel();
+    let first = provider.publish_roster();
+    let digest = provider.accept(&counsel.publish_roster()).digest;
     assert_eq!(counsel.accept(&first).digest, digest);
     assert!(digest.matches(&digest.to_string().to_lowercase().replace('-', " ")));
 
     // The provider sends the pseudonym key only after it has accepted the other roster.
     assert!(counsel.publish().unwrap().bundle.is_none());
-    let second = counsel.accept(&provider.roster());
+    let second = counsel.accept(&provider.publish_roster());
     assert_eq!((second.digest, second.changes), (digest, Vec::new()));
 
-    counsel.own.settings += "[FR.budget]\nrecords_per_request = 7\nrecords_per_day = 7\n";
+    counsel.own_files.settings += "[FR.budget]\nrecords_per_request = 7\nrecords_per_day = 7\n";
     for (side, budget) in [(&mut provider, 1000), (&mut counsel, 7)] {
-        let trust = TrustFile::parse(&side.bundle().trust).unwrap();
+        let trust = TrustFile::parse(&side.publish_bundle().trust).unwrap();
         let france = trust.jurisdictions().next().unwrap();
         assert_eq!(france.budget().records_per_request, budget);
         assert_eq!(france.roster().legal_review.needed, 3);
         assert_eq!(france.voters().len(), 3);
         assert_eq!(france.recipients()[0].authorities, [name("tribunal-paris")]);
     }
-    counsel.own.settings = "voters = []".to_owned();
+    counsel.own_files.settings = "voters = []".to_owned();
     let refused = counsel.publish().unwrap_err().to_string();
     assert!(refused.contains("unknown key `voters`"), "{refused}");
 }
 
 #[test]
 fn shared_keys_travel_sealed_and_only_to_those_who_need_them() {
-    let (mut provider, mut counsel) = both();
-    let ours = provider.bundle();
-    let theirs = counsel.bundle();
+    let (mut provider, mut counsel) = set_up_both_organisations();
+    let ours = provider.publish_bundle();
+    let theirs = counsel.publish_bundle();
     let path = "keys/pseudonym-FR.key";
-    let key = file(&ours, "edge-1", path).unwrap();
-    assert_eq!(file(&theirs, "legal-2", path).as_ref(), Some(&key));
-    let record = file(&ours, "edge-1", "keys/record.key").unwrap();
-    assert_eq!(file(&ours, "workflow-1", "keys/record.key"), None);
+    let key = unpacked_file(&ours, "edge-1", path).unwrap();
+    assert_eq!(unpacked_file(&theirs, "legal-2", path).as_ref(), Some(&key));
+    let record = unpacked_file(&ours, "edge-1", "keys/record.key").unwrap();
+    assert_eq!(unpacked_file(&ours, "workflow-1", "keys/record.key"), None);
     for id in ["vault-1", "olga", "answers", "workflow-1-person"] {
-        assert_eq!(file(&ours, id, path), None, "{id}");
+        assert_eq!(unpacked_file(&ours, id, path), None, "{id}");
     }
     let signed = ours.sign(&provider.organisation.keys().signing).unwrap();
     let state = toml::to_string(provider.organisation.state()).unwrap();
-    for text in [signed, state, provider.roster()] {
+    for text in [signed, state, provider.publish_roster()] {
         assert!(!text.contains(key.trim()) && !text.contains(record.trim()));
     }
     let member = ours.own.member(&name("edge-1")).unwrap();
@@ -226,7 +230,7 @@ fn shared_keys_travel_sealed_and_only_to_those_who_need_them() {
 
 #[test]
 fn a_forged_card_is_refused() {
-    let genuine = reviewer("dora", "legal-1");
+    let genuine = reviewer_card("dora", "legal-1");
     let text = genuine.sign(&identity_key("dora")).unwrap();
     let mailed = format!("\u{feff}{}\r\n", text.replace('\n', "\r\n"));
     assert_eq!(Card::verify(&mailed).as_ref(), Ok(&genuine));
@@ -254,22 +258,22 @@ fn a_forged_card_is_refused() {
 
 #[test]
 fn a_changed_roster_is_refused() {
-    let (provider, mut counsel) = both();
-    let roster = counsel.roster();
+    let (provider, mut counsel) = set_up_both_organisations();
+    let roster = counsel.publish_roster();
     let lowered = roster.replace("needed = 3", "needed = 2");
     assert_eq!(
-        provider.refusal(&lowered),
+        provider.refusal_message(&lowered),
         "the roster was changed after it was signed"
     );
 
     // An attacker who signs a whole roster gets another digest at first, and is refused later.
-    let mut attacker = Side::new("counsel", Role::LegalReview, "legal", 3);
-    let fresh = Side::provider().organisation;
+    let mut attacker = TestOrganisation::new("counsel", Role::LegalReview, "legal", 3);
+    let fresh = TestOrganisation::provider().organisation;
     assert_ne!(
-        fresh.examine(&attacker.roster()).unwrap().digest,
+        fresh.examine(&attacker.publish_roster()).unwrap().digest,
         fresh.examine(&roster).unwrap().digest
     );
-    let forged = attacker.forge(|roster| roster.version = 99);
+    let forged = attacker.forge_roster(|roster| roster.version = 99);
     assert_eq!(
         provider.organisation.examine(&forged).unwrap_err(),
         CeremonyError::OtherSigner(Document::Roster)
@@ -278,15 +282,15 @@ fn a_changed_roster_is_refused() {
 
 #[test]
 fn a_roster_that_is_played_back_is_refused() {
-    let (mut provider, mut counsel) = both();
-    counsel.admit(vec![reviewer("gus", "legal-1")]);
-    let with_gus = counsel.roster();
+    let (mut provider, mut counsel) = set_up_both_organisations();
+    counsel.admit(vec![reviewer_card("gus", "legal-1")]);
+    let with_gus = counsel.publish_roster();
     assert_eq!(
         provider.accept(&with_gus).changes,
         ["+ reviewer gus for legal-1"]
     );
     counsel.remove("gus", Departure::RemovedForCause);
-    let without = counsel.roster();
+    let without = counsel.publish_roster();
     assert_eq!(
         provider.accept(&without).changes,
         [
@@ -295,21 +299,21 @@ fn a_roster_that_is_played_back_is_refused() {
         ]
     );
     assert_eq!(
-        provider.refusal(&with_gus),
+        provider.refusal_message(&with_gus),
         "the roster has version 2, but version 3 was already accepted"
     );
     assert!(provider.accept(&without).changes.is_empty());
 
     // His old card cannot be played back either.
-    counsel.admit(vec![reviewer("gus", "legal-1")]);
+    counsel.admit(vec![reviewer_card("gus", "legal-1")]);
     let refused = counsel.publish().unwrap_err().to_string();
     assert!(refused.contains("removed earlier"), "{refused}");
 }
 
 #[test]
 fn a_roster_cannot_claim_the_other_organisations_roles_or_names() {
-    let (provider, mut counsel) = both();
-    counsel.admit(vec![reviewer("gus", "legal-1")]);
+    let (provider, mut counsel) = set_up_both_organisations();
+    counsel.admit(vec![reviewer_card("gus", "legal-1")]);
     counsel.remove("gus", Departure::Retired);
     let own = provider.organisation.roster();
     let copied = |id: &str| own.member(&name(id)).unwrap().clone();
@@ -318,78 +322,78 @@ fn a_roster_cannot_claim_the_other_organisations_roles_or_names() {
     olgas_key[1].card.identity = copied("olga").card.identity;
     for (roster, reason) in [
         (
-            counsel.forge(|it| {
+            counsel.forge_roster(|it| {
                 it.committee = Role::Workflow;
                 it.former.clear();
             }),
             "both rosters claim the committee workflow",
         ),
         (
-            counsel.forge(|it| it.members.push(copied("vault-1"))),
+            counsel.forge_roster(|it| it.members.push(copied("vault-1"))),
             "cannot vouch for vault vault-1",
         ),
         (
-            counsel.forge(|it| it.members.push(copied("olga"))),
+            counsel.forge_roster(|it| it.members.push(copied("olga"))),
             "cannot vouch for operator olga",
         ),
         (
-            counsel.forge(|it| it.jurisdictions.push(served("US"))),
+            counsel.forge_roster(|it| it.jurisdictions.push(served_jurisdiction("US"))),
             "cannot add jurisdictions",
         ),
         (
-            counsel.forge(|it| rename(it, "workflow-1-person")),
+            counsel.forge_roster(|it| rename(it, "workflow-1-person")),
             "both rosters have the name workflow-1-person",
         ),
         (
-            counsel.forge(|it| it.former[0].reviewers[0].person = name("olga")),
+            counsel.forge_roster(|it| it.former[0].reviewers[0].person = name("olga")),
             "both rosters have the name olga",
         ),
         (
-            counsel.forge(|it| it.members = olgas_key),
+            counsel.forge_roster(|it| it.members = olgas_key),
             "and olga have the same key",
         ),
         (
-            counsel.forge(|it| {
+            counsel.forge_roster(|it| {
                 it.organisation = name("provider");
                 it.former.clear();
             }),
             "both organisations are named provider",
         ),
         (
-            counsel.forge(|it| it.trust_domain = name("other.example")),
+            counsel.forge_roster(|it| it.trust_domain = name("other.example")),
             "different trust domains",
         ),
         (
-            counsel.forge(|it| it.revocations.clone_from(&own.revocations)),
+            counsel.forge_roster(|it| it.revocations.clone_from(&own.revocations)),
             "a revocation list is not signed",
         ),
         (
-            counsel.forge(|it| it.needed = Some(1)),
+            counsel.forge_roster(|it| it.needed = Some(1)),
             "a quorum from 2 to 3",
         ),
     ] {
-        let refused = provider.refusal(&roster);
+        let refused = provider.refusal_message(&roster);
         assert!(refused.contains(reason), "{refused}");
     }
-    let rekeyed = provider.forge(|it| {
+    let rekeyed = provider.forge_roster(|it| {
         it.pseudonym_keys
-            .insert(served("FR").code, sha256(b"other"));
+            .insert(served_jurisdiction("FR").code, sha256(b"other"));
     });
-    let refused = counsel.refusal(&rekeyed);
+    let refused = counsel.refusal_message(&rekeyed);
     assert!(refused.contains("changes the pseudonym key"), "{refused}");
 }
 
 #[test]
 fn dropping_the_list_or_changing_the_order_needs_an_acceptance() {
-    let (provider, counsel) = both();
+    let (provider, counsel) = set_up_both_organisations();
     let digest = provider.organisation.rosters().unwrap().digest();
     for (roster, change) in [
         (
-            counsel.forge(|it| it.revocations = None),
+            counsel.forge_roster(|it| it.revocations = None),
             "+ no revocation list, so neither organisation can revoke a certificate",
         ),
         (
-            counsel.forge(|it| it.members.swap(0, 1)),
+            counsel.forge_roster(|it| it.members.swap(0, 1)),
             "+ a new order of the same entries",
         ),
     ] {
@@ -401,8 +405,8 @@ fn dropping_the_list_or_changing_the_order_needs_an_acceptance() {
 
 #[test]
 fn a_roster_cannot_hide_a_list_or_an_authority_from_its_checks() {
-    let (mut provider, counsel) = both();
-    let ours = provider.bundle().own;
+    let (mut provider, counsel) = set_up_both_organisations();
+    let ours = provider.publish_bundle().own;
     // The checks would see only the second block, and services would read only the first.
     let hide = |hidden: &str, shown: &str, label: &str| {
         let hidden = hidden.replace('\n', "\r");
@@ -414,33 +418,39 @@ fn a_roster_cannot_hide_a_list_or_an_authority_from_its_checks() {
     let authority = hide(&ours.authority, &theirs.authority, "CERTIFICATE");
     let padded = "#\n".repeat(1 << 19) + own_list;
     for (roster, reason) in [
-        (counsel.forge(|it| it.revocations = Some(list)), "no others"),
-        (counsel.forge(|it| it.authority = authority), "no others"),
         (
-            counsel.forge(|it| it.revocations = Some(padded)),
+            counsel.forge_roster(|it| it.revocations = Some(list)),
+            "no others",
+        ),
+        (
+            counsel.forge_roster(|it| it.authority = authority),
+            "no others",
+        ),
+        (
+            counsel.forge_roster(|it| it.revocations = Some(padded)),
             "more than 1048576 bytes",
         ),
     ] {
-        let refused = provider.refusal(&roster);
+        let refused = provider.refusal_message(&roster);
         assert!(refused.contains(reason), "{refused}");
     }
     let commented = format!("# Our list\n{own_list}").replace('\n', "\r\n");
-    let roster = counsel.forge(|it| it.revocations = Some(commented));
+    let roster = counsel.forge_roster(|it| it.revocations = Some(commented));
     assert!(provider.organisation.examine(&roster).is_ok());
 }
 
 #[test]
 fn removal_revokes_every_certificate_and_keeps_old_records_readable() {
-    let (mut provider, _) = both();
+    let (mut provider, _) = set_up_both_organisations();
     provider.admit(vec![
-        reviewer("gus", "workflow-1"),
+        reviewer_card("gus", "workflow-1"),
         card(Kind::Edge, "edge-2"),
     ]);
-    let first = provider.bundle().certificates[&name("gus")].clone();
+    let first = provider.publish_bundle().certificates[&name("gus")].clone();
     let later = now().plus(Duration::from_secs(200 * 86_400));
-    let Side {
+    let TestOrganisation {
         organisation,
-        own,
+        own_files: own,
         rng,
     } = &mut provider;
     let renewed = organisation
@@ -453,7 +463,7 @@ fn removal_revokes_every_certificate_and_keeps_old_records_readable() {
 
     provider.remove("gus", Departure::Retired);
     provider.remove("edge-1", Departure::Retired);
-    let bundle = provider.bundle();
+    let bundle = provider.publish_bundle();
     let (_, list) = parse_x509_pem(bundle.own.revocations.as_ref().unwrap().as_bytes()).unwrap();
     let (_, list) = CertificateRevocationList::from_der(&list.contents).unwrap();
     for certificate in [first, second] {
@@ -470,12 +480,12 @@ fn removal_revokes_every_certificate_and_keeps_old_records_readable() {
     };
     assert!(trusts_edge(&bundle));
     provider.remove("edge-1", Departure::Stolen);
-    assert!(!trusts_edge(&provider.bundle()));
+    assert!(!trusts_edge(&provider.publish_bundle()));
 }
 
 #[test]
 fn a_successor_takes_the_slot_and_a_committee_is_never_left_short() {
-    let (mut provider, mut counsel) = both();
+    let (mut provider, mut counsel) = set_up_both_organisations();
     counsel.remove("legal-2", Departure::Stolen);
     assert!(matches!(
         counsel.publish(),
@@ -483,13 +493,13 @@ fn a_successor_takes_the_slot_and_a_committee_is_never_left_short() {
     ));
     counsel.admit(vec![
         card(Kind::Approver, "legal-5"),
-        reviewer("nora", "legal-5"),
+        reviewer_card("nora", "legal-5"),
     ]);
-    let changes = provider.accept(&counsel.roster()).changes;
+    let changes = provider.accept(&counsel.publish_roster()).changes;
     assert!(
         changes.contains(&"+ former approver legal-2 (stolen), with legal-2-person".to_owned())
     );
-    let trust = TrustFile::parse(&provider.bundle().trust).unwrap();
+    let trust = TrustFile::parse(&provider.publish_bundle().trust).unwrap();
     let france = trust.jurisdictions().next().unwrap();
     let second = &france.roster().legal_review.members[1];
     assert_eq!(
@@ -500,27 +510,41 @@ fn a_successor_takes_the_slot_and_a_committee_is_never_left_short() {
 
 #[test]
 fn a_new_jurisdiction_takes_one_acceptance_and_a_backend_takes_none() {
-    let (mut provider, mut counsel) = both();
+    let (mut provider, mut counsel) = set_up_both_organisations();
     provider.admit(vec![card(Kind::Backend, "backend-1")]);
-    assert!(counsel.accept(&provider.roster()).changes.is_empty());
-    let before = file(&counsel.bundle(), "legal-1", "keys/pseudonym-FR.key");
+    assert!(
+        counsel
+            .accept(&provider.publish_roster())
+            .changes
+            .is_empty()
+    );
+    let before = unpacked_file(
+        &counsel.publish_bundle(),
+        "legal-1",
+        "keys/pseudonym-FR.key",
+    );
     provider.serve("BE");
-    assert_eq!(counsel.accept(&provider.roster()).changes.len(), 1);
-    let bundle = counsel.bundle();
-    assert_eq!(file(&bundle, "legal-1", "keys/pseudonym-FR.key"), before);
-    let belgian = file(&bundle, "legal-1", "keys/pseudonym-BE.key");
+    assert_eq!(counsel.accept(&provider.publish_roster()).changes.len(), 1);
+    let bundle = counsel.publish_bundle();
+    assert_eq!(
+        unpacked_file(&bundle, "legal-1", "keys/pseudonym-FR.key"),
+        before
+    );
+    let belgian = unpacked_file(&bundle, "legal-1", "keys/pseudonym-BE.key");
     assert!(belgian.is_some() && belgian != before);
 }
 
 #[test]
 fn the_number_of_partitions_changes_only_before_the_rosters_are_swapped() {
-    let repartition = |side: &mut Side| {
-        let mut france = served("FR");
+    let repartition = |side: &mut TestOrganisation| {
+        let mut france = served_jurisdiction("FR");
         france.partitions = 4;
         side.organisation.serve(france, None, &mut side.rng)
     };
-    repartition(&mut Side::provider()).unwrap();
-    let refusal = repartition(&mut both().0).unwrap_err().to_string();
+    repartition(&mut TestOrganisation::provider()).unwrap();
+    let refusal = repartition(&mut set_up_both_organisations().0)
+        .unwrap_err()
+        .to_string();
     assert!(refusal.contains("partitions of FR is 1"), "{refusal}");
 }
 
@@ -537,17 +561,24 @@ fn an_own_issuer_gets_no_certificates_and_no_key_is_published() {
     let with_key = issuer.certificate().to_owned() + &issuer.private_key();
     assert!(create(with_key).is_err());
 
-    let mut counsel = Side::counsel();
+    let mut counsel = TestOrganisation::counsel();
     let cards = (counsel.organisation.roster().members.iter())
         .map(|member| member.card.clone())
         .collect();
     counsel.organisation = create(issuer.certificate().to_owned()).unwrap();
     counsel.admit(cards);
-    let mut provider = Side::provider();
-    provider.accept(&counsel.roster());
-    counsel.accept(&provider.roster());
-    let bundle = counsel.bundle();
-    assert_eq!(file(&bundle, "legal-1", "tls/certificate.pem"), None);
-    let believed = file(&provider.bundle(), "vault-1", "tls/legal-review.pem");
+    let mut provider = TestOrganisation::provider();
+    provider.accept(&counsel.publish_roster());
+    counsel.accept(&provider.publish_roster());
+    let bundle = counsel.publish_bundle();
+    assert_eq!(
+        unpacked_file(&bundle, "legal-1", "tls/certificate.pem"),
+        None
+    );
+    let believed = unpacked_file(
+        &provider.publish_bundle(),
+        "vault-1",
+        "tls/legal-review.pem",
+    );
     assert_eq!(believed.as_deref(), Some(issuer.certificate()));
 }

@@ -6,7 +6,7 @@ use bailiwick_types::{Jurisdiction, Name};
 use serde_json::{Map, Value, json};
 
 use crate::card::Kind;
-use crate::error::{CeremonyError, invalid, require};
+use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::organisation::OwnFiles;
 use crate::roster::{Member, Roster, Rosters, Served};
 
@@ -47,11 +47,11 @@ const OWN_KEYS: [&str; 9] = [
 pub(crate) fn trust_file(rosters: Rosters<'_>, own: &OwnFiles) -> Result<String, CeremonyError> {
     let settings: Map<String, Value> = toml::from_str(&own.settings).map_err(|error| {
         let reason = describe_toml_error(&own.settings, &error);
-        invalid(format!("settings: {reason}"))
+        invalid_input_error(format!("settings: {reason}"))
     })?;
     let mut tables = Vec::new();
     for served in &rosters.provider.jurisdictions {
-        let mut table = jurisdiction(rosters, served)?;
+        let mut table = jurisdiction_section(rosters, served)?;
         if own.register.is_some() {
             table["register"] = json!("register.toml");
         }
@@ -69,7 +69,7 @@ pub(crate) fn trust_file(rosters: Rosters<'_>, own: &OwnFiles) -> Result<String,
         }
         tables.push(table);
     }
-    toml::to_string(&json!({"jurisdictions": tables})).map_err(invalid)
+    toml::to_string(&json!({"jurisdictions": tables})).map_err(invalid_input_error)
 }
 
 fn is_jurisdiction(key: &str) -> bool {
@@ -77,7 +77,7 @@ fn is_jurisdiction(key: &str) -> bool {
         .is_ok_and(|code| code.as_str() == key)
 }
 
-fn jurisdiction(rosters: Rosters<'_>, served: &Served) -> Result<Value, CeremonyError> {
+fn jurisdiction_section(rosters: Rosters<'_>, served: &Served) -> Result<Value, CeremonyError> {
     let Rosters { provider, counsel } = rosters;
     let code = served.code;
     let policy = served.parsed_policy()?;
@@ -112,17 +112,17 @@ fn jurisdiction(rosters: Rosters<'_>, served: &Served) -> Result<Value, Ceremony
         (
             "operators",
             (provider.all(Kind::Operator))
-                .flat_map(|one| entries(provider, one))
+                .flat_map(|one| person_entries(provider, one))
                 .collect(),
         ),
         (
             "recipients",
             (provider.all(Kind::Recipient))
-                .filter_map(|one| recipient(one, &policy))
+                .filter_map(|one| recipient_entry(one, &policy))
                 .collect(),
         ),
-        ("panel", panel(provider)),
-        ("caseworkers", caseworkers(rosters)),
+        ("panel", panel_entries(provider)),
+        ("caseworkers", caseworker_entries(rosters)),
         (
             "clerks",
             (provider.clerks.iter())
@@ -140,7 +140,7 @@ fn jurisdiction(rosters: Rosters<'_>, served: &Served) -> Result<Value, Ceremony
     let mut table = json!({
         "jurisdiction": code,
         "origin": format!("{}/{code}", provider.trust_domain),
-        "roster": {"workflow": committee(provider), "legal-review": committee(counsel)},
+        "roster": {"workflow": committee_section(provider), "legal-review": committee_section(counsel)},
         "policies": [{
             "jurisdiction": code,
             "path": format!("policies/{code}.toml"),
@@ -163,14 +163,14 @@ fn jurisdiction(rosters: Rosters<'_>, served: &Served) -> Result<Value, Ceremony
     Ok(table)
 }
 
-fn committee(roster: &Roster) -> Value {
+fn committee_section(roster: &Roster) -> Value {
     let mut approvers: Vec<&Member> = roster.all(Kind::Approver).collect();
     approvers.sort_by_key(|one| one.slot);
     let members: Vec<Value> = approvers
         .into_iter()
         .map(|approver| {
-            let reviewers: Vec<Value> = (roster.reviewers_of(approver))
-                .flat_map(|one| entries(roster, one))
+            let reviewers: Vec<Value> = (roster.approver_reviewers(approver))
+                .flat_map(|one| person_entries(roster, one))
                 .collect();
             json!({
                 "slot": approver.slot,
@@ -185,17 +185,17 @@ fn committee(roster: &Roster) -> Value {
 }
 
 /// Returns one entry for a person's key file, and one for each passkey.
-fn entries(roster: &Roster, member: &Member) -> Vec<Value> {
+fn person_entries(roster: &Roster, member: &Member) -> Vec<Value> {
     let person = &member.card.name;
     std::iter::once(json!({"person": person, "key": member.card.identity}))
         .chain(roster.passkeys_of(person).map(|one| json!(one)))
         .collect()
 }
 
-fn panel(provider: &Roster) -> Vec<Value> {
+fn panel_entries(provider: &Roster) -> Vec<Value> {
     let mut panel = Vec::new();
     for member in provider.all(Kind::Panel) {
-        for mut entry in entries(provider, member) {
+        for mut entry in person_entries(provider, member) {
             entry["seat"] = json!(member.slot);
             panel.push(entry);
         }
@@ -205,12 +205,12 @@ fn panel(provider: &Roster) -> Vec<Value> {
 
 /// Lists the clerks who can sign, and the reviewers who are also caseworkers. Such a reviewer makes
 /// statements on the command line, so the reviewer's passkeys are not listed.
-fn caseworkers(rosters: Rosters<'_>) -> Vec<Value> {
+fn caseworker_entries(rosters: Rosters<'_>) -> Vec<Value> {
     let Rosters { provider, counsel } = rosters;
     (provider.members.iter().chain(&counsel.members))
         .filter(|one| one.card.caseworker)
         .map(|one| json!({"person": one.card.name, "key": one.card.identity}))
-        .chain((provider.all(Kind::Clerk)).flat_map(|one| entries(provider, one)))
+        .chain((provider.all(Kind::Clerk)).flat_map(|one| person_entries(provider, one)))
         .chain(
             (provider.clerks.iter())
                 .flat_map(|clerk| provider.passkeys_of(clerk))
@@ -223,7 +223,7 @@ fn caseworkers(rosters: Rosters<'_>) -> Vec<Value> {
         .collect()
 }
 
-fn recipient(member: &Member, policy: &Policy) -> Option<Value> {
+fn recipient_entry(member: &Member, policy: &Policy) -> Option<Value> {
     let card = &member.card;
     let known = &policy.reach().authorities;
     let authorities: Vec<&Name> = if card.authorities.is_empty() {

@@ -41,7 +41,7 @@ use bailiwick_types::{Category, Name, RequestId, SelectionId, Timestamp};
 
 use crate::case::received_files::ReceivedFiles;
 use crate::earlier_requests::{Asker, EarlierRequests};
-use crate::facts::{LeafPlace, day_of};
+use crate::facts::{LeafPlace, utc_day};
 use crate::follower::LogFollower;
 use crate::follower::ended_requests::OFFICER_KNOWN;
 use crate::order_history::CaseHistory;
@@ -70,7 +70,7 @@ pub struct CaseSources<'a> {
 impl<'a> CaseSources<'a> {
     /// Returns the law of the state that issued the order, and that law's terms for the category of
     /// data that the request asks for.
-    pub(crate) fn terms(
+    pub(crate) fn law_and_terms(
         &self,
         request: &DisclosureRequest,
         order: &Order,
@@ -186,7 +186,7 @@ impl KnownCase {
                     .ok_or(CaseRefusal::NoTicket)?;
                 let order = read_order(case, logged, request)?;
                 check_scope(&order, request, &document.accounts, place.logged_at)?;
-                let assembly = Assembly {
+                let assembly = CaseAssembly {
                     sources,
                     request,
                     selection,
@@ -195,7 +195,7 @@ impl KnownCase {
                     case,
                     files,
                 };
-                Some(assembly.facts(subjects, order)?)
+                Some(assembly.collect_facts(subjects, order)?)
             }
         };
         Ok(Self {
@@ -204,7 +204,7 @@ impl KnownCase {
             seat: subjects.seat(),
             asker: sources
                 .earlier
-                .asker(sources.follower, subjects.seat(), request),
+                .asking_authority(sources.follower, subjects.seat(), request),
             facts,
             people: subjects.people(),
         })
@@ -335,7 +335,7 @@ fn check_scope(
 }
 
 /// The inputs from which the facts of one case are assembled.
-struct Assembly<'a> {
+struct CaseAssembly<'a> {
     sources: &'a CaseSources<'a>,
     request: &'a DisclosureRequest,
     selection: SelectionId,
@@ -354,8 +354,12 @@ struct OrderEvidence {
     validated_by: Option<Validator>,
 }
 
-impl Assembly<'_> {
-    fn facts(&self, subjects: &SubjectsConfirmed, order: Order) -> Result<CaseFacts, CaseRefusal> {
+impl CaseAssembly<'_> {
+    fn collect_facts(
+        &self,
+        subjects: &SubjectsConfirmed,
+        order: Order,
+    ) -> Result<CaseFacts, CaseRefusal> {
         let findings =
             IntakeFindings::from_bytes(&self.case.findings).map_err(|_| CaseRefusal::Findings)?;
         let register = self.sources.register;
@@ -363,24 +367,28 @@ impl Assembly<'_> {
         let officer = register.officer(&order.authority, &order.officer);
         let earlier = self.sources.earlier;
         Ok(CaseFacts {
-            authority: authority.map(|entry| self.authority(entry)),
-            officer: officer.map(|entry| self.officer(&order, entry)),
-            document: self.document(subjects.document(), &order),
-            callback: self.callback(authority, &order),
-            notification: self.notification(&order),
-            notice: self.notice(&order),
+            authority: authority.map(|entry| self.authority_fact(entry)),
+            officer: officer.map(|entry| self.officer_fact(&order, entry)),
+            document: self.document_fact(subjects.document(), &order),
+            callback: self.callback_fact(authority, &order),
+            notification: self.notification_fact(&order),
+            notice: self.notice_fact(&order),
             // An open request acts as a hold on its records from the time that it is logged.
             hold: Some(HoldFact {
                 placed_at: self.place.logged_at,
                 until: self.request.not_after,
             }),
-            earlier: earlier.before(self.sources.follower, self.place, self.request),
+            earlier: earlier.related_earlier_requests(
+                self.sources.follower,
+                self.place,
+                self.request,
+            ),
             dual_criminality: findings.dual_criminality,
             conflict: findings.conflict,
             protected: findings.protected,
             points: findings.points,
-            validate_by: self.validate_by(&order),
-            panel: self.panel(),
+            validate_by: self.validation_deadline(&order),
+            panel: self.clearing_panel_members(),
             order,
         })
     }
@@ -388,7 +396,7 @@ impl Assembly<'_> {
     /// Returns the evidence that the order is genuine. This is the officer's signature or, for an
     /// unsigned order, a substitute that the issuing state's policy accepts. The authority's seal
     /// is preferred to a call-back.
-    fn document(&self, document: &OrderDocument, order: &Order) -> Option<DocumentFact> {
+    fn document_fact(&self, document: &OrderDocument, order: &Order) -> Option<DocumentFact> {
         let evidence = match self.case.ticket.verify() {
             Ok(signed) => self.officers_signature(order, signed),
             Err(TicketError::Unsigned) => {
@@ -404,7 +412,7 @@ impl Assembly<'_> {
                     .accepts_seals
                     .then(|| self.seal(document, order))
                     .flatten()
-                    .or_else(|| by_call.then(|| self.transcription(order)))?
+                    .or_else(|| by_call.then(|| self.transcription_evidence(order)))?
             }
             Err(TicketError::Signature(_)) => return None,
         };
@@ -429,7 +437,7 @@ impl Assembly<'_> {
             signed_by: SignedBy::Officer(signed.key),
             signed_at: signed.signed_at,
             validity: officer.map_or(unpinned, |known| (known.valid_from, known.valid_until)),
-            validated_by: self.validator(order),
+            validated_by: self.validating_authority(order),
         }
     }
 
@@ -439,10 +447,10 @@ impl Assembly<'_> {
         let files = ReceivedFiles::open(document, self.files);
         let received_at = self.place.logged_at;
         let authority = self.sources.register.authority(&order.authority)?;
-        let (file, seal) = files.signed_by(authority, received_at)?;
+        let (file, seal) = files.find_file_signed_by(authority, received_at)?;
         let (validated_by, validation) = match self.sealing_validator(order, &files) {
             Some((validator, file)) => (Some(validator), Some(file)),
-            None => (self.validator(order), None),
+            None => (self.validating_authority(order), None),
         };
         Some(OrderEvidence {
             signed_by: SignedBy::Seal {
@@ -460,8 +468,8 @@ impl Assembly<'_> {
     ///
     /// The transcription counts as signed only if the signer is the person who entered the request.
     /// Otherwise a clerk could enter an order under another name, and then make the call-back too.
-    fn transcription(&self, order: &Order) -> OrderEvidence {
-        let is_signed = self.stated().any(|(statement, _)| {
+    fn transcription_evidence(&self, order: &Order) -> OrderEvidence {
+        let is_signed = self.valid_statements().any(|(statement, _)| {
             statement.what == Stated::Transcribed && statement.by == self.request.entered_by
         });
         // A transcription has no certificate, so it is valid from its receipt until the request
@@ -472,8 +480,8 @@ impl Assembly<'_> {
             signed_at: received_at,
             validity: (received_at, self.request.not_after),
             validated_by: self
-                .called_validator(order)
-                .or_else(|| self.validator(order)),
+                .validator_confirmed_by_call(order)
+                .or_else(|| self.validating_authority(order)),
         }
     }
 
@@ -486,12 +494,14 @@ impl Assembly<'_> {
 
     /// Returns the validating authority of an unsigned order, if it confirmed the order in the last
     /// call to its registered contact. A call by the clerk who entered the request does not count.
-    fn called_validator(&self, order: &Order) -> Option<Validator> {
+    fn validator_confirmed_by_call(&self, order: &Order) -> Option<Validator> {
         let entry = self.validator_to_call(order)?;
-        let call = self.calls().rfind(|call| entry.is_contact(&call.contact))?;
+        let call = self
+            .callback_statements()
+            .rfind(|call| entry.is_contact(&call.contact))?;
         let counts = call.confirmed
             && call.by != self.request.entered_by
-            && self.status(entry) == AuthorityStatus::Active;
+            && self.authority_status(entry) == AuthorityStatus::Active;
         counts.then(|| Validator {
             kind: entry.kind,
             authority: entry.name.clone(),
@@ -503,12 +513,12 @@ impl Assembly<'_> {
     fn sealing_validator(&self, order: &Order, files: &ReceivedFiles) -> Option<(Validator, u8)> {
         let named = order.validator.as_ref()?;
         let entry = self.sources.register.authority(&named.authority)?;
-        let (file, _) = files.signed_by(entry, self.place.logged_at)?;
+        let (file, _) = files.find_file_signed_by(entry, self.place.logged_at)?;
         let validator = Validator {
             kind: entry.kind,
             authority: entry.name.clone(),
         };
-        (self.status(entry) == AuthorityStatus::Active).then_some((validator, file))
+        (self.authority_status(entry) == AuthorityStatus::Active).then_some((validator, file))
     }
 
     /// Returns an authority's status. The authority counts as suspended in two cases.
@@ -516,7 +526,7 @@ impl Assembly<'_> {
     /// If the approver's register entry is not the latest one logged, two people have changed the
     /// authority since, and it may not act until the register is updated. If the authority belongs
     /// to another state than the request names, its order would be judged under the wrong law.
-    fn status(&self, entry: &AuthorityEntry) -> AuthorityStatus {
+    fn authority_status(&self, entry: &AuthorityEntry) -> AuthorityStatus {
         let is_latest = self
             .sources
             .follower
@@ -530,12 +540,12 @@ impl Assembly<'_> {
         }
     }
 
-    fn authority(&self, entry: &AuthorityEntry) -> AuthorityFact {
+    fn authority_fact(&self, entry: &AuthorityEntry) -> AuthorityFact {
         let is_unsigned = self.case.ticket.signature.is_none();
         AuthorityFact {
             name: entry.name.clone(),
             kind: entry.kind,
-            status: self.status(entry),
+            status: self.authority_status(entry),
             key_pinned: !entry.keys.is_empty() || (is_unsigned && !entry.seals.is_empty()),
             competences: entry.competences.clone(),
             callback_contact: entry.contact_digest(),
@@ -545,7 +555,7 @@ impl Assembly<'_> {
     /// Returns the facts about an officer, including their earlier orders. Only orders signed with
     /// the officer's own key count, so an impostor can neither use up the officer's limit nor make
     /// a new officer appear established.
-    fn officer(&self, order: &Order, entry: &OfficerEntry) -> OfficerFact {
+    fn officer_fact(&self, order: &Order, entry: &OfficerEntry) -> OfficerFact {
         let follower = self.sources.follower;
         let earlier = self.sources.earlier;
         let own = |ticket: &OrderTicket| {
@@ -564,7 +574,7 @@ impl Assembly<'_> {
             // A search discloses no records, so it does not count as an answered order.
             let counts = is_recent && !earlier.is_search(logged.request);
             earlier_orders += u32::from(counts && self.is_answered(logged.request));
-            let today = day_of(place.logged_at) == day_of(self.place.logged_at);
+            let today = utc_day(place.logged_at) == utc_day(self.place.logged_at);
             let urgent = logged.ticket.priority == TicketPriority::Emergency;
             if today && urgent {
                 emergencies.push((logged.ticket.order, logged.request));
@@ -592,7 +602,7 @@ impl Assembly<'_> {
 
     /// Iterates over the case's statements in log order, skipping any that are not validly signed
     /// by a person whom the approver's trust file allows to make them.
-    fn stated(&self) -> impl DoubleEndedIterator<Item = (&CaseStatement, LeafPlace)> {
+    fn valid_statements(&self) -> impl DoubleEndedIterator<Item = (&CaseStatement, LeafPlace)> {
         let trust = self.sources.trust;
         let known = |statement: &CaseStatement| {
             trust.may_state(statement) && statement.verify_in(trust.origin()).is_ok()
@@ -605,8 +615,8 @@ impl Assembly<'_> {
     }
 
     /// Iterates over the valid statements about call-backs, in log order.
-    fn calls(&self) -> impl DoubleEndedIterator<Item = CallbackFact> {
-        self.stated()
+    fn callback_statements(&self) -> impl DoubleEndedIterator<Item = CallbackFact> {
+        self.valid_statements()
             .filter_map(|(statement, _)| match statement.what {
                 Stated::CalledBack { contact, confirmed } => Some(CallbackFact {
                     by: statement.by.clone(),
@@ -621,9 +631,13 @@ impl Assembly<'_> {
     ///
     /// The validator of an unsigned order is called separately. Its confirmation does not replace
     /// the issuer's, but its denial counts as a denial by the issuer.
-    fn callback(&self, authority: Option<&AuthorityEntry>, order: &Order) -> Option<CallbackFact> {
+    fn callback_fact(
+        &self,
+        authority: Option<&AuthorityEntry>,
+        order: &Order,
+    ) -> Option<CallbackFact> {
         let validator = self.validator_to_call(order);
-        self.calls().rev().find_map(|call| {
+        self.callback_statements().rev().find_map(|call| {
             let reached = |entry: &AuthorityEntry| entry.is_contact(&call.contact);
             if !authority.is_some_and(reached) {
                 if !validator.is_some_and(reached) {
@@ -645,12 +659,15 @@ impl Assembly<'_> {
     /// overrides all other statements. Consent counts only if it is logged after the notification
     /// and stated by as many people as the issuing state's policy requires. The people who entered
     /// the request or stated the notification do not count among them.
-    fn notification(&self, order: &Order) -> Option<NotificationFact> {
+    fn notification_fact(&self, order: &Order) -> Option<NotificationFact> {
         let notify = self
             .sources
-            .terms(self.request, order)
+            .law_and_terms(self.request, order)
             .and_then(|(_, terms)| terms.notify);
-        let first = |what: Stated| self.stated().find(|(statement, _)| statement.what == what);
+        let first = |what: Stated| {
+            self.valid_statements()
+                .find(|(statement, _)| statement.what == what)
+        };
         let notified = first(Stated::Notified);
         let begun = match notify.map(|notify| notify.by) {
             Some(Party::IssuingAuthority) => Some(self.place),
@@ -662,7 +679,7 @@ impl Assembly<'_> {
             *by == self.request.entered_by || has_notified
         };
         let clearing: BTreeSet<&Name> = self
-            .stated()
+            .valid_statements()
             .filter(|(statement, _)| statement.what == Stated::EnforcingCleared)
             .filter(|(_, place)| begun.is_some_and(|begun| begun.index < place.index))
             .map(|(statement, _)| &statement.by)
@@ -683,7 +700,7 @@ impl Assembly<'_> {
 
     /// Returns who must inform the subject, or until when the order forbids it. A gag in the order
     /// takes precedence over the issuing state's policy.
-    fn notice(&self, order: &Order) -> Option<NoticeFact> {
+    fn notice_fact(&self, order: &Order) -> Option<NoticeFact> {
         if let Some(until) = order.gag_until {
             return Some(NoticeFact::Gagged { until });
         }
@@ -700,9 +717,9 @@ impl Assembly<'_> {
     /// If several authorities did, this prefers the one that the order names, and then one that the
     /// issuing state's policy allows. Otherwise a validation that does not count could hide a later
     /// one that does.
-    fn validator(&self, order: &Order) -> Option<Validator> {
+    fn validating_authority(&self, order: &Order) -> Option<Validator> {
         let later = self
-            .stated()
+            .valid_statements()
             .filter_map(|(statement, _)| match &statement.what {
                 Stated::Validated(validation) => Some(&**validation),
                 _ => None,
@@ -711,7 +728,7 @@ impl Assembly<'_> {
             let entry = self.sources.register.authority(&validation.authority)?;
             let genuine = validation.order == self.case.ticket.order
                 && validation.verify().is_ok()
-                && self.status(entry) == AuthorityStatus::Active
+                && self.authority_status(entry) == AuthorityStatus::Active
                 && entry.speaks(&validation.key, validation.signed_at);
             genuine.then(|| Validator {
                 kind: entry.kind,
@@ -719,7 +736,7 @@ impl Assembly<'_> {
             })
         };
         let validators = self.case.validation.iter().chain(later).filter_map(valid);
-        let terms = self.sources.terms(self.request, order);
+        let terms = self.sources.law_and_terms(self.request, order);
         validators.min_by_key(|one| {
             let is_named = order.validator.as_ref() == Some(one);
             let may_validate = terms.is_some_and(|(_, terms)| terms.issuers.contains(&one.kind));
@@ -729,8 +746,8 @@ impl Assembly<'_> {
 
     /// Returns the deadline for validating the order afterwards, which the issuing state's policy
     /// counts from the order's receipt.
-    fn validate_by(&self, order: &Order) -> Option<Timestamp> {
-        let (law, terms) = self.sources.terms(self.request, order)?;
+    fn validation_deadline(&self, order: &Order) -> Option<Timestamp> {
+        let (law, terms) = self.sources.law_and_terms(self.request, order)?;
         let received = self.place.logged_at;
         let expires = order.valid_until;
         Deadlines::new(&law.intake, terms, order.priority, false, received, expires)
@@ -740,7 +757,7 @@ impl Assembly<'_> {
 
     /// Returns the rights panel members in the approver's trust file who cleared this request and
     /// selection. A member who has also refused it is left out.
-    fn panel(&self) -> Vec<Name> {
+    fn clearing_panel_members(&self) -> Vec<Name> {
         let trust = self.sources.trust;
         let seated = |one: &PanelDecision| {
             let is_theirs = |known: &&PanelMember| (known.seat, known.key) == (one.seat, one.key);

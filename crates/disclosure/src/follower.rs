@@ -230,7 +230,7 @@ impl LogFollower {
     #[must_use]
     pub fn restarted(&self) -> Self {
         Self {
-            key_lifecycle: self.key_lifecycle.restarted(),
+            key_lifecycle: self.key_lifecycle.empty_for_same_member(),
             agreed: self.agreed.or(Some((0, empty_root()))),
             ..Self::new(&self.origin)
         }
@@ -249,12 +249,12 @@ impl LogFollower {
 
     /// Returns an empty follower for the log that continues this one, with the state that carries
     /// over.
-    pub(crate) fn continued(&self, origin: &str) -> Self {
+    pub(crate) fn for_continued_log(&self, origin: &str) -> Self {
         Self {
-            facts: self.facts.continued(),
-            order_history: self.order_history.continued(),
-            key_lifecycle: self.key_lifecycle.continued(),
-            ended: self.ended.continued(),
+            facts: self.facts.for_continued_log(),
+            order_history: self.order_history.for_continued_log(),
+            key_lifecycle: self.key_lifecycle.for_continued_log(),
+            ended: self.ended.for_continued_log(),
             ..Self::new(origin)
         }
     }
@@ -279,7 +279,7 @@ impl LogFollower {
     /// Restores the state of key periods, rosters and holds after loading.
     #[must_use]
     pub fn with_key_lifecycle(mut self, key_lifecycle: KeyLifecycle) -> Self {
-        self.key_lifecycle = key_lifecycle.resumed(None, self.size);
+        self.key_lifecycle = key_lifecycle.resume_at(None, self.size);
         self
     }
 
@@ -318,7 +318,7 @@ impl LogFollower {
     /// leaves.
     #[must_use]
     pub fn of_member(mut self, member: IdentityKey) -> Self {
-        self.key_lifecycle = self.key_lifecycle.resumed(Some(member), self.size);
+        self.key_lifecycle = self.key_lifecycle.resume_at(Some(member), self.size);
         self
     }
 
@@ -342,13 +342,13 @@ impl LogFollower {
         let mut next = self.clone();
         for leaf in leaves {
             let index = next.size;
-            if !beginning.allows(index, leaf) {
+            if !beginning.allows_leaf(index, leaf) {
                 return Err(FollowError::Continuation { index });
             }
-            next.fold(leaf, now)?;
+            next.fold_leaf(leaf, now)?;
             next.check_agreed(checkpoint)?;
         }
-        next.arrive(checkpoint)?;
+        next.finish_at_checkpoint(checkpoint)?;
         Ok(next)
     }
 
@@ -369,10 +369,10 @@ impl LogFollower {
     ) -> Result<Self, FollowError> {
         self.compare(leaves, checkpoint)?;
         for leaf in leaves {
-            self.fold(leaf, now)?;
+            self.fold_leaf(leaf, now)?;
             self.check_agreed(checkpoint)?;
         }
-        self.arrive(checkpoint)?;
+        self.finish_at_checkpoint(checkpoint)?;
         Ok(self)
     }
 
@@ -393,7 +393,7 @@ impl LogFollower {
         let folded = self.size;
         let size = offered.size;
         if self.root_at(size).is_some_and(|own| own != offered.root) {
-            return Err(self.fork(checkpoint));
+            return Err(self.fork_error(checkpoint));
         }
         let needed = size.checked_sub(folded).ok_or(FollowError::Smaller {
             folded,
@@ -417,7 +417,7 @@ impl LogFollower {
     fn check_agreed(&self, offered: &SignedCheckpoint) -> Result<(), FollowError> {
         match self.agreed {
             Some((size, root)) if size == self.size && root != self.root() => {
-                Err(self.fork(offered))
+                Err(self.fork_error(offered))
             }
             _ => Ok(()),
         }
@@ -425,22 +425,22 @@ impl LogFollower {
 
     /// Finishes folding a batch of leaves, checking that the checkpoint has the recomputed root
     /// hash.
-    fn arrive(&mut self, checkpoint: &SignedCheckpoint) -> Result<(), FollowError> {
+    fn finish_at_checkpoint(&mut self, checkpoint: &SignedCheckpoint) -> Result<(), FollowError> {
         if self.root() != checkpoint.checkpoint().root {
-            return Err(self.fork(checkpoint));
+            return Err(self.fork_error(checkpoint));
         }
-        self.remember(checkpoint);
+        self.remember_root(checkpoint);
         Ok(())
     }
 
-    fn fork(&self, offered: &SignedCheckpoint) -> FollowError {
+    fn fork_error(&self, offered: &SignedCheckpoint) -> FollowError {
         FollowError::Fork {
             offered: Box::new(offered.clone()),
             remembered: self.last.clone().map(Box::new),
         }
     }
 
-    fn fold(&mut self, leaf: &OpenedLeaf, now: Timestamp) -> Result<(), FollowError> {
+    fn fold_leaf(&mut self, leaf: &OpenedLeaf, now: Timestamp) -> Result<(), FollowError> {
         let index = self.size;
         let genesis = match &leaf.content {
             LeafContent::Genesis { origin } => Some(origin),
@@ -478,15 +478,15 @@ impl LogFollower {
         let request = content.request();
         if !request.is_some_and(|request| self.ended.has(request)) {
             self.partitions
-                .fold(index, content)
+                .fold_leaf(index, content)
                 .map_err(|_| FollowError::Partitions { index })?;
-            self.facts.fold(index, leaf);
+            self.facts.fold_leaf(index, leaf);
             let place = LeafPlace { index, logged_at };
-            self.order_history.fold(place, content);
-            self.second_looks.fold(place, content);
+            self.order_history.fold_leaf(place, content);
+            self.second_looks.fold_leaf(place, content);
         }
         self.key_lifecycle.fold(leaf);
-        self.indexes.fold(index, leaf);
+        self.indexes.fold_leaf(index, leaf);
         Ok(())
     }
 
@@ -506,15 +506,16 @@ impl LogFollower {
             .chain(ordered)
             .filter_map(|(id, history)| {
                 let order = orders.case(*id).and_then(CaseHistory::order);
-                let is_answered = history.ended(order.map(|(_, place)| place), now)?;
+                let is_answered =
+                    history.was_answered_if_ended(order.map(|(_, place)| place), now)?;
                 Some((*id, is_answered))
             })
             .collect();
         for (request, _) in &ended {
-            self.facts.forget(*request);
-            self.order_history.forget(*request);
-            self.second_looks.forget(*request);
-            self.partitions.forget(*request);
+            self.facts.forget_request(*request);
+            self.order_history.forget_request(*request);
+            self.second_looks.forget_request(*request);
+            self.partitions.forget_request(*request);
         }
         self.ended.add(ended);
     }
@@ -532,7 +533,7 @@ impl LogFollower {
         self.size += 1;
     }
 
-    fn remember(&mut self, checkpoint: &SignedCheckpoint) {
+    fn remember_root(&mut self, checkpoint: &SignedCheckpoint) {
         let root = self.root();
         if self.roots.back().is_none_or(|(size, _)| *size < self.size) {
             self.roots.push_back((self.size, root));
@@ -624,7 +625,7 @@ impl LogFollower {
     /// request. The evaluation is valid `until` the request's next deadline.
     pub(crate) fn case_basis(&self, request: RequestId, until: Option<Timestamp>) -> CaseBasis {
         let looks = self.second_looks.of(request).len();
-        self.order_history.basis(request, looks, until)
+        self.order_history.case_basis(request, looks, until)
     }
 
     /// Returns the signed checkpoint that came with the last folded batch of leaves.

@@ -38,7 +38,7 @@ pub struct DraftKeys {
 }
 
 impl DraftKeys {
-    fn of(documents: DecapsulationKey, periods: Vec<DecapsulationKey>) -> Self {
+    fn from_keys(documents: DecapsulationKey, periods: Vec<DecapsulationKey>) -> Self {
         let publics = periods.iter().map(DecapsulationKey::encapsulation_key);
         Self {
             public: (documents.encapsulation_key(), publics.collect()),
@@ -52,7 +52,7 @@ impl DraftKeys {
         let mut key = || DecapsulationKey::generate(rng).0;
         let documents = key();
         let periods = (0..periods.min(CERTIFICATE_PERIODS)).map(|_| key());
-        Self::of(documents, periods.collect())
+        Self::from_keys(documents, periods.collect())
     }
 
     /// Restores the keys from the output of [`DraftKeys::to_bytes`]. Returns `None` if the length
@@ -67,7 +67,7 @@ impl DraftKeys {
         }
         let documents = DecapsulationKey::from_bytes(documents);
         let periods = periods.iter().map(DecapsulationKey::from_bytes);
-        Some(Self::of(documents, periods.collect()))
+        Some(Self::from_keys(documents, periods.collect()))
     }
 
     /// Returns the private keys, 32 bytes each, with the documents key first. The driver must wrap

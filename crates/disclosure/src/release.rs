@@ -41,7 +41,7 @@ use crate::checks::{
 use crate::follower::LogFollower;
 use crate::keys::MemberKeys;
 use crate::refusal::ReleaseRefusal;
-use crate::sealed::{SealedRelease, SealedUnder};
+use crate::sealed::{ReleasePremises, SealedRelease};
 use crate::subjects::SubjectsConfirmed;
 use crate::trust::Seat;
 
@@ -85,12 +85,12 @@ pub struct Approvable {
     checks: Checks,
     seat: Seat,
     intent: ReleaseIntent,
-    kept: StoredMaterial,
+    stored_material: StoredMaterial,
     /// The approver's parts of the sessions' keys, decrypted before the intent was signed.
     /// [`ReleaseOrder::execute`] consumes them.
-    sources: Sources,
+    sources: ShareSources,
     /// The first partial, if [`Approvable::begin_partial`] has prepared it.
-    begun: Option<Box<PreparedPartial>>,
+    prepared_partial: Option<Box<PreparedPartial>>,
 }
 
 /// The material, besides its keys, that a member has stored and can release with.
@@ -167,9 +167,9 @@ impl Approvable {
             checks,
             seat,
             intent,
-            kept,
+            stored_material: kept,
             sources,
-            begun: None,
+            prepared_partial: None,
         })
     }
 
@@ -185,7 +185,7 @@ impl Approvable {
                 own.find(|release| release.intent == self.intent)
             });
         let kid = self.sources.values().map(|(kid, _)| *kid).min();
-        let (None, Some(leaf), Some(kid)) = (&self.begun, leaf, kid) else {
+        let (None, Some(leaf), Some(kid)) = (&self.prepared_partial, leaf, kid) else {
             return false;
         };
         let place = PartialPlace {
@@ -199,7 +199,7 @@ impl Approvable {
         let recipient = &self.checks.request.request().recipient.key;
         // If the recipient's key is invalid, the same error comes up again when the values are
         // sealed.
-        self.begun = PreparedPartial::new(rng, recipient, place)
+        self.prepared_partial = PreparedPartial::new(rng, recipient, place)
             .ok()
             .map(Box::new);
         true
@@ -208,26 +208,27 @@ impl Approvable {
     /// Takes the session parts that were decrypted earlier, if the approver still has all the
     /// period keys involved. Otherwise decrypts them again, which fails for a destroyed key whose
     /// records have no capsules.
-    fn take_sources(&mut self, keys: &MemberKeys) -> Result<Sources, ReleaseError> {
+    fn take_sources(&mut self, keys: &MemberKeys) -> Result<ShareSources, ReleaseError> {
         let jurisdiction = self.checks.checkpoint.reference().jurisdiction;
         let sources = std::mem::take(&mut self.sources);
-        let is_held = |(kid, source): &(KeyId, Source)| match source {
-            Source::Part(_) => keys.holds(jurisdiction, *kid),
-            Source::Capsules(_) => true,
+        let is_held = |(kid, source): &(KeyId, ShareSource)| match source {
+            ShareSource::Part(_) => keys.holds(jurisdiction, *kid),
+            ShareSource::Capsules(_) => true,
         };
         if sources.values().all(is_held) {
             Ok(sources)
         } else {
-            self.checks.open_parts(self.seat, &self.kept, keys)
+            self.checks
+                .open_parts(self.seat, &self.stored_material, keys)
         }
     }
 
     /// Returns the holds whose capsules provide values, each with the period of its records.
     fn capsules_used(&self) -> BTreeSet<(HoldId, KeyId)> {
         let hold_of = |record: &VerifiedRecord| match self.sources.get(&record.position.sid)? {
-            (_, Source::Part(_)) => None,
-            (kid, Source::Capsules(_)) => {
-                let (hold, ..) = self.kept.capsules.find(*kid, record.x)?;
+            (_, ShareSource::Part(_)) => None,
+            (kid, ShareSource::Capsules(_)) => {
+                let (hold, ..) = self.stored_material.capsules.find(*kid, record.x)?;
                 Some((hold, *kid))
             }
         };
@@ -333,11 +334,11 @@ pub struct ReleaseOrder {
 
 /// For each session, its key period and where the approver's shares come from: its part of the
 /// session, or capsules.
-type Sources = BTreeMap<SessionId, (KeyId, Source)>;
+type ShareSources = BTreeMap<SessionId, (KeyId, ShareSource)>;
 
 /// The source of the approver's shares for one session's records.
 #[derive(Debug)]
-enum Source {
+enum ShareSource {
     /// The member's part of the session, opened with the period's key.
     Part(MemberPart),
     /// The member's capsules, because the period's key is destroyed. Opening them needs the role's
@@ -391,7 +392,7 @@ impl ReleaseOrder {
         rng: &mut impl CryptoRng,
     ) -> Result<Vec<SealedPartial>, ReleaseError> {
         let mut sources = self.approvable.take_sources(keys)?;
-        let begun = self.approvable.begun.take();
+        let begun = self.approvable.prepared_partial.take();
         let mut chunks = Chunks::new(&self, begun, keys);
         let labels = self.approvable.labels();
         let records: Vec<_> = (0u32..).zip(labels.records()).collect();
@@ -406,8 +407,10 @@ impl ReleaseOrder {
                     .map(|(index, record)| (*index, record.x))
                     .collect();
                 let values = match source {
-                    Source::Part(part) => part.values(number, &inputs),
-                    Source::Capsules(threshold) => self.open_capsules(*kid, *threshold, &inputs)?,
+                    ShareSource::Part(part) => part.values(number, &inputs),
+                    ShareSource::Capsules(threshold) => {
+                        self.open_capsules(*kid, *threshold, &inputs)?
+                    }
                 };
                 chunks.add(*kid, values, rng)?;
             }
@@ -427,17 +430,18 @@ impl ReleaseOrder {
         now: Timestamp,
     ) -> Result<SealedRelease, ReleaseError> {
         let approvable = &self.approvable;
-        let is_opened = |(_, source): &&(KeyId, Source)| matches!(source, Source::Part(_));
+        let is_opened =
+            |(_, source): &&(KeyId, ShareSource)| matches!(source, ShareSource::Part(_));
         let opened = approvable.sources.values().filter(is_opened);
-        let under = SealedUnder {
+        let under = ReleasePremises {
             request: approvable.request().request().clone(),
             intent: *approvable.intent(),
             policy: approvable.policy().clone(),
             leaf_index: self.logged.leaf_index(),
-            ends: approvable.labels().ends(),
+            ends: approvable.labels().period_erasure_times(),
             opened: opened.map(|(kid, _)| *kid).collect(),
             capsules: approvable.capsules_used(),
-            at: now,
+            sealed_at: now,
         };
         let partials = self.execute(keys, rng)?;
         Ok(SealedRelease::new(under, partials))
@@ -453,7 +457,7 @@ impl ReleaseOrder {
     ) -> Result<Vec<RecordValues>, ReleaseError> {
         let Seat { role, slot } = self.approvable.seat;
         let open = |(index, x): &(u32, Digest)| {
-            let (hold, key, capsule) = self.approvable.kept.capsules.find(kid, *x)?;
+            let (hold, key, capsule) = self.approvable.stored_material.capsules.find(kid, *x)?;
             let place = CapsulePlace {
                 hold,
                 kid,
@@ -510,7 +514,7 @@ impl Checks {
         seat: Seat,
         kept: &StoredMaterial,
         keys: &MemberKeys,
-    ) -> Result<Sources, ReleaseError> {
+    ) -> Result<ShareSources, ReleaseError> {
         let jurisdiction = self.checkpoint.reference().jurisdiction;
         let mut parts = BTreeMap::new();
         for (sid, session) in self.labels.sessions() {
@@ -532,7 +536,7 @@ impl Checks {
                     return Err(ReleaseError::NoKey(*kid));
                 }
                 let threshold = certificate.body().committee(seat.role).threshold;
-                parts.insert(*sid, (*kid, Source::Capsules(threshold)));
+                parts.insert(*sid, (*kid, ShareSource::Capsules(threshold)));
                 continue;
             };
             let part = match kept.parts.get(sid) {
@@ -544,7 +548,7 @@ impl Checks {
                 None => open_part(header, certificate, seat.role, seat.slot, key),
             };
             let part = part.map_err(|_| ReleaseError::Part(*sid))?;
-            parts.insert(*sid, (*kid, Source::Part(part)));
+            parts.insert(*sid, (*kid, ShareSource::Part(part)));
         }
         Ok(parts)
     }
@@ -555,7 +559,7 @@ impl Checks {
 struct Chunks<'a> {
     order: &'a ReleaseOrder,
     /// The partial that was prepared in advance, if any.
-    begun: Option<Box<PreparedPartial>>,
+    prepared_partial: Option<Box<PreparedPartial>>,
     keys: &'a MemberKeys,
     open: BTreeMap<KeyId, (u32, Vec<RecordValues>)>,
     sealed: Vec<SealedPartial>,
@@ -569,7 +573,7 @@ impl<'a> Chunks<'a> {
     ) -> Self {
         Self {
             order,
-            begun,
+            prepared_partial: begun,
             keys,
             open: BTreeMap::new(),
             sealed: Vec::new(),
@@ -617,7 +621,9 @@ impl<'a> Chunks<'a> {
         };
         *chunk += 1;
         let recipient = &approvable.request().request().recipient.key;
-        let begun = self.begun.take_if(|begun| begun.place() == body.place);
+        let begun = self
+            .prepared_partial
+            .take_if(|begun| begun.place() == body.place);
         let partial = match begun {
             Some(begun) => *begun,
             None => PreparedPartial::new(rng, recipient, body.place)?,

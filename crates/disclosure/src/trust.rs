@@ -64,7 +64,7 @@ use serde::Deserialize;
 use crate::cosignatures::Cosignatures;
 use crate::trust::verified_cosignatures::VerifiedCosignatures;
 use crate::witnesses::OutsideWitnesses;
-use form::{FileForm, field};
+use form::{FileForm, field_error};
 
 /// The maximum size of a trust file in bytes. It allows 64 jurisdictions with 14 approvers and 64
 /// recipients of 2.5 KB each, with room to spare.
@@ -179,7 +179,7 @@ impl TrustFile {
             let jurisdiction = form.jurisdiction;
             let trust = JurisdictionTrust::from_form(form)?;
             if jurisdictions.insert(jurisdiction, trust).is_some() {
-                return Err(field(jurisdiction, "jurisdiction", "listed twice"));
+                return Err(field_error(jurisdiction, "jurisdiction", "listed twice"));
             }
         }
         Ok(Self {

@@ -50,7 +50,7 @@ impl Encoder {
     }
 
     /// Appends several strings, concatenated, as one text field, without allocating to join them.
-    pub(crate) fn pieces<const N: usize>(&mut self, pieces: [&str; N]) -> &mut Self {
+    pub(crate) fn concatenated_text<const N: usize>(&mut self, pieces: [&str; N]) -> &mut Self {
         let length: usize = pieces.iter().map(|piece| piece.len()).sum();
         let length = u32::try_from(length).expect("tags are short");
         self.buffer.extend_from_slice(&length.to_be_bytes());

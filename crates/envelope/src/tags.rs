@@ -279,30 +279,30 @@ impl HpkeTag {
 
 const PREFIX: &str = "bailiwick/v1/";
 
-fn tagged(text: &str, group: &str, fill: impl FnOnce(&mut Encoder)) -> Digest {
-    sha256(message(text, group, fill).as_bytes())
+fn tagged_hash(text: &str, group: &str, fill: impl FnOnce(&mut Encoder)) -> Digest {
+    sha256(tagged_message(text, group, fill).as_bytes())
 }
 
-fn message(text: &str, group: &str, fill: impl FnOnce(&mut Encoder)) -> Encoder {
+fn tagged_message(text: &str, group: &str, fill: impl FnOnce(&mut Encoder)) -> Encoder {
     let mut encoder = Encoder::with_capacity(384);
-    encoder.pieces([PREFIX, group, text]);
+    encoder.concatenated_text([PREFIX, group, text]);
     fill(&mut encoder);
     encoder
 }
 
 /// Returns the bytes that `H(T, ..)` passes to SHA-256.
-pub(crate) fn hashed(tag: HashTag, fill: impl FnOnce(&mut Encoder)) -> Vec<u8> {
-    message(tag.as_str(), "", fill).finish()
+pub(crate) fn hash_input(tag: HashTag, fill: impl FnOnce(&mut Encoder)) -> Vec<u8> {
+    tagged_message(tag.as_str(), "", fill).finish()
 }
 
 /// Computes `H(T, ..) = SHA-256(E("bailiwick/v1/" + T, ..))` over the fields that `fill` writes.
 pub fn hash(tag: HashTag, fill: impl FnOnce(&mut Encoder)) -> Digest {
-    tagged(tag.as_str(), "", fill)
+    tagged_hash(tag.as_str(), "", fill)
 }
 
 /// Computes `H("sig/" + T, ..)`, the digest that a signature with this tag covers.
 pub fn signature_hash(tag: SignatureTag, fill: impl FnOnce(&mut Encoder)) -> Digest {
-    tagged(tag.as_str(), "sig/", fill)
+    tagged_hash(tag.as_str(), "sig/", fill)
 }
 
 /// SHA-256's initial state: "the first 32 bits of the fractional parts of the square roots of the first
@@ -343,7 +343,7 @@ mod tests {
     /// signature tags cannot collide, because signatures add the prefix `sig/`.
     #[test]
     fn domain_tags_fixed_and_distinct() {
-        fn distinct(texts: &[&str]) {
+        fn assert_distinct(texts: &[&str]) {
             assert_eq!(
                 texts.iter().collect::<BTreeSet<_>>().len(),
                 texts.len(),
@@ -356,7 +356,7 @@ mod tests {
         let macs: Vec<_> = MacTag::ALL.iter().map(|tag| tag.as_str()).collect();
         let hpke: Vec<_> = HpkeTag::ALL.iter().map(|tag| tag.as_str()).collect();
         for texts in [&hashes, &signatures, &macs, &hpke] {
-            distinct(texts);
+            assert_distinct(texts);
         }
         assert_eq!(
             hashes.join(" "),

@@ -106,7 +106,7 @@ impl ClassCounts {
     }
 
     /// Returns whether two counts agree on the cases, ignoring their users and records.
-    fn has_cases_of(&self, other: &Self) -> bool {
+    fn has_same_cases(&self, other: &Self) -> bool {
         self.events == other.events
             && self.refusals == other.refusals
             && self.open == other.open
@@ -159,7 +159,7 @@ pub struct Counts {
     pub classes: BTreeMap<CaseClass, ClassCounts>,
     /// For each country, the number of users whose records it received, according to the totals.
     users: BTreeMap<Jurisdiction, u64>,
-    begun: bool,
+    has_begun: bool,
     totals: Option<Totals>,
 }
 
@@ -167,7 +167,7 @@ pub struct Counts {
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Totals {
     /// The number of leaves with totals still to come.
-    left: u32,
+    remaining_leaves: u32,
     /// The counts summed from the leaves about individual cases, or `None` if some of those leaves
     /// were not published.
     cases: Option<BTreeMap<CaseClass, ClassCounts>>,
@@ -183,7 +183,7 @@ impl Counts {
             withheld: 0,
             classes: BTreeMap::new(),
             users: BTreeMap::new(),
-            begun: false,
+            has_begun: false,
             totals: None,
         }
     }
@@ -198,18 +198,18 @@ impl Counts {
             return Err(CountError::AfterTheEnd(leaf));
         }
         let counted = tuple.map(|tuple| &tuple.counted);
-        if !self.begun {
+        if !self.has_begun {
             return match counted {
                 Some(Counted::Period(quarter)) if *quarter == self.period => {
-                    self.begun = true;
+                    self.has_begun = true;
                     Ok(())
                 }
                 _ => Err(CountError::NoBeginning(leaf)),
             };
         }
         if let Some(totals) = &mut self.totals {
-            match (counted, totals.left) {
-                (None | Some(Counted::Total(_)), 1..) => totals.left -= 1,
+            match (counted, totals.remaining_leaves) {
+                (None | Some(Counted::Total(_)), 1..) => totals.remaining_leaves -= 1,
                 (Some(Counted::Period(_)), 0) => {}
                 _ => return Err(CountError::NoTotal(leaf)),
             }
@@ -220,7 +220,7 @@ impl Counts {
             Some(Counted::Period(next)) if *next > self.period => self.close(leaf)?,
             Some(Counted::Period(_)) => return Err(CountError::NoBeginning(leaf)),
             Some(Counted::Carried(carried)) => {
-                self.class(&carried.class).open = carried.open;
+                self.class_counts_mut(&carried.class).open = carried.open;
             }
             Some(Counted::Tally(tally)) => {
                 let day = tuple.map_or(0, |tuple| u64::from(tuple.day)) * DAY;
@@ -228,10 +228,10 @@ impl Counts {
                 if !days.contains(&day) {
                     return Err(CountError::OtherDay(leaf));
                 }
-                self.class(&tally.class).add_tally(tally);
+                self.class_counts_mut(&tally.class).add_tally(tally);
             }
             Some(Counted::Step(step)) => {
-                let class = self.class(&step.class);
+                let class = self.class_counts_mut(&step.class);
                 class.add_step(step, 1);
                 class.open = class.open.after(step.events);
             }
@@ -249,18 +249,20 @@ impl Counts {
             QuarterTotal::Begin { leaves } => {
                 let cases = std::mem::take(&mut self.classes);
                 self.totals = Some(Totals {
-                    left: *leaves,
+                    remaining_leaves: *leaves,
                     cases: (self.withheld == 0).then_some(cases),
                 });
                 self.withheld = 0;
             }
-            QuarterTotal::Steps { step, times } => self.class(&step.class).add_step(step, *times),
+            QuarterTotal::Steps { step, times } => {
+                self.class_counts_mut(&step.class).add_step(step, *times)
+            }
             QuarterTotal::Class {
                 class,
                 open,
                 disclosed,
             } => {
-                let class = self.class(class);
+                let class = self.class_counts_mut(class);
                 class.open = *open;
                 if let Some(disclosed) = disclosed {
                     class.records = Some(disclosed.records);
@@ -281,7 +283,7 @@ impl Counts {
             .and_then(|totals| totals.cases.as_ref());
         let agrees = |cases: &BTreeMap<CaseClass, ClassCounts>| {
             let is_same = |(class, counts): (&CaseClass, &ClassCounts)| {
-                cases.get(class).is_some_and(|of| of.has_cases_of(counts))
+                cases.get(class).is_some_and(|of| of.has_same_cases(counts))
             };
             cases.len() == self.classes.len() && self.classes.iter().all(is_same)
         };
@@ -311,7 +313,7 @@ impl Counts {
         Some(users.len() as u64)
     }
 
-    fn class(&mut self, class: &CaseClass) -> &mut ClassCounts {
+    fn class_counts_mut(&mut self, class: &CaseClass) -> &mut ClassCounts {
         self.classes.entry(class.clone()).or_default()
     }
 }

@@ -58,13 +58,13 @@ struct LoggedSteps<'a> {
     /// them.
     involved: InvolvedCertificates,
     /// The members' releases, in order.
-    releases: Vec<Released<'a>>,
+    releases: Vec<MemberRelease<'a>>,
     /// The second looks that took a decision back. A statement that is logged twice counts once.
     taken_back: Vec<&'a SecondLookStatement>,
 }
 
 /// A member's release.
-struct Released<'a> {
+struct MemberRelease<'a> {
     leaf: u64,
     /// The number of reviewers' decisions on the request that had been taken back before this
     /// release.
@@ -75,7 +75,7 @@ struct Released<'a> {
 impl LoggedSteps<'_> {
     /// Returns the release that first completed a quorum of each role. Releases count together only
     /// if no decision was taken back between them.
-    fn last_needed(&self, needed: &[(Role, u8)]) -> Option<&Released<'_>> {
+    fn release_completing_quorum(&self, needed: &[(Role, u8)]) -> Option<&MemberRelease<'_>> {
         let mut slots = BTreeSet::new();
         self.releases.iter().find(|release| {
             slots.insert((release.round, release.intent.role, release.intent.slot));
@@ -126,9 +126,9 @@ pub fn check_all_disclosures(
     is_search: impl Fn(&RequestId) -> bool,
 ) -> Result<(), DisclosuresError> {
     let mut uncounted = BTreeMap::new();
-    for (request, mut shown) in requests(log, is_reviewers) {
+    for (request, mut shown) in steps_by_request(log, is_reviewers) {
         shown.releases.retain(|release| is_signed(release.intent));
-        let is_in_quarter = |release: &Released<'_>| quarter.contains(&release.leaf);
+        let is_in_quarter = |release: &MemberRelease<'_>| quarter.contains(&release.leaf);
         if is_search(&request) || !shown.releases.iter().any(is_in_quarter) {
             continue;
         }
@@ -145,7 +145,7 @@ pub fn check_all_disclosures(
             quorum.push((role, of_role));
         }
         if let Some(last) = shown
-            .last_needed(&quorum)
+            .release_completing_quorum(&quorum)
             .filter(|last| is_in_quarter(last))
             && !is_counted(&log[last.leaf as usize + 1..], last.intent.count)
         {
@@ -164,7 +164,7 @@ pub fn check_all_disclosures(
 
 /// Collects the leaves of each request. Requests from before counting began are in no report, and
 /// are skipped.
-fn requests(
+fn steps_by_request(
     log: &[OpenedLeaf],
     is_reviewers: impl Fn(&SecondLook) -> bool,
 ) -> BTreeMap<RequestId, LoggedSteps<'_>> {
@@ -184,7 +184,7 @@ fn requests(
             }
             LeafContent::Release(intent) => {
                 if let Some(shown) = requests.get_mut(&intent.request) {
-                    shown.releases.push(Released {
+                    shown.releases.push(MemberRelease {
                         leaf: at,
                         round: shown.taken_back.len(),
                         intent,

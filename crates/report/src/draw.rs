@@ -29,11 +29,11 @@ pub(crate) struct Bar {
     pub(crate) label: String,
     pub(crate) count: u64,
     pub(crate) part: u64,
-    pub(crate) words: String,
+    pub(crate) caption: String,
 }
 
 /// Escapes text for HTML and SVG.
-pub(crate) fn escaped(text: &str) -> String {
+pub(crate) fn escape_html(text: &str) -> String {
     text.replace('&', "&amp;")
         .replace('<', "&lt;")
         .replace('>', "&gt;")
@@ -42,7 +42,7 @@ pub(crate) fn escaped(text: &str) -> String {
 
 /// Draws one bar divided into coloured segments, with a legend below it. At least one segment
 /// should be above zero.
-pub(crate) fn shares(shares: &[Share]) -> String {
+pub(crate) fn render_share_bar(shares: &[Share]) -> String {
     let whole: u64 = shares.iter().map(|share| share.count).sum();
     let mut bar = String::new();
     let mut legend = String::new();
@@ -53,7 +53,7 @@ pub(crate) fn shares(shares: &[Share]) -> String {
         let width = LENGTH * before / whole - from;
         let colour = share.colour;
         let count = share.count;
-        let label = escaped(share.label);
+        let label = escape_html(share.label);
         let _ = write!(
             bar,
             "<rect class=\"{colour}\" x=\"{from}\" width=\"{width}\" height=\"1\"/>"
@@ -68,12 +68,12 @@ pub(crate) fn shares(shares: &[Share]) -> String {
 }
 
 /// Draws a bar chart, scaled so that the longest bar fills the width.
-pub(crate) fn bars(title: &str, bars: &[Bar]) -> String {
+pub(crate) fn render_bar_chart(title: &str, bars: &[Bar]) -> String {
     let most = bars.iter().map(|bar| bar.count).max().unwrap_or(0).max(1);
     let length = |count: u64| LENGTH * count / most;
     let mut table = format!(
         "<table class=\"bars\">\n<caption>{}</caption>\n",
-        escaped(title)
+        escape_html(title)
     );
     for bar in bars {
         let whole = length(bar.count).max(SHORTEST * u64::from(bar.count > 0));
@@ -81,9 +81,9 @@ pub(crate) fn bars(title: &str, bars: &[Bar]) -> String {
             table,
             "<tr><th scope=\"row\">{}</th><td><svg {DRAWING}><rect class=\"pale\" width=\"{whole}\" height=\"1\"/>\
              <rect class=\"full\" width=\"{}\" height=\"1\"/></svg></td><td>{}</td></tr>",
-            escaped(&bar.label),
+            escape_html(&bar.label),
             length(bar.part).min(whole),
-            escaped(&bar.words),
+            escape_html(&bar.caption),
         );
     }
     table.push_str("</table>\n");

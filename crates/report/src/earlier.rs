@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 
 use bailiwick_types::Quarter;
 
-use crate::draw::{Bar, Share, escaped};
+use crate::draw::{Bar, Share, escape_html};
 
 /// The verification command printed on the earliest public reports. It works only for a user who
 /// has a profile.
@@ -44,7 +44,7 @@ const RIGHT: u64 = 150;
 const STEP: u64 = 30;
 
 /// Renders the start of a page, up to its heading.
-pub(crate) fn head(period: Quarter, when: &str) -> String {
+pub(crate) fn render_head(period: Quarter, when: &str) -> String {
     format!(
         "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
          <meta name=\"viewport\" content=\"width=device-width\">\n<title>Transparency report {period}</title>\n\
@@ -55,12 +55,12 @@ pub(crate) fn head(period: Quarter, when: &str) -> String {
 fn begin(title: &str, height: u64) -> String {
     format!(
         "<svg viewBox=\"0 0 {WIDTH} {height}\" role=\"img\" aria-label=\"{}\">\n",
-        escaped(title)
+        escape_html(title)
     )
 }
 
 /// Draws one bar divided into coloured segments, with a legend below it.
-pub(crate) fn shares(title: &str, shares: &[Share]) -> String {
+pub(crate) fn render_share_bar(title: &str, shares: &[Share]) -> String {
     let whole: u64 = shares.iter().map(|share| share.count).sum();
     let shares: Vec<&Share> = shares.iter().filter(|share| share.count > 0).collect();
     let mut svg = begin(title, 46 + 24 * shares.len() as u64);
@@ -70,7 +70,7 @@ pub(crate) fn shares(title: &str, shares: &[Share]) -> String {
         before += share.count;
         let width = WIDTH * before / whole - from;
         let y = 58 + 24 * at as u64;
-        let label = escaped(share.label);
+        let label = escape_html(share.label);
         let colour = share.colour;
         let _ = writeln!(
             svg,
@@ -86,7 +86,7 @@ pub(crate) fn shares(title: &str, shares: &[Share]) -> String {
 }
 
 /// Draws a bar chart, scaled so that the longest bar fills the width.
-pub(crate) fn bars(title: &str, bars: &[Bar]) -> String {
+pub(crate) fn render_bar_chart(title: &str, bars: &[Bar]) -> String {
     let most = bars.iter().map(|bar| bar.count).max().unwrap_or(0).max(1);
     let mut svg = begin(title, STEP * bars.len() as u64);
     let length = |count: u64| (WIDTH - LEFT - RIGHT) * count / most;
@@ -102,13 +102,13 @@ pub(crate) fn bars(title: &str, bars: &[Bar]) -> String {
              <text x=\"{}\" y=\"{}\">{}</text>",
             LEFT - 12,
             y + 19,
-            escaped(&bar.label),
+            escape_html(&bar.label),
             y + 4,
             y + 4,
             length(bar.part).min(whole),
             LEFT + whole + 8,
             y + 19,
-            escaped(&bar.words),
+            escape_html(&bar.caption),
         );
     }
     svg.push_str("</svg>\n");

@@ -206,7 +206,7 @@ impl Openings {
                 Counted::Tally(tally) => classes.contains(&tally.class),
                 Counted::Carried(carried) => classes.contains(&carried.class),
                 Counted::Step(step) => classes.contains(&step.class),
-                Counted::Total(total) => is_of(total, classes),
+                Counted::Total(total) => is_about_classes(total, classes),
                 Counted::Nothing => !classes.is_empty(),
             };
             if hidden {
@@ -257,7 +257,7 @@ impl Openings {
     /// # Errors
     /// [`OpeningsError::OtherLog`].
     pub fn verify(&self, size: u64, root: &Digest) -> Result<(), OpeningsError> {
-        match self.root_of(size, self.heading.proof.len()) {
+        match self.compute_root(size, self.heading.proof.len()) {
             Some(found) if found == *root => Ok(()),
             _ => Err(self.other_log()),
         }
@@ -265,7 +265,7 @@ impl Openings {
 
     /// Computes the root of a tree of `size` leaves from these leaves and the first `hashes` hashes
     /// of the proof.
-    fn root_of(&self, size: u64, hashes: usize) -> Option<Digest> {
+    fn compute_root(&self, size: u64, hashes: usize) -> Option<Digest> {
         let leaves: Vec<Hash> = self
             .leaves
             .iter()
@@ -299,7 +299,7 @@ impl Openings {
         // Those subtrees are the same in every larger tree.
         let before = heading.first.count_ones() as usize;
         let end = heading.first + self.leaves.len() as u64;
-        match self.root_of(end, before) {
+        match self.compute_root(end, before) {
             Some(root) => Ok((end, root)),
             None => Err(self.other_log()),
         }
@@ -331,10 +331,10 @@ impl Openings {
 
     /// Serialises the openings as the text of their file.
     pub fn to_text(&self) -> String {
-        let mut text = json(&self.heading);
+        let mut text = to_json(&self.heading);
         text.push('\n');
         for half in &self.leaves {
-            let _ = writeln!(text, "{}", json(&half.line()));
+            let _ = writeln!(text, "{}", to_json(&half.to_line()));
         }
         text
     }
@@ -346,13 +346,13 @@ impl Openings {
     pub fn parse(text: &str) -> Result<Self, OpeningsError> {
         let mut lines = text.split_inclusive('\n').zip(1..);
         let (first, _) = lines.next().ok_or(OpeningsError::Empty)?;
-        let heading: Heading = canonical(first).ok_or(OpeningsError::Line(1))?;
+        let heading: Heading = parse_canonical(first).ok_or(OpeningsError::Line(1))?;
         if heading.format != FORMAT {
             return Err(OpeningsError::Line(1));
         }
         let half = |(line, number)| {
-            canonical::<Line>(line)
-                .and_then(OpenedHalf::of_line)
+            parse_canonical::<Line>(line)
+                .and_then(OpenedHalf::from_line)
                 .ok_or(OpeningsError::Line(number))
         };
         let leaves = lines.map(half).collect::<Result<Vec<_>, _>>()?;
@@ -361,7 +361,7 @@ impl Openings {
 }
 
 /// Returns whether a total is about one of these classes, or about the forum of one.
-fn is_of(total: &QuarterTotal, classes: &BTreeSet<CaseClass>) -> bool {
+fn is_about_classes(total: &QuarterTotal, classes: &BTreeSet<CaseClass>) -> bool {
     match total {
         QuarterTotal::Begin { .. } => false,
         QuarterTotal::Steps { step, .. } => classes.contains(&step.class),
@@ -391,7 +391,7 @@ impl OpenedHalf {
         }
     }
 
-    fn line(&self) -> Line {
+    fn to_line(&self) -> Line {
         let (salt, tuple, report) = match &self.report {
             ReportHalf::Opened(salt, tuple) => {
                 (Some(*salt), Some(hex::encode(tuple.to_bytes())), None)
@@ -407,7 +407,7 @@ impl OpenedHalf {
         }
     }
 
-    fn of_line(line: Line) -> Option<Self> {
+    fn from_line(line: Line) -> Option<Self> {
         let report = match (line.salt, line.tuple, line.report) {
             (Some(salt), Some(tuple), None) => {
                 let bytes = hex::decode(&tuple).ok()?;
@@ -426,13 +426,13 @@ impl OpenedHalf {
     }
 }
 
-fn json<T: Serialize>(value: &T) -> String {
+fn to_json<T: Serialize>(value: &T) -> String {
     serde_json::to_string(value).expect("texts and numbers are JSON")
 }
 
 /// Parses a line, and accepts it only in its canonical spelling.
-fn canonical<T: Serialize + for<'de> Deserialize<'de>>(line: &str) -> Option<T> {
+fn parse_canonical<T: Serialize + for<'de> Deserialize<'de>>(line: &str) -> Option<T> {
     let line = line.strip_suffix('\n')?;
     let value: T = serde_json::from_str(line).ok()?;
-    (json(&value) == line).then_some(value)
+    (to_json(&value) == line).then_some(value)
 }

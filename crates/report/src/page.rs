@@ -10,7 +10,7 @@ use bailiwick_envelope::total::CROWD;
 use bailiwick_types::Quarter;
 
 use crate::countries::name;
-use crate::draw::{self, Bar, Share, escaped};
+use crate::draw::{self, Bar, Share, escape_html};
 use crate::earlier;
 use crate::table::Cell;
 use crate::tables::Tables;
@@ -49,7 +49,7 @@ impl Sum {
         }
     }
 
-    fn and(mut self, other: Self) -> Self {
+    fn plus(mut self, other: Self) -> Self {
         self.count += other.count;
         self.is_least |= other.is_least;
         self
@@ -69,8 +69,8 @@ struct Figures {
     asked: Sum,
     answered: Sum,
     refused: Sum,
-    nothing: Sum,
-    gone: Sum,
+    without_records: Sum,
+    erased: Sum,
     open: Sum,
 }
 
@@ -80,8 +80,8 @@ impl Figures {
             (&mut self.asked, &["received"][..]),
             (&mut self.answered, &["disclosed_full", "disclosed_partial"]),
             (&mut self.refused, &["refused"]),
-            (&mut self.nothing, &["no_data"]),
-            (&mut self.gone, &["withdrawn", "lapsed"]),
+            (&mut self.without_records, &["no_data"]),
+            (&mut self.erased, &["withdrawn", "lapsed"]),
             (&mut self.open, &["pending_end"]),
         ] {
             for column in columns {
@@ -94,16 +94,16 @@ impl Figures {
 /// The design of a page. A published page never changes, so it is verified against the design that
 /// it was made with.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Look {
+pub(crate) enum PageDesign {
     /// The design of all new pages.
     Present,
     /// The design of the first releases.
     Earlier,
 }
 
-impl Look {
+impl PageDesign {
     /// Detects the design of a published page.
-    pub(crate) fn of(page: &str) -> Self {
+    pub(crate) fn detect(page: &str) -> Self {
         if page.contains(earlier::STYLE) {
             Self::Earlier
         } else {
@@ -112,9 +112,9 @@ impl Look {
     }
 
     /// Renders everything before the heading.
-    fn head(self, period: Quarter, when: &str) -> String {
+    fn render_head(self, period: Quarter, when: &str) -> String {
         match self {
-            Self::Earlier => earlier::head(period, when),
+            Self::Earlier => earlier::render_head(period, when),
             Self::Present => format!(
                 "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
                  <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n\
@@ -126,30 +126,30 @@ impl Look {
     }
 
     /// Returns everything after the last table.
-    fn end(self) -> &'static str {
+    fn closing_html(self) -> &'static str {
         match self {
             Self::Earlier => "</body>\n</html>\n",
             Self::Present => "</main>\n</body>\n</html>\n",
         }
     }
 
-    fn shares(self, title: &str, shares: &[Share]) -> String {
+    fn render_share_bar(self, title: &str, shares: &[Share]) -> String {
         match self {
-            Self::Earlier => earlier::shares(title, shares),
-            Self::Present => draw::shares(shares),
+            Self::Earlier => earlier::render_share_bar(title, shares),
+            Self::Present => draw::render_share_bar(shares),
         }
     }
 
-    fn bars(self, title: &str, bars: &[Bar]) -> String {
+    fn render_bar_chart(self, title: &str, bars: &[Bar]) -> String {
         match self {
-            Self::Earlier => earlier::bars(title, bars),
-            Self::Present => draw::bars(title, bars),
+            Self::Earlier => earlier::render_bar_chart(title, bars),
+            Self::Present => draw::render_bar_chart(title, bars),
         }
     }
 }
 
 /// Renders the whole page.
-pub(crate) fn page(tables: &Tables, look: Look) -> String {
+pub(crate) fn render_page(tables: &Tables, look: PageDesign) -> String {
     let mut all = Figures::default();
     let mut countries: BTreeMap<String, Figures> = BTreeMap::new();
     let mut drills = Sum::default();
@@ -168,14 +168,14 @@ pub(crate) fn page(tables: &Tables, look: Look) -> String {
         let forum = tables.main.cell(row, "forum").to_string();
         countries.entry(forum).or_default().add(tables, row);
     }
-    let users = affected(tables);
+    let users = affected_users(tables);
     let period = tables.period;
     let when = format!(
         "{} {}",
         MONTHS[(period.of_year() - 1) as usize],
         period.year()
     );
-    let mut html = look.head(period, &when);
+    let mut html = look.render_head(period, &when);
     html.push_str("<h1>Who asked about our users, and what they got</h1>\n");
     if !tables.closed {
         let uncounted = match users {
@@ -192,32 +192,32 @@ pub(crate) fn page(tables: &Tables, look: Look) -> String {
         .values()
         .filter(|of| of.asked.count > 0 || of.asked.is_least)
         .count();
-    lead(&mut html, &all, users, asking);
-    outcomes(&mut html, &all, look);
-    who(&mut html, &countries, look);
-    reasons(&mut html, tables, look);
+    render_summary(&mut html, &all, users, asking);
+    render_outcomes(&mut html, &all, look);
+    render_requesting_countries(&mut html, &countries, look);
+    render_refusal_reasons(&mut html, tables, look);
     every_country(&mut html, tables, &countries);
     if drills.count > 0 || drills.is_least {
         let _ = writeln!(
             html,
             "<p><small>Besides, we tried the procedure {} about invented accounts. Those are not counted here.</small></p>",
-            plural(drills, "time", "times"),
+            count_with_noun(drills, "time", "times"),
         );
     }
     if own_data.count > 0 || own_data.is_least {
         let _ = writeln!(
             html,
             "<p><small>Users asked for their own data {}. Those requests are not counted here.</small></p>",
-            plural(own_data, "time", "times"),
+            count_with_noun(own_data, "time", "times"),
         );
     }
     check(&mut html, tables);
-    html.push_str(look.end());
+    html.push_str(look.closing_html());
     html
 }
 
 /// Returns the number of affected users, or `None` if it is not yet known for some country.
-fn affected(tables: &Tables) -> Option<Sum> {
+fn affected_users(tables: &Tables) -> Option<Sum> {
     let mut users = Sum::default();
     for row in &tables.short.rows {
         match tables.short.cell(row, "affected_users") {
@@ -232,7 +232,7 @@ fn has_instrument(tables: &Tables, row: &[Cell], instrument: &str) -> bool {
     tables.main.cell(row, "instrument").to_string() == instrument
 }
 
-fn plural(sum: Sum, one: &str, many: &str) -> String {
+fn count_with_noun(sum: Sum, one: &str, many: &str) -> String {
     match (sum.count, sum.is_least) {
         (1, false) => format!("1 {one}"),
         _ => format!("{sum} {many}"),
@@ -240,12 +240,12 @@ fn plural(sum: Sum, one: &str, many: &str) -> String {
 }
 
 /// Renders the opening sentence and the four numbers.
-fn lead(html: &mut String, all: &Figures, users: Option<Sum>, countries: usize) {
+fn render_summary(html: &mut String, all: &Figures, users: Option<Sum>, countries: usize) {
     let from = match countries {
         0 => "No authority asked us for anything.".to_owned(),
         1 => format!(
             "Authorities of one country made {}.",
-            plural(all.asked, "request", "requests")
+            count_with_noun(all.asked, "request", "requests")
         ),
         _ => format!(
             "Authorities of {countries} countries made {all_asked} requests.",
@@ -257,9 +257,9 @@ fn lead(html: &mut String, all: &Figures, users: Option<Sum>, countries: usize) 
         _ => {
             let whose = users.map_or_else(
                 || "some users".to_owned(),
-                |users| plural(users, "user", "users"),
+                |users| count_with_noun(users, "user", "users"),
             );
-            let answered = plural(all.answered, "was", "were");
+            let answered = count_with_noun(all.answered, "was", "were");
             format!("{answered} answered, with the phone number or IP addresses of {whose}.")
         }
     };
@@ -273,7 +273,7 @@ fn lead(html: &mut String, all: &Figures, users: Option<Sum>, countries: usize) 
     );
 }
 
-fn outcomes(html: &mut String, all: &Figures, look: Look) {
+fn render_outcomes(html: &mut String, all: &Figures, look: PageDesign) {
     let share = |label, sum: Sum, colour| Share {
         label,
         count: sum.count,
@@ -282,17 +282,21 @@ fn outcomes(html: &mut String, all: &Figures, look: Look) {
     let parts = [
         share("answered", all.answered, "full"),
         share("refused", all.refused, "no"),
-        share("asked for what we do not have", all.nothing, "none"),
-        share("taken back, or out of time", all.gone, "gone"),
+        share("asked for what we do not have", all.without_records, "none"),
+        share("taken back, or out of time", all.erased, "gone"),
         share("not decided yet", all.open, "open"),
     ];
     if parts.iter().any(|part| part.count > 0) {
         html.push_str("<h2>What became of the requests</h2>\n");
-        html.push_str(&look.shares("What became of the requests", &parts));
+        html.push_str(&look.render_share_bar("What became of the requests", &parts));
     }
 }
 
-fn who(html: &mut String, countries: &BTreeMap<String, Figures>, look: Look) {
+fn render_requesting_countries(
+    html: &mut String,
+    countries: &BTreeMap<String, Figures>,
+    look: PageDesign,
+) {
     let mut asked: Vec<_> = countries
         .iter()
         .filter(|(_, of)| of.asked.count > 0)
@@ -305,31 +309,33 @@ fn who(html: &mut String, countries: &BTreeMap<String, Figures>, look: Look) {
         label,
         count: of.asked.count,
         part: of.answered.count,
-        words: format!("{} asked, {} answered", of.asked, of.answered),
+        caption: format!("{} asked, {} answered", of.asked, of.answered),
     };
     let mut shown: Vec<Bar> = asked
         .iter()
         .take(BARS)
-        .map(|(code, of)| bar(country(code), of))
+        .map(|(code, of)| bar(country_name(code), of))
         .collect();
     if asked.len() > BARS {
         let mut others = Figures::default();
         for (_, of) in &asked[BARS..] {
-            others.asked = others.asked.and(of.asked);
-            others.answered = others.answered.and(of.answered);
+            others.asked = others.asked.plus(of.asked);
+            others.answered = others.answered.plus(of.answered);
         }
         shown.push(bar(format!("{} others", asked.len() - BARS), &others));
     }
     html.push_str("<h2>Who asked</h2>\n");
-    html.push_str(&look.bars("Requests by country; the darker part was answered", &shown));
+    html.push_str(
+        &look.render_bar_chart("Requests by country; the darker part was answered", &shown),
+    );
 }
 
-fn country(code: &str) -> String {
+fn country_name(code: &str) -> String {
     code.parse()
         .map_or_else(|_| code.to_owned(), |code| name(code).to_owned())
 }
 
-fn reasons(html: &mut String, tables: &Tables, look: Look) {
+fn render_refusal_reasons(html: &mut String, tables: &Tables, look: PageDesign) {
     let mut reasons: BTreeMap<String, Sum> = BTreeMap::new();
     let asked = tables.main.rows.iter().filter(|row| {
         !has_instrument(tables, row, DRILL) && !has_instrument(tables, row, SUBJECT_ACCESS)
@@ -338,9 +344,9 @@ fn reasons(html: &mut String, tables: &Tables, look: Look) {
         let codes = tables.main.cell(row, "refused_by_code").to_string();
         for (code, count) in codes.split(' ').filter_map(|pair| pair.split_once(':')) {
             reasons
-                .entry(reason(code).to_owned())
+                .entry(describe_refusal_code(code).to_owned())
                 .or_default()
-                .add(&Cell::of_number(count));
+                .add(&Cell::parse_number(count));
         }
     }
     if reasons.is_empty() {
@@ -352,23 +358,23 @@ fn reasons(html: &mut String, tables: &Tables, look: Look) {
         label,
         count: sum.count,
         part: 0,
-        words: sum.to_string(),
+        caption: sum.to_string(),
     };
     let shown: Vec<Bar> = reasons.into_iter().map(bar).collect();
     html.push_str("<h2>Why we refused</h2>\n");
-    html.push_str(&look.bars("Refusals by reason", &shown));
+    html.push_str(&look.render_bar_chart("Refusals by reason", &shown));
 }
 
 /// Replaces the earlier wording on a published page with the present one, so that the page still
 /// verifies.
-pub(crate) fn reworded(published: &str) -> String {
+pub(crate) fn with_present_wording(published: &str) -> String {
     published
         .replacen(earlier::COMMAND, COMMAND, 1)
         .replacen(earlier::OFFENCE, OFFENCE, 1)
 }
 
 /// Translates a refusal code into plain words.
-fn reason(code: &str) -> &str {
+fn describe_refusal_code(code: &str) -> &str {
     match code {
         "authenticity" => "forged, or not verifiable",
         "invalid_issuing_authority" => "not theirs to order",
@@ -409,19 +415,19 @@ fn every_country(html: &mut String, tables: &Tables, countries: &BTreeMap<String
         })
         .collect();
     for (code, of) in countries {
-        let country = country(code);
+        let country = country_name(code);
         let users = users
             .get(&country)
             .map_or_else(String::new, |users| users.to_string());
         let _ = writeln!(
             html,
             "<tr><td>{}</td><td>{}</td><td>{}</td><td>{}</td><td>{}</td><td>{}</td></tr>",
-            escaped(&country),
+            escape_html(&country),
             of.asked,
             of.answered,
             of.refused,
             of.open,
-            escaped(&users),
+            escape_html(&users),
         );
     }
     html.push_str(
@@ -457,8 +463,8 @@ fn check(html: &mut String, tables: &Tables) {
         let _ = writeln!(
             html,
             "<tr><td>{}</td><td>{size}</td><td><code>{}</code></td></tr>",
-            escaped(&country(&code)),
-            escaped(root.get(..16).unwrap_or(&root)),
+            escape_html(&country_name(&code)),
+            escape_html(root.get(..16).unwrap_or(&root)),
         );
     }
     html.push_str("</table>\n");
@@ -473,13 +479,13 @@ mod tests {
     /// Bars of equal length are sorted by label, so both labels must have the same place.
     #[test]
     fn a_page_with_the_earlier_label_for_the_offence_still_verifies() {
-        let present = reason("offence_not_covered");
+        let present = describe_refusal_code("offence_not_covered");
         assert!(!present.contains("serious"), "{present}");
         assert_eq!(
-            reworded("<th>offence not serious enough</th>"),
+            with_present_wording("<th>offence not serious enough</th>"),
             format!("<th>{present}</th>")
         );
-        for other in RefusalCode::ALL.map(|code| reason(code.as_str())) {
+        for other in RefusalCode::ALL.map(|code| describe_refusal_code(code.as_str())) {
             assert!(other == present || (other < present) == (other < earlier::OFFENCE));
         }
     }

@@ -30,7 +30,7 @@ impl Cell {
     }
 
     /// Formats the cell as JSON.
-    fn json(&self) -> String {
+    fn to_json(&self) -> String {
         match self {
             Self::Text(text) => serde_json::Value::from(text.as_str()).to_string(),
             Self::Nothing => "null".to_owned(),
@@ -39,7 +39,7 @@ impl Cell {
     }
 
     /// Parses a cell in a numeric column.
-    pub(crate) fn of_number(text: &str) -> Self {
+    pub(crate) fn parse_number(text: &str) -> Self {
         let tenths = |(whole, tenth): (&str, &str)| {
             let whole: u64 = whole.parse().ok()?;
             let tenth: u64 = tenth.parse().ok().filter(|_| tenth.len() == 1)?;
@@ -144,7 +144,7 @@ impl Table {
 
     /// Formats the rows as JSON objects, one per line.
     pub(crate) fn json_rows(&self) -> String {
-        let field = |(column, cell): (&&str, &Cell)| format!("\"{column}\":{}", cell.json());
+        let field = |(column, cell): (&&str, &Cell)| format!("\"{column}\":{}", cell.to_json());
         let object = |row: &Vec<Cell>| {
             let fields: Vec<String> = self.columns.iter().zip(row).map(field).collect();
             format!("{{{}}}", fields.join(","))
@@ -179,10 +179,10 @@ mod tests {
             Cell::Nothing,
         ];
         for cell in cells {
-            assert_eq!(Cell::of_number(&cell.to_string()), cell);
+            assert_eq!(Cell::parse_number(&cell.to_string()), cell);
         }
         for text in ["<5", "10-19", "007", "1.25", "+3"] {
-            assert_eq!(Cell::of_number(text), Cell::text(text));
+            assert_eq!(Cell::parse_number(text), Cell::text(text));
         }
     }
 }

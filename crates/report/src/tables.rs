@@ -10,7 +10,7 @@ use bailiwick_types::{Digest, Jurisdiction, Name, Quarter};
 
 use crate::countries::name;
 use crate::counts::{ClassCounts, Counts};
-use crate::page::{self, Look};
+use crate::page::{self, PageDesign};
 use crate::table::{Cell, DisplayRule, Table};
 
 /// The number of leading text columns that identify a row.
@@ -104,7 +104,7 @@ impl Tables {
         for part in parts {
             for (class, counts) in with_zeros(&part.counts) {
                 let rule = rules.get(&class.forum).copied().unwrap_or_default();
-                rows.push(row(&shown, part, &class, &counts, rule));
+                rows.push(build_row(&shown, part, &class, &counts, rule));
             }
         }
         rows.sort();
@@ -116,7 +116,7 @@ impl Tables {
                 columns: COLUMNS.to_vec(),
                 rows,
             },
-            short: short(&shown, parts, rules),
+            short: short_table(&shown, parts, rules),
         }
     }
 
@@ -125,12 +125,12 @@ impl Tables {
         BTreeMap::from([
             ("report.csv", self.main.csv()),
             ("short.csv", self.short.csv()),
-            ("report.json", self.json()),
-            ("index.html", page::page(self, Look::Present)),
+            ("report.json", self.to_json()),
+            ("index.html", page::render_page(self, PageDesign::Present)),
         ])
     }
 
-    fn json(&self) -> String {
+    fn to_json(&self) -> String {
         let rules = serde_json::to_string(&self.rules).expect("numbers under texts are JSON");
         format!(
             "{{\"period\":\"{}\",\"closed\":{},\"shown\":{rules},\"rows\":[\n{}\n],\"short\":[\n{}\n]}}\n",
@@ -174,7 +174,7 @@ fn with_zeros(counts: &Counts) -> BTreeMap<CaseClass, ClassCounts> {
     classes
 }
 
-fn row(
+fn build_row(
     period: &str,
     part: &Part,
     class: &CaseClass,
@@ -189,7 +189,7 @@ fn row(
         Cell::text(class.category.map_or("", |category| category.as_str())),
         Cell::text(class.priority.map_or("", |priority| priority.as_str())),
     ];
-    row.extend(numbers(counts, rule));
+    row.extend(numeric_cells(counts, rule));
     let kind = match rule.hides() {
         false => "exact",
         true if rule.band > 1 => "band",
@@ -202,7 +202,7 @@ fn row(
 }
 
 /// Builds a row's numeric cells, which come between its key and its log columns.
-fn numbers(counts: &ClassCounts, rule: DisplayRule) -> Vec<Cell> {
+fn numeric_cells(counts: &ClassCounts, rule: DisplayRule) -> Vec<Cell> {
     use CaseEvent as Event;
     let count = |event| rule.show(counts.of(event));
     let said = |count: Option<u64>| count.map_or(Cell::Nothing, |count| rule.show(count));
@@ -212,7 +212,7 @@ fn numbers(counts: &ClassCounts, rule: DisplayRule) -> Vec<Cell> {
         if rule.hides() {
             Cell::Nothing
         } else {
-            quantile(minutes, share)
+            percentile_cell(minutes, share)
         }
     };
     vec![
@@ -226,7 +226,7 @@ fn numbers(counts: &ClassCounts, rule: DisplayRule) -> Vec<Cell> {
         count(Event::DisclosedPartial),
         count(Event::NoData),
         count(Event::Refused),
-        codes(counts, rule),
+        refusal_codes_cell(counts, rule),
         count(Event::Withdrawn),
         count(Event::Lapsed),
         count(Event::Recalled),
@@ -249,7 +249,7 @@ fn numbers(counts: &ClassCounts, rule: DisplayRule) -> Vec<Cell> {
 }
 
 /// Formats the refusals as in `authenticity:1 overbroad:2`, in the order of the codes.
-fn codes(counts: &ClassCounts, rule: DisplayRule) -> Cell {
+fn refusal_codes_cell(counts: &ClassCounts, rule: DisplayRule) -> Cell {
     let shown =
         |(code, count): (&RefusalCode, &u64)| format!("{}:{}", code.as_str(), rule.show(*count));
     let codes: Vec<String> = counts.refusals.iter().map(shown).collect();
@@ -257,7 +257,7 @@ fn codes(counts: &ClassCounts, rule: DisplayRule) -> Cell {
 }
 
 /// Returns the `share`-th percentile of a histogram of minutes, in hours rounded down to a tenth.
-fn quantile(minutes: &BTreeMap<u32, u64>, share: u64) -> Cell {
+fn percentile_cell(minutes: &BTreeMap<u32, u64>, share: u64) -> Cell {
     let cases: u64 = minutes.values().sum();
     let rank = (cases * share).div_ceil(100).max(1);
     let mut reached = 0;
@@ -272,7 +272,7 @@ fn quantile(minutes: &BTreeMap<u32, u64>, share: u64) -> Cell {
 }
 
 /// Builds the short table, which sums each country's requests over all jurisdictions.
-fn short(period: &str, parts: &[Part], rules: &Rules) -> Table {
+fn short_table(period: &str, parts: &[Part], rules: &Rules) -> Table {
     let mut fulfilled: BTreeMap<Jurisdiction, u64> = BTreeMap::new();
     for part in parts {
         for (class, counts) in with_zeros(&part.counts) {

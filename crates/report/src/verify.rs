@@ -14,7 +14,7 @@ use serde::Deserialize;
 use serde_json::{Map, Value};
 
 use crate::countries::name;
-use crate::page::{self, Look};
+use crate::page::{self, PageDesign};
 use crate::table::{Cell, Table};
 use crate::tables::{KEYS, Part, Rules, Tables, WORDS};
 
@@ -69,7 +69,7 @@ pub struct Checked {
 
 /// The period and display rules that a report states in `report.json`.
 #[derive(Deserialize)]
-struct Stated {
+struct ReportHeader {
     period: Quarter,
     shown: Rules,
 }
@@ -81,14 +81,18 @@ struct Stated {
 pub fn check(files: &Files, parts: &[Part]) -> Result<Checked, Box<Difference>> {
     let file = |name: &str| {
         let text = files.get(name).map(String::as_str);
-        text.ok_or_else(|| whole(name, "no such file", "a file"))
+        text.ok_or_else(|| whole_file_difference(name, "no such file", "a file"))
     };
-    let stated: Stated = serde_json::from_str(file("report.json")?)
-        .map_err(|_| whole("report.json", "no report", "a report"))?;
+    let stated: ReportHeader = serde_json::from_str(file("report.json")?)
+        .map_err(|_| whole_file_difference("report.json", "no report", "a report"))?;
     let counted = parts.first().map(|part| part.counts.period);
     if counted != Some(stated.period) {
         let counted = counted.map_or_else(String::new, |period| period.to_string());
-        return Err(whole("report.json", &stated.period.to_string(), &counted));
+        return Err(whole_file_difference(
+            "report.json",
+            &stated.period.to_string(),
+            &counted,
+        ));
     }
     let mut seen = BTreeSet::new();
     let once = "each jurisdiction's of that quarter once";
@@ -96,16 +100,20 @@ pub fn check(files: &Files, parts: &[Part]) -> Result<Checked, Box<Difference>> 
         let code = counts.jurisdiction;
         if counts.period != stated.period {
             let other = format!("{code}'s of {}", counts.period);
-            return Err(whole("openings", &other, once));
+            return Err(whole_file_difference("openings", &other, once));
         }
         if !seen.insert(code) {
-            return Err(whole("openings", &format!("{code}'s twice"), once));
+            return Err(whole_file_difference(
+                "openings",
+                &format!("{code}'s twice"),
+                once,
+            ));
         }
     }
     let hides = stated.shown.values().any(|rule| rule.hides());
     if !hides && parts.iter().any(|part| part.counts.withheld > 0) {
         let none = "none, where exact numbers are shown";
-        return Err(whole("openings", "withheld leaves", none));
+        return Err(whole_file_difference("openings", "withheld leaves", none));
     }
     let mut tables = Tables::of(stated.period, parts, &stated.shown);
     let mut rows = Vec::new();
@@ -115,15 +123,15 @@ pub fn check(files: &Files, parts: &[Part]) -> Result<Checked, Box<Difference>> 
         let forums: BTreeSet<Jurisdiction> = stated.shown.keys().copied().filter(hides).collect();
         let codes: BTreeSet<String> = forums.iter().map(Jurisdiction::to_string).collect();
         let names: BTreeSet<String> = forums.iter().map(|code| name(*code).to_owned()).collect();
-        rows = adopt(&mut tables.main, file("report.csv")?, (2, KEYS), &codes);
-        countries = adopt(&mut tables.short, file("short.csv")?, (0, 2), &names);
+        rows = adopt_withheld_rows(&mut tables.main, file("report.csv")?, (2, KEYS), &codes);
+        countries = adopt_withheld_rows(&mut tables.short, file("short.csv")?, (0, 2), &names);
     }
     compare_table("report.csv", file("report.csv")?, &tables.main, KEYS)?;
     compare_table("short.csv", file("short.csv")?, &tables.short, 2)?;
     let made = tables.files();
     compare_lines("report.json", file("report.json")?, &made["report.json"])?;
-    let published = page::reworded(file("index.html")?);
-    let page = page::page(&tables, Look::of(&published));
+    let published = page::with_present_wording(file("index.html")?);
+    let page = page::render_page(&tables, PageDesign::detect(&published));
     compare_lines("index.html", &published, &page)?;
     let checked =
         |table: &Table, taken: &[String]| (table.rows.len() - taken.len()) * table.columns.len();
@@ -143,11 +151,11 @@ pub fn check(files: &Files, parts: &[Part]) -> Result<Checked, Box<Difference>> 
     })
 }
 
-fn whole(file: &str, stated: &str, counted: &str) -> Box<Difference> {
-    in_row(file, "the whole file".to_owned(), stated, counted)
+fn whole_file_difference(file: &str, stated: &str, counted: &str) -> Box<Difference> {
+    row_difference(file, "the whole file".to_owned(), stated, counted)
 }
 
-fn in_row(file: &str, row: String, stated: &str, counted: &str) -> Box<Difference> {
+fn row_difference(file: &str, row: String, stated: &str, counted: &str) -> Box<Difference> {
     Box::new(Difference {
         file: file.to_owned(),
         row,
@@ -159,7 +167,7 @@ fn in_row(file: &str, row: String, stated: &str, counted: &str) -> Box<Differenc
 
 /// Replaces the computed rows of forums whose leaves are withheld with the rows from the published
 /// file. Returns the keys of those rows.
-fn adopt(
+fn adopt_withheld_rows(
     table: &mut Table,
     file: &str,
     (forum, keys): (usize, usize),
@@ -179,7 +187,7 @@ fn adopt(
             if at < keys || WORDS.contains(&table.columns[at]) {
                 Cell::text(text)
             } else {
-                Cell::of_number(text)
+                Cell::parse_number(text)
             }
         };
         let row = cells.iter().enumerate().map(cell).collect();
@@ -210,11 +218,11 @@ fn compare_table(
         if key(stated) != key(counted) || stated.len() != counted.len() {
             let stated = stated.join(" ");
             let counted = counted.join(" ");
-            return Err(in_row(file, format!("row {at}"), &stated, &counted));
+            return Err(row_difference(file, format!("row {at}"), &stated, &counted));
         }
         let mut cells = stated.iter().zip(counted).enumerate();
         if let Some((column, (stated, counted))) = cells.find(|(_, (s, c))| s != c) {
-            let mut difference = in_row(file, key(&counted_rows[at]), stated, counted);
+            let mut difference = row_difference(file, key(&counted_rows[at]), stated, counted);
             difference.column = table.columns.get(column).map(|name| (*name).to_owned());
             return Err(difference);
         }
@@ -243,8 +251,13 @@ fn compare_lines(file: &str, stated: &str, counted: &str) -> Result<(), Box<Diff
         let said = said.unwrap_or_default();
         let made = made.unwrap_or_default();
         let row = format!("line {number}");
-        let mut difference = in_row(file, row, &shortened(said), &shortened(made));
-        if let (Some(said), Some(made)) = (object(said), object(made))
+        let mut difference = row_difference(
+            file,
+            row,
+            &truncate_for_message(said),
+            &truncate_for_message(made),
+        );
+        if let (Some(said), Some(made)) = (parse_json_object(said), parse_json_object(made))
             && let Some((column, value)) = made
                 .iter()
                 .find(|(name, value)| said.get(*name) != Some(value))
@@ -258,12 +271,12 @@ fn compare_lines(file: &str, stated: &str, counted: &str) -> Result<(), Box<Diff
     Ok(())
 }
 
-fn object(line: &str) -> Option<Map<String, Value>> {
+fn parse_json_object(line: &str) -> Option<Map<String, Value>> {
     serde_json::from_str(line.trim_end_matches(',')).ok()
 }
 
 /// Truncates a line to fit in a message.
-fn shortened(line: &str) -> String {
+fn truncate_for_message(line: &str) -> String {
     match line.char_indices().nth(80) {
         Some((end, _)) => format!("{}..", &line[..end]),
         None => line.to_owned(),

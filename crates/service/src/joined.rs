@@ -99,11 +99,11 @@ impl Joined {
     /// Fails if the file cannot be read, or the bundle is not in a member's folder.
     pub fn of_config(path: &Path) -> anyhow::Result<Option<Self>> {
         let base = path.parent().unwrap_or(Path::new("."));
-        Ok(Self::named_in(&read_document(path)?, base)?.map(|(joined, _)| joined))
+        Ok(Self::from_bundle_key(&read_document(path)?, base)?.map(|(joined, _)| joined))
     }
 
     /// Returns the folder that a file's key `bundle` names, and the file's other keys.
-    fn named_in(text: &str, base: &Path) -> anyhow::Result<Option<(Self, toml::Table)>> {
+    fn from_bundle_key(text: &str, base: &Path) -> anyhow::Result<Option<(Self, toml::Table)>> {
         // The file's own parser reports any syntax error.
         let mut own: toml::Table = text.parse().unwrap_or_default();
         let Some(named) = own.remove(BUNDLE_KEY) else {
@@ -162,7 +162,7 @@ impl Joined {
         let unpacked = bundle.unpack(member, key.as_ref())?;
         let unwritable = || format!("cannot write to {}", paths.unpacked.display());
         let root = OpenFolder::create(self.state())
-            .and_then(|state| state.subfolder(UNPACKED_FOLDER))
+            .and_then(|state| state.open_subfolder(UNPACKED_FOLDER))
             .with_context(unwritable)?;
         // The service and a command may both install a bundle at the same time.
         root.lock().with_context(unwritable)?;
@@ -208,7 +208,7 @@ impl Joined {
                     let _ = kill_process(getpid(), Signal::HUP);
                 }
                 let found = refreshed.err().map(|error| format!("{error:#}"));
-                let before = fault();
+                let before = bundle_fault();
                 found.clone_into(&mut FAULT.lock().unwrap_or_else(PoisonError::into_inner));
                 if let Some(found) = found {
                     if before.as_ref() != Some(&found) {
@@ -222,7 +222,7 @@ impl Joined {
 }
 
 /// Returns the reason that this process has refused the bundle in its folder, if it has.
-pub(crate) fn fault() -> Option<String> {
+pub(crate) fn bundle_fault() -> Option<String> {
     FAULT.lock().unwrap_or_else(PoisonError::into_inner).clone()
 }
 
@@ -250,7 +250,7 @@ pub fn paths(folder: &Path, state: &Path, kind: Kind) -> Paths {
 /// # Errors
 /// Fails if the member has no usable bundle.
 pub fn complete(text: &str, base: &Path) -> anyhow::Result<String> {
-    let Some((joined, own)) = Joined::named_in(text, base)? else {
+    let Some((joined, own)) = Joined::from_bundle_key(text, base)? else {
         return Ok(text.to_owned());
     };
     let refused = joined.refresh().err();
@@ -290,17 +290,17 @@ pub fn read_document(path: &Path) -> anyhow::Result<String> {
 /// Writes a bundle's files and then the bundle itself, and deletes the keys and policies that it no
 /// longer has.
 fn write_bundle(root: &OpenFolder, unpacked: &[UnpackedFile], text: &str) -> std::io::Result<()> {
-    root.subfolder("tls")?;
-    let keys = root.subfolder("keys")?;
-    let policies = root.subfolder("policies")?;
+    root.open_subfolder("tls")?;
+    let keys = root.open_subfolder("keys")?;
+    let policies = root.open_subfolder("policies")?;
     for file in unpacked {
         let content = file.content.as_bytes();
         match file.path.split_once('/') {
-            Some((folder, name)) => root.subfolder(folder)?.replace(name, content)?,
-            None => root.replace(&file.path, content)?,
+            Some((folder, name)) => root.open_subfolder(folder)?.replace_file(name, content)?,
+            None => root.replace_file(&file.path, content)?,
         }
     }
-    root.replace(ACCEPTED_FILE, text.as_bytes())?;
+    root.replace_file(ACCEPTED_FILE, text.as_bytes())?;
     for (prefix, folder) in [("keys/", keys), ("policies/", policies)] {
         let wanted: Vec<&str> = unpacked
             .iter()

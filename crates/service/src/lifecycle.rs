@@ -58,13 +58,13 @@ pub fn abort() -> ! {
 
 fn reload_log_filter(path: &Path) {
     #[derive(Deserialize)]
-    struct LogOnly {
+    struct LogOnlyConfig {
         #[serde(default)]
         log: LogSection,
     }
-    let reloaded = config::parse::<LogOnly>(path)
+    let reloaded = config::parse::<LogOnlyConfig>(path)
         .map_err(anyhow::Error::from)
-        .and_then(|(LogOnly { log }, _)| telemetry::set_filter(&log).map(|()| log.filter));
+        .and_then(|(LogOnlyConfig { log }, _)| telemetry::set_filter(&log).map(|()| log.filter));
     match reloaded {
         Ok(filter) => tracing::info!(filter, "received SIGHUP; log filter reloaded"),
         Err(error) => {

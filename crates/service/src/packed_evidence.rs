@@ -29,13 +29,13 @@ pub struct PackedEvidence {
 struct PackedRecord {
     index: u32,
     label: Label,
-    alpha: Halves,
-    ciphertext_hash: Halves,
-    proof: Vec<Halves>,
+    alpha: DigestHalves,
+    ciphertext_hash: DigestHalves,
+    proof: Vec<DigestHalves>,
 }
 
 /// The first and the last 16 bytes of a digest.
-type Halves = (u128, u128);
+type DigestHalves = (u128, u128);
 
 impl From<Evidence> for PackedEvidence {
     fn from(page: Evidence) -> Self {
@@ -71,7 +71,7 @@ impl From<PackedEvidence> for Evidence {
     }
 }
 
-fn pack(digest: Digest) -> Halves {
+fn pack(digest: Digest) -> DigestHalves {
     let (halves, _) = digest.0.as_chunks::<16>();
     (
         u128::from_le_bytes(halves[0]),
@@ -79,7 +79,7 @@ fn pack(digest: Digest) -> Halves {
     )
 }
 
-fn unpack((first, last): Halves) -> Digest {
+fn unpack((first, last): DigestHalves) -> Digest {
     let mut bytes = [0; 32];
     bytes[..16].copy_from_slice(&first.to_le_bytes());
     bytes[16..].copy_from_slice(&last.to_le_bytes());

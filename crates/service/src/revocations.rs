@@ -110,7 +110,7 @@ pub fn load_for_command(
         };
         age < COMMAND_PERIOD && now < list.ends
     };
-    if !tls.revocation_lists().iter().all(is_current) && fetch(&tls, servers) {
+    if !tls.revocation_lists().iter().all(is_current) && exchange_with_any(&tls, servers) {
         // The file's modification time records this check.
         tls.save_kept_lists();
     }
@@ -119,7 +119,7 @@ pub fn load_for_command(
 
 /// Exchanges lists with vaults or edges, and returns whether any of them answered. It uses a thread
 /// and a runtime of its own, because commands load their identity both inside and outside a runtime.
-fn fetch(tls: &Arc<TlsIdentity>, servers: &[String]) -> bool {
+fn exchange_with_any(tls: &Arc<TlsIdentity>, servers: &[String]) -> bool {
     let run = || {
         let runtime = tokio::runtime::Builder::new_current_thread()
             .enable_all()

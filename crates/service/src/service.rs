@@ -134,7 +134,7 @@ pub fn load_trust(
     source: &TrustSource,
     sealed: &[Jurisdiction],
 ) -> anyhow::Result<TrustInUse<TrustFile>> {
-    source.load(parse_trust, |trust| obstacles(trust, sealed))
+    source.load(parse_trust, |trust| sealing_obstacles(trust, sealed))
 }
 
 /// Parses a new version of the trust file of a service that encrypts data for the jurisdictions
@@ -144,7 +144,7 @@ pub fn load_trust(
 /// Returns an error if the text is invalid, or would prevent sealing.
 pub fn check_trust(text: &str, sealed: &[Jurisdiction]) -> anyhow::Result<TrustFile> {
     let trust = parse_trust(text)?;
-    let found = obstacles(&trust, sealed);
+    let found = sealing_obstacles(&trust, sealed);
     anyhow::ensure!(found.is_empty(), "{}", found.join("; "));
     Ok(trust)
 }
@@ -155,7 +155,7 @@ fn parse_trust(text: &str) -> anyhow::Result<TrustFile> {
 }
 
 /// Returns the problems in a trust file that would prevent sealing for any of these jurisdictions.
-fn obstacles(trust: &TrustFile, sealed: &[Jurisdiction]) -> Vec<String> {
+fn sealing_obstacles(trust: &TrustFile, sealed: &[Jurisdiction]) -> Vec<String> {
     let of = |code: &Jurisdiction| match trust.jurisdiction(*code) {
         None => vec![format!(
             "it does not list {code}, for which this service encrypts records"

@@ -39,8 +39,11 @@ pub enum SignedTrustError {
 /// Returns the signed file for the text `body`. The version must be higher than that of every file
 /// that the key has signed before.
 pub fn sign(body: &str, version: u64, key: &SigningKey) -> String {
-    let signature =
-        bailiwick_envelope::keys::sign(key, SignatureTag::Signers, fields(body, version));
+    let signature = bailiwick_envelope::keys::sign(
+        key,
+        SignatureTag::Signers,
+        encode_signed_fields(body, version),
+    );
     format!("{PREFIX}{version}: {}\n{body}", hex::encode(signature.0))
 }
 
@@ -49,14 +52,19 @@ pub fn sign(body: &str, version: u64, key: &SigningKey) -> String {
 /// # Errors
 /// Returns [`SignedTrustError`] unless `signer` has signed exactly this text.
 pub fn verify(text: &str, signer: &IdentityKey) -> Result<u64, SignedTrustError> {
-    let (version, signature, body) = split(text).ok_or(SignedTrustError::Unsigned)?;
+    let (version, signature, body) =
+        split_signature_line(text).ok_or(SignedTrustError::Unsigned)?;
     signer
-        .verify(SignatureTag::Signers, fields(body, version), &signature)
+        .verify(
+            SignatureTag::Signers,
+            encode_signed_fields(body, version),
+            &signature,
+        )
         .map_err(|_| SignedTrustError::Signature)?;
     Ok(version)
 }
 
-fn split(text: &str) -> Option<(u64, Signature, &str)> {
+fn split_signature_line(text: &str) -> Option<(u64, Signature, &str)> {
     let (line, body) = text.strip_prefix(PREFIX)?.split_once('\n')?;
     let (version, signature) = line.split_once(": ")?;
     let signature = Signature(parse_hex(signature.trim_end()).ok()?);
@@ -65,7 +73,7 @@ fn split(text: &str) -> Option<(u64, Signature, &str)> {
 
 /// Writes the signed fields. An approver's roster of signers has the same tag, but starts with a
 /// jurisdiction's code, so one cannot pass for the other.
-fn fields(body: &str, version: u64) -> impl FnOnce(&mut Encoder) {
+fn encode_signed_fields(body: &str, version: u64) -> impl FnOnce(&mut Encoder) {
     move |encoder| {
         encoder
             .text("trust file")

@@ -24,22 +24,22 @@ use crate::files;
 pub(crate) const KEEPS_PREVIOUS: &str =
     "it is not used, and the previous trust file stays in force";
 
-fn folder(data: &Path) -> PathBuf {
+fn copy_folder(data: &Path) -> PathBuf {
     data.join("trust-in-use")
 }
 
 fn policy_copy(data: &Path, digest: Digest) -> PathBuf {
-    folder(data).join(format!("{digest}.toml"))
+    copy_folder(data).join(format!("{digest}.toml"))
 }
 
 pub(crate) fn copy_path(data: &Path) -> PathBuf {
-    folder(data).join("trust.toml")
+    copy_folder(data).join("trust.toml")
 }
 
 /// Saves the copy of the trust file that is adopted.
 pub(crate) fn save(data: &Path, text: &str) -> anyhow::Result<()> {
     let copy = copy_path(data);
-    files::create_private_folder(&folder(data))
+    files::create_private_folder(&copy_folder(data))
         .and_then(|()| files::replace(&copy, text.as_bytes()))
         .with_context(|| format!("cannot write {}", copy.display()))
 }
@@ -75,11 +75,11 @@ impl<T> TrustInUse<T> {
         parse: impl Fn(&str) -> anyhow::Result<T>,
         obstacles: impl Fn(&T) -> Vec<String>,
     ) -> anyhow::Result<Self> {
-        Self::choose(read(path).map(Arc::from), path, data, parse, obstacles)
+        Self::choose_file_or_copy(read(path).map(Arc::from), path, data, parse, obstacles)
     }
 
     /// Works like [`TrustInUse::read`], given the outcome of reading the file at `path`.
-    pub(crate) fn choose(
+    pub(crate) fn choose_file_or_copy(
         text: anyhow::Result<Arc<str>>,
         path: &Path,
         data: &Path,
@@ -150,7 +150,7 @@ pub fn read_policy(path: &Path, data: &Path, pinned: Digest) -> anyhow::Result<P
 /// # Errors
 /// Returns an error if the copies cannot be written or deleted.
 pub fn keep_policies(data: &Path, pinned: &[(PathBuf, Digest)]) -> anyhow::Result<()> {
-    let folder = folder(data);
+    let folder = copy_folder(data);
     let copies: Vec<PathBuf> = pinned
         .iter()
         .map(|(_, digest)| policy_copy(data, *digest))
@@ -182,7 +182,7 @@ mod tests {
 
     /// Loads `text` as a mock trust file. A valid file is a number, and 0 stands for a file that
     /// prevents sealing.
-    fn take(folder: &Path, text: &str) -> anyhow::Result<TrustInUse<u32>> {
+    fn load_mock_trust(folder: &Path, text: &str) -> anyhow::Result<TrustInUse<u32>> {
         let path = folder.join("trust.toml");
         std::fs::write(&path, text)?;
         let obstacles = |trust: &u32| match trust {
@@ -201,24 +201,31 @@ mod tests {
     fn a_file_that_would_stop_sealing_is_not_adopted() -> anyhow::Result<()> {
         let folder = tempfile::tempdir()?;
         let folder = folder.path();
-        assert!(take(folder, "x").is_err(), "there is nothing to go on with");
-        let first = take(folder, "0")?;
+        assert!(
+            load_mock_trust(folder, "x").is_err(),
+            "there is nothing to go on with"
+        );
+        let first = load_mock_trust(folder, "0")?;
         let fault = first.fault.context("a fault")?;
         assert!(
             first.trust == 0 && fault.contains("nobody is trusted"),
             "{fault}"
         );
 
-        let good = take(folder, "7")?;
+        let good = load_mock_trust(folder, "7")?;
         assert_eq!((good.trust, good.fault), (7, None));
         for bad in ["0", "x", "-1"] {
-            let taken = take(folder, bad)?;
+            let taken = load_mock_trust(folder, bad)?;
             let fault = taken.fault.context("a fault")?;
             assert_eq!(taken.trust, 7, "{bad}");
             assert!(fault.contains("stays in force"), "{fault}");
         }
-        assert_eq!(take(folder, "8")?.trust, 8);
-        assert_eq!(take(folder, "0")?.trust, 8, "the latest good one");
+        assert_eq!(load_mock_trust(folder, "8")?.trust, 8);
+        assert_eq!(
+            load_mock_trust(folder, "0")?.trust,
+            8,
+            "the latest good one"
+        );
         Ok(())
     }
 
@@ -232,7 +239,7 @@ mod tests {
         let before = Policy::parse(first)?.digest();
         let after = Policy::parse(&second)?.digest();
         std::fs::write(&path, first)?;
-        std::fs::create_dir_all(super::folder(&data))?;
+        std::fs::create_dir_all(super::copy_folder(&data))?;
         keep_policies(&data, &[(path.clone(), before)])?;
 
         std::fs::write(&path, &second)?;

@@ -83,7 +83,7 @@ impl TrustSource {
         &self.path
     }
 
-    fn state(&self) -> MutexGuard<'_, State> {
+    fn lock_state(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -96,7 +96,7 @@ impl TrustSource {
         let Some(signer) = &self.signer else {
             return Ok(text.into());
         };
-        let mut state = self.state();
+        let mut state = self.lock_state();
         if let Some(newest) = state.newest.as_ref().filter(|newest| *newest.text == *text) {
             return Ok(newest.text.clone());
         }
@@ -119,7 +119,7 @@ impl TrustSource {
     /// newest signed version, even if the service could not use the rest of it.
     pub(crate) fn read_for_access(&self) -> anyhow::Result<Arc<str>> {
         self.read()
-            .or_else(|error| Ok(self.state().newest.clone().ok_or(error)?.text))
+            .or_else(|error| Ok(self.lock_state().newest.clone().ok_or(error)?.text))
     }
 
     /// Reads the file when the service starts, and falls back to the saved copy if it is unusable.
@@ -138,7 +138,7 @@ impl TrustSource {
         let TrustInUse {
             trust: (trust, number),
             fault,
-        } = TrustInUse::choose(
+        } = TrustInUse::choose_file_or_copy(
             self.read(),
             &self.path,
             &self.data,
@@ -148,7 +148,7 @@ impl TrustSource {
             },
             |(trust, _)| obstacles(trust),
         )?;
-        let mut state = self.state();
+        let mut state = self.lock_state();
         state.in_use = number.filter(|_| fault.is_none() || obstacles(&trust).is_empty());
         state.fault.clone_from(&fault);
         Ok(TrustInUse { trust, fault })
@@ -156,7 +156,7 @@ impl TrustSource {
 
     /// Returns the problem with the file on disk, if there is one, as a line for the health report.
     pub fn fault(&self) -> Option<String> {
-        self.state().fault.clone()
+        self.lock_state().fault.clone()
     }
 
     /// Starts to watch the file.
@@ -169,12 +169,12 @@ impl TrustSource {
     }
 
     /// Returns the version on disk, unless it is refused or already in use.
-    fn look(&self) -> Option<Version> {
+    fn new_version_on_disk(&self) -> Option<Version> {
         if let Err(error) = self.read() {
             self.refuse(&error);
             return None;
         }
-        let mut state = self.state();
+        let mut state = self.lock_state();
         let newest = state.newest.clone()?;
         if state.in_use == Some(newest.number) {
             state.fault = None;
@@ -194,7 +194,7 @@ impl TrustSource {
 
     /// Records that the service now uses a version.
     pub fn confirm(&self, version: &Version) {
-        let mut state = self.state();
+        let mut state = self.lock_state();
         state.in_use = Some(version.number);
         state.fault = None;
         tracing::info!(path = %self.path.display(), version = version.number, "trust file reloaded");
@@ -203,7 +203,7 @@ impl TrustSource {
     /// Records and logs why the file on disk is not used.
     pub fn refuse(&self, error: &anyhow::Error) {
         let fault = trust_in_use::describe_fault(&self.path, error, trust_in_use::KEEPS_PREVIOUS);
-        let mut state = self.state();
+        let mut state = self.lock_state();
         if state.fault.as_ref() != Some(&fault) {
             tracing::error!("{fault}");
             state.fault = Some(fault);
@@ -231,7 +231,9 @@ impl Updates {
         loop {
             let is_asked = timeout(POLL_PERIOD, self.hangups.next()).await.is_ok();
             let source = self.source.clone();
-            let Ok(Some(version)) = tokio::task::spawn_blocking(move || source.look()).await else {
+            let Ok(Some(version)) =
+                tokio::task::spawn_blocking(move || source.new_version_on_disk()).await
+            else {
                 continue;
             };
             let has_just_failed = self.offered.is_some_and(|(number, at)| {

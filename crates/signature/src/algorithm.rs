@@ -49,7 +49,10 @@ pub(crate) enum Hash {
 impl Hash {
     /// Reads an `AlgorithmIdentifier`. Returns `None` for any other hash function.
     pub(crate) fn read(identifier: Element<'_>) -> Option<Self> {
-        let name = identifier.elements().tagged(OBJECT_IDENTIFIER)?.value;
+        let name = identifier
+            .children()
+            .next_if_tagged(OBJECT_IDENTIFIER)?
+            .value;
         // Some signing tools name the hash function together with RSA.
         match (name.strip_prefix(SHA2), name.strip_prefix(PKCS1)) {
             (Some([1]), _) | (_, Some([11])) => Some(Self::Sha256),
@@ -91,10 +94,10 @@ impl Scheme {
     /// Reads the `AlgorithmIdentifier` of a signature on a certificate or a revocation list.
     /// Returns `None` if it is not accepted.
     fn read(identifier: Element<'_>) -> Option<Self> {
-        let mut parts = identifier.elements();
-        let name = parts.tagged(OBJECT_IDENTIFIER)?.value;
+        let mut parts = identifier.children();
+        let name = parts.next_if_tagged(OBJECT_IDENTIFIER)?.value;
         let hash = match (name.strip_prefix(PKCS1), name.strip_prefix(ECDSA)) {
-            (Some([PSS]), _) => return Self::pss(parts.tagged(SEQUENCE)?),
+            (Some([PSS]), _) => return Self::from_pss_parameters(parts.next_if_tagged(SEQUENCE)?),
             (Some([11]), _) | (_, Some([2])) => Hash::Sha256,
             (Some([12]), _) | (_, Some([3])) => Hash::Sha384,
             (Some([13]), _) | (_, Some([4])) => Hash::Sha512,
@@ -106,8 +109,11 @@ impl Scheme {
 
     /// Reads the `AlgorithmIdentifier` of a signature in a CMS message. It often names only the
     /// type of the key, so the signer's `hash` applies unless the signature is RSA-PSS.
-    pub(crate) fn of_signer(identifier: Element<'_>, hash: Hash) -> Option<Self> {
-        let name = identifier.elements().tagged(OBJECT_IDENTIFIER)?.value;
+    pub(crate) fn from_signer_algorithm(identifier: Element<'_>, hash: Hash) -> Option<Self> {
+        let name = identifier
+            .children()
+            .next_if_tagged(OBJECT_IDENTIFIER)?
+            .value;
         match name.strip_prefix(PKCS1) {
             Some([PSS]) => Self::read(identifier),
             _ => Some(Self { hash, salt: None }),
@@ -115,18 +121,29 @@ impl Scheme {
     }
 
     /// Reads `RSASSA-PSS-params`. The mask must use the same hash function as the message.
-    fn pss(parameters: Element<'_>) -> Option<Self> {
-        let mut parts = parameters.elements();
-        let hash = Hash::read(parts.tagged(CONTEXT_0)?.elements().tagged(SEQUENCE)?)?;
-        let mask = parts.tagged(CONTEXT_1)?.elements().tagged(SEQUENCE)?;
-        let mut mask = mask.elements();
-        let function = mask.tagged(OBJECT_IDENTIFIER)?.value.strip_prefix(PKCS1)?;
-        if function != [MGF1] || Hash::read(mask.tagged(SEQUENCE)?)? != hash {
+    fn from_pss_parameters(parameters: Element<'_>) -> Option<Self> {
+        let mut parts = parameters.children();
+        let hash = Hash::read(
+            parts
+                .next_if_tagged(CONTEXT_0)?
+                .children()
+                .next_if_tagged(SEQUENCE)?,
+        )?;
+        let mask = parts
+            .next_if_tagged(CONTEXT_1)?
+            .children()
+            .next_if_tagged(SEQUENCE)?;
+        let mut mask = mask.children();
+        let function = mask
+            .next_if_tagged(OBJECT_IDENTIFIER)?
+            .value
+            .strip_prefix(PKCS1)?;
+        if function != [MGF1] || Hash::read(mask.next_if_tagged(SEQUENCE)?)? != hash {
             return None;
         }
-        let salt = match parts.tagged(CONTEXT_2) {
+        let salt = match parts.next_if_tagged(CONTEXT_2) {
             None => DEFAULT_SALT_BYTES,
-            Some(salt) => match *salt.elements().tagged(INTEGER)?.value {
+            Some(salt) => match *salt.children().next_if_tagged(INTEGER)?.value {
                 [low] => u16::from(low),
                 [high, low] => u16::from_be_bytes([high, low]),
                 _ => return None,
@@ -139,12 +156,12 @@ impl Scheme {
     /// Returns whether `signature` is valid for `message` under `key`, a `SubjectPublicKeyInfo`.
     /// Returns `None` if the type or size of the key is not accepted.
     pub(crate) fn verify(self, key: &[u8], message: &[u8], signature: &[u8]) -> Option<bool> {
-        let mut info = Elements(key).tagged(SEQUENCE)?.elements();
-        let mut kind = info.tagged(SEQUENCE)?.elements();
-        let key = info.tagged(BIT_STRING)?.value.strip_prefix(&[0])?;
-        let name = kind.tagged(OBJECT_IDENTIFIER)?.value;
+        let mut info = Elements(key).next_if_tagged(SEQUENCE)?.children();
+        let mut kind = info.next_if_tagged(SEQUENCE)?.children();
+        let key = info.next_if_tagged(BIT_STRING)?.value.strip_prefix(&[0])?;
+        let name = kind.next_if_tagged(OBJECT_IDENTIFIER)?.value;
         if let Some([RSA | PSS]) = name.strip_prefix(PKCS1) {
-            let rsa = self.rsa();
+            let rsa = self.rsa_parameters();
             let bits = RsaParameters::public_modulus_len(key).ok()?;
             return (rsa.min_modulus_len()..=rsa.max_modulus_len())
                 .contains(&bits)
@@ -153,14 +170,14 @@ impl Scheme {
         match name {
             ED25519 => Some(lc::ED25519.verify_sig(key, message, signature).is_ok()),
             EC_KEY => {
-                let curve = kind.tagged(OBJECT_IDENTIFIER)?.value;
+                let curve = kind.next_if_tagged(OBJECT_IDENTIFIER)?.value;
                 self.verify_ecdsa(curve, key, message, signature)
             }
             _ => None,
         }
     }
 
-    fn rsa(self) -> RsaParameters {
+    fn rsa_parameters(self) -> RsaParameters {
         let Some(salt) = self.salt else {
             return self.hash.pick([
                 lc::RSA_PKCS1_2048_8192_SHA256,
@@ -221,11 +238,11 @@ impl Scheme {
 /// Returns whether `key`, a `SubjectPublicKeyInfo`, signed a certificate or a revocation list.
 /// Returns `None` if the algorithm is not accepted, or the object is malformed.
 pub(crate) fn has_signed(key: &[u8], object: &[u8]) -> Option<bool> {
-    let mut parts = Elements(object).tagged(SEQUENCE)?.elements();
-    let signed = parts.tagged(SEQUENCE)?;
-    let scheme = Scheme::read(parts.tagged(SEQUENCE)?)?;
-    let signature = parts.tagged(BIT_STRING)?.value.strip_prefix(&[0])?;
-    scheme.verify(key, signed.whole, signature)
+    let mut parts = Elements(object).next_if_tagged(SEQUENCE)?.children();
+    let signed = parts.next_if_tagged(SEQUENCE)?;
+    let scheme = Scheme::read(parts.next_if_tagged(SEQUENCE)?)?;
+    let signature = parts.next_if_tagged(BIT_STRING)?.value.strip_prefix(&[0])?;
+    scheme.verify(key, signed.encoding, signature)
 }
 
 #[cfg(test)]

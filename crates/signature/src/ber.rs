@@ -28,12 +28,12 @@ pub(crate) struct Element<'a> {
     /// The element's contents, without tag and length.
     pub(crate) value: &'a [u8],
     /// The element's complete encoding, including tag and length.
-    pub(crate) whole: &'a [u8],
+    pub(crate) encoding: &'a [u8],
 }
 
 impl<'a> Element<'a> {
     /// Iterates over the children of a constructed element.
-    pub(crate) fn elements(&self) -> Elements<'a> {
+    pub(crate) fn children(&self) -> Elements<'a> {
         Elements(self.value)
     }
 
@@ -42,9 +42,9 @@ impl<'a> Element<'a> {
         match self.tag {
             OCTET_STRING => Some(self.value.to_vec()),
             PIECES => {
-                let mut pieces = self.elements();
+                let mut pieces = self.children();
                 let mut octets = Vec::with_capacity(self.value.len());
-                while let Some(piece) = pieces.tagged(OCTET_STRING) {
+                while let Some(piece) = pieces.next_if_tagged(OCTET_STRING) {
                     octets.extend_from_slice(piece.value);
                 }
                 pieces.0.is_empty().then_some(octets)
@@ -60,7 +60,7 @@ pub(crate) struct Elements<'a>(pub(crate) &'a [u8]);
 
 impl<'a> Elements<'a> {
     /// Consumes and returns the next element if it has this tag. Otherwise consumes nothing.
-    pub(crate) fn tagged(&mut self, tag: u8) -> Option<Element<'a>> {
+    pub(crate) fn next_if_tagged(&mut self, tag: u8) -> Option<Element<'a>> {
         match self.0.first() {
             Some(first) if *first == tag => self.next(),
             _ => None,
@@ -79,7 +79,7 @@ impl<'a> Iterator for Elements<'a> {
         Some(Element {
             tag,
             value: read.data,
-            whole: &all[..all.len() - rest.len()],
+            encoding: &all[..all.len() - rest.len()],
         })
     }
 }

@@ -79,7 +79,7 @@ fn is_only_armour(file: &[u8], decoded: &[u8]) -> bool {
 }
 
 /// Names the format of a file that has, or may have, signatures that cannot be verified.
-pub(crate) fn unsupported(file: &[u8]) -> Option<&'static str> {
+pub(crate) fn unsupported_format(file: &[u8]) -> Option<&'static str> {
     let has = |word: &[u8]| contains(file, word);
     if file.starts_with(b"PK\x03\x04") {
         // The names of an archive's files are not compressed.

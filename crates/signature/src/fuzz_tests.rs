@@ -55,7 +55,7 @@ fn check(
 
 /// Rewrites the outer three elements with indefinite lengths, as streaming signers do. Mutations that
 /// change the size then leave a message that can still be read.
-fn streamed(der: &[u8]) -> Vec<u8> {
+fn with_indefinite_lengths(der: &[u8]) -> Vec<u8> {
     let [kind, contents] = [&der[4..15], &der[23..]];
     [
         b"\x30\x80".as_slice(),
@@ -72,7 +72,7 @@ fn fuzz_cms() {
     let trusted = TrustedCertificates::read(CERTIFICATE).expect("a certificate");
     Target {
         name: "cms",
-        samples: vec![SEAL.to_vec(), streamed(SEAL)],
+        samples: vec![SEAL.to_vec(), with_indefinite_lengths(SEAL)],
         words: WORDS,
     }
     .fuzz(move |message| check(DOCUMENT, Some(message), &trusted));

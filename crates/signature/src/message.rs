@@ -58,7 +58,7 @@ pub(crate) struct Message<'a> {
 /// One signature of a message.
 pub(crate) struct Signer<'a> {
     /// The issuer and serial number of the signer's certificate, or its key identifier.
-    pub(crate) whose: Element<'a>,
+    pub(crate) certificate_id: Element<'a>,
     /// The `AlgorithmIdentifier` of the hash function.
     pub(crate) hash: Element<'a>,
     /// The `AlgorithmIdentifier` of the signature.
@@ -74,39 +74,39 @@ impl<'a> Message<'a> {
     /// Parses a signed CMS message. Returns `None` if the bytes are not one.
     pub(crate) fn read(bytes: &'a [u8]) -> Option<Self> {
         let mut file = Elements(bytes);
-        let mut info = file.tagged(SEQUENCE)?.elements();
-        if info.tagged(OBJECT_IDENTIFIER)?.value != SIGNED_DATA {
+        let mut info = file.next_if_tagged(SEQUENCE)?.children();
+        if info.next_if_tagged(OBJECT_IDENTIFIER)?.value != SIGNED_DATA {
             return None;
         }
         let mut signed = info
-            .tagged(CONTEXT_0)?
-            .elements()
-            .tagged(SEQUENCE)?
-            .elements();
-        signed.tagged(INTEGER)?;
-        signed.tagged(SET)?;
-        let mut content = signed.tagged(SEQUENCE)?.elements();
-        let kind = content.tagged(OBJECT_IDENTIFIER)?.value;
+            .next_if_tagged(CONTEXT_0)?
+            .children()
+            .next_if_tagged(SEQUENCE)?
+            .children();
+        signed.next_if_tagged(INTEGER)?;
+        signed.next_if_tagged(SET)?;
+        let mut content = signed.next_if_tagged(SEQUENCE)?.children();
+        let kind = content.next_if_tagged(OBJECT_IDENTIFIER)?.value;
         let document = content
-            .tagged(CONTEXT_0)
-            .and_then(|wrapped| wrapped.elements().next())
+            .next_if_tagged(CONTEXT_0)
+            .and_then(|wrapped| wrapped.children().next())
             .filter(|_| kind == DATA);
         let around_document = document.map_or([&[][..]; 2], |document| {
-            let start = document.whole.as_ptr().addr() - bytes.as_ptr().addr();
-            [&bytes[..start], &bytes[start + document.whole.len()..]]
+            let start = document.encoding.as_ptr().addr() - bytes.as_ptr().addr();
+            [&bytes[..start], &bytes[start + document.encoding.len()..]]
         });
-        let certificates = sequences(signed.tagged(CONTEXT_0));
-        let lists = sequences(signed.tagged(CONTEXT_1));
+        let certificates = sequence_encodings(signed.next_if_tagged(CONTEXT_0));
+        let lists = sequence_encodings(signed.next_if_tagged(CONTEXT_1));
         let signers: Vec<_> = signed
-            .tagged(SET)?
-            .elements()
+            .next_if_tagged(SET)?
+            .children()
             .take(SIGNERS)
             .map(Signer::read)
             .collect::<Option<_>>()?;
         Some(Self {
             certificates: certificates.take(CERTIFICATES).collect(),
             lists: lists
-                .chain(signers.iter().flat_map(Signer::lists))
+                .chain(signers.iter().flat_map(Signer::revocation_lists))
                 .collect(),
             is_time_stamp: kind == TIME_STAMP,
             signers,
@@ -125,62 +125,63 @@ impl<'a> Message<'a> {
 /// Returns whether the bytes are an encrypted CMS message, which also has the ending `.p7m`.
 pub(crate) fn is_encrypted(bytes: &[u8]) -> bool {
     Elements(bytes)
-        .tagged(SEQUENCE)
-        .and_then(|info| info.elements().tagged(OBJECT_IDENTIFIER))
+        .next_if_tagged(SEQUENCE)
+        .and_then(|info| info.children().next_if_tagged(OBJECT_IDENTIFIER))
         .is_some_and(|kind| ENCRYPTED.contains(&kind.value))
 }
 
 /// Returns whether the bytes start like a signed CMS message, although the rest may be damaged.
-pub(crate) fn starts_signed(bytes: &[u8]) -> bool {
+pub(crate) fn starts_like_signed_message(bytes: &[u8]) -> bool {
     // The tag and length of the message take up to six bytes, and those of its type two.
     let mut start = bytes.windows(SIGNED_DATA.len()).take(9);
     bytes.first() == Some(&SEQUENCE) && start.any(|window| window == SIGNED_DATA)
 }
 
 /// Returns the encoding of each `SEQUENCE` in an optional element.
-fn sequences(all: Option<Element<'_>>) -> impl Iterator<Item = &[u8]> {
+fn sequence_encodings(all: Option<Element<'_>>) -> impl Iterator<Item = &[u8]> {
     all.into_iter()
-        .flat_map(|all| all.elements())
+        .flat_map(|all| all.children())
         .filter(|one| one.tag == SEQUENCE)
-        .map(|one| one.whole)
+        .map(|one| one.encoding)
 }
 
 impl<'a> Signer<'a> {
     fn read(element: Element<'a>) -> Option<Self> {
-        let mut info = element.elements();
-        info.tagged(INTEGER)?;
+        let mut info = element.children();
+        info.next_if_tagged(INTEGER)?;
         Some(Self {
-            whose: info.next()?,
-            hash: info.tagged(SEQUENCE)?,
-            attributes: info.tagged(CONTEXT_0),
-            algorithm: info.tagged(SEQUENCE)?,
-            signature: info.tagged(OCTET_STRING)?.value,
+            certificate_id: info.next()?,
+            hash: info.next_if_tagged(SEQUENCE)?,
+            attributes: info.next_if_tagged(CONTEXT_0),
+            algorithm: info.next_if_tagged(SEQUENCE)?,
+            signature: info.next_if_tagged(OCTET_STRING)?.value,
         })
     }
 
     /// Returns the bytes that the signature covers: the attributes, encoded as a DER `SET OF` (RFC
     /// 5652, section 5.4).
     pub(crate) fn signed_bytes(&self) -> Option<Vec<u8>> {
-        let mut bytes = self.attributes?.whole.to_vec();
+        let mut bytes = self.attributes?.encoding.to_vec();
         *bytes.first_mut()? = SET;
         Some(bytes)
     }
 
     /// Returns the revocation lists in the signer's attributes.
-    fn lists(&self) -> Vec<&'a [u8]> {
+    fn revocation_lists(&self) -> Vec<&'a [u8]> {
         let lists = self
             .attribute(REVOCATIONS)
-            .and_then(|archive| archive.elements().tagged(CONTEXT_0));
-        sequences(lists.and_then(|lists| lists.elements().tagged(SEQUENCE))).collect()
+            .and_then(|archive| archive.children().next_if_tagged(CONTEXT_0));
+        sequence_encodings(lists.and_then(|lists| lists.children().next_if_tagged(SEQUENCE)))
+            .collect()
     }
 
     /// Returns the value of the signed attribute with the object identifier `kind`.
     pub(crate) fn attribute(&self, kind: &[u8]) -> Option<Element<'a>> {
-        self.attributes?.elements().find_map(|attribute| {
-            let mut attribute = attribute.elements();
-            let is_kind = attribute.tagged(OBJECT_IDENTIFIER)?.value == kind;
-            let values = attribute.tagged(SET)?;
-            is_kind.then(|| values.elements().next()).flatten()
+        self.attributes?.children().find_map(|attribute| {
+            let mut attribute = attribute.children();
+            let is_kind = attribute.next_if_tagged(OBJECT_IDENTIFIER)?.value == kind;
+            let values = attribute.next_if_tagged(SET)?;
+            is_kind.then(|| values.children().next()).flatten()
         })
     }
 }

@@ -10,7 +10,7 @@ use x509_cert::spki::{AlgorithmIdentifierRef, SubjectPublicKeyInfoRef};
 use x509_parser::prelude::{FromDer, X509Certificate};
 
 use crate::algorithm::has_signed;
-use crate::trusted::Distrust;
+use crate::trusted::DistrustReason;
 
 /// The maximum number of certificates in a path, including the signer's and the trusted issuer's.
 const LENGTH: usize = 8;
@@ -61,23 +61,23 @@ pub(crate) fn is_same_name(one: &[u8], other: &[u8]) -> bool {
 }
 
 /// The state of looking for a chain from a signer's certificate to a trusted issuer.
-pub(crate) struct Search<'a> {
+pub(crate) struct PathSearch<'a> {
     /// The certificates that the operator trusts.
     trusted: &'a [Certificate<'a>],
     /// The certificates that came with the document.
     others: &'a [Certificate<'a>],
     signatures_left: usize,
     /// The reason why the last path that was tried is not valid.
-    distrust: Distrust,
+    distrust: DistrustReason,
 }
 
-impl<'a> Search<'a> {
+impl<'a> PathSearch<'a> {
     pub(crate) fn new(trusted: &'a [Certificate<'a>], others: &'a [Certificate<'a>]) -> Self {
         Self {
             trusted,
             others,
             signatures_left: SIGNATURES,
-            distrust: Distrust::Unknown,
+            distrust: DistrustReason::Unknown,
         }
     }
 
@@ -89,9 +89,9 @@ impl<'a> Search<'a> {
         &mut self,
         signer: &'a Certificate<'a>,
         at: Timestamp,
-    ) -> Result<Vec<&'a Certificate<'a>>, Distrust> {
+    ) -> Result<Vec<&'a Certificate<'a>>, DistrustReason> {
         let mut path = vec![signer];
-        if self.complete(&mut path, at) {
+        if self.complete_path(&mut path, at) {
             Ok(path)
         } else {
             Err(self.distrust)
@@ -102,15 +102,15 @@ impl<'a> Search<'a> {
     /// for the signer, but they can revoke its certificate.
     pub(crate) fn add_issuers(&mut self, path: &mut Vec<&'a Certificate<'a>>) {
         let all = self.trusted.iter().chain(self.others);
-        while let Some(issuer) = all.clone().find(|one| self.continues(path, one)) {
+        while let Some(issuer) = all.clone().find(|one| self.can_extend_path(path, one)) {
             path.push(issuer);
         }
     }
 
     /// Extends `path` to a trusted issuer, and returns whether that was possible.
-    fn complete(&mut self, path: &mut Vec<&'a Certificate<'a>>, at: Timestamp) -> bool {
+    fn complete_path(&mut self, path: &mut Vec<&'a Certificate<'a>>, at: Timestamp) -> bool {
         for anchor in self.trusted {
-            if self.continues(path, anchor) {
+            if self.can_extend_path(path, anchor) {
                 match validate(path, anchor, at) {
                     Ok(()) => {
                         path.push(anchor);
@@ -122,9 +122,9 @@ impl<'a> Search<'a> {
         }
         for issuer in self.others {
             let is_anchor = || self.trusted.iter().any(|one| one.der == issuer.der);
-            if !is_anchor() && self.continues(path, issuer) {
+            if !is_anchor() && self.can_extend_path(path, issuer) {
                 path.push(issuer);
-                if self.complete(path, at) {
+                if self.complete_path(path, at) {
                     return true;
                 }
                 path.pop();
@@ -134,7 +134,7 @@ impl<'a> Search<'a> {
     }
 
     /// Returns whether `issuer` signed the last certificate of `path`, and may follow it.
-    fn continues(&mut self, path: &[&Certificate<'_>], issuer: &Certificate<'_>) -> bool {
+    fn can_extend_path(&mut self, path: &[&Certificate<'_>], issuer: &Certificate<'_>) -> bool {
         let Some(last) = path.last() else {
             return false;
         };
@@ -147,8 +147,9 @@ impl<'a> Search<'a> {
         }
         self.signatures_left -= 1;
         let verdict = has_signed(issuer.key(), last.der);
-        if verdict.is_none() && self.distrust == Distrust::Unknown {
-            self.distrust = Distrust::Path("is signed with an algorithm that is not accepted");
+        if verdict.is_none() && self.distrust == DistrustReason::Unknown {
+            self.distrust =
+                DistrustReason::Path("is signed with an algorithm that is not accepted");
         }
         verdict == Some(true)
     }
@@ -159,32 +160,40 @@ fn validate<'a>(
     path: &[&Certificate<'a>],
     anchor: &Certificate<'a>,
     at: Timestamp,
-) -> Result<(), Distrust> {
-    const MALFORMED: Distrust = Distrust::Path("is malformed");
+) -> Result<(), DistrustReason> {
+    const MALFORMED: DistrustReason = DistrustReason::Path("is malformed");
     let constrained = path.iter().copied().chain([anchor]).filter(|one| {
         let mut extensions = one.read.extensions().iter();
         extensions.any(|extension| extension.oid.as_bytes() == NAME_CONSTRAINTS)
     });
     if constrained.count() > CONSTRAINED {
-        return Err(Distrust::Path("has too many levels of name constraints"));
+        return Err(DistrustReason::Path(
+            "has too many levels of name constraints",
+        ));
     }
     let path: Option<Vec<_>> = path.iter().map(|one| for_library(one)).collect();
     let path = path.ok_or(MALFORMED)?;
     let anchor = for_library(anchor).and_then(|one| TrustAnchor::try_from(one).ok());
     let policy = ValidationPolicy::new(at.seconds());
-    let validated =
-        pkix_path::validate_path(&path, &[anchor.ok_or(MALFORMED)?], &policy, &Verified);
+    let validated = pkix_path::validate_path(
+        &path,
+        &[anchor.ok_or(MALFORMED)?],
+        &policy,
+        &SkipSignatureCheck,
+    );
     validated.map(drop).map_err(|error| match error {
-        Error::ValidityPeriod { .. } => Distrust::NotValid,
+        Error::ValidityPeriod { .. } => DistrustReason::NotValid,
         Error::UnhandledCriticalExtension { .. } => {
-            Distrust::Path("has a critical extension that is not supported")
+            DistrustReason::Path("has a critical extension that is not supported")
         }
         Error::NameConstraintViolation { .. } => {
-            Distrust::Path("has a name that its issuer may not certify")
+            DistrustReason::Path("has a name that its issuer may not certify")
         }
-        Error::PolicyViolation { .. } => Distrust::Path("lacks a policy that its issuer requires"),
+        Error::PolicyViolation { .. } => {
+            DistrustReason::Path("lacks a policy that its issuer requires")
+        }
         Error::NotCA { .. } | Error::KeyUsageMissing { .. } | Error::PathTooLong => {
-            Distrust::Path("comes from an issuer that may not issue it")
+            DistrustReason::Path("comes from an issuer that may not issue it")
         }
         _ => MALFORMED,
     })
@@ -201,10 +210,10 @@ fn for_library(certificate: &Certificate<'_>) -> Option<x509_cert::Certificate> 
 }
 
 /// Tells `pkix-path` to skip the signatures. It would verify them on certificates that it has
-/// encoded anew, whereas [`Search::continues`] has verified each on the bytes that were signed.
-struct Verified;
+/// encoded anew, whereas [`PathSearch::can_extend_path`] has verified each on the bytes that were signed.
+struct SkipSignatureCheck;
 
-impl SignatureVerifier for Verified {
+impl SignatureVerifier for SkipSignatureCheck {
     fn verify_signature(
         &self,
         _: AlgorithmIdentifierRef<'_>,

@@ -20,7 +20,7 @@ use crate::ber::{
     OCTET_STRING, SEQUENCE, UTC_TIME, without_zeros,
 };
 use crate::path::{Certificate, is_same_name};
-use crate::trusted::Distrust;
+use crate::trusted::DistrustReason;
 
 /// The maximum number of a document's revocation lists that are checked. It allows two for each
 /// issuer in a chain, and some for other signers.
@@ -49,19 +49,19 @@ pub enum Revocation {
 /// revocation lists and those that came with a document that arrived at time `at`.
 ///
 /// # Errors
-/// Returns [`Distrust::Revoked`] or [`Distrust::RevokedSince`] if a certificate was revoked.
+/// Returns [`DistrustReason::Revoked`] or [`DistrustReason::RevokedSince`] if a certificate was revoked.
 pub(crate) fn check(
     path: &[&Certificate<'_>],
     given: &[Vec<u8>],
     attached: &[&[u8]],
     at: Timestamp,
-) -> Result<Revocation, Distrust> {
+) -> Result<Revocation, DistrustReason> {
     let given = given.iter().map(|list| (list.as_slice(), true));
     let attached = attached.iter().take(LISTS).map(|list| (*list, false));
     let mut is_cleared = false;
     let mut is_named = false;
     for (list, is_given) in given.chain(attached) {
-        let Some(list) = List::read(list) else {
+        let Some(list) = RevocationList::read(list) else {
             continue;
         };
         for (place, certificate) in path.iter().enumerate() {
@@ -69,11 +69,13 @@ pub(crate) fn check(
             let is_genuine = || issuer.is_some_and(|issuer| list.is_from(issuer));
             match list.revoked_at(certificate) {
                 Some(since) if since <= at && (is_given || is_genuine()) => {
-                    return Err(Distrust::Revoked);
+                    return Err(DistrustReason::Revoked);
                 }
-                Some(_) if is_given => return Err(Distrust::RevokedSince),
+                Some(_) if is_given => return Err(DistrustReason::RevokedSince),
                 Some(_) => is_named = true,
-                None => is_cleared |= place == 0 && list.covers(certificate, at) && is_genuine(),
+                None => {
+                    is_cleared |= place == 0 && list.would_list(certificate, at) && is_genuine()
+                }
             }
         }
     }
@@ -86,7 +88,7 @@ pub(crate) fn check(
 
 /// A parsed revocation list whose signature has not been verified. Its entries stay encoded,
 /// because a list can have millions.
-pub(crate) struct List<'a> {
+pub(crate) struct RevocationList<'a> {
     der: &'a [u8],
     issuer: &'a [u8],
     next_update: Option<Timestamp>,
@@ -94,24 +96,28 @@ pub(crate) struct List<'a> {
     extensions: Option<Element<'a>>,
 }
 
-impl<'a> List<'a> {
+impl<'a> RevocationList<'a> {
     /// Parses a revocation list in DER. Returns `None` if it is damaged, or only lists the changes
     /// since another list.
     pub(crate) fn read(der: &'a [u8]) -> Option<Self> {
-        let whole = Elements(der).tagged(SEQUENCE)?;
-        let mut parts = whole.elements().tagged(SEQUENCE)?.elements();
-        let _version = parts.tagged(INTEGER);
-        let _algorithm = parts.tagged(SEQUENCE)?;
-        let issuer = parts.tagged(SEQUENCE)?.whole;
-        let _this_update = time(&mut parts)?;
-        let next_update = time(&mut parts);
-        let entries = Elements(parts.tagged(SEQUENCE).map_or(&[][..], |all| all.value));
-        let extensions = parts.tagged(CONTEXT_0);
-        let extensions = extensions.and_then(|all| all.elements().tagged(SEQUENCE));
+        let whole = Elements(der).next_if_tagged(SEQUENCE)?;
+        let mut parts = whole.children().next_if_tagged(SEQUENCE)?.children();
+        let _version = parts.next_if_tagged(INTEGER);
+        let _algorithm = parts.next_if_tagged(SEQUENCE)?;
+        let issuer = parts.next_if_tagged(SEQUENCE)?.encoding;
+        let _this_update = read_time(&mut parts)?;
+        let next_update = read_time(&mut parts);
+        let entries = Elements(
+            parts
+                .next_if_tagged(SEQUENCE)
+                .map_or(&[][..], |all| all.value),
+        );
+        let extensions = parts.next_if_tagged(CONTEXT_0);
+        let extensions = extensions.and_then(|all| all.children().next_if_tagged(SEQUENCE));
         // A damaged entry would hide all those after it.
         let mut rest = entries.clone();
         let is_whole = rest.all(|one| Entry::read(one).is_some()) && rest.0.is_empty();
-        let is_delta = Extension::all(extensions).any(|one| one.name == DELTA);
+        let is_delta = Extension::parse_all(extensions).any(|one| one.name == DELTA);
         (is_whole && parts.0.is_empty() && !is_delta).then_some(Self {
             der,
             issuer,
@@ -143,9 +149,9 @@ impl<'a> List<'a> {
 
     /// Returns whether this revocation list would name a signer's certificate, had it been revoked
     /// by `at`.
-    fn covers(&self, signer: &Certificate<'_>, at: Timestamp) -> bool {
+    fn would_list(&self, signer: &Certificate<'_>, at: Timestamp) -> bool {
         self.next_update.is_some_and(|next| at < next)
-            && Extension::all(self.extensions).all(|one| match one.name {
+            && Extension::parse_all(self.extensions).all(|one| match one.name {
                 SCOPE => is_in_scope(signer, one.value),
                 _ => !one.is_critical,
             })
@@ -155,22 +161,22 @@ impl<'a> List<'a> {
 /// Returns whether a signer's certificate falls under a list's `issuingDistributionPoint`. Large
 /// issuers split their lists, and each certificate names its own.
 fn is_in_scope(signer: &Certificate<'_>, scope: &[u8]) -> bool {
-    let Some(scope) = Elements(scope).tagged(SEQUENCE) else {
+    let Some(scope) = Elements(scope).next_if_tagged(SEQUENCE) else {
         return false;
     };
     let mut extensions = signer.read.extensions().iter();
     let points = extensions.find(|one| one.oid.as_bytes() == DISTRIBUTION_POINTS);
     let is_own = |name: Element<'_>| {
         points.is_none_or(|points| {
-            let mut windows = points.value.windows(name.whole.len());
-            windows.any(|window| window == name.whole)
+            let mut windows = points.value.windows(name.encoding.len());
+            windows.any(|window| window == name.encoding)
         })
     };
-    scope.elements().all(|field| match field.tag {
+    scope.children().all(|field| match field.tag {
         CONTEXT_0 => field
-            .elements()
-            .tagged(CONTEXT_0)
-            .is_some_and(|names| names.elements().any(is_own)),
+            .children()
+            .next_if_tagged(CONTEXT_0)
+            .is_some_and(|names| names.children().any(is_own)),
         tag => !LIMITS.contains(&tag),
     })
 }
@@ -185,13 +191,13 @@ struct Entry<'a> {
 
 impl<'a> Entry<'a> {
     fn read(entry: Element<'a>) -> Option<Self> {
-        let mut parts = entry.elements();
-        let serial = without_zeros(parts.tagged(INTEGER)?.value);
-        let since = time(&mut parts)?;
-        let issuer = Extension::all(parts.tagged(SEQUENCE))
+        let mut parts = entry.children();
+        let serial = without_zeros(parts.next_if_tagged(INTEGER)?.value);
+        let since = read_time(&mut parts)?;
+        let issuer = Extension::parse_all(parts.next_if_tagged(SEQUENCE))
             .filter(|one| one.name == ENTRY_ISSUER)
-            .filter_map(|one| Elements(one.value).tagged(SEQUENCE))
-            .find_map(|names| names.elements().find(|name| name.tag == CONTEXT_4))
+            .filter_map(|one| Elements(one.value).next_if_tagged(SEQUENCE))
+            .find_map(|names| names.children().find(|name| name.tag == CONTEXT_4))
             .map(|name| name.value);
         Some(Self {
             serial,
@@ -209,24 +215,26 @@ struct Extension<'a> {
 }
 
 impl<'a> Extension<'a> {
-    fn all(extensions: Option<Element<'a>>) -> impl Iterator<Item = Self> {
+    fn parse_all(extensions: Option<Element<'a>>) -> impl Iterator<Item = Self> {
         Elements(extensions.map_or(&[][..], |all| all.value)).filter_map(|one| {
-            let mut parts = one.elements();
+            let mut parts = one.children();
             Some(Self {
-                name: parts.tagged(OBJECT_IDENTIFIER)?.value,
-                is_critical: parts.tagged(BOOLEAN).is_some_and(|flag| flag.value != [0]),
-                value: parts.tagged(OCTET_STRING)?.value,
+                name: parts.next_if_tagged(OBJECT_IDENTIFIER)?.value,
+                is_critical: parts
+                    .next_if_tagged(BOOLEAN)
+                    .is_some_and(|flag| flag.value != [0]),
+                value: parts.next_if_tagged(OCTET_STRING)?.value,
             })
         })
     }
 }
 
 /// Consumes the next element if it is a time.
-fn time(parts: &mut Elements<'_>) -> Option<Timestamp> {
+fn read_time(parts: &mut Elements<'_>) -> Option<Timestamp> {
     let time = parts
-        .tagged(UTC_TIME)
-        .or_else(|| parts.tagged(GENERALIZED_TIME))?;
-    let (_, time) = ASN1Time::from_der(time.whole).ok()?;
+        .next_if_tagged(UTC_TIME)
+        .or_else(|| parts.next_if_tagged(GENERALIZED_TIME))?;
+    let (_, time) = ASN1Time::from_der(time.encoding).ok()?;
     let seconds = u64::try_from(time.timestamp()).unwrap_or_default();
     Some(Timestamp::from_seconds(seconds))
 }

@@ -13,7 +13,7 @@ use tempfile::TempDir;
 mod formats;
 mod issuers;
 
-use crate::pdf::tests::sample::{Sample, invisible_field, stream, unsigned};
+use crate::pdf::tests::sample::{Sample, invisible_field, placeholder_signature, stream_object};
 use crate::{
     Addition, Revocation, SignatureRefusal, TrustedCertificates, TrustedError, earlier_revisions,
     find_signed, unpack, verify,
@@ -46,7 +46,7 @@ impl Court {
         self.0.path()
     }
 
-    fn openssl(&self, arguments: &str) -> String {
+    fn run_openssl(&self, arguments: &str) -> String {
         let run = Command::new("openssl")
             .args(arguments.split(' '))
             .current_dir(self.folder())
@@ -57,14 +57,14 @@ impl Court {
     }
 
     fn certify(&self, name: &str, key: &str, subject: &str, more: &str) {
-        self.openssl(&format!(
+        self.run_openssl(&format!(
             "req -x509 -newkey {key} -nodes -subj {subject} -days 9 -keyout {name}.key -out {name}{more}"
         ));
     }
 
     fn sign(&self, document: &[u8], options: &str) -> Vec<u8> {
         fs::write(self.folder().join("document"), document).unwrap();
-        self.openssl(&format!(
+        self.run_openssl(&format!(
             "cms -sign -binary -in document -signer seal -inkey seal.key -outform DER -out signature{options}"
         ));
         fs::read(self.folder().join("signature")).unwrap()
@@ -75,7 +75,7 @@ impl Court {
     fn revocation_list(&self, from: Option<Timestamp>) -> Vec<u8> {
         const SETTINGS: &str = "[ca]\ndefault_ca = list\n[list]\ndatabase = revoked\n\
             default_md = sha256\ncrlnumber = number\ndefault_crl_days = 1\n";
-        let serial = self.openssl("x509 -in seal -noout -serial");
+        let serial = self.run_openssl("x509 -in seal -noout -serial");
         let serial = serial.trim().trim_start_matches("serial=");
         let revoked = from.map(|from| {
             let digits = from
@@ -93,11 +93,11 @@ impl Court {
         ] {
             fs::write(self.folder().join(name), text).unwrap();
         }
-        self.openssl("ca -gencrl -config settings -cert issuer -keyfile issuer.key -out list");
+        self.run_openssl("ca -gencrl -config settings -cert issuer -keyfile issuer.key -out list");
         fs::read(self.folder().join("list")).unwrap()
     }
 
-    fn trusted(&self, name: &str) -> TrustedCertificates {
+    fn trusted_certificates(&self, name: &str) -> TrustedCertificates {
         TrustedCertificates::read(&fs::read(self.folder().join(name)).unwrap()).unwrap()
     }
 }
@@ -107,7 +107,7 @@ fn trusted_issuer_identifies_the_signer() {
     for (key, options) in [(EC, " -cades"), ("rsa:2048", " -stream")] {
         let court = Court::new(key, SEAL);
         let signature = court.sign(ORDER, options);
-        let trusted = court.trusted("issuer");
+        let trusted = court.trusted_certificates("issuer");
         let verified = verify(ORDER, Some(&signature), &trusted, now()).unwrap();
         assert_eq!(verified.len(), 1, "{key}");
         assert_eq!(verified[0].organization.as_deref(), Some("Amtsgericht"));
@@ -133,7 +133,7 @@ fn trusted_issuer_identifies_the_signer() {
 #[test]
 fn a_seal_that_is_trusted_itself_vouches_for_nobody_else() {
     let court = Court::new(EC, SEAL);
-    let trusted = court.trusted("seal");
+    let trusted = court.trusted_certificates("seal");
     let signature = court.sign(ORDER, "");
     let verified = verify(ORDER, Some(&signature), &trusted, now()).unwrap();
     // A signer can be trusted by the SHA-256 hash of its certificate alone.
@@ -169,7 +169,7 @@ fn a_seal_that_is_trusted_itself_vouches_for_nobody_else() {
 #[test]
 fn invalid_signatures_get_specific_errors() {
     let court = Court::new(EC, SEAL);
-    let trusted = court.trusted("issuer");
+    let trusted = court.trusted_certificates("issuer");
     let refused = |signature: Option<&[u8]>| verify(ORDER, signature, &trusted, now()).unwrap_err();
     assert_eq!(refused(None), SignatureRefusal::Missing);
     let xml = b"<order><Signature xmlns='http://www.w3.org/2000/09/xmldsig#'/></order>";
@@ -193,7 +193,13 @@ fn invalid_signatures_get_specific_errors() {
 
     let server = Court::new(EC, "extendedKeyUsage=serverAuth");
     let signature = server.sign(ORDER, "");
-    let refused = verify(ORDER, Some(&signature), &server.trusted("issuer"), now()).unwrap_err();
+    let refused = verify(
+        ORDER,
+        Some(&signature),
+        &server.trusted_certificates("issuer"),
+        now(),
+    )
+    .unwrap_err();
     assert!(matches!(refused, SignatureRefusal::Purpose(_)), "{refused}");
 
     let none = TrustedCertificates::read(b"-----BEGIN NOTHING-----");
@@ -212,7 +218,7 @@ fn a_seal_counts_until_it_is_revoked() {
         let verified = verify(ORDER, Some(&signature), trusted, hours_from_now(hours));
         verified.map(|found| found[0].revocation)
     };
-    let trusted = court.trusted("issuer");
+    let trusted = court.trusted_certificates("issuer");
     assert_eq!(revocation(&trusted, 0), Ok(Revocation::Unknown));
     let mut listed = trusted.clone();
     listed
@@ -229,7 +235,7 @@ fn a_seal_counts_until_it_is_revoked() {
     let list = court.revocation_list(Some(hours_from_now(1)));
     let fingerprint = verify(ORDER, Some(&signature), &trusted, now()).unwrap()[0].certificate;
     let known = TrustedCertificates::of_signers([fingerprint].into());
-    for mut trusted in [trusted, court.trusted("seal"), known] {
+    for mut trusted in [trusted, court.trusted_certificates("seal"), known] {
         trusted.add_revocation_list(&list).unwrap();
         let early = revocation(&trusted, 0).unwrap_err();
         assert!(
@@ -257,7 +263,7 @@ fn sealed_pdf(court: &Court) -> Sample {
         (1, catalogue("3 0 R", "")),
         (2, "<< /Type /Pages /Kids [] /Count 0 >>".to_owned()),
         (3, invisible_field("seal", 4)),
-        (4, unsigned("Sig")),
+        (4, placeholder_signature("Sig")),
     ];
     Sample::new()
         .save(&objects)
@@ -267,7 +273,7 @@ fn sealed_pdf(court: &Court) -> Sample {
 #[test]
 fn a_signature_in_a_pdf_is_over_all_of_it() {
     let court = Court::new(EC, SEAL);
-    let trusted = court.trusted("issuer");
+    let trusted = court.trusted_certificates("issuer");
     let pdf = sealed_pdf(&court).bytes;
     assert_eq!(verify(&pdf, None, &trusted, now()).unwrap().len(), 1);
 
@@ -288,18 +294,18 @@ fn signatures_in_a_pdf_hold_when_others_follow() {
     const STORE: &str = "/DSS << /CRLs [10 0 R] >>";
     const TIME_STAMP: &str = " -nodetach -econtent_type 1.2.840.113549.1.9.16.1.4";
     let court = Court::new(EC, SEAL);
-    let trusted = court.trusted("issuer");
+    let trusted = court.trusted_certificates("issuer");
     court.revocation_list(None);
-    court.openssl("crl -in list -outform DER -out list.der");
+    court.run_openssl("crl -in list -outform DER -out list.der");
     let list = fs::read(court.folder().join("list.der")).unwrap();
     let stored = sealed_pdf(&court).save(&[
-        (10, stream(&list)),
+        (10, stream_object(&list)),
         (1, catalogue("3 0 R", STORE).into_bytes()),
     ]);
     let stamped = stored
         .save(&[
             (11, invisible_field("time", 12)),
-            (12, unsigned("DocTimeStamp")),
+            (12, placeholder_signature("DocTimeStamp")),
             (1, catalogue("3 0 R 11 0 R", STORE)),
         ])
         .sign(|_| court.sign(b"the hash of the file", TIME_STAMP));
@@ -310,7 +316,7 @@ fn signatures_in_a_pdf_hold_when_others_follow() {
     let signed_twice = stamped
         .save(&[
             (13, invisible_field("officer", 14)),
-            (14, unsigned("Sig")),
+            (14, placeholder_signature("Sig")),
             (1, catalogue("3 0 R 11 0 R 13 0 R", STORE)),
         ])
         .sign(|bytes| court.sign(bytes, ""));

@@ -9,8 +9,8 @@ use x509_parser::pem::Pem;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
 use crate::ber::Elements;
-use crate::path::{Certificate, Search};
-use crate::revocation::{self, List, Revocation};
+use crate::path::{Certificate, PathSearch};
+use crate::revocation::{self, Revocation, RevocationList};
 
 /// The maximum number of trusted certificates, about twice the number of qualified issuers in
 /// Europe.
@@ -44,7 +44,7 @@ pub enum TrustedError {
 
 /// The reason why a signer's certificate is not trusted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Distrust {
+pub(crate) enum DistrustReason {
     /// The certificate or one of its issuers has expired, or is not valid yet.
     NotValid,
     /// The certificate or one of its issuers was revoked before the document arrived.
@@ -112,7 +112,7 @@ impl TrustedCertificates {
     /// # Errors
     /// Returns [`TrustedError::NoList`] if the file is not a complete revocation list.
     pub fn add_revocation_list(&mut self, file: &[u8]) -> Result<(), TrustedError> {
-        if List::read(file).is_some() {
+        if RevocationList::read(file).is_some() {
             // Reject a DER file with anything after its first revocation list, because a second
             // list would never be read.
             let mut rest = Elements(file);
@@ -127,7 +127,11 @@ impl TrustedCertificates {
             .map(|block| block.map(|one| one.contents))
             .collect::<Result<_, _>>()
             .map_err(|_| TrustedError::NoList)?;
-        if lists.is_empty() || lists.iter().any(|list| List::read(list).is_none()) {
+        if lists.is_empty()
+            || lists
+                .iter()
+                .any(|list| RevocationList::read(list).is_none())
+        {
             return Err(TrustedError::NoList);
         }
         self.lists.extend(lists);
@@ -154,22 +158,22 @@ impl TrustedCertificates {
         others: &[&[u8]],
         lists: &[&[u8]],
         at: Timestamp,
-    ) -> Result<Revocation, Distrust> {
+    ) -> Result<Revocation, DistrustReason> {
         let is_known = self.iter().any(|one| one == certificate)
             || self.signers.contains(&fingerprint(certificate));
-        let signer = Certificate::read(certificate).ok_or(Distrust::Unknown)?;
+        let signer = Certificate::read(certificate).ok_or(DistrustReason::Unknown)?;
         let trusted: Vec<_> = self.iter().filter_map(Certificate::read).collect();
         let others: Vec<_> = others
             .iter()
             .filter_map(|one| Certificate::read(one))
             .collect();
-        let mut search = Search::new(&trusted, &others);
+        let mut search = PathSearch::new(&trusted, &others);
         let mut path = if !is_known {
             search.path(&signer, at)?
         } else if is_valid(&signer, at) {
             vec![&signer]
         } else {
-            return Err(Distrust::NotValid);
+            return Err(DistrustReason::NotValid);
         };
         search.add_issuers(&mut path);
         revocation::check(&path, &self.lists, lists, at)

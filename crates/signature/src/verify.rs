@@ -14,9 +14,9 @@ use crate::ber::{INTEGER, OCTET_STRING, SEQUENCE, without_zeros};
 use crate::container::{self, LAYERS, contains, without_armour};
 use crate::message::{self, MESSAGE_DIGEST, Message, SIGNING_CERTIFICATE, SIGNING_TIME, Signer};
 use crate::path::Certificate;
-use crate::pdf::{self, Addition, Additions, Proof};
+use crate::pdf::{self, Addition, Additions, ValidationData};
 use crate::revocation::Revocation;
-use crate::trusted::{Distrust, TrustedCertificates, fingerprint};
+use crate::trusted::{DistrustReason, TrustedCertificates, fingerprint};
 
 /// The maximum number of certificates that are tried for one signature. Normally only one has the
 /// serial number or key identifier that the signature names.
@@ -130,8 +130,8 @@ pub fn verify(
     received_at: Timestamp,
 ) -> Result<Vec<VerifiedSignature>, SignatureRefusal> {
     let results = match detached {
-        Some(message) => of_file(message, document, trusted, received_at),
-        None => of_container(document, LAYERS, trusted, received_at),
+        Some(message) => verify_detached_file(message, document, trusted, received_at),
+        None => verify_container(document, LAYERS, trusted, received_at),
     };
     let mut refusal = None;
     let mut verified = Vec::new();
@@ -144,7 +144,7 @@ pub fn verify(
     match refusal {
         _ if !verified.is_empty() => Ok(verified),
         Some(refusal) => Err(refusal),
-        None => Err(unsupported(document).unwrap_or(SignatureRefusal::Missing)),
+        None => Err(unsupported_format_refusal(document).unwrap_or(SignatureRefusal::Missing)),
     }
 }
 
@@ -157,21 +157,21 @@ pub fn earlier_revisions(
 ) -> Vec<EarlierRevision> {
     let mut additions = Additions::new(document);
     let mut earlier = Vec::new();
-    for one in pdf::signatures(document) {
+    for one in pdf::find_signatures(document) {
         let Some(message) = Message::read(&one.message).filter(|read| !read.is_time_stamp) else {
             continue;
         };
-        for signed in signed_by(&message, one.signed, trusted)
+        for signed in verify_signers(&message, one.signed, trusted)
             .into_iter()
             .flatten()
         {
-            if let Err(addition) = additions.after(one.covers)
+            if let Err(addition) = additions.check_after(one.covered_bytes)
                 && let Ok(signature) =
-                    signed.trust(&message, &Proof::default(), trusted, received_at)
+                    signed.check_trust(&message, &ValidationData::default(), trusted, received_at)
             {
                 earlier.push(EarlierRevision {
                     signature,
-                    bytes: one.covers,
+                    bytes: one.covered_bytes,
                     addition,
                 });
             }
@@ -200,7 +200,7 @@ pub fn find_signed(
 }
 
 /// Verifies the signatures in a detached signature file.
-fn of_file(
+fn verify_detached_file(
     message: &[u8],
     document: &[u8],
     trusted: &TrustedCertificates,
@@ -209,28 +209,30 @@ fn of_file(
     let bytes = without_armour(message);
     let Some(read) = Message::read(&bytes) else {
         return vec![Err(
-            unsupported(message).unwrap_or(SignatureRefusal::Malformed)
+            unsupported_format_refusal(message).unwrap_or(SignatureRefusal::Malformed)
         )];
     };
-    of_message(&read, document, trusted, received_at)
+    verify_message(&read, document, trusted, received_at)
 }
 
 /// Verifies a message's signatures on a whole document.
-fn of_message(
+fn verify_message(
     message: &Message<'_>,
     document: &[u8],
     trusted: &TrustedCertificates,
     received_at: Timestamp,
 ) -> Vec<Result<VerifiedSignature, SignatureRefusal>> {
-    signed_by(message, [document, &[]], trusted)
+    verify_signers(message, [document, &[]], trusted)
         .into_iter()
-        .map(|signed| signed?.trust(message, &Proof::default(), trusted, received_at))
+        .map(|signed| {
+            signed?.check_trust(message, &ValidationData::default(), trusted, received_at)
+        })
         .collect()
 }
 
 /// Verifies the signatures in a file: those of up to `layers` nested `.p7m` files, and then those
 /// of the PDF in them.
-fn of_container(
+fn verify_container(
     file: &[u8],
     layers: usize,
     trusted: &TrustedCertificates,
@@ -238,7 +240,7 @@ fn of_container(
 ) -> Vec<Result<VerifiedSignature, SignatureRefusal>> {
     let bytes = without_armour(file);
     let Some(message) = Message::read(&bytes).filter(|_| layers > 0) else {
-        return of_pdf(file, trusted, received_at);
+        return verify_pdf(file, trusted, received_at);
     };
     let Some(document) = message.document() else {
         return vec![Err(if message.is_time_stamp {
@@ -250,21 +252,26 @@ fn of_container(
     if container::hides_content(file, &bytes, &message) {
         return vec![Err(SignatureRefusal::Outside)];
     }
-    let mut results = of_message(&message, &document, trusted, received_at);
-    results.extend(of_container(&document, layers - 1, trusted, received_at));
+    let mut results = verify_message(&message, &document, trusted, received_at);
+    results.extend(verify_container(
+        &document,
+        layers - 1,
+        trusted,
+        received_at,
+    ));
     results
 }
 
 /// Verifies the signatures in a PDF. Each covers the file as it was when signed, and only
 /// validation data may have been appended since.
-fn of_pdf(
+fn verify_pdf(
     document: &[u8],
     trusted: &TrustedCertificates,
     received_at: Timestamp,
 ) -> Vec<Result<VerifiedSignature, SignatureRefusal>> {
     let mut additions = Additions::new(document);
     let mut results = Vec::new();
-    let signatures = pdf::signatures(document);
+    let signatures = pdf::find_signatures(document);
     if signatures.is_empty() && pdf::mentions_signature(document) {
         results.push(Err(SignatureRefusal::Malformed));
     }
@@ -281,13 +288,13 @@ fn of_pdf(
             results.push(Err(SignatureRefusal::Algorithm));
             continue;
         }
-        for signed in signed_by(&message, one.signed, trusted) {
+        for signed in verify_signers(&message, one.signed, trusted) {
             // Parse the PDF only after the signature has matched, because parsing is expensive.
             results.push(signed.and_then(|signed| {
                 let proof = additions
-                    .after(one.covers)
-                    .map_err(|addition| SignatureRefusal::AddedTo(one.covers, addition))?;
-                signed.trust(&message, proof, trusted, received_at)
+                    .check_after(one.covered_bytes)
+                    .map_err(|addition| SignatureRefusal::AddedTo(one.covered_bytes, addition))?;
+                signed.check_trust(&message, proof, trusted, received_at)
             }));
         }
     }
@@ -296,29 +303,29 @@ fn of_pdf(
 
 /// Explains why a file cannot be verified although it is, or may be, signed. Returns `None` if it
 /// has no sign of a signature.
-fn unsupported(file: &[u8]) -> Option<SignatureRefusal> {
+fn unsupported_format_refusal(file: &[u8]) -> Option<SignatureRefusal> {
     let text = file.strip_prefix(b"\xef\xbb\xbf").unwrap_or(file);
     if text.trim_ascii_start().starts_with(b"<") && contains(text, XML_SIGNATURES) {
         return Some(SignatureRefusal::InXml);
     }
-    let damaged = || message::starts_signed(&without_armour(file));
-    container::unsupported(file)
+    let damaged = || message::starts_like_signed_message(&without_armour(file));
+    container::unsupported_format(file)
         .map(SignatureRefusal::Unsupported)
         .or_else(|| damaged().then_some(SignatureRefusal::Malformed))
 }
 
 /// A cryptographically valid signature whose certificate has not been checked for trust yet.
-struct Signed<'a> {
+struct ValidSignature<'a> {
     certificate: &'a [u8],
-    described: VerifiedSignature,
+    details: VerifiedSignature,
 }
 
-impl Signed<'_> {
+impl ValidSignature<'_> {
     /// Checks that the certificate is trusted, and returns the verified signature.
-    fn trust(
+    fn check_trust(
         self,
         message: &Message<'_>,
-        proof: &Proof,
+        proof: &ValidationData,
         trusted: &TrustedCertificates,
         received_at: Timestamp,
     ) -> Result<VerifiedSignature, SignatureRefusal> {
@@ -326,17 +333,17 @@ impl Signed<'_> {
         let others: Vec<&[u8]> = message.certificates.iter().copied().chain(added).collect();
         let added = proof.lists.iter().map(Vec::as_slice);
         let lists: Vec<&[u8]> = message.lists.iter().copied().chain(added).collect();
-        let signer = self.described.signer.clone();
+        let signer = self.details.signer.clone();
         match trusted.check(self.certificate, &others, &lists, received_at) {
             Ok(revocation) => Ok(VerifiedSignature {
                 revocation,
-                ..self.described
+                ..self.details
             }),
-            Err(Distrust::NotValid) => Err(SignatureRefusal::NotValid(signer)),
-            Err(Distrust::Revoked) => Err(SignatureRefusal::Revoked(signer)),
-            Err(Distrust::RevokedSince) => Err(SignatureRefusal::RevokedSince(signer)),
-            Err(Distrust::Path(reason)) => Err(SignatureRefusal::Path(signer, reason)),
-            Err(Distrust::Unknown) => Err(SignatureRefusal::Untrusted(signer)),
+            Err(DistrustReason::NotValid) => Err(SignatureRefusal::NotValid(signer)),
+            Err(DistrustReason::Revoked) => Err(SignatureRefusal::Revoked(signer)),
+            Err(DistrustReason::RevokedSince) => Err(SignatureRefusal::RevokedSince(signer)),
+            Err(DistrustReason::Path(reason)) => Err(SignatureRefusal::Path(signer, reason)),
+            Err(DistrustReason::Unknown) => Err(SignatureRefusal::Untrusted(signer)),
         }
     }
 }
@@ -344,11 +351,11 @@ impl Signed<'_> {
 /// Verifies each signature in a message against a document, which is given in two parts. An
 /// attacker can fit thousands of signatures and certificates into a few files, so only distinct
 /// certificates that could be trusted are tried.
-fn signed_by<'a>(
+fn verify_signers<'a>(
     message: &Message<'a>,
     document: [&[u8]; 2],
     trusted: &'a TrustedCertificates,
-) -> Vec<Result<Signed<'a>, SignatureRefusal>> {
+) -> Vec<Result<ValidSignature<'a>, SignatureRefusal>> {
     let mut seen = BTreeSet::new();
     let candidates: Vec<Certificate<'a>> = message
         .certificates
@@ -365,11 +372,11 @@ fn signed_by<'a>(
         .signers
         .iter()
         .map(|signer| {
-            let certificate = certificate(signer, &candidates, document)?;
-            let described = describe(certificate, signer)?;
-            Ok(Signed {
+            let certificate = find_signing_certificate(signer, &candidates, document)?;
+            let described = describe_signer(certificate, signer)?;
+            Ok(ValidSignature {
                 certificate,
-                described,
+                details: described,
             })
         })
         .collect()
@@ -386,13 +393,14 @@ fn name(certificate: &[u8]) -> String {
 
 /// Checks the signed hash against the document, and returns the candidate certificate whose key
 /// made the signature.
-fn certificate<'a>(
+fn find_signing_certificate<'a>(
     signer: &Signer<'_>,
     candidates: &[Certificate<'a>],
     document: [&[u8]; 2],
 ) -> Result<&'a [u8], SignatureRefusal> {
     let hash = Hash::read(signer.hash).ok_or(SignatureRefusal::Algorithm)?;
-    let scheme = Scheme::of_signer(signer.algorithm, hash).ok_or(SignatureRefusal::Algorithm)?;
+    let scheme =
+        Scheme::from_signer_algorithm(signer.algorithm, hash).ok_or(SignatureRefusal::Algorithm)?;
     let stated = signer.attribute(MESSAGE_DIGEST);
     // Signed attributes are required. A signature directly over the document could be confused with
     // one over another message's attributes.
@@ -418,14 +426,17 @@ fn certificate<'a>(
 
 /// Returns whether a certificate has the serial number or the key identifier that a signer names.
 fn is_identified(signer: &Signer<'_>, certificate: &X509Certificate<'_>) -> bool {
-    if signer.whose.tag == SEQUENCE {
-        let serial = signer.whose.elements().find(|one| one.tag == INTEGER);
+    if signer.certificate_id.tag == SEQUENCE {
+        let serial = signer
+            .certificate_id
+            .children()
+            .find(|one| one.tag == INTEGER);
         let own = without_zeros(certificate.raw_serial());
         return serial.is_some_and(|serial| without_zeros(serial.value) == own);
     }
     let mut extensions = certificate.extensions().iter();
     extensions.all(|one| match one.parsed_extension() {
-        ParsedExtension::SubjectKeyIdentifier(own) => own.0 == signer.whose.value,
+        ParsedExtension::SubjectKeyIdentifier(own) => own.0 == signer.certificate_id.value,
         _ => true,
     })
 }
@@ -437,24 +448,24 @@ fn is_named(signer: &Signer<'_>, certificate: &[u8]) -> bool {
         return true;
     };
     let Some(mut first) = named
-        .elements()
-        .tagged(SEQUENCE)
-        .and_then(|all| all.elements().tagged(SEQUENCE))
-        .map(|one| one.elements())
+        .children()
+        .next_if_tagged(SEQUENCE)
+        .and_then(|all| all.children().next_if_tagged(SEQUENCE))
+        .map(|one| one.children())
     else {
         return false;
     };
     let hash = first
-        .tagged(SEQUENCE)
+        .next_if_tagged(SEQUENCE)
         .map_or(Some(Hash::Sha256), Hash::read);
-    let stated = first.tagged(OCTET_STRING);
+    let stated = first.next_if_tagged(OCTET_STRING);
     hash.zip(stated)
         .is_some_and(|(hash, stated)| stated.value == hash.digest(&[certificate]))
 }
 
 /// Extracts the signer's details from a certificate. Fails if the certificate is not meant for
 /// signing documents.
-fn describe(
+fn describe_signer(
     certificate: &[u8],
     signer: &Signer<'_>,
 ) -> Result<VerifiedSignature, SignatureRefusal> {
@@ -471,7 +482,7 @@ fn describe(
         .and_then(|one| one.as_str().ok());
     let seconds = signer
         .attribute(SIGNING_TIME)
-        .and_then(|time| ASN1Time::from_der(time.whole).ok())
+        .and_then(|time| ASN1Time::from_der(time.encoding).ok())
         .and_then(|(_, time)| u64::try_from(time.timestamp()).ok());
     let validity = read.validity();
     let instant = |time: ASN1Time| {

@@ -38,9 +38,9 @@ fn main() {
         |_, row| (row.to_be_bytes().to_vec(), vec![7; 150]),
     );
     for groups in [1, 64] {
-        log(&disk, groups, 300, 20_000);
+        measure_log_appends(&disk, groups, 300, 20_000);
     }
-    log(&disk, 4, 1 << 20, 300);
+    measure_log_appends(&disk, 4, 1 << 20, 300);
 }
 
 fn record_store(
@@ -91,7 +91,7 @@ fn record_store(
 }
 
 /// Measures `appends` log appends of `bytes` bytes each, with one append in flight per group.
-fn log(disk: &Arc<dyn Disk>, groups: u32, bytes: usize, appends: u64) {
+fn measure_log_appends(disk: &Arc<dyn Disk>, groups: u32, bytes: usize, appends: u64) {
     let options = WalOptions {
         directory: format!("wal-{groups}-{bytes}"),
         ..WalOptions::new(NodeId(1))

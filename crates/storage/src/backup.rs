@@ -132,20 +132,21 @@ impl BackupFile {
     /// # Errors
     /// [`BackupError`] names the file and what is wrong with it.
     pub fn open(path: &Path) -> Result<Self, BackupError> {
-        let mut file = File::open(path).map_err(failed(path))?;
-        let length = file.metadata().map_err(failed(path))?.len();
-        let (header, snapshot_bytes, hash) = beginning(&mut file, path)?;
+        let mut file = File::open(path).map_err(io_error_for(path))?;
+        let length = file.metadata().map_err(io_error_for(path))?.len();
+        let (header, snapshot_bytes, hash) = read_preamble(&mut file, path)?;
         let snapshot_at = (START_BYTES + header.len() + 8) as u64;
         let expected = snapshot_at.checked_add(snapshot_bytes);
         if expected.and_then(|end| end.checked_add(DIGEST_BYTES as u64)) != Some(length) {
-            return Err(damaged(
+            return Err(damaged_file_error(
                 path,
                 "the file was cut off, or is longer than its header says",
             ));
         }
-        let (stated, digest) = digests(&mut file, snapshot_bytes, hash).map_err(failed(path))?;
+        let (stated, digest) = computed_and_stored_digests(&mut file, snapshot_bytes, hash)
+            .map_err(io_error_for(path))?;
         if stated != digest {
-            return Err(damaged(path, "the digest does not match"));
+            return Err(damaged_file_error(path, "the digest does not match"));
         }
         Ok(Self {
             path: path.to_owned(),
@@ -162,8 +163,8 @@ impl BackupFile {
     /// # Errors
     /// Returns a [`BackupError`] that names the file if it does not start like a backup.
     pub fn header_of(path: &Path) -> Result<Vec<u8>, BackupError> {
-        let mut file = File::open(path).map_err(failed(path))?;
-        beginning(&mut file, path).map(|(header, ..)| header)
+        let mut file = File::open(path).map_err(io_error_for(path))?;
+        read_preamble(&mut file, path).map(|(header, ..)| header)
     }
 
     /// Returns the header as its writer encoded it.
@@ -192,7 +193,7 @@ impl BackupFile {
     /// [`BackupError`].
     pub fn snapshot(&self) -> Result<SnapshotReader, BackupError> {
         let part = Part {
-            file: File::open(&self.path).map_err(failed(&self.path))?,
+            file: File::open(&self.path).map_err(io_error_for(&self.path))?,
             begin: self.snapshot_at,
             length: self.snapshot_bytes,
         };
@@ -201,14 +202,14 @@ impl BackupFile {
     }
 }
 
-fn failed(path: &Path) -> impl FnOnce(io::Error) -> BackupError {
+fn io_error_for(path: &Path) -> impl FnOnce(io::Error) -> BackupError {
     move |source| BackupError::Io {
         file: path.to_owned(),
         source,
     }
 }
 
-fn damaged(path: &Path, reason: &'static str) -> BackupError {
+fn damaged_file_error(path: &Path, reason: &'static str) -> BackupError {
     BackupError::Damaged {
         file: path.to_owned(),
         reason,
@@ -217,15 +218,15 @@ fn damaged(path: &Path, reason: &'static str) -> BackupError {
 
 /// Reads a backup up to the start of its snapshot. Returns the header, the snapshot's length, and
 /// the hash state over the bytes read.
-fn beginning(file: &mut File, path: &Path) -> Result<(Vec<u8>, u64, Sha256), BackupError> {
-    let length = file.metadata().map_err(failed(path))?.len();
+fn read_preamble(file: &mut File, path: &Path) -> Result<(Vec<u8>, u64, Sha256), BackupError> {
+    let length = file.metadata().map_err(io_error_for(path))?.len();
     let mut start = [0; START_BYTES];
     if length < START_BYTES as u64 {
-        return Err(damaged(path, "too short for a backup file"));
+        return Err(damaged_file_error(path, "too short for a backup file"));
     }
-    file.read_exact(&mut start).map_err(failed(path))?;
+    file.read_exact(&mut start).map_err(io_error_for(path))?;
     if &start[..8] != MAGIC {
-        return Err(damaged(path, "not a backup file"));
+        return Err(damaged_file_error(path, "not a backup file"));
     }
     let found = u32_at(&start, 8);
     if found != BACKUP_VERSION {
@@ -237,12 +238,13 @@ fn beginning(file: &mut File, path: &Path) -> Result<(Vec<u8>, u64, Sha256), Bac
     let header_bytes = u32_at(&start, 12) as usize;
     let snapshot_at = (START_BYTES + header_bytes + 8) as u64;
     if header_bytes > MAXIMUM_HEADER_BYTES || snapshot_at > length {
-        return Err(damaged(path, "invalid header length"));
+        return Err(damaged_file_error(path, "invalid header length"));
     }
     let mut header = vec![0; header_bytes];
     let mut snapshot_bytes = [0; 8];
-    file.read_exact(&mut header).map_err(failed(path))?;
-    file.read_exact(&mut snapshot_bytes).map_err(failed(path))?;
+    file.read_exact(&mut header).map_err(io_error_for(path))?;
+    file.read_exact(&mut snapshot_bytes)
+        .map_err(io_error_for(path))?;
     let hash = Sha256::new_with_prefix(start)
         .chain_update(&header)
         .chain_update(snapshot_bytes);
@@ -251,7 +253,7 @@ fn beginning(file: &mut File, path: &Path) -> Result<(Vec<u8>, u64, Sha256), Bac
 
 /// Hashes the `bytes` bytes of the snapshot. Returns the digest stored in the file and the computed
 /// one.
-fn digests(
+fn computed_and_stored_digests(
     file: &mut File,
     bytes: u64,
     mut hash: Sha256,
@@ -319,7 +321,7 @@ mod tests {
     use crate::snapshot::write_snapshot;
 
     /// Writes a backup of a store with one row, and returns its folder and path.
-    fn backup() -> (tempfile::TempDir, PathBuf) {
+    fn write_sample_backup() -> (tempfile::TempDir, PathBuf) {
         let folder = tempfile::tempdir().expect("a folder");
         let disk: Arc<dyn Disk> = Arc::new(OsDisk::new(folder.path().to_owned()));
         let store =
@@ -343,7 +345,7 @@ mod tests {
 
     #[test]
     fn header_and_snapshot_come_back() {
-        let (_folder, path) = backup();
+        let (_folder, path) = write_sample_backup();
         let file = BackupFile::open(&path).expect("opens");
         assert_eq!(file.header(), b"{}");
         assert_eq!(BackupFile::header_of(&path).expect("begins"), b"{}");
@@ -361,7 +363,7 @@ mod tests {
 
     #[test]
     fn every_changed_byte_and_every_cut_is_found() {
-        let (_folder, path) = backup();
+        let (_folder, path) = write_sample_backup();
         let whole = std::fs::read(&path).expect("read");
         for at in 0..whole.len() {
             let mut damaged = whole.clone();
@@ -379,7 +381,7 @@ mod tests {
 
     #[test]
     fn a_newer_format_says_so() {
-        let (_folder, path) = backup();
+        let (_folder, path) = write_sample_backup();
         let mut newer = std::fs::read(&path).expect("read");
         newer[8] = 2;
         std::fs::write(&path, &newer).expect("written");

@@ -6,7 +6,7 @@
 
 use std::sync::Mutex;
 
-use crate::record_store::turn;
+use crate::record_store::lock_ignoring_poison;
 
 /// The usual size in bytes of an allocation that several rows share.
 const CHUNK_BYTES: usize = 256 << 10;
@@ -29,7 +29,7 @@ impl Chunks {
         let length = key.len() + value.len();
         let last = self.0.last();
         if last.is_none_or(|chunk| chunk.capacity() - chunk.len() < length) {
-            self.grow(length);
+            self.add_chunk(length);
         }
         let number = self.0.len() - 1;
         let chunk = &mut self.0[number];
@@ -46,7 +46,7 @@ impl Chunks {
     }
 
     /// Adds a chunk with room for at least `length` bytes.
-    fn grow(&mut self, length: usize) {
+    fn add_chunk(&mut self, length: usize) {
         let last = self.0.last();
         let doubled = last.map_or(FIRST_CHUNK_BYTES, |chunk| 2 * chunk.capacity());
         // A long row gets its own allocation, so that little of a shared one stays unused.
@@ -55,7 +55,7 @@ impl Chunks {
         } else {
             doubled.min(CHUNK_BYTES).max(length)
         };
-        let spare = (capacity == CHUNK_BYTES).then(|| turn(&SPARE).pop());
+        let spare = (capacity == CHUNK_BYTES).then(|| lock_ignoring_poison(&SPARE).pop());
         let chunk = spare.flatten();
         self.0
             .push(chunk.unwrap_or_else(|| Vec::with_capacity(capacity)));
@@ -66,7 +66,7 @@ impl Drop for Chunks {
     fn drop(&mut self) {
         for mut chunk in self.0.drain(..) {
             if chunk.capacity() == CHUNK_BYTES {
-                let mut spare = turn(&SPARE);
+                let mut spare = lock_ignoring_poison(&SPARE);
                 if spare.len() < MAX_SPARE_CHUNKS {
                     chunk.clear();
                     spare.push(chunk);
@@ -98,7 +98,7 @@ mod tests {
             assert_eq!(used, ROWS * ROW_BYTES);
             drop(chunks);
             // Other tests of this process may take a few chunks meanwhile.
-            assert!((1..=MAX_SPARE_CHUNKS).contains(&turn(&SPARE).len()));
+            assert!((1..=MAX_SPARE_CHUNKS).contains(&lock_ignoring_poison(&SPARE).len()));
         }
     }
 }

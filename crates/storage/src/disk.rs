@@ -135,7 +135,11 @@ impl OsDisk {
     }
 
     /// Returns the sorted names of a directory's entries whose type satisfies `is_kind`.
-    fn names(&self, directory: &str, is_kind: fn(&FileType) -> bool) -> io::Result<Vec<String>> {
+    fn list_names(
+        &self,
+        directory: &str,
+        is_kind: fn(&FileType) -> bool,
+    ) -> io::Result<Vec<String>> {
         let mut names = Vec::new();
         for entry in fs::read_dir(self.path(directory))? {
             let entry = entry?;
@@ -169,11 +173,11 @@ impl Disk for OsDisk {
     }
 
     fn list(&self, directory: &str) -> io::Result<Vec<String>> {
-        self.names(directory, FileType::is_file)
+        self.list_names(directory, FileType::is_file)
     }
 
     fn list_directories(&self, directory: &str) -> io::Result<Vec<String>> {
-        self.names(directory, FileType::is_dir)
+        self.list_names(directory, FileType::is_dir)
     }
 
     fn remove(&self, path: &str) -> io::Result<()> {

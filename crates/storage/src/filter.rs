@@ -12,7 +12,7 @@ use std::ops::Bound;
 
 use bailiwick_types::store::{KeyRange, prefix_end};
 
-use crate::key::head;
+use crate::key::key_prefix_as_number;
 
 /// The number of leading bytes of a key that a filter knows.
 const PREFIX_BYTES: usize = 16;
@@ -20,7 +20,7 @@ const PREFIX_BYTES: usize = 16;
 const WORDS: usize = 8;
 /// The number of keys per block, which gives each key 16 bits.
 const BLOCK_KEYS: usize = 32;
-/// The number of a block's words that [`Filter::candidates`] tests first. They rule out 94 % of the
+/// The number of a block's words that [`Filter::possible_matches`] tests first. They rule out 94 % of the
 /// absent keys.
 const FIRST_WORDS: usize = 3;
 /// The multiplier for Fibonacci hashing, 2^64 divided by the golden ratio. It is odd, and mixes the
@@ -34,16 +34,16 @@ pub(crate) struct KeyHash(pub(crate) u64);
 impl KeyHash {
     /// Computes the hash that stored filters use.
     #[inline]
-    pub(crate) fn of(key: &[u8]) -> Self {
+    pub(crate) fn from_key(key: &[u8]) -> Self {
         // With a fixed length, the compiler unrolls the hash.
         match key.first_chunk::<PREFIX_BYTES>() {
-            Some(prefix) => Self::seeded(MIXER, prefix),
-            None => Self::seeded(MIXER, key),
+            Some(prefix) => Self::with_seed(MIXER, prefix),
+            None => Self::with_seed(MIXER, key),
         }
     }
 
     /// Returns the hash that stored filters use for every key in a range, if they all have the same.
-    pub(crate) fn of_range((from, to): KeyRange<'_>) -> Option<Self> {
+    pub(crate) fn common_to_range((from, to): KeyRange<'_>) -> Option<Self> {
         let (Bound::Included(from) | Bound::Excluded(from)) = from else {
             return None;
         };
@@ -55,16 +55,16 @@ impl KeyHash {
             }
             Bound::Unbounded => false,
         };
-        is_within.then(|| Self::of(prefix))
+        is_within.then(|| Self::from_key(prefix))
     }
 
     /// Computes a hash whose collisions depend on `seed`.
     #[inline]
-    pub(crate) fn seeded(seed: u64, key: &[u8]) -> Self {
+    pub(crate) fn with_seed(seed: u64, key: &[u8]) -> Self {
         let start = mix(seed ^ key.len() as u64);
         let state = key
             .chunks(8)
-            .fold(start, |state, word| mix(state ^ head(word)));
+            .fold(start, |state, word| mix(state ^ key_prefix_as_number(word)));
         Self(mix(state))
     }
 }
@@ -82,11 +82,11 @@ struct Block([u64; WORDS]);
 pub(crate) struct Filter(Vec<Block>);
 
 impl Filter {
-    pub(crate) fn of(keys: &[KeyHash]) -> Self {
+    pub(crate) fn from_hashes(keys: &[KeyHash]) -> Self {
         let blocks = keys.len().div_ceil(BLOCK_KEYS).max(1);
         let mut filter = Self(vec![Block::default(); blocks]);
         for key in keys {
-            let (block, bits) = filter.place(*key);
+            let (block, bits) = filter.block_and_masks(*key);
             for (word, bit) in filter.0[block].0.iter_mut().zip(bits) {
                 *word |= bit;
             }
@@ -115,7 +115,7 @@ impl Filter {
 
     /// Returns the block that a key belongs to, and the key's bit mask for each word of that block.
     #[inline]
-    fn place(&self, key: KeyHash) -> (usize, [u64; WORDS]) {
+    fn block_and_masks(&self, key: KeyHash) -> (usize, [u64; WORDS]) {
         // Scale the upper half of the hash to the number of blocks.
         let block = ((key.0 >> 32) * self.0.len() as u64) >> 32;
         let mixed = key.0.wrapping_mul(MIXER);
@@ -127,7 +127,7 @@ impl Filter {
     /// Returns whether the first `words` words of a key's block have the key's bits.
     #[inline]
     fn has_bits(&self, key: KeyHash, words: usize) -> bool {
-        let (block, bits) = self.place(key);
+        let (block, bits) = self.block_and_masks(key);
         let pairs = self.0[block].0.iter().zip(bits).take(words);
         pairs.fold(0, |missing, (word, bit)| missing | (bit & !word)) == 0
     }
@@ -138,10 +138,12 @@ impl Filter {
     }
 
     /// Returns the indexes of the keys that may be in the segment.
-    pub(crate) fn candidates(&self, keys: &[KeyHash]) -> Vec<usize> {
+    pub(crate) fn possible_matches(&self, keys: &[KeyHash]) -> Vec<usize> {
         // Each key's block is a miss of the processor's cache. This loop only fetches the blocks,
         // and is so short that the processor waits for many of them at the same time.
-        let words = keys.iter().map(|key| self.0[self.place(*key).0].0[0]);
+        let words = keys
+            .iter()
+            .map(|key| self.0[self.block_and_masks(*key).0].0[0]);
         std::hint::black_box(words.fold(0, |all, word| all ^ word));
         (0..keys.len())
             .filter(|at| self.has_bits(keys[*at], FIRST_WORDS) && self.may_have(keys[*at]))
@@ -156,7 +158,7 @@ mod tests {
     use super::*;
 
     fn hash(key: u64) -> KeyHash {
-        KeyHash::of(&key.to_be_bytes())
+        KeyHash::from_key(&key.to_be_bytes())
     }
 
     proptest! {
@@ -164,10 +166,10 @@ mod tests {
         fn no_key_that_was_added_is_absent(
             keys in prop::collection::vec(prop::collection::vec(any::<u8>(), 0..40), 0..100),
         ) {
-            let hashes: Vec<KeyHash> = keys.iter().map(|key| KeyHash::of(key)).collect();
-            let filter = Filter::from_bytes(&Filter::of(&hashes).to_bytes()).expect("decodes");
+            let hashes: Vec<KeyHash> = keys.iter().map(|key| KeyHash::from_key(key)).collect();
+            let filter = Filter::from_bytes(&Filter::from_hashes(&hashes).to_bytes()).expect("decodes");
             prop_assert!(hashes.iter().all(|key| filter.may_have(*key)));
-            prop_assert_eq!(filter.candidates(&hashes), Vec::from_iter(0..keys.len()));
+            prop_assert_eq!(filter.possible_matches(&hashes), Vec::from_iter(0..keys.len()));
         }
     }
 
@@ -177,8 +179,9 @@ mod tests {
         let longer = [5; 20];
         let next = prefix_end(&own).expect("not the last");
         let beyond = [&next[..], &[0]].concat();
-        let of = |from: &[u8], to: Bound<&[u8]>| KeyHash::of_range((Bound::Included(from), to));
-        let hash = Some(KeyHash::of(&longer));
+        let of =
+            |from: &[u8], to: Bound<&[u8]>| KeyHash::common_to_range((Bound::Included(from), to));
+        let hash = Some(KeyHash::from_key(&longer));
         assert!(of(&own, Bound::Included(&longer[..])) == hash);
         assert!(of(&longer, Bound::Excluded(&next[..])) == hash);
         assert!(of(&own, Bound::Included(&next[..])).is_none());
@@ -190,12 +193,12 @@ mod tests {
     #[test]
     fn few_absent_keys_look_present() {
         const KEYS: u64 = 20_000;
-        let filter = Filter::of(&(0..KEYS).map(hash).collect::<Vec<_>>());
+        let filter = Filter::from_hashes(&(0..KEYS).map(hash).collect::<Vec<_>>());
         let wrong = (KEYS..2 * KEYS)
             .filter(|key| filter.may_have(hash(*key)))
             .count() as u64;
         assert!(wrong < KEYS / 300, "{wrong} of {KEYS}");
         let absent: Vec<KeyHash> = (KEYS..2 * KEYS).map(hash).collect();
-        assert_eq!(filter.candidates(&absent).len() as u64, wrong);
+        assert_eq!(filter.possible_matches(&absent).len() as u64, wrong);
     }
 }

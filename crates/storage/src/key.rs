@@ -12,7 +12,7 @@ const SHORT_BYTES: usize = 30;
 /// Returns a key's first eight bytes as a number, padded with zeros. Keys with different heads sort
 /// like their heads, so most comparisons need nothing else.
 #[inline]
-pub(crate) fn head(key: &[u8]) -> u64 {
+pub(crate) fn key_prefix_as_number(key: &[u8]) -> u64 {
     u64::from_be_bytes(key.first_chunk().copied().unwrap_or_else(|| {
         let mut padded = [0; 8];
         padded[..key.len()].copy_from_slice(key);
@@ -23,13 +23,15 @@ pub(crate) fn head(key: &[u8]) -> u64 {
 /// Compares two keys like their bytes.
 #[inline]
 pub(crate) fn compare(one: &[u8], other: &[u8]) -> Ordering {
-    head(one).cmp(&head(other)).then_with(|| one.cmp(other))
+    key_prefix_as_number(one)
+        .cmp(&key_prefix_as_number(other))
+        .then_with(|| one.cmp(other))
 }
 
 /// Returns the number of leading bytes that two keys have in common.
 #[inline]
-pub(crate) fn shared_bytes(one: &[u8], other: &[u8]) -> usize {
-    match head(one) ^ head(other) {
+pub(crate) fn common_prefix_length(one: &[u8], other: &[u8]) -> usize {
+    match key_prefix_as_number(one) ^ key_prefix_as_number(other) {
         0 => one.iter().zip(other).take_while(|(a, b)| a == b).count(),
         difference => (difference.leading_zeros() as usize / 8)
             .min(one.len())
@@ -140,7 +142,7 @@ mod tests {
             prop_assert_eq!(keys[0].cmp(&keys[1]), one.cmp(&other));
             prop_assert_eq!(keys[0] == keys[1], one == other);
             let shared = one.iter().zip(&other).take_while(|(a, b)| a == b).count();
-            prop_assert_eq!(shared_bytes(&one, &other), shared);
+            prop_assert_eq!(common_prefix_length(&one, &other), shared);
         }
     }
 }

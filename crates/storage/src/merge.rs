@@ -3,19 +3,19 @@
 
 use bailiwick_types::store::StoreError;
 
-use crate::key::head;
+use crate::key::key_prefix_as_number;
 
 /// A key with its value, or with `None` if the row was deleted.
-pub(crate) type Version<'row> = (&'row [u8], Option<&'row [u8]>);
+pub(crate) type RowVersion<'row> = (&'row [u8], Option<&'row [u8]>);
 
 /// The result of a lookup so far. It is `None` until a version of the row has been found, and
 /// `Some(None)` if that version is a deletion.
-pub(crate) type Found = Option<Option<Vec<u8>>>;
+pub(crate) type LookupResult = Option<Option<Vec<u8>>>;
 
 /// A position among rows with distinct, ascending keys.
 pub(crate) trait Source {
     /// Returns the current row, or `None` after the last one.
-    fn row(&self) -> Option<Version<'_>>;
+    fn row(&self) -> Option<RowVersion<'_>>;
 
     /// Moves to the next row.
     fn advance(&mut self) -> Result<(), StoreError>;
@@ -40,7 +40,7 @@ impl<'rows> Merge<'rows> {
         };
         for source in 0..merge.sources.len() {
             merge.order.insert(0, (0, source));
-            merge.reorder(0);
+            merge.reposition_source(0);
         }
         merge
     }
@@ -50,9 +50,9 @@ impl<'rows> Merge<'rows> {
     }
 
     /// Moves the source at `at` in `order` back to its place, or removes it if it has ended.
-    fn reorder(&mut self, mut at: usize) {
+    fn reposition_source(&mut self, mut at: usize) {
         let source = self.order[at].1;
-        let Some(own) = self.key(source).map(head) else {
+        let Some(own) = self.key(source).map(key_prefix_as_number) else {
             self.order.remove(at);
             return;
         };
@@ -70,7 +70,7 @@ impl<'rows> Merge<'rows> {
 }
 
 impl Source for Merge<'_> {
-    fn row(&self) -> Option<Version<'_>> {
+    fn row(&self) -> Option<RowVersion<'_>> {
         self.sources[self.order.first()?.1].row()
     }
 
@@ -84,10 +84,10 @@ impl Source for Merge<'_> {
             && self.key(older) == self.key(newest)
         {
             self.sources[older].advance()?;
-            self.reorder(1);
+            self.reposition_source(1);
         }
         self.sources[newest].advance()?;
-        self.reorder(0);
+        self.reposition_source(0);
         Ok(())
     }
 }

@@ -14,9 +14,9 @@ use bailiwick_types::store::{KeyRange, Table};
 
 use crate::chunks::Chunks;
 use crate::filter::KeyHash;
-use crate::key::{Key, head};
-use crate::merge::{Found, Version};
-use crate::record_store::turn;
+use crate::key::{Key, key_prefix_as_number};
+use crate::merge::{LookupResult, RowVersion};
+use crate::record_store::lock_ignoring_poison;
 
 /// The estimated memory per write in bytes, apart from its key and value.
 const ROW_OVERHEAD: usize = size_of::<Write>() + 8;
@@ -35,7 +35,7 @@ pub(crate) type Change = (Vec<u8>, Option<Vec<u8>>);
 
 /// What a layer has done to a table, as one view sees it.
 #[derive(Clone, Copy)]
-pub(crate) struct Standing {
+pub(crate) struct TableStatus {
     pub(crate) exists: bool,
     /// Whether the layer dropped the table, which hides all older rows. The table may have been
     /// created again since.
@@ -59,7 +59,7 @@ pub(crate) struct TableWrites {
     /// The sequence number of each transaction that has writes, and the index of its first one.
     starts: Vec<(u64, u32)>,
     /// The table's standing after each transaction that created or dropped it.
-    history: Vec<(u64, Standing)>,
+    history: Vec<(u64, TableStatus)>,
     indexes: Mutex<Indexes>,
 }
 
@@ -74,7 +74,7 @@ struct Write {
 /// that leads from every write to the one before it.
 #[derive(Default)]
 struct Indexes {
-    hashed: HashMap<u64, u32, BuildHasherDefault<Prehashed>>,
+    hashed: HashMap<u64, u32, BuildHasherDefault<IdentityHasher>>,
     same_hash: Vec<u32>,
     ordered: BTreeMap<Key, u32>,
     same_key: Vec<u32>,
@@ -82,15 +82,15 @@ struct Indexes {
 
 /// A hasher for keys that are already hashes.
 #[derive(Default)]
-struct Prehashed(u64);
+struct IdentityHasher(u64);
 
-impl Hasher for Prehashed {
+impl Hasher for IdentityHasher {
     fn finish(&self) -> u64 {
         self.0
     }
 
     fn write(&mut self, bytes: &[u8]) {
-        self.0 = head(bytes);
+        self.0 = key_prefix_as_number(bytes);
     }
 }
 
@@ -106,28 +106,32 @@ impl Layer {
 
     /// Returns the writes to a table and its standing, unless the transactions up to `sequence` did
     /// not touch it.
-    pub(crate) fn table(&self, table: Table, sequence: u64) -> Option<(&TableWrites, Standing)> {
+    pub(crate) fn table_writes(
+        &self,
+        table: Table,
+        sequence: u64,
+    ) -> Option<(&TableWrites, TableStatus)> {
         let writes = self.tables.get(&table)?;
-        Some((writes, writes.standing(sequence)?))
+        Some((writes, writes.status_at(sequence)?))
     }
 
     /// Iterates over the tables that the transactions up to `sequence` touched.
-    pub(crate) fn tables(
+    pub(crate) fn touched_tables(
         &self,
         sequence: u64,
-    ) -> impl Iterator<Item = (Table, &TableWrites, Standing)> {
+    ) -> impl Iterator<Item = (Table, &TableWrites, TableStatus)> {
         self.tables
             .iter()
-            .filter_map(move |(table, writes)| Some((*table, writes, writes.standing(sequence)?)))
+            .filter_map(move |(table, writes)| Some((*table, writes, writes.status_at(sequence)?)))
     }
 
     /// Adds a row or a deletion, after which the table exists. The key and the value together must
     /// be shorter than 4 GiB.
-    pub(crate) fn push(&mut self, sequence: u64, table: Table, (key, value): Version<'_>) {
+    pub(crate) fn push(&mut self, sequence: u64, table: Table, (key, value): RowVersion<'_>) {
         let writes = self.tables.entry(table).or_default();
         let before = writes.history.last().map(|(_, standing)| *standing);
         if !before.is_some_and(|standing| standing.exists) {
-            let standing = Standing {
+            let standing = TableStatus {
                 exists: true,
                 was_dropped: before.is_some(),
                 first_write: writes.writes.len() as u32,
@@ -151,7 +155,7 @@ impl Layer {
 
     pub(crate) fn drop_table(&mut self, sequence: u64, table: Table) {
         let writes = self.tables.entry(table).or_default();
-        let standing = Standing {
+        let standing = TableStatus {
             exists: false,
             was_dropped: true,
             first_write: writes.writes.len() as u32,
@@ -173,13 +177,13 @@ impl Layer {
 }
 
 impl TableWrites {
-    fn standing(&self, sequence: u64) -> Option<Standing> {
+    fn status_at(&self, sequence: u64) -> Option<TableStatus> {
         let seen = self.history.iter().rfind(|(at, _)| *at <= sequence);
         seen.map(|(_, standing)| *standing)
     }
 
     #[inline]
-    fn row(&self, index: u32) -> Version<'_> {
+    fn row(&self, index: u32) -> RowVersion<'_> {
         let write = &self.writes[index as usize];
         let bytes = self.chunks.bytes_from(write.chunk, write.offset);
         let (key, rest) = bytes.split_at(write.key_bytes as usize);
@@ -188,10 +192,10 @@ impl TableWrites {
     }
 
     /// Follows a chain of writes from the `newest` backwards, and yields those that a view sees.
-    fn seen<'chain>(
+    fn visible_writes<'chain>(
         &'chain self,
         (newest, earlier): (u32, &'chain [u32]),
-        (sequence, standing): (u64, Standing),
+        (sequence, standing): (u64, TableStatus),
     ) -> impl Iterator<Item = u32> {
         let later = self.starts.partition_point(|(at, _)| *at <= sequence);
         let end = self.starts.get(later).map_or(NONE, |(_, first)| *first);
@@ -201,13 +205,18 @@ impl TableWrites {
     }
 
     /// Returns the last write of a key that a view sees.
-    pub(crate) fn get(&self, key: &[u8], view: (u64, Standing)) -> Found {
-        self.find(&self.hashed(), key, view)
+    pub(crate) fn get(&self, key: &[u8], view: (u64, TableStatus)) -> LookupResult {
+        self.find(&self.updated_hash_index(), key, view)
     }
 
     /// Looks up those of `keys` whose entry in `found` is still `None`.
-    pub(crate) fn get_many(&self, keys: &[&[u8]], view: (u64, Standing), found: &mut [Found]) {
-        let indexes = self.hashed();
+    pub(crate) fn get_many(
+        &self,
+        keys: &[&[u8]],
+        view: (u64, TableStatus),
+        found: &mut [LookupResult],
+    ) {
+        let indexes = self.updated_hash_index();
         for (key, found) in keys.iter().zip(found) {
             if found.is_none() {
                 *found = self.find(&indexes, key, view);
@@ -216,11 +225,11 @@ impl TableWrites {
     }
 
     /// Adds the latest writes to the hash table, and returns the indexes.
-    fn hashed(&self) -> MutexGuard<'_, Indexes> {
+    fn updated_hash_index(&self) -> MutexGuard<'_, Indexes> {
         let seed = *SEED;
-        let mut indexes = turn(&self.indexes);
+        let mut indexes = lock_ignoring_poison(&self.indexes);
         for at in indexes.same_hash.len() as u32..self.writes.len() as u32 {
-            let hash = KeyHash::seeded(seed, self.row(at).0);
+            let hash = KeyHash::with_seed(seed, self.row(at).0);
             let earlier = indexes.hashed.insert(hash.0, at);
             indexes.same_hash.push(earlier.unwrap_or(NONE));
         }
@@ -228,22 +237,22 @@ impl TableWrites {
     }
 
     #[inline]
-    fn find(&self, indexes: &Indexes, key: &[u8], view: (u64, Standing)) -> Found {
-        let newest = *indexes.hashed.get(&KeyHash::seeded(*SEED, key).0)?;
+    fn find(&self, indexes: &Indexes, key: &[u8], view: (u64, TableStatus)) -> LookupResult {
+        let newest = *indexes.hashed.get(&KeyHash::with_seed(*SEED, key).0)?;
         let found = self
-            .seen((newest, &indexes.same_hash), view)
+            .visible_writes((newest, &indexes.same_hash), view)
             .find(|at| self.row(*at).0 == key)?;
         Some(self.row(found).1.map(<[u8]>::to_vec))
     }
 
     /// Returns the first `limit` changes that a view sees in a key range, which must not be empty.
-    pub(crate) fn changes(
+    pub(crate) fn visible_changes(
         &self,
         keys: KeyRange<'_>,
         limit: usize,
-        view: (u64, Standing),
+        view: (u64, TableStatus),
     ) -> Vec<Change> {
-        let mut guard = turn(&self.indexes);
+        let mut guard = lock_ignoring_poison(&self.indexes);
         let indexes = &mut *guard;
         for at in indexes.same_key.len() as u32..self.writes.len() as u32 {
             let earlier = indexes.ordered.insert(self.row(at).0.into(), at);
@@ -253,7 +262,7 @@ impl TableWrites {
         indexes
             .ordered
             .range::<[u8], _>(keys)
-            .filter_map(|(_, newest)| self.seen((*newest, earlier), view).next())
+            .filter_map(|(_, newest)| self.visible_writes((*newest, earlier), view).next())
             .take(limit)
             .map(|at| self.row(at))
             .map(|(key, value)| (key.to_vec(), value.map(<[u8]>::to_vec)))
@@ -261,10 +270,13 @@ impl TableWrites {
     }
 
     /// Iterates in key order over the last write of each key since the table was last dropped.
-    pub(crate) fn sorted(&self, standing: Standing) -> impl Iterator<Item = Version<'_>> {
+    pub(crate) fn sorted_rows(
+        &self,
+        standing: TableStatus,
+    ) -> impl Iterator<Item = RowVersion<'_>> {
         let key = |at: u32| self.row(at).0;
         let mut order: Vec<(u64, u32)> = (standing.first_write..self.writes.len() as u32)
-            .map(|at| (head(key(at)), at))
+            .map(|at| (key_prefix_as_number(key(at)), at))
             .collect();
         order.sort_unstable_by_key(|(head, _)| *head);
         for tied in order.chunk_by_mut(|one, next| one.0 == next.0) {
@@ -277,8 +289,8 @@ impl TableWrites {
             .step_by(FETCHED_TOGETHER)
             .flat_map(move |start| {
                 let batch = order[start..].iter().take(FETCHED_TOGETHER);
-                let rows: Vec<Version<'_>> = batch.map(|(_, at)| self.row(*at)).collect();
-                fetch(&rows);
+                let rows: Vec<RowVersion<'_>> = batch.map(|(_, at)| self.row(*at)).collect();
+                prefetch_rows(&rows);
                 rows
             })
     }
@@ -286,7 +298,7 @@ impl TableWrites {
 
 /// Reads the first and last byte of each row, to bring the rows into the processor's cache. Sorted
 /// rows are scattered in memory, and in this short loop the processor waits for many at once.
-fn fetch(rows: &[Version<'_>]) {
+fn prefetch_rows(rows: &[RowVersion<'_>]) {
     let ends = rows.iter().map(|(key, value)| {
         let last = value.and_then(<[u8]>::last).or(key.last());
         key.first().unwrap_or(&0) ^ last.unwrap_or(&0)

@@ -19,7 +19,7 @@ use redb::TableHandle;
 pub(crate) const CATALOGUE: &str = "catalogue, which has format version 3";
 
 /// For each table, the numbers of the redb tables that store its rows, latest first.
-pub(crate) type Numbers = BTreeMap<Table, Vec<u32>>;
+pub(crate) type PieceNumbers = BTreeMap<Table, Vec<u32>>;
 
 /// Returns the name of a table's piece.
 pub(crate) fn name(table: Table, number: u32) -> String {
@@ -38,10 +38,10 @@ fn parse(text: &str) -> Option<(Table, u32)> {
 }
 
 /// Groups a file's redb tables by the logical table that they store, and returns their numbers.
-pub(crate) fn numbers(
+pub(crate) fn piece_numbers_by_table(
     handles: impl Iterator<Item = impl TableHandle>,
-) -> Result<Numbers, StoreError> {
-    let mut numbers = Numbers::new();
+) -> Result<PieceNumbers, StoreError> {
+    let mut numbers = PieceNumbers::new();
     for handle in handles.filter(|handle| handle.name() != CATALOGUE) {
         let name = handle.name();
         let (table, number) =

@@ -28,10 +28,10 @@ use redb::{Builder, Database};
 use crate::disk::{Disk, DiskFile};
 use crate::overlay::Layer;
 use crate::redb_backend::DiskBackend;
-use crate::redb_tables::{RedbSnapshot, RedbWriter, begin, failed};
+use crate::redb_tables::{RedbSnapshot, RedbWriter, begin, store_error};
 use crate::runs::{Catalogue, Folder, Layout, RunWriter, Target};
 pub use crate::store_view::StoreView;
-use crate::store_view::{Base, SharedLayer, Transaction, locked};
+use crate::store_view::{Base, SharedLayer, Transaction, read_layer};
 
 use rewriting::Changes;
 pub use transfer::{FileEntry, FileList, PinnedStore};
@@ -113,7 +113,7 @@ struct State {
 
 impl Inner {
     // The state changes in single steps, so a poisoned lock is still consistent.
-    fn state(&self) -> RwLockReadGuard<'_, State> {
+    fn read_state(&self) -> RwLockReadGuard<'_, State> {
         self.state.read().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -122,16 +122,16 @@ impl Inner {
     }
 
     fn base(&self) -> Base {
-        self.state().base.clone()
+        self.read_state().base.clone()
     }
 
     fn catalogue(&self) -> Arc<Catalogue> {
-        Arc::clone(&self.state().base.catalogue)
+        Arc::clone(&self.read_state().base.catalogue)
     }
 
     /// Closes the replaced files that no view reads any more.
-    fn close_replaced(&self) {
-        turn(&self.replaced).retain(|database| Arc::strong_count(database) > 1);
+    fn close_replaced_files(&self) {
+        lock_ignoring_poison(&self.replaced).retain(|database| Arc::strong_count(database) > 1);
     }
 
     /// Fails if the store's files must not be changed.
@@ -172,8 +172,8 @@ impl Inner {
         // If the commit fails, either catalogue may be the durable one. The flag is set while both
         // still claim their files.
         let redb = names
-            .and_then(|()| transaction.commit().map_err(failed))
-            .and_then(|()| RedbSnapshot::of(database))
+            .and_then(|()| transaction.commit().map_err(store_error))
+            .and_then(|()| RedbSnapshot::take(database))
             .inspect_err(|_| self.is_broken.store(true, Ordering::SeqCst))?;
         let mut state = self.state_mut();
         state.base = Base {
@@ -187,7 +187,7 @@ impl Inner {
     }
 
     /// Returns where a table's new rows go, or `None` if they go to the redb file.
-    fn target<'store>(
+    fn segment_target<'store>(
         &'store self,
         catalogue: &'store Catalogue,
         table: Table,
@@ -204,12 +204,12 @@ impl Inner {
     /// Makes the writes durable that were set aside for flushing. The caller must hold the
     /// `committing` lock.
     fn flush(&self) -> Result<(), StoreError> {
-        let Some(frozen) = self.state().frozen.clone() else {
+        let Some(frozen) = self.read_state().frozen.clone() else {
             return Ok(());
         };
         let before = self.base();
         self.commit(
-            |redb, catalogue| self.write_layer(&locked(&frozen), &before, redb, catalogue),
+            |redb, catalogue| self.write_layer(&read_layer(&frozen), &before, redb, catalogue),
             |state| state.frozen = None,
         )
     }
@@ -222,8 +222,8 @@ impl Inner {
         catalogue: &mut Catalogue,
     ) -> Result<(), StoreError> {
         catalogue.count_checkpoint();
-        let mut changes = turn(&self.changes);
-        for (table, writes, standing) in layer.tables(u64::MAX) {
+        let mut changes = lock_ignoring_poison(&self.changes);
+        for (table, writes, standing) in layer.touched_tables(u64::MAX) {
             let mut noted = changes.as_mut().map(|all| all.entry(table).or_default());
             if let Some(noted) = &mut noted {
                 noted.was_dropped |= standing.was_dropped;
@@ -236,8 +236,8 @@ impl Inner {
                 continue;
             }
             let mut small = redb.open(table)?;
-            let mut rows = writes.sorted(standing);
-            let Some(target) = self.target(&before.catalogue, table) else {
+            let mut rows = writes.sorted_rows(standing);
+            let Some(target) = self.segment_target(&before.catalogue, table) else {
                 for row in rows {
                     if let Some(noted) = &mut noted {
                         noted.keys.insert(row.0.to_vec());
@@ -257,7 +257,7 @@ impl Inner {
 }
 
 /// Locks a mutex, ignoring poisoning. The data in these locks stays consistent after a panic.
-pub(crate) fn turn<T>(lock: &Mutex<T>) -> MutexGuard<'_, T> {
+pub(crate) fn lock_ignoring_poison<T>(lock: &Mutex<T>) -> MutexGuard<'_, T> {
     lock.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
@@ -284,23 +284,23 @@ impl RecordStore {
         options: &RecordStoreOptions,
     ) -> Result<Self, StoreError> {
         let unfinished = format!("{path}{UNFINISHED}");
-        let database = if disk.exists(path).map_err(failed)? {
-            database(disk.open(path), options)?
+        let database = if disk.exists(path).map_err(store_error)? {
+            open_database(disk.open(path), options)?
         } else {
-            let database = database(disk.create(&unfinished), options)?;
-            disk.rename(&unfinished, path).map_err(failed)?;
+            let database = open_database(disk.create(&unfinished), options)?;
+            disk.rename(&unfinished, path).map_err(store_error)?;
             database
         };
         let folder = Arc::new(Folder::open(disk, path, options.cache_bytes)?);
         folder.sync_names()?;
-        let redb = Arc::new(RedbSnapshot::of(&Arc::new(database))?);
+        let redb = Arc::new(RedbSnapshot::take(&Arc::new(database))?);
         let catalogue = Arc::new(Catalogue::load(&redb, &folder)?);
         let has_files = catalogue.layout.is_some() || folder.file_count() > 0;
         if has_files {
             // A killed process may have written its last commit without syncing it. Files that only
             // the commit before lists must not be removed until it is durable.
             let synced = disk.open(path).and_then(|file| file.sync_data());
-            synced.map_err(failed)?;
+            synced.map_err(store_error)?;
         }
         let state = State {
             sequence: 0,
@@ -350,7 +350,7 @@ impl RecordStore {
         if inner.catalogue().layout.as_ref() == Some(layout) {
             return Ok(());
         }
-        let _committing = turn(&inner.committing);
+        let _committing = lock_ignoring_poison(&inner.committing);
         if inner.is_abandoned.load(Ordering::SeqCst) {
             return Ok(());
         }
@@ -386,10 +386,10 @@ impl RecordStore {
         if self.unflushed_bytes() >= self.inner.options.overlay_bytes {
             self.checkpoint()?;
         }
-        let _writing = turn(&self.inner.writing);
+        let _writing = lock_ignoring_poison(&self.inner.writing);
         let mut transaction = Transaction::new(self.read());
         let value = change(&mut transaction)?;
-        let sequence = transaction.keep();
+        let sequence = transaction.commit();
         self.inner.state_mut().sequence = sequence;
         Ok(value)
     }
@@ -401,8 +401,8 @@ impl RecordStore {
     }
 
     fn unflushed_bytes(&self) -> usize {
-        let active = self.inner.state().active.clone();
-        locked(&active).bytes()
+        let active = self.inner.read_state().active.clone();
+        read_layer(&active).bytes()
     }
 
     /// Runs one transaction and a checkpoint, so that this and all earlier writes are durable.
@@ -424,27 +424,27 @@ impl RecordStore {
     /// [`StoreError`] when the disk fails; the state after a crash is then an older one.
     pub fn checkpoint(&self) -> Result<(), StoreError> {
         let inner = &self.inner;
-        let _committing = turn(&inner.committing);
+        let _committing = lock_ignoring_poison(&inner.committing);
         if inner.is_abandoned.load(Ordering::SeqCst) {
             return Ok(());
         }
         // First write any rows that a failed earlier flush left in memory.
         inner.flush()?;
         {
-            let _writing = turn(&inner.writing);
+            let _writing = lock_ignoring_poison(&inner.writing);
             let mut state = inner.state_mut();
-            if !locked(&state.active).is_empty() {
+            if !read_layer(&state.active).is_empty() {
                 state.frozen = Some(std::mem::take(&mut state.active));
             }
         }
-        inner.close_replaced();
+        inner.close_replaced_files();
         inner.flush()
     }
 
     /// Returns a consistent view of the state after the last write. While the view exists, the
     /// space of overwritten and deleted rows is not freed.
     pub fn read(&self) -> StoreView {
-        let state = self.inner.state();
+        let state = self.inner.read_state();
         let layers = [Some(state.active.clone()), state.frozen.clone()];
         StoreView {
             sequence: state.sequence,
@@ -460,32 +460,32 @@ impl RecordStore {
     /// [`StoreError`] when the disk fails.
     pub fn file_bytes(&self) -> Result<u64, StoreError> {
         let folder = &self.inner.folder;
-        let file = folder.disk.open(&folder.store_path).map_err(failed)?;
+        let file = folder.disk.open(&folder.store_path).map_err(store_error)?;
         let catalogue = self.inner.catalogue();
         let segments: u64 = catalogue
             .segments()
             .map(|segment| segment.description.length())
             .sum();
-        Ok(file.length().map_err(failed)? + segments)
+        Ok(file.length().map_err(store_error)? + segments)
     }
 
     /// Prepares the store for the deletion of its files. Once this returns, the store changes no
     /// file any more, and a checkpoint does nothing.
     pub fn abandon(&self) {
         self.stop_maintenance();
-        let _maintaining = turn(&self.inner.maintaining);
-        let _committing = turn(&self.inner.committing);
+        let _maintaining = lock_ignoring_poison(&self.inner.maintaining);
+        let _committing = lock_ignoring_poison(&self.inner.committing);
         self.inner.is_abandoned.store(true, Ordering::SeqCst);
     }
 }
 
 /// Opens a redb database in `file`, and initialises it if the file is empty.
-fn database(
+fn open_database(
     file: io::Result<Box<dyn DiskFile>>,
     options: &RecordStoreOptions,
 ) -> Result<Database, StoreError> {
     let mut builder = Builder::new();
     builder.set_cache_size(options.cache_bytes);
-    let backend = DiskBackend(file.map_err(failed)?);
-    builder.create_with_backend(backend).map_err(failed)
+    let backend = DiskBackend(file.map_err(store_error)?);
+    builder.create_with_backend(backend).map_err(store_error)
 }

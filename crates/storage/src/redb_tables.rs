@@ -15,8 +15,8 @@ use redb::{
     ReadableTable, ReadableTableMetadata, TableDefinition, TableError, WriteTransaction,
 };
 
-use crate::merge::{Source, Sources, Version};
-use crate::pieces::{self, CATALOGUE, Numbers};
+use crate::merge::{RowVersion, Source, Sources};
+use crate::pieces::{self, CATALOGUE, PieceNumbers};
 
 type Bytes = &'static [u8];
 
@@ -36,15 +36,16 @@ struct Pieces {
 
 impl RedbSnapshot {
     /// Takes a snapshot of the file's current state.
-    pub(crate) fn of(database: &Arc<Database>) -> Result<Self, StoreError> {
-        let transaction = database.begin_read().map_err(failed)?;
-        let tables = pieces::numbers(transaction.list_tables().map_err(failed)?)?
-            .into_iter()
-            .map(|(table, numbers)| {
-                let open = OnceLock::new();
-                (table, Pieces { numbers, open })
-            })
-            .collect();
+    pub(crate) fn take(database: &Arc<Database>) -> Result<Self, StoreError> {
+        let transaction = database.begin_read().map_err(store_error)?;
+        let tables =
+            pieces::piece_numbers_by_table(transaction.list_tables().map_err(store_error)?)?
+                .into_iter()
+                .map(|(table, numbers)| {
+                    let open = OnceLock::new();
+                    (table, Pieces { numbers, open })
+                })
+                .collect();
         Ok(Self {
             tables,
             transaction,
@@ -61,7 +62,7 @@ impl RedbSnapshot {
         self.tables.keys().copied()
     }
 
-    pub(crate) fn has(&self, table: Table) -> bool {
+    pub(crate) fn has_table(&self, table: Table) -> bool {
         self.tables.contains_key(&table)
     }
 
@@ -80,9 +81,9 @@ impl RedbSnapshot {
         let mut open = Vec::new();
         for number in &known.numbers {
             let name = pieces::name(table, *number);
-            let piece = self.transaction.open_table(definition(&name));
-            let piece = piece.map_err(failed)?;
-            if !piece.is_empty().map_err(failed)? {
+            let piece = self.transaction.open_table(table_definition(&name));
+            let piece = piece.map_err(store_error)?;
+            if !piece.is_empty().map_err(store_error)? {
                 open.push(piece);
             }
         }
@@ -91,7 +92,7 @@ impl RedbSnapshot {
 
     pub(crate) fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
         for piece in self.pieces(table)? {
-            if let Some(value) = ReadableTable::get(piece, key).map_err(failed)? {
+            if let Some(value) = ReadableTable::get(piece, key).map_err(store_error)? {
                 return Ok(Some(value.value().to_vec()));
             }
         }
@@ -99,7 +100,7 @@ impl RedbSnapshot {
     }
 
     /// Returns a table's rows in a key range, which must not be empty.
-    pub(crate) fn sources(
+    pub(crate) fn row_sources(
         &self,
         table: Table,
         keys: KeyRange<'_>,
@@ -114,17 +115,17 @@ impl RedbSnapshot {
     pub(crate) fn greatest_key(&self, table: Table) -> Result<Option<Vec<u8>>, StoreError> {
         let mut greatest = None;
         for piece in self.pieces(table)? {
-            let last = piece.last().map_err(failed)?;
+            let last = piece.last().map_err(store_error)?;
             greatest = greatest.max(last.map(|(key, _)| key.value().to_vec()));
         }
         Ok(greatest)
     }
 
     /// Returns the rows of the catalogue of segment files, in order.
-    pub(crate) fn catalogue(&self) -> Result<Vec<Row>, StoreError> {
-        let table = match self.transaction.open_table(definition(CATALOGUE)) {
+    pub(crate) fn catalogue_rows(&self) -> Result<Vec<Row>, StoreError> {
+        let table = match self.transaction.open_table(table_definition(CATALOGUE)) {
             Err(TableError::TableDoesNotExist(_)) => return Ok(Vec::new()),
-            table => table.map_err(failed)?,
+            table => table.map_err(store_error)?,
         };
         let mut cursor = PieceCursor::new(&table, ALL_KEYS)?;
         let mut rows = Vec::new();
@@ -148,7 +149,7 @@ impl<'piece> PieceCursor<'piece> {
     ) -> Result<Self, StoreError> {
         let mut cursor = Self {
             current: None,
-            rest: piece.range::<&[u8]>(keys).map_err(failed)?,
+            rest: piece.range::<&[u8]>(keys).map_err(store_error)?,
         };
         cursor.advance()?;
         Ok(cursor)
@@ -156,23 +157,23 @@ impl<'piece> PieceCursor<'piece> {
 }
 
 impl Source for PieceCursor<'_> {
-    fn row(&self) -> Option<Version<'_>> {
+    fn row(&self) -> Option<RowVersion<'_>> {
         let (key, value) = self.current.as_ref()?;
         Some((key.value(), Some(value.value())))
     }
 
     fn advance(&mut self) -> Result<(), StoreError> {
-        self.current = self.rest.next().transpose().map_err(failed)?;
+        self.current = self.rest.next().transpose().map_err(store_error)?;
         Ok(())
     }
 }
 
 /// Begins a durable write transaction. Dropping it without a commit aborts it.
 pub(crate) fn begin(database: &Database) -> Result<WriteTransaction, StoreError> {
-    let mut transaction = database.begin_write().map_err(failed)?;
+    let mut transaction = database.begin_write().map_err(store_error)?;
     transaction
         .set_durability(Durability::Immediate)
-        .map_err(failed)?;
+        .map_err(store_error)?;
     // Save the list of free pages, so that opening after a crash does not have to scan the file.
     transaction.set_quick_repair(true);
     Ok(transaction)
@@ -181,14 +182,16 @@ pub(crate) fn begin(database: &Database) -> Result<WriteTransaction, StoreError>
 /// Opens and drops the tables of a write transaction.
 pub(crate) struct RedbWriter<'transaction> {
     transaction: &'transaction WriteTransaction,
-    known: Numbers,
+    piece_numbers: PieceNumbers,
 }
 
 impl<'transaction> RedbWriter<'transaction> {
     pub(crate) fn new(transaction: &'transaction WriteTransaction) -> Result<Self, StoreError> {
         Ok(Self {
             transaction,
-            known: pieces::numbers(transaction.list_tables().map_err(failed)?)?,
+            piece_numbers: pieces::piece_numbers_by_table(
+                transaction.list_tables().map_err(store_error)?,
+            )?,
         })
     }
 
@@ -196,31 +199,40 @@ impl<'transaction> RedbWriter<'transaction> {
     pub(crate) fn open(&mut self, table: Table) -> Result<OpenTable<'transaction>, StoreError> {
         let transaction = self.transaction;
         let mut open = Vec::new();
-        for number in self.known.entry(table).or_insert_with(|| vec![0]).iter() {
+        for number in self
+            .piece_numbers
+            .entry(table)
+            .or_insert_with(|| vec![0])
+            .iter()
+        {
             let name = pieces::name(table, *number);
-            open.push(transaction.open_table(definition(&name)).map_err(failed)?);
+            open.push(
+                transaction
+                    .open_table(table_definition(&name))
+                    .map_err(store_error)?,
+            );
         }
         Ok(OpenTable(open))
     }
 
     /// Opens the catalogue of segment files, and creates it if it does not exist.
     pub(crate) fn open_catalogue(&self) -> Result<OpenTable<'transaction>, StoreError> {
-        let table = self.transaction.open_table(definition(CATALOGUE));
-        Ok(OpenTable(vec![table.map_err(failed)?]))
+        let table = self.transaction.open_table(table_definition(CATALOGUE));
+        Ok(OpenTable(vec![table.map_err(store_error)?]))
     }
 
     /// Removes a table, which must not be open.
     pub(crate) fn drop_table(&mut self, table: Table) -> Result<(), StoreError> {
-        for number in self.known.remove(&table).unwrap_or_default() {
+        for number in self.piece_numbers.remove(&table).unwrap_or_default() {
             let name = pieces::name(table, number);
-            let deleted = self.transaction.delete_table(definition(&name));
-            deleted.map_err(failed)?;
+            let deleted = self.transaction.delete_table(table_definition(&name));
+            deleted.map_err(store_error)?;
         }
         Ok(())
     }
 
     pub(crate) fn tables(&self) -> Vec<Table> {
-        self.known.keys().copied().collect()
+        self.piece_numbers.keys().copied().collect()
     }
 }
 
@@ -229,21 +241,21 @@ pub(crate) struct OpenTable<'transaction>(Vec<redb::Table<'transaction, Bytes, B
 
 impl OpenTable<'_> {
     /// Writes or deletes a row.
-    pub(crate) fn apply(&mut self, (key, value): Version<'_>) -> Result<(), StoreError> {
+    pub(crate) fn apply(&mut self, (key, value): RowVersion<'_>) -> Result<(), StoreError> {
         match value {
-            Some(value) => self.0[0].insert(key, value).map(drop).map_err(failed),
+            Some(value) => self.0[0].insert(key, value).map(drop).map_err(store_error),
             None => self
                 .0
                 .iter_mut()
-                .try_for_each(|piece| piece.remove(key).map(drop).map_err(failed)),
+                .try_for_each(|piece| piece.remove(key).map(drop).map_err(store_error)),
         }
     }
 }
 
-fn definition(name: &str) -> TableDefinition<'_, Bytes, Bytes> {
+fn table_definition(name: &str) -> TableDefinition<'_, Bytes, Bytes> {
     TableDefinition::new(name)
 }
 
-pub(crate) fn failed(error: impl fmt::Display) -> StoreError {
+pub(crate) fn store_error(error: impl fmt::Display) -> StoreError {
     StoreError(error.to_string())
 }

@@ -52,7 +52,7 @@ struct Content {
 impl Content {
     /// Splits a byte range by page, and yields each page's number, the offset within it, and the
     /// number of bytes.
-    fn pieces(offset: usize, length: usize) -> impl Iterator<Item = (usize, usize, usize)> {
+    fn split_by_page(offset: usize, length: usize) -> impl Iterator<Item = (usize, usize, usize)> {
         let mut at = offset;
         let end = offset + length;
         std::iter::from_fn(move || {
@@ -64,7 +64,7 @@ impl Content {
         })
     }
 
-    fn page(&mut self, number: usize) -> &mut Page {
+    fn page_mut(&mut self, number: usize) -> &mut Page {
         let page = self.pages[number].get_or_insert_with(|| Arc::new([0; PAGE_BYTES]));
         Arc::make_mut(page)
     }
@@ -72,9 +72,9 @@ impl Content {
     fn write(&mut self, offset: usize, bytes: &[u8]) {
         self.resize(self.length.max(offset + bytes.len()));
         let mut rest = bytes;
-        for (number, within, length) in Self::pieces(offset, bytes.len()) {
+        for (number, within, length) in Self::split_by_page(offset, bytes.len()) {
             let (piece, after) = rest.split_at(length);
-            self.page(number)[within..within + length].copy_from_slice(piece);
+            self.page_mut(number)[within..within + length].copy_from_slice(piece);
             rest = after;
         }
     }
@@ -85,7 +85,7 @@ impl Content {
             let number = length / PAGE_BYTES;
             let within = length % PAGE_BYTES;
             if self.pages[number].is_some() {
-                self.page(number)[within..].fill(0);
+                self.page_mut(number)[within..].fill(0);
             }
         }
         self.length = length;
@@ -98,7 +98,7 @@ impl Content {
             return None;
         }
         let mut rest = bytes;
-        for (number, within, length) in Self::pieces(offset, rest.len()) {
+        for (number, within, length) in Self::split_by_page(offset, rest.len()) {
             let (piece, after) = rest.split_at_mut(length);
             match &self.pages[number] {
                 Some(page) => piece.copy_from_slice(&page[within..within + length]),
@@ -116,10 +116,10 @@ impl Content {
         bytes
     }
 
-    fn flip(&mut self, offset: usize, mask: u8) -> bool {
+    fn flip_bits(&mut self, offset: usize, mask: u8) -> bool {
         let is_there = offset < self.length;
         if is_there {
-            self.page(offset / PAGE_BYTES)[offset % PAGE_BYTES] ^= mask;
+            self.page_mut(offset / PAGE_BYTES)[offset % PAGE_BYTES] ^= mask;
         }
         is_there
     }
@@ -160,7 +160,7 @@ impl Change {
         while at < bytes.len() {
             let sector_end = SECTOR_BYTES - (offset + at) % SECTOR_BYTES;
             let piece = &bytes[at..bytes.len().min(at + sector_end)];
-            if random.below(2) == 0 {
+            if random.next_below(2) == 0 {
                 content.write(offset + at, piece);
             }
             at += piece.len();
@@ -199,7 +199,7 @@ impl Random {
         z ^ (z >> 31)
     }
 
-    fn below(&mut self, bound: u64) -> u64 {
+    fn next_below(&mut self, bound: u64) -> u64 {
         self.next() % bound
     }
 }
@@ -229,7 +229,7 @@ impl SimulatedDisk {
     }
 
     /// Locks the disk's state. Fails if this handle's process has crashed or the power is off.
-    fn alive(&self) -> io::Result<MutexGuard<'_, State>> {
+    fn lock_if_powered(&self) -> io::Result<MutexGuard<'_, State>> {
         let state = self.lock();
         if self.bound_to.is_some_and(|epoch| epoch != state.epoch) {
             return Err(io::Error::other(
@@ -312,25 +312,25 @@ impl SimulatedDisk {
 
     /// Returns the total size of all files in bytes.
     pub fn bytes(&self) -> u64 {
-        self.lock().bytes()
+        self.lock().total_bytes()
     }
 
     /// Flips one bit of a file, durably. Returns `false` if the file has no byte at `offset`.
     pub fn flip_bit(&self, path: &str, offset: u64, bit: u8) -> bool {
         let mut state = self.lock();
-        let Some(inode) = state.inode_of(path) else {
+        let Some(inode) = state.inode_mut(path) else {
             return false;
         };
         let at = offset as usize;
         let mask = 1 << (bit % 8);
-        let durable = inode.durable.flip(at, mask);
-        inode.content.flip(at, mask) || durable
+        let durable = inode.durable.flip_bits(at, mask);
+        inode.content.flip_bits(at, mask) || durable
     }
 
     /// Returns a file's content as reads see it, or `None` if the file does not exist.
     pub fn content(&self, path: &str) -> Option<Vec<u8>> {
         self.lock()
-            .inode_of(path)
+            .inode_mut(path)
             .map(|inode| inode.content.to_vec())
     }
 
@@ -351,7 +351,7 @@ impl SimulatedDisk {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn handle(&self, inode: u64, epoch: u64) -> Box<dyn DiskFile> {
+    fn file_handle(&self, inode: u64, epoch: u64) -> Box<dyn DiskFile> {
         Box::new(SimulatedFile {
             disk: self.clone(),
             inode,
@@ -361,7 +361,7 @@ impl SimulatedDisk {
 }
 
 impl State {
-    fn inode_of(&mut self, path: &str) -> Option<&mut Inode> {
+    fn inode_mut(&mut self, path: &str) -> Option<&mut Inode> {
         let number = self.names.get(path)?;
         self.inodes.get_mut(number)
     }
@@ -406,7 +406,7 @@ impl State {
                 .cloned()
                 .collect();
             for path in paths {
-                if self.random.below(2) == 0 {
+                if self.random.next_below(2) == 0 {
                     self.settle_name(&path);
                 }
             }
@@ -414,7 +414,7 @@ impl State {
         self.names = self.durable_names.clone();
         for inode in self.inodes.values_mut() {
             if torn && !inode.pending.is_empty() {
-                let kept = self.random.below(inode.pending.len() as u64 + 1) as usize;
+                let kept = self.random.next_below(inode.pending.len() as u64 + 1) as usize;
                 for change in &inode.pending[..kept] {
                     change.apply(&mut inode.durable);
                 }
@@ -438,7 +438,7 @@ impl State {
         };
     }
 
-    fn bytes(&self) -> u64 {
+    fn total_bytes(&self) -> u64 {
         self.names
             .values()
             .filter_map(|number| self.inodes.get(number))
@@ -450,7 +450,7 @@ impl State {
         let Some(capacity) = self.capacity else {
             return Ok(());
         };
-        if self.bytes() + growth > capacity {
+        if self.total_bytes() + growth > capacity {
             return Err(io::Error::new(
                 io::ErrorKind::StorageFull,
                 "simulated disk is full",
@@ -461,19 +461,23 @@ impl State {
 }
 
 /// Returns the directory part of a path, which is empty for the root.
-fn parent(path: &str) -> &str {
+fn parent_directory(path: &str) -> &str {
     path.rsplit_once('/').map_or("", |(directory, _)| directory)
 }
 
-fn missing(path: &str) -> io::Error {
+fn not_found_error(path: &str) -> io::Error {
     io::Error::new(io::ErrorKind::NotFound, path.to_owned())
 }
 
 impl Disk for SimulatedDisk {
     fn create(&self, path: &str) -> io::Result<Box<dyn DiskFile>> {
-        let mut state = self.alive()?;
-        if !state.directories.iter().any(|known| known == parent(path)) {
-            return Err(missing(path));
+        let mut state = self.lock_if_powered()?;
+        if !state
+            .directories
+            .iter()
+            .any(|known| known == parent_directory(path))
+        {
+            return Err(not_found_error(path));
         }
         state.begin(Operation::Name)?;
         let number = state.next_inode;
@@ -482,34 +486,37 @@ impl Disk for SimulatedDisk {
         state.names.insert(path.to_owned(), number);
         let epoch = state.epoch;
         drop(state);
-        Ok(self.handle(number, epoch))
+        Ok(self.file_handle(number, epoch))
     }
 
     fn open(&self, path: &str) -> io::Result<Box<dyn DiskFile>> {
-        let state = self.alive()?;
-        let number = *state.names.get(path).ok_or_else(|| missing(path))?;
+        let state = self.lock_if_powered()?;
+        let number = *state.names.get(path).ok_or_else(|| not_found_error(path))?;
         let epoch = state.epoch;
         drop(state);
-        Ok(self.handle(number, epoch))
+        Ok(self.file_handle(number, epoch))
     }
 
     fn list(&self, directory: &str) -> io::Result<Vec<String>> {
-        let state = self.alive()?;
+        let state = self.lock_if_powered()?;
         if !state.directories.iter().any(|known| known == directory) {
-            return Err(missing(directory));
+            return Err(not_found_error(directory));
         }
-        let inside = state.names.keys().filter(|path| parent(path) == directory);
+        let inside = state
+            .names
+            .keys()
+            .filter(|path| parent_directory(path) == directory);
         let name = |path: &String| path.rsplit('/').next().unwrap_or_default().to_owned();
         Ok(inside.map(name).collect())
     }
 
     fn list_directories(&self, directory: &str) -> io::Result<Vec<String>> {
-        let state = self.alive()?;
+        let state = self.lock_if_powered()?;
         let inside = state
             .directories
             .iter()
             .filter(|path| !path.is_empty())
-            .filter(|path| parent(path) == directory);
+            .filter(|path| parent_directory(path) == directory);
         let name = |path: &String| path.rsplit('/').next().unwrap_or_default().to_owned();
         let mut names: Vec<String> = inside.map(name).collect();
         names.sort();
@@ -517,9 +524,9 @@ impl Disk for SimulatedDisk {
     }
 
     fn remove(&self, path: &str) -> io::Result<()> {
-        let mut state = self.alive()?;
+        let mut state = self.lock_if_powered()?;
         if !state.names.contains_key(path) {
-            return Err(missing(path));
+            return Err(not_found_error(path));
         }
         state.begin(Operation::Name)?;
         state.names.remove(path);
@@ -527,8 +534,8 @@ impl Disk for SimulatedDisk {
     }
 
     fn rename(&self, from: &str, to: &str) -> io::Result<()> {
-        let mut state = self.alive()?;
-        let number = *state.names.get(from).ok_or_else(|| missing(from))?;
+        let mut state = self.lock_if_powered()?;
+        let number = *state.names.get(from).ok_or_else(|| not_found_error(from))?;
         state.begin(Operation::Name)?;
         state.names.remove(from);
         state.names.insert(to.to_owned(), number);
@@ -536,13 +543,13 @@ impl Disk for SimulatedDisk {
     }
 
     fn sync_directory(&self, directory: &str) -> io::Result<()> {
-        let mut state = self.alive()?;
+        let mut state = self.lock_if_powered()?;
         state.begin(Operation::SyncDirectory)?;
         let inside: Vec<String> = state
             .names
             .keys()
             .chain(state.durable_names.keys())
-            .filter(|path| parent(path) == directory)
+            .filter(|path| parent_directory(path) == directory)
             .cloned()
             .collect();
         for path in inside {
@@ -552,25 +559,25 @@ impl Disk for SimulatedDisk {
     }
 
     fn exists(&self, path: &str) -> io::Result<bool> {
-        let state = self.alive()?;
+        let state = self.lock_if_powered()?;
         Ok(state.names.contains_key(path) || state.directories.iter().any(|known| known == path))
     }
 
     fn create_directory(&self, path: &str) -> io::Result<()> {
-        let mut state = self.alive()?;
+        let mut state = self.lock_if_powered()?;
         let mut directory = path;
         while !directory.is_empty() {
             if !state.directories.iter().any(|known| known == directory) {
                 state.directories.push(directory.to_owned());
             }
-            directory = parent(directory);
+            directory = parent_directory(directory);
         }
         Ok(())
     }
 
     fn free_bytes(&self) -> Option<u64> {
         let state = self.lock();
-        Some(state.capacity?.saturating_sub(state.bytes()))
+        Some(state.capacity?.saturating_sub(state.total_bytes()))
     }
 }
 
@@ -582,7 +589,7 @@ struct SimulatedFile {
 }
 
 impl SimulatedFile {
-    fn with<T>(
+    fn with_inode<T>(
         &self,
         operation: Option<Operation>,
         act: impl FnOnce(&mut Inode) -> io::Result<T>,
@@ -596,7 +603,7 @@ impl SimulatedFile {
         let inode = state
             .inodes
             .get_mut(&self.inode)
-            .ok_or_else(|| missing("unlinked"))?;
+            .ok_or_else(|| not_found_error("unlinked"))?;
         if let Err(error) = begun {
             if operation == Some(Operation::Sync) {
                 inode.pending.clear();
@@ -606,7 +613,7 @@ impl SimulatedFile {
         act(inode)
     }
 
-    fn change(&self, change: Change) -> io::Result<()> {
+    fn apply_change(&self, change: Change) -> io::Result<()> {
         let end = match &change {
             Change::Write { offset, bytes } => offset + bytes.len(),
             Change::Length(length) => *length,
@@ -616,7 +623,7 @@ impl SimulatedFile {
         if growth > 0 {
             self.disk.lock().check_capacity(growth)?;
         }
-        self.with(Some(Operation::Write), |inode| {
+        self.with_inode(Some(Operation::Write), |inode| {
             change.apply(&mut inode.content);
             inode.pending.push(change);
             Ok(())
@@ -626,7 +633,7 @@ impl SimulatedFile {
 
 impl DiskFile for SimulatedFile {
     fn write_at(&self, offset: u64, bytes: &[u8]) -> io::Result<()> {
-        self.change(Change::Write {
+        self.apply_change(Change::Write {
             offset: offset as usize,
             bytes: bytes.to_vec(),
         })
@@ -634,7 +641,7 @@ impl DiskFile for SimulatedFile {
 
     fn read_at(&self, offset: u64, bytes: &mut [u8]) -> io::Result<()> {
         self.disk.lock().reads += 1;
-        self.with(None, |inode| {
+        self.with_inode(None, |inode| {
             inode
                 .content
                 .read(offset as usize, bytes)
@@ -643,7 +650,7 @@ impl DiskFile for SimulatedFile {
     }
 
     fn sync_data(&self) -> io::Result<()> {
-        self.with(Some(Operation::Sync), |inode| {
+        self.with_inode(Some(Operation::Sync), |inode| {
             for change in std::mem::take(&mut inode.pending) {
                 change.apply(&mut inode.durable);
             }
@@ -652,10 +659,10 @@ impl DiskFile for SimulatedFile {
     }
 
     fn length(&self) -> io::Result<u64> {
-        self.with(None, |inode| Ok(inode.content.length as u64))
+        self.with_inode(None, |inode| Ok(inode.content.length as u64))
     }
 
     fn set_length(&self, length: u64) -> io::Result<()> {
-        self.change(Change::Length(length as usize))
+        self.apply_change(Change::Length(length as usize))
     }
 }

@@ -150,7 +150,7 @@ pub fn write_snapshot_of(
             let rows = view.scan(*table, (from, Bound::Unbounded), PAGE_ROWS)?;
             for (key, value) in &rows {
                 writer
-                    .row(*table, key, value)
+                    .write_row(*table, key, value)
                     .map_err(io_error("writing", &part))?;
             }
             match rows.into_iter().next_back() {
@@ -161,7 +161,7 @@ pub fn write_snapshot_of(
     }
     let info = writer.finish().map_err(io_error("writing", &part))?;
     file.sync_data().map_err(io_error("syncing", &part))?;
-    publish(disk, &part, path)?;
+    rename_durably(disk, &part, path)?;
     Ok(info)
 }
 
@@ -170,7 +170,7 @@ fn part_path(path: &str) -> String {
 }
 
 /// Durably renames a finished file from its temporary name to `path`.
-fn publish(disk: &dyn Disk, part: &str, path: &str) -> Result<(), SnapshotError> {
+fn rename_durably(disk: &dyn Disk, part: &str, path: &str) -> Result<(), SnapshotError> {
     let directory = path.rsplit_once('/').map_or("", |(directory, _)| directory);
     disk.rename(part, path)
         .and_then(|()| disk.sync_directory(directory))
@@ -204,7 +204,7 @@ impl Writer<'_> {
         Ok(())
     }
 
-    fn row(&mut self, table: Table, key: &[u8], value: &[u8]) -> io::Result<()> {
+    fn write_row(&mut self, table: Table, key: &[u8], value: &[u8]) -> io::Result<()> {
         if key.len().max(value.len()) > MAXIMUM_FIELD_BYTES {
             return Err(io::Error::other(
                 "a key or value of the store is longer than 32 MiB",
@@ -235,7 +235,7 @@ impl Writer<'_> {
     fn flush(&mut self) -> io::Result<()> {
         let chunk = std::mem::take(&mut self.chunk);
         if !chunk.is_empty() {
-            self.frame(CHUNK, &chunk)?;
+            self.write_frame(CHUNK, &chunk)?;
             self.info.chunks += 1;
         }
         self.chunk = chunk;
@@ -243,7 +243,7 @@ impl Writer<'_> {
         Ok(())
     }
 
-    fn frame(&mut self, kind: u8, bytes: &[u8]) -> io::Result<()> {
+    fn write_frame(&mut self, kind: u8, bytes: &[u8]) -> io::Result<()> {
         let mut frame = Vec::with_capacity(FRAME_BYTES + bytes.len());
         frame.push(kind);
         frame.extend_from_slice(&(bytes.len() as u32).to_le_bytes());
@@ -256,7 +256,7 @@ impl Writer<'_> {
         self.flush()?;
         let mut trailer = self.info.rows.to_le_bytes().to_vec();
         trailer.extend_from_slice(&self.info.chunks.to_le_bytes());
-        self.frame(TRAILER, &trailer)?;
+        self.write_frame(TRAILER, &trailer)?;
         self.info.bytes = self.end;
         Ok(self.info)
     }
@@ -301,9 +301,9 @@ impl SnapshotReader {
             metadata: Vec::new(),
             first_chunk_at: 0,
         };
-        let start = reader.bytes(0, 16)?;
+        let start = reader.read_bytes(0, 16)?;
         if &start[..8] != MAGIC {
-            return Err(reader.damaged(0, "not a snapshot"));
+            return Err(reader.damage_error(0, "not a snapshot"));
         }
         let found = u32_at(&start, 8);
         if found != SNAPSHOT_VERSION {
@@ -314,12 +314,12 @@ impl SnapshotReader {
         }
         let metadata_bytes = u32_at(&start, 12) as usize;
         if metadata_bytes > MAXIMUM_METADATA_BYTES {
-            return Err(reader.damaged(12, "more than 1 MiB of metadata"));
+            return Err(reader.damage_error(12, "more than 1 MiB of metadata"));
         }
-        let header = reader.bytes(0, 16 + metadata_bytes + 4)?;
+        let header = reader.read_bytes(0, 16 + metadata_bytes + 4)?;
         let (content, crc) = header.split_at(16 + metadata_bytes);
         if crc32c::crc32c(content) != u32_at(crc, 0) {
-            return Err(reader.damaged(0, "wrong header checksum"));
+            return Err(reader.damage_error(0, "wrong header checksum"));
         }
         reader.metadata = content[16..].to_vec();
         reader.first_chunk_at = header.len() as u64;
@@ -343,7 +343,7 @@ impl SnapshotReader {
     /// [`SnapshotError::Io`] when the disk fails.
     pub fn read_raw(&self, offset: u64, limit: usize) -> Result<Vec<u8>, SnapshotError> {
         let left = usize::try_from(self.length.saturating_sub(offset)).unwrap_or(usize::MAX);
-        self.bytes(offset, left.min(limit))
+        self.read_bytes(offset, left.min(limit))
     }
 
     /// Reads the whole file, and verifies its checksums and structure.
@@ -352,7 +352,7 @@ impl SnapshotReader {
     /// Returns [`SnapshotError::Damaged`] with the offset of any damage, or [`SnapshotError::Io`]
     /// if the disk fails.
     pub fn check(&self) -> Result<SnapshotInfo, SnapshotError> {
-        self.rows(&mut |_, _, _| Ok(()))
+        self.read_rows(&mut |_, _, _| Ok(()))
     }
 
     /// Calls `take` for every row, in order of table and key, with at most one chunk and one row in
@@ -364,7 +364,7 @@ impl SnapshotReader {
         &self,
         mut take: impl FnMut(Table, &[u8], &[u8]) -> Result<(), StoreError>,
     ) -> Result<SnapshotInfo, SnapshotError> {
-        self.rows(&mut take)
+        self.read_rows(&mut take)
     }
 
     /// Replaces all of the store's tables with the snapshot's, in one durable transaction. On an
@@ -374,28 +374,30 @@ impl SnapshotReader {
     /// Returns [`SnapshotError::Damaged`] with the offset of any damage, and [`SnapshotError::Io`]
     /// or [`SnapshotError::Store`] if the disk fails.
     pub fn load_into(&self, store: &RecordStore) -> Result<SnapshotInfo, SnapshotError> {
-        store.replace(&FileList::default(), FileEntry::id, |put| self.rows(put))
+        store.replace(&FileList::default(), FileEntry::id, |put| {
+            self.read_rows(put)
+        })
     }
 
     /// Calls `take` for every row in order. The rows can be trusted only if this returns `Ok`.
-    fn rows(&self, take: &mut TakeRow<'_>) -> Result<SnapshotInfo, SnapshotError> {
+    fn read_rows(&self, take: &mut TakeRow<'_>) -> Result<SnapshotInfo, SnapshotError> {
         let mut at = self.first_chunk_at;
         let mut stream = Vec::new();
         let mut rows = 0;
         let mut chunks = 0;
         loop {
-            let (kind, bytes) = self.frame(at, chunks)?;
+            let (kind, bytes) = self.read_frame(at, chunks)?;
             let frame_at = at;
             at += (FRAME_BYTES + bytes.len()) as u64;
             if kind == TRAILER {
                 if bytes.len() != 16 || u64_at(&bytes, 0) != rows || u64_at(&bytes, 8) != chunks {
-                    return Err(self.damaged(frame_at, "counts do not match"));
+                    return Err(self.damage_error(frame_at, "counts do not match"));
                 }
                 if !stream.is_empty() {
-                    return Err(self.damaged(frame_at, "last row is cut off"));
+                    return Err(self.damage_error(frame_at, "last row is cut off"));
                 }
                 if at != self.length {
-                    return Err(self.damaged(at, "there are bytes after the end"));
+                    return Err(self.damage_error(at, "there are bytes after the end"));
                 }
                 let bytes = at;
                 return Ok(SnapshotInfo {
@@ -428,7 +430,7 @@ impl SnapshotReader {
             let key_bytes = u32_at(header, 6) as usize;
             let value_bytes = u32_at(header, 10) as usize;
             if key_bytes > MAXIMUM_FIELD_BYTES || value_bytes > MAXIMUM_FIELD_BYTES {
-                return Err(self.damaged(frame_at, "a row is longer than its limit"));
+                return Err(self.damage_error(frame_at, "a row is longer than its limit"));
             }
             let key_at = start + ROW_HEADER_BYTES;
             let Some(fields) = stream.get(key_at..key_at + key_bytes + value_bytes) else {
@@ -443,25 +445,25 @@ impl SnapshotReader {
         Ok(rows)
     }
 
-    fn frame(&self, at: u64, position: u64) -> Result<(u8, Vec<u8>), SnapshotError> {
-        let header = self.bytes(at, FRAME_BYTES)?;
+    fn read_frame(&self, at: u64, position: u64) -> Result<(u8, Vec<u8>), SnapshotError> {
+        let header = self.read_bytes(at, FRAME_BYTES)?;
         let length = u32_at(&header, 1) as usize;
         if !matches!(header[0], CHUNK | TRAILER) || length > MAXIMUM_CHUNK_BYTES {
-            return Err(self.damaged(at, "not a chunk"));
+            return Err(self.damage_error(at, "not a chunk"));
         }
         if at + (FRAME_BYTES + length) as u64 > self.length {
-            return Err(self.damaged(at, "cut off"));
+            return Err(self.damage_error(at, "cut off"));
         }
-        let bytes = self.bytes(at + FRAME_BYTES as u64, length)?;
+        let bytes = self.read_bytes(at + FRAME_BYTES as u64, length)?;
         if frame_checksum(position, header[0], &bytes) != u32_at(&header, 5) {
-            return Err(self.damaged(at, "wrong chunk checksum"));
+            return Err(self.damage_error(at, "wrong chunk checksum"));
         }
         Ok((header[0], bytes))
     }
 
-    fn bytes(&self, at: u64, length: usize) -> Result<Vec<u8>, SnapshotError> {
+    fn read_bytes(&self, at: u64, length: usize) -> Result<Vec<u8>, SnapshotError> {
         if at.saturating_add(length as u64) > self.length {
-            return Err(self.damaged(at, "cut off"));
+            return Err(self.damage_error(at, "cut off"));
         }
         let mut bytes = vec![0; length];
         self.file
@@ -470,7 +472,7 @@ impl SnapshotReader {
         Ok(bytes)
     }
 
-    fn damaged(&self, offset: u64, reason: &'static str) -> SnapshotError {
+    fn damage_error(&self, offset: u64, reason: &'static str) -> SnapshotError {
         SnapshotError::Damaged {
             file: self.path.clone(),
             offset,
@@ -543,7 +545,7 @@ impl SnapshotReceiver {
         let part = part_path(&self.path);
         let info = SnapshotReader::open(&*self.disk, &part)?.check()?;
         self.file.sync_data().map_err(io_error("syncing", &part))?;
-        publish(&*self.disk, &part, &self.path)?;
+        rename_durably(&*self.disk, &part, &self.path)?;
         Ok(info)
     }
 }

@@ -15,7 +15,7 @@ use bailiwick_types::store::{
 };
 
 use crate::key::is_after;
-use crate::merge::{Found, Merge, Source, Sources, Version};
+use crate::merge::{LookupResult, Merge, RowVersion, Source, Sources};
 use crate::overlay::{Change, Layer};
 use crate::record_store::Inner;
 use crate::redb_tables::RedbSnapshot;
@@ -34,7 +34,7 @@ const MAX_ROW_BYTES: usize = 1 << 30;
 /// An in-memory layer of writes, shared between the views and the writer.
 pub(crate) type SharedLayer = Arc<RwLock<Layer>>;
 
-pub(crate) fn locked(layer: &SharedLayer) -> RwLockReadGuard<'_, Layer> {
+pub(crate) fn read_layer(layer: &SharedLayer) -> RwLockReadGuard<'_, Layer> {
     // Poisoning is harmless: a transaction that panics is rolled back.
     layer.read().unwrap_or_else(PoisonError::into_inner)
 }
@@ -79,7 +79,7 @@ impl StoreView {
         if is_empty_range(keys) {
             return Ok(());
         }
-        let mut rows = Merge::new(self.sources(table, keys)?);
+        let mut rows = Merge::new(self.row_sources(table, keys)?);
         while let Some((key, value)) = rows.row() {
             if is_after(key, keys.1) || value.is_some_and(|value| !take(key, value)) {
                 break;
@@ -89,15 +89,15 @@ impl StoreView {
         Ok(())
     }
 
-    fn sources<'view>(
+    fn row_sources<'view>(
         &'view self,
         table: Table,
         keys: KeyRange<'view>,
     ) -> Result<Sources<'view>, StoreError> {
         let mut sources: Sources<'view> = Vec::new();
         for layer in &self.layers {
-            let standing = locked(layer)
-                .table(table, self.sequence)
+            let standing = read_layer(layer)
+                .table_writes(table, self.sequence)
                 .map(|(_, standing)| standing);
             let Some(standing) = standing else {
                 continue;
@@ -111,21 +111,21 @@ impl StoreView {
                 return Ok(sources);
             }
         }
-        sources.extend(runs::sources(self.base.catalogue.runs(table), keys)?);
-        sources.extend(self.base.redb.sources(table, keys)?);
+        sources.extend(runs::row_sources(self.base.catalogue.runs(table), keys)?);
+        sources.extend(self.base.redb.row_sources(table, keys)?);
         Ok(sources)
     }
 
-    fn exists(&self, table: Table) -> bool {
+    fn has_table(&self, table: Table) -> bool {
         for layer in &self.layers {
-            if let Some((_, standing)) = locked(layer).table(table, self.sequence) {
+            if let Some((_, standing)) = read_layer(layer).table_writes(table, self.sequence) {
                 return standing.exists;
             }
         }
-        self.base.redb.has(table)
+        self.base.redb.has_table(table)
     }
 
-    fn last_from(&self, table: Table, from: Bound<&[u8]>) -> Result<Option<Row>, StoreError> {
+    fn last_row_from(&self, table: Table, from: Bound<&[u8]>) -> Result<Option<Row>, StoreError> {
         let mut last: Option<Row> = None;
         self.visit(table, (from, Bound::Unbounded), |key, value| {
             let row = last.get_or_insert_default();
@@ -140,8 +140,8 @@ impl StoreView {
 impl ReadStore for StoreView {
     fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
         for layer in &self.layers {
-            let layer = locked(layer);
-            let Some((writes, standing)) = layer.table(table, self.sequence) else {
+            let layer = read_layer(layer);
+            let Some((writes, standing)) = layer.table_writes(table, self.sequence) else {
                 continue;
             };
             match writes.get(key, (self.sequence, standing)) {
@@ -160,11 +160,11 @@ impl ReadStore for StoreView {
         if keys.len() < MIN_KEYS_TOGETHER {
             return keys.iter().map(|key| self.get(table, key)).collect();
         }
-        let values = |found: Vec<Found>| found.into_iter().map(Option::flatten).collect();
-        let mut found: Vec<Found> = keys.iter().map(|_| None).collect();
+        let values = |found: Vec<LookupResult>| found.into_iter().map(Option::flatten).collect();
+        let mut found: Vec<LookupResult> = keys.iter().map(|_| None).collect();
         for layer in &self.layers {
-            let layer = locked(layer);
-            if let Some((writes, standing)) = layer.table(table, self.sequence) {
+            let layer = read_layer(layer);
+            if let Some((writes, standing)) = layer.table_writes(table, self.sequence) {
                 writes.get_many(keys, (self.sequence, standing), &mut found);
                 if standing.was_dropped {
                     return Ok(values(found));
@@ -199,8 +199,8 @@ impl ReadStore for StoreView {
         let in_runs = runs::greatest_key(self.base.catalogue.runs(table)).map(<[u8]>::to_vec);
         let greatest = in_runs.max(self.base.redb.greatest_key(table)?);
         let from = Bound::Included(greatest.as_deref().unwrap_or_default());
-        match self.last_from(table, from)? {
-            None if greatest.is_some() => self.last_from(table, Bound::Unbounded),
+        match self.last_row_from(table, from)? {
+            None if greatest.is_some() => self.last_row_from(table, Bound::Unbounded),
             last => Ok(last),
         }
     }
@@ -208,15 +208,19 @@ impl ReadStore for StoreView {
     fn tables(&self) -> Result<Vec<Table>, StoreError> {
         let mut tables: BTreeSet<Table> = self.base.redb.tables().collect();
         for layer in &self.layers {
-            tables.extend(locked(layer).tables(self.sequence).map(|(table, ..)| table));
+            tables.extend(
+                read_layer(layer)
+                    .touched_tables(self.sequence)
+                    .map(|(table, ..)| table),
+            );
         }
-        tables.retain(|table| self.exists(*table));
+        tables.retain(|table| self.has_table(*table));
         Ok(tables.into_iter().collect())
     }
 }
 
 /// A write transaction. It writes straight into the newest layer, under a sequence number that no
-/// other view sees yet. Dropping it before [`Transaction::keep`] undoes its writes.
+/// other view sees yet. Dropping it before [`Transaction::commit`] undoes its writes.
 pub(crate) struct Transaction {
     view: StoreView,
     is_kept: bool,
@@ -233,21 +237,21 @@ impl Transaction {
     }
 
     /// Ends the transaction successfully, and returns its sequence number.
-    pub(crate) fn keep(mut self) -> u64 {
+    pub(crate) fn commit(mut self) -> u64 {
         self.is_kept = true;
         self.view.sequence
     }
 
-    fn layer(&self) -> RwLockWriteGuard<'_, Layer> {
+    fn lock_newest_layer(&self) -> RwLockWriteGuard<'_, Layer> {
         let newest = &self.view.layers[0];
         newest.write().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn push<'rows>(
         &self,
-        rows: impl IntoIterator<Item = (Table, Version<'rows>)>,
+        rows: impl IntoIterator<Item = (Table, RowVersion<'rows>)>,
     ) -> Result<(), StoreError> {
-        let mut layer = self.layer();
+        let mut layer = self.lock_newest_layer();
         for (table, (key, value)) in rows {
             if key.len() + value.map_or(0, <[u8]>::len) > MAX_ROW_BYTES {
                 return Err(StoreError(format!(
@@ -263,7 +267,7 @@ impl Transaction {
 impl Drop for Transaction {
     fn drop(&mut self) {
         if !self.is_kept {
-            self.layer().roll_back(self.view.sequence);
+            self.lock_newest_layer().roll_back(self.view.sequence);
         }
     }
 }
@@ -303,14 +307,15 @@ impl WriteStore for Transaction {
     }
 
     fn delete(&mut self, table: Table, key: &[u8]) -> Result<(), StoreError> {
-        if self.view.exists(table) {
+        if self.view.has_table(table) {
             self.push([(table, (key, None))])?;
         }
         Ok(())
     }
 
     fn drop_table(&mut self, table: Table) -> Result<(), StoreError> {
-        self.layer().drop_table(self.view.sequence, table);
+        self.lock_newest_layer()
+            .drop_table(self.view.sequence, table);
         Ok(())
     }
 }
@@ -341,19 +346,19 @@ impl<'view> LayerCursor<'view> {
             batch: VecDeque::new(),
             next_rows: FIRST_BATCH_ROWS,
         };
-        cursor.fill(from);
+        cursor.refill(from);
         cursor
     }
 
-    fn fill(&mut self, from: Bound<&[u8]>) {
+    fn refill(&mut self, from: Bound<&[u8]>) {
         let rows = std::mem::take(&mut self.next_rows);
         if rows == 0 || is_empty_range((from, self.to)) {
             return;
         }
-        let layer = locked(self.layer);
-        if let Some((writes, standing)) = layer.table(self.table, self.sequence) {
+        let layer = read_layer(self.layer);
+        if let Some((writes, standing)) = layer.table_writes(self.table, self.sequence) {
             let view = (self.sequence, standing);
-            self.batch = writes.changes((from, self.to), rows, view).into();
+            self.batch = writes.visible_changes((from, self.to), rows, view).into();
         }
         if self.batch.len() == rows {
             self.next_rows = MAX_BATCH_ROWS.min(2 * rows);
@@ -362,7 +367,7 @@ impl<'view> LayerCursor<'view> {
 }
 
 impl Source for LayerCursor<'_> {
-    fn row(&self) -> Option<Version<'_>> {
+    fn row(&self) -> Option<RowVersion<'_>> {
         let (key, value) = self.batch.front()?;
         Some((key, value.as_deref()))
     }
@@ -371,7 +376,7 @@ impl Source for LayerCursor<'_> {
         if let Some((key, _)) = self.batch.pop_front()
             && self.batch.is_empty()
         {
-            self.fill(Bound::Excluded(&key[..]));
+            self.refill(Bound::Excluded(&key[..]));
         }
         Ok(())
     }

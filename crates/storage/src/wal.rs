@@ -30,7 +30,7 @@ use bytes::Bytes;
 use crate::disk::{Disk, DiskFile};
 use durable::Location;
 use format::Kind;
-use shared::{Pending, Shared, Slot, State};
+use shared::{PendingRecord, SharedState, Slot, State};
 use writer::Writer;
 
 pub use error::{Damage, WalError};
@@ -140,7 +140,7 @@ impl Wal {
             .map_err(|error| WalError::io("starting the thread for", &directory, error))?;
         // This cannot fail, because the log has only this one thread.
         let _ = shared.writer.set(thread.thread().id());
-        Ok(Self::of(shared, directory, Some(thread)))
+        Ok(Self::from_parts(shared, directory, Some(thread)))
     }
 
     /// Opens the log without a thread: nothing reaches the disk until the [`LogWriter`] is told to write.
@@ -153,23 +153,27 @@ impl Wal {
     ) -> Result<(Self, LogWriter), WalError> {
         let directory = options.directory.clone();
         let (writer, shared) = Self::recover(disk, options)?;
-        let wal = Self::of(Arc::clone(&shared), directory, None);
+        let wal = Self::from_parts(Arc::clone(&shared), directory, None);
         Ok((wal, LogWriter::new(writer, shared)))
     }
 
     fn recover(
         disk: Arc<dyn Disk>,
         options: WalOptions,
-    ) -> Result<(Writer, Arc<Shared>), WalError> {
+    ) -> Result<(Writer, Arc<SharedState>), WalError> {
         let recovered = recovery::recover(&*disk, &options)?;
         let cache_bytes = options.cache_bytes;
         let mut writer = Writer::new(disk, options, recovered);
-        let shared = Arc::new(writer.shared(cache_bytes));
+        let shared = Arc::new(writer.initial_shared_state(cache_bytes));
         writer.prepare(&shared)?;
         Ok((writer, shared))
     }
 
-    fn of(shared: Arc<Shared>, directory: String, thread: Option<JoinHandle<()>>) -> Self {
+    fn from_parts(
+        shared: Arc<SharedState>,
+        directory: String,
+        thread: Option<JoinHandle<()>>,
+    ) -> Self {
         let owner = ThreadOwner {
             shared,
             directory,
@@ -253,7 +257,7 @@ impl GroupLog {
         self.submit(done, |state| {
             check_length(group, vote.len())?;
             state.groups.entry(group).or_default().vote = Some(vote.clone());
-            Ok(vec![Pending::new(group, Kind::Vote, 0, vote)])
+            Ok(vec![PendingRecord::new(group, Kind::Vote, 0, vote)])
         });
     }
 
@@ -262,7 +266,7 @@ impl GroupLog {
     /// failed.
     pub fn save_committed(&self, committed: Bytes) {
         let mut state = self.owner.shared.lock();
-        if state.accepts().is_ok() && check_length(self.group, committed.len()).is_ok() {
+        if state.check_open().is_ok() && check_length(self.group, committed.len()).is_ok() {
             state.groups.entry(self.group).or_default().committed = Some(committed.clone());
             state.committed.insert(self.group, committed);
         }
@@ -274,7 +278,7 @@ impl GroupLog {
         let from = last.map_or(0, |last| last.saturating_add(1));
         self.submit(done, |state| {
             state.groups.entry(group).or_default().truncate_from(from);
-            Ok(vec![Pending::new(
+            Ok(vec![PendingRecord::new(
                 group,
                 Kind::Truncate,
                 from,
@@ -301,7 +305,7 @@ impl GroupLog {
             }
             log.purge(upto);
             log.purged = Some((upto, marker.clone()));
-            Ok(vec![Pending::new(group, Kind::Purge, upto, marker)])
+            Ok(vec![PendingRecord::new(group, Kind::Purge, upto, marker)])
         });
     }
 
@@ -313,7 +317,12 @@ impl GroupLog {
         self.submit(done, |state| {
             state.groups.remove(&group);
             state.committed.remove(&group);
-            Ok(vec![Pending::new(group, Kind::Remove, 0, Bytes::new())])
+            Ok(vec![PendingRecord::new(
+                group,
+                Kind::Remove,
+                0,
+                Bytes::new(),
+            )])
         });
     }
 
@@ -343,7 +352,7 @@ impl GroupLog {
     /// are not those that were written.
     pub fn read(&self, range: Range<u64>, max_bytes: usize) -> Result<Vec<LogRecord>, WalError> {
         let mut records = Vec::new();
-        for (index, source) in self.sources(range, max_bytes) {
+        for (index, source) in self.locate_entries(range, max_bytes) {
             let payload = match source {
                 Source::Memory(payload) => payload,
                 Source::Disk(file, at) => {
@@ -359,7 +368,7 @@ impl GroupLog {
     /// Works like [`GroupLog::read`], but never blocks. Returns `None` if one of the entries is not
     /// in memory.
     pub fn read_cached(&self, range: Range<u64>, max_bytes: usize) -> Option<Vec<LogRecord>> {
-        self.sources(range, max_bytes)
+        self.locate_entries(range, max_bytes)
             .into_iter()
             .map(|(index, source)| match source {
                 Source::Memory(payload) => Some(LogRecord { index, payload }),
@@ -370,14 +379,14 @@ impl GroupLog {
 
     /// Locates the entries in `range`, in memory or on disk. The returned file handles stay
     /// readable after the lock is released, even if their segments are deleted.
-    fn sources(&self, range: Range<u64>, max_bytes: usize) -> Vec<(u64, Source)> {
+    fn locate_entries(&self, range: Range<u64>, max_bytes: usize) -> Vec<(u64, Source)> {
         let state = self.owner.shared.lock();
         let mut sources = Vec::new();
         let Some(group) = state.groups.get(&self.group) else {
             return sources;
         };
         let mut bytes = 0;
-        for index in range.start.max(group.first)..range.end.min(group.end()) {
+        for index in range.start.max(group.first)..range.end.min(group.end_index()) {
             let Some(slot) = group.slot(index) else { break };
             let source = match (&slot.payload, slot.location) {
                 (Some(payload), _) => Source::Memory(payload.clone()),
@@ -399,7 +408,7 @@ impl GroupLog {
     fn submit(
         &self,
         done: Done,
-        change: impl FnOnce(&mut State) -> Result<Vec<Pending>, WalError>,
+        change: impl FnOnce(&mut State) -> Result<Vec<PendingRecord>, WalError>,
     ) {
         self.owner.shared.submit(self.group, done, change);
     }
@@ -418,8 +427,8 @@ impl State {
         &mut self,
         group: GroupId,
         records: Vec<LogRecord>,
-    ) -> Result<Vec<Pending>, WalError> {
-        let mut next = self.groups.get(&group).and_then(|log| log.next());
+    ) -> Result<Vec<PendingRecord>, WalError> {
+        let mut next = self.groups.get(&group).and_then(|log| log.next_index());
         for record in &records {
             check_length(group, record.payload.len())?;
             let expected = next.unwrap_or(record.index);
@@ -445,7 +454,7 @@ impl State {
                 payload: Some(payload.clone()),
                 location: None,
             });
-            let mut record = Pending::new(group, Kind::Entry, index, payload);
+            let mut record = PendingRecord::new(group, Kind::Entry, index, payload);
             record.serial = self.next_serial;
             self.next_serial += 1;
             pending.push(record);
@@ -456,7 +465,7 @@ impl State {
 
 /// Owns the writer thread, and ends it when the last handle to the log is dropped.
 struct ThreadOwner {
-    shared: Arc<Shared>,
+    shared: Arc<SharedState>,
     directory: String,
     thread: Mutex<Option<JoinHandle<()>>>,
 }

@@ -59,9 +59,9 @@ impl Target {
         for (number, sample) in self.samples.iter().enumerate() {
             assert_eq!(parser.parse(sample), Ok(()), "sample {number} of {name}");
         }
-        let duration = setting("BAILIWICK_FUZZ_SECONDS").map(Duration::from_secs);
+        let duration = number_from_environment("BAILIWICK_FUZZ_SECONDS").map(Duration::from_secs);
         let mut mutator = Mutator {
-            state: setting("BAILIWICK_FUZZ_SEED").unwrap_or(1),
+            state: number_from_environment("BAILIWICK_FUZZ_SEED").unwrap_or(1),
             valid: self.samples.len(),
             target: self,
         };
@@ -80,7 +80,7 @@ impl Target {
             inputs += 1;
             accepted += u64::from(result.is_ok());
             let samples = &mut mutator.target.samples;
-            if result.is_err_and(|message| messages.insert(kind_of(&message)))
+            if result.is_err_and(|message| messages.insert(error_kind(&message)))
                 && samples.len() < SAMPLES
                 && input.len() <= SAMPLE_BYTES
             {
@@ -102,13 +102,13 @@ impl Target {
     }
 }
 
-fn setting(variable: &str) -> Option<u64> {
+fn number_from_environment(variable: &str) -> Option<u64> {
     let value = std::env::var(variable).ok()?.parse();
     Some(value.unwrap_or_else(|_| panic!("{variable} must be a whole number")))
 }
 
 /// Reduces an error message to its last letters, which drops most of the input that it quotes.
-fn kind_of(message: &str) -> String {
+fn error_kind(message: &str) -> String {
     message
         .chars()
         .rev()
@@ -175,7 +175,7 @@ struct Mutator {
 
 impl Mutator {
     /// Returns a number below `limit`, or 0 if `limit` is 0, from the generator SplitMix64.
-    fn below(&mut self, limit: usize) -> usize {
+    fn random_below(&mut self, limit: usize) -> usize {
         self.state = self.state.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut mixed = (self.state ^ (self.state >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
         mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
@@ -183,32 +183,32 @@ impl Mutator {
     }
 
     fn pick<T: Copy>(&mut self, choices: &[T]) -> T {
-        choices[self.below(choices.len())]
+        choices[self.random_below(choices.len())]
     }
 
     /// Returns a sample, which is usually a valid one, because those get furthest into a parser.
-    fn sample(&mut self) -> Vec<u8> {
+    fn random_sample(&mut self) -> Vec<u8> {
         let count = self.pick(&[
             self.valid,
             self.valid,
             self.valid,
             self.target.samples.len(),
         ]);
-        let index = self.below(count);
+        let index = self.random_below(count);
         self.target.samples[index].clone()
     }
 
     /// Returns a range within `bytes`, which is usually short.
-    fn range(&mut self, bytes: &[u8]) -> Range<usize> {
-        let start = self.below(bytes.len());
+    fn random_range(&mut self, bytes: &[u8]) -> Range<usize> {
+        let start = self.random_below(bytes.len());
         let longest = self.pick(&[2, 8, 32, 256]);
-        start..bytes.len().min(start + 1 + self.below(longest))
+        start..bytes.len().min(start + 1 + self.random_below(longest))
     }
 
     fn next_input(&mut self) -> Vec<u8> {
-        let mut input = self.sample();
+        let mut input = self.random_sample();
         for _ in 0..self.pick(&[1, 1, 2, 3, 6]) {
-            let (range, replacement) = self.mutation(&input);
+            let (range, replacement) = self.random_mutation(&input);
             input = [&input[..range.start], &replacement[..], &input[range.end..]].concat();
         }
         input.truncate(INPUT_BYTES);
@@ -216,8 +216,8 @@ impl Mutator {
     }
 
     /// Returns a range of the input, and the bytes that replace it.
-    fn mutation(&mut self, input: &[u8]) -> (Range<usize>, Vec<u8>) {
-        let range = self.range(input);
+    fn random_mutation(&mut self, input: &[u8]) -> (Range<usize>, Vec<u8>) {
+        let range = self.random_range(input);
         let start = range.start;
         let word = self.pick(self.target.words);
         // Formats with lengths and offsets survive only mutations that keep the size.
@@ -225,23 +225,23 @@ impl Mutator {
             let end = input.len().min(start + bytes.len());
             (start..end, bytes.to_vec())
         };
-        match self.below(13) {
+        match self.random_below(13) {
             0 => {
                 let byte = input.get(start).copied().unwrap_or_default();
-                overwritten(&[byte ^ (1 << self.below(8))])
+                overwritten(&[byte ^ (1 << self.random_below(8))])
             }
-            1 => overwritten(&[self.below(256) as u8]),
+            1 => overwritten(&[self.random_below(256) as u8]),
             2 => overwritten(word),
             3 => (start..start, word.to_vec()),
             4 => (range, Vec::new()),
             5 => (start..start, self.pick(CHARACTERS).as_bytes().to_vec()),
             6 => {
-                let other = self.sample();
-                (range, other[self.range(&other)].to_vec())
+                let other = self.random_sample();
+                (range, other[self.random_range(&other)].to_vec())
             }
             7 => {
                 let digits = next_digits(input, start);
-                let digit = |_| b'0' + self.below(10) as u8;
+                let digit = |_| b'0' + self.random_below(10) as u8;
                 (digits.clone(), digits.map(digit).collect())
             }
             8 => {
@@ -251,18 +251,18 @@ impl Mutator {
             }
             9 => (line_at(input, start), Vec::new()),
             10 => {
-                let other = self.sample();
-                let line = line_at(&other, self.below(other.len()));
+                let other = self.random_sample();
+                let line = line_at(&other, self.random_below(other.len()));
                 let at = line_at(input, start).start;
                 (at..at, other[line].to_vec())
             }
             11 => (start..input.len(), Vec::new()),
-            _ => self.repetition(input, range, word),
+            _ => self.random_repetition(input, range, word),
         }
     }
 
     /// Repeats a word, a range or a line, which makes deep nesting and long lists.
-    fn repetition(
+    fn random_repetition(
         &mut self,
         input: &[u8],
         range: Range<usize>,

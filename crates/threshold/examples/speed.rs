@@ -30,7 +30,7 @@ fn main() {
 }
 
 /// Runs `work` repeatedly, and returns the median time per item in microseconds.
-fn median(mut work: impl FnMut(), items: usize) -> f64 {
+fn median_micros(mut work: impl FnMut(), items: usize) -> f64 {
     let mut rounds: Vec<f64> = (0..ROUNDS)
         .map(|_| {
             let wall = Instant::now();
@@ -61,12 +61,12 @@ fn cpu_nanoseconds() -> Option<u64> {
     text.split_ascii_whitespace().next()?.parse().ok()
 }
 
-fn show(what: &str, micros: f64) {
+fn print_timing(what: &str, micros: f64) {
     println!("{what:<44} {micros:>8.2} us {:>10.0} /s", 1e6 / micros);
 }
 
 fn measure((needed, members): (u8, u8)) {
-    let mut world = World::with((needed, members), (needed, members));
+    let mut world = World::with_thresholds((needed, members), (needed, members));
     let mut parameters = world.parameters();
     parameters.max_block = 4096;
     let mut rng = FixedRng::new(1);
@@ -80,30 +80,30 @@ fn measure((needed, members): (u8, u8)) {
         .collect();
     println!("{needed}-of-{members} and {needed}-of-{members}");
     let mut block = None;
-    let seal = median(
+    let seal = median_micros(
         || block = Some(sealer.seal(&records, 1, world.now).unwrap()),
         RECORDS,
     );
-    show("seal a record", seal);
-    let selected = selected(&header, &block.unwrap(), 0);
+    print_timing("seal a record", seal);
+    let selected = selected_records(&header, &block.unwrap(), 0);
     let mut part = world.part(&header, Role::Workflow, slot(1));
     let inputs: Vec<_> = selected
         .iter()
         .map(|record| (record.index, record.label.record_input(&record.alpha)))
         .collect();
     let number = selected[0].label.block;
-    let values = median(|| drop(part.values(number, &inputs)), RECORDS);
-    show("one member's values for a record", values);
+    let values = median_micros(|| drop(part.values(number, &inputs)), RECORDS);
+    print_timing("one member's values for a record", values);
     let slots: Vec<u8> = (1..=needed).collect();
     let chunk = &selected[..1024];
     let partials = world.partials(&header, chunk, [&slots, &slots]);
-    let open = median(
+    let open = median_micros(
         || assert_eq!(world.open(chunk, &partials).unwrap().records.len(), 1024),
         1024,
     );
-    show("open a record", open);
-    let session = median(|| drop(world.session()), 1);
-    show("open and verify a session", session);
-    let acknowledge = median(|| drop(world.part(&header, Role::Workflow, slot(1))), 1);
-    show("open a member's part", acknowledge);
+    print_timing("open a record", open);
+    let session = median_micros(|| drop(world.session()), 1);
+    print_timing("open and verify a session", session);
+    let acknowledge = median_micros(|| drop(world.part(&header, Role::Workflow, slot(1))), 1);
+    print_timing("open a member's part", acknowledge);
 }

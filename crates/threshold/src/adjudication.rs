@@ -13,8 +13,8 @@ use subtle::ConstantTimeEq;
 use zeroize::Zeroizing;
 
 use crate::hpke::DecapsulationKey;
-use crate::keys::{SessionKey, context};
-use crate::member::{PartError, committed_value, open_keys_of};
+use crate::keys::{SessionKey, context_hash};
+use crate::member::{PartError, header_commitment, open_held_keys};
 
 /// An auditor's conclusion about one disputed share of a record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -44,12 +44,12 @@ pub fn adjudicate(
 ) -> Finding {
     let body = header.body();
     let key = SessionKey::new(*key);
-    let context = context(&body.kid, &body.nonce, Some((role, holders)));
-    match committed_value(body, role, holders) {
+    let context = context_hash(&body.kid, &body.nonce, Some((role, holders)));
+    match header_commitment(body, role, holders) {
         Some(committed) if bool::from(key.commitment(&context).ct_eq(committed)) => {}
         _ => return Finding::NotTheCommittedKey,
     }
-    let mut chain = key.chain(&context);
+    let mut chain = key.start_chain(&context);
     for _ in 0..block {
         chain.advance();
     }
@@ -93,7 +93,7 @@ pub fn session_key_of_part(
     holders: SlotMask,
     key: &DecapsulationKey,
 ) -> Result<Zeroizing<[u8; 32]>, PartError> {
-    open_keys_of(header, certificate, part, key)?
+    open_held_keys(header, certificate, part, key)?
         .into_iter()
         .find(|(set, _, _)| *set == holders)
         .map(|(_, key, _)| key.0)

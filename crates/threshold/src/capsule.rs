@@ -25,7 +25,7 @@ use rand_core::CryptoRng;
 use zeroize::Zeroizing;
 
 use crate::hpke::DecapsulationKey;
-use crate::keys::{decode_sets, encode_sets, sets_of};
+use crate::keys::{decode_sets, encode_sets, holder_sets_with};
 use crate::member::{PartError, open_sealed_part};
 use crate::prf::Prf;
 
@@ -172,7 +172,7 @@ pub fn open_capsule(
         .decrypt(&[0; 12].into(), payload)
         .map_err(|_| CapsuleError::Forged)?;
     let opened = Zeroizing::new(opened);
-    let sets = sets_of(threshold, place.slot);
+    let sets = holder_sets_with(threshold, place.slot);
     let values = decode_sets(&opened, &sets, |value| value).ok_or(CapsuleError::Forged)?;
     Ok(RecordValues { index, values })
 }

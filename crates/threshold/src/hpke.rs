@@ -47,14 +47,14 @@ impl DecapsulationKey {
     pub fn generate(rng: &mut impl CryptoRng) -> (Self, EncapsulationKey) {
         let mut seed = Zeroizing::new([0; 32]);
         rng.fill_bytes(seed.as_mut());
-        let key = Self::of_seed(seed);
+        let key = Self::from_seed(seed);
         let public = key.encapsulation_key();
         (key, public)
     }
 
     /// Restores a key from the 32-byte seed that [`DecapsulationKey::to_bytes`] returned.
     pub fn from_bytes(seed: &[u8; 32]) -> Self {
-        Self::of_seed(Zeroizing::new(*seed))
+        Self::from_seed(Zeroizing::new(*seed))
     }
 
     /// Returns the 32-byte seed, so that it can be wrapped for storage.
@@ -64,16 +64,16 @@ impl DecapsulationKey {
 
     /// Returns the public key.
     pub fn encapsulation_key(&self) -> EncapsulationKey {
-        let bytes = XWing::sk_to_pk(self.parsed()).to_bytes();
+        let bytes = XWing::sk_to_pk(self.parsed_key()).to_bytes();
         EncapsulationKey::new(&bytes).expect("an X-Wing key has 1,216 bytes")
     }
 
-    fn of_seed(seed: Zeroizing<[u8; 32]>) -> Self {
+    fn from_seed(seed: Zeroizing<[u8; 32]>) -> Self {
         let parsed = OnceLock::new();
         Self { seed, parsed }
     }
 
-    fn parsed(&self) -> &ParsedKey {
+    fn parsed_key(&self) -> &ParsedKey {
         self.parsed.get_or_init(|| {
             ParsedKey::from_bytes(self.seed.as_ref()).expect("every 32 bytes are a seed")
         })
@@ -188,7 +188,7 @@ pub fn open(
         <XWing as Kem>::EncappedKey::from_bytes(encapsulated).map_err(|_| OpenError)?;
     ::hpke::single_shot_open::<AesGcm256, HkdfSha256, XWing>(
         &OpModeR::Base,
-        key.parsed(),
+        key.parsed_key(),
         &encapsulated,
         info,
         ciphertext,
@@ -208,9 +208,9 @@ mod tests {
         let key = DecapsulationKey::from_bytes(&[7; 32]);
         assert!(key.parsed.get().is_none());
         let public = key.encapsulation_key();
-        let parsed = std::ptr::from_ref(key.parsed());
+        let parsed = std::ptr::from_ref(key.parsed_key());
         let _ = open(&key, b"info", &[0; OVERHEAD]);
         assert_eq!(key.encapsulation_key(), public);
-        assert!(std::ptr::eq(parsed, key.parsed()));
+        assert!(std::ptr::eq(parsed, key.parsed_key()));
     }
 }

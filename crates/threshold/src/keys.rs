@@ -25,7 +25,7 @@ impl SessionKey {
     }
 
     /// Generates a random key.
-    pub(crate) fn draw(rng: &mut impl CryptoRng) -> Self {
+    pub(crate) fn generate(rng: &mut impl CryptoRng) -> Self {
         let mut key = Zeroizing::new([0; 32]);
         rng.fill_bytes(key.as_mut());
         Self(key)
@@ -37,7 +37,7 @@ impl SessionKey {
     }
 
     /// Starts the ratchet chain at `ch(0) = mac(kap, root, z)`.
-    pub(crate) fn chain(&self, context: &Digest) -> Chain {
+    pub(crate) fn start_chain(&self, context: &Digest) -> Chain {
         let root = Prf::new(&self.0).mac(MacTag::Root, &context.0);
         Chain(Zeroizing::new(root))
     }
@@ -52,7 +52,11 @@ impl SessionKey {
 
 /// Computes the hash `z` that binds a session key to its period, session, committee and set of
 /// approvers. Pass `None` for the key `kap_rho`, which the edge gives to no approver.
-pub(crate) fn context(kid: &KeyId, nonce: &SessionNonce, key: Option<(Role, SlotMask)>) -> Digest {
+pub(crate) fn context_hash(
+    kid: &KeyId,
+    nonce: &SessionNonce,
+    key: Option<(Role, SlotMask)>,
+) -> Digest {
     let (role, holders) = key.map_or((0, 0), |(role, holders)| (role.code(), holders.0));
     hash(HashTag::Context, |e| {
         e.bytes(&kid.0).bytes(&nonce.0).u8(role).u8(holders);
@@ -61,7 +65,7 @@ pub(crate) fn context(kid: &KeyId, nonce: &SessionNonce, key: Option<(Role, Slot
 
 /// Returns the holder sets that contain `slot`, in ascending order. A holder set is a subset of a
 /// committee whose approvers all get the same session key.
-pub(crate) fn sets_of(threshold: Threshold, slot: Slot) -> Vec<SlotMask> {
+pub(crate) fn holder_sets_with(threshold: Threshold, slot: Slot) -> Vec<SlotMask> {
     let mut sets = threshold.holder_sets();
     sets.retain(|set| set.contains(slot));
     sets
@@ -119,7 +123,7 @@ impl Chain {
 
     /// Copies the key chain at its current position. Only approvers need this, because they keep
     /// the chain's first key to restart from it.
-    pub(crate) fn fork(&self) -> Self {
+    pub(crate) fn duplicate(&self) -> Self {
         Self(self.0.clone())
     }
 
@@ -144,20 +148,20 @@ mod tests {
         let kid = KeyId([1; 32]);
         let nonce = SessionNonce([2; 16]);
         let sets = [0b011, 0b101, 0b110].map(SlotMask);
-        let mut contexts = vec![context(&kid, &nonce, None)];
+        let mut contexts = vec![context_hash(&kid, &nonce, None)];
         for role in Role::ALL {
-            contexts.extend(sets.map(|set| context(&kid, &nonce, Some((role, set)))));
+            contexts.extend(sets.map(|set| context_hash(&kid, &nonce, Some((role, set)))));
         }
         let first = Some((Role::Workflow, sets[0]));
-        contexts.push(context(&KeyId([3; 32]), &nonce, first));
-        contexts.push(context(&kid, &SessionNonce([3; 16]), first));
+        contexts.push(context_hash(&KeyId([3; 32]), &nonce, first));
+        contexts.push(context_hash(&kid, &SessionNonce([3; 16]), first));
         let key = SessionKey(Zeroizing::new([7; 32]));
         let mut derived = BTreeSet::new();
         let mut count = 0;
         for context in &contexts {
             let commitment = key.commitment(context);
-            let from_commitment = SessionKey(Zeroizing::new(commitment)).chain(context);
-            let mut chain = key.chain(context);
+            let from_commitment = SessionKey(Zeroizing::new(commitment)).start_chain(context);
+            let mut chain = key.start_chain(context);
             derived.extend([commitment, from_commitment.bytes(), context.0]);
             for _ in 0..3 {
                 derived.insert(chain.bytes());

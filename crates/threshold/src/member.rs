@@ -17,7 +17,7 @@ use bailiwick_types::{Digest, Role, SessionId, Slot, SlotMask};
 use subtle::{Choice, ConstantTimeEq};
 
 use crate::hpke::{self, DecapsulationKey};
-use crate::keys::{Chain, SessionKey, context, decode_sets, sets_of};
+use crate::keys::{Chain, SessionKey, context_hash, decode_sets, holder_sets_with};
 use crate::prf::Prf;
 use crate::session::part_info;
 
@@ -127,7 +127,7 @@ impl Cursor {
     fn start(roots: &[Chain]) -> Self {
         Self {
             block: 0,
-            chains: roots.iter().map(Chain::fork).collect(),
+            chains: roots.iter().map(Chain::duplicate).collect(),
         }
     }
 }
@@ -171,11 +171,11 @@ pub fn open_sealed_part(
 ) -> Result<MemberPart, PartError> {
     let role = part.role;
     let slot = part.slot;
-    let keys = open_keys_of(header, certificate, part, key)?;
+    let keys = open_held_keys(header, certificate, part, key)?;
     let holders = keys.iter().map(|(set, _, _)| *set).collect();
     let roots: Vec<Chain> = keys
         .iter()
-        .map(|(_, key, context)| key.chain(context))
+        .map(|(_, key, context)| key.start_chain(context))
         .collect();
     let search = keys
         .iter()
@@ -213,7 +213,7 @@ pub fn confirm_values(
 type HeldKey = (SlotMask, SessionKey, Digest);
 
 /// Opens a part and checks every commitment.
-pub(crate) fn open_keys_of(
+pub(crate) fn open_held_keys(
     header: &VerifiedHeader,
     certificate: &VerifiedCertificate,
     part: &SealedPart,
@@ -228,13 +228,13 @@ pub(crate) fn open_keys_of(
     }
     let info = part_info(&body.hash(), role, slot);
     let plaintext = hpke::open(key, &info, &part.sealed).map_err(|_| PartError)?;
-    let sets = sets_of(threshold, slot);
+    let sets = holder_sets_with(threshold, slot);
     let keys = decode_sets(&plaintext, &sets, SessionKey::new).ok_or(PartError)?;
     let mut hold = Choice::from(1);
     let mut held = Vec::with_capacity(keys.len());
     for (set, key) in keys {
-        let committed = committed_value(body, role, set).ok_or(PartError)?;
-        let context = context(&body.kid, &body.nonce, Some((role, set)));
+        let committed = header_commitment(body, role, set).ok_or(PartError)?;
+        let context = context_hash(&body.kid, &body.nonce, Some((role, set)));
         hold &= key.commitment(&context).ct_eq(committed);
         held.push((set, key, context));
     }
@@ -243,7 +243,7 @@ pub(crate) fn open_keys_of(
 
 /// Returns the session header's commitment `c` to the key that the approvers `holders` of one
 /// committee share.
-pub(crate) fn committed_value(
+pub(crate) fn header_commitment(
     body: &HeaderBody,
     role: Role,
     holders: SlotMask,

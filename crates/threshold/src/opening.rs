@@ -16,7 +16,7 @@ use bailiwick_types::{Digest, KeyId, RequestId, Role, SelectionId, Slot, SlotMas
 
 use crate::partial::{SignedPartial, VerifiedPartial};
 use crate::sealing::RHO;
-use crate::subsets::{Found, Search, Side};
+use crate::subsets::{CommitteeShares, Search, WorkingShares};
 
 /// A sealed record of the selection, as a recipient receives it from a shard.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -192,7 +192,7 @@ pub fn open_records(
     let mut last_good = BTreeMap::new();
     for (record, x) in records.iter().zip(inputs) {
         let search = Search { x, record };
-        let outcome = open_one(
+        let outcome = open_record(
             certificates,
             &answers,
             &mut last_good,
@@ -335,15 +335,15 @@ fn unfit_reason(
 }
 
 /// For each key period, the approvers of both committees whose shares opened the last record.
-type LastGood = BTreeMap<KeyId, [SlotMask; 2]>;
+type LastGoodQuorums = BTreeMap<KeyId, [SlotMask; 2]>;
 
 /// The members that answered for one record, by role.
 type Responders<'a> = [Vec<(Slot, Answer<'a>)>; 2];
 
-fn open_one(
+fn open_record(
     certificates: &BTreeMap<KeyId, &VerifiedCertificate>,
     answers: &Answers<'_>,
-    last_good: &mut LastGood,
+    last_good: &mut LastGoodQuorums,
     search: &Search<'_>,
     opening: &mut Opening,
 ) -> Result<OpenedRecord, OpeningError> {
@@ -355,7 +355,7 @@ fn open_one(
     let responders = responders(certificate, answers, record);
     let sides = [0, 1].map(|side| {
         let threshold = certificate.body().committee(Role::ALL[side]).threshold;
-        Side::new(
+        CommitteeShares::new(
             threshold,
             responders[side]
                 .iter()
@@ -369,7 +369,7 @@ fn open_one(
     let (found, tried) = search.run(&sides[0], &sides[1], first);
     opening.tried += tried;
     let found = found.ok_or_else(|| {
-        if sides.iter().all(Side::all_answered) {
+        if sides.iter().all(CommitteeShares::all_answered) {
             OpeningError::EdgeFaultOrTooManyLiars { index }
         } else {
             OpeningError::Unattributed { index }
@@ -406,8 +406,8 @@ fn responders<'a>(
 fn note_contradictions(
     record: &SelectedRecord,
     responders: &Responders<'_>,
-    sides: &[Side<'_>; 2],
-    found: &Found,
+    sides: &[CommitteeShares<'_>; 2],
+    found: &WorkingShares,
     opening: &mut Opening,
 ) {
     for (side, responders) in responders.iter().enumerate() {

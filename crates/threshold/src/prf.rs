@@ -94,7 +94,7 @@ impl Prf {
     }
 
     /// Computes the HMAC-SHA256 of the concatenation of `parts`.
-    pub(crate) fn of_parts(&self, parts: &[&[u8]]) -> [u8; 32] {
+    pub(crate) fn mac_concatenated(&self, parts: &[&[u8]]) -> [u8; 32] {
         let mut state = self.inner;
         let mut block = [0; BLOCK];
         let mut length = 0;
@@ -129,11 +129,11 @@ fn hmac_each<const N: usize>(keys: [&Prf; N], messages: [&[Block]; N]) -> [[u8; 
 fn close_each<const N: usize>(keys: [&Prf; N], inner: [State; N]) -> [[u8; 32]; N] {
     let mut blocks = [last_block(32); N];
     for (block, state) in blocks.iter_mut().zip(inner) {
-        block[..32].copy_from_slice(&bytes_of(state));
+        block[..32].copy_from_slice(&state_to_bytes(state));
     }
     let mut states = keys.map(|key| key.outer);
     absorb_each(&mut states, blocks.each_ref().map(std::slice::from_ref));
-    states.map(bytes_of)
+    states.map(state_to_bytes)
 }
 
 /// Returns the padded block for a message of at most 55 bytes that follows an HMAC key's block. The
@@ -193,7 +193,7 @@ pub(crate) fn sha256(message: &[u8]) -> [u8; 32] {
     let mut block = [0; BLOCK];
     block[..tail.len()].copy_from_slice(tail);
     finish(&mut state, &mut block, tail.len(), message.len());
-    bytes_of(state)
+    state_to_bytes(state)
 }
 
 /// Appends SHA-256's padding to the message that begins at `start` in a buffer, and returns its
@@ -208,7 +208,7 @@ pub(crate) fn pad_in_place(buffer: &mut Vec<u8>, start: usize) -> &[Block] {
 pub(crate) fn sha256_each<const N: usize>(messages: [&[Block]; N]) -> [[u8; 32]; N] {
     let mut states = [INITIAL; N];
     absorb_each(&mut states, messages);
-    states.map(bytes_of)
+    states.map(state_to_bytes)
 }
 
 /// Pads a buffer from `start` on, for a hash that has absorbed `before` bytes already.
@@ -250,7 +250,7 @@ fn finish(state: &mut [u32; 8], block: &mut [u8; BLOCK], filled: usize, total: u
 }
 
 #[inline]
-fn bytes_of(state: [u32; 8]) -> [u8; 32] {
+fn state_to_bytes(state: [u32; 8]) -> [u8; 32] {
     let mut bytes = [0; 32];
     for (at, word) in state.iter().enumerate() {
         bytes[4 * at..4 * at + 4].copy_from_slice(&word.to_be_bytes());
@@ -282,7 +282,7 @@ mod tests {
             reference.update(&message);
             let expected: [u8; 32] = reference.finalize().into_bytes().into();
             let (head, tail) = message.split_at(message.len() / 3);
-            prop_assert_eq!(Prf::new(&key).of_parts(&[head, tail]), expected);
+            prop_assert_eq!(Prf::new(&key).mac_concatenated(&[head, tail]), expected);
             prop_assert_eq!(sha256(&message), bailiwick_envelope::sha256(&message).0);
             let mut buffer = [&key[..], &message].concat();
             let mut shorter = head.to_vec();

@@ -121,7 +121,7 @@ impl fmt::Debug for Identifier {
 }
 
 fn first_bytes(key: &PseudonymKey, message: &[&[u8]]) -> SubjectPseudonym {
-    let digest = key.key.of_parts(message);
+    let digest = key.key.mac_concatenated(message);
     let mut first = [0; 16];
     first.copy_from_slice(&digest[..16]);
     SubjectPseudonym(first)

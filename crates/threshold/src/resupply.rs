@@ -19,8 +19,8 @@ use rand_core::CryptoRng;
 use subtle::ConstantTimeEq;
 
 use crate::hpke::{self, DecapsulationKey, SealToError};
-use crate::keys::{SessionKey, context, decode_sets, encode_sets, sets_of};
-use crate::member::{PartError, committed_value, open_keys_of};
+use crate::keys::{SessionKey, context_hash, decode_sets, encode_sets, holder_sets_with};
+use crate::member::{PartError, header_commitment, open_held_keys};
 use crate::session::part_info;
 
 /// The reason why an approver does not re-supply a session's keys to a successor.
@@ -69,7 +69,7 @@ pub fn resupply(
     let to = update
         .period_key(&header.body().kid)
         .ok_or(ResupplyError::OtherCertificate)?;
-    let held = open_keys_of(header, update.certificate(), part, key)?;
+    let held = open_held_keys(header, update.certificate(), part, key)?;
     let shared = held
         .iter()
         .filter(|(set, _, _)| set.contains(update.slot()))
@@ -205,15 +205,15 @@ impl<'a> Resupplied<'a> {
     /// `holders` share.
     fn is_committed(&self, role: Role, holders: SlotMask, key: &SessionKey) -> bool {
         let body = self.header.body();
-        let context = context(&body.kid, &body.nonce, Some((role, holders)));
-        committed_value(body, role, holders)
+        let context = context_hash(&body.kid, &body.nonce, Some((role, holders)));
+        header_commitment(body, role, holders)
             .is_some_and(|c| bool::from(key.commitment(&context).ct_eq(c)))
     }
 
     /// Returns, for each session key that the successor needs, the set of slots that share it, in
     /// ascending order.
     fn sets(&self) -> Vec<SlotMask> {
-        sets_of(self.threshold, self.update.slot())
+        holder_sets_with(self.threshold, self.update.slot())
     }
 
     /// Returns the session keys that the successor has not received yet, each identified by the set

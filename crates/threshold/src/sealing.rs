@@ -74,7 +74,7 @@ impl LabelHashes {
     }
 
     /// Patches the label with one record's fields.
-    pub(crate) fn set(&mut self, index: u16, fields: &RecordFields) {
+    pub(crate) fn set_record(&mut self, index: u16, fields: &RecordFields) {
         // From the front: sid 4 + 32, block 4 + 2, index 4 + 2. From the back: minute 4 + 4,
         // category 4 + 1, subject 4 + 16, pseudonym version 4 + 2, record 4 + 16.
         let label = &mut self.buffer[HEAD..self.end];
@@ -92,7 +92,13 @@ impl LabelHashes {
     /// Returns the padded input of `H(tag, [index,] l, first, second)`. It is always inlined, so that
     /// the fields are copied with known lengths.
     #[inline(always)]
-    fn input(&mut self, tag: HashTag, index: Option<u16>, first: &[u8], second: &[u8]) -> &[Block] {
+    fn padded_input(
+        &mut self,
+        tag: HashTag,
+        index: Option<u16>,
+        first: &[u8],
+        second: &[u8],
+    ) -> &[Block] {
         const PREFIX: &[u8] = b"bailiwick/v1/";
         let text = tag.as_str().as_bytes();
         let mut start = HEAD;
@@ -193,17 +199,17 @@ impl<'a> BlockSealer<'a> {
         let values: &mut [Zeroizing<Vec<u8>>; N] =
             self.values.first_chunk_mut().expect("N <= IN_STEP");
         for (label, record) in labels.iter_mut().zip(records) {
-            label.set(record.index, &record.fields);
+            label.set_record(record.index, &record.fields);
         }
         let plaintext_hashes = hash_each(labels, |label, at| {
-            label.input(HashTag::LabelPlaintext, None, records[at].padded, &[])
+            label.padded_input(HashTag::LabelPlaintext, None, records[at].padded, &[])
         });
         let rhos = Zeroizing::new(self.keys.rho.mac_each(MacTag::Rho, &plaintext_hashes));
         let alphas = hash_each(labels, |label, at| {
-            label.input(HashTag::Alpha, None, &rhos[at], records[at].padded)
+            label.padded_input(HashTag::Alpha, None, &rhos[at], records[at].padded)
         });
         let xs = hash_each(labels, |label, at| {
-            label.input(HashTag::RecordInput, None, &alphas[at], &[])
+            label.padded_input(HashTag::RecordInput, None, &alphas[at], &[])
         });
 
         values.iter_mut().for_each(|list| list.clear());
@@ -241,7 +247,7 @@ impl<'a> BlockSealer<'a> {
         }
         hash_each(labels, |label, at| {
             let index = Some(records[at].index);
-            label.input(HashTag::Leaf, index, &alphas[at], &ciphertext_hashes[at])
+            label.padded_input(HashTag::Leaf, index, &alphas[at], &ciphertext_hashes[at])
         })
     }
 }

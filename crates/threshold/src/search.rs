@@ -16,7 +16,7 @@ use bailiwick_types::{Category, KeyId, RequestId, Role, SessionId, SubjectPseudo
 use crate::opening::{OpeningError, UnfitPartial, collect_answers};
 use crate::partial::VerifiedPartial;
 use crate::prf::Prf;
-use crate::subsets::Side;
+use crate::subsets::CommitteeShares;
 
 /// A session's keys `f` for computing search tokens, by which vaults look up records. They are in
 /// canonical order, and are zeroed on drop.
@@ -113,14 +113,14 @@ pub fn find_tokens(
                 let member = answers.get(&(entry.kid, role, slot))?;
                 Some((slot, member.get(index)?.0))
             });
-            Side::new(threshold, given)
+            CommitteeShares::new(threshold, given)
         });
         let enough = Role::ALL
             .into_iter()
             .zip(&sides)
             .try_for_each(|(role, side)| side.check_enough(index, role));
         match enough {
-            Ok(()) => tokens.extend(tokens_of(index, &sides)),
+            Ok(()) => tokens.extend(tokens_from_shares(index, &sides)),
             Err(error) => {
                 first_error.get_or_insert(error);
             }
@@ -134,7 +134,10 @@ pub fn find_tokens(
 
 /// Computes a search token (a lookup key for the vaults) for each distinct combination of the
 /// approvers' shares. There is only one if all approvers agree.
-fn tokens_of(index: u32, [workflow, legal_review]: &[Side<'_>; 2]) -> Vec<FoundToken> {
+fn tokens_from_shares(
+    index: u32,
+    [workflow, legal_review]: &[CommitteeShares<'_>; 2],
+) -> Vec<FoundToken> {
     let rights = legal_review.all_values(Role::LegalReview);
     workflow
         .all_values(Role::Workflow)

@@ -24,7 +24,7 @@ use rand_core::CryptoRng;
 use zeroize::Zeroizing;
 
 use crate::hpke::{self, SealToError};
-use crate::keys::{Chain, SessionKey, context, encode_sets};
+use crate::keys::{Chain, SessionKey, context_hash, encode_sets};
 use crate::merkle;
 use crate::sealing::{BlockKeys, BlockSealer, RecordFields, UnsealedRecord};
 use crate::search::SearchKeys;
@@ -180,14 +180,14 @@ fn open(
         max_block: parameters.max_block,
         commitments: commitments.collect(),
     };
-    let parts = deal(
+    let parts = deal_parts(
         rng,
         parameters.certificate,
         parameters.period,
         &body,
         &dealt,
     )?;
-    let rho = SessionKey::draw(rng).chain(&context(&kid, &nonce, None));
+    let rho = SessionKey::generate(rng).start_chain(&context_hash(&kid, &nonce, None));
     let ratchet = Ratchet::enter_first(&dealt, rho);
     let search = SearchKeys::new(
         dealt
@@ -216,8 +216,8 @@ fn draw_keys(
         dealt.extend(sets.into_iter().map(|holders| DealtKey {
             role,
             holders,
-            key: SessionKey::draw(rng),
-            context: context(kid, nonce, Some((role, holders))),
+            key: SessionKey::generate(rng),
+            context: context_hash(kid, nonce, Some((role, holders))),
         }));
     }
     dealt
@@ -225,7 +225,7 @@ fn draw_keys(
 
 /// Encrypts each member's part of the session keys: `part = HPKE(ek; info = E("part", H("hb", hb),
 /// R, m); E((A, kap) for all A with m))`.
-fn deal(
+fn deal_parts(
     rng: &mut impl CryptoRng,
     certificate: &VerifiedCertificate,
     period: usize,
@@ -269,14 +269,14 @@ struct Ratchet {
 impl Ratchet {
     fn enter_first(dealt: &[DealtKey], rho: Chain) -> Self {
         let mut chains = Vec::with_capacity(dealt.len() + 1);
-        chains.extend(dealt.iter().map(|key| key.key.chain(&key.context)));
+        chains.extend(dealt.iter().map(|key| key.key.start_chain(&key.context)));
         chains.push(rho);
         let mut ratchet = Self { chains, keys: None };
-        ratchet.enter();
+        ratchet.derive_block_keys();
         ratchet
     }
 
-    fn enter(&mut self) {
+    fn derive_block_keys(&mut self) {
         self.keys = self.chains.split_last().map(|(rho, values)| BlockKeys {
             values: values.iter().map(Chain::block_key).collect(),
             rho: rho.block_key(),
@@ -284,7 +284,7 @@ impl Ratchet {
         self.chains.iter_mut().for_each(Chain::advance);
     }
 
-    fn end(&mut self) {
+    fn destroy_keys(&mut self) {
         self.keys = None;
         self.chains.clear();
     }
@@ -438,7 +438,7 @@ impl Sealer {
             .zip(padded.iter())
             .enumerate()
             .map(|(index, ((record, identifier), padded))| {
-                let fields = fields_of(record);
+                let fields = record_fields(record);
                 let token = self
                     .search
                     .as_ref()
@@ -478,14 +478,14 @@ impl Sealer {
         self.previous = manifest.hash();
         self.next_block += 1;
         if self.next_block < self.max_block {
-            self.ratchet.enter();
+            self.ratchet.derive_block_keys();
         } else {
-            self.ratchet.end();
+            self.ratchet.destroy_keys();
         }
     }
 
     fn any_label(&self, record: &RecordToSeal, pseudonym_version: u16) -> Label {
-        let fields = fields_of(record);
+        let fields = record_fields(record);
         Label {
             sid: self.sid,
             block: self.next_block,
@@ -501,7 +501,7 @@ impl Sealer {
     }
 }
 
-fn fields_of(record: &RecordToSeal) -> RecordFields {
+fn record_fields(record: &RecordToSeal) -> RecordFields {
     RecordFields {
         record: record.record,
         subject: record.subject,

@@ -20,7 +20,7 @@ use crate::sealing::{RHO, decrypt, record_info};
 pub(crate) type RoleValues = Zeroizing<Vec<u8>>;
 
 /// The shares that one committee's approvers have sent for one record.
-pub(crate) struct Side<'a> {
+pub(crate) struct CommitteeShares<'a> {
     threshold: Threshold,
     sets: Vec<SlotMask>,
     /// The well-formed answers: those with exactly one share for each session key that the approver
@@ -28,7 +28,7 @@ pub(crate) struct Side<'a> {
     answers: Vec<(Slot, &'a RecordValues)>,
 }
 
-impl<'a> Side<'a> {
+impl<'a> CommitteeShares<'a> {
     pub(crate) fn new(
         threshold: Threshold,
         answers: impl Iterator<Item = (Slot, &'a RecordValues)>,
@@ -79,14 +79,14 @@ impl<'a> Side<'a> {
 
     /// Returns the distinct lists of shares that quorums of the answering approvers give, starting
     /// with the quorum `first`.
-    fn candidates(&self, first: Option<SlotMask>) -> Vec<(SlotMask, RoleValues)> {
+    fn candidate_share_lists(&self, first: Option<SlotMask>) -> Vec<(SlotMask, RoleValues)> {
         let answered: SlotMask = self.answers.iter().map(|(slot, _)| *slot).collect();
         let subset =
             |mask: &SlotMask| mask.count() == self.threshold.needed() && mask.0 & !answered.0 == 0;
         let all = (1..=answered.0).map(SlotMask).filter(subset);
         let mut candidates: Vec<(SlotMask, RoleValues)> = Vec::new();
         for mask in first.filter(subset).into_iter().chain(all) {
-            let values = self.values_of(mask);
+            let values = self.shares_from_subset(mask);
             if !candidates.iter().any(|(_, seen)| *seen == values) {
                 candidates.push((mask, values));
             }
@@ -106,12 +106,15 @@ impl<'a> Side<'a> {
                 .map(|(set, value)| (role, set, value))
                 .collect()
         };
-        self.candidates(None).into_iter().map(named).collect()
+        self.candidate_share_lists(None)
+            .into_iter()
+            .map(named)
+            .collect()
     }
 
     /// Collects one share for each of the committee's session keys, from the lowest slot in
     /// `subset` that has that key.
-    fn values_of(&self, subset: SlotMask) -> RoleValues {
+    fn shares_from_subset(&self, subset: SlotMask) -> RoleValues {
         let mut values = Zeroizing::new(Vec::with_capacity(32 * self.sets.len()));
         for set in &self.sets {
             let chosen = SlotMask(set.0 & subset.0);
@@ -128,7 +131,7 @@ impl<'a> Side<'a> {
 }
 
 /// The quorums of approvers and the shares that opened a record.
-pub(crate) struct Found {
+pub(crate) struct WorkingShares {
     /// The quorum of each committee whose shares opened the record, workflow first.
     pub(crate) subsets: [SlotMask; 2],
     /// Each committee's shares that opened the record, workflow first.
@@ -148,13 +151,13 @@ impl Search<'_> {
     /// quorums tried.
     pub(crate) fn run(
         &self,
-        workflow: &Side<'_>,
-        legal_review: &Side<'_>,
+        workflow: &CommitteeShares<'_>,
+        legal_review: &CommitteeShares<'_>,
         first: Option<[SlotMask; 2]>,
-    ) -> (Option<Found>, u64) {
+    ) -> (Option<WorkingShares>, u64) {
         let kdf = RecordKdf::new(&self.record.label.sid.0);
-        let mut lefts = workflow.candidates(first.map(|pair| pair[0]));
-        let mut rights = legal_review.candidates(first.map(|pair| pair[1]));
+        let mut lefts = workflow.candidate_share_lists(first.map(|pair| pair[0]));
+        let mut rights = legal_review.candidate_share_lists(first.map(|pair| pair[1]));
         let mut tried = 0;
         // Reserve room for both roles' values and SHA-256's padding. Reallocating would leave a
         // copy in memory.
@@ -168,7 +171,7 @@ impl Search<'_> {
                 values.extend_from_slice(right);
                 let key = kdf.key(&mut values, &record_info(&self.x));
                 if let Some(opened) = self.open_with(&key) {
-                    let found = Found {
+                    let found = WorkingShares {
                         subsets: [*left_subset, *right_subset],
                         values: [std::mem::take(left), std::mem::take(right)],
                         opened,
@@ -199,7 +202,7 @@ mod tests {
 
     /// Multiplies in GHASH's field, where bit 0 is the highest bit of the first byte (SP 800-38D
     /// section 6.3).
-    fn times(x: u128, y: u128) -> u128 {
+    fn field_multiply(x: u128, y: u128) -> u128 {
         let mut product = 0;
         let mut factor = y;
         for bit in (0..128).rev() {
@@ -212,19 +215,19 @@ mod tests {
         product
     }
 
-    fn power(mut base: u128, mut exponent: u128) -> u128 {
+    fn field_power(mut base: u128, mut exponent: u128) -> u128 {
         let mut product = 1 << 127;
         while exponent > 0 {
             if exponent & 1 == 1 {
-                product = times(product, base);
+                product = field_multiply(product, base);
             }
-            base = times(base, base);
+            base = field_multiply(base, base);
             exponent >>= 1;
         }
         product
     }
 
-    fn blocks(bytes: &[u8]) -> Vec<u128> {
+    fn field_elements(bytes: &[u8]) -> Vec<u128> {
         bytes
             .as_chunks::<16>()
             .0
@@ -239,20 +242,20 @@ mod tests {
     struct Cipher([u8; 32]);
 
     impl Cipher {
-        fn tag_of(&self, x: &Digest, ciphertext: &[u8]) -> u128 {
+        fn authentication_tag(&self, x: &Digest, ciphertext: &[u8]) -> u128 {
             let stream = by_hand::encrypt(&self.0, x, &[0; 64]);
             let plain: Vec<u8> = ciphertext.iter().zip(&stream).map(|(a, b)| a ^ b).collect();
             let sealed = by_hand::encrypt(&self.0, x, &plain);
             assert_eq!(&sealed[..64], ciphertext);
-            blocks(&sealed[64..])[0]
+            field_elements(&sealed[64..])[0]
         }
 
         /// Returns the change in the tag when the field element 1 is added to block `at` of a
         /// four-block ciphertext.
-        fn slope(&self, x: &Digest, at: usize) -> u128 {
+        fn tag_change(&self, x: &Digest, at: usize) -> u128 {
             let mut one = [0; 64];
             one[16 * at] = 0x80;
-            self.tag_of(x, &[0; 64]) ^ self.tag_of(x, &one)
+            self.authentication_tag(x, &[0; 64]) ^ self.authentication_tag(x, &one)
         }
     }
 
@@ -278,13 +281,17 @@ mod tests {
 
         // Block 0 is part of rho, which may have any value. Choose it so that both tags are equal.
         let mut body: [u8; 64] = record.ciphertext[..64].try_into().expect("rho and a phone");
-        let gap = first.tag_of(&x, &body) ^ second.tag_of(&x, &body);
-        let slope = first.slope(&x, 0) ^ second.slope(&x, 0);
-        let fix = times(gap, power(slope, u128::MAX - 1));
-        let changed = blocks(&body)[0] ^ fix;
+        let gap = first.authentication_tag(&x, &body) ^ second.authentication_tag(&x, &body);
+        let slope = first.tag_change(&x, 0) ^ second.tag_change(&x, 0);
+        let fix = field_multiply(gap, field_power(slope, u128::MAX - 1));
+        let changed = field_elements(&body)[0] ^ fix;
         body[..16].copy_from_slice(&changed.to_be_bytes());
-        let tag = first.tag_of(&x, &body);
-        assert_eq!(tag, second.tag_of(&x, &body), "one tag for two keys");
+        let tag = first.authentication_tag(&x, &body);
+        assert_eq!(
+            tag,
+            second.authentication_tag(&x, &body),
+            "one tag for two keys"
+        );
         record.ciphertext = [&body[..], &tag.to_be_bytes()].concat();
         let opened = |cipher: &Cipher| by_hand::decrypt(&cipher.0, &x, &record.ciphertext);
         let one = opened(&first).expect("opens");

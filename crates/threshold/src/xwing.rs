@@ -90,9 +90,9 @@ const INVALID: HpkeError = HpkeError::ValidationError;
 /// stack that `ml-kem` uses during key generation is not zeroed. It holds only the ML-KEM half of
 /// the key, which decrypts nothing by itself.
 #[derive(Clone)]
-pub(crate) struct PrivateKey(Arc<Expanded>);
+pub(crate) struct PrivateKey(Arc<ExpandedKey>);
 
-struct Expanded {
+struct ExpandedKey {
     seed: Zeroizing<[u8; 32]>,
     ml_kem: DecapsulationKey,
     x25519: agreement::PrivateKey,
@@ -109,7 +109,7 @@ impl PrivateKey {
         let (of_ml_kem, of_x25519) = expanded.split_at(64);
         let (ml_kem, public) = ml_kem_key(of_ml_kem.try_into().map_err(|_| INVALID)?)?;
         let (x25519, x25519_public) = x25519_key(of_x25519).ok_or(INVALID)?;
-        Ok(Self(Arc::new(Expanded {
+        Ok(Self(Arc::new(ExpandedKey {
             seed: Zeroizing::new(*seed),
             ml_kem,
             x25519,
@@ -152,7 +152,7 @@ fn x25519_key(private: &[u8]) -> Option<(agreement::PrivateKey, [u8; 32])> {
 ///
 /// A public key of low order would make the X25519 secret all zeros. It is rejected, as RFC 9180
 /// requires for plain X25519.
-fn combine(
+fn combine_secrets(
     of_ml_kem: &[u8],
     (private, other): (&agreement::PrivateKey, &[u8]),
     (encapsulated, recipient): (&[u8], &[u8]),
@@ -225,7 +225,7 @@ impl Kem for XWing {
             .ml_kem
             .decapsulate(ciphertext.into())
             .map_err(|_| HpkeError::DecapError)?;
-        combine(
+        combine_secrets(
             of_ml_kem.as_ref(),
             (&key.x25519, ephemeral),
             (ephemeral, &key.public.x25519),
@@ -246,7 +246,7 @@ impl Kem for XWing {
         let (ciphertext, secret) = to.ml_kem.encapsulate_deterministic(of_ml_kem.into());
         let secret = Zeroizing::new(secret);
         let (private, ephemeral) = x25519_key(of_x25519).ok_or(HpkeError::EncapError)?;
-        let combined = combine(
+        let combined = combine_secrets(
             &secret,
             (&private, &to.x25519),
             (&ephemeral, &to.x25519),

@@ -123,7 +123,7 @@ impl Comparison {
         if self.more {
             vec![Change::Rewritten { from: index }]
         } else {
-            edits(differences)
+            classify_differences(differences)
         }
     }
 }
@@ -143,7 +143,7 @@ fn complete_subtrees(size: u64) -> Vec<(u8, u64)> {
 }
 
 /// Classifies differences as exchanges of two leaves or edits of one.
-fn edits(differences: &[Difference]) -> Vec<Change> {
+fn classify_differences(differences: &[Difference]) -> Vec<Change> {
     let mut left = differences.to_vec();
     let mut changes = Vec::new();
     while !left.is_empty() {

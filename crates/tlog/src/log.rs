@@ -133,7 +133,7 @@ pub fn prove_inclusion<R: NodeReader + ?Sized>(
     let mut width = size;
     let mut proof = Vec::new();
     while width > 1 {
-        let left = split(width);
+        let left = split_point(width);
         if index - begin < left {
             proof.push(range_root(reader, begin + left, width - left)?);
             width = left;
@@ -175,7 +175,7 @@ pub fn prove_consistency<R: NodeReader + ?Sized>(
     let mut known = true;
     let mut proof = Vec::new();
     while old_size - begin != width {
-        let left = split(width);
+        let left = split_point(width);
         if old_size - begin <= left {
             proof.push(range_root(reader, begin + left, width - left)?);
             width = left;
@@ -194,7 +194,7 @@ pub fn prove_consistency<R: NodeReader + ?Sized>(
 }
 
 /// Returns the largest power of two below `width`, which must be at least 2.
-pub(crate) fn split(width: u64) -> u64 {
+pub(crate) fn split_point(width: u64) -> u64 {
     1 << (width - 1).ilog2()
 }
 

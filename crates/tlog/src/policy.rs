@@ -136,7 +136,7 @@ pub enum NotTrusted {
     /// The checkpoint is of a log that the policy does not list.
     #[error(
         "the checkpoint belongs to log {offered:?}, but the policy is for {}",
-        quoted(expected)
+        quote_and_join(expected)
     )]
     OtherOrigin {
         /// The policy's logs.
@@ -155,7 +155,7 @@ pub enum NotTrusted {
     /// Fewer witnesses than the log policy requires have cosigned the checkpoint.
     #[error(
         "the quorum has not cosigned the checkpoint{}",
-        lacking(missing, ahead)
+        describe_missing_witnesses(missing, ahead)
     )]
     TooFew {
         /// Witnesses without a valid cosignature.
@@ -165,7 +165,7 @@ pub enum NotTrusted {
     },
 }
 
-fn quoted(names: &[String]) -> String {
+fn quote_and_join(names: &[String]) -> String {
     names
         .iter()
         .map(|name| format!("{name:?}"))
@@ -173,7 +173,7 @@ fn quoted(names: &[String]) -> String {
         .join(", ")
 }
 
-fn lacking(missing: &[String], ahead: &[String]) -> String {
+fn describe_missing_witnesses(missing: &[String], ahead: &[String]) -> String {
     let listed = |what: &str, names: &[String]| match names {
         [] => String::new(),
         names => format!("; {what}: {}", names.join(", ")),
@@ -202,7 +202,7 @@ impl LogPolicy {
                 .filter(|word| !word.is_empty())
                 .collect();
             if words.first().is_some_and(|word| !word.starts_with('#')) {
-                parser.line(&words).map_err(at)?;
+                parser.parse_line(&words).map_err(at)?;
             }
         }
         let whole = |reason| PolicyError { line: 0, reason };
@@ -215,7 +215,7 @@ impl LogPolicy {
             quorum,
         };
         let all = vec![Some(0); policy.witnesses.len()];
-        let is_reachable = quorum.is_none_or(|quorum| policy.witnessed(quorum, &all).is_some());
+        let is_reachable = quorum.is_none_or(|quorum| policy.witnessed_at(quorum, &all).is_some());
         match (policy.logs.is_empty(), parser.has_log) {
             (true, false) => Err(whole(PolicyFault::Missing)),
             (true, true) => Err(whole(PolicyFault::Unsupported("the log"))),
@@ -319,8 +319,8 @@ impl LogPolicy {
         let Some(quorum) = self.quorum else {
             return Ok(None);
         };
-        let times = self.times(note, now_seconds);
-        match self.witnessed(quorum, &times) {
+        let times = self.cosignature_times(note, now_seconds);
+        match self.witnessed_at(quorum, &times) {
             Some(time) => Ok(Some(time)),
             None => {
                 let early = self.missing(note, now_seconds);
@@ -338,7 +338,7 @@ impl LogPolicy {
     /// without them.
     #[must_use]
     pub fn missing(&self, note: &SignedCheckpoint, now_seconds: u64) -> Vec<String> {
-        let times = self.times(note, now_seconds);
+        let times = self.cosignature_times(note, now_seconds);
         self.witnesses
             .iter()
             .zip(times)
@@ -347,7 +347,7 @@ impl LogPolicy {
             .collect()
     }
 
-    fn times(&self, note: &SignedCheckpoint, now_seconds: u64) -> Vec<Option<u64>> {
+    fn cosignature_times(&self, note: &SignedCheckpoint, now_seconds: u64) -> Vec<Option<u64>> {
         let latest = now_seconds.saturating_add(FUTURE_SECONDS);
         let time = |witness: &PolicyWitness| {
             verify_cosignature(&witness.verifier, note)
@@ -359,7 +359,7 @@ impl LogPolicy {
 
     /// Returns the time at which a witness cosigned. For a group that needs k members, this is the
     /// k-th latest of its members' times.
-    fn witnessed(&self, member: Member, times: &[Option<u64>]) -> Option<u64> {
+    fn witnessed_at(&self, member: Member, times: &[Option<u64>]) -> Option<u64> {
         match member {
             Member::Unsupported => None,
             Member::Witness(at) => times[at],
@@ -368,7 +368,7 @@ impl LogPolicy {
                 let mut held: Vec<u64> = group
                     .members
                     .iter()
-                    .filter_map(|member| self.witnessed(*member, times))
+                    .filter_map(|member| self.witnessed_at(*member, times))
                     .collect();
                 held.sort_unstable_by(|a, b| b.cmp(a));
                 held.get(group.needed - 1).copied()
@@ -394,16 +394,16 @@ struct Parser {
 }
 
 impl Parser {
-    fn line(&mut self, words: &[&str]) -> Result<(), PolicyFault> {
+    fn parse_line(&mut self, words: &[&str]) -> Result<(), PolicyFault> {
         match words {
             ["log", key] | ["log", key, _] => {
                 let verifier = read_key(key, &mut self.log_keys)?;
                 self.has_log = true;
                 self.logs.extend(verifier);
-                limit(self.logs.len())
+                check_line_limit(self.logs.len())
             }
             ["witness", name, key] | ["witness", name, key, _] => {
-                self.free(name)?;
+                self.check_name_unused(name)?;
                 let name = (*name).to_owned();
                 match read_key(key, &mut self.witness_keys)? {
                     Some(verifier) if verifier.key_type() != KeyType::CosignatureV1 => {
@@ -412,10 +412,10 @@ impl Parser {
                     Some(verifier) => self.witnesses.push(PolicyWitness { name, verifier }),
                     None => self.unsupported.push(name),
                 }
-                limit(self.witnesses.len() + self.unsupported.len())
+                check_line_limit(self.witnesses.len() + self.unsupported.len())
             }
             ["group", name, needed, members @ ..] if !members.is_empty() => {
-                self.free(name)?;
+                self.check_name_unused(name)?;
                 let needed = match *needed {
                     "all" => members.len(),
                     "any" => 1,
@@ -428,7 +428,7 @@ impl Parser {
                     .iter()
                     .map(|member| {
                         let once = self.grouped.insert((*member).to_owned());
-                        self.defined(member)
+                        self.find_member(member)
                             .filter(|_| once)
                             .ok_or_else(|| PolicyFault::Member((*member).to_owned()))
                     })
@@ -438,10 +438,10 @@ impl Parser {
                     needed,
                     members,
                 });
-                limit(self.groups.len())
+                check_line_limit(self.groups.len())
             }
             ["quorum", name] if self.quorum.is_none() => {
-                let member = self.defined(name);
+                let member = self.find_member(name);
                 if member.is_none() && *name != "none" {
                     return Err(PolicyFault::Member((*name).to_owned()));
                 }
@@ -453,15 +453,15 @@ impl Parser {
         }
     }
 
-    fn free(&self, name: &str) -> Result<(), PolicyFault> {
-        if name == "none" || self.defined(name).is_some() {
+    fn check_name_unused(&self, name: &str) -> Result<(), PolicyFault> {
+        if name == "none" || self.find_member(name).is_some() {
             Err(PolicyFault::Name)
         } else {
             Ok(())
         }
     }
 
-    fn defined(&self, name: &str) -> Option<Member> {
+    fn find_member(&self, name: &str) -> Option<Member> {
         let witness = self.witnesses.iter().position(|known| known.name == name);
         let group = || self.groups.iter().position(|known| known.name == name);
         let is_unsupported = || self.unsupported.iter().any(|known| known == name);
@@ -495,7 +495,7 @@ fn read_key(
     }
 }
 
-fn limit(lines: usize) -> Result<(), PolicyFault> {
+fn check_line_limit(lines: usize) -> Result<(), PolicyFault> {
     if lines > MAX_POLICY_LINES {
         Err(PolicyFault::TooMany)
     } else {

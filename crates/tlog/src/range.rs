@@ -5,7 +5,7 @@
 //! A reader who has one part of a log can therefore verify all of it at once against a checkpoint.
 
 use crate::hash::{Hash, node_hash};
-use crate::log::{MAX_PROOF_HASHES, MAX_TREE_SIZE, split};
+use crate::log::{MAX_PROOF_HASHES, MAX_TREE_SIZE, split_point};
 use crate::tiles::subtree_root;
 use crate::verify::VerifyError;
 
@@ -17,20 +17,26 @@ pub fn prove_range(leaves: &[Hash], first: usize, count: usize) -> Vec<Hash> {
     let mut proof = Vec::new();
     let end = first.saturating_add(count);
     if count > 0 && end <= leaves.len() {
-        beside(leaves, 0, first, end, &mut proof);
+        append_outside_roots(leaves, 0, first, end, &mut proof);
     }
     proof
 }
 
 /// Appends to `proof` the roots of the subtrees of `leaves` that lie entirely outside the range
 /// from `first` to `end`. `at` is the index of the first of `leaves`.
-fn beside(leaves: &[Hash], at: usize, first: usize, end: usize, proof: &mut Vec<Hash>) {
+fn append_outside_roots(
+    leaves: &[Hash],
+    at: usize,
+    first: usize,
+    end: usize,
+    proof: &mut Vec<Hash>,
+) {
     if end <= at || at + leaves.len() <= first {
         proof.push(subtree_root(leaves));
     } else if leaves.len() > 1 {
-        let (left, right) = leaves.split_at(split(leaves.len() as u64) as usize);
-        beside(left, at, first, end, proof);
-        beside(right, at + left.len(), first, end, proof);
+        let (left, right) = leaves.split_at(split_point(leaves.len() as u64) as usize);
+        append_outside_roots(left, at, first, end, proof);
+        append_outside_roots(right, at + left.len(), first, end, proof);
     }
 }
 
@@ -64,7 +70,7 @@ pub fn range_root(
         leaves: leaves.iter(),
         proof: proof.iter(),
     };
-    let root = walk.node(0, size).ok_or(wrong_length)?;
+    let root = walk.subtree_hash(0, size).ok_or(wrong_length)?;
     match walk.proof.len() {
         0 => Ok(root),
         _ => Err(wrong_length),
@@ -81,16 +87,19 @@ struct Walk<'a> {
 impl Walk<'_> {
     /// Computes the hash of the subtree of `size` leaves from index `at`. Returns `None` if the
     /// proof is too short.
-    fn node(&mut self, at: u64, size: u64) -> Option<Hash> {
+    fn subtree_hash(&mut self, at: u64, size: u64) -> Option<Hash> {
         if self.end <= at || at + size <= self.first {
             return self.proof.next().copied();
         }
         if size == 1 {
             return self.leaves.next().copied();
         }
-        let left = split(size);
-        let hash = self.node(at, left)?;
-        Some(node_hash(&hash, &self.node(at + left, size - left)?))
+        let left = split_point(size);
+        let hash = self.subtree_hash(at, left)?;
+        Some(node_hash(
+            &hash,
+            &self.subtree_hash(at + left, size - left)?,
+        ))
     }
 }
 

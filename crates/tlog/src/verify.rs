@@ -61,7 +61,7 @@ pub fn verify_inclusion(
     root: &Hash,
     proof: &[Hash],
 ) -> Result<(), VerifyError> {
-    include(leaf, (index, size), root, proof.iter(), |_, left, right| {
+    verify_inclusion_with(leaf, (index, size), root, proof.iter(), |_, left, right| {
         node_hash(left, right)
     })
 }
@@ -91,14 +91,14 @@ impl InclusionVerifier {
         root: &Hash,
         proof: impl ExactSizeIterator<Item = &'proof Hash>,
     ) -> Result<(), VerifyError> {
-        include(leaf, (index, size), root, proof, |step, left, right| {
-            self.parent(step, [*left, *right])
+        verify_inclusion_with(leaf, (index, size), root, proof, |step, left, right| {
+            self.parent_hash(step, [*left, *right])
         })
     }
 
     /// Returns the [`node_hash`] of two children. A remembered hash is used only if both are equal
     /// to those that it was computed from.
-    fn parent(&mut self, step: usize, children: [Hash; 2]) -> Hash {
+    fn parent_hash(&mut self, step: usize, children: [Hash; 2]) -> Hash {
         if let Some((known, parent)) = self.steps.get(step)
             && *known == children
         {
@@ -115,7 +115,7 @@ impl InclusionVerifier {
 
 /// Verifies an inclusion proof. `parent` gets the number of the step, from 0, and two children. It
 /// must return their [`node_hash`].
-fn include<'proof>(
+fn verify_inclusion_with<'proof>(
     leaf: &Hash,
     (index, size): (u64, u64),
     root: &Hash,

@@ -83,7 +83,7 @@ impl AccountError {
 /// [`AccountError`] if the id is invalid, or could be mistaken for something else.
 pub fn canonical(text: &str) -> Result<Cow<'_, str>, AccountError> {
     let account = stored(text)?;
-    lookalike(&account).map_or(Ok(account), Err)
+    lookalike_error(&account).map_or(Ok(account), Err)
 }
 
 /// Returns the canonical spelling of an account id, even if it looks like something else.
@@ -97,7 +97,7 @@ pub fn stored(text: &str) -> Result<Cow<'_, str>, AccountError> {
     } else {
         Cow::Owned(text.nfc().collect())
     };
-    fault(&account).map_or(Ok(account), Err)
+    find_fault(&account).map_or(Ok(account), Err)
 }
 
 /// Returns the name by which an order refers to an account. That is the id itself, or
@@ -144,7 +144,7 @@ pub fn has_mark(text: &str) -> bool {
 /// Returns whether an order would read this id as something other than itself.
 fn is_misread(id: &str) -> bool {
     let bare = plain(id);
-    lookalike(bare).is_some() || number_or_address(bare).is_some() || has_mark(bare)
+    lookalike_error(bare).is_some() || number_or_address(bare).is_some() || has_mark(bare)
 }
 
 /// Returns the account ids that a name in an order may refer to: its canonical spelling, and the
@@ -247,12 +247,12 @@ pub fn plain(text: &str) -> &str {
     if is_bare(text.as_bytes().first()) && is_bare(text.as_bytes().last()) {
         text
     } else {
-        stripped(text)
+        strip_surroundings(text)
     }
 }
 
 /// Does the work of [`plain`] for a text that may have something to strip.
-fn stripped(mut text: &str) -> &str {
+fn strip_surroundings(mut text: &str) -> &str {
     loop {
         let within = text.trim_matches(|c: char| c.is_whitespace() || is_invisible(c));
         let within = digits_as_text(within).unwrap_or(within);
@@ -285,7 +285,7 @@ fn is_invisible(c: char) -> bool {
     )
 }
 
-fn fault(account: &str) -> Option<AccountError> {
+fn find_fault(account: &str) -> Option<AccountError> {
     if account.is_empty() {
         return Some(AccountError::Empty);
     }
@@ -299,14 +299,17 @@ fn fault(account: &str) -> Option<AccountError> {
 }
 
 /// Returns an error if an id looks like a pattern, a range, a phone number or an IP address.
-fn lookalike(account: &str) -> Option<AccountError> {
+fn lookalike_error(account: &str) -> Option<AccountError> {
     // Each of these forms has one of these characters, and most ids have none.
     let is_sign = |byte| matches!(byte, b'*' | b'?' | b'.' | b':' | b'+');
-    account.bytes().any(is_sign).then(|| resemblance(account))?
+    account
+        .bytes()
+        .any(is_sign)
+        .then(|| punctuated_lookalike_error(account))?
 }
 
-/// Does the work of [`lookalike`] for an id with punctuation.
-fn resemblance(account: &str) -> Option<AccountError> {
+/// Does the work of [`lookalike_error`] for an id with punctuation.
+fn punctuated_lookalike_error(account: &str) -> Option<AccountError> {
     if account.contains(['*', '?']) {
         return Some(AccountError::Wildcard);
     }
@@ -457,8 +460,8 @@ mod tests {
         fn the_shortcuts_do_not_change_a_result(
             text in "[a1 '=\"\u{200b}]{0,5}|[1a*?+./:-]{1,5}|(1\\.2\\.3\\.4|::1|a)(/8|:80)?",
         ) {
-            prop_assert_eq!(plain(&text), stripped(&text));
-            prop_assert_eq!(lookalike(&text), resemblance(&text));
+            prop_assert_eq!(plain(&text), strip_surroundings(&text));
+            prop_assert_eq!(lookalike_error(&text), punctuated_lookalike_error(&text));
         }
 
         #[test]

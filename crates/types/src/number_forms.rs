@@ -6,20 +6,24 @@
 
 /// Two ways of writing the same range of phone numbers, such as before and after a renumbering. In
 /// `lead` and `rest`, `x` stands for any digit and `[12]` for one of several.
-struct Forms {
+struct NumberForms {
     /// The calling code, and any digits before those that differ.
     lead: &'static str,
     /// The digits that differ.
-    either: [&'static str; 2],
+    alternatives: [&'static str; 2],
     /// The digits that follow.
     rest: &'static str,
 }
 
-const fn forms(lead: &'static str, either: [&'static str; 2], rest: &'static str) -> Forms {
-    Forms { lead, either, rest }
+const fn forms(lead: &'static str, either: [&'static str; 2], rest: &'static str) -> NumberForms {
+    NumberForms {
+        lead,
+        alternatives: either,
+        rest,
+    }
 }
 
-const FORMS: &[Forms] = &[
+const FORMS: &[NumberForms] = &[
     // Argentina: mobiles are dialled from abroad with a 9, which is often left out.
     forms("54", ["", "9"], "[123]xxxxxxxxx"),
     // Brazil: mobiles got a ninth digit between 2012 and 2016.
@@ -53,7 +57,7 @@ pub fn other_form(digits: &str) -> Option<String> {
     FORMS.iter().find_map(|forms| {
         let national = strip_pattern(digits, forms.lead)?;
         let lead = digits.strip_suffix(national)?;
-        let [first, second] = forms.either;
+        let [first, second] = forms.alternatives;
         [(first, second), (second, first)]
             .into_iter()
             .find_map(|(given, other)| {

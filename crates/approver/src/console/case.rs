@@ -26,10 +26,10 @@ use bailiwick_types::{Category, Minute, RequestId, ShardId};
 use futures::future::BoxFuture;
 use tokio::task::block_in_place;
 
-use super::second_look::{own_decision, reconsidered};
-use super::{Console, Custody};
+use super::second_look::{own_decision, second_look_effect};
+use super::{Console, CustodyData};
 use crate::orders::own_copy::own_copy;
-use crate::orders::reading::Reader;
+use crate::orders::reading::OrderEvaluator;
 use crate::{OrderRead, PolicyRead, RuleRead};
 
 /// The maximum number of pages of labels to read for one view of a case. They hold 102,400 records.
@@ -37,30 +37,30 @@ const LABEL_PAGES: u32 = 100;
 const MINUTES_PER_DAY: u32 = 24 * 60;
 
 pub(super) async fn read(console: Call<Console>, asked: OfRequest) -> Result<CaseFile, Problem> {
-    let (trust, custody) = console.custody(asked.jurisdiction)?;
+    let (trust, custody) = console.trust_and_custody(asked.jurisdiction)?;
     let (order, about) = tokio::join!(
-        console.order(trust, custody, asked.request),
-        console.about(asked)
+        console.read_order(trust, custody, asked.request),
+        console.fetch_request_context(asked)
     );
     let (view, days, earlier) = about?;
     let (order, order_fault) = match order {
-        Ok(read) => (Some(sheet(read)), None),
+        Ok(read) => (Some(order_sheet(read)), None),
         Err(error) => (None, Some(format!("{error:#}"))),
     };
     let secret_until = view.case.as_ref().and_then(CaseView::secret_until);
-    let log = console.log(asked.jurisdiction);
+    let log = console.followed_log(asked.jurisdiction);
     let log = log.as_deref();
     let person = &console.caller.id;
-    let reconsidered = reconsidered(log, trust, asked.request);
+    let reconsidered = second_look_effect(log, trust, asked.request);
     Ok(CaseFile {
         request: views::detail(&view),
         order,
         order_fault,
         days,
-        objections: objections(&view, trust),
+        objections: objection_details(&view, trust),
         earlier,
         secret_until: secret_until.map(Into::into),
-        now: console.possible(trust, &view, person, &reconsidered),
+        now: console.possible_decisions(trust, &view, person, &reconsidered),
         own: own_decision(&view, (trust, console.seat()), person, log),
         taken_back: [true, false]
             .into_iter()
@@ -71,10 +71,10 @@ pub(super) async fn read(console: Call<Console>, asked: OfRequest) -> Result<Cas
 impl Console {
     /// Decrypts the order of a request, and checks it against this approver's rules. The result is
     /// the same as that of `bailiwick order read`, but comes from the keys and the log in memory.
-    fn order<'a>(
+    fn read_order<'a>(
         &'a self,
         trust: &'a JurisdictionTrust,
-        custody: &'a Custody,
+        custody: &'a CustodyData,
         request: RequestId,
     ) -> BoxFuture<'a, anyhow::Result<OrderRead>> {
         Box::pin(async move {
@@ -101,9 +101,9 @@ impl Console {
                 opened => opened,
             };
             let log = self
-                .log(code)
+                .followed_log(code)
                 .context("this approver does not follow the log yet; try again in a minute")?;
-            let reader = Reader {
+            let reader = OrderEvaluator {
                 config: &approver.config,
                 trust,
                 policies: &custody.policies,
@@ -113,9 +113,9 @@ impl Console {
             };
             let opened = match opened {
                 Err(SubjectRefusal::NotFound) => {
-                    let files = reader.files(asked.id()).await?;
+                    let files = reader.fetch_attachments(asked.id()).await?;
                     let own = (trust, pseudonyms, &custody.policies, &*log);
-                    block_in_place(|| approver.confirm_found(&found, &files, own))?
+                    block_in_place(|| approver.confirm_search_results(&found, &files, own))?
                 }
                 opened => opened,
             };
@@ -127,7 +127,7 @@ impl Console {
 
     /// Fetches the request, the number of its records on each day, and other requests about the
     /// same subjects.
-    async fn about(
+    async fn fetch_request_context(
         &self,
         asked: OfRequest,
     ) -> Result<(RequestView, Vec<FoundDay>, Vec<AskedElsewhere>), Problem> {
@@ -152,16 +152,17 @@ impl Console {
         if view.request.purpose == Purpose::Search {
             return Vec::new();
         }
-        let log = self.log(view.request.jurisdiction);
+        let log = self.followed_log(view.request.jurisdiction);
         let count = view.selection.count;
         let mut days = BTreeMap::new();
         let mut found = 0;
         let mut pages = 0;
-        for (partition, size) in touched(view, log.as_deref()) {
+        for (partition, size) in touched_partitions(view, log.as_deref()) {
             let mut from = 0;
             while found < count && pages < LABEL_PAGES {
                 pages += 1;
-                let Ok(records) = self.labels(view, (partition, size), from).await else {
+                let Ok(records) = self.fetch_record_page(view, (partition, size), from).await
+                else {
                     return Vec::new();
                 };
                 if records.is_empty() {
@@ -182,7 +183,7 @@ impl Console {
     }
 
     /// Reads one page of the selected records in a partition. Only their labels are used.
-    async fn labels(
+    async fn fetch_record_page(
         &self,
         view: &RequestView,
         (partition, size): (u16, u64),
@@ -224,7 +225,7 @@ impl Console {
 
 /// Returns the partitions that hold a request's subjects, each with the size up to which the audit
 /// log has committed to that partition's log.
-fn touched(view: &RequestView, log: Option<&LogFollower>) -> BTreeMap<u16, u64> {
+fn touched_partitions(view: &RequestView, log: Option<&LogFollower>) -> BTreeMap<u16, u64> {
     let count = log.map_or(1, |log| log.partitions().count());
     let size = |partition: u16| {
         log.and_then(|log| log.partitions().root_at(partition, log.size()))
@@ -251,7 +252,7 @@ fn note_day(days: &mut BTreeMap<u32, FoundDay>, at: Minute, category: Category) 
     }
 }
 
-fn objections(view: &RequestView, trust: &JurisdictionTrust) -> Vec<ObjectionDetail> {
+fn objection_details(view: &RequestView, trust: &JurisdictionTrust) -> Vec<ObjectionDetail> {
     let objection = |approval: &Approval| {
         let statement = &approval.statement;
         let role = statement.role;
@@ -274,17 +275,17 @@ fn objections(view: &RequestView, trust: &JurisdictionTrust) -> Vec<ObjectionDet
     view.decisions.iter().filter_map(objection).collect()
 }
 
-fn sheet(read: OrderRead) -> OrderSheet {
+fn order_sheet(read: OrderRead) -> OrderSheet {
     OrderSheet {
         accounts: read.accounts,
         files: read.files,
         text: read.text,
         refusal: read.refusal,
-        policies: read.policies.into_iter().map(policy).collect(),
+        policies: read.policies.into_iter().map(policy_sheet).collect(),
     }
 }
 
-fn policy(read: PolicyRead) -> PolicySheet {
+fn policy_sheet(read: PolicyRead) -> PolicySheet {
     let rule = |read: RuleRead| RuleSheet {
         rule: read.rule.to_owned(),
         demand: read.demand.to_owned(),

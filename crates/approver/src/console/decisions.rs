@@ -17,19 +17,19 @@ use bailiwick_transport::Operation;
 use bailiwick_types::{Name, Role, ShardId, Slot};
 
 use super::Console;
-use super::second_look::reconsidered;
+use super::second_look::second_look_effect;
 
-pub(super) async fn prepare(
+pub(super) async fn prepare_decision(
     console: Call<Console>,
     asked: OfRequest,
     body: ToPrepare,
 ) -> Result<Prepared, Problem> {
-    let (trust, _) = console.custody(asked.jurisdiction)?;
-    let decision = decision(&body.decision)?;
+    let (trust, _) = console.trust_and_custody(asked.jurisdiction)?;
+    let decision = parse_decision(&body.decision)?;
     let view = read_request(&console.cluster, asked.jurisdiction, asked.request).await?;
-    let log = console.log(asked.jurisdiction);
-    let reconsidered = reconsidered(log.as_deref(), trust, asked.request);
-    let now = console.possible(trust, &view, &console.caller.id, &reconsidered);
+    let log = console.followed_log(asked.jurisdiction);
+    let reconsidered = second_look_effect(log.as_deref(), trust, asked.request);
+    let now = console.possible_decisions(trust, &view, &console.caller.id, &reconsidered);
     let is_possible = match decision {
         Decision::Approve => now.approve,
         Decision::Refuse(_) => now.refuse,
@@ -55,19 +55,19 @@ pub(super) async fn prepare(
 }
 
 /// Parses a decision, which is either `approve` or a refusal code.
-fn decision(word: &str) -> Result<Decision, Problem> {
+fn parse_decision(word: &str) -> Result<Decision, Problem> {
     Decision::from_word(word).ok_or_else(|| {
         let reason = "neither approve nor the code of a refusal";
         Problem::input("decision", "unknown", reason)
     })
 }
 
-pub(super) async fn hand_in(
+pub(super) async fn submit_decision(
     console: Call<Console>,
     asked: OfRequest,
     body: SignedObject,
 ) -> Result<RequestDetail, Problem> {
-    let (trust, _) = console.custody(asked.jurisdiction)?;
+    let (trust, _) = console.trust_and_custody(asked.jurisdiction)?;
     let approval: Approval = signed(&body)?;
     let view = read_request(&console.cluster, asked.jurisdiction, asked.request).await?;
     let own = (trust, console.seat());

@@ -11,11 +11,14 @@ use bailiwick_service::http::{Call, Problem};
 
 use super::{Console, routes};
 
-pub(super) async fn search(console: Call<Console>, asked: CaseSearch) -> Result<CaseList, Problem> {
+pub(super) async fn search_cases(
+    console: Call<Console>,
+    asked: CaseSearch,
+) -> Result<CaseList, Problem> {
     let search = Search::new(&asked)?;
-    let places = console.places(&console.caller.id)?;
+    let places = console.reviewer_jurisdictions(&console.caller.id)?;
     let cluster = console.cluster.clone();
-    let titles: BTreeMap<_, _> = routes::authorities(console, Nothing {})
+    let titles: BTreeMap<_, _> = routes::authority_titles(console, Nothing {})
         .await?
         .authorities
         .into_iter()
@@ -28,7 +31,7 @@ pub(super) async fn read_history(
     console: Call<Console>,
     of: OfRequest,
 ) -> Result<CaseHistory, Problem> {
-    let (trust, _) = console.custody(of.jurisdiction)?;
+    let (trust, _) = console.trust_and_custody(of.jurisdiction)?;
     let signers = Signers::new(trust.roster(), trust.panel());
     let events = history::events(&console.cluster, of, &signers).await?;
     let mut history = CaseHistory::default();

@@ -13,44 +13,44 @@ use super::Console;
 use super::decisions::check_author;
 
 /// Converts a hold, with the decisions that the caller can sign.
-fn case(console: &Call<Console>, view: &HoldView) -> HoldCase {
+fn hold_case(console: &Call<Console>, view: &HoldView) -> HoldCase {
     let seat = console.seat();
     cases::case_for(view, &console.caller.id, (seat.role, seat.slot))
 }
 
-async fn listed(console: &Call<Console>, listing: Listing) -> Result<HoldCases, Problem> {
-    let codes = console.places(&console.caller.id)?;
+async fn fetch_hold_cases(console: &Call<Console>, listing: Listing) -> Result<HoldCases, Problem> {
+    let codes = console.reviewer_jurisdictions(&console.caller.id)?;
     Ok(cases::list(&console.cluster, &codes, listing, |view| {
-        case(console, view)
+        hold_case(console, view)
     })
     .await)
 }
 
-pub(super) async fn list(console: Call<Console>, _: Nothing) -> Result<HoldCases, Problem> {
-    listed(&console, Listing::All).await
+pub(super) async fn list_holds(console: Call<Console>, _: Nothing) -> Result<HoldCases, Problem> {
+    fetch_hold_cases(&console, Listing::All).await
 }
 
-pub(super) async fn pending(console: Call<Console>, _: Nothing) -> Result<Pending, Problem> {
+pub(super) async fn pending_work(console: Call<Console>, _: Nothing) -> Result<Pending, Problem> {
     let mut pending = Pending::default();
-    let urgent = listed(&console, Listing::Urgent).await?;
+    let urgent = fetch_hold_cases(&console, Listing::Urgent).await?;
     pending.holds = urgent.holds;
     pending.missing = urgent.missing;
-    pending.jurisdictions = console.places(&console.caller.id)?;
+    pending.jurisdictions = console.reviewer_jurisdictions(&console.caller.id)?;
     Ok(pending)
 }
 
 pub(super) async fn read(console: Call<Console>, asked: OfHold) -> Result<HoldCase, Problem> {
-    console.custody(asked.jurisdiction)?;
+    console.trust_and_custody(asked.jurisdiction)?;
     let view = cases::read(&console.cluster, asked.jurisdiction, asked.hold).await?;
-    Ok(case(&console, &view))
+    Ok(hold_case(&console, &view))
 }
 
-pub(super) async fn hand_in(
+pub(super) async fn submit_hold_decision(
     console: Call<Console>,
     asked: OfHold,
     body: SignedObject,
 ) -> Result<HoldCase, Problem> {
-    let (trust, _) = console.custody(asked.jurisdiction)?;
+    let (trust, _) = console.trust_and_custody(asked.jurisdiction)?;
     let decision: SignedHoldDecision = signed(&body)?;
     let at = (decision.role, decision.slot);
     check_author(
@@ -67,5 +67,5 @@ pub(super) async fn hand_in(
         .cluster
         .call(Some(shard), Operation::DecideHoldByPasskey, &message)
         .await?;
-    Ok(case(&console, &view))
+    Ok(hold_case(&console, &view))
 }

@@ -43,7 +43,7 @@ use super::{Approver, policy_copies};
 struct Console {
     approver: Arc<Approver>,
     cluster: Cluster,
-    custodies: BTreeMap<Jurisdiction, Custody>,
+    custodies: BTreeMap<Jurisdiction, CustodyData>,
     people: TrustedPeople,
     access_log: AccessLog,
     /// A cache of the reviewer keys that each key certificate lists for this approver's slot.
@@ -51,7 +51,7 @@ struct Console {
 }
 
 /// The data against which the orders of one custody jurisdiction are checked.
-struct Custody {
+struct CustodyData {
     policies: PolicyCopies,
     /// A cache of the earlier requests that were read to build previous pages.
     earlier: Mutex<EarlierRequests>,
@@ -95,7 +95,7 @@ impl Service for Console {
         caller: &Identity,
         place: Option<Jurisdiction>,
     ) -> Result<Vec<AccessRole>, Problem> {
-        let places = self.places(&caller.id)?;
+        let places = self.reviewer_jurisdictions(&caller.id)?;
         if places.is_empty() && self.approver.source.is_signed() {
             return Err(forbidden("the trust file does not list this reviewer"));
         }
@@ -114,7 +114,7 @@ impl Service for Console {
 impl Console {
     /// Returns the served jurisdictions in which the trust file on disk lists a person as one of
     /// this approver's reviewers.
-    fn places(&self, person: &Name) -> Result<Vec<Jurisdiction>, Problem> {
+    fn reviewer_jurisdictions(&self, person: &Name) -> Result<Vec<Jurisdiction>, Problem> {
         let Seat { role, slot } = self.seat();
         Ok(self
             .people
@@ -134,8 +134,8 @@ impl Console {
         });
         let mut custodies = BTreeMap::new();
         for code in &config.jurisdictions {
-            let custody = Custody {
-                policies: policy_copies(config, approver.trust(*code)?)?,
+            let custody = CustodyData {
+                policies: policy_copies(config, approver.jurisdiction_trust(*code)?)?,
                 earlier: Mutex::default(),
             };
             custodies.insert(*code, custody);
@@ -152,9 +152,12 @@ impl Console {
 
     /// Returns a jurisdiction's section of the trust file, and the data against which its orders
     /// are checked.
-    fn custody(&self, code: Jurisdiction) -> Result<(&JurisdictionTrust, &Custody), Problem> {
+    fn trust_and_custody(
+        &self,
+        code: Jurisdiction,
+    ) -> Result<(&JurisdictionTrust, &CustodyData), Problem> {
         self.approver
-            .trust(code)
+            .jurisdiction_trust(code)
             .ok()
             .zip(self.custodies.get(&code))
             .ok_or_else(|| {
@@ -173,7 +176,7 @@ impl Console {
     }
 
     /// Returns the latest state of a jurisdiction's audit log that this approver has folded.
-    fn log(&self, code: Jurisdiction) -> Option<Arc<LogFollower>> {
+    fn followed_log(&self, code: Jurisdiction) -> Option<Arc<LogFollower>> {
         self.approver.followed.get(&code)?.load_full()
     }
 }

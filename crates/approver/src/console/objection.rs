@@ -14,7 +14,7 @@ use super::decisions::check_author;
 /// and a reason of 4,000, at four bytes a character.
 const ANSWERS_BYTES: usize = 128 << 10;
 
-pub(super) async fn hand_in(
+pub(super) async fn submit_objection(
     console: Call<Console>,
     asked: OfRequest,
     body: WrittenObjection,
@@ -22,23 +22,24 @@ pub(super) async fn hand_in(
     if body.answers.len() > ANSWERS_BYTES {
         return Err(Problem::input("answers", "length", "more than 128 KiB"));
     }
-    let (trust, _) = console.custody(asked.jurisdiction)?;
+    let (trust, _) = console.trust_and_custody(asked.jurisdiction)?;
     let view = read_request(&console.cluster, asked.jurisdiction, asked.request).await?;
-    let refusal = refusal_with(&view, &body.answers).ok_or_else(|| unsent(SendError::NotLogged))?;
+    let refusal = refusal_with(&view, &body.answers)
+        .ok_or_else(|| send_error_to_problem(SendError::NotLogged))?;
     let at = (refusal.statement.role, refusal.statement.slot);
     let own = (trust, console.seat());
     check_author(at, &refusal.reviewer, own, &console.caller.id)?;
     // The reason is worth sending even if this approver cannot open the order at the moment.
-    let opened = console.document(trust, asked).await.ok();
+    let opened = console.fetch_order_document(trust, asked).await.ok();
     let case = opened.as_ref().and_then(|(_, order)| order.case.as_ref());
     Objection::new(body.answers, case)
         .send(&console.cluster, &view, trust.panel_key())
         .await
-        .map_err(unsent)?;
+        .map_err(send_error_to_problem)?;
     Ok(Nothing {})
 }
 
-fn unsent(error: SendError) -> Problem {
+fn send_error_to_problem(error: SendError) -> Problem {
     match error {
         SendError::Call(failure) => failure.into(),
         error => Problem::new(

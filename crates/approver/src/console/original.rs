@@ -14,16 +14,19 @@ use crate::orders::reading::order_file;
 use bailiwick_service::http::{Call, Problem};
 
 pub(super) async fn read(console: Call<Console>, asked: OfOrderFile) -> Result<OrderFile, Problem> {
-    let (trust, _) = console.custody(asked.jurisdiction)?;
-    console.file(trust, asked).await.map_err(|error| {
-        let status = StatusCode::SERVICE_UNAVAILABLE;
-        Problem::new(status, "file", "not_opened", &format!("{error:#}"))
-    })
+    let (trust, _) = console.trust_and_custody(asked.jurisdiction)?;
+    console
+        .fetch_order_file(trust, asked)
+        .await
+        .map_err(|error| {
+            let status = StatusCode::SERVICE_UNAVAILABLE;
+            Problem::new(status, "file", "not_opened", &format!("{error:#}"))
+        })
 }
 
 impl Console {
     /// Fetches a request, and decrypts this approver's copy of its order.
-    pub(super) async fn document(
+    pub(super) async fn fetch_order_document(
         &self,
         trust: &JurisdictionTrust,
         asked: OfRequest,
@@ -43,7 +46,7 @@ impl Console {
         Ok((found.request.clone(), opened.document().clone()))
     }
 
-    async fn file(
+    async fn fetch_order_file(
         &self,
         trust: &JurisdictionTrust,
         asked: OfOrderFile,
@@ -52,7 +55,7 @@ impl Console {
             jurisdiction: asked.jurisdiction,
             request: asked.request,
         };
-        let (request, document) = self.document(trust, of).await?;
+        let (request, document) = self.fetch_order_document(trust, of).await?;
         let count = document.attachments.len();
         let contents = match u8::try_from(asked.file) {
             Ok(number) if usize::from(number) < count => {

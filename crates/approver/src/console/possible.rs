@@ -15,7 +15,7 @@ use super::Console;
 
 /// Whether a reviewer has a passkey that is valid for a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Passkey {
+pub(super) enum PasskeyStatus {
     /// The trust file lists no passkey for this reviewer.
     Missing,
     /// The passkey was enrolled after some of the records were sealed. The reviewer must decide on
@@ -27,19 +27,24 @@ pub(super) enum Passkey {
 
 impl Console {
     /// Returns the decisions that `person` can make on a request now.
-    pub(super) fn possible(
+    pub(super) fn possible_decisions(
         &self,
         trust: &JurisdictionTrust,
         view: &RequestView,
         person: &Name,
         reconsidered: &Reconsidered,
     ) -> Possible {
-        let passkey = self.passkey(trust, view, person);
+        let passkey = self.passkey_status(trust, view, person);
         let seat = self.seat();
-        possible(view, (trust, seat), (person, passkey), reconsidered)
+        possible_decisions(view, (trust, seat), (person, passkey), reconsidered)
     }
 
-    fn passkey(&self, trust: &JurisdictionTrust, view: &RequestView, person: &Name) -> Passkey {
+    fn passkey_status(
+        &self,
+        trust: &JurisdictionTrust,
+        view: &RequestView,
+        person: &Name,
+    ) -> PasskeyStatus {
         let seat = self.seat();
         let known = &self.approver.trust_file;
         let passkeys: Vec<&IdentityKey> = trust
@@ -52,7 +57,7 @@ impl Console {
             .map(|reviewer| &reviewer.key)
             .collect();
         if passkeys.is_empty() {
-            return Passkey::Missing;
+            return PasskeyStatus::Missing;
         }
         let is_named = |key: &IdentityKey| {
             view.rosters
@@ -60,9 +65,9 @@ impl Console {
                 .all(|one| self.is_certified(trust.jurisdiction(), one.certificate, key))
         };
         if passkeys.into_iter().any(is_named) {
-            Passkey::Enrolled
+            PasskeyStatus::Enrolled
         } else {
-            Passkey::TooNew
+            PasskeyStatus::TooNew
         }
     }
 
@@ -76,7 +81,7 @@ impl Console {
             .lock()
             .unwrap_or_else(PoisonError::into_inner);
         if !certified.contains_key(&id)
-            && let Ok(Some(certificate)) = self.approver.keystore.certificate(of, id)
+            && let Ok(Some(certificate)) = self.approver.keystore.read_certificate(of, id)
             && !certificate.body.is_lasting()
         {
             let seat = self.seat();
@@ -90,10 +95,10 @@ impl Console {
     }
 }
 
-pub(super) fn possible(
+pub(super) fn possible_decisions(
     view: &RequestView,
     (trust, seat): (&JurisdictionTrust, Seat),
-    (person, passkey): (&Name, Passkey),
+    (person, passkey): (&Name, PasskeyStatus),
     reconsidered: &Reconsidered,
 ) -> Possible {
     let has_decided = |slot: Slot| {
@@ -115,9 +120,9 @@ pub(super) fn possible(
         Some("own-request")
     } else {
         match passkey {
-            Passkey::Missing => Some("no-key"),
-            Passkey::TooNew => Some("key-too-new"),
-            Passkey::Enrolled => None,
+            PasskeyStatus::Missing => Some("no-key"),
+            PasskeyStatus::TooNew => Some("key-too-new"),
+            PasskeyStatus::Enrolled => None,
         }
     };
     let needed = view.awaited.iter().find_map(|one| match one {

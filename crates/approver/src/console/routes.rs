@@ -20,25 +20,25 @@ pub(super) fn routes() -> Vec<Route<Arc<Console>>> {
             "/v1/seat",
             "readSeat",
             "Say which member this is, and who decides for it.",
-            seat,
+            seat_detail,
         ),
         get(
             "/v1/authorities",
             "listAuthorities",
             "Say what this member calls authorities.",
-            authorities,
+            authority_titles,
         ),
         get(
             "/v1/pending",
             "listPending",
             "List the preservations that may need attention.",
-            holds::pending,
+            holds::pending_work,
         ),
         get(
             "/v1/preservations",
             "listPreservations",
             "List the preservations of all the reviewer's jurisdictions.",
-            holds::list,
+            holds::list_holds,
         ),
         get(
             "/v1/preservations/{jurisdiction}/{hold}",
@@ -50,19 +50,19 @@ pub(super) fn routes() -> Vec<Route<Arc<Console>>> {
             "/v1/preservations/{jurisdiction}/{hold}/decisions",
             "handInHoldDecision",
             "Hand in a decision about a preservation that a reviewer signed with a passkey.",
-            holds::hand_in,
+            holds::submit_hold_decision,
         ),
         get(
             "/v1/queue",
             "readQueue",
             "What waits for people, the most urgent first.",
-            queue,
+            review_queue,
         ),
         get(
             "/v1/cases",
             "searchCases",
             "Search all requests by case number, reference, authority and state, the newest first.",
-            finding::search,
+            finding::search_cases,
         ),
         get(
             "/v1/cases/{jurisdiction}/{request}/history",
@@ -86,41 +86,41 @@ pub(super) fn routes() -> Vec<Route<Arc<Console>>> {
             "/v1/cases/{jurisdiction}/{request}/prepared",
             "prepareDecision",
             "Say what a passkey has to sign for a decision.",
-            decisions::prepare,
+            decisions::prepare_decision,
         ),
         post(
             "/v1/cases/{jurisdiction}/{request}/decisions",
             "handInDecision",
             "Hand in a decision that one of this member's reviewers signed.",
-            decisions::hand_in,
+            decisions::submit_decision,
         ),
         post(
             "/v1/cases/{jurisdiction}/{request}/objection",
             "handInObjection",
             "Seal the written reason for a logged objection to the rights panel.",
-            objection::hand_in,
+            objection::submit_objection,
         ),
         get(
             "/v1/cases/{jurisdiction}/{request}/second-look",
             "prepareSecondLook",
             "Say what a passkey has to sign to take the own decision back.",
-            second_look::prepare,
+            second_look::prepare_second_look,
         ),
         post(
             "/v1/cases/{jurisdiction}/{request}/second-look",
             "handInSecondLook",
             "Take a decision back that one of this member's reviewers signed.",
-            second_look::hand_in,
+            second_look::submit_second_look,
         ),
     ]
 }
 
-async fn seat(console: Call<Console>, _asked: Nothing) -> Result<SeatDetail, Problem> {
+async fn seat_detail(console: Call<Console>, _asked: Nothing) -> Result<SeatDetail, Problem> {
     let config = &console.approver.config;
     let seat = console.seat();
     let mut reviewers = Vec::new();
     for jurisdiction in &config.jurisdictions {
-        let (trust, _) = console.custody(*jurisdiction)?;
+        let (trust, _) = console.trust_and_custody(*jurisdiction)?;
         let own = trust.roster().committee(seat.role).member(seat.slot);
         for reviewer in own.into_iter().flat_map(|own| &own.reviewers) {
             reviewers.push(SeatReviewer {
@@ -140,14 +140,14 @@ async fn seat(console: Call<Console>, _asked: Nothing) -> Result<SeatDetail, Pro
     })
 }
 
-pub(super) async fn authorities(
+pub(super) async fn authority_titles(
     console: Call<Console>,
     _asked: Nothing,
 ) -> Result<AuthorityTitles, Problem> {
     let config = &console.approver.config;
     let mut authorities = Vec::new();
     for jurisdiction in &config.jurisdictions {
-        let (trust, _) = console.custody(*jurisdiction)?;
+        let (trust, _) = console.trust_and_custody(*jurisdiction)?;
         // If the register cannot be read, the pages show authorities by their ids.
         let register = read_register(config, trust).unwrap_or_default();
         authorities.extend(views::titles(&register));
@@ -155,11 +155,11 @@ pub(super) async fn authorities(
     Ok(AuthorityTitles { authorities })
 }
 
-async fn queue(console: Call<Console>, part: QueuePart) -> Result<QueueReply, Problem> {
+async fn review_queue(console: Call<Console>, part: QueuePart) -> Result<QueueReply, Problem> {
     if let Some(code) = part.jurisdiction {
-        console.custody(code)?;
+        console.trust_and_custody(code)?;
     }
-    let own = console.places(&console.caller.id)?;
+    let own = console.reviewer_jurisdictions(&console.caller.id)?;
     if own.is_empty() || part.jurisdiction.is_some_and(|code| !own.contains(&code)) {
         return Err(forbidden(
             "the trust file does not list this reviewer there",

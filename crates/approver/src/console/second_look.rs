@@ -25,7 +25,7 @@ use super::decisions::check_author;
 
 /// Returns the combined effect of the second looks at a request's decisions, according to this
 /// approver's copy of the log.
-pub(super) fn reconsidered(
+pub(super) fn second_look_effect(
     log: Option<&LogFollower>,
     trust: &JurisdictionTrust,
     request: RequestId,
@@ -42,7 +42,7 @@ pub(super) fn reconsidered(
 }
 
 /// Returns the decision that `person` signed with a passkey, if it can still be taken back.
-fn standing<'a>(
+fn revocable_decision<'a>(
     view: &'a RequestView,
     (trust, seat): (&JurisdictionTrust, Seat),
     person: &Name,
@@ -67,8 +67,8 @@ pub(super) fn own_decision(
     person: &Name,
     log: Option<&LogFollower>,
 ) -> Option<OwnDecision> {
-    let approval = standing(view, own, person)?;
-    let counts_from = counts_from(approval, own.0, person, log);
+    let approval = revocable_decision(view, own, person)?;
+    let counts_from = decision_effective_from(approval, own.0, person, log);
     Some(OwnDecision {
         decision: approval.statement.decision.as_str().to_owned(),
         counts_from: counts_from
@@ -77,7 +77,7 @@ pub(super) fn own_decision(
     })
 }
 
-fn counts_from(
+fn decision_effective_from(
     approval: &Approval,
     trust: &JurisdictionTrust,
     person: &Name,
@@ -89,7 +89,9 @@ fn counts_from(
         .into_iter()
         .flat_map(|history| history.decisions());
     match logged.find(|logged| logged.approval == *approval) {
-        Some(logged) => reconsidered(log, trust, statement.request).counts_from(person, logged),
+        Some(logged) => {
+            second_look_effect(log, trust, statement.request).counts_from(person, logged)
+        }
         // The decision was only just logged, and this approver has not read that far yet.
         None if statement.decision == Decision::Approve => {
             Some(statement.decided_at.plus(trust.second_look().duration()))
@@ -99,11 +101,14 @@ fn counts_from(
 }
 
 /// Prepares the statement that the reviewer's passkey must sign to take the decision back.
-pub(super) async fn prepare(console: Call<Console>, asked: OfRequest) -> Result<Prepared, Problem> {
-    let (trust, _) = console.custody(asked.jurisdiction)?;
+pub(super) async fn prepare_second_look(
+    console: Call<Console>,
+    asked: OfRequest,
+) -> Result<Prepared, Problem> {
+    let (trust, _) = console.trust_and_custody(asked.jurisdiction)?;
     let view = read_request(&console.cluster, asked.jurisdiction, asked.request).await?;
     let own = (trust, console.seat());
-    let approval = standing(&view, own, &console.caller.id).ok_or_else(|| {
+    let approval = revocable_decision(&view, own, &console.caller.id).ok_or_else(|| {
         let status = StatusCode::CONFLICT;
         let field = "decision";
         let reason = "this person has no decision by passkey that can be taken back";
@@ -118,12 +123,12 @@ pub(super) async fn prepare(console: Call<Console>, asked: OfRequest) -> Result<
 
 /// Forwards a second look, signed by one of this approver's reviewers, to the vaults. The vaults
 /// and every approver check it again.
-pub(super) async fn hand_in(
+pub(super) async fn submit_second_look(
     console: Call<Console>,
     asked: OfRequest,
     body: SignedObject,
 ) -> Result<RequestDetail, Problem> {
-    let (trust, _) = console.custody(asked.jurisdiction)?;
+    let (trust, _) = console.trust_and_custody(asked.jurisdiction)?;
     let look: SecondLook = signed(&body)?;
     let statement = &look.statement;
     let at = (statement.role, statement.slot);

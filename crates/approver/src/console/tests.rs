@@ -13,7 +13,7 @@ use bailiwick_testkit::requests::{in_review, request};
 use bailiwick_types::{Digest, Name, Role, Slot, Timestamp};
 
 use super::decisions::check;
-use super::possible::{Passkey, possible};
+use super::possible::{PasskeyStatus, possible_decisions};
 use super::second_look::own_decision;
 
 /// The key of `anna`, the reviewer for workflow slot 1 in `config/trust.toml`.
@@ -68,7 +68,7 @@ fn view(decisions: Vec<Approval>) -> RequestView {
     }
 }
 
-fn decided(slot: u8, decision: Decision, key: &SigningKey) -> Approval {
+fn signed_decision(slot: u8, decision: Decision, key: &SigningKey) -> Approval {
     let view = view(Vec::new());
     let seat = seat(slot);
     let statement = ApprovalStatement {
@@ -99,7 +99,7 @@ fn only_decisions_of_own_reviewers_are_forwarded() {
     let passes = |approval: &Approval, view: &RequestView, person: &Name| {
         check(approval, view, (&trust, seat(1)), person)
     };
-    let own = decided(1, Decision::Approve, &key());
+    let own = signed_decision(1, Decision::Approve, &key());
     assert!(passes(&own, &asked, &anna).is_ok());
 
     let refused = |approval: &Approval, view: &RequestView, person: &Name, code: &str| {
@@ -107,10 +107,10 @@ fn only_decisions_of_own_reviewers_are_forwarded() {
         let words = format!("{problem:?}");
         assert!(words.contains(code), "{words}");
     };
-    let elsewhere = decided(2, Decision::Approve, &key());
+    let elsewhere = signed_decision(2, Decision::Approve, &key());
     refused(&elsewhere, &asked, &anna, "other_seat");
     let stranger = SigningKey::from_bytes(&[3; 32]);
-    let unknown = decided(1, Decision::Approve, &stranger);
+    let unknown = signed_decision(1, Decision::Approve, &stranger);
     refused(&unknown, &asked, &anna, "other_key");
     refused(&own, &asked, &name("ben"), "other_key");
 
@@ -130,10 +130,11 @@ fn page_offers_only_possible_decisions() {
     let trust = trust();
     let anna = name("anna");
     let looks = Reconsidered::default();
-    let now =
-        |view: &RequestView, passkey| possible(view, (&trust, seat(1)), (&anna, passkey), &looks);
+    let now = |view: &RequestView, passkey| {
+        possible_decisions(view, (&trust, seat(1)), (&anna, passkey), &looks)
+    };
     let mut view = view(Vec::new());
-    let open = now(&view, Passkey::Enrolled);
+    let open = now(&view, PasskeyStatus::Enrolled);
     assert!(open.approve && open.refuse && !open.panel);
     assert_eq!((open.needed, open.left, open.obstacle), (2, 2, None));
 
@@ -142,26 +143,27 @@ fn page_offers_only_possible_decisions() {
         assert!(!found.approve && !found.refuse, "{expected}");
         assert_eq!(found.obstacle.as_deref(), Some(expected));
     };
-    obstacle(&view, Passkey::Missing, "no-key");
-    obstacle(&view, Passkey::TooNew, "key-too-new");
+    obstacle(&view, PasskeyStatus::Missing, "no-key");
+    obstacle(&view, PasskeyStatus::TooNew, "key-too-new");
     view.request.entered_by = anna.clone();
-    obstacle(&view, Passkey::Enrolled, "own-request");
+    obstacle(&view, PasskeyStatus::Enrolled, "own-request");
     view.request.entered_by = name("clerk-1");
     view.state = RequestState::Refused;
-    obstacle(&view, Passkey::Enrolled, "not-in-review");
+    obstacle(&view, PasskeyStatus::Enrolled, "not-in-review");
 
     // A quorum has approved, but this approver releases only once its own reviewer has approved
     // too.
     view.state = RequestState::Approved;
-    let late = now(&view, Passkey::Enrolled);
+    let late = now(&view, PasskeyStatus::Enrolled);
     assert!(late.approve && !late.refuse);
 
-    let ben = decided(2, Decision::Refuse(RefusalCode::Overbroad), &key());
+    let ben = signed_decision(2, Decision::Refuse(RefusalCode::Overbroad), &key());
     view.state = RequestState::InReview;
     view.decisions = vec![ben];
-    assert_eq!(now(&view, Passkey::Enrolled).left, 1);
-    view.decisions.push(decided(1, Decision::Approve, &key()));
-    obstacle(&view, Passkey::Enrolled, "decided");
+    assert_eq!(now(&view, PasskeyStatus::Enrolled).left, 1);
+    view.decisions
+        .push(signed_decision(1, Decision::Approve, &key()));
+    obstacle(&view, PasskeyStatus::Enrolled, "decided");
 }
 
 /// The case page shows when an approval starts to count, and offers to take it back while the
@@ -170,7 +172,7 @@ fn page_offers_only_possible_decisions() {
 fn passkey_decision_can_be_taken_back() {
     let trust = trust();
     let now = clock::now();
-    let read = decided(1, Decision::Approve, &key());
+    let read = signed_decision(1, Decision::Approve, &key());
     let mut statement = read.statement.clone();
     statement.decided_at = now;
     let assertion =

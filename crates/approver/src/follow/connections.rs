@@ -71,7 +71,7 @@ pub(crate) enum LinkError {
 }
 
 /// The address that a configured vault suggests for a group: its leader's, or that of any voter.
-enum Named {
+enum SuggestedAddress {
     Leader(String),
     Voter(String),
 }
@@ -100,7 +100,7 @@ struct Seed {
     address: String,
     /// This vault's last description of the cluster. It is shared by all callers that were waiting
     /// for it.
-    said: tokio::sync::Mutex<Option<CachedDirectory>>,
+    directory: tokio::sync::Mutex<Option<CachedDirectory>>,
 }
 
 /// An approver's connections to vault nodes.
@@ -121,7 +121,7 @@ impl VaultConnections {
     pub(crate) fn new(seeds: Vec<String>, tls: Arc<TlsIdentity>) -> Self {
         let seed = |address| Seed {
             address,
-            said: tokio::sync::Mutex::default(),
+            directory: tokio::sync::Mutex::default(),
         };
         Self {
             seeds: seeds.into_iter().map(seed).collect(),
@@ -146,7 +146,7 @@ impl VaultConnections {
         if let Some(link) = pool
             .connections
             .iter()
-            .find_map(|open| open.link(for_stream))
+            .find_map(|open| open.try_link(for_stream))
         {
             return Ok(link);
         }
@@ -167,7 +167,7 @@ impl VaultConnections {
                     connection,
                     streams: Arc::new(Semaphore::new(STREAMS)),
                 };
-                let link = open.link(for_stream);
+                let link = open.try_link(for_stream);
                 pool.connections.push(open);
                 Ok(link.expect("a new connection has room"))
             }
@@ -182,20 +182,24 @@ impl VaultConnections {
     /// Returns the likely address of a shard's leader. That is `hint` if given, or else the first
     /// leader that a seed (a vault named in the configuration) reports, or else a random voter. All
     /// seeds are asked at once, so that a silent seed does not delay an answer from another.
-    async fn candidate(&self, shard: ShardId, hint: Option<String>) -> Result<String, LinkError> {
+    async fn likely_leader_address(
+        &self,
+        shard: ShardId,
+        hint: Option<String>,
+    ) -> Result<String, LinkError> {
         if let Some(address) = hint {
             return Ok(address);
         }
         let mut asked: FuturesUnordered<_> = self
             .seeds
             .iter()
-            .map(|seed| self.named_by(seed, shard))
+            .map(|seed| self.ask_seed_for_leader(seed, shard))
             .collect();
         let mut voter = None;
         while let Some(named) = asked.next().await {
             match named {
-                Some(Named::Leader(address)) => return Ok(address),
-                Some(Named::Voter(address)) => voter = voter.or(Some(address)),
+                Some(SuggestedAddress::Leader(address)) => return Ok(address),
+                Some(SuggestedAddress::Voter(address)) => voter = voter.or(Some(address)),
                 None => {}
             }
         }
@@ -204,17 +208,17 @@ impl VaultConnections {
 
     /// Asks a configured vault for the address of a shard's leader. Returns a random voter if it
     /// names no leader, which only the vaults that host the group know.
-    async fn named_by(&self, seed: &Seed, shard: ShardId) -> Option<Named> {
-        let directory = self.described_by(seed, shard).await?;
+    async fn ask_seed_for_leader(&self, seed: &Seed, shard: ShardId) -> Option<SuggestedAddress> {
+        let directory = self.cached_cluster_description(seed, shard).await?;
         let group = directory.group(shard)?;
         let address = |id| directory.node(id).map(|node| node.address.clone());
         if let Some(leader) = group.leader.and_then(address) {
-            return Some(Named::Leader(leader));
+            return Some(SuggestedAddress::Leader(leader));
         }
         bailiwick_random::choose(&group.voters)
             .copied()
             .and_then(address)
-            .map(Named::Voter)
+            .map(SuggestedAddress::Voter)
     }
 
     /// Connects to the likely leader of a shard: the vault at `hint`, or else one that the seeds
@@ -227,7 +231,7 @@ impl VaultConnections {
         shard: ShardId,
         hint: Option<String>,
     ) -> Result<Link, LinkError> {
-        let address = self.candidate(shard, hint).await?;
+        let address = self.likely_leader_address(shard, hint).await?;
         self.connect(&address, false).await
     }
 
@@ -242,11 +246,11 @@ impl VaultConnections {
     /// Returns the voters of a shard's group and their addresses. The answers of all seeds (the
     /// vaults named in the configuration) are merged, so a lying seed can add entries but cannot
     /// remove any. A silent seed is awaited only briefly.
-    pub(crate) async fn voters(&self, shard: ShardId) -> VoterAddresses {
+    pub(crate) async fn voter_addresses(&self, shard: ShardId) -> VoterAddresses {
         let mut asked: FuturesUnordered<_> = self
             .seeds
             .iter()
-            .map(|seed| self.described_by(seed, shard))
+            .map(|seed| self.cached_cluster_description(seed, shard))
             .collect();
         let mut places = VoterAddresses::new();
         let mut until = None;
@@ -277,23 +281,32 @@ impl VaultConnections {
 
     /// Asks a configured vault for its description of the cluster. Followers that ask at the same
     /// time share one call.
-    async fn described_by(&self, seed: &Seed, shard: ShardId) -> Option<Arc<ClusterDescription>> {
+    async fn cached_cluster_description(
+        &self,
+        seed: &Seed,
+        shard: ShardId,
+    ) -> Option<Arc<ClusterDescription>> {
         let asked = Instant::now();
-        let mut said = seed.said.lock().await;
+        let mut said = seed.directory.lock().await;
         if let Some((at, directory)) = &*said {
             let known = directory.as_ref().and_then(|known| known.group(shard));
             if *at >= asked || (known.is_none() && asked - *at < UNKNOWN) {
                 return directory.clone();
             }
         }
-        let directory = self.directory_of(&seed.address).await.map(Arc::new);
+        let directory = self
+            .fetch_cluster_description(&seed.address)
+            .await
+            .map(Arc::new);
         *said = Some((Instant::now(), directory.clone()));
         directory
     }
 
-    async fn directory_of(&self, address: &str) -> Option<ClusterDescription> {
+    async fn fetch_cluster_description(&self, address: &str) -> Option<ClusterDescription> {
         let link = self.connect(address, false).await.ok()?;
-        link.ask(Operation::Directory, Bytes::new()).await.ok()
+        link.call_encoded(Operation::Directory, Bytes::new())
+            .await
+            .ok()
     }
 
     /// Opens the approver's stream to the shard's leader. `hint` is an address that another vault
@@ -310,7 +323,7 @@ impl VaultConnections {
         let header: Bytes = codec::encode(&attend)
             .map_err(|_| LinkError::Malformed)?
             .into();
-        let address = self.candidate(attend.shard, hint).await?;
+        let address = self.likely_leader_address(attend.shard, hint).await?;
         let link = self.connect(&address, true).await?;
         let (sender, receiver) = link
             .connection
@@ -324,7 +337,7 @@ impl VaultConnections {
 impl PooledConnection {
     /// Returns a link over this connection, or `None` if a stream is wanted and the connection has
     /// no room for another.
-    fn link(&self, for_stream: bool) -> Option<Link> {
+    fn try_link(&self, for_stream: bool) -> Option<Link> {
         let place = if for_stream {
             Some(self.streams.clone().try_acquire_owned().ok()?)
         } else {
@@ -339,12 +352,12 @@ impl PooledConnection {
 
 impl Link {
     /// Returns the name in the TLS certificate of the vault at the other end.
-    pub(crate) fn node(&self) -> &Name {
+    pub(crate) fn node_name(&self) -> &Name {
         &self.connection.peer().id
     }
 
     /// Returns another link to the same vault, which does not reserve a stream.
-    pub(crate) fn another(&self) -> Self {
+    pub(crate) fn clone_without_stream(&self) -> Self {
         Self {
             connection: self.connection.clone(),
             _place: None,
@@ -354,7 +367,11 @@ impl Link {
     /// Sends an optional message to the leader, without waiting for the answer. Errors are ignored,
     /// because a vault of an earlier build does not know the message, and a vault that is not the
     /// leader reports that on the stream.
-    pub(crate) fn tell<Message: Serialize>(&self, operation: Operation, message: &Message) {
+    pub(crate) fn notify_leader<Message: Serialize>(
+        &self,
+        operation: Operation,
+        message: &Message,
+    ) {
         let Ok(payload) = codec::encode(message) else {
             return;
         };
@@ -376,7 +393,7 @@ impl Link {
         request: &Request,
     ) -> Result<Reply, LinkError> {
         let payload = codec::encode(request).map_err(|_| LinkError::Malformed)?;
-        self.ask(operation, payload.into()).await
+        self.call_encoded(operation, payload.into()).await
     }
 
     /// Fetches one page of a jurisdiction's key certificates, starting after the number `after`. A
@@ -384,7 +401,7 @@ impl Link {
     ///
     /// # Errors
     /// [`LinkError`].
-    pub(crate) async fn certificates(
+    pub(crate) async fn fetch_certificate_page(
         &self,
         shard: ShardId,
         after: u32,
@@ -404,7 +421,7 @@ impl Link {
         })
     }
 
-    async fn ask<Reply: DeserializeOwned>(
+    async fn call_encoded<Reply: DeserializeOwned>(
         &self,
         operation: Operation,
         payload: Bytes,

@@ -19,14 +19,14 @@ use crate::keys::keystore::{Keystore, KeystoreError};
 ///
 /// # Errors
 /// Fails if the stored log is damaged, or is not the log that the trust file describes.
-pub(crate) fn followed(
+pub(crate) fn load_followed_log(
     keystore: &Keystore,
     member: IdentityKey,
     trust: &JurisdictionTrust,
 ) -> anyhow::Result<(PersistedFollower, Option<AcceptedContinuation>)> {
     let of = trust.jurisdiction();
     let persisted = PersistedFollower::load(|| {
-        let follower = keystore.follower(of, trust.origin())?;
+        let follower = keystore.load_follower(of, trust.origin())?;
         Ok::<_, KeystoreError>(follower.of_member(member))
     })?;
     let follower = persisted.follower();

@@ -18,7 +18,9 @@ use bailiwick_types::{Name, RequestId};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
-use super::jurisdiction_follower::{FollowerError, JurisdictionFollower, in_background};
+use super::jurisdiction_follower::{
+    FollowerError, JurisdictionFollower, run_blocking_in_background,
+};
 
 /// How often to repeat the alarm about a forked log, and to check whether an operator has acted.
 const FORK_REMINDER: Duration = Duration::from_secs(5);
@@ -28,7 +30,7 @@ const MAX_AGREED_TREE_DELAY: Duration = Duration::from_secs(1);
 
 impl JurisdictionFollower {
     /// Saves the evidence of a fork, raises the alarm, and waits for an operator.
-    pub(crate) async fn forked(&mut self, evidence: ForkEvidence, stop: &CancellationToken) {
+    pub(crate) async fn handle_fork(&mut self, evidence: ForkEvidence, stop: &CancellationToken) {
         // The checks made so far may rest on the forked branch of the log.
         self.drop_opened_parts(Destroyed::Log);
         let jurisdiction = self.shard.jurisdiction;
@@ -42,7 +44,7 @@ impl JurisdictionFollower {
             // can only unblock the jurisdiction by restarting the approver.
             tracing::error!(shard = %self.shard, %error, "cannot save the evidence of a fork");
             let path = self.approver.keystore.fork_path(jurisdiction);
-            self.approver.metrics.forked(jurisdiction, Some(path));
+            self.approver.metrics.mark_forked(jurisdiction, Some(path));
             return stop.cancelled().await;
         }
         self.wait_for_operator(stop).await;
@@ -58,7 +60,7 @@ impl JurisdictionFollower {
         loop {
             if path.exists() {
                 let evidence = Some(path.clone());
-                approver.metrics.forked(jurisdiction, evidence);
+                approver.metrics.mark_forked(jurisdiction, evidence);
                 tracing::error!(
                     shard = %self.shard,
                     evidence = %path.display(),
@@ -67,7 +69,7 @@ impl JurisdictionFollower {
                 );
             } else if !approver.keystore.has_forked(jurisdiction) {
                 break;
-            } else if let Err(error) = self.fold_anew().await {
+            } else if let Err(error) = self.reset_followed_log().await {
                 tracing::error!(shard = %self.shard, %error, "alarm: cannot recompute the log from its first leaf");
             } else {
                 break;
@@ -77,16 +79,16 @@ impl JurisdictionFollower {
                 () = stop.cancelled() => return,
             }
         }
-        approver.metrics.forked(jurisdiction, None);
+        approver.metrics.mark_forked(jurisdiction, None);
     }
 
-    async fn fold_anew(&mut self) -> Result<(), FollowerError> {
+    async fn reset_followed_log(&mut self) -> Result<(), FollowerError> {
         let approver = self.approver.clone();
         let jurisdiction = self.shard.jurisdiction;
         let anew = self.log.follower().restarted();
-        self.log = in_background(move || {
+        self.log = run_blocking_in_background(move || {
             let keystore = &approver.keystore;
-            anew.persisted(|follower| keystore.persist_anew(jurisdiction, follower))
+            anew.persisted(|follower| keystore.save_reset_follower(jurisdiction, follower))
         })
         .await??;
         tracing::warn!(

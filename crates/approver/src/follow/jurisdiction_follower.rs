@@ -30,7 +30,7 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 use super::connections::{Link, LinkError, link_error};
-use super::continuation::followed;
+use super::continuation::load_followed_log;
 use super::forks::record_overdue;
 use super::partitions::{KnownCertificates, PartitionLinks, PartitionResponder};
 use super::signers::RosterAttempt;
@@ -38,7 +38,7 @@ use super::voters::Voters;
 use crate::Approver;
 use crate::keys::erasures::{CONFIRM_AGAIN, ErasureProgress};
 use crate::keys::keystore::KeystoreError;
-use crate::keys::sessions::acknowledge;
+use crate::keys::sessions::acknowledge_session;
 use crate::release::inputs::next_inputs;
 use crate::release::ledger::LedgerFile;
 use crate::release::releases::{PostedIntents, Release};
@@ -126,7 +126,7 @@ pub(crate) struct JurisdictionFollower {
     /// The connections to the leaders of the partitions other than the home group.
     pub(crate) partitions: PartitionLinks,
     /// Whether a release must be retried because a partition or the other voters did not answer.
-    pub(crate) behind: bool,
+    pub(crate) is_waiting_for_peers: bool,
     /// The verified key certificates, shared with the tasks that answer the sessions of other
     /// partitions. The next field counts the partitions that are served so far.
     shared_certificates: watch::Sender<KnownCertificates>,
@@ -135,7 +135,7 @@ pub(crate) struct JurisdictionFollower {
     pub(crate) certificates_asked: BTreeSet<CertificateId>,
     /// The keys loaded from disk. They stay here, unusable, until the log has shown which of them
     /// must be destroyed.
-    pub(crate) resting: Option<UnverifiedKeys>,
+    pub(crate) unverified_keys: Option<UnverifiedKeys>,
     /// Whether this approver has the private key of the current key period, or `None` before the
     /// first check.
     pub(crate) keys_held: Option<bool>,
@@ -146,7 +146,7 @@ pub(crate) struct JurisdictionFollower {
     /// already tried to start using its keys.
     pub(crate) adopted_seats: BTreeSet<CertificateId>,
     /// The time at which this approver first saw each roster update.
-    pub(crate) seen: SeenUpdates,
+    pub(crate) seen_updates: SeenUpdates,
     /// The channel that tells the re-supply tasks which key certificates have had a member
     /// replaced. The next two fields record the state last announced on it, and the number of
     /// partitions that have such a task.
@@ -189,7 +189,7 @@ impl JurisdictionFollower {
                 .context("cannot read the ledger of what this member has released")?,
         );
         let member = resting.identity();
-        let (log, continues) = followed(&approver.keystore, member, &trust)?;
+        let (log, continues) = load_followed_log(&approver.keystore, member, &trust)?;
         let seen = approver.keystore.seen_updates(shard.jurisdiction)?;
         Ok(Self {
             approver,
@@ -213,15 +213,15 @@ impl JurisdictionFollower {
             hint: None,
             voters: Arc::default(),
             partitions: PartitionLinks::default(),
-            behind: false,
+            is_waiting_for_peers: false,
             shared_certificates: watch::Sender::new(KnownCertificates::default()),
             served_partitions: 1,
             certificates_asked: BTreeSet::new(),
-            resting: Some(resting),
+            unverified_keys: Some(resting),
             keys_held: None,
             attested_erasures: OwnErasures::default(),
             adopted_seats: BTreeSet::new(),
-            seen,
+            seen_updates: seen,
             changed: watch::Sender::new(Arc::default()),
             announced: None,
             resupplied_partitions: 0,
@@ -244,7 +244,7 @@ impl JurisdictionFollower {
                 () = stop.cancelled() => return,
             };
             let attending = &self.approver.metrics.attending;
-            attending.set(self.shard.jurisdiction, false);
+            attending.set_value(self.shard.jurisdiction, false);
             // Record the latest cosigned tree now, so that a fork or the next leader's log is
             // checked against it.
             self.record_agreed_tree();
@@ -252,7 +252,7 @@ impl JurisdictionFollower {
                 Ok(()) => {}
                 Err(FollowerError::Fork(evidence)) => {
                     self.approver.metrics.not_cosigned.inc();
-                    self.forked(*evidence, &stop).await;
+                    self.handle_fork(*evidence, &stop).await;
                 }
                 Err(FollowerError::Follow(error)) => {
                     self.approver.metrics.not_cosigned.inc();
@@ -328,7 +328,7 @@ impl JurisdictionFollower {
             slot: self.seat.slot,
             voters: voters.collect(),
         };
-        link.tell(Operation::NameVoters, &message);
+        link.notify_leader(Operation::NameVoters, &message);
     }
 
     async fn serve(
@@ -343,7 +343,7 @@ impl JurisdictionFollower {
             let is_refused = self.releases.values().any(Release::is_refused_by_leader);
             let is_under_way = self.releases.values().any(Release::is_under_way);
             let next_approval = self.next_approval();
-            let roster_due_in = self.roster_due_in();
+            let roster_due_in = self.time_until_roster_due();
             let received = tokio::select! {
                 biased;
                 // No step is half done here, so the next follower finds everything on the disk.
@@ -357,19 +357,19 @@ impl JurisdictionFollower {
                 // cosignatures.
                 received = receiver.recv() => received,
                 answers = next_inputs(&mut self.releases) => {
-                    self.answered(link, answers).await?;
+                    self.handle_fetched_inputs(link, answers).await?;
                     continue;
                 }
                 Some(posted) = self.posted.join_next() => {
-                    self.intent_posted(posted)?;
+                    self.handle_posted_intent(posted)?;
                     continue;
                 }
                 () = std::future::ready(()), if is_under_way => {
-                    self.send_on(link).await?;
+                    self.send_next_partials(link).await?;
                     continue;
                 }
-                () = tokio::time::sleep(PARTITION_RETRY), if self.behind => {
-                    self.behind = false;
+                () = tokio::time::sleep(PARTITION_RETRY), if self.is_waiting_for_peers => {
+                    self.is_waiting_for_peers = false;
                     self.advance_releases(link).await?;
                     continue;
                 }
@@ -377,11 +377,11 @@ impl JurisdictionFollower {
                     self.advance_releases(link).await?;
                     continue;
                 }
-                () = wait(next_approval) => {
+                () = sleep_or_wait_forever(next_approval) => {
                     self.advance_releases(link).await?;
                     continue;
                 }
-                () = wait(roster_due_in) => {
+                () = sleep_or_wait_forever(roster_due_in) => {
                     self.send_roster(link).await;
                     continue;
                 }
@@ -397,14 +397,16 @@ impl JurisdictionFollower {
             let bytes = match received {
                 Ok(Some(bytes)) => bytes,
                 Ok(None) => return Err(FollowerError::Ended),
-                Err(error) => return Err(self.stream_ended(error)),
+                Err(error) => return Err(self.stream_error(error)),
             };
-            let event: Event = codec::decode(&bytes).map_err(|_| self.unreadable(&bytes))?;
+            let event: Event =
+                codec::decode(&bytes).map_err(|_| self.undecodable_event_error(&bytes))?;
             let attending = &self.approver.metrics.attending;
-            attending.set(self.shard.jurisdiction, true);
+            attending.set_value(self.shard.jurisdiction, true);
             match event {
                 Event::Checkpoint { note, leaves } => {
-                    self.checkpoint(link, &note, leaves, &mut sender).await?;
+                    self.fold_and_cosign(link, &note, leaves, &mut sender)
+                        .await?;
                     self.request_due_inputs(link);
                     self.adopt_seats(link).await?;
                     self.acknowledge_waiting(link).await?;
@@ -451,7 +453,7 @@ impl JurisdictionFollower {
     /// that has no such task yet. Shares the logged key certificates with all these tasks.
     pub(crate) async fn serve_partitions(&mut self, link: &Link) -> Result<(), FollowerError> {
         let count = self.log.follower().partitions().count();
-        if count == 1 || self.resting.is_some() {
+        if count == 1 || self.unverified_keys.is_some() {
             return Ok(());
         }
         self.fetch_logged_certificates(link).await?;
@@ -462,7 +464,7 @@ impl JurisdictionFollower {
         for partition in self.served_partitions..count {
             let responder = PartitionResponder {
                 approver: self.approver.clone(),
-                shard: self.shard_of(partition),
+                shard: self.partition_shard(partition),
                 seat: self.seat,
                 trust: self.trust.clone(),
                 certificates: self.shared_certificates.subscribe(),
@@ -475,7 +477,7 @@ impl JurisdictionFollower {
 
     /// Returns the error for an event that cannot be decoded. If it contains an unknown kind of
     /// leaf, logs one warning that tells the operator why the approver no longer follows the log.
-    fn unreadable(&mut self, event: &[u8]) -> LinkError {
+    fn undecodable_event_error(&mut self, event: &[u8]) -> LinkError {
         if let Some(kind) = unreadable_leaf(event)
             && self.unreadable_kinds.insert(kind)
         {
@@ -491,7 +493,7 @@ impl JurisdictionFollower {
 
     /// Converts a stream error. If the vault is not the leader and names the leader, remembers that
     /// address for the next attempt.
-    fn stream_ended(&mut self, error: StreamError) -> FollowerError {
+    fn stream_error(&mut self, error: StreamError) -> FollowerError {
         let StreamError::Refused(call) = error else {
             return FollowerError::Ended;
         };
@@ -506,7 +508,7 @@ impl JurisdictionFollower {
     }
 
     /// Folds the new leaves, writes the result to disk, and only then cosigns the checkpoint.
-    async fn checkpoint(
+    async fn fold_and_cosign(
         &mut self,
         link: &Link,
         note: &str,
@@ -514,29 +516,29 @@ impl JurisdictionFollower {
         sender: &mut StreamSender,
     ) -> Result<(), FollowerError> {
         let signed = SignedCheckpoint::parse(note).map_err(|_| LinkError::Malformed)?;
-        let advanced = VouchedCheckpoint::verify(signed, &self.trust, link.node())
+        let advanced = VouchedCheckpoint::verify(signed, &self.trust, link.node_name())
             .and_then(|vouched| self.log.follower().advance(&leaves, &vouched, clock::now()))
             .map_err(|error| match ForkEvidence::of(&error) {
                 Some(evidence) => FollowerError::Fork(Box::new(evidence)),
                 None => FollowerError::Follow(Box::new(error)),
             })?;
-        let approved = self.approved_by(&advanced, &leaves);
+        let approved = self.newly_approved_requests(&advanced, &leaves);
         // Ask now, so that the vaults prepare their answers while the disk writes.
         self.request_inputs(link, approved);
         let keystore = &self.approver.keystore;
         let jurisdiction = self.shard.jurisdiction;
-        self.log = in_place(|| {
+        self.log = run_blocking_in_place(|| {
             advanced.persisted(|follower| keystore.persist_step(jurisdiction, follower, &leaves))
         })??;
         self.note_taken_back(&leaves);
         self.earlier.forget_ended(self.log.follower());
         self.approver
-            .show_followed(jurisdiction, self.log.follower());
+            .publish_followed_log(jurisdiction, self.log.follower());
         let keys = self.approver.keys.lock().await;
         let signature = self.trust.cosign(&self.log, &keys, clock::now());
         drop(keys);
         let size = self.log.follower().size();
-        self.approver.metrics.followed.set(jurisdiction, size);
+        self.approver.metrics.followed.set_value(jurisdiction, size);
         let line = match signature {
             Ok(signature) => signature.to_line(),
             Err(CosignError::FoldedAnew { .. }) => return Ok(()),
@@ -555,15 +557,16 @@ impl JurisdictionFollower {
     /// Acknowledges the waiting sessions whose key certificate is verified and logged. The others
     /// keep waiting.
     pub(crate) async fn acknowledge_waiting(&mut self, link: &Link) -> Result<(), FollowerError> {
-        if self.resting.is_some() {
+        if self.unverified_keys.is_some() {
             return Ok(());
         }
         for header in std::mem::take(&mut self.waiting) {
-            match self.certificate_of(link, &header.body.kid).await? {
+            match self.certificate_for_period(link, &header.body.kid).await? {
                 Some(certificate) => {
                     let approver = &self.approver;
                     let trust = &self.trust;
-                    acknowledge(approver, trust, self.shard, link, header, &certificate).await?;
+                    acknowledge_session(approver, trust, self.shard, link, header, &certificate)
+                        .await?;
                 }
                 None => self.waiting.push(header),
             }
@@ -573,7 +576,7 @@ impl JurisdictionFollower {
 }
 
 /// Sleeps for `pause`, or forever if it is `None`.
-async fn wait(pause: Option<Duration>) {
+async fn sleep_or_wait_forever(pause: Option<Duration>) {
     match pause {
         Some(pause) => tokio::time::sleep(pause).await,
         None => std::future::pending().await,
@@ -583,14 +586,14 @@ async fn wait(pause: Option<Duration>) {
 /// Runs blocking work on the current thread, while another thread takes over this worker's other
 /// tasks. Use it for work that a release waits for, because each switch of threads adds a delay
 /// when all cores are busy.
-pub(crate) fn in_place<T>(work: impl FnOnce() -> T) -> Result<T, FollowerError> {
+pub(crate) fn run_blocking_in_place<T>(work: impl FnOnce() -> T) -> Result<T, FollowerError> {
     let work = AssertUnwindSafe(|| tokio::task::block_in_place(work));
     // A panic ends only the current stream, not the follower.
     catch_unwind(work).map_err(|_| FollowerError::Ended)
 }
 
 /// Runs blocking work on a separate thread. Use it for work that no release waits for.
-pub(crate) async fn in_background<T: Send + 'static>(
+pub(crate) async fn run_blocking_in_background<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> Result<T, FollowerError> {
     tokio::task::spawn_blocking(work)

@@ -37,8 +37,8 @@ use bailiwick_service::{clock, files};
 use bailiwick_tlog::SignedCheckpoint;
 use bailiwick_types::{Jurisdiction, codec};
 
-use crate::keys::keystore::{Keystore, KeystoreError, replace};
-use crate::wrapping::{damaged, io_at, read};
+use crate::keys::keystore::{Keystore, KeystoreError, replace_file};
+use crate::wrapping::{damaged_file_error, io_error_for, read};
 
 /// The name of the file, in a jurisdiction's folder, with the complete saved state of the
 /// approver's follower.
@@ -124,12 +124,12 @@ impl StepFile {
 
 impl Keystore {
     /// Loads the followed log from disk, or returns an empty one if none is stored.
-    pub(crate) fn follower(
+    pub(crate) fn load_follower(
         &self,
         of: Jurisdiction,
         origin: &str,
     ) -> Result<LogFollower, KeystoreError> {
-        let folder = self.folder(of)?;
+        let folder = self.ensure_folder(of)?;
         let Some(follower) = read_followed(&folder)? else {
             return Ok(LogFollower::new(origin));
         };
@@ -139,35 +139,36 @@ impl Keystore {
 
     /// Saves a follower's complete state, and empties the file of checkpoints and leaves appended
     /// since the previous save.
-    pub(crate) fn persist(
+    pub(crate) fn save_follower(
         &self,
         of: Jurisdiction,
         follower: &LogFollower,
     ) -> Result<(), KeystoreError> {
         // Close the old steps file first, so that nothing is appended to it if a later write fails.
         self.steps.lock().remove(&of);
-        let folder = self.folder(of)?;
+        let folder = self.ensure_folder(of)?;
         let whole = folder.join(WHOLE);
         let steps = folder.join(STEPS);
-        let state = encode(follower).map_err(|_| damaged(&whole, "too long"))?;
-        replace(&whole, &state)?;
+        let state = encode(follower).map_err(|_| damaged_file_error(&whole, "too long"))?;
+        replace_file(&whole, &state)?;
         // Replace the file instead of truncating it, so that a concurrent reader can still read the
         // old steps to their end.
-        replace(&steps, &[])?;
+        replace_file(&steps, &[])?;
         let limit = STEPS_BYTES.max(state.len() as u64);
-        let begun = StepFile::begin(&steps, limit, follower.size()).map_err(io_at(&steps))?;
+        let begun =
+            StepFile::begin(&steps, limit, follower.size()).map_err(io_error_for(&steps))?;
         self.steps.lock().insert(of, begun);
         Ok(())
     }
 
     /// Stores a follower that was reset after a fork, and clears the fork marker. The previously
     /// folded state is gone when this returns.
-    pub(super) fn persist_anew(
+    pub(super) fn save_reset_follower(
         &self,
         of: Jurisdiction,
         follower: &LogFollower,
     ) -> Result<(), KeystoreError> {
-        self.persist(of, follower)?;
+        self.save_follower(of, follower)?;
         self.forget_fork(of)
     }
 
@@ -184,7 +185,7 @@ impl Keystore {
         };
         let begun = self.steps.lock().remove(&of).filter(goes_on);
         let (Some(mut steps), Some(checkpoint)) = (begun, follower.last_checkpoint()) else {
-            return self.persist(of, follower);
+            return self.save_follower(of, follower);
         };
         let appended =
             encode_step(checkpoint, leaves, follower.agreed()).and_then(|step| steps.append(&step));
@@ -192,7 +193,7 @@ impl Keystore {
             steps.leaves = follower.size();
         }
         self.steps.lock().insert(of, steps);
-        appended.map_err(io_at(&self.data.join(of.as_str()).join(STEPS)))
+        appended.map_err(io_error_for(&self.data.join(of.as_str()).join(STEPS)))
     }
 }
 
@@ -210,7 +211,7 @@ pub fn read_followed(folder: &Path) -> Result<Option<LogFollower>, KeystoreError
     let reason = "its steps do not continue the state in `log`, as in a copy that was made while \
                   the approver was running; delete neither file, check the disk, and replace the \
                   member";
-    let parted = damaged(&steps, reason);
+    let parted = damaged_file_error(&steps, reason);
     let Some(state) = read(&whole)? else {
         // The whole state is written before the first step and is never deleted, so steps without
         // it are damage.
@@ -222,17 +223,17 @@ pub fn read_followed(folder: &Path) -> Result<Option<LogFollower>, KeystoreError
     };
     let reason = "it contains no followed log; if a newer version of this program wrote it, \
                   install that version; otherwise check the disk, and replace the member";
-    let follower = decode(&state).ok_or_else(|| damaged(&whole, reason))?;
-    replay(follower, &since).map(Some).ok_or(parted)
+    let follower = decode(&state).ok_or_else(|| damaged_file_error(&whole, reason))?;
+    replay_steps(follower, &since).map(Some).ok_or(parted)
 }
 
 /// Syncs the files that were just read. A killed process may have written them without syncing.
 fn make_durable(folder: &Path) -> Result<(), KeystoreError> {
     for path in [WHOLE, STEPS].map(|name| folder.join(name)) {
         let synced = File::open(&path).and_then(|file| file.sync_data());
-        files::optional(synced).map_err(io_at(&path))?;
+        files::optional(synced).map_err(io_error_for(&path))?;
     }
-    files::sync_folder(folder).map_err(io_at(folder))
+    files::sync_folder(folder).map_err(io_error_for(folder))
 }
 
 type State = (
@@ -271,16 +272,17 @@ fn decode(bytes: &[u8]) -> Option<LogFollower> {
         let follower = decode_without_ended(bytes)?;
         return Some(follower.with_ended(EndedRequests::default()));
     };
-    type WithEnded = (
+    type StateWithEndedRequests = (
         State,
         Option<AgreedTree>,
         LoggedIndexes,
         SecondLooks,
         EndedRequests,
     );
-    let (state, agreed, indexes, looks, ended): WithEnded = codec::decode_file(bytes).ok()?;
+    let (state, agreed, indexes, looks, ended): StateWithEndedRequests =
+        codec::decode_file(bytes).ok()?;
     Some(
-        joined(state)
+        follower_from_state(state)
             .with_agreed(agreed)
             .with_indexes(indexes)
             .with_second_looks(looks)
@@ -293,24 +295,30 @@ fn decode_without_ended(bytes: &[u8]) -> Option<LogFollower> {
     let Some(bytes) = bytes.strip_prefix(FORM) else {
         return decode_former(bytes);
     };
-    type WithLooks = (State, Option<AgreedTree>, LoggedIndexes, SecondLooks);
-    if let Ok((state, agreed, indexes, looks)) = codec::decode_file::<WithLooks>(bytes) {
+    type StateWithSecondLooks = (State, Option<AgreedTree>, LoggedIndexes, SecondLooks);
+    if let Ok((state, agreed, indexes, looks)) = codec::decode_file::<StateWithSecondLooks>(bytes) {
         return Some(
-            joined(state)
+            follower_from_state(state)
                 .with_agreed(agreed)
                 .with_indexes(indexes)
                 .with_second_looks(looks),
         );
     }
-    type WithIndexes = (State, Option<AgreedTree>, LoggedIndexes);
-    if let Ok((state, agreed, indexes)) = codec::decode_file::<WithIndexes>(bytes) {
-        return Some(joined(state).with_agreed(agreed).with_indexes(indexes));
+    type StateWithIndexes = (State, Option<AgreedTree>, LoggedIndexes);
+    if let Ok((state, agreed, indexes)) = codec::decode_file::<StateWithIndexes>(bytes) {
+        return Some(
+            follower_from_state(state)
+                .with_agreed(agreed)
+                .with_indexes(indexes),
+        );
     }
     let (state, agreed): (State, Option<AgreedTree>) = codec::decode_file(bytes).ok()?;
-    Some(joined(state).with_agreed(agreed))
+    Some(follower_from_state(state).with_agreed(agreed))
 }
 
-fn joined((follower, partitions, order_history, life, capsules): State) -> LogFollower {
+fn follower_from_state(
+    (follower, partitions, order_history, life, capsules): State,
+) -> LogFollower {
     follower
         .with_partitions(partitions)
         .with_order_history(order_history)
@@ -334,8 +342,9 @@ pub(super) fn decode_former(bytes: &[u8]) -> Option<LogFollower> {
                 .with_order_history(order_history),
         );
     }
-    type WithLives = (LogFollower, PartitionFacts, OrderHistory, KeyLifecycle);
-    if let Ok((follower, partitions, order_history, life)) = codec::decode_file::<WithLives>(bytes)
+    type StateWithKeyLifecycle = (LogFollower, PartitionFacts, OrderHistory, KeyLifecycle);
+    if let Ok((follower, partitions, order_history, life)) =
+        codec::decode_file::<StateWithKeyLifecycle>(bytes)
     {
         return Some(
             follower
@@ -344,7 +353,7 @@ pub(super) fn decode_former(bytes: &[u8]) -> Option<LogFollower> {
                 .with_key_lifecycle(life),
         );
     }
-    codec::decode_file(bytes).ok().map(joined)
+    codec::decode_file(bytes).ok().map(follower_from_state)
 }
 
 fn encode_step(
@@ -362,17 +371,17 @@ fn encode_step(
 
 /// Folds the checkpoints and leaves of a `log.steps` file into a follower's saved state. Returns
 /// `None` if they are damaged, or continue a different state.
-fn replay(mut follower: LogFollower, steps: &[u8]) -> Option<LogFollower> {
+fn replay_steps(mut follower: LogFollower, steps: &[u8]) -> Option<LogFollower> {
     let mut start = 0;
     while start < steps.len() {
         match parse_step(&steps[start..]) {
-            Found::Step(step) => {
+            ParsedEntry::Step(step) => {
                 follower = apply_step(follower, step)?;
                 start += HEAD + step.len() + CHECK;
             }
-            Found::Beginning => break,
-            Found::Other if has_hole(steps, start) && !has_step(&steps[start + 1..]) => break,
-            Found::Other => return None,
+            ParsedEntry::Beginning => break,
+            ParsedEntry::Other if has_hole(steps, start) && !has_step(&steps[start + 1..]) => break,
+            ParsedEntry::Other => return None,
         }
     }
     Some(follower)
@@ -404,7 +413,7 @@ fn apply_step(follower: LogFollower, step: &[u8]) -> Option<LogFollower> {
 }
 
 /// The result of parsing `log.steps` at an offset where an entry should begin.
-enum Found<'a> {
+enum ParsedEntry<'a> {
     /// A complete entry with a valid checksum.
     Step(&'a [u8]),
     /// The beginning of an entry, cut off by the end of the file.
@@ -413,26 +422,26 @@ enum Found<'a> {
     Other,
 }
 
-fn parse_step(bytes: &[u8]) -> Found<'_> {
+fn parse_step(bytes: &[u8]) -> ParsedEntry<'_> {
     let Some((head, rest)) = bytes.split_first_chunk::<HEAD>() else {
-        return Found::Beginning;
+        return ParsedEntry::Beginning;
     };
-    let Some(length) = length_of(*head) else {
-        return Found::Other;
+    let Some(length) = entry_length(*head) else {
+        return ParsedEntry::Other;
     };
     if rest.len() < length + CHECK {
-        return Found::Beginning;
+        return ParsedEntry::Beginning;
     }
     let (step, check) = rest.split_at(length);
     if sha256(step).0[..CHECK] == check[..CHECK] {
-        Found::Step(step)
+        ParsedEntry::Step(step)
     } else {
-        Found::Other
+        ParsedEntry::Other
     }
 }
 
 /// Returns the length in the header of a `log.steps` entry, or `None` if the header is invalid.
-fn length_of(head: [u8; HEAD]) -> Option<usize> {
+fn entry_length(head: [u8; HEAD]) -> Option<usize> {
     let head = u64::from_be_bytes(head);
     let complement = (head >> 32) as u32;
     let length = head as u32;
@@ -449,11 +458,11 @@ fn has_step(bytes: &[u8]) -> bool {
             break;
         };
         let fits = |length: &usize| length + CHECK <= rest.len();
-        let Some(length) = length_of(*head).filter(fits) else {
+        let Some(length) = entry_length(*head).filter(fits) else {
             continue;
         };
         let found = parse_step(&bytes[at..]);
-        if length > left || matches!(found, Found::Step(step) if read_step(step).is_some()) {
+        if length > left || matches!(found, ParsedEntry::Step(step) if read_step(step).is_some()) {
             return true;
         }
         left -= length;

@@ -77,7 +77,7 @@ pub(crate) fn leaves(count: u32, reason: &str) -> Vec<OpenedLeaf> {
     (0..count).map(leaf).collect()
 }
 
-fn signed(leaves: &[OpenedLeaf]) -> SignedCheckpoint {
+fn signed_checkpoint(leaves: &[OpenedLeaf]) -> SignedCheckpoint {
     let tree: MerkleTree = leaves.iter().map(|leaf| leaf_hash(&leaf.data())).collect();
     let checkpoint = Checkpoint::new(ORIGIN, tree.len(), tree.root()).expect("a checkpoint");
     let voter =
@@ -86,7 +86,7 @@ fn signed(leaves: &[OpenedLeaf]) -> SignedCheckpoint {
 }
 
 /// Folds the log up to its first `end` leaves and stores the step, as a real follower does.
-pub(crate) fn step(
+pub(crate) fn fold_and_store_step(
     store: &Keystore,
     follower: &LogFollower,
     log: &[OpenedLeaf],
@@ -95,7 +95,11 @@ pub(crate) fn step(
     let fresh = &log[follower.size() as usize..end];
     let next = follower
         .clone()
-        .replay(fresh, &signed(&log[..end]), bailiwick_service::clock::now())
+        .replay(
+            fresh,
+            &signed_checkpoint(&log[..end]),
+            bailiwick_service::clock::now(),
+        )
         .expect("it follows");
     store
         .persist_step(france(), &next, fresh)
@@ -116,21 +120,21 @@ impl Member {
         Keystore::open(self.0.path(), None).expect("opens")
     }
 
-    fn whole(&self) -> PathBuf {
+    fn state_path(&self) -> PathBuf {
         self.0.path().join("FR/log")
     }
 
-    fn steps(&self) -> PathBuf {
+    fn steps_path(&self) -> PathBuf {
         self.0.path().join("FR/log.steps")
     }
 
     /// Reads the followed log from the folder, as a separate process would.
-    fn found(&self) -> Result<LogFollower, KeystoreError> {
+    fn load_follower(&self) -> Result<LogFollower, KeystoreError> {
         read_followed(&self.0.path().join("FR")).map(|found| found.expect("a followed log"))
     }
 
     fn is_damaged(&self) -> bool {
-        matches!(self.found(), Err(KeystoreError::Damaged { .. }))
+        matches!(self.load_follower(), Err(KeystoreError::Damaged { .. }))
     }
 }
 
@@ -152,15 +156,18 @@ fn steps_go_on_from_a_whole_state() {
     let mut follower = LogFollower::new(ORIGIN);
     let mut replaced = 0;
     for end in (1..=log.len()).step_by(100) {
-        follower = step(&store, &follower, &log, end);
-        assert_eq!(member.found().expect("whole"), follower);
-        replaced += usize::from(read(&member.steps()).is_empty());
+        follower = fold_and_store_step(&store, &follower, &log, end);
+        assert_eq!(member.load_follower().expect("whole"), follower);
+        replaced += usize::from(read(&member.steps_path()).is_empty());
     }
     assert_eq!(replaced, 2, "by the first step, and in between");
     // A new checkpoint without new leaves is also a step.
-    follower = step(&store, &follower, &log, log.len());
-    assert_eq!(member.found().expect("whole"), follower);
-    let again = member.start().follower(france(), ORIGIN).expect("loaded");
+    follower = fold_and_store_step(&store, &follower, &log, log.len());
+    assert_eq!(member.load_follower().expect("whole"), follower);
+    let again = member
+        .start()
+        .load_follower(france(), ORIGIN)
+        .expect("loaded");
     assert_eq!(again, follower);
 }
 
@@ -171,10 +178,10 @@ fn four_steps(log: &[OpenedLeaf]) -> (Member, LogFollower, usize) {
     let store = member.start();
     let mut before = LogFollower::new(ORIGIN);
     for end in [2, 4, 6] {
-        before = step(&store, &before, log, end);
+        before = fold_and_store_step(&store, &before, log, end);
     }
-    let begin = read(&member.steps()).len();
-    step(&store, &before, log, 8);
+    let begin = read(&member.steps_path()).len();
+    fold_and_store_step(&store, &before, log, 8);
     (member, before, begin)
 }
 
@@ -183,28 +190,36 @@ fn four_steps(log: &[OpenedLeaf]) -> (Member, LogFollower, usize) {
 fn torn_last_step_is_ignored() {
     let log = leaves(8, "");
     let (member, before, begin) = four_steps(&log);
-    let whole = read(&member.whole());
-    let steps = read(&member.steps());
-    let last = member.found().expect("whole");
+    let whole = read(&member.state_path());
+    let steps = read(&member.steps_path());
+    let last = member.load_follower().expect("whole");
     assert_eq!((before.size(), last.size()), (6, 8));
     for length in begin..steps.len() {
-        write(&member.whole(), &whole);
-        write(&member.steps(), &steps[..length]);
+        write(&member.state_path(), &whole);
+        write(&member.steps_path(), &steps[..length]);
         let store = member.start();
-        let found = store.follower(france(), ORIGIN).expect("whole steps");
+        let found = store.load_follower(france(), ORIGIN).expect("whole steps");
         assert_eq!(found, before, "{length} bytes");
-        assert_eq!(step(&store, &found, &log, 8), last);
-        assert_eq!(member.found().expect("whole"), last, "{length} bytes");
+        assert_eq!(fold_and_store_step(&store, &found, &log, 8), last);
+        assert_eq!(
+            member.load_follower().expect("whole"),
+            last,
+            "{length} bytes"
+        );
     }
     // An unwritten sector reads as zeros, even if later sectors were written.
-    write(&member.whole(), &whole);
+    write(&member.state_path(), &whole);
     for sector in (0..steps.len()).step_by(SECTOR_BYTES) {
         let end = steps.len().min(sector + SECTOR_BYTES);
         if end > begin {
             let mut torn = steps.clone();
             torn[sector.max(begin)..end].fill(0);
-            write(&member.steps(), &torn);
-            assert_eq!(member.found().expect("whole steps"), before, "{sector}");
+            write(&member.steps_path(), &torn);
+            assert_eq!(
+                member.load_follower().expect("whole steps"),
+                before,
+                "{sector}"
+            );
         }
     }
 }
@@ -214,11 +229,11 @@ fn torn_last_step_is_ignored() {
 #[test]
 fn a_flipped_bit_is_damage() {
     let (member, ..) = four_steps(&leaves(8, ""));
-    let steps = read(&member.steps());
+    let steps = read(&member.steps_path());
     for at in 0..steps.len() {
         let mut rotten = steps.clone();
         rotten[at] ^= 1 << (at % 8);
-        write(&member.steps(), &rotten);
+        write(&member.steps_path(), &rotten);
         assert!(member.is_damaged(), "byte {at}");
     }
 }
@@ -228,17 +243,17 @@ fn a_flipped_bit_is_damage() {
 #[test]
 fn a_hole_before_a_whole_step_is_damage() {
     let (member, _, last) = four_steps(&leaves(8, &"r".repeat(600)));
-    let steps = read(&member.steps());
+    let steps = read(&member.steps_path());
     assert!(last > 4 * SECTOR_BYTES);
     for sector in (0..last).step_by(SECTOR_BYTES) {
         let mut rotten = steps.clone();
         rotten[sector..last.min(sector + SECTOR_BYTES)].fill(0);
-        write(&member.steps(), &rotten);
+        write(&member.steps_path(), &rotten);
         assert!(member.is_damaged(), "{sector}");
     }
-    write(&member.steps(), &steps);
+    write(&member.steps_path(), &steps);
     assert!(!member.is_damaged());
-    std::fs::remove_file(member.whole()).expect("removed");
+    std::fs::remove_file(member.state_path()).expect("removed");
     assert!(member.is_damaged());
 }
 
@@ -248,38 +263,44 @@ fn a_hole_before_a_whole_step_is_damage() {
 fn steps_that_the_whole_state_has_are_passed_over() {
     let log = leaves(12, "");
     let (member, before, _) = four_steps(&log);
-    let first = read(&member.whole());
-    let steps = read(&member.steps());
-    let last = member.found().expect("whole");
+    let first = read(&member.state_path());
+    let steps = read(&member.steps_path());
+    let last = member.load_follower().expect("whole");
 
     let store = member.start();
-    let next = step(&store, &last, &log, 10);
-    assert!(read(&member.steps()).is_empty(), "a process begins anew");
-    write(&member.steps(), &steps);
-    assert_eq!(member.found().expect("whole"), next);
+    let next = fold_and_store_step(&store, &last, &log, 10);
+    assert!(
+        read(&member.steps_path()).is_empty(),
+        "a process begins anew"
+    );
+    write(&member.steps_path(), &steps);
+    assert_eq!(member.load_follower().expect("whole"), next);
     let store = member.start();
-    let found = store.follower(france(), ORIGIN).expect("whole");
-    let next = step(&store, &found, &log, 11);
-    let next = step(&store, &next, &log, 12);
-    assert_eq!(member.found().expect("whole"), next);
+    let found = store.load_follower(france(), ORIGIN).expect("whole");
+    let next = fold_and_store_step(&store, &found, &log, 11);
+    let next = fold_and_store_step(&store, &next, &log, 12);
+    assert_eq!(member.load_follower().expect("whole"), next);
     assert!(!next.second_looks().is_empty());
 
-    let later = read(&member.steps());
-    write(&member.whole(), &first);
+    let later = read(&member.steps_path());
+    write(&member.state_path(), &first);
     assert!(!later.is_empty() && member.is_damaged());
 
     // The last step failed but stayed in the file, and a shorter one was then stored as the whole
     // state.
-    step(&member.start(), &before, &log, 7);
-    write(&member.steps(), &steps);
-    let found = member.found().expect("whole");
+    fold_and_store_step(&member.start(), &before, &log, 7);
+    write(&member.steps_path(), &steps);
+    let found = member.load_follower().expect("whole");
     assert_eq!((found.size(), found.root()), (8, last.root()));
 
     // The whole state now belongs to a new log that continues this one.
     let anew = LogFollower::new("bailiwick.example/FR/2");
-    member.start().persist(france(), &anew).expect("persisted");
-    write(&member.steps(), &steps);
-    assert_eq!(member.found().expect("whole"), anew);
+    member
+        .start()
+        .save_follower(france(), &anew)
+        .expect("persisted");
+    write(&member.steps_path(), &steps);
+    assert_eq!(member.load_follower().expect("whole"), anew);
 }
 
 /// A reader that runs alongside the approver sees at least the state that was stored when it began
@@ -289,15 +310,15 @@ fn concurrent_reader_never_sees_an_older_state() {
     let member = Member::new();
     let log = leaves(200, "");
     let store = member.start();
-    let first = step(&store, &LogFollower::new(ORIGIN), &log, 1);
+    let first = fold_and_store_step(&store, &LogFollower::new(ORIGIN), &log, 1);
     let persisted = AtomicU64::new(1);
     let follow = || {
         let mut follower = first;
         for end in 2..=log.len() {
             if end % 5 == 0 {
-                store.persist(france(), &follower).expect("persisted");
+                store.save_follower(france(), &follower).expect("persisted");
             }
-            follower = step(&store, &follower, &log, end);
+            follower = fold_and_store_step(&store, &follower, &log, end);
             persisted.store(follower.size(), Ordering::SeqCst);
         }
     };
@@ -305,7 +326,7 @@ fn concurrent_reader_never_sees_an_older_state() {
         let approver = scope.spawn(follow);
         while !approver.is_finished() {
             let least = persisted.load(Ordering::SeqCst);
-            let found = member.found().expect("whole");
+            let found = member.load_follower().expect("whole");
             assert!(found.size() >= least, "{} of {least}", found.size());
         }
     });
@@ -325,10 +346,10 @@ fn own_erase_intent_is_recognised_in_steps() {
     log.push(OpenedLeaf::new(Timestamp(2), intent, &[7; 32], 2));
     let store = member.start();
     let blank = LogFollower::new(ORIGIN);
-    let follower = step(&store, &blank.of_member(IdentityKey::of(&key)), &log, 2);
-    step(&store, &follower, &log, 3);
-    assert!(!read(&member.steps()).is_empty());
-    let found = member.found().expect("whole");
+    let follower = fold_and_store_step(&store, &blank.of_member(IdentityKey::of(&key)), &log, 2);
+    fold_and_store_step(&store, &follower, &log, 3);
+    assert!(!read(&member.steps_path()).is_empty());
+    let found = member.load_follower().expect("whole");
     assert!(found.key_lifecycle().has_announced(kid));
 }
 
@@ -340,31 +361,36 @@ fn a_forked_log_is_folded_anew() {
     let member = Member::new();
     let log = leaves(8, "");
     let store = member.start();
-    let two = step(&store, &LogFollower::new(ORIGIN), &log, 2);
+    let two = fold_and_store_step(&store, &LogFollower::new(ORIGIN), &log, 2);
     let agreed = Some((2, two.root()));
-    let four = step(&store, &two.with_agreed(agreed), &log, 4);
-    assert_eq!(member.found().expect("whole"), four);
-    let steps = read(&member.steps());
+    let four = fold_and_store_step(&store, &two.with_agreed(agreed), &log, 4);
+    assert_eq!(member.load_follower().expect("whole"), four);
+    let steps = read(&member.steps_path());
     assert!(!steps.is_empty());
 
     let evidence = ForkEvidence {
-        offered: signed(&log[..3]),
+        offered: signed_checkpoint(&log[..3]),
         folded: None,
         others: Vec::new(),
     };
     store.keep_fork(france(), &evidence).expect("kept");
     assert!(member.start().has_forked(france()));
     let anew = four.restarted();
-    store.persist_anew(france(), &anew).expect("persisted");
+    store
+        .save_reset_follower(france(), &anew)
+        .expect("persisted");
     assert!(!store.has_forked(france()));
     for left in [&[][..], &steps[..]] {
-        write(&member.steps(), left);
-        let found = member.found().expect("whole");
+        write(&member.steps_path(), left);
+        let found = member.load_follower().expect("whole");
         assert_eq!((found.agreed(), &found), (agreed, &anew));
     }
-    let found = member.start().follower(france(), ORIGIN).expect("loaded");
-    let six = step(&member.start(), &found, &log, 6);
-    assert_eq!(member.found().expect("whole"), six);
+    let found = member
+        .start()
+        .load_follower(france(), ORIGIN)
+        .expect("loaded");
+    let six = fold_and_store_step(&member.start(), &found, &log, 6);
+    assert_eq!(member.load_follower().expect("whole"), six);
 }
 
 /// Builds a value from its serialised form, for types that otherwise only folding a log can create.
@@ -379,7 +405,7 @@ fn from_serialised<T: serde::de::DeserializeOwned>(form: &impl serde::Serialize)
 fn earlier_forms_are_read_and_earlier_builds_refuse_this_one() {
     let member = Member::new();
     let log = leaves(8, "");
-    let plain = step(&member.start(), &LogFollower::new(ORIGIN), &log, 2);
+    let plain = fold_and_store_step(&member.start(), &LogFollower::new(ORIGIN), &log, 2);
 
     let none: BTreeMap<u16, u16> = BTreeMap::new();
     let partitions: PartitionFacts = from_serialised(&(Some((2_u16, 1_u64)), &none, &none));
@@ -409,13 +435,13 @@ fn earlier_forms_are_read_and_earlier_builds_refuse_this_one() {
     ];
     let followers = [plain, of_partitions, of_orders, of_keys, of_capsules];
     for (form, follower) in forms.into_iter().zip(followers) {
-        write(&member.whole(), &form.expect("encoded"));
+        write(&member.state_path(), &form.expect("encoded"));
         let store = member.start();
-        let found = store.follower(france(), ORIGIN).expect("loaded");
+        let found = store.load_follower(france(), ORIGIN).expect("loaded");
         assert_eq!(found, follower);
-        let next = step(&store, &found, &log, 4);
-        assert_eq!(member.found().expect("whole"), next);
-        assert!(decode_former(&read(&member.whole())).is_none());
+        let next = fold_and_store_step(&store, &found, &log, 4);
+        assert_eq!(member.load_follower().expect("whole"), next);
+        assert!(decode_former(&read(&member.state_path())).is_none());
     }
 }
 
@@ -447,10 +473,10 @@ fn a_state_that_forgot_nothing_opens_as_one_that_did() {
         OpenedLeaf::new(Timestamp(0).plus(DAY * day), content, &[7; 32], number)
     };
     let log: Vec<OpenedLeaf> = (0..).zip(contents).map(leaf).collect();
-    let follower = step(&member.start(), &LogFollower::new(ORIGIN), &log, log.len());
+    let follower = fold_and_store_step(&member.start(), &LogFollower::new(ORIGIN), &log, log.len());
     assert!(follower.ended().has(request) && follower.facts().request(request).is_none());
-    assert!(read(&member.whole()).starts_with(b"bailiwick log 3\n"));
-    assert_eq!(member.found().expect("whole"), follower);
+    assert!(read(&member.state_path()).starts_with(b"bailiwick log 3\n"));
+    assert_eq!(member.load_follower().expect("whole"), follower);
 
     let place = |at: usize| LeafPlace {
         index: at as u64,
@@ -474,6 +500,6 @@ fn a_state_that_forgot_nothing_opens_as_one_that_did() {
     let state = (&earlier, others, life, life.capsules());
     let form = codec::encode_file(&(state, follower.agreed())).expect("encoded");
     let form = [&b"bailiwick log 2\n"[..], &form].concat();
-    write(&member.whole(), &form);
-    assert_eq!(member.found().expect("whole"), follower);
+    write(&member.state_path(), &form);
+    assert_eq!(member.load_follower().expect("whole"), follower);
 }

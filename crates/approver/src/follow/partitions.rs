@@ -20,7 +20,7 @@ use tokio::sync::watch;
 use super::connections::{Link, LinkError, link_error};
 use super::jurisdiction_follower::{FollowerError, RETRY, RETRY_CEILING, WAITING_SESSIONS};
 use crate::Approver;
-use crate::keys::sessions::acknowledge;
+use crate::keys::sessions::acknowledge_session;
 
 /// The timeout for finding a partition's leader and getting its answer. The home group's follower
 /// is blocked during this time.
@@ -88,7 +88,7 @@ impl PartitionResponder {
     ) -> Result<(), FollowerError> {
         let mut waiting: Vec<SessionHeader> = Vec::new();
         loop {
-            self.answer(link, &mut waiting).await?;
+            self.acknowledge_known_sessions(link, &mut waiting).await?;
             let bytes = tokio::select! {
                 received = receiver.recv() => match received {
                     Ok(Some(bytes)) => bytes,
@@ -112,7 +112,7 @@ impl PartitionResponder {
     }
 
     /// Acknowledges the sessions whose key certificate is known. The others stay in `waiting`.
-    async fn answer(
+    async fn acknowledge_known_sessions(
         &mut self,
         link: &Link,
         waiting: &mut Vec<SessionHeader>,
@@ -127,7 +127,8 @@ impl PartitionResponder {
                 Some(certificate) => {
                     let approver = &self.approver;
                     let trust = &self.trust;
-                    acknowledge(approver, trust, self.shard, link, header, certificate).await?;
+                    acknowledge_session(approver, trust, self.shard, link, header, certificate)
+                        .await?;
                 }
                 None => waiting.push(header),
             }

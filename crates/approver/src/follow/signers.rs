@@ -32,14 +32,14 @@ pub(super) struct RosterAttempt {
 }
 
 impl JurisdictionFollower {
-    fn logged_certificates(&self) -> usize {
+    fn logged_certificate_count(&self) -> usize {
         self.log.follower().facts().certificates().count()
     }
 
     /// Returns the time until this approver must send its list of signers for the root, or `None`
     /// if no attempt is planned.
-    pub(super) fn roster_due_in(&self) -> Option<Duration> {
-        if self.logged_certificates() != self.roster_attempt.certificates {
+    pub(super) fn time_until_roster_due(&self) -> Option<Duration> {
+        if self.logged_certificate_count() != self.roster_attempt.certificates {
             return Some(Duration::ZERO);
         }
         let retry_at = self.roster_attempt.retry_at?;
@@ -50,7 +50,7 @@ impl JurisdictionFollower {
     /// the approver's other work.
     pub(super) async fn send_roster(&mut self, link: &Link) {
         self.roster_attempt = RosterAttempt {
-            certificates: self.logged_certificates(),
+            certificates: self.logged_certificate_count(),
             retry_at: None,
         };
         let keys = self.approver.keys.lock().await;

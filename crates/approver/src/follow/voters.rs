@@ -29,10 +29,10 @@ use tokio_util::task::AbortOnDropHandle;
 use super::connections::Link;
 use super::jurisdiction_follower::{FollowerError, JurisdictionFollower};
 use crate::Approver;
-use crate::release::checks::{StepError, refused};
+use crate::release::checks::{StepError, refusal_error};
 use crate::release::evidence::evidence_page;
-use crate::release::inputs::{Inputs, first_page};
-use crate::release::releases::{Due, Release};
+use crate::release::inputs::{InputProgress, first_page};
+use crate::release::releases::{Release, ReleaseToCheck};
 
 /// The timeout for a voter's answer.
 const PATIENCE: Duration = Duration::from_secs(1);
@@ -53,10 +53,10 @@ pub(crate) type PendingComparison = AbortOnDropHandle<Vec<VoterAnswer>>;
 
 /// A client for asking the voters of groups, which caches their addresses.
 #[derive(Default)]
-pub(crate) struct Voters(Mutex<Known>);
+pub(crate) struct Voters(Mutex<VoterCache>);
 
 #[derive(Default)]
-struct Known {
+struct VoterCache {
     places: BTreeMap<ShardId, (Instant, VoterAddresses)>,
     /// The voters that recently timed out. They are still asked, but their answers are not waited
     /// for.
@@ -73,8 +73,10 @@ impl Voters {
         without: &Name,
         asked: &CompareReplica,
     ) -> Vec<(Name, OwnReplica)> {
-        let places = self.places((approver, trust), without, asked.shard).await;
-        let mut awaited = self.awaited(&places);
+        let places = self
+            .trusted_voter_addresses((approver, trust), without, asked.shard)
+            .await;
+        let mut awaited = self.responsive_voters(&places);
         let mut asking: FuturesUnordered<_> = places
             .iter()
             .map(|(voter, addresses)| async move {
@@ -103,7 +105,7 @@ impl Voters {
             }
         }
         if words.len() < least {
-            self.known().places.remove(&asked.shard);
+            self.lock_cache().places.remove(&asked.shard);
         }
         words
     }
@@ -119,7 +121,9 @@ impl Voters {
         message: ConfirmClosing,
     ) -> Vec<ClosingAnswer> {
         let shard = message.shard;
-        let places = self.places((approver, trust), leader, shard).await;
+        let places = self
+            .trusted_voter_addresses((approver, trust), leader, shard)
+            .await;
         let mut places: Vec<_> = places.iter().collect();
         bailiwick_random::shuffle(&mut places);
         for place in places {
@@ -143,14 +147,14 @@ impl Voters {
             }
         }
         tracing::debug!(%shard, "no voter confirmed what it found in a period");
-        self.known().places.remove(&shard);
+        self.lock_cache().places.remove(&shard);
         Vec::new()
     }
 
     /// Reads a voter's differing selection, starting at the page `first`, and returns a record that
     /// the logged selection omits, if there is one. A voter that does not answer is asked again
     /// until the comparison times out.
-    async fn omitted(
+    async fn find_omitted_record(
         &self,
         believed: (&Approver, &JurisdictionTrust),
         (voter, first): (&Name, ReadEvidence),
@@ -161,7 +165,9 @@ impl Voters {
         loop {
             let from = listed.next_index();
             let read = ReadEvidence { from, ..first };
-            let places = self.places(believed, nobody, read.shard).await;
+            let places = self
+                .trusted_voter_addresses(believed, nobody, read.shard)
+                .await;
             let shown: Option<Evidence> = match places.get_key_value(voter) {
                 Some(place) => ask_voter(believed.0, place, Operation::ReadFrozen, &read).await,
                 None => None,
@@ -181,7 +187,7 @@ impl Voters {
                     return None;
                 }
                 ListComparison::Unfinished if page.is_none() => {
-                    self.known().places.remove(&read.shard);
+                    self.lock_cache().places.remove(&read.shard);
                     tokio::time::sleep(AGAIN).await;
                 }
                 ListComparison::Unfinished => {}
@@ -190,14 +196,14 @@ impl Voters {
     }
 
     /// Returns the addresses of the shard's voters that are in the trust file, except `without`.
-    async fn places(
+    async fn trusted_voter_addresses(
         &self,
         (approver, trust): (&Approver, &JurisdictionTrust),
         without: &Name,
         shard: ShardId,
     ) -> VoterAddresses {
         let fresh = self
-            .known()
+            .lock_cache()
             .places
             .get(&shard)
             .cloned()
@@ -205,9 +211,9 @@ impl Voters {
         let mut places = match fresh {
             Some((_, places)) => places,
             None => {
-                let places = approver.vaults.voters(shard).await;
+                let places = approver.vaults.voter_addresses(shard).await;
                 let said = (Instant::now(), places.clone());
-                self.known().places.insert(shard, said);
+                self.lock_cache().places.insert(shard, said);
                 places
             }
         };
@@ -217,8 +223,8 @@ impl Voters {
     }
 
     /// Returns the voters to wait for: those that have not timed out recently.
-    fn awaited(&self, places: &VoterAddresses) -> BTreeSet<Name> {
-        let mut known = self.known();
+    fn responsive_voters(&self, places: &VoterAddresses) -> BTreeSet<Name> {
+        let mut known = self.lock_cache();
         known.silent.retain(|_, at| at.elapsed() < REMEMBERED);
         places
             .keys()
@@ -228,7 +234,7 @@ impl Voters {
     }
 
     fn note_silence(&self, voter: &Name, is_silent: bool) {
-        let mut known = self.known();
+        let mut known = self.lock_cache();
         if is_silent {
             known.silent.insert(voter.clone(), Instant::now())
         } else {
@@ -236,7 +242,7 @@ impl Voters {
         };
     }
 
-    fn known(&self) -> MutexGuard<'_, Known> {
+    fn lock_cache(&self) -> MutexGuard<'_, VoterCache> {
         self.0
             .lock()
             .expect("nothing panics while it holds the places")
@@ -255,7 +261,7 @@ async fn ask_voter<Message: Serialize, Reply: DeserializeOwned>(
         .iter()
         .map(|address| async move {
             let link = approver.vaults.to_node(address).await.ok()?;
-            if link.node() != voter {
+            if link.node_name() != voter {
                 return None;
             }
             link.call(operation, message).await.ok()
@@ -272,15 +278,19 @@ async fn ask_voter<Message: Serialize, Reply: DeserializeOwned>(
 impl JurisdictionFollower {
     /// Asks the voters of a partition other than the home group which selection they fixed for a
     /// request.
-    async fn frozen(&self, without: &Name, asked: CompareReplica) -> Vec<VoterAnswer> {
+    async fn ask_fixed_selections(
+        &self,
+        without: &Name,
+        asked: CompareReplica,
+    ) -> Vec<VoterAnswer> {
         let believed = (&*self.approver, &self.trust);
         let said = self.voters.ask_replicas(believed, without, &asked).await;
-        self.frozen_by(said, asked.shard.partition)
+        self.extract_fixed_selections(said, asked.shard.partition)
     }
 
     /// Extracts the selections from the voters' answers, and compares the voters' logs with the
     /// followed log.
-    pub(crate) fn frozen_by(
+    pub(crate) fn extract_fixed_selections(
         &self,
         said: Vec<(Name, OwnReplica)>,
         partition: u16,
@@ -303,34 +313,37 @@ impl JurisdictionFollower {
     /// # Errors
     /// [`StepError::Behind`] until each voter with a different selection has shown it or has timed
     /// out.
-    pub(crate) async fn confirmed(
+    pub(crate) async fn confirm_selection(
         &mut self,
         link: &Link,
         home: &[VoterAnswer],
         (request, labels): (&LoggedRequest, &VerifiedLabels),
-        due: &mut Due,
+        due: &mut ReleaseToCheck,
     ) -> Result<ConfirmedSelection, StepError> {
         let words = match due.fetched.comparison.take() {
             Some(comparison) => comparison.await.map_err(|_| FollowerError::Ended)?,
-            None => self.words(home, (request, labels), due).await?,
+            None => {
+                self.matching_voter_answers(home, (request, labels), due)
+                    .await?
+            }
         };
-        let confirmed = ConfirmedSelection::verify(labels, &words, link.node(), &self.trust);
+        let confirmed = ConfirmedSelection::verify(labels, &words, link.node_name(), &self.trust);
         if confirmed.is_err() {
             // No event on the log's stream signals that a voter would now answer, so retry on a
             // timer.
-            self.behind = true;
-            due.fetched.inputs = Inputs::Unasked;
+            self.is_waiting_for_peers = true;
+            due.fetched.inputs = InputProgress::Unasked;
         }
-        confirmed.map_err(refused)
+        confirmed.map_err(refusal_error)
     }
 
     /// Returns the voters' answers if they all match the logged selection. Otherwise starts a
     /// background task that reads the differing selections, so that cosigning continues meanwhile.
-    async fn words(
+    async fn matching_voter_answers(
         &self,
         home: &[VoterAnswer],
         (request, labels): (&LoggedRequest, &VerifiedLabels),
-        due: &mut Due,
+        due: &mut ReleaseToCheck,
     ) -> Result<Vec<VoterAnswer>, StepError> {
         let further = labels
             .parts()
@@ -338,11 +351,11 @@ impl JurisdictionFollower {
             .filter(|part| part.0 > 0)
             .map(|(partition, _)| {
                 let asked = CompareReplica {
-                    shard: self.shard_of(*partition),
+                    shard: self.partition_shard(*partition),
                     request: Some(request.id()),
                     size: 0,
                 };
-                self.frozen(&self.approver.config.name, asked)
+                self.ask_fixed_selections(&self.approver.config.name, asked)
             });
         let further = join_all(further).await.into_iter().flatten();
         let words: Vec<VoterAnswer> = home.iter().cloned().chain(further).collect();
@@ -377,7 +390,7 @@ impl JurisdictionFollower {
             } else {
                 None
             };
-            let first = first_page(self.shard_of(word.partition), request.id());
+            let first = first_page(self.partition_shard(word.partition), request.id());
             (word, first, listed)
         };
         let words: Vec<_> = words.into_iter().map(beside).collect();
@@ -392,7 +405,7 @@ impl JurisdictionFollower {
                 .map(|(mut word, first, mut listed)| async move {
                     if let Some(listed) = &mut listed {
                         let of = (&word.voter, first);
-                        word.omitted = voters.omitted(believed, of, listed).await;
+                        word.omitted = voters.find_omitted_record(believed, of, listed).await;
                     }
                     word
                 });
@@ -401,7 +414,7 @@ impl JurisdictionFollower {
     }
 
     /// Returns the shard id of one of the jurisdiction's partitions.
-    pub(crate) fn shard_of(&self, partition: u16) -> ShardId {
+    pub(crate) fn partition_shard(&self, partition: u16) -> ShardId {
         ShardId {
             jurisdiction: self.shard.jurisdiction,
             partition,
@@ -430,7 +443,7 @@ fn differs_from_logged(word: &VoterAnswer, labels: &VerifiedLabels) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::release::releases::Fetched;
+    use crate::release::releases::FetchedData;
 
     /// A voter that disputes many requests while the budget is used up must not block other
     /// releases.
@@ -443,9 +456,9 @@ mod tests {
                 }
                 Vec::new()
             });
-            let fetched = Fetched {
+            let fetched = FetchedData {
                 comparison: Some(AbortOnDropHandle::new(comparison)),
-                ..Fetched::default()
+                ..FetchedData::default()
             };
             (RequestId([number; 32]), Release::Foreseen(fetched))
         };

@@ -16,11 +16,11 @@ use bailiwick_transport::Operation;
 use bailiwick_types::limits::CERTIFICATE_PERIODS;
 use bailiwick_types::{CertificateId, Digest, KeyId, ShardId, Timestamp};
 
-use super::keystore::{KeystoreError, Offered};
+use super::keystore::{KeystoreError, OfferPurpose};
 use crate::Approver;
 use crate::follow::connections::{Link, LinkError};
 use crate::follow::jurisdiction_follower::{
-    FollowerError, JurisdictionFollower, in_background, tolerate_refusal,
+    FollowerError, JurisdictionFollower, run_blocking_in_background, tolerate_refusal,
 };
 
 /// The maximum number of unfinished drafts of key certificates for which an approver keeps private
@@ -33,7 +33,7 @@ const DRAFT_LIFETIME: Duration = Duration::from_secs(8 * 24 * 3600);
 impl JurisdictionFollower {
     /// Returns the key certificate of a key period, or `None` unless it has been verified against
     /// the trust file and found in the folded log.
-    pub(crate) async fn certificate_of(
+    pub(crate) async fn certificate_for_period(
         &mut self,
         link: &Link,
         kid: &KeyId,
@@ -82,12 +82,12 @@ impl JurisdictionFollower {
     /// if not. An approver with an empty or outdated data folder can still follow and cosign the
     /// log, but cannot open sessions or records.
     pub(crate) async fn check_own_keys(&mut self, link: &Link) -> Result<(), FollowerError> {
-        if self.resting.is_some() {
+        if self.unverified_keys.is_some() {
             return Ok(());
         }
         self.fetch_logged_certificates(link).await?;
         let jurisdiction = self.shard.jurisdiction;
-        let kid = self.sealed_to(clock::now());
+        let kid = self.current_sealing_period(clock::now());
         // If the keys are locked, skip this check and wait for the next one.
         let Ok(keys) = self.approver.keys.try_lock() else {
             return Ok(());
@@ -98,7 +98,7 @@ impl JurisdictionFollower {
         if before == Some(held) {
             return Ok(());
         }
-        self.approver.metrics.keyless.set(jurisdiction, !held);
+        self.approver.metrics.keyless.set_value(jurisdiction, !held);
         match (held, kid) {
             (false, Some(period)) => {
                 tracing::error!(
@@ -119,7 +119,7 @@ impl JurisdictionFollower {
 
     /// Returns the key period that edges use at `now`, from the newest certificate of the current
     /// members. Returns `None` if no certificate covers `now`.
-    fn sealed_to(&self, now: Timestamp) -> Option<KeyId> {
+    fn current_sealing_period(&self, now: Timestamp) -> Option<KeyId> {
         let facts = self.log.follower().facts();
         self.certificates
             .values()
@@ -137,7 +137,7 @@ impl JurisdictionFollower {
     pub(crate) async fn fetch_certificates(&mut self, link: &Link) -> Result<(), FollowerError> {
         let mut after = self.certificates_read;
         loop {
-            let page = link.certificates(self.shard, after).await?;
+            let page = link.fetch_certificate_page(self.shard, after).await?;
             let mut is_folded = true;
             for found in page.valid {
                 is_folded &= self.add_certificate(found.certificate).await?;
@@ -167,7 +167,7 @@ impl JurisdictionFollower {
                 // An approver that took over a slot has no keys for certificates issued before it
                 // did.
                 if self.has_seat_in(&certificate).await {
-                    self.adopt(&certificate).await?;
+                    self.adopt_certificate(&certificate).await?;
                 }
                 self.certificates.insert(id, certificate);
                 self.report_thresholds();
@@ -185,7 +185,7 @@ impl JurisdictionFollower {
     }
 
     /// Stores the private keys that this approver offered for a certificate, and starts using them.
-    pub(crate) async fn adopt(
+    pub(crate) async fn adopt_certificate(
         &self,
         certificate: &VerifiedCertificate,
     ) -> Result<(), FollowerError> {
@@ -200,12 +200,12 @@ impl JurisdictionFollower {
             .committee(self.seat.role)
             .member(self.seat.slot);
         let is_own = |keys: &DraftKeys| own.is_some_and(|own| keys.are_of(own));
-        let mut draft = keystore.draft_of(jurisdiction, id)?;
+        let mut draft = keystore.draft_keys_for_certificate(jurisdiction, id)?;
         if draft.is_none() {
-            draft = keystore.draft(jurisdiction, Offered::BySuccessor(id))?;
+            draft = keystore.read_draft_keys(jurisdiction, OfferPurpose::BySuccessor(id))?;
         }
         if draft.is_none() {
-            draft = keystore.unnamed_draft(jurisdiction, id, is_own)?;
+            draft = keystore.find_unlinked_draft(jurisdiction, id, is_own)?;
         }
         let Some(draft) = draft else {
             tracing::error!(shard = %self.shard, certificate = %id, "this member has no keys for a certificate");
@@ -235,7 +235,7 @@ impl JurisdictionFollower {
         // A data folder restored from a backup may not record which drafts became certificates.
         self.fetch_certificates(link).await?;
         let until = clock::now().minus(DRAFT_LIFETIME);
-        in_background(move || approver.keystore.forget_drafts(of, until)).await??;
+        run_blocking_in_background(move || approver.keystore.forget_drafts(of, until)).await??;
         Ok(())
     }
 
@@ -253,7 +253,8 @@ impl JurisdictionFollower {
         // All jurisdictions ask for keys at the same time. Write their files in the background, so
         // that the syncs run in parallel and block nothing else.
         let approver = self.approver.clone();
-        let kept = in_background(move || approver.draft_keys(shard, digest, periods)).await??;
+        let kept = run_blocking_in_background(move || approver.draft_keys(shard, digest, periods))
+            .await??;
         let Some(kept) = kept else {
             return Ok(());
         };
@@ -297,7 +298,7 @@ impl JurisdictionFollower {
                 };
                 let approver = self.approver.clone();
                 let certificate = body.id();
-                in_background(move || {
+                run_blocking_in_background(move || {
                     let keystore = &approver.keystore;
                     keystore.name_draft(shard.jurisdiction, digest, certificate)
                 })
@@ -329,7 +330,7 @@ impl Approver {
         if keystore.is_spent(jurisdiction, digest)? {
             return Ok(None);
         }
-        if let Some(kept) = keystore.draft(jurisdiction, digest)? {
+        if let Some(kept) = keystore.read_draft_keys(jurisdiction, digest)? {
             return Ok(Some(kept));
         }
         // The draft comes from a vault, which is not trusted. Limit the periods and the drafts, so

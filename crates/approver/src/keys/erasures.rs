@@ -33,7 +33,7 @@ use super::keystore::KeystoreError;
 use crate::Approver;
 use crate::follow::connections::{Link, LinkError};
 use crate::follow::jurisdiction_follower::{
-    FollowerError, JurisdictionFollower, in_background, tolerate_refusal,
+    FollowerError, JurisdictionFollower, run_blocking_in_background, tolerate_refusal,
 };
 use crate::release::checks::StepError;
 
@@ -51,7 +51,7 @@ const LOOK_AGAIN: Duration = Duration::from_secs(600);
 #[derive(Default)]
 pub(crate) struct ErasureProgress {
     /// The certificates for which this approver has or had keys.
-    own: BTreeMap<CertificateId, VerifiedCertificate>,
+    own_certificates: BTreeMap<CertificateId, VerifiedCertificate>,
     /// The key periods for which this approver has no certificate, with the time of the last
     /// search.
     foreign: BTreeMap<KeyId, Instant>,
@@ -61,7 +61,7 @@ pub(crate) struct ErasureProgress {
     capsules: BTreeMap<(HoldId, KeyId), Instant>,
     /// The time since which each period's keys have been kept only so that this approver can add
     /// its own capsules.
-    thin: BTreeMap<KeyId, Instant>,
+    kept_for_coverage_since: BTreeMap<KeyId, Instant>,
     /// The last time that no other voter confirmed the log's list of the holds and requests that
     /// still need a due key period.
     unconfirmed: Option<Instant>,
@@ -87,7 +87,11 @@ impl ErasureProgress {
     /// make capsules of the held records. The wait is limited, because making them may never
     /// succeed.
     fn may_wait(&mut self, kid: KeyId) -> bool {
-        self.thin.entry(kid).or_insert_with(Instant::now).elapsed() < MAX_CAPSULE_WAIT
+        self.kept_for_coverage_since
+            .entry(kid)
+            .or_insert_with(Instant::now)
+            .elapsed()
+            < MAX_CAPSULE_WAIT
     }
 
     /// Records an attempt to make capsules for this hold and key period.
@@ -112,13 +116,13 @@ impl Approver {
     }
 
     /// Destroys a period's key on the disk, and then in memory.
-    fn destroy(
+    fn destroy_period_key(
         &self,
         keys: &mut MemberKeys,
         of: Jurisdiction,
         kid: KeyId,
     ) -> Result<(), KeystoreError> {
-        self.keystore.destroy(of, kid)?;
+        self.keystore.destroy_period_key(of, kid)?;
         if keys.erase(of, kid) {
             self.metrics.keys_erased.inc();
         }
@@ -139,7 +143,7 @@ impl Approver {
             .filter_map(|period| certificate.kid(period))
             .filter(is_erased);
         for kid in erased {
-            self.destroy(keys, certificate.body().jurisdiction, kid)?;
+            self.destroy_period_key(keys, certificate.body().jurisdiction, kid)?;
         }
         Ok(())
     }
@@ -161,27 +165,27 @@ impl JurisdictionFollower {
     /// Does nothing until a recent cosigned checkpoint has been folded.
     pub(crate) async fn activate_keys(&mut self, link: &Link) -> Result<(), FollowerError> {
         let jurisdiction = self.shard.jurisdiction;
-        let Some(member) = self.resting.as_ref().map(UnverifiedKeys::identity) else {
+        let Some(member) = self.unverified_keys.as_ref().map(UnverifiedKeys::identity) else {
             return Ok(());
         };
         let Some(checkpoint) = self.fresh_checkpoint(link)? else {
             return Ok(());
         };
         self.attested_erasures = self.read_attestations(link, &member).await?;
-        let Some(resting) = self.resting.take() else {
+        let Some(resting) = self.unverified_keys.take() else {
             return Ok(());
         };
         let keystore = &self.approver.keystore;
         let life = self.log.follower().key_lifecycle();
         let served = resting.serve(&checkpoint, life, &self.attested_erasures, |kid| {
             keystore
-                .destroy(jurisdiction, kid)
+                .destroy_period_key(jurisdiction, kid)
                 .map_err(FollowerError::Disk)
         });
         let (served, again) = match served {
             Ok(served) => served,
             Err(error) => {
-                self.resting = Some(self.approver.resting_keys(jurisdiction).await?);
+                self.unverified_keys = Some(self.approver.resting_keys(jurisdiction).await?);
                 return Err(error);
             }
         };
@@ -261,7 +265,7 @@ impl JurisdictionFollower {
     /// Advances the destruction of every due key period by one step. This needs a checkpoint that
     /// other approvers have cosigned, and does nothing while the jurisdiction is frozen.
     pub(crate) async fn advance_erasures(&mut self, link: &Link) -> Result<(), FollowerError> {
-        if self.resting.is_some() {
+        if self.unverified_keys.is_some() {
             return Ok(());
         }
         // Update the metrics here too, because certificates also expire through the passing of time
@@ -275,7 +279,10 @@ impl JurisdictionFollower {
         }
         let rests = |at: Instant| at.elapsed() < CONFIRM_AGAIN;
         let rests = self.erasure_progress.unconfirmed.is_some_and(rests);
-        let capsules = self.approver.keystore.held(self.shard.jurisdiction)?;
+        let capsules = self
+            .approver
+            .keystore
+            .list_stored_capsules(self.shard.jurisdiction)?;
         let has_work = !due.is_empty() || !capsules.is_empty();
         if has_work
             && !frozen
@@ -298,7 +305,7 @@ impl JurisdictionFollower {
             .count();
         drop(keys);
         let keys_due = &self.approver.metrics.keys_due;
-        keys_due.set(self.shard.jurisdiction, held);
+        keys_due.set_value(self.shard.jurisdiction, held);
         Ok(())
     }
 
@@ -311,7 +318,7 @@ impl JurisdictionFollower {
         }
         let approver = self.approver.clone();
         let shard = self.shard;
-        self.erasure_progress.documents = in_background(move || {
+        self.erasure_progress.documents = run_blocking_in_background(move || {
             let of = shard.jurisdiction;
             approver.keystore.destroy_settled_documents(of, now, |certificate| {
                 let mut keys = approver.keys.blocking_lock();
@@ -332,7 +339,7 @@ impl JurisdictionFollower {
         link: &Link,
         kid: KeyId,
     ) -> Result<Option<VerifiedCertificate>, FollowerError> {
-        let mut own = self.erasure_progress.own.values();
+        let mut own = self.erasure_progress.own_certificates.values();
         if let Some(known) = own.find(|certificate| certificate.period_of(&kid).is_some()) {
             return Ok(Some(known.clone()));
         }
@@ -343,11 +350,11 @@ impl JurisdictionFollower {
         let approver = self.approver.clone();
         let keystore = &approver.keystore;
         let jurisdiction = self.shard.jurisdiction;
-        let mut kept = keystore.certificate_of(jurisdiction, kid)?;
+        let mut kept = keystore.certificate_for_period(jurisdiction, kid)?;
         // A restored backup may still have the keys as a draft. Fetching the certificate adopts
         // them.
-        if kept.is_none() && self.certificate_of(link, &kid).await?.is_some() {
-            kept = keystore.certificate_of(jurisdiction, kid)?;
+        if kept.is_none() && self.certificate_for_period(link, &kid).await?.is_some() {
+            kept = keystore.certificate_for_period(jurisdiction, kid)?;
         }
         let checked = kept.map(|kept| self.trust.verify_certificate(kept));
         let verified = checked.transpose().unwrap_or_else(|error| {
@@ -361,7 +368,11 @@ impl JurisdictionFollower {
             None
         });
         match &verified {
-            Some(own) => drop(self.erasure_progress.own.insert(own.id(), own.clone())),
+            Some(own) => drop(
+                self.erasure_progress
+                    .own_certificates
+                    .insert(own.id(), own.clone()),
+            ),
             None => drop(self.erasure_progress.foreign.insert(kid, Instant::now())),
         }
         Ok(verified)
@@ -400,7 +411,7 @@ impl JurisdictionFollower {
         }
         let metrics = &self.approver.metrics;
         for (role, effective) in lowest {
-            metrics.effective(self.shard.jurisdiction, role, effective);
+            metrics.set_effective_threshold(self.shard.jurisdiction, role, effective);
         }
     }
 
@@ -471,7 +482,7 @@ impl JurisdictionFollower {
             match keys.next_erasure(certificate, &confirmed, life, &self.trust, when)? {
                 ErasureAction::Destroy => {
                     self.drop_opened_parts(Destroyed::Period(kid));
-                    approver.destroy(&mut keys, jurisdiction, kid)?;
+                    approver.destroy_period_key(&mut keys, jurisdiction, kid)?;
                     tracing::info!(shard = %self.shard, period = %kid, "destroyed the period's private key");
                     if thin {
                         approver.metrics.capsules_thin.inc();
@@ -493,7 +504,7 @@ impl JurisdictionFollower {
                 ErasureAction::Attest(attestation) => {
                     // Destroy again, because an interrupted destruction may have left part of the
                     // key on disk, although it is no longer loaded.
-                    approver.destroy(&mut keys, jurisdiction, kid)?;
+                    approver.destroy_period_key(&mut keys, jurisdiction, kid)?;
                     drop(keys);
                     return self
                         .post_erasure_step(link, ErasureStep::Erased(attestation))
@@ -516,7 +527,7 @@ impl JurisdictionFollower {
             return None;
         }
         let approver = self.approver.clone();
-        let leader = link.node();
+        let leader = link.node_name();
         let asked = ConfirmClosing {
             shard: self.shard,
             kid,

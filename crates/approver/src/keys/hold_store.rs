@@ -17,40 +17,41 @@ use bailiwick_service::files;
 use bailiwick_threshold::HoldKey;
 use bailiwick_types::{Digest, HoldId, Jurisdiction, KeyId};
 
-use super::keystore::{Keystore, KeystoreError, read_encoded, replace, replace_encoded};
+use super::keystore::{Keystore, KeystoreError, read_encoded, replace_encoded, replace_file};
 use crate::wrapping::keys_at_rest::KeyState;
-use crate::wrapping::{KeyFolder, damaged, io_at, read, wipe};
+use crate::wrapping::{KeyFolder, damaged_file_error, io_error_for, read, wipe};
 
 /// The extensions of the files that an interrupted write or removal leaves behind.
 const UNFINISHED: [&str; 2] = ["new", "gone"];
 
 /// For each jurisdiction, the holds and key periods that have capsules on disk.
-type Places = BTreeMap<Jurisdiction, Vec<(HoldId, KeyId)>>;
+type CapsulePlaces = BTreeMap<Jurisdiction, Vec<(HoldId, KeyId)>>;
 
 /// A cache of the listing of each capsule folder, which is needed after every cosigned checkpoint.
 /// Every change to a folder clears its entry. This cannot race, because a single follower both
 /// changes and lists each folder.
 #[derive(Debug, Default)]
-pub(crate) struct ListedCapsules(Mutex<Places>);
+pub(crate) struct ListedCapsules(Mutex<CapsulePlaces>);
 
 impl ListedCapsules {
-    fn lock(&self) -> MutexGuard<'_, Places> {
+    fn lock(&self) -> MutexGuard<'_, CapsulePlaces> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 impl Keystore {
-    fn holds(&self, of: Jurisdiction) -> PathBuf {
+    fn holds_folder(&self, of: Jurisdiction) -> PathBuf {
         self.data.join(of.as_str()).join("holds")
     }
 
     fn capsules_path(&self, of: Jurisdiction, (hold, kid): (HoldId, KeyId)) -> PathBuf {
         let name = format!("{}.{}", Digest(hold.0), Digest(kid.0));
-        self.holds(of).join(name)
+        self.holds_folder(of).join(name)
     }
 
     fn hold_key_path(&self, of: Jurisdiction, hold: HoldId) -> PathBuf {
-        self.holds(of).join(format!("{}.key", Digest(hold.0)))
+        self.holds_folder(of)
+            .join(format!("{}.key", Digest(hold.0)))
     }
 
     /// Reads the key of a hold, wrapped or not, if it exists.
@@ -73,7 +74,7 @@ impl Keystore {
             }
             None if folder.state(id) == KeyState::Wrapped => {
                 let reason = "it is wrapped, but the configuration has no `wrapping`";
-                return Err(damaged(&path, reason));
+                return Err(damaged_file_error(&path, reason));
             }
             None => {}
         }
@@ -81,7 +82,7 @@ impl Keystore {
             return Ok(None);
         };
         let whole: Option<&[u8; HoldKey::LENGTH]> = bytes.as_slice().try_into().ok();
-        let key = whole.ok_or_else(|| damaged(&path, "it contains no hold key"))?;
+        let key = whole.ok_or_else(|| damaged_file_error(&path, "it contains no hold key"))?;
         Ok(Some(HoldKey::from_bytes(key)))
     }
 
@@ -103,9 +104,9 @@ impl Keystore {
                 )?;
             }
             None => {
-                let holds = self.holds(of);
-                files::create_private_folder(&holds).map_err(io_at(&holds))?;
-                replace(&self.hold_key_path(of, hold), bytes.as_slice())?;
+                let holds = self.holds_folder(of);
+                files::create_private_folder(&holds).map_err(io_error_for(&holds))?;
+                replace_file(&self.hold_key_path(of, hold), bytes.as_slice())?;
             }
         }
         Ok(())
@@ -136,13 +137,13 @@ impl Keystore {
         if self.wrapping.is_none() {
             return Ok(());
         }
-        for (hold, _) in self.held(of)? {
+        for (hold, _) in self.list_stored_capsules(of)? {
             let plain = self.hold_key_path(of, hold);
             if plain.exists()
                 && let Some(key) = self.hold_key(of, hold)?
             {
                 self.keep_hold_key(of, hold, &key)?;
-                wipe(&plain).map_err(io_at(&plain))?;
+                wipe(&plain).map_err(io_error_for(&plain))?;
             }
         }
         Ok(())
@@ -159,9 +160,9 @@ impl Keystore {
         capsules: &[Capsule],
     ) -> Result<(), KeystoreError> {
         self.listed.lock().remove(&of);
-        let holds = self.holds(of);
+        let holds = self.holds_folder(of);
         let path = self.capsules_path(of, place);
-        files::create_private_folder(&holds).map_err(io_at(&holds))?;
+        files::create_private_folder(&holds).map_err(io_error_for(&holds))?;
         replace_encoded(&path, capsules)
     }
 
@@ -169,7 +170,7 @@ impl Keystore {
     ///
     /// # Errors
     /// [`KeystoreError`] when the file cannot be read or is damaged.
-    pub(crate) fn capsules(
+    pub(crate) fn read_capsules(
         &self,
         of: Jurisdiction,
         place: (HoldId, KeyId),
@@ -189,7 +190,10 @@ impl Keystore {
     ///
     /// # Errors
     /// [`KeystoreError::Io`].
-    pub(crate) fn held(&self, of: Jurisdiction) -> Result<Vec<(HoldId, KeyId)>, KeystoreError> {
+    pub(crate) fn list_stored_capsules(
+        &self,
+        of: Jurisdiction,
+    ) -> Result<Vec<(HoldId, KeyId)>, KeystoreError> {
         if let Some(listed) = self.listed.lock().get(&of) {
             return Ok(listed.clone());
         }
@@ -199,9 +203,9 @@ impl Keystore {
     }
 
     fn list_held(&self, of: Jurisdiction) -> Result<Vec<(HoldId, KeyId)>, KeystoreError> {
-        let folder = self.holds(of);
+        let folder = self.holds_folder(of);
         let mut held = Vec::new();
-        for path in files::entries(&folder).map_err(io_at(&folder))? {
+        for path in files::entries(&folder).map_err(io_error_for(&folder))? {
             let name = path.file_name().unwrap_or_default().to_string_lossy();
             let whole = match name.rsplit_once('.') {
                 Some((whole, end)) if UNFINISHED.contains(&end) => whole,
@@ -234,22 +238,22 @@ impl Keystore {
             .any(|other| other.0 == hold && other != place);
         if !is_needed {
             KeyFolder::new(&self.data, of).destroy(Digest(hold.0))?;
-            take_away(&self.hold_key_path(of, hold))?;
+            rename_and_wipe(&self.hold_key_path(of, hold))?;
         }
-        take_away(&self.capsules_path(of, place))
+        rename_and_wipe(&self.capsules_path(of, place))
     }
 }
 
 /// Renames a file, which hides it from all readers, and then wipes it. If it were wiped in place,
 /// an interruption could leave a half-wiped file or a key of zeros to be read.
-fn take_away(path: &Path) -> Result<(), KeystoreError> {
+fn rename_and_wipe(path: &Path) -> Result<(), KeystoreError> {
     let [new, gone] = UNFINISHED.map(|end| path.with_added_extension(end));
     // Wipe the leftovers of an earlier call first, because renaming over a file would unlink it
     // without wiping its content.
     for left in [&new, &gone] {
-        wipe(left).map_err(io_at(left))?;
+        wipe(left).map_err(io_error_for(left))?;
     }
-    files::optional(std::fs::rename(path, &gone)).map_err(io_at(path))?;
-    wipe(&gone).map_err(io_at(&gone))?;
+    files::optional(std::fs::rename(path, &gone)).map_err(io_error_for(path))?;
+    wipe(&gone).map_err(io_error_for(&gone))?;
     Ok(())
 }

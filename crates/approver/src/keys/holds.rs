@@ -60,7 +60,7 @@ impl JurisdictionFollower {
         let Some(signed) = &self.cosigned else {
             return Ok(());
         };
-        let checkpoint = match self.cosigned_checkpoint(link, signed) {
+        let checkpoint = match self.verify_cosigned_checkpoint(link, signed) {
             Ok(checkpoint) => checkpoint,
             Err(StepError::Follower(error)) => return Err(error),
             Err(_) => return Ok(()),
@@ -91,7 +91,7 @@ impl JurisdictionFollower {
                 continue;
             };
             let made = self
-                .capsules(&checkpoint, certificate, (kid, *held), &pages)
+                .make_and_store_capsules(&checkpoint, certificate, (kid, *held), &pages)
                 .await;
             match made {
                 Ok(statement) => {
@@ -120,12 +120,12 @@ impl JurisdictionFollower {
     /// hold. They can be made again as long as the period's keys exist.
     pub(super) fn lacks_capsules(&self, closed: &PeriodClosed) -> bool {
         let life = self.log.follower().key_lifecycle();
-        self.standing(closed)
+        self.active_holds(closed)
             .any(|held| life.keeps(closed.kid, held) && !self.has_capsules(closed.kid, held))
     }
 
     /// Returns the holds that the log lists for a due key period and that are still active.
-    fn standing<'a>(&self, closed: &'a PeriodClosed) -> impl Iterator<Item = &'a HeldInPeriod> {
+    fn active_holds<'a>(&self, closed: &'a PeriodClosed) -> impl Iterator<Item = &'a HeldInPeriod> {
         let follower = self.log.follower();
         let life = follower.key_lifecycle();
         let now = follower.log_time();
@@ -136,7 +136,7 @@ impl JurisdictionFollower {
     /// Returns whether there is an active hold for which this approver has no capsules, and has not
     /// recently tried to make them.
     pub(super) fn could_keep(&self, closed: &PeriodClosed) -> bool {
-        self.standing(closed)
+        self.active_holds(closed)
             .filter(|held| held.root != Digest::default())
             .any(|held| {
                 let place = (held.hold, closed.kid);
@@ -189,7 +189,7 @@ impl JurisdictionFollower {
 
     /// Verifies a hold and its records, and stores their capsules. Once they are durable, signs and
     /// returns a confirmation that this approver keeps them.
-    async fn capsules(
+    async fn make_and_store_capsules(
         &self,
         checkpoint: &CosignedCheckpoint,
         certificate: &VerifiedCertificate,
@@ -217,7 +217,7 @@ impl JurisdictionFollower {
         tokio::task::spawn_blocking(move || {
             let keystore = &approver.keystore;
             let hold_key = keystore.new_hold_key(jurisdiction, held.hold)?;
-            let supplied = keystore.supplied(shard, kid, &records.sessions())?;
+            let supplied = keystore.find_supplied_parts(shard, kid, &records.sessions())?;
             let keys = approver.keys.blocking_lock();
             let made = keys
                 .make_capsules(&logged, &records, &trust, &hold_key, &supplied, now)?
@@ -274,7 +274,7 @@ impl JurisdictionFollower {
 
     /// Loads the capsules that a release needs for key periods whose keys are destroyed. Only the
     /// capsules of active holds are used.
-    pub(crate) async fn capsules_for(
+    pub(crate) async fn load_release_capsules(
         &self,
         labels: &VerifiedLabels,
         now: Timestamp,
@@ -294,7 +294,7 @@ impl JurisdictionFollower {
                 .flat_map(|(_, closed)| &closed.holds)
                 .filter(|held| life.stands(held.hold, now));
             for held in standing {
-                let capsules = keystore.capsules(jurisdiction, (held.hold, kid))?;
+                let capsules = keystore.read_capsules(jurisdiction, (held.hold, kid))?;
                 let key = keystore.hold_key(jurisdiction, held.hold)?;
                 if let (Some(key), Some(capsules)) = (key, capsules) {
                     kept.add(held.hold, key, capsules);

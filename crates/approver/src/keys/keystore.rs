@@ -44,8 +44,8 @@ use crate::follow::log_store::StepFiles;
 use crate::succession::parts::{PartsFile, PartsFolder, SuppliedPart, forget_parts};
 use crate::wrapping::keys_at_rest::{KeyState, read_certificate};
 use crate::wrapping::{
-    KeyFolder, MasterSource, SEED, Wrapping, damaged, empty, io_at, is_erased, read, wipe,
-    wipe_seed,
+    KeyFolder, MasterSource, SEED, Wrapping, damaged_file_error, io_error_for, is_erased, read,
+    wipe, wipe_and_truncate, wipe_seed,
 };
 
 pub(crate) use crate::wrapping::KeystoreError;
@@ -53,20 +53,20 @@ pub(crate) use crate::wrapping::KeystoreError;
 /// The purpose for which keys were offered. It gives their file its name until they belong to a
 /// certificate.
 #[derive(Clone, Copy)]
-pub(crate) enum Offered {
+pub(crate) enum OfferPurpose {
     /// A draft of a key certificate, for which a vault asked for keys.
     ForDraft(Digest),
     /// An existing certificate, in which this approver takes over a member's slot.
     BySuccessor(CertificateId),
 }
 
-impl From<Digest> for Offered {
+impl From<Digest> for OfferPurpose {
     fn from(draft: Digest) -> Self {
         Self::ForDraft(draft)
     }
 }
 
-impl fmt::Display for Offered {
+impl fmt::Display for OfferPurpose {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::ForDraft(draft) => write!(formatter, "{draft}"),
@@ -87,7 +87,7 @@ pub(crate) struct Keystore {
 impl Keystore {
     /// Opens the data folder, creating it if necessary.
     pub(crate) fn open(data: &Path, master: Option<&MasterSource>) -> Result<Self, KeystoreError> {
-        files::create_private_folder(data).map_err(io_at(data))?;
+        files::create_private_folder(data).map_err(io_error_for(data))?;
         let wrapping = master
             .map(|master| Wrapping::open(data, master, &mut bailiwick_random::rng()))
             .transpose()?;
@@ -100,33 +100,36 @@ impl Keystore {
         })
     }
 
-    pub(crate) fn folder(&self, jurisdiction: Jurisdiction) -> Result<PathBuf, KeystoreError> {
+    pub(crate) fn ensure_folder(
+        &self,
+        jurisdiction: Jurisdiction,
+    ) -> Result<PathBuf, KeystoreError> {
         let path = self.data.join(jurisdiction.as_str());
-        std::fs::create_dir_all(&path).map_err(io_at(&path))?;
+        std::fs::create_dir_all(&path).map_err(io_error_for(&path))?;
         Ok(path)
     }
 
     /// Lists the files in a jurisdiction's folder.
-    fn files(&self, of: Jurisdiction) -> Result<Vec<PathBuf>, KeystoreError> {
-        let folder = self.folder(of)?;
-        files::entries(&folder).map_err(io_at(&folder))
+    fn list_files(&self, of: Jurisdiction) -> Result<Vec<PathBuf>, KeystoreError> {
+        let folder = self.ensure_folder(of)?;
+        files::entries(&folder).map_err(io_error_for(&folder))
     }
 
     fn draft_path(
         &self,
         of: Jurisdiction,
-        draft: impl Into<Offered>,
+        draft: impl Into<OfferPurpose>,
     ) -> Result<PathBuf, KeystoreError> {
         let draft = draft.into();
-        Ok(self.folder(of)?.join(format!("draft-{draft}.keys")))
+        Ok(self.ensure_folder(of)?.join(format!("draft-{draft}.keys")))
     }
 
     /// Reads the keys that were offered for a draft, or as a successor in a certificate, if there
     /// are any.
-    pub(crate) fn draft(
+    pub(crate) fn read_draft_keys(
         &self,
         of: Jurisdiction,
-        draft: impl Into<Offered>,
+        draft: impl Into<OfferPurpose>,
     ) -> Result<Option<DraftKeys>, KeystoreError> {
         let draft = draft.into();
         let path = self.draft_path(of, draft)?;
@@ -148,7 +151,7 @@ impl Keystore {
         seeds
             .and_then(|seeds| DraftKeys::from_bytes(&seeds))
             .map(Some)
-            .ok_or_else(|| damaged(&path, reason))
+            .ok_or_else(|| damaged_file_error(&path, reason))
     }
 
     /// Lists the drafts of key certificates for which private keys are stored, and that no `.draft`
@@ -156,7 +159,7 @@ impl Keystore {
     pub(super) fn unfinished_drafts(&self, of: Jurisdiction) -> Result<Vec<Digest>, KeystoreError> {
         let mut drafts = Vec::new();
         let mut named = BTreeSet::new();
-        for path in self.files(of)? {
+        for path in self.list_files(of)? {
             if path.extension().is_some_and(|kind| kind == "draft") {
                 named.extend(read(&path)?.map(|draft| draft.to_vec()));
             }
@@ -183,7 +186,7 @@ impl Keystore {
                         Ok(false)
                     }
                 })
-                .map_err(io_at(&path))?;
+                .map_err(io_error_for(&path))?;
         }
         Ok(())
     }
@@ -193,17 +196,17 @@ impl Keystore {
     pub(crate) fn keep_draft(
         &self,
         of: Jurisdiction,
-        draft: impl Into<Offered>,
+        draft: impl Into<OfferPurpose>,
         keys: &DraftKeys,
     ) -> Result<(), KeystoreError> {
         let seeds = keys.to_bytes();
         let draft = draft.into();
         let path = self.draft_path(of, draft)?;
         match &self.wrapping {
-            None => replace(&path, &seeds),
+            None => replace_file(&path, &seeds),
             Some(wrapping) => {
                 let name = draft_name(of, draft);
-                replace(
+                replace_file(
                     &path,
                     &wrapping.seal(&name, &seeds, &mut bailiwick_random::rng()),
                 )
@@ -218,18 +221,18 @@ impl Keystore {
         draft: Digest,
         certificate: CertificateId,
     ) -> Result<(), KeystoreError> {
-        let path = self.folder(of)?.join(format!("{certificate}.draft"));
-        replace(&path, draft.to_string().as_bytes())
+        let path = self.ensure_folder(of)?.join(format!("{certificate}.draft"));
+        replace_file(&path, draft.to_string().as_bytes())
     }
 
     /// Reads the keys that were offered for the draft that became this certificate.
-    pub(super) fn draft_of(
+    pub(super) fn draft_keys_for_certificate(
         &self,
         of: Jurisdiction,
         certificate: CertificateId,
     ) -> Result<Option<DraftKeys>, KeystoreError> {
-        match self.named_draft(of, certificate)? {
-            Some(draft) => self.draft(of, draft),
+        match self.linked_draft_digest(of, certificate)? {
+            Some(draft) => self.read_draft_keys(of, draft),
             None => Ok(None),
         }
     }
@@ -237,18 +240,18 @@ impl Keystore {
     /// Scans the keys stored for drafts of certificates for those that `is_own` recognises, and
     /// records that the matching draft became `certificate`. This is needed after restoring a
     /// backup that was taken after the keys were offered, but before the certificate was signed.
-    pub(super) fn unnamed_draft(
+    pub(super) fn find_unlinked_draft(
         &self,
         of: Jurisdiction,
         certificate: CertificateId,
         is_own: impl Fn(&DraftKeys) -> bool,
     ) -> Result<Option<DraftKeys>, KeystoreError> {
-        for path in self.files(of)? {
+        for path in self.list_files(of)? {
             let Some(draft) = draft_of_file(&path) else {
                 continue;
             };
             // Skip a damaged draft, which cannot belong to a valid certificate.
-            let keys = self.draft(of, draft).ok().flatten();
+            let keys = self.read_draft_keys(of, draft).ok().flatten();
             if let Some(keys) = keys.filter(&is_own) {
                 self.name_draft(of, draft, certificate)?;
                 return Ok(Some(keys));
@@ -257,12 +260,12 @@ impl Keystore {
         Ok(None)
     }
 
-    fn named_draft(
+    fn linked_draft_digest(
         &self,
         of: Jurisdiction,
         certificate: CertificateId,
     ) -> Result<Option<Digest>, KeystoreError> {
-        let path = self.folder(of)?.join(format!("{certificate}.draft"));
+        let path = self.ensure_folder(of)?.join(format!("{certificate}.draft"));
         let Some(bytes) = read(&path)? else {
             return Ok(None);
         };
@@ -270,7 +273,7 @@ impl Keystore {
             .ok()
             .and_then(|text| text.parse().ok())
             .map(Some)
-            .ok_or_else(|| damaged(&path, "it contains no draft's digest"))
+            .ok_or_else(|| damaged_file_error(&path, "it contains no draft's digest"))
     }
 
     /// Returns whether a draft has become a certificate whose keys are stored. The draft's seeds
@@ -287,12 +290,12 @@ impl Keystore {
         of: Jurisdiction,
         certificate: CertificateId,
     ) -> Result<(), KeystoreError> {
-        let mut spent = vec![self.draft_path(of, Offered::BySuccessor(certificate))?];
-        if let Some(draft) = self.named_draft(of, certificate)? {
+        let mut spent = vec![self.draft_path(of, OfferPurpose::BySuccessor(certificate))?];
+        if let Some(draft) = self.linked_draft_digest(of, certificate)? {
             spent.push(self.draft_path(of, draft)?);
         }
         for path in spent {
-            empty(&path).map_err(io_at(&path))?;
+            wipe_and_truncate(&path).map_err(io_error_for(&path))?;
         }
         Ok(())
     }
@@ -308,23 +311,23 @@ impl Keystore {
         let seeds = keys.to_bytes();
         match &self.wrapping {
             None => {
-                let path = self.folder(of)?.join(format!("{id}.keys"));
+                let path = self.ensure_folder(of)?.join(format!("{id}.keys"));
                 // Wipe any seeds from an interrupted attempt, because replacing the file would
                 // leave them on the disk. The draft still has a copy.
                 if !self.has_certificate(of, id) {
                     for left in [path.with_added_extension("new"), path.clone()] {
-                        wipe(&left).map_err(io_at(&left))?;
+                        wipe(&left).map_err(io_error_for(&left))?;
                     }
                 }
-                replace(&path, &seeds)?;
+                replace_file(&path, &seeds)?;
             }
             Some(wrapping) => {
                 let folder = KeyFolder::new(&self.data, of);
                 folder.keep_all(wrapping, &id, &seeds, &mut bailiwick_random::rng())?;
             }
         }
-        replace(
-            &self.folder(of)?.join(format!("{id}.certificate")),
+        replace_file(
+            &self.ensure_folder(of)?.join(format!("{id}.certificate")),
             &certificate.to_bytes(),
         )?;
         self.forget_draft(of, id)
@@ -340,35 +343,38 @@ impl Keystore {
 
     /// Returns the stored certificate that contains a key period, even if that period's key has
     /// been destroyed.
-    pub(crate) fn certificate_of(
+    pub(crate) fn certificate_for_period(
         &self,
         of: Jurisdiction,
         period: KeyId,
     ) -> Result<Option<KeyCertificate>, KeystoreError> {
-        let mut kept = self.certificates(of)?.into_iter().map(|(_, kept)| kept);
-        Ok(kept.find(|kept| number_of(kept, period).is_some()))
+        let mut kept = self
+            .read_certificates(of)?
+            .into_iter()
+            .map(|(_, kept)| kept);
+        Ok(kept.find(|kept| period_index(kept, period).is_some()))
     }
 
     /// Reads a stored certificate by its id.
-    pub(crate) fn certificate(
+    pub(crate) fn read_certificate(
         &self,
         of: Jurisdiction,
         id: CertificateId,
     ) -> Result<Option<KeyCertificate>, KeystoreError> {
-        let path = self.folder(of)?.join(format!("{id}.certificate"));
+        let path = self.ensure_folder(of)?.join(format!("{id}.certificate"));
         read(&path)?
             .map(|bytes| KeyCertificate::from_bytes(&bytes))
             .transpose()
-            .map_err(|_| damaged(&path, "no certificate"))
+            .map_err(|_| damaged_file_error(&path, "no certificate"))
     }
 
     /// Reads all stored certificates, each with the path of its file.
-    pub(crate) fn certificates(
+    pub(crate) fn read_certificates(
         &self,
         of: Jurisdiction,
     ) -> Result<Vec<(PathBuf, KeyCertificate)>, KeystoreError> {
         let mut found = Vec::new();
-        for path in self.files(of)? {
+        for path in self.list_files(of)? {
             if path.extension().is_some_and(|kind| kind == "certificate") {
                 let certificate = read_certificate(&path)?;
                 found.push((path, certificate));
@@ -389,7 +395,7 @@ impl Keystore {
     /// Opens the file of re-supplied session parts for appending.
     pub(crate) fn open_parts(&self, of: ShardId, kid: KeyId) -> Result<PartsFile, KeystoreError> {
         let path = self.parts_path(of, kid);
-        self.parts.open(&path).map_err(io_at(&path))
+        self.parts.open(&path).map_err(io_error_for(&path))
     }
 
     /// Appends re-supplied session parts. They are durable when this returns.
@@ -400,19 +406,21 @@ impl Keystore {
         parts: &[SuppliedPart],
     ) -> Result<(), KeystoreError> {
         file.append(parts)
-            .map_err(io_at(&self.parts_path(shard, kid)))
+            .map_err(io_error_for(&self.parts_path(shard, kid)))
     }
 
     /// Looks up the re-supplied parts of these sessions. `None` means that no member could supply
     /// the part. A session that is absent from the result has not been processed yet.
-    pub(crate) fn supplied(
+    pub(crate) fn find_supplied_parts(
         &self,
         shard: ShardId,
         kid: KeyId,
         sessions: &[SessionId],
     ) -> Result<BTreeMap<SessionId, Option<SealedPart>>, KeystoreError> {
         let path = self.parts_path(shard, kid);
-        self.parts.find(&path, sessions).map_err(io_at(&path))
+        self.parts
+            .find(&path, sessions)
+            .map_err(io_error_for(&path))
     }
 
     /// Returns the re-supplied parts of these sessions, which may belong to any shards and key
@@ -427,7 +435,7 @@ impl Keystore {
         }
         let mut parts = BTreeMap::new();
         for ((shard, kid), sessions) in files {
-            let supplied = self.supplied(shard, kid, &sessions)?;
+            let supplied = self.find_supplied_parts(shard, kid, &sessions)?;
             parts.extend(
                 supplied
                     .into_iter()
@@ -439,18 +447,22 @@ impl Keystore {
 
     /// Destroys a key period's private key, wrapped or not. When this returns, the key cannot be
     /// recovered from this disk. Calling it again finishes an interrupted destruction.
-    pub(crate) fn destroy(&self, of: Jurisdiction, kid_gone: KeyId) -> Result<(), KeystoreError> {
+    pub(crate) fn destroy_period_key(
+        &self,
+        of: Jurisdiction,
+        kid_gone: KeyId,
+    ) -> Result<(), KeystoreError> {
         KeyFolder::new(&self.data, of).destroy(Digest(kid_gone.0))?;
-        for (path, certificate) in self.certificates(of)? {
-            let Some(period) = number_of(&certificate, kid_gone) else {
+        for (path, certificate) in self.read_certificates(of)? {
+            let Some(period) = period_index(&certificate, kid_gone) else {
                 continue;
             };
             let path = path.with_extension("keys");
             // The first seed belongs to the documents key, which decrypts orders.
-            wipe_seed(&path, 1 + usize::from(period)).map_err(io_at(&path))?;
+            wipe_seed(&path, 1 + usize::from(period)).map_err(io_error_for(&path))?;
         }
         let folder = self.data.join(of.as_str());
-        forget_parts(&folder, kid_gone).map_err(io_at(&folder.join("parts")))
+        forget_parts(&folder, kid_gone).map_err(io_error_for(&folder.join("parts")))
     }
 
     /// Destroys the keys that decrypt orders, for certificates so old that none of their orders can
@@ -464,7 +476,7 @@ impl Keystore {
         now: Timestamp,
         mut forget: impl FnMut(CertificateId),
     ) -> Result<(), KeystoreError> {
-        for (path, certificate) in self.certificates(of)? {
+        for (path, certificate) in self.read_certificates(of)? {
             // Vaults accept no order sealed under an expired certificate, so all its requests have
             // ended one request lifetime later.
             if now < certificate.body.not_after.plus(REQUEST_LIFETIME) {
@@ -475,7 +487,7 @@ impl Keystore {
             let path = path.with_extension("keys");
             // Wipe the seed even if it already reads as zeros, because an earlier process may not
             // have synced them.
-            wipe_seed(&path, 0).map_err(io_at(&path))?;
+            wipe_seed(&path, 0).map_err(io_error_for(&path))?;
             forget(id);
         }
         Ok(())
@@ -490,7 +502,7 @@ impl Keystore {
         log_time: Timestamp,
         forget: impl FnMut(CertificateId),
     ) -> Result<Timestamp, KeystoreError> {
-        let path = self.folder(of)?.join("orders.time");
+        let path = self.ensure_folder(of)?.join("orders.time");
         // A damaged file is simply rewritten, which only delays the destruction by a day.
         let noted = read(&path)?.and_then(|bytes| codec::decode_file::<Timestamp>(&bytes).ok());
         match noted {
@@ -515,12 +527,15 @@ impl Keystore {
         KeyFolder::new(&self.data, of).finish_destroying()?;
         self.wrap_hold_keys(of)?;
         self.load_documents(of, keys)?;
-        for (path, certificate) in self.certificates(of)? {
+        for (path, certificate) in self.read_certificates(of)? {
             let path = path.with_extension("keys");
             let id = certificate.body.id();
             if let Some(seeds) = read(&path)? {
                 let (seeds, []) = seeds.as_chunks::<SEED>() else {
-                    return Err(damaged(&path, "it does not contain a list of seeds"));
+                    return Err(damaged_file_error(
+                        &path,
+                        "it does not contain a list of seeds",
+                    ));
                 };
                 for (period, seed) in (0u16..).zip(seeds.iter().skip(1)) {
                     if !is_erased(seed) {
@@ -542,7 +557,7 @@ impl Keystore {
         of: Jurisdiction,
         keys: &mut MemberKeys,
     ) -> Result<(), KeystoreError> {
-        for (path, certificate) in self.certificates(of)? {
+        for (path, certificate) in self.read_certificates(of)? {
             let id = certificate.body.id();
             let seed = match (read(&path.with_extension("keys"))?, &self.wrapping) {
                 (Some(seeds), _) => documents_seed(&seeds).copied().map(Zeroizing::new),
@@ -578,7 +593,10 @@ impl Keystore {
                 }
                 None if rests == KeyState::Wrapped => {
                     let reason = "the keys are wrapped, but the configuration has no `wrapping`";
-                    return Err(damaged(&self.folder(of)?.join("wraps"), reason));
+                    return Err(damaged_file_error(
+                        &self.ensure_folder(of)?.join("wraps"),
+                        reason,
+                    ));
                 }
                 None => {}
             }
@@ -590,7 +608,7 @@ impl Keystore {
     pub(crate) fn seen_updates(&self, of: Jurisdiction) -> Result<SeenUpdates, KeystoreError> {
         let reason = "it contains no times of roster updates; if you delete it, their waiting \
                       times start again";
-        let seen = read_encoded(&self.folder(of)?.join("rosters"), reason)?;
+        let seen = read_encoded(&self.ensure_folder(of)?.join("rosters"), reason)?;
         Ok(seen.unwrap_or_default())
     }
 
@@ -600,7 +618,7 @@ impl Keystore {
         of: Jurisdiction,
         seen: &SeenUpdates,
     ) -> Result<(), KeystoreError> {
-        replace_encoded(&self.folder(of)?.join("rosters"), seen)
+        replace_encoded(&self.ensure_folder(of)?.join("rosters"), seen)
     }
 
     /// Returns the path of the file with a fork's evidence. While that file exists, the approver
@@ -612,19 +630,19 @@ impl Keystore {
     /// Returns the path of the marker for a log that has forked and has not been reset yet. It is
     /// separate from the evidence, because an operator may remove the evidence while the approver
     /// is stopped.
-    fn forked_path(&self, of: Jurisdiction) -> PathBuf {
+    fn fork_marker_path(&self, of: Jurisdiction) -> PathBuf {
         self.data.join(of.as_str()).join("forked")
     }
 
     /// Returns whether the log has forked, and the follower has not been reset since.
     pub(crate) fn has_forked(&self, of: Jurisdiction) -> bool {
-        self.forked_path(of).exists()
+        self.fork_marker_path(of).exists()
     }
 
     /// Removes the fork marker, after the follower has been reset.
     pub(crate) fn forget_fork(&self, of: Jurisdiction) -> Result<(), KeystoreError> {
-        let path = self.forked_path(of);
-        files::optional(std::fs::remove_file(&path)).map_err(io_at(&path))?;
+        let path = self.fork_marker_path(of);
+        files::optional(std::fs::remove_file(&path)).map_err(io_error_for(&path))?;
         Ok(())
     }
 
@@ -634,20 +652,20 @@ impl Keystore {
         of: Jurisdiction,
         evidence: &ForkEvidence,
     ) -> Result<(), KeystoreError> {
-        self.folder(of)?;
+        self.ensure_folder(of)?;
         let path = self.fork_path(of);
         if !path.exists() {
-            replace(&path, evidence.to_text().as_bytes())?;
+            replace_file(&path, evidence.to_text().as_bytes())?;
         }
         // Write the marker last. A marker without evidence would reset the follower before an
         // operator had examined the fork.
-        replace(&self.forked_path(of), &[])
+        replace_file(&self.fork_marker_path(of), &[])
     }
 }
 
 /// Returns the index of a key period in a certificate, or `None` if it is not one of the
 /// certificate's periods.
-fn number_of(certificate: &KeyCertificate, period: KeyId) -> Option<u16> {
+fn period_index(certificate: &KeyCertificate, period: KeyId) -> Option<u16> {
     let id = certificate.body.id();
     (0..certificate.body.periods.len() as u16).find(|number| kid(&id, *number) == period)
 }
@@ -669,12 +687,12 @@ fn documents_seed(seeds: &[u8]) -> Option<&[u8; SEED]> {
     seeds.first_chunk::<SEED>().filter(|seed| !is_erased(seed))
 }
 
-fn draft_name(of: Jurisdiction, draft: Offered) -> String {
+fn draft_name(of: Jurisdiction, draft: OfferPurpose) -> String {
     format!("{of}/draft/{draft}")
 }
 
-pub(crate) fn replace(path: &Path, bytes: &[u8]) -> Result<(), KeystoreError> {
-    files::replace(path, bytes).map_err(io_at(path))
+pub(crate) fn replace_file(path: &Path, bytes: &[u8]) -> Result<(), KeystoreError> {
+    files::replace(path, bytes).map_err(io_error_for(path))
 }
 
 /// Encodes a value, and replaces the file with the result.
@@ -682,8 +700,8 @@ pub(super) fn replace_encoded<T: Serialize + ?Sized>(
     path: &Path,
     value: &T,
 ) -> Result<(), KeystoreError> {
-    let bytes = codec::encode_file(value).map_err(|_| damaged(path, "too long"))?;
-    replace(path, &bytes)
+    let bytes = codec::encode_file(value).map_err(|_| damaged_file_error(path, "too long"))?;
+    replace_file(path, &bytes)
 }
 
 /// Reads and decodes a file, if it exists. `reason` is the error text for a damaged file.
@@ -694,5 +712,5 @@ pub(super) fn read_encoded<T: DeserializeOwned>(
     read(path)?
         .map(|bytes| codec::decode_file(&bytes))
         .transpose()
-        .map_err(|_| damaged(path, reason))
+        .map_err(|_| damaged_file_error(path, reason))
 }

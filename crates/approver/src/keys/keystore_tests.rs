@@ -64,7 +64,7 @@ pub(crate) fn opens_documents(store: &Keystore, seeds: &[u8]) -> bool {
         .is_ok_and(|opened| *opened == b"order")
 }
 
-pub(crate) fn held(store: &Keystore) -> Result<Vec<usize>, KeystoreError> {
+pub(crate) fn held_periods(store: &Keystore) -> Result<Vec<usize>, KeystoreError> {
     let identity = SigningKey::from_bytes(&[1; 32]);
     let mut keys = MemberKeys::new("w1".parse().expect("a name"), identity);
     store.load(france(), &mut keys)?;
@@ -74,20 +74,23 @@ pub(crate) fn held(store: &Keystore) -> Result<Vec<usize>, KeystoreError> {
 }
 
 /// Stores a draft's keys and then turns them into a certificate's keys, as the follower does.
-fn adopt(store: &Keystore) -> (DraftKeys, CertificateId) {
+fn adopt_draft(store: &Keystore) -> (DraftKeys, CertificateId) {
     let keys = DraftKeys::generate(&mut bailiwick_random::rng(), 2);
     store.keep_draft(france(), DRAFT, &keys).expect("kept");
     let certificate = certificate();
     let id = certificate.body.id();
     store.name_draft(france(), DRAFT, id).expect("named");
-    let again = store.draft_of(france(), id).expect("read").expect("there");
+    let again = store
+        .draft_keys_for_certificate(france(), id)
+        .expect("read")
+        .expect("there");
     assert_eq!(*again.to_bytes(), *keys.to_bytes());
     store.keep_certificate(&certificate, &keys).expect("kept");
     (keys, id)
 }
 
 /// Returns whether any file under `folder` contains one of the seeds unencrypted.
-fn in_clear(folder: &Path, keys: &DraftKeys) -> bool {
+fn has_unencrypted_seed(folder: &Path, keys: &DraftKeys) -> bool {
     let seeds = keys.to_bytes();
     let (seeds, _) = seeds.as_chunks::<32>();
     std::fs::read_dir(folder)
@@ -96,7 +99,7 @@ fn in_clear(folder: &Path, keys: &DraftKeys) -> bool {
         .any(|entry| {
             let path = entry.path();
             if path.is_dir() {
-                return in_clear(&path, keys);
+                return has_unencrypted_seed(&path, keys);
             }
             let bytes = std::fs::read(path).expect("read");
             seeds
@@ -121,12 +124,15 @@ fn keys_rest_wrapped_from_draft_to_erasure() {
     store
         .keep_draft(france(), Digest([7; 32]), &keys)
         .expect("kept");
-    assert!(!in_clear(&data, &keys), "a draft's seeds");
-    let (keys, id) = adopt(&store);
-    assert!(!in_clear(&data, &keys), "a certificate's seeds");
+    assert!(!has_unencrypted_seed(&data, &keys), "a draft's seeds");
+    let (keys, id) = adopt_draft(&store);
+    assert!(!has_unencrypted_seed(&data, &keys), "a certificate's seeds");
     assert!(opens_documents(&open(Some(&source)), &keys.to_bytes()));
     assert!(
-        store.draft(france(), DRAFT).expect("read").is_none(),
+        store
+            .read_draft_keys(france(), DRAFT)
+            .expect("read")
+            .is_none(),
         "no second copy"
     );
     assert!(store.is_spent(france(), DRAFT).expect("looked at"));
@@ -137,8 +143,8 @@ fn keys_rest_wrapped_from_draft_to_erasure() {
     );
     let unfinished = store.unfinished_drafts(france()).expect("listed");
     assert_eq!(unfinished, [Digest([7; 32])]);
-    assert_eq!(held(&open(Some(&source))).expect("loads"), [0, 1]);
-    let without = held(&open(None));
+    assert_eq!(held_periods(&open(Some(&source))).expect("loads"), [0, 1]);
+    let without = held_periods(&open(None));
     assert!(
         matches!(without, Err(KeystoreError::Damaged { .. })),
         "{without:?}"
@@ -147,7 +153,7 @@ fn keys_rest_wrapped_from_draft_to_erasure() {
     let first = Digest(kid(&id, 0).0);
     assert!(wrapped.destroy(first).expect("destroyed"));
     assert_eq!(wrapped.state(first), KeyState::Absent);
-    assert_eq!(held(&open(Some(&source))).expect("loads"), [1]);
+    assert_eq!(held_periods(&open(Some(&source))).expect("loads"), [1]);
 }
 
 /// Without a master key, keys are stored in plain files, and the draft still leaves no second copy.
@@ -155,11 +161,19 @@ fn keys_rest_wrapped_from_draft_to_erasure() {
 fn plain_keys_are_kept_once() {
     let folder = tempfile::tempdir().expect("a folder");
     let store = Keystore::open(folder.path(), None).expect("opens");
-    let (keys, _) = adopt(&store);
-    assert!(in_clear(folder.path(), &keys), "what this choice means");
+    let (keys, _) = adopt_draft(&store);
+    assert!(
+        has_unencrypted_seed(folder.path(), &keys),
+        "what this choice means"
+    );
     assert!(opens_documents(&store, &keys.to_bytes()));
-    assert!(store.draft(france(), DRAFT).expect("read").is_none());
-    assert_eq!(held(&store).expect("loads"), [0, 1]);
+    assert!(
+        store
+            .read_draft_keys(france(), DRAFT)
+            .expect("read")
+            .is_none()
+    );
+    assert_eq!(held_periods(&store).expect("loads"), [0, 1]);
 }
 
 /// Capsules last as long as their hold. The hold's key is wrapped as soon as a master key is
@@ -173,7 +187,12 @@ fn capsules_go_with_their_hold() {
     let hold = HoldId([1; 32]);
     let places = [2, 3].map(|period| (hold, KeyId([period; 32])));
     let store = Keystore::open(&data, None).expect("opens");
-    assert!(store.held(france()).expect("listed").is_empty());
+    assert!(
+        store
+            .list_stored_capsules(france())
+            .expect("listed")
+            .is_empty()
+    );
     let key = *store
         .new_hold_key(france(), hold)
         .expect("drawn")
@@ -193,10 +212,13 @@ fn capsules_go_with_their_hold() {
         store
             .keep_capsules(france(), place, &capsules)
             .expect("kept");
-        let read = store.capsules(france(), place).expect("read");
+        let read = store.read_capsules(france(), place).expect("read");
         assert_eq!(read.as_deref(), Some(&capsules[..]));
     }
-    assert_eq!(store.held(france()).expect("listed").len(), places.len());
+    assert_eq!(
+        store.list_stored_capsules(france()).expect("listed").len(),
+        places.len()
+    );
 
     let plain = data.join(format!("FR/holds/{}.key", Digest(hold.0)));
     assert!(plain.exists());
@@ -211,10 +233,18 @@ fn capsules_go_with_their_hold() {
 
     let destroy = |place| store.destroy_capsules(france(), place).expect("destroyed");
     destroy(places[0]);
-    assert_eq!(store.held(france()).expect("listed"), [places[1]]);
+    assert_eq!(
+        store.list_stored_capsules(france()).expect("listed"),
+        [places[1]]
+    );
     assert!(known().is_some(), "the other period needs it");
     destroy(places[1]);
-    assert!(store.held(france()).expect("listed").is_empty());
+    assert!(
+        store
+            .list_stored_capsules(france())
+            .expect("listed")
+            .is_empty()
+    );
     assert!(known().is_none());
 }
 
@@ -227,7 +257,7 @@ fn a_plain_folder_is_wrapped_and_audited() {
     files::write_secret(&master, &[2; 32]).expect("written");
     let source = MasterSource::KeyFile(master);
     let data = folder.path().join("data");
-    let (keys, id) = adopt(&Keystore::open(&data, None).expect("opens"));
+    let (keys, id) = adopt_draft(&Keystore::open(&data, None).expect("opens"));
     let states = |now: u64| {
         let audit = keys_at_rest::audit(&data, Timestamp(now)).expect("looked at");
         assert!(audit.drafts.is_empty());
@@ -245,10 +275,10 @@ fn a_plain_folder_is_wrapped_and_audited() {
         keys_at_rest::wrap(&data, file, &wrapping, &mut rng).expect("wrapped"),
         3
     );
-    assert!(!in_clear(&data, &keys));
+    assert!(!has_unencrypted_seed(&data, &keys));
     assert_eq!(keys_at_rest::plain_files(&data).expect("found"), []);
     let store = Keystore::open(&data, Some(&source)).expect("opens");
-    assert_eq!(held(&store).expect("loads"), [0, 1]);
+    assert_eq!(held_periods(&store).expect("loads"), [0, 1]);
     assert_eq!(
         states(2),
         [(KeyState::Wrapped, true), (KeyState::Wrapped, false)]
@@ -268,7 +298,7 @@ fn a_plain_folder_is_wrapped_and_audited() {
 fn one_key_is_destroyed_in_all_its_copies() {
     let folder = tempfile::tempdir().expect("a folder");
     let store = Keystore::open(folder.path(), None).expect("opens");
-    let (keys, id) = adopt(&store);
+    let (keys, id) = adopt_draft(&store);
     let file = |name: &str| folder.path().join("FR").join(name);
     for kind in ["certificate", "keys"] {
         let copy = file(&format!("copy.{kind}"));
@@ -284,7 +314,7 @@ fn one_key_is_destroyed_in_all_its_copies() {
         let seeds = std::fs::read(file(&name)).expect("read");
         assert!(seeds == left, "{name}");
     }
-    assert_eq!(held(&store).expect("loads"), [1]);
+    assert_eq!(held_periods(&store).expect("loads"), [1]);
 }
 
 /// Attack by time: a backup taken between an approver's offer and its signature has the keys, but
@@ -301,24 +331,35 @@ fn keys_of_an_unnamed_draft_are_found() {
     for (draft, keys) in [(Digest([5; 32]), &other), (DRAFT, &own)] {
         store.keep_draft(france(), draft, keys).expect("kept");
     }
-    assert!(store.draft_of(france(), id).expect("read").is_none());
+    assert!(
+        store
+            .draft_keys_for_certificate(france(), id)
+            .expect("read")
+            .is_none()
+    );
     let period = kid(&id, 1);
-    let blank = store.certificate_of(france(), period).expect("read");
+    let blank = store
+        .certificate_for_period(france(), period)
+        .expect("read");
     assert!(blank.is_none());
     let seeds = own.to_bytes();
     let is_own = |keys: &DraftKeys| *keys.to_bytes() == *seeds;
     let found = store
-        .unnamed_draft(france(), id, is_own)
+        .find_unlinked_draft(france(), id, is_own)
         .expect("read")
         .expect("the own keys");
     store.keep_certificate(&certificate, &found).expect("kept");
     assert!(store.is_spent(france(), DRAFT).expect("looked at"));
-    let kept = store.certificate_of(france(), period).expect("read");
+    let kept = store
+        .certificate_for_period(france(), period)
+        .expect("read");
     assert_eq!(kept, Some(certificate));
-    store.destroy(france(), period).expect("destroyed");
-    assert_eq!(held(&store).expect("loads"), [0]);
+    store
+        .destroy_period_key(france(), period)
+        .expect("destroyed");
+    assert_eq!(held_periods(&store).expect("loads"), [0]);
     let strange = store
-        .certificate_of(france(), KeyId([1; 32]))
+        .certificate_for_period(france(), KeyId([1; 32]))
         .expect("read");
     assert!(strange.is_none());
 }
@@ -330,7 +371,7 @@ fn keys_of_an_unnamed_draft_are_found() {
 fn old_drafts_make_room() {
     let folder = tempfile::tempdir().expect("a folder");
     let store = Keystore::open(folder.path(), None).expect("opens");
-    adopt(&store);
+    adopt_draft(&store);
     let [invented, signed, young] = [3, 4, 5].map(|draft| Digest([draft; 32]));
     for draft in [invented, signed, young] {
         let keys = DraftKeys::generate(&mut bailiwick_random::rng(), 1);
@@ -351,11 +392,16 @@ fn old_drafts_make_room() {
     store
         .forget_drafts(france(), Timestamp::from_seconds(1))
         .expect("wiped");
-    let there = |draft| store.draft(france(), draft).expect("read").is_some();
+    let there = |draft| {
+        store
+            .read_draft_keys(france(), draft)
+            .expect("read")
+            .is_some()
+    };
     assert_eq!([invented, signed, young].map(there), [false, true, true]);
     let unfinished = store.unfinished_drafts(france()).expect("listed");
     assert_eq!(unfinished, [young]);
-    assert_eq!(held(&store).expect("loads"), [0, 1]);
+    assert_eq!(held_periods(&store).expect("loads"), [0, 1]);
 }
 
 /// A restart does not restart the one-day waiting time of a roster update.

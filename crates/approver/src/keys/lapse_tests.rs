@@ -19,7 +19,7 @@ use tempfile::TempDir;
 
 use super::keystore::Keystore;
 use super::keystore_tests::{certificate, france};
-use crate::follow::log_store_tests::{ORIGIN, step};
+use crate::follow::log_store_tests::{ORIGIN, fold_and_store_step};
 use crate::release::ledger::LedgerFile;
 
 const YEAR: u32 = 365;
@@ -56,7 +56,7 @@ fn day(number: u32) -> Timestamp {
 }
 
 /// Returns an id that is unique to the given day.
-fn of_day(number: u32) -> [u8; 32] {
+fn id_for_day(number: u32) -> [u8; 32] {
     let mut id = [7; 32];
     id[..4].copy_from_slice(&number.to_be_bytes());
     id
@@ -103,7 +103,7 @@ impl Member {
         (body.not_before, body.not_after) = (day(today), day(today + CERTIFIED));
         self.ends.push(body.not_after);
         let id = certificate.body.id();
-        let draft = Digest(of_day(today));
+        let draft = Digest(id_for_day(today));
         let seeds = vec![9_u8; SEED * (1 + CERTIFIED as usize)];
         let keys = DraftKeys::from_bytes(&seeds).expect("keys");
         let store = &self.store;
@@ -115,11 +115,15 @@ impl Member {
     }
 
     /// Destroys the key from `KEPT` days ago, and the capsules of the hold that ends today.
-    fn destroy(&self, today: u32) {
+    fn destroy_expired_keys(&self, today: u32) {
         let store = &self.store;
         let past = |days: u32| {
             let number = today.checked_sub(days)?;
-            Some((number, HoldId(of_day(number)), self.kids[number as usize]))
+            Some((
+                number,
+                HoldId(id_for_day(number)),
+                self.kids[number as usize],
+            ))
         };
         if let Some((number, hold, kid)) = past(KEPT) {
             if number.is_multiple_of(HELD_EVERY) {
@@ -136,7 +140,7 @@ impl Member {
                     .keep_capsules(france(), (hold, kid), &[Capsule { place, sealed }])
                     .expect("kept");
             }
-            store.destroy(france(), kid).expect("destroyed");
+            store.destroy_period_key(france(), kid).expect("destroyed");
         }
         if let Some((number, hold, kid)) = past(KEPT + HELD)
             && number.is_multiple_of(HELD_EVERY)
@@ -151,14 +155,16 @@ impl Member {
     }
 
     /// Records one answered request in the ledger and the log.
-    fn answer(&mut self, today: u32) {
-        let request = RequestId(of_day(today));
-        self.ledger.enter(request, 5, &self.keys).expect("entered");
+    fn record_answered_request(&mut self, today: u32) {
+        let request = RequestId(id_for_day(today));
+        self.ledger
+            .record_release(request, 5, &self.keys)
+            .expect("entered");
         let number = self.log.len() as u32;
         let content = LeafContent::Request { request };
         self.log
             .push(OpenedLeaf::new(day(today), content, &[7; 32], number));
-        self.follower = step(&self.store, &self.follower, &self.log, self.log.len());
+        self.follower = fold_and_store_step(&self.store, &self.follower, &self.log, self.log.len());
     }
 
     /// Counts the private keys in the folder, both of key periods and for orders.
@@ -189,21 +195,21 @@ impl Member {
 
     /// Returns the size of the folder in bytes, after compacting the followed log into a whole
     /// state.
-    fn bytes(&self) -> u64 {
+    fn compacted_size(&self) -> u64 {
         self.store
-            .persist(france(), &self.follower)
+            .save_follower(france(), &self.follower)
             .expect("persisted");
-        bytes_of(self.folder.path())
+        folder_size(self.folder.path())
     }
 }
 
-fn bytes_of(folder: &Path) -> u64 {
+fn folder_size(folder: &Path) -> u64 {
     files::entries(folder)
         .expect("listed")
         .iter()
         .map(|path| {
             if path.is_dir() {
-                bytes_of(path)
+                folder_size(path)
             } else {
                 std::fs::metadata(path).expect("a file").len()
             }
@@ -219,11 +225,11 @@ fn three_years_leave_no_due_keys_and_grow_linearly() {
         if today.is_multiple_of(CERTIFIED) {
             member.certify(today);
         }
-        member.destroy(today);
-        member.answer(today);
+        member.destroy_expired_keys(today);
+        member.record_answered_request(today);
         if (today + 1).is_multiple_of(YEAR) {
             member.check(today);
-            years.push(member.bytes());
+            years.push(member.compacted_size());
         }
     }
     let grown: Vec<u64> = years.windows(2).map(|pair| pair[1] - pair[0]).collect();

@@ -17,7 +17,7 @@ use crate::follow::jurisdiction_follower::{FollowerError, tolerate_refusal};
 /// Decrypts this approver's part of a session, checks every commitment, and sends the signed
 /// verdict to the leader. A header that the trust file does not accept gets no answer at all, which
 /// is different from a complaint.
-pub(crate) async fn acknowledge(
+pub(crate) async fn acknowledge_session(
     approver: &Approver,
     trust: &JurisdictionTrust,
     shard: ShardId,

@@ -21,10 +21,10 @@ use bailiwick_types::{RejectionCode, RequestId, SelectionId, Timestamp};
 
 use crate::follow::connections::{Link, LinkError};
 use crate::follow::jurisdiction_follower::{
-    FollowerError, JurisdictionFollower, in_place, tolerate_refusal,
+    FollowerError, JurisdictionFollower, run_blocking_in_place, tolerate_refusal,
 };
 use crate::read_register;
-use crate::release::checks::{StepError, refused};
+use crate::release::checks::{StepError, refusal_error};
 
 /// The maximum number of requests that can wait for this approver's assessment. The busiest day has
 /// a few hundred.
@@ -43,11 +43,11 @@ impl JurisdictionFollower {
 
     /// Assesses every queued request whose leaves have been folded.
     pub(crate) async fn assess_orders(&mut self, link: &Link) -> Result<(), FollowerError> {
-        if self.resting.is_some() {
+        if self.unverified_keys.is_some() {
             return Ok(());
         }
         for request in self.orders.clone() {
-            match self.assess(link, request).await {
+            match self.assess_order(link, request).await {
                 Ok(true) => {
                     self.orders.remove(&request);
                 }
@@ -66,7 +66,11 @@ impl JurisdictionFollower {
 
     /// Assesses one order, and logs the result. Returns `false` if the leaves that it needs have
     /// not been folded yet.
-    async fn assess(&mut self, link: &Link, request: RequestId) -> Result<bool, FollowerError> {
+    async fn assess_order(
+        &mut self,
+        link: &Link,
+        request: RequestId,
+    ) -> Result<bool, FollowerError> {
         let read = ReadOrder {
             shard: self.shard,
             request,
@@ -89,7 +93,7 @@ impl JurisdictionFollower {
         };
         let selection = selection.id();
         let judged = match self.known_case(link, &found, selection).await {
-            Ok((_, case)) => self.judge(&found.request, &case),
+            Ok((_, case)) => self.judge_case(&found.request, &case),
             Err(StepError::Refused(ReleaseRefusal::Case(CaseRefusal::NotLogged))) => None,
             Err(StepError::Refused(ReleaseRefusal::Subjects(refusal))) => {
                 Some(Judgement::of_subjects(request, &refusal))
@@ -105,8 +109,8 @@ impl JurisdictionFollower {
         };
         let disposition = judgement.disposition().as_str();
         tracing::info!(shard = %self.shard, %request, disposition, "assessed an order");
-        self.approver.metrics.assessed(disposition);
-        self.post(link, judgement, &found).await?;
+        self.approver.metrics.count_assessment(disposition);
+        self.post_assessment(link, judgement, &found).await?;
         Ok(true)
     }
 
@@ -126,7 +130,7 @@ impl JurisdictionFollower {
         match found {
             Ok(found) => {
                 let judgement = Judgement::refused(request, code);
-                self.post(link, judgement, &found).await
+                self.post_assessment(link, judgement, &found).await
             }
             Err(failure) => tolerate_refusal(self.shard, "a refused order", Err(failure)),
         }
@@ -134,7 +138,7 @@ impl JurisdictionFollower {
 
     /// Signs and logs an assessment. While some vaults run an earlier build, the notice details
     /// that they cannot read are left out, so that the request need not wait for the upgrade.
-    async fn post(
+    async fn post_assessment(
         &self,
         link: &Link,
         judgement: Judgement,
@@ -217,9 +221,9 @@ impl JurisdictionFollower {
         link.call(Operation::ReadRequest, &read).await
     }
 
-    fn judge(&self, request: &DisclosureRequest, case: &KnownCase) -> Option<Judgement> {
+    fn judge_case(&self, request: &DisclosureRequest, case: &KnownCase) -> Option<Judgement> {
         let register = self.register();
-        match Judgement::of(case, request, &self.sources(&register), clock::now()) {
+        match Judgement::of(case, request, &self.case_sources(&register), clock::now()) {
             Ok(judgement) => Some(judgement),
             Err(PolicyRefusal::NoCopy(of)) => {
                 tracing::warn!(shard = %self.shard, %of, "this member has no copy of the policy");
@@ -259,14 +263,14 @@ impl JurisdictionFollower {
                 let files = self.read_files(link, request.id()).await?;
                 let follower = self.log.follower();
                 let own = (&self.trust, pseudonyms, &self.policies, follower);
-                in_place(|| approver.confirm_found(found, &files, own))?
+                run_blocking_in_place(|| approver.confirm_search_results(found, &files, own))?
                     .map_err(FollowerError::from)?
             }
             opened => opened,
         };
-        let subjects = opened.map_err(refused)?;
+        let subjects = opened.map_err(refusal_error)?;
         let unread = if subjects.has_order() {
-            self.unread_before(request.id())
+            self.unread_earlier_requests(request.id())
         } else {
             let follower = self.log.follower();
             let earlier = &self.earlier;
@@ -283,20 +287,20 @@ impl JurisdictionFollower {
         } else {
             Register::default()
         };
-        let files = self.files(link, &subjects).await?;
-        let sources = self.sources(&register);
+        let files = self.fetch_attachments(link, &subjects).await?;
+        let sources = self.case_sources(&register);
         let assemble = || KnownCase::assemble(&subjects, request, selection, &files, &sources);
         let case = match files.is_empty() {
             true => assemble(),
             // Verifying an authority's seal on a large file is slow.
-            false => in_place(assemble)?,
+            false => run_blocking_in_place(assemble)?,
         };
-        Ok((subjects, case.map_err(refused)?))
+        Ok((subjects, case.map_err(refusal_error)?))
     }
 
     /// Fetches the attachments of an order that no officer signed, because one of them may carry
     /// the authority's seal. If the vaults have no files, that proves nothing either way.
-    async fn files(
+    async fn fetch_attachments(
         &self,
         link: &Link,
         subjects: &SubjectsConfirmed,
@@ -323,7 +327,7 @@ impl JurisdictionFollower {
         }
     }
 
-    fn sources<'a>(&'a self, register: &'a Register) -> CaseSources<'a> {
+    fn case_sources<'a>(&'a self, register: &'a Register) -> CaseSources<'a> {
         CaseSources {
             trust: &self.trust,
             register,
@@ -334,7 +338,7 @@ impl JurisdictionFollower {
     }
 
     /// Returns the requests that were logged before `request` and have not been fetched yet.
-    fn unread_before(&self, request: RequestId) -> Vec<RequestId> {
+    fn unread_earlier_requests(&self, request: RequestId) -> Vec<RequestId> {
         let follower = self.log.follower();
         follower
             .facts()

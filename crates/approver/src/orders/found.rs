@@ -30,7 +30,7 @@ impl Approver {
     ///
     /// # Errors
     /// [`KeystoreError`] if the disk fails. A refusal is returned in the inner result.
-    pub(crate) fn confirm_found(
+    pub(crate) fn confirm_search_results(
         &self,
         order: &OrderForMember,
         files: &[SealedFile],
@@ -38,7 +38,7 @@ impl Approver {
     ) -> Result<Result<SubjectsConfirmed, SubjectRefusal>, KeystoreError> {
         let certificates: Vec<VerifiedCertificate> = self
             .keystore
-            .certificates(trust.jurisdiction())?
+            .read_certificates(trust.jurisdiction())?
             .into_iter()
             .filter_map(|(_, kept)| trust.verify_certificate(kept).ok())
             .collect();

@@ -72,7 +72,7 @@ pub struct RuleRead {
 }
 
 impl RuleRead {
-    fn of(rule: RuleId, finding: &Finding) -> Self {
+    fn from_finding(rule: RuleId, finding: &Finding) -> Self {
         let (code, reason) = match &finding.outcome {
             Outcome::Pass | Outcome::NotApplicable => (None, None),
             Outcome::Fail { code, reason } => (Some(code.as_str()), Some(reason)),
@@ -90,14 +90,14 @@ impl RuleRead {
 }
 
 impl PolicyRead {
-    pub(super) fn of((jurisdiction, evaluation): &(Jurisdiction, Evaluation)) -> Self {
+    pub(super) fn from_evaluation((jurisdiction, evaluation): &(Jurisdiction, Evaluation)) -> Self {
         Self {
             jurisdiction: *jurisdiction,
             follows: evaluation.disposition().to_string(),
             rules: evaluation
                 .findings()
                 .iter()
-                .map(|(rule, finding)| RuleRead::of(*rule, finding))
+                .map(|(rule, finding)| RuleRead::from_finding(*rule, finding))
                 .collect(),
         }
     }

@@ -20,7 +20,7 @@ use bailiwick_types::{Jurisdiction, RequestId, ShardId};
 use futures::future::BoxFuture;
 
 use super::order_read::OrderRead;
-use super::reading::{Reader, order_file};
+use super::reading::{OrderEvaluator, order_file};
 use crate::config::ApproverConfig;
 use crate::keys::keystore::Keystore;
 use crate::{own_trust, policy_copies};
@@ -40,13 +40,13 @@ pub fn find_order<'a>(
     of: Option<Jurisdiction>,
 ) -> BoxFuture<'a, anyhow::Result<RequestId>> {
     Box::pin(async move {
-        let (_, request) = find_request(&cluster(config)?, name, of, None).await?;
+        let (_, request) = find_request(&vault_client(config)?, name, of, None).await?;
         Ok(request)
     })
 }
 
 /// Creates a client for the vaults, with the approver's TLS identity.
-fn cluster(config: &ApproverConfig) -> anyhow::Result<Cluster> {
+fn vault_client(config: &ApproverConfig) -> anyhow::Result<Cluster> {
     let tls = bailiwick_service::revocations::load(&config.tls, &config.trust_domain, &config.data)
         .context("cannot load the TLS identity")?;
     Ok(Cluster::new(ClusterOptions {
@@ -71,7 +71,7 @@ pub fn read_order(
     Box::pin(async move {
         hide_memory().context("cannot keep secrets out of core dumps")?;
         let files = MemberFiles::open(config)?;
-        let cluster = cluster(config)?;
+        let cluster = vault_client(config)?;
         let asked = config
             .jurisdictions
             .iter()
@@ -143,7 +143,7 @@ impl<'a> MemberFiles<'a> {
             .filter(|_| data.join("wrapping").exists());
         Ok(Self {
             config,
-            trust: own_trust::on_disk(config)?,
+            trust: own_trust::read_trust_file(config)?,
             keystore: Keystore::open(data, wrapping).context("cannot open the key store")?,
         })
     }
@@ -159,11 +159,11 @@ impl<'a> MemberFiles<'a> {
             .jurisdiction(code)
             .with_context(|| format!("the trust file has no jurisdiction {code}"))?;
         let (opened, subjects) = self.open_copy(trust, found)?;
-        let reader = Reader {
+        let reader = OrderEvaluator {
             config: self.config,
             trust,
             policies: &policy_copies(self.config, trust)?,
-            follower: &self.keystore.follower(code, trust.origin())?,
+            follower: &self.keystore.load_follower(code, trust.origin())?,
             earlier: &Mutex::default(),
             cluster,
         };

@@ -45,7 +45,7 @@ const ENDED: &str =
     "not checked here: the request ended long ago, and the approver only remembers that it existed";
 
 /// Evaluates a decrypted order against an approver's trust file, policies and followed log.
-pub(crate) struct Reader<'a> {
+pub(crate) struct OrderEvaluator<'a> {
     /// The approver's configuration, which is needed to locate its register.
     pub(crate) config: &'a ApproverConfig,
     /// The jurisdiction's section of the approver's trust file.
@@ -61,7 +61,7 @@ pub(crate) struct Reader<'a> {
     pub(crate) cluster: &'a Cluster,
 }
 
-impl Reader<'_> {
+impl OrderEvaluator<'_> {
     /// Presents a decrypted order and, if its subjects are confirmed, evaluates the approver's
     /// policies on it.
     ///
@@ -88,13 +88,19 @@ impl Reader<'_> {
         if document.case.is_some() {
             self.read_earlier(request.id()).await?;
         }
-        let mut files = self.files(request.id()).await?;
+        let mut files = self.fetch_attachments(request.id()).await?;
         let (refusal, policies) = match (frozen, subjects) {
             (None, _) => (Some(ENDED.to_owned()), Vec::new()),
             (_, None) => (Some(SUBJECTS_NOT_CHECKED.to_owned()), Vec::new()),
             (Some(selection), Some(subjects)) => {
-                match self.judge(subjects, request, selection, &files)? {
-                    Ok(evaluations) => (None, evaluations.iter().map(PolicyRead::of).collect()),
+                match self.evaluate_policies(subjects, request, selection, &files)? {
+                    Ok(evaluations) => (
+                        None,
+                        evaluations
+                            .iter()
+                            .map(PolicyRead::from_evaluation)
+                            .collect(),
+                    ),
                     Err(refusal) => (Some(refusal.to_string()), Vec::new()),
                 }
             }
@@ -130,11 +136,14 @@ impl Reader<'_> {
 
     /// Fetches the order's attachments that the vaults store, and the file that shows which
     /// subjects a search found.
-    pub(crate) async fn files(&self, request: RequestId) -> anyhow::Result<Vec<SealedFile>> {
+    pub(crate) async fn fetch_attachments(
+        &self,
+        request: RequestId,
+    ) -> anyhow::Result<Vec<SealedFile>> {
         small_files(self.cluster, self.trust.jurisdiction(), request).await
     }
 
-    fn judge(
+    fn evaluate_policies(
         &self,
         subjects: &SubjectsConfirmed,
         request: &DisclosureRequest,
@@ -147,7 +156,7 @@ impl Reader<'_> {
             register: &register,
             policies: self.policies,
             follower: self.follower,
-            earlier: &self.known(),
+            earlier: &self.lock_earlier_requests(),
         };
         match KnownCase::assemble(subjects, request, selection, files, &sources) {
             Ok(case) => Ok(Ok(evaluate_case(&case, request, &sources, clock::now())?)),
@@ -166,18 +175,21 @@ impl Reader<'_> {
         else {
             return Ok(());
         };
-        self.known().forget_ended(self.follower);
+        self.lock_earlier_requests().forget_ended(self.follower);
         let code = self.trust.jurisdiction();
-        let unread = self.known().unread(self.follower, place);
+        let unread = self.lock_earlier_requests().unread(self.follower, place);
         for chunk in unread.chunks(AT_ONCE) {
             let reads = chunk
                 .iter()
                 .map(|earlier| read_request(self.cluster, code, *earlier));
             for (earlier, asked) in chunk.iter().zip(join_all(reads).await) {
                 match asked {
-                    Ok(view) => self.known().learn(*earlier, &view.request)?,
+                    Ok(view) => self
+                        .lock_earlier_requests()
+                        .learn(*earlier, &view.request)?,
                     Err(CallFailure::Refused(Refusal::NotFound(_))) => {
-                        self.known().note_missing(self.follower, *earlier);
+                        self.lock_earlier_requests()
+                            .note_missing(self.follower, *earlier);
                     }
                     Err(CallFailure::Refused(_)) => {}
                     Err(failure) => return Err(failure).context("cannot read an earlier request"),
@@ -187,7 +199,7 @@ impl Reader<'_> {
         Ok(())
     }
 
-    fn known(&self) -> MutexGuard<'_, EarlierRequests> {
+    fn lock_earlier_requests(&self) -> MutexGuard<'_, EarlierRequests> {
         self.earlier.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

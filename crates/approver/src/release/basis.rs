@@ -17,8 +17,8 @@ use bailiwick_service::clock;
 use bailiwick_types::{RequestId, SelectionId};
 
 use super::checks::StepError;
-use super::inputs::Inputs;
-use super::releases::{Due, Release};
+use super::inputs::InputProgress;
+use super::releases::{Release, ReleaseToCheck};
 use crate::follow::connections::Link;
 use crate::follow::jurisdiction_follower::{FollowerError, JurisdictionFollower};
 
@@ -38,12 +38,12 @@ impl JurisdictionFollower {
     /// Advances the releases whose approvals have just been folded. All other releases wait for the
     /// next cosigned checkpoint, because most of them are blocked on something else.
     pub(crate) async fn check_ahead(&mut self, link: &Link) -> Result<(), FollowerError> {
-        if self.resting.is_some() {
+        if self.unverified_keys.is_some() {
             return Ok(());
         }
         let is_ready = |(request, release): &(&RequestId, &Release)| match release {
             Release::Due(due) => {
-                matches!(due.fetched.inputs, Inputs::Here(_))
+                matches!(due.fetched.inputs, InputProgress::Here(_))
                     && self.folded_basis(**request, due).is_some()
             }
             _ => false,
@@ -64,11 +64,11 @@ impl JurisdictionFollower {
     /// covers its approvals yet. A checkpoint that is not cosigned yet is tried only once per new
     /// decision, because a check that fails for another reason would fail again after every
     /// checkpoint.
-    pub(super) fn basis(
+    pub(super) fn find_release_basis(
         &self,
         link: &Link,
         request: RequestId,
-        due: &mut Due,
+        due: &mut ReleaseToCheck,
     ) -> Result<Option<ReleaseBasis>, StepError> {
         if let Some(folded) = self.folded_basis(request, due) {
             due.checked_ahead = folded.checkpoint.size();
@@ -82,7 +82,7 @@ impl JurisdictionFollower {
         let Some(approved) = self.own_approval(follower, request, size) else {
             return Ok(None);
         };
-        let cosigned = self.cosigned_checkpoint(link, signed)?;
+        let cosigned = self.verify_cosigned_checkpoint(link, signed)?;
         Ok(Some(ReleaseBasis {
             checkpoint: FoldedCheckpoint::from(&cosigned),
             approved,
@@ -93,8 +93,9 @@ impl JurisdictionFollower {
     /// Returns the latest folded checkpoint as the basis for checking a release, if it covers
     /// approvals that were not checked yet. Returns `None` if the checks would first have to ask
     /// the vaults for data, because cosigning must never wait for a vault that does not answer.
-    fn folded_basis(&self, request: RequestId, due: &Due) -> Option<ReleaseBasis> {
-        if matches!(due.fetched.inputs, Inputs::Unasked) || due.fetched.comparison.is_some() {
+    fn folded_basis(&self, request: RequestId, due: &ReleaseToCheck) -> Option<ReleaseBasis> {
+        if matches!(due.fetched.inputs, InputProgress::Unasked) || due.fetched.comparison.is_some()
+        {
             return None;
         }
         let follower = self.log.follower();

@@ -23,9 +23,11 @@ use bailiwick_types::RequestId;
 use super::basis::ReleaseBasis;
 use super::evidence::{evidence_page, partition_page};
 use super::inputs::{first_page, read_evidence};
-use super::releases::{Due, Release};
+use super::releases::{Release, ReleaseToCheck};
 use crate::follow::connections::{Link, LinkError};
-use crate::follow::jurisdiction_follower::{FollowerError, JurisdictionFollower, in_place};
+use crate::follow::jurisdiction_follower::{
+    FollowerError, JurisdictionFollower, run_blocking_in_place,
+};
 use crate::follow::voters::has_room;
 use crate::register_digest;
 
@@ -53,7 +55,7 @@ impl From<LinkError> for StepError {
 }
 
 /// Wraps the refusal from a failed check in a `StepError`.
-pub(crate) fn refused(refusal: impl Into<ReleaseRefusal>) -> StepError {
+pub(crate) fn refusal_error(refusal: impl Into<ReleaseRefusal>) -> StepError {
     StepError::Refused(refusal.into())
 }
 
@@ -64,7 +66,7 @@ impl JurisdictionFollower {
         &mut self,
         link: &Link,
         request: RequestId,
-        due: &mut Due,
+        due: &mut ReleaseToCheck,
     ) -> Result<ReleaseEvent, FollowerError> {
         let is_awaited = match &due.fetched.comparison {
             Some(comparison) => !comparison.is_finished(),
@@ -78,19 +80,19 @@ impl JurisdictionFollower {
         if due.fetched.inputs.are_awaited() {
             return Ok(ReleaseEvent::NotYet);
         }
-        let basis = match self.basis(link, request, due) {
+        let basis = match self.find_release_basis(link, request, due) {
             Ok(Some(basis)) => basis,
             Ok(None) => return Ok(ReleaseEvent::NotYet),
-            Err(error) => return self.event_of(request, error),
+            Err(error) => return self.event_for_error(request, error),
         };
         let is_cosigned = basis.is_cosigned;
-        match self.check_under(link, request, due, basis).await {
+        match self.check_against_basis(link, request, due, basis).await {
             Ok(event) => Ok(event),
             Err(StepError::Refused(refusal)) if !is_cosigned => {
                 tracing::debug!(shard = %self.shard, %request, %refusal, "not before it is cosigned");
                 Ok(ReleaseEvent::RefusedAhead)
             }
-            Err(error) => self.event_of(request, error),
+            Err(error) => self.event_for_error(request, error),
         }
     }
 
@@ -98,7 +100,7 @@ impl JurisdictionFollower {
     ///
     /// # Errors
     /// Returns any error that must end the whole stream, and not just this release.
-    pub(super) fn event_of(
+    pub(super) fn event_for_error(
         &self,
         request: RequestId,
         error: StepError,
@@ -109,7 +111,7 @@ impl JurisdictionFollower {
                 Ok(ReleaseEvent::Refused {
                     refusal,
                     sizes: self.log_sizes(),
-                    is_released: self.ledger.has(request),
+                    is_released: self.ledger.has_release(request),
                 })
             }
             StepError::Behind => Ok(ReleaseEvent::Unanswered),
@@ -139,15 +141,15 @@ impl JurisdictionFollower {
     }
 
     /// Runs checks 1 to 7 of docs/cryptography.md section 8, and prepares the intent to release.
-    async fn check_under(
+    async fn check_against_basis(
         &mut self,
         link: &Link,
         request: RequestId,
-        due: &mut Due,
+        due: &mut ReleaseToCheck,
         basis: ReleaseBasis,
     ) -> Result<ReleaseEvent, StepError> {
         let (checkpoint, (selection, rosters)) = (basis.checkpoint, basis.approved);
-        let inputs = self.inputs(link, request, due).await?;
+        let inputs = self.cached_or_fetched_inputs(link, request, due).await?;
         if inputs.order.request.id() != request {
             return Err(LinkError::Malformed.into());
         }
@@ -163,7 +165,7 @@ impl JurisdictionFollower {
         let follower = self.log.follower();
         let bytes = inputs.order.request.to_bytes();
         let logged = LoggedRequest::verify(&bytes, &checkpoint, follower, &self.trust, now)
-            .map_err(refused)?;
+            .map_err(refusal_error)?;
         let certificates: Vec<VerifiedCertificate> = rosters
             .iter()
             .filter_map(|roster| self.certificates.get(&roster.certificate).cloned())
@@ -177,9 +179,10 @@ impl JurisdictionFollower {
             &self.trust,
             now,
         )
-        .map_err(refused)?;
-        let not_frozen = NotFrozen::verify(&checkpoint, follower).map_err(refused)?;
-        let own_reviewer = OwnReviewerApproved::verify(&quorum, self.seat).map_err(refused)?;
+        .map_err(refusal_error)?;
+        let not_frozen = NotFrozen::verify(&checkpoint, follower).map_err(refusal_error)?;
+        let own_reviewer =
+            OwnReviewerApproved::verify(&quorum, self.seat).map_err(refusal_error)?;
         // Take the register's digest before the case is looked up in it. If the file changes in
         // between, all the checks are then repeated.
         let register = register_digest(&self.approver.config, &self.trust);
@@ -194,29 +197,30 @@ impl JurisdictionFollower {
             &case,
             now,
         )
-        .map_err(refused)?;
+        .map_err(refusal_error)?;
         // Include this approver's other pending releases, whose intents have been sent to the
         // leader but are not counted in any budget yet.
         let posted = self.releases.values().filter_map(Release::approvable);
         policy
             .check_beside(posted, (&self.trust, follower), &quorum, now)
-            .map_err(refused)?;
+            .map_err(refusal_error)?;
         due.note_room();
-        let touched = TouchedPartitions::verify(&checkpoint, follower, &logged).map_err(refused)?;
+        let touched =
+            TouchedPartitions::verify(&checkpoint, follower, &logged).map_err(refusal_error)?;
         let labels = self
-            .labels(link, &logged, &quorum, &touched, &inputs.evidence)
+            .fetch_verified_labels(link, &logged, &quorum, &touched, &inputs.evidence)
             .await?;
         let confirmed = self
-            .confirmed(link, &inputs.words, (&logged, &labels), due)
+            .confirm_selection(link, &inputs.voter_answers, (&logged, &labels), due)
             .await?;
         let indexed = self
-            .indexed(link, &checkpoint, (&logged, &labels), due)
+            .check_against_indexes(link, &checkpoint, (&logged, &labels), due)
             .await?;
         let follower = self.log.follower();
         let compared = (&confirmed, &indexed);
         let selection =
             VerifiedSelection::verify(&checkpoint, follower, &logged, &labels, compared)
-                .map_err(refused)?;
+                .map_err(refusal_error)?;
         let checks = Checks {
             selection,
             request: logged,
@@ -228,9 +232,11 @@ impl JurisdictionFollower {
             policy,
             labels,
         };
-        let capsules = self.capsules_for(&checks.labels, now).await?;
+        let capsules = self.load_release_capsules(&checks.labels, now).await?;
         let approver = self.approver.clone();
-        let Some(approvable) = in_place(|| approver.approvable(checks, capsules))?? else {
+        let Some(approvable) =
+            run_blocking_in_place(|| approver.prepare_approvable(checks, capsules))??
+        else {
             return Ok(ReleaseEvent::Unsupplied);
         };
         Ok(ReleaseEvent::Passed {
@@ -241,7 +247,7 @@ impl JurisdictionFollower {
 
     /// Verifies that enough approvers have cosigned a checkpoint. If the leader signed it and it
     /// contradicts the folded log, it is reported as a fork, regardless of its cosignatures.
-    pub(crate) fn cosigned_checkpoint(
+    pub(crate) fn verify_cosigned_checkpoint(
         &self,
         link: &Link,
         signed: &SignedCheckpoint,
@@ -270,7 +276,7 @@ impl JurisdictionFollower {
         verified: Result<Checkpoint, CheckpointRefusal>,
     ) -> Result<Checkpoint, StepError> {
         let follower = self.log.follower();
-        let vouched = || VouchedCheckpoint::verify(signed.clone(), &self.trust, link.node());
+        let vouched = || VouchedCheckpoint::verify(signed.clone(), &self.trust, link.node_name());
         match verified {
             Err(CheckpointRefusal::Fork { .. }) if vouched().is_ok() => Err(StepError::Follower(
                 FollowerError::Fork(Box::new(ForkEvidence {
@@ -279,12 +285,12 @@ impl JurisdictionFollower {
                     others: Vec::new(),
                 })),
             )),
-            other => other.map_err(refused),
+            other => other.map_err(refusal_error),
         }
     }
 
     /// Fetches and verifies every label of the selection, page by page in each partition.
-    async fn labels(
+    async fn fetch_verified_labels(
         &mut self,
         link: &Link,
         request: &LoggedRequest,
@@ -296,16 +302,18 @@ impl JurisdictionFollower {
         let now = clock::now();
         let dated = (now, self.log.follower().key_lifecycle().kept(now));
         let mut verifier =
-            LabelVerifier::new(request, quorum, touched, &trust, dated).map_err(refused)?;
+            LabelVerifier::new(request, quorum, touched, &trust, dated).map_err(refusal_error)?;
         for partition in touched.partitions() {
             while !verifier.is_complete(partition) {
                 let from = verifier.next_index(partition);
                 if partition > 0 {
-                    let page = self.part(request.id(), partition, from, touched).await?;
+                    let page = self
+                        .fetch_partition_page(request.id(), partition, from, touched)
+                        .await?;
                     let evidence = partition_page(page.evidence, page.blocks);
                     verifier
                         .part_page(partition, &page.part, &evidence)
-                        .map_err(refused)?;
+                        .map_err(refusal_error)?;
                     continue;
                 }
                 // The home group's part may be empty, in which case the verifier still needs one
@@ -318,21 +326,21 @@ impl JurisdictionFollower {
                         read_evidence(link, &read).await?
                     }
                 };
-                verifier.page(&evidence_page(page)).map_err(refused)?;
+                verifier.page(&evidence_page(page)).map_err(refusal_error)?;
             }
         }
-        verifier.finish().map_err(refused)
+        verifier.finish().map_err(refusal_error)
     }
 
     /// Fetches one page of a selection from the leader of a partition other than the home group.
-    async fn part(
+    async fn fetch_partition_page(
         &mut self,
         request: RequestId,
         partition: u16,
         from: u32,
         touched: &TouchedPartitions,
     ) -> Result<PartPage, StepError> {
-        let shard = self.shard_of(partition);
+        let shard = self.partition_shard(partition);
         let read = ReadPart {
             shard,
             request,

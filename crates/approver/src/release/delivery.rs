@@ -15,9 +15,11 @@ use bailiwick_transport::Operation;
 use bailiwick_types::RequestId;
 use tokio::time::Instant;
 
-use super::checks::refused;
+use super::checks::refusal_error;
 use crate::follow::connections::{Link, LinkError};
-use crate::follow::jurisdiction_follower::{FollowerError, JurisdictionFollower, in_place};
+use crate::follow::jurisdiction_follower::{
+    FollowerError, JurisdictionFollower, run_blocking_in_place,
+};
 use crate::{Outgoing, register_digest};
 
 impl JurisdictionFollower {
@@ -52,9 +54,9 @@ impl JurisdictionFollower {
             return Ok(ReleaseEvent::NotYet);
         };
         let now = clock::now();
-        let checkpoint = match self.cosigned_checkpoint(link, &signed) {
+        let checkpoint = match self.verify_cosigned_checkpoint(link, &signed) {
             Ok(checkpoint) => checkpoint,
-            Err(error) => return self.event_of(request, error),
+            Err(error) => return self.event_for_error(request, error),
         };
         self.log.agree(&CommitteesCheckpoint::from(&checkpoint));
         self.unrecorded_since = None;
@@ -64,7 +66,7 @@ impl JurisdictionFollower {
                 logged,
                 sizes: self.log_sizes(),
             }),
-            Err(refusal) => self.event_of(request, refused(refusal)),
+            Err(refusal) => self.event_for_error(request, refusal_error(refusal)),
         }
     }
 
@@ -86,16 +88,17 @@ impl JurisdictionFollower {
         let entered = tokio::task::spawn_blocking(move || {
             let keystore = &approver.keystore;
             keystore.persist_step(jurisdiction, &follower, &[])?;
-            ledger.enter(request, count, &its_keys)
+            ledger.record_release(request, count, &its_keys)
         });
-        let sealed = in_place(|| order.seal(&keys, &mut bailiwick_random::rng(), clock::now()));
+        let sealed =
+            run_blocking_in_place(|| order.seal(&keys, &mut bailiwick_random::rng(), clock::now()));
         entered
             .await
             .map_err(|_| FollowerError::Ended)?
             .map_err(FollowerError::from)?;
         let sealed = match sealed? {
             Ok(sealed) => sealed,
-            Err(error) => return self.event_of(request, refused(error)),
+            Err(error) => return self.event_for_error(request, refusal_error(error)),
         };
         self.approver
             .metrics
@@ -124,7 +127,7 @@ impl JurisdictionFollower {
             let refused_at = None;
             return Ok(ReleaseEvent::Sent { taken, refused_at });
         };
-        let partial = self.outgoing(intent, partial.clone());
+        let partial = self.partial_to_send(intent, partial.clone());
         let message = PutPartial { shard, partial };
         let put: Result<Accepted, LinkError> = link.call(Operation::PutPartial, &message).await;
         match put {
@@ -149,7 +152,7 @@ impl JurisdictionFollower {
 
     /// Returns the partial to send, which is unchanged unless a demonstration has set the `tamper`
     /// hook.
-    fn outgoing(&self, intent: &ReleaseIntent, sealed: SealedPartial) -> SealedPartial {
+    fn partial_to_send(&self, intent: &ReleaseIntent, sealed: SealedPartial) -> SealedPartial {
         match &self.approver.options.tamper {
             None => sealed,
             Some(tamper) => tamper(Outgoing {

@@ -70,7 +70,7 @@ pub fn reveal_disputed_key(
 ) -> anyhow::Result<Revelation> {
     let of = dispute.label.jurisdiction;
     let kid = dispute.period();
-    let trust_file = own_trust::on_disk(config)?;
+    let trust_file = own_trust::read_trust_file(config)?;
     let trust = trust_file
         .jurisdiction(of)
         .with_context(|| format!("the trust file has no jurisdiction {of}"))?;
@@ -84,14 +84,14 @@ pub fn reveal_disputed_key(
     let sid = header.id();
     let session = DisputedSession {
         certificate: keystore
-            .certificate_of(of, kid)?
+            .certificate_for_period(of, kid)?
             .with_context(|| format!("this member has no certificate for period {kid}"))?,
         supplied: keystore
             .supplied_parts([(header.body.shard, kid, sid)])?
             .remove(&sid),
         header,
     };
-    let follower = keystore.follower(of, trust.origin())?;
+    let follower = keystore.load_follower(of, trust.origin())?;
     let known = (trust, &follower);
     let revelation = keys.reveal(
         &mut bailiwick_random::rng(),

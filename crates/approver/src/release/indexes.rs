@@ -13,8 +13,8 @@ use bailiwick_transport::Operation;
 use bailiwick_types::RequestId;
 use tokio::time::Instant;
 
-use super::checks::{StepError, refused};
-use super::releases::Due;
+use super::checks::{StepError, refusal_error};
+use super::releases::ReleaseToCheck;
 use crate::follow::connections::{Link, LinkError};
 use crate::follow::jurisdiction_follower::JurisdictionFollower;
 
@@ -25,17 +25,17 @@ const SHOWING: Duration = Duration::from_secs(60);
 impl JurisdictionFollower {
     /// Fetches the index entries for the request's subjects from the leader, and checks that the
     /// selection contains all of them.
-    pub(super) async fn indexed(
+    pub(super) async fn check_against_indexes(
         &mut self,
         link: &Link,
         checkpoint: &FoldedCheckpoint,
         (request, labels): (&LoggedRequest, &VerifiedLabels),
-        due: &mut Due,
+        due: &mut ReleaseToCheck,
     ) -> Result<IndexedSelection, StepError> {
         let log = (checkpoint, self.log.follower());
         let own = (&self.trust, &self.policies);
         let verifier = IndexVerifier::new(log, request, labels, own, clock::now());
-        let mut verifier = verifier.map_err(refused)?;
+        let mut verifier = verifier.map_err(refusal_error)?;
         let request = request.id();
         loop {
             let subjects = verifier.next_subjects();
@@ -77,6 +77,6 @@ impl JurisdictionFollower {
             tracing::error!(shard = %self.shard, %request, %refusal, "alarm: the frozen list of records does not match the log's index");
             self.approver.metrics.contradicted.inc();
         }
-        compared.map_err(refused)
+        compared.map_err(refusal_error)
     }
 }

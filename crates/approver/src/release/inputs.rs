@@ -23,7 +23,7 @@ use bailiwick_types::{Name, RequestId, Role, SelectionId, ShardId};
 use tokio::task::JoinError;
 use tokio_util::task::AbortOnDropHandle;
 
-use super::releases::{Due, Fetched, Release};
+use super::releases::{FetchedData, Release, ReleaseToCheck};
 use crate::follow::connections::{Link, LinkError};
 use crate::follow::jurisdiction_follower::{FollowerError, JurisdictionFollower};
 
@@ -38,30 +38,33 @@ pub(crate) struct ReleaseInputs {
     /// The first page of the home group's part of the selection.
     pub(super) evidence: Evidence,
     /// The selections that the other voters have fixed.
-    pub(super) words: Vec<VoterAnswer>,
+    pub(super) voter_answers: Vec<VoterAnswer>,
 }
 
 /// The raw replies about a request: the order, the first page of the selection, and each voter's
 /// report on its own replica.
-type Answers = (OrderForMember, Evidence, Vec<(Name, OwnReplica)>);
+type InputReplies = (OrderForMember, Evidence, Vec<(Name, OwnReplica)>);
 
 /// A request, with the result of the task that fetched its inputs.
-type Answered = (RequestId, Result<Result<Answers, LinkError>, JoinError>);
+type InputFetchResult = (
+    RequestId,
+    Result<Result<InputReplies, LinkError>, JoinError>,
+);
 
 /// The progress of fetching the data needed to check one release: the order, the selection and the
 /// other voters' answers.
 #[derive(Default)]
-pub(crate) enum Inputs {
+pub(crate) enum InputProgress {
     /// The vaults have not been asked yet for the data needed to check the release.
     #[default]
     Unasked,
     /// A task is fetching the data for the release's checks from the leader and the other voters.
-    Asked(AbortOnDropHandle<Result<Answers, LinkError>>),
+    Asked(AbortOnDropHandle<Result<InputReplies, LinkError>>),
     /// The data needed to check the release has arrived.
     Here(Arc<ReleaseInputs>),
 }
 
-impl Inputs {
+impl InputProgress {
     /// Returns whether the data needed to check the release is still being fetched from the vaults.
     pub(super) fn are_awaited(&self) -> bool {
         matches!(self, Self::Asked(asked) if !asked.is_finished())
@@ -70,11 +73,11 @@ impl Inputs {
 
 /// Waits for the next task that finishes fetching a release's inputs, or forever if none is
 /// running. The caller must remove the finished task from its release before calling this again.
-pub(crate) async fn next_inputs(releases: &mut BTreeMap<RequestId, Release>) -> Answered {
+pub(crate) async fn next_inputs(releases: &mut BTreeMap<RequestId, Release>) -> InputFetchResult {
     poll_fn(|context| {
         for (request, release) in releases.iter_mut() {
-            if let Some(Fetched {
-                inputs: Inputs::Asked(asked),
+            if let Some(FetchedData {
+                inputs: InputProgress::Asked(asked),
                 ..
             }) = release.fetched_mut()
                 && let Poll::Ready(answers) = Pin::new(asked).poll(context)
@@ -126,7 +129,7 @@ impl JurisdictionFollower {
         let is_unasked = |request: &RequestId| match self.releases.get(request) {
             Some(release) => release
                 .fetched()
-                .is_some_and(|fetched| matches!(fetched.inputs, Inputs::Unasked)),
+                .is_some_and(|fetched| matches!(fetched.inputs, InputProgress::Unasked)),
             None => true,
         };
         let unasked: Vec<RequestId> = requests
@@ -135,8 +138,8 @@ impl JurisdictionFollower {
             .take(KEPT_INPUTS.saturating_sub(self.kept_inputs()))
             .collect();
         for request in unasked {
-            let inputs = Inputs::Asked(self.ask(link, request));
-            let foreseen = || Release::Foreseen(Fetched::default());
+            let inputs = InputProgress::Asked(self.spawn_input_fetch(link, request));
+            let foreseen = || Release::Foreseen(FetchedData::default());
             let release = self.releases.entry(request).or_insert_with(foreseen);
             if let Some(fetched) = release.fetched_mut() {
                 fetched.inputs = inputs;
@@ -149,19 +152,19 @@ impl JurisdictionFollower {
         self.releases
             .values()
             .filter_map(Release::fetched)
-            .filter(|fetched| !matches!(fetched.inputs, Inputs::Unasked))
+            .filter(|fetched| !matches!(fetched.inputs, InputProgress::Unasked))
             .count()
     }
 
     /// Spawns a task that fetches a request's inputs from the leader and the other voters
     /// concurrently.
-    fn ask(
+    fn spawn_input_fetch(
         &self,
         link: &Link,
         request: RequestId,
-    ) -> AbortOnDropHandle<Result<Answers, LinkError>> {
+    ) -> AbortOnDropHandle<Result<InputReplies, LinkError>> {
         let shard = self.shard;
-        let link = link.another();
+        let link = link.clone_without_stream();
         let approver = self.approver.clone();
         let voters = self.voters.clone();
         let trust = self.trust.clone();
@@ -173,7 +176,7 @@ impl JurisdictionFollower {
         AbortOnDropHandle::new(tokio::spawn(async move {
             let order = ReadOrder { shard, request };
             let page = first_page(shard, request);
-            let replicas = voters.ask_replicas((&approver, &trust), link.node(), &compared);
+            let replicas = voters.ask_replicas((&approver, &trust), link.node_name(), &compared);
             tokio::try_join!(
                 link.call(Operation::ReadOrder, &order),
                 read_evidence(&link, &page),
@@ -186,42 +189,42 @@ impl JurisdictionFollower {
     ///
     /// # Errors
     /// [`LinkError`] if the leader does not provide them.
-    pub(super) async fn inputs(
+    pub(super) async fn cached_or_fetched_inputs(
         &self,
         link: &Link,
         request: RequestId,
-        due: &mut Due,
+        due: &mut ReleaseToCheck,
     ) -> Result<Arc<ReleaseInputs>, LinkError> {
         let asked = match std::mem::take(&mut due.fetched.inputs) {
-            Inputs::Here(inputs) => {
-                due.fetched.inputs = Inputs::Here(inputs.clone());
+            InputProgress::Here(inputs) => {
+                due.fetched.inputs = InputProgress::Here(inputs.clone());
                 return Ok(inputs);
             }
-            Inputs::Asked(asked) => asked,
-            Inputs::Unasked => self.ask(link, request),
+            InputProgress::Asked(asked) => asked,
+            InputProgress::Unasked => self.spawn_input_fetch(link, request),
         };
         let answers = asked
             .await
             .map_err(|error| LinkError::Connection(error.to_string()))?;
         let inputs = self.read_answers(answers?);
         if self.kept_inputs() < KEPT_INPUTS {
-            due.fetched.inputs = Inputs::Here(inputs.clone());
+            due.fetched.inputs = InputProgress::Here(inputs.clone());
         }
         Ok(inputs)
     }
 
     /// Stores the inputs that have arrived for a request, and advances its release.
-    pub(crate) async fn answered(
+    pub(crate) async fn handle_fetched_inputs(
         &mut self,
         link: &Link,
-        (request, answers): Answered,
+        (request, answers): InputFetchResult,
     ) -> Result<(), FollowerError> {
         let inputs = match answers {
-            Ok(Ok(answers)) => Inputs::Here(self.read_answers(answers)),
+            Ok(Ok(answers)) => InputProgress::Here(self.read_answers(answers)),
             _ => {
                 // No event on the log's stream signals when to ask again, so retry on a timer.
-                self.behind = true;
-                Inputs::Unasked
+                self.is_waiting_for_peers = true;
+                InputProgress::Unasked
             }
         };
         let Some(release) = self.releases.get_mut(&request) else {
@@ -231,23 +234,23 @@ impl JurisdictionFollower {
             fetched.inputs = inputs;
         }
         let is_due = matches!(release, Release::Due(_));
-        match self.resting {
+        match self.unverified_keys {
             None if is_due => self.advance_release(link, request).await,
             _ => Ok(()),
         }
     }
 
-    fn read_answers(&self, (order, evidence, replicas): Answers) -> Arc<ReleaseInputs> {
+    fn read_answers(&self, (order, evidence, replicas): InputReplies) -> Arc<ReleaseInputs> {
         Arc::new(ReleaseInputs {
             order,
             evidence,
-            words: self.frozen_by(replicas, 0),
+            voter_answers: self.extract_fixed_selections(replicas, 0),
         })
     }
 
     /// Returns the requests that `leaves`, which `follower` has just folded, make ready for this
     /// approver to release. The leader announces the same requests a moment later.
-    pub(crate) fn approved_by(
+    pub(crate) fn newly_approved_requests(
         &self,
         follower: &LogFollower,
         leaves: &[OpenedLeaf],
@@ -334,9 +337,9 @@ mod tests {
                 tokio::time::sleep(patience).await;
                 Err(LinkError::Malformed)
             });
-            Release::Foreseen(Fetched {
-                inputs: Inputs::Asked(AbortOnDropHandle::new(asked)),
-                ..Fetched::default()
+            Release::Foreseen(FetchedData {
+                inputs: InputProgress::Asked(AbortOnDropHandle::new(asked)),
+                ..FetchedData::default()
             })
         };
         let [silent, quick] = [1, 2].map(|number| RequestId([number; 32]));

@@ -18,7 +18,7 @@ use bailiwick_service::{clock, files};
 use bailiwick_types::{Jurisdiction, RequestId};
 
 use crate::keys::keystore::KeystoreError;
-use crate::wrapping::io_at;
+use crate::wrapping::io_error_for;
 
 /// The file's name.
 pub(crate) const ISSUED: &str = "issued";
@@ -26,11 +26,11 @@ pub(crate) const ISSUED: &str = "issued";
 /// A ledger with its file.
 pub(crate) struct LedgerFile {
     path: PathBuf,
-    written: Mutex<Written>,
+    written: Mutex<DurableLedger>,
 }
 
 /// The part of the ledger that is durable on disk.
-struct Written {
+struct DurableLedger {
     ledger: Ledger,
     /// The offset at which the last durable entry ends.
     end: u64,
@@ -72,7 +72,7 @@ impl LedgerFile {
         let end = whole as u64;
         Ok(Self {
             path,
-            written: Mutex::new(Written { ledger, end }),
+            written: Mutex::new(DurableLedger { ledger, end }),
         })
     }
 
@@ -81,17 +81,18 @@ impl LedgerFile {
     ///
     /// # Errors
     /// Fails if the disk does. No share may be sent in that case.
-    pub(crate) fn enter(
+    pub(crate) fn record_release(
         &self,
         request: RequestId,
         parts: u32,
         keys: &MemberKeys,
     ) -> Result<(), KeystoreError> {
-        self.append(request, parts, keys).map_err(io_at(&self.path))
+        self.append(request, parts, keys)
+            .map_err(io_error_for(&self.path))
     }
 
     /// Returns whether the ledger records a release for this request.
-    pub(crate) fn has(&self, request: RequestId) -> bool {
+    pub(crate) fn has_release(&self, request: RequestId) -> bool {
         let written = self.written.lock().unwrap_or_else(PoisonError::into_inner);
         written.ledger.has(request)
     }
@@ -163,7 +164,7 @@ mod tests {
 
     use super::*;
 
-    fn open_in(folder: &Path) -> anyhow::Result<LedgerFile> {
+    fn open_ledger(folder: &Path) -> anyhow::Result<LedgerFile> {
         let france: Jurisdiction = "FR".parse().expect("a code");
         let seat = Seat {
             role: Role::Workflow,
@@ -177,22 +178,22 @@ mod tests {
         MemberKeys::new(name, SigningKey::from_bytes(&[7; 32]))
     }
 
-    fn total(file: &LedgerFile) -> u64 {
+    fn total_parts(file: &LedgerFile) -> u64 {
         file.written.lock().expect("unpoisoned").ledger.total()
     }
 
     #[test]
     fn an_entry_is_there_after_a_crash_and_a_torn_one_is_not() {
         let folder = tempfile::tempdir().expect("a folder");
-        let open = || open_in(folder.path());
+        let open = || open_ledger(folder.path());
         let keys = member_keys();
         let file = open().expect("opens");
         for (request, parts) in [(1, 10), (2, 5), (1, 10)] {
-            file.enter(RequestId([request; 32]), parts, &keys)
+            file.record_release(RequestId([request; 32]), parts, &keys)
                 .expect("entered");
         }
         assert_eq!(
-            total(&open().expect("opens")),
+            total_parts(&open().expect("opens")),
             15,
             "sent again is not counted again"
         );
@@ -201,9 +202,10 @@ mod tests {
         let text = std::fs::read_to_string(&path).expect("read");
         std::fs::write(&path, &text[..text.len() - 9]).expect("torn");
         let file = open().expect("opens");
-        assert_eq!(total(&file), 10);
-        file.enter(RequestId([2; 32]), 5, &keys).expect("entered");
-        assert_eq!(total(&open().expect("opens")), 15);
+        assert_eq!(total_parts(&file), 10);
+        file.record_release(RequestId([2; 32]), 5, &keys)
+            .expect("entered");
+        assert_eq!(total_parts(&open().expect("opens")), 15);
 
         let second = text.lines().nth(1).expect("two lines");
         std::fs::write(&path, format!("{second}\n")).expect("cut at its begin");
@@ -217,16 +219,16 @@ mod tests {
         let folder = tempfile::tempdir().expect("a folder");
         let keys = member_keys();
         let path = folder.path().join("FR").join(ISSUED);
-        let file = open_in(folder.path()).expect("opens");
-        let enter = |request| file.enter(RequestId([request; 32]), 5, &keys);
+        let file = open_ledger(folder.path()).expect("opens");
+        let enter = |request| file.record_release(RequestId([request; 32]), 5, &keys);
         enter(1).expect("entered");
         let first = std::fs::read_to_string(&path).expect("read");
         for (request, left) in [(2, &first[..40]), (3, &first[..])] {
             let mut taken = OpenOptions::new().append(true).open(&path).expect("opens");
             taken.write_all(left.as_bytes()).expect("written");
             enter(request).expect("entered");
-            let again = open_in(folder.path()).expect("opens");
-            assert_eq!(total(&again), 5 * u64::from(request));
+            let again = open_ledger(folder.path()).expect("opens");
+            assert_eq!(total_parts(&again), 5 * u64::from(request));
         }
     }
 

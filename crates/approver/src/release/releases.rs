@@ -22,7 +22,7 @@ use bailiwick_types::RequestId;
 use tokio::task::{JoinError, JoinSet};
 use tokio::time::Instant;
 
-use super::inputs::Inputs;
+use super::inputs::InputProgress;
 use crate::follow::connections::{Link, LinkError};
 use crate::follow::jurisdiction_follower::{FollowerError, JurisdictionFollower, tolerate_refusal};
 use crate::follow::voters::PendingComparison;
@@ -33,9 +33,9 @@ const PENDING_RELEASES: usize = 16_384;
 
 /// The data that this approver has fetched for the checks of one release.
 #[derive(Default)]
-pub(crate) struct Fetched {
+pub(crate) struct FetchedData {
     /// The replies of the leader and the other voters about the request.
-    pub(crate) inputs: Inputs,
+    pub(crate) inputs: InputProgress,
     /// The task that reads the voters' selections, if one of them differs from the logged
     /// selection.
     pub(crate) comparison: Option<PendingComparison>,
@@ -44,10 +44,10 @@ pub(crate) struct Fetched {
 }
 
 /// The state of one release at this approver.
-pub(crate) type Release = ReleaseState<Fetched>;
+pub(crate) type Release = ReleaseState<FetchedData>;
 
 /// A release that is waiting to be checked.
-pub(crate) type Due = DueRelease<Fetched>;
+pub(crate) type ReleaseToCheck = DueRelease<FetchedData>;
 
 /// The tasks that are sending release intents to the leader. Each returns its request and the
 /// leader's answer.
@@ -66,13 +66,13 @@ impl JurisdictionFollower {
         }
         if self.releases.len() < PENDING_RELEASES {
             self.releases.entry(request).or_default();
-            self.tell(request, ReleaseEvent::Approved);
+            self.pass_release_event(request, ReleaseEvent::Approved);
         }
     }
 
     /// Passes an event to a release's state machine. Use it only for events that need no immediate
     /// action.
-    fn tell(&mut self, request: RequestId, event: ReleaseEvent) {
+    fn pass_release_event(&mut self, request: RequestId, event: ReleaseEvent) {
         if let Some(release) = self.releases.remove(&request)
             && let (Some(release), _) = release.on(event)
         {
@@ -87,7 +87,7 @@ impl JurisdictionFollower {
             if let LeafContent::SecondLook(look) = &leaf.content
                 && look.takes_back()
             {
-                self.tell(look.statement.request, ReleaseEvent::TakenBack);
+                self.pass_release_event(look.statement.request, ReleaseEvent::TakenBack);
             }
         }
     }
@@ -158,7 +158,7 @@ impl JurisdictionFollower {
     /// Advances every release as far as the latest cosigned checkpoint allows.
     pub(crate) async fn advance_releases(&mut self, link: &Link) -> Result<(), FollowerError> {
         self.advanced_at = clock::now();
-        if self.resting.is_some() {
+        if self.unverified_keys.is_some() {
             return Ok(());
         }
         let requests: Vec<RequestId> = self.releases.keys().copied().collect();
@@ -175,8 +175,8 @@ impl JurisdictionFollower {
         };
         let unsupplied = &metrics.unsupplied;
         let over_budget = &metrics.over_budget;
-        unsupplied.set(jurisdiction, waiting(Release::is_unsupplied));
-        over_budget.set(jurisdiction, waiting(Release::is_over_budget));
+        unsupplied.set_value(jurisdiction, waiting(Release::is_unsupplied));
+        over_budget.set_value(jurisdiction, waiting(Release::is_over_budget));
         self.approver
             .reasons
             .retain_waiting(jurisdiction, |request| {
@@ -187,7 +187,7 @@ impl JurisdictionFollower {
     }
 
     /// Sends the next partial of each release that is being delivered.
-    pub(crate) async fn send_on(&mut self, link: &Link) -> Result<(), FollowerError> {
+    pub(crate) async fn send_next_partials(&mut self, link: &Link) -> Result<(), FollowerError> {
         let leaving: Vec<RequestId> = self
             .releases
             .iter()
@@ -217,7 +217,10 @@ impl JurisdictionFollower {
         let (mut release, mut action) = release.on(woken);
         let mut result = Ok(());
         while let Some(next) = action.take() {
-            let event = match self.act(link, request, &mut release, next).await {
+            let event = match self
+                .perform_release_action(link, request, &mut release, next)
+                .await
+            {
                 Ok(Some(event)) => event,
                 Ok(None) => break,
                 Err(error) => {
@@ -236,7 +239,7 @@ impl JurisdictionFollower {
 
     /// Carries out an action of a release's state machine. Returns the resulting event, or `None`
     /// if the release must now wait.
-    async fn act(
+    async fn perform_release_action(
         &mut self,
         link: &Link,
         request: RequestId,
@@ -257,15 +260,15 @@ impl JurisdictionFollower {
             (ReleaseAction::Seal { order, count }, _) => self.seal(request, *order, count).await?,
             (ReleaseAction::Send, Some(Release::Sealed(outbox))) => self.send(link, outbox).await?,
             (ReleaseAction::WakeSoon, _) => {
-                self.behind = true;
+                self.is_waiting_for_peers = true;
                 return Ok(None);
             }
             (ReleaseAction::Refuse(refusal), _) => {
-                self.refuse(link, request, &refusal).await?;
+                self.refuse_release(link, request, &refusal).await?;
                 return Ok(None);
             }
             (ReleaseAction::Say(news), _) => {
-                self.say(request, &news);
+                self.report_release_news(request, &news);
                 return Ok(None);
             }
             // These cannot occur, because the state machine returns each action only with the
@@ -281,7 +284,7 @@ impl JurisdictionFollower {
         Ok(Some(event))
     }
 
-    fn say(&self, request: RequestId, news: &ReleaseNews) {
+    fn report_release_news(&self, request: RequestId, news: &ReleaseNews) {
         let shard = self.shard;
         let waits = |reason| {
             self.approver
@@ -315,7 +318,7 @@ impl JurisdictionFollower {
 
     /// Reports that this approver refuses to release a request, and has the refusal written to the
     /// audit log.
-    async fn refuse(
+    async fn refuse_release(
         &self,
         link: &Link,
         request: RequestId,
@@ -348,14 +351,18 @@ impl JurisdictionFollower {
             reason: signed.reason.clone(),
         };
         let signed = MemberAnswer::RefuseSigned(Box::new(signed));
-        let mut posted = self.answer(link, signed).await;
+        let mut posted = self.send_member_answer(link, signed).await;
         if let Err(LinkError::Refused(Refusal::Malformed(_))) = posted {
-            posted = self.answer(link, plain).await;
+            posted = self.send_member_answer(link, plain).await;
         }
         tolerate_refusal(self.shard, "a refusal", posted.map(|_| ()))
     }
 
-    async fn answer(&self, link: &Link, answer: MemberAnswer) -> Result<MemberAnswered, LinkError> {
+    async fn send_member_answer(
+        &self,
+        link: &Link,
+        answer: MemberAnswer,
+    ) -> Result<MemberAnswered, LinkError> {
         let shard = self.shard;
         let message = AppendRelease { shard, answer };
         link.call(Operation::AppendRelease, &message).await
@@ -365,7 +372,7 @@ impl JurisdictionFollower {
     /// the answer, because the leaf arrives through the log, which the approver must keep
     /// cosigning. Posting the same intent again gives the same leaf.
     fn post_intent(&mut self, link: &Link, approvable: &Approvable) {
-        let link = link.another();
+        let link = link.clone_without_stream();
         let request = approvable.request().id();
         let message = AppendRelease {
             shard: self.shard,
@@ -380,7 +387,7 @@ impl JurisdictionFollower {
 
     /// Handles the leader's answer to a posted intent. If the leader refused it, most likely
     /// because of a freeze, all checks are repeated once the log has grown.
-    pub(crate) fn intent_posted(
+    pub(crate) fn handle_posted_intent(
         &mut self,
         posted: Result<(RequestId, Result<MemberAnswered, LinkError>), JoinError>,
     ) -> Result<(), FollowerError> {
@@ -389,7 +396,7 @@ impl JurisdictionFollower {
             Ok(_) => Ok(()),
             Err(LinkError::Refused(refusal)) if !refusal.is_transient() => {
                 tracing::warn!(shard = %self.shard, %request, %refusal, "the vault refused the release's entry in the log");
-                self.tell(request, ReleaseEvent::IntentRefused);
+                self.pass_release_event(request, ReleaseEvent::IntentRefused);
                 Ok(())
             }
             Err(error) => Err(error.into()),

@@ -35,7 +35,7 @@ pub(super) fn give_page(
     sessions: Vec<SessionHeader>,
     supplied: &BTreeMap<SessionId, Option<SealedPart>>,
 ) -> Vec<Result<Resupply, OldSessionError>> {
-    on_all_cores(sessions, |header| {
+    map_in_parallel(sessions, |header| {
         let session = OldSession::verify(header, update, trust)?;
         let own = supplied.get(&session.sid()).and_then(Option::as_ref);
         keys.resupply(&mut bailiwick_random::rng(), &session, own, trust)
@@ -57,7 +57,7 @@ pub(super) fn collect_page(
             .or_default()
             .push(message);
     }
-    on_all_cores(sessions, |(number, header)| {
+    map_in_parallel(sessions, |(number, header)| {
         let sid = header.id();
         let messages = by_session.get(&sid).map_or(&[][..], Vec::as_slice);
         let collected = OldSession::verify(header, update, trust).and_then(|session| {
@@ -73,7 +73,7 @@ pub(super) fn collect_page(
 
 /// Applies `work` to all items in parallel on all cores, and returns the results in the original
 /// order.
-fn on_all_cores<Item: Send, Done: Send>(
+fn map_in_parallel<Item: Send, Done: Send>(
     mut items: Vec<Item>,
     work: impl Fn(Item) -> Done + Sync,
 ) -> Vec<Done> {

@@ -73,7 +73,7 @@ pub struct PartsFile {
 }
 
 impl PartsFolder {
-    fn indexes(&self) -> MutexGuard<'_, BTreeMap<PathBuf, Index>> {
+    fn lock_indexes(&self) -> MutexGuard<'_, BTreeMap<PathBuf, Index>> {
         self.indexes
             .lock()
             .expect("nothing panics while it holds the indexes")
@@ -93,13 +93,13 @@ impl PartsFolder {
             .append(true)
             .create(true)
             .open(path)?;
-        let mut indexes = self.indexes();
+        let mut indexes = self.lock_indexes();
         let index = indexes.entry(path.to_owned()).or_default();
-        index.catch_up(&file)?;
+        index.index_new_entries(&file)?;
         if let Some(lost) = index.lost.filter(|_| !index.is_asked_again) {
             file.set_len(lost)?;
             file.sync_all()?;
-            index.catch_up(&file)?;
+            index.index_new_entries(&file)?;
         }
         index.is_asked_again = true;
         if index.end < file.metadata()?.len() {
@@ -120,13 +120,13 @@ impl PartsFolder {
         path: &Path,
         sessions: &[SessionId],
     ) -> io::Result<BTreeMap<SessionId, Option<SealedPart>>> {
-        let mut indexes = self.indexes();
+        let mut indexes = self.lock_indexes();
         let Some(file) = files::optional(File::open(path))? else {
             indexes.remove(path);
             return Ok(BTreeMap::new());
         };
         let index = indexes.entry(path.to_owned()).or_default();
-        index.catch_up(&file)?;
+        index.index_new_entries(&file)?;
         let mut found = BTreeMap::new();
         for sid in sessions {
             let Some((at, length)) = index.places.get(sid) else {
@@ -134,7 +134,7 @@ impl PartsFolder {
             };
             let mut bytes = vec![0; *length];
             file.read_exact_at(&mut bytes, *at)?;
-            let (entry, _) = next(&mut bytes.as_slice())?
+            let (entry, _) = read_next_entry(&mut bytes.as_slice())?
                 .ok_or_else(|| io::Error::from(io::ErrorKind::InvalidData))?;
             found.insert(*sid, entry.part);
         }
@@ -144,7 +144,7 @@ impl PartsFolder {
 
 impl Index {
     /// Indexes the entries that were appended since the last call.
-    fn catch_up(&mut self, file: &File) -> io::Result<()> {
+    fn index_new_entries(&mut self, file: &File) -> io::Result<()> {
         let length = file.metadata()?.len();
         if length < self.end {
             // The file has shrunk, so it was truncated or replaced. Index it from the start.
@@ -155,7 +155,7 @@ impl Index {
         }
         let mut reader = BufReader::new(file);
         reader.seek(SeekFrom::Start(self.end))?;
-        while let Some((entry, length)) = next(&mut reader)? {
+        while let Some((entry, length)) = read_next_entry(&mut reader)? {
             if entry.part.is_none() {
                 self.lost.get_or_insert(self.end);
             }
@@ -219,7 +219,7 @@ pub(crate) fn forget_parts(jurisdiction: &Path, kid: KeyId) -> io::Result<()> {
 
 /// Reads the next entry, and returns it with its size in bytes. Returns `None` if it is incomplete
 /// or invalid.
-fn next(reader: &mut impl Read) -> io::Result<Option<(SuppliedPart, usize)>> {
+fn read_next_entry(reader: &mut impl Read) -> io::Result<Option<(SuppliedPart, usize)>> {
     let mut bytes = Vec::new();
     reader.by_ref().take(4).read_to_end(&mut bytes)?;
     let Ok(length) = <[u8; 4]>::try_from(bytes.as_slice()) else {
@@ -251,7 +251,7 @@ pub(crate) mod tests {
     use super::*;
 
     /// Returns a session's re-supplied part of a realistic length.
-    pub(crate) fn supplied(number: u32) -> SuppliedPart {
+    pub(crate) fn sample_supplied_part(number: u32) -> SuppliedPart {
         let sealed = SealedPart {
             role: Role::Workflow,
             slot: Slot::new(1).expect("a slot"),
@@ -268,7 +268,7 @@ pub(crate) mod tests {
     const LOST: u32 = 9;
 
     fn part(number: u32) -> SuppliedPart {
-        let SuppliedPart { number, sid, part } = supplied(number);
+        let SuppliedPart { number, sid, part } = sample_supplied_part(number);
         let part = part.filter(|_| number != LOST);
         SuppliedPart { number, sid, part }
     }

@@ -28,7 +28,7 @@ use super::pages::{CollectedSession, collect_page, give_page};
 use super::parts::{PartsFile, SuppliedPart};
 use crate::Approver;
 use crate::follow::connections::{Link, LinkError};
-use crate::follow::jurisdiction_follower::{FollowerError, in_background};
+use crate::follow::jurisdiction_follower::{FollowerError, run_blocking_in_background};
 use crate::keys::keystore::KeystoreError;
 
 /// The delay before retrying a re-supply after the leader, or a member whose keys are needed, did
@@ -49,7 +49,7 @@ pub(crate) struct ChangedRosters {
     /// The log time.
     pub(crate) now: Timestamp,
     /// The time at which this approver first saw each roster update.
-    pub(crate) seen: SeenUpdates,
+    pub(crate) seen_updates: SeenUpdates,
 }
 
 impl ChangedRosters {
@@ -65,7 +65,7 @@ impl ChangedRosters {
     /// Returns whether an update that is in force by log time has also waited long enough by this
     /// approver's clock.
     fn is_due(&self, update: &UpdateInForce<'_>) -> bool {
-        self.seen.has_waited(update, clock::now())
+        self.seen_updates.has_waited(update, clock::now())
     }
 
     fn successors(&self) -> impl Iterator<Item = UpdateInForce<'_>> {
@@ -83,16 +83,16 @@ pub(super) struct Resupplier {
     pub(crate) trust: JurisdictionTrust,
     pub(crate) changed: watch::Receiver<Arc<ChangedRosters>>,
     /// Notified when a key period has been collected, because releases may be waiting for it.
-    pub(crate) done: Arc<Notify>,
+    pub(crate) period_collected: Arc<Notify>,
 }
 
 /// The context that a successor needs to process one page of sessions.
 struct PageContext {
-    known: Arc<ChangedRosters>,
+    rosters: Arc<ChangedRosters>,
     update: Digest,
     kid: KeyId,
     /// Whether every member that could re-supply these sessions has answered.
-    everybody: bool,
+    have_all_answered: bool,
 }
 
 impl Resupplier {
@@ -100,12 +100,12 @@ impl Resupplier {
     pub(crate) async fn run(self) {
         let this = Arc::new(self);
         tokio::select! {
-            () = this.give() => {}
+            () = this.serve_successors() => {}
             () = this.collect() => {}
         }
     }
 
-    async fn call(
+    async fn call_leader(
         &self,
         link: &mut Option<Link>,
         step: ResupplyStep,
@@ -139,7 +139,7 @@ impl Resupplier {
     }
 
     /// Answers the requests of successors in other slots of this approver's committee.
-    async fn give(self: &Arc<Self>) {
+    async fn serve_successors(self: &Arc<Self>) {
         let mut changed = self.changed.clone();
         let mut link = None;
         let own = self.approver.keys.lock().await.identity();
@@ -163,7 +163,7 @@ impl Resupplier {
                 }
                 continue;
             }
-            match self.give_once(&mut link, known).await {
+            match self.serve_next_task(&mut link, known).await {
                 Ok(true) => {}
                 Ok(false) => tokio::time::sleep(RETRY).await,
                 Err(error) => {
@@ -179,12 +179,12 @@ impl Resupplier {
 
     /// Waits for one re-supply task from the leader, and answers it. Returns `false` if this
     /// approver cannot answer it yet.
-    async fn give_once(
+    async fn serve_next_task(
         self: &Arc<Self>,
         link: &mut Option<Link>,
         known: Arc<ChangedRosters>,
     ) -> Result<bool, FollowerError> {
-        let Resupplied::Task(task) = self.call(link, ResupplyStep::Asked).await? else {
+        let Resupplied::Task(task) = self.call_leader(link, ResupplyStep::Asked).await? else {
             return Err(LinkError::Malformed.into());
         };
         let Some(task) = task else {
@@ -192,21 +192,23 @@ impl Resupplier {
         };
         let this = self.clone();
         let number = task.task;
-        let Some(messages) = in_background(move || this.messages(&known, task)).await?? else {
+        let Some(messages) =
+            run_blocking_in_background(move || this.build_messages(&known, task)).await??
+        else {
             return Ok(false);
         };
         let step = ResupplyStep::Give {
             task: number,
             messages,
         };
-        self.call(link, step).await?;
+        self.call_leader(link, step).await?;
         Ok(true)
     }
 
     /// Builds a message for each session of the task for which this approver holds keys. Returns
     /// `None` if its own log does not show the update as in force, because an empty answer would be
     /// taken to mean that it holds nothing.
-    fn messages(
+    fn build_messages(
         &self,
         known: &ChangedRosters,
         task: ResupplyTask,
@@ -222,7 +224,7 @@ impl Resupplier {
         let supplied = self
             .approver
             .keystore
-            .supplied(self.shard, kid, &sessions)?;
+            .find_supplied_parts(self.shard, kid, &sessions)?;
         let keys = self.approver.keys.blocking_lock();
         let given = give_page((&*keys, &self.trust), update, task.sessions, &supplied);
         drop(keys);
@@ -255,7 +257,7 @@ impl Resupplier {
             let follows = !updates.is_empty();
             let mut pause = LOOK_AGAIN;
             for update in updates.into_iter().filter(|one| known.is_due(one)) {
-                match self.collect_of(&mut link, &known, &update).await {
+                match self.collect_for_update(&mut link, &known, &update).await {
                     Ok(true) => {}
                     Ok(false) => pause = RETRY,
                     Err(FollowerError::Disk(error)) => {
@@ -288,7 +290,7 @@ impl Resupplier {
 
     /// Collects this successor's session parts for every key period of a certificate. Returns
     /// `false` if some are missing because other members did not answer.
-    async fn collect_of(
+    async fn collect_for_update(
         self: &Arc<Self>,
         link: &mut Option<Link>,
         known: &Arc<ChangedRosters>,
@@ -320,7 +322,8 @@ impl Resupplier {
         }
         let this = self.clone();
         let mut file =
-            in_background(move || this.approver.keystore.open_parts(this.shard, kid)).await??;
+            run_blocking_in_background(move || this.approver.keystore.open_parts(this.shard, kid))
+                .await??;
         let threshold = update
             .certificate()
             .body()
@@ -341,17 +344,18 @@ impl Resupplier {
                 after: file.last(),
                 holders: holders[..asked].to_vec(),
             };
-            let Resupplied::Page(page) = self.call(link, ResupplyStep::Want(wanted)).await? else {
+            let Resupplied::Page(page) = self.call_leader(link, ResupplyStep::Want(wanted)).await?
+            else {
                 return Err(LinkError::Malformed.into());
             };
             if page.sessions.is_empty() {
                 break;
             }
             let taking = PageContext {
-                known: known.clone(),
+                rosters: known.clone(),
                 update: update.id(),
                 kid,
-                everybody: holders.iter().all(|holder| page.answered.contains(holder)),
+                have_all_answered: holders.iter().all(|holder| page.answered.contains(holder)),
             };
             // From now on, first ask the members that sent the most messages, because an absent
             // member costs a full timeout on every page of sessions.
@@ -363,8 +367,8 @@ impl Resupplier {
                 Reverse(given.count())
             });
             let this = self.clone();
-            let (kept, whole) = in_background(move || {
-                let whole = this.take(&taking, &mut file, page)?;
+            let (kept, whole) = run_blocking_in_background(move || {
+                let whole = this.store_page(&taking, &mut file, page)?;
                 Ok::<_, KeystoreError>((file, whole))
             })
             .await??;
@@ -379,20 +383,20 @@ impl Resupplier {
         }
         if file.last() > begun {
             tracing::info!(shard = %self.shard, period = %kid, "received this member's parts of the period's older sessions");
-            self.done.notify_one();
+            self.period_collected.notify_one();
         }
         Ok(true)
     }
 
     /// Stores this successor's parts for one page of sessions, up to the first session for which
     /// more members must be asked. Returns whether the whole page was stored.
-    fn take(
+    fn store_page(
         &self,
         taking: &PageContext,
         file: &mut PartsFile,
         page: SessionPage,
     ) -> Result<bool, KeystoreError> {
-        let Some(update) = taking.known.update(&taking.update) else {
+        let Some(update) = taking.rosters.update(&taking.update) else {
             return Ok(false);
         };
         // Require ascending session numbers. Otherwise a leader could repeat sessions, and the work
@@ -415,7 +419,7 @@ impl Resupplier {
         let asked = collected.len();
         let parts: Vec<SuppliedPart> = collected
             .into_iter()
-            .map_while(|session| self.kept(session, taking.everybody))
+            .map_while(|session| self.entry_to_store(session, taking.have_all_answered))
             .collect();
         let approver = &self.approver;
         let place = (self.shard, taking.kid);
@@ -431,7 +435,7 @@ impl Resupplier {
 
     /// Returns the entry to store for a re-supplied session. Returns `None` if this successor's
     /// part is incomplete and a member that may have the rest has not answered.
-    fn kept(&self, session: CollectedSession, everybody: bool) -> Option<SuppliedPart> {
+    fn entry_to_store(&self, session: CollectedSession, everybody: bool) -> Option<SuppliedPart> {
         let shard = self.shard;
         let sid = session.sid;
         let number = session.number;

@@ -26,13 +26,13 @@ use super::resupply::{ChangedRosters, Resupplier};
 use crate::config::ApproverConfig;
 use crate::follow::connections::Link;
 use crate::follow::jurisdiction_follower::{FollowerError, JurisdictionFollower};
-use crate::keys::keystore::{Keystore, Offered};
-use crate::release::checks::{StepError, refused};
+use crate::keys::keystore::{Keystore, OfferPurpose};
+use crate::release::checks::{StepError, refusal_error};
 use crate::{Approver, own_trust};
 
 /// Reads the approver's trust file and identity key.
-fn own(config: &ApproverConfig) -> anyhow::Result<(TrustFile, MemberKeys)> {
-    let trust = own_trust::on_disk(config)?;
+fn read_trust_and_identity(config: &ApproverConfig) -> anyhow::Result<(TrustFile, MemberKeys)> {
+    let trust = own_trust::read_trust_file(config)?;
     let identity = files::read_signing_key(&config.identity_key)?;
     Ok((trust, MemberKeys::new(config.name.clone(), identity)))
 }
@@ -48,7 +48,7 @@ pub fn offer_keys(
     config: &ApproverConfig,
     certificates: &[VerifiedCertificate],
 ) -> anyhow::Result<Vec<KeyOffer>> {
-    let (trust, keys) = own(config)?;
+    let (trust, keys) = read_trust_and_identity(config)?;
     files::create_private_folder(&config.data).context("cannot make the data folder")?;
     let _lock =
         DataLock::take(&config.data).context("cannot lock the data folder: stop the approver")?;
@@ -68,11 +68,11 @@ pub fn offer_keys(
         let trust = trust
             .jurisdiction(of)
             .with_context(|| format!("the trust file has no jurisdiction {of}"))?;
-        let kept = match keystore.draft(of, Offered::BySuccessor(id))? {
+        let kept = match keystore.read_draft_keys(of, OfferPurpose::BySuccessor(id))? {
             Some(kept) => kept,
             None => {
                 let fresh = DraftKeys::generate(&mut bailiwick_random::rng(), body.periods.len());
-                keystore.keep_draft(of, Offered::BySuccessor(id), &fresh)?;
+                keystore.keep_draft(of, OfferPurpose::BySuccessor(id), &fresh)?;
                 fresh
             }
         };
@@ -87,7 +87,7 @@ pub fn offer_keys(
 /// # Errors
 /// Returns the reason why this approver does not sign.
 pub fn sign_update(config: &ApproverConfig, proposed: &mut ProposedUpdate) -> anyhow::Result<()> {
-    let (trust, keys) = own(config)?;
+    let (trust, keys) = read_trust_and_identity(config)?;
     let keystore = Keystore::open(&config.data, None).context("cannot open the key store")?;
     let id = proposed.signed.update.certificate;
     let certificate = find_certificate(config, &keystore, id)?;
@@ -96,7 +96,7 @@ pub fn sign_update(config: &ApproverConfig, proposed: &mut ProposedUpdate) -> an
         .jurisdiction(of)
         .with_context(|| format!("the trust file has no jurisdiction {of}"))?;
     let certificate = trust.verify_certificate(certificate)?;
-    let follower = keystore.follower(of, trust.origin())?;
+    let follower = keystore.load_follower(of, trust.origin())?;
     let (roster, _) = follower.key_lifecycle().roster(&certificate);
     let signature = keys.sign_update(&roster, proposed, trust)?;
     let place = (signature.role, signature.slot);
@@ -113,7 +113,7 @@ fn find_certificate(
     id: CertificateId,
 ) -> anyhow::Result<KeyCertificate> {
     for of in &config.jurisdictions {
-        if let Some(certificate) = keystore.certificate(*of, id)? {
+        if let Some(certificate) = keystore.read_certificate(*of, id)? {
             return Ok(certificate);
         }
     }
@@ -133,7 +133,7 @@ impl JurisdictionFollower {
                 self.fetch_certificates(link).await?;
             }
             if let Some(certificate) = self.certificates.get(&id).cloned() {
-                self.adopt(&certificate).await?;
+                self.adopt_certificate(&certificate).await?;
             }
             self.adopted_seats.insert(id);
         }
@@ -149,7 +149,10 @@ impl JurisdictionFollower {
         let life = follower.key_lifecycle();
         let now = follower.log_time();
         let mark = Some((life.updates_at(now), self.certificates.len()));
-        if self.resting.is_some() || life.changed().next().is_none() || self.announced == mark {
+        if self.unverified_keys.is_some()
+            || life.changed().next().is_none()
+            || self.announced == mark
+        {
             return Ok(());
         }
         // Wait for a cosigned checkpoint, because a single voter could show an update that no
@@ -159,11 +162,11 @@ impl JurisdictionFollower {
         if cosigned.is_none_or(|cosigned| cosigned.size() != size) {
             return Ok(());
         }
-        let mut seen = self.seen.clone();
+        let mut seen = self.seen_updates.clone();
         if seen.note(life, clock::now()) {
             let keystore = &self.approver.keystore;
             keystore.keep_seen_updates(self.shard.jurisdiction, &seen)?;
-            self.seen = seen.clone();
+            self.seen_updates = seen.clone();
         }
         let rosters = life
             .changed()
@@ -177,17 +180,21 @@ impl JurisdictionFollower {
             })
             .map(|certificate| life.roster(certificate).0)
             .collect();
-        let changed = ChangedRosters { rosters, now, seen };
+        let changed = ChangedRosters {
+            rosters,
+            now,
+            seen_updates: seen,
+        };
         self.changed.send_replace(Arc::new(changed));
         let count = follower.partitions().count();
         for partition in self.resupplied_partitions..count {
             let resupplier = Resupplier {
                 approver: self.approver.clone(),
-                shard: self.shard_of(partition),
+                shard: self.partition_shard(partition),
                 seat: self.seat,
                 trust: self.trust.clone(),
                 changed: self.changed.subscribe(),
-                done: self.resupply_done.clone(),
+                period_collected: self.resupply_done.clone(),
             };
             tokio::spawn(resupplier.run());
         }
@@ -200,7 +207,7 @@ impl Approver {
     /// Decrypts this approver's part of every session before a release is logged. For sessions
     /// sealed to a predecessor in the slot it uses the re-supplied parts, and returns `None` until
     /// it has them all.
-    pub(crate) fn approvable(
+    pub(crate) fn prepare_approvable(
         &self,
         checks: Checks,
         capsules: KeptCapsules,
@@ -220,7 +227,7 @@ impl Approver {
         }
         let keys = self.keys.blocking_lock();
         let kept = StoredMaterial { parts, capsules };
-        let approvable = Approvable::with(checks, kept, &keys).map_err(refused)?;
+        let approvable = Approvable::with(checks, kept, &keys).map_err(refusal_error)?;
         Ok(Some(approvable))
     }
 }

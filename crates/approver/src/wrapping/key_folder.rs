@@ -10,7 +10,7 @@ use zeroize::Zeroizing;
 
 use super::keys_at_rest::KeyState;
 use super::overwrite::{is_erased, wipe};
-use super::{KeystoreError, SEED, Wrapping, damaged, io_at, read, seal, unseal};
+use super::{KeystoreError, SEED, Wrapping, damaged_file_error, io_error_for, read, seal, unseal};
 
 /// Returns the ids under which a certificate's seeds are stored, in the order of
 /// `DraftKeys::to_bytes`.
@@ -75,7 +75,7 @@ impl KeyFolder {
     ) -> Result<(), KeystoreError> {
         let folders = ["keys", "wraps"].map(|folder| self.folder.join(folder));
         for folder in &folders {
-            files::create_private_folder(folder).map_err(io_at(folder))?;
+            files::create_private_folder(folder).map_err(io_error_for(folder))?;
         }
         let mut wraps = Vec::new();
         for (id, seed) in seeds {
@@ -83,19 +83,19 @@ impl KeyFolder {
             rng.fill_bytes(key.as_mut_slice());
             let path = self.key_path(id);
             let sealed = seal(&key, &self.name("key", id), seed, rng);
-            files::place(&path, &sealed).map_err(io_at(&path))?;
+            files::place(&path, &sealed).map_err(io_error_for(&path))?;
             wraps.push((
                 id,
                 wrapping.seal(&self.name("wrap", id), key.as_slice(), rng),
             ));
         }
         let [keys, wrapped] = &folders;
-        files::sync_folder(keys).map_err(io_at(keys))?;
+        files::sync_folder(keys).map_err(io_error_for(keys))?;
         for (id, wrap) in wraps {
             let path = self.wrap_path(id);
-            files::place(&path, &wrap).map_err(io_at(&path))?;
+            files::place(&path, &wrap).map_err(io_error_for(&path))?;
         }
-        files::sync_folder(wrapped).map_err(io_at(wrapped))
+        files::sync_folder(wrapped).map_err(io_error_for(wrapped))
     }
 
     /// Stores the seeds of a certificate in the order of `DraftKeys::to_bytes`: the documents key
@@ -130,9 +130,9 @@ impl KeyFolder {
             return Ok(None);
         };
         let key = wrapping.unseal(&self.name("wrap", id), &wrap);
-        let key = secret(key, &wrap_path)?;
+        let key = into_secret(key, &wrap_path)?;
         let seed = unseal(&key, &self.name("key", id), &sealed);
-        secret(seed, &key_path).map(Some)
+        into_secret(seed, &key_path).map(Some)
     }
 
     /// Destroys a key, and returns whether any of its files existed. The wrapping key is first
@@ -153,12 +153,12 @@ impl KeyFolder {
         let wrap = self.wrap_path(id);
         let gone = wrap.with_extension("gone");
         let mut there = files::optional(std::fs::rename(&wrap, &gone))
-            .map_err(io_at(&wrap))?
+            .map_err(io_error_for(&wrap))?
             .is_some();
         // Also wipe the half-written `.new` files that an interrupted write may have left.
         let [new, half] = [&wrap, &self.key_path(id)].map(|path| path.with_added_extension("new"));
         for path in [gone, new, half, self.key_path(id)] {
-            there |= wipe(&path).map_err(io_at(&path))?;
+            there |= wipe(&path).map_err(io_error_for(&path))?;
         }
         Ok(there)
     }
@@ -170,9 +170,9 @@ impl KeyFolder {
     /// [`KeystoreError::Io`]. The caller must then assume that the wrapping keys still exist.
     pub(crate) fn finish_destroying(&self) -> Result<(), KeystoreError> {
         let folder = self.folder.join("wraps");
-        for path in files::entries(&folder).map_err(io_at(&folder))? {
+        for path in files::entries(&folder).map_err(io_error_for(&folder))? {
             if path.extension().is_some_and(|kind| kind == "gone") {
-                wipe(&path).map_err(io_at(&path))?;
+                wipe(&path).map_err(io_error_for(&path))?;
             }
         }
         Ok(())
@@ -189,14 +189,14 @@ impl KeyFolder {
     }
 }
 
-fn secret(
+fn into_secret(
     opened: Option<Zeroizing<Vec<u8>>>,
     path: &Path,
 ) -> Result<Zeroizing<[u8; 32]>, KeystoreError> {
     opened
         .and_then(|bytes| Some(Zeroizing::new(bytes.as_slice().try_into().ok()?)))
         .ok_or_else(|| {
-            damaged(
+            damaged_file_error(
                 path,
                 "it contains no key of this name that this master key opens",
             )

@@ -15,7 +15,8 @@ use zeroize::Zeroizing;
 
 use crate::Keystore;
 use crate::wrapping::{
-    KeyFolder, KeystoreError, SEED, Wrapping, damaged, io_at, is_erased, key_ids, wipe,
+    KeyFolder, KeystoreError, SEED, Wrapping, damaged_file_error, io_error_for, is_erased, key_ids,
+    wipe,
 };
 
 bailiwick_types::worded_enum! {
@@ -68,8 +69,8 @@ pub struct KeyAudit {
 /// [`KeystoreError`], which names the file that cannot be read.
 pub fn audit(data: &Path, now: Timestamp) -> Result<KeyAudit, KeystoreError> {
     let mut found = KeyAudit::default();
-    for (jurisdiction, folder) in jurisdictions(data)? {
-        for path in entries(&folder)? {
+    for (jurisdiction, folder) in jurisdiction_folders(data)? {
+        for path in list_folder(&folder)? {
             let file = path
                 .file_name()
                 .map(|name| name.to_string_lossy())
@@ -81,9 +82,13 @@ pub fn audit(data: &Path, now: Timestamp) -> Result<KeyAudit, KeystoreError> {
                 }
             } else if file.ends_with(".certificate") {
                 let certificate = read_certificate(&path)?;
-                found
-                    .periods
-                    .extend(rests(data, jurisdiction, &certificate, &path, now));
+                found.periods.extend(period_key_states(
+                    data,
+                    jurisdiction,
+                    &certificate,
+                    &path,
+                    now,
+                ));
             }
         }
     }
@@ -93,7 +98,7 @@ pub fn audit(data: &Path, now: Timestamp) -> Result<KeyAudit, KeystoreError> {
     Ok(found)
 }
 
-fn rests(
+fn period_key_states(
     data: &Path,
     jurisdiction: Jurisdiction,
     certificate: &KeyCertificate,
@@ -148,8 +153,8 @@ pub struct PlainFile {
 /// [`KeystoreError`], which names the file that cannot be read.
 pub fn plain_files(data: &Path) -> Result<Vec<PlainFile>, KeystoreError> {
     let mut found = Vec::new();
-    for (jurisdiction, folder) in jurisdictions(data)? {
-        for path in entries(&folder)? {
+    for (jurisdiction, folder) in jurisdiction_folders(data)? {
+        for path in list_folder(&folder)? {
             let seeds = path.with_extension("keys");
             let certified = path.extension().is_some_and(|kind| kind == "certificate");
             if certified && seeds.exists() {
@@ -177,9 +182,12 @@ pub fn wrap(
     rng: &mut impl CryptoRng,
 ) -> Result<usize, KeystoreError> {
     let path = &file.path;
-    let bytes = Zeroizing::new(std::fs::read(path).map_err(io_at(path))?);
+    let bytes = Zeroizing::new(std::fs::read(path).map_err(io_error_for(path))?);
     let (seeds, []) = bytes.as_chunks::<SEED>() else {
-        return Err(damaged(path, "it does not contain a list of seeds"));
+        return Err(damaged_file_error(
+            path,
+            "it does not contain a list of seeds",
+        ));
     };
     let folder = KeyFolder::new(data, file.jurisdiction);
     folder.keep_all(wrapping, &file.certificate, &bytes, rng)?;
@@ -187,10 +195,13 @@ pub fn wrap(
     for (id, seed) in key_ids(&file.certificate).zip(seeds).filter(there) {
         let read = folder.read(wrapping, id)?;
         if read.as_deref() != Some(seed) {
-            return Err(damaged(path, "the wrapped key cannot be read back"));
+            return Err(damaged_file_error(
+                path,
+                "the wrapped key cannot be read back",
+            ));
         }
     }
-    wipe(path).map_err(io_at(path))?;
+    wipe(path).map_err(io_error_for(path))?;
     Ok(seeds.len())
 }
 
@@ -200,25 +211,25 @@ pub fn wrap(
 /// # Errors
 /// [`KeystoreError`]. The caller must then assume that the key still exists.
 pub fn destroy(data: &Path, rest: &PeriodRest) -> Result<(), KeystoreError> {
-    Keystore::open(data, None)?.destroy(rest.jurisdiction, rest.kid)
+    Keystore::open(data, None)?.destroy_period_key(rest.jurisdiction, rest.kid)
 }
 
-fn jurisdictions(data: &Path) -> Result<Vec<(Jurisdiction, PathBuf)>, KeystoreError> {
+fn jurisdiction_folders(data: &Path) -> Result<Vec<(Jurisdiction, PathBuf)>, KeystoreError> {
     let folder = |path: PathBuf| {
         let name = path.file_name()?.to_str()?.parse().ok()?;
         path.is_dir().then_some((name, path))
     };
-    Ok(entries(data)?.into_iter().filter_map(folder).collect())
+    Ok(list_folder(data)?.into_iter().filter_map(folder).collect())
 }
 
-fn entries(folder: &Path) -> Result<Vec<PathBuf>, KeystoreError> {
+fn list_folder(folder: &Path) -> Result<Vec<PathBuf>, KeystoreError> {
     std::fs::read_dir(folder)
         .and_then(|entries| entries.map(|entry| Ok(entry?.path())).collect())
-        .map_err(io_at(folder))
+        .map_err(io_error_for(folder))
 }
 
 /// Reads a key certificate from its file in an approver's data folder.
 pub(crate) fn read_certificate(path: &Path) -> Result<KeyCertificate, KeystoreError> {
-    let bytes = std::fs::read(path).map_err(io_at(path))?;
-    KeyCertificate::from_bytes(&bytes).map_err(|_| damaged(path, "no certificate"))
+    let bytes = std::fs::read(path).map_err(io_error_for(path))?;
+    KeyCertificate::from_bytes(&bytes).map_err(|_| damaged_file_error(path, "no certificate"))
 }

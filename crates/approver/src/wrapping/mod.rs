@@ -33,7 +33,7 @@ use zeroize::Zeroizing;
 
 pub use key_folder::KeyFolder;
 pub(crate) use key_folder::key_ids;
-pub(crate) use overwrite::{empty, is_erased, wipe, wipe_seed};
+pub(crate) use overwrite::{is_erased, wipe, wipe_and_truncate, wipe_seed};
 pub use token::{TokenError, TokenKey};
 
 /// The size in bytes of a private key's seed.
@@ -87,7 +87,7 @@ impl MasterSource {
         }
     }
 
-    fn code(&self) -> u8 {
+    fn method_code(&self) -> u8 {
         match self {
             Self::PassphraseFile(_) => 1,
             Self::KeyFile(_) => 2,
@@ -156,13 +156,13 @@ impl KeystoreError {
 }
 
 /// Returns a function that converts an I/O error into a `KeystoreError` that names `path`.
-pub(crate) fn io_at(path: &Path) -> impl FnOnce(io::Error) -> KeystoreError {
+pub(crate) fn io_error_for(path: &Path) -> impl FnOnce(io::Error) -> KeystoreError {
     let path = path.to_owned();
     move |source| KeystoreError::Io { path, source }
 }
 
 /// Returns the error for a file with invalid content.
-pub(crate) fn damaged(path: &Path, reason: &'static str) -> KeystoreError {
+pub(crate) fn damaged_file_error(path: &Path, reason: &'static str) -> KeystoreError {
     let path = path.to_owned();
     KeystoreError::Damaged { path, reason }
 }
@@ -188,22 +188,26 @@ impl Wrapping {
         let path = data.join("wrapping");
         let (mut note, known) = match read(&path)? {
             Some(bytes) => {
-                let note = WrappingHeader::from_bytes(&bytes)
-                    .ok_or_else(|| damaged(&path, "it does not say how the keys were wrapped"))?;
+                let note = WrappingHeader::from_bytes(&bytes).ok_or_else(|| {
+                    damaged_file_error(&path, "it does not say how the keys were wrapped")
+                })?;
                 (note, true)
             }
-            None => (WrappingHeader::draw(source, rng), false),
+            None => (WrappingHeader::generate(source, rng), false),
         };
-        if note.method != source.code() {
+        if note.method != source.method_code() {
             return Err(KeystoreError::OtherMaster(path));
         }
         let wrapping = Self {
-            master: note.derive(&secret_of(source, &note.salt, !known, data)?, &path)?,
+            master: note.derive_master_key(
+                &read_master_secret(source, &note.salt, !known, data)?,
+                &path,
+            )?,
         };
-        let check = derive(&wrapping.master, &note.salt, "check");
+        let check = derive_key(&wrapping.master, &note.salt, "check");
         if !known {
             note.check = *check;
-            files::replace(&path, &note.to_bytes()).map_err(io_at(&path))?;
+            files::replace(&path, &note.to_bytes()).map_err(io_error_for(&path))?;
         } else if note.check != *check {
             return Err(KeystoreError::OtherMaster(path));
         }
@@ -233,11 +237,11 @@ struct WrappingHeader {
 }
 
 impl WrappingHeader {
-    fn draw(source: &MasterSource, rng: &mut impl CryptoRng) -> Self {
+    fn generate(source: &MasterSource, rng: &mut impl CryptoRng) -> Self {
         let mut salt = [0; 32];
         rng.fill_bytes(&mut salt);
         Self {
-            method: source.code(),
+            method: source.method_code(),
             cost: COST,
             salt,
             check: [0; 32],
@@ -272,15 +276,19 @@ impl WrappingHeader {
     }
 
     /// Derives the master key, with argon2id from a passphrase, or with HKDF from 32 random bytes.
-    fn derive(&self, secret: &[u8], path: &Path) -> Result<Zeroizing<[u8; 32]>, KeystoreError> {
+    fn derive_master_key(
+        &self,
+        secret: &[u8],
+        path: &Path,
+    ) -> Result<Zeroizing<[u8; 32]>, KeystoreError> {
         let mut master = Zeroizing::new([0; 32]);
         if self.method != 1 {
             let key = secret
                 .try_into()
                 .expect("a key file or token gives 32 bytes");
-            return Ok(derive(&Zeroizing::new(key), &self.salt, "master"));
+            return Ok(derive_key(&Zeroizing::new(key), &self.salt, "master"));
         }
-        let damaged = |_| damaged(path, "its cost is not valid for argon2id");
+        let damaged = |_| damaged_file_error(path, "its cost is not valid for argon2id");
         let (memory, passes, lanes) = self.cost;
         let cost = Params::new(memory, passes, lanes, Some(32)).map_err(damaged)?;
         Argon2::new(Algorithm::Argon2id, Version::V0x13, cost)
@@ -292,14 +300,14 @@ impl WrappingHeader {
 
 /// Reads the secret from which the master key is derived. A token may generate its key only if
 /// `first` is true.
-fn secret_of(
+fn read_master_secret(
     source: &MasterSource,
     salt: &[u8; 32],
     first: bool,
     data: &Path,
 ) -> Result<Zeroizing<Vec<u8>>, KeystoreError> {
     let path = match source {
-        MasterSource::PassphraseFile(path) => return passphrase(path),
+        MasterSource::PassphraseFile(path) => return read_passphrase(path),
         MasterSource::KeyFile(path) => path.clone(),
         MasterSource::Credential(name) => {
             let folder = std::env::var_os("CREDENTIALS_DIRECTORY")
@@ -308,7 +316,7 @@ fn secret_of(
         }
         MasterSource::Token(key) => {
             return key
-                .secret(salt, first, data)
+                .compute_secret(salt, first, data)
                 .map_err(|source| KeystoreError::Token {
                     key: key.clone(),
                     source: Box::new(source),
@@ -318,8 +326,8 @@ fn secret_of(
     Ok(Zeroizing::new(files::read_secret(&path)?.to_vec()))
 }
 
-fn passphrase(path: &Path) -> Result<Zeroizing<Vec<u8>>, KeystoreError> {
-    let content = Zeroizing::new(std::fs::read(path).map_err(io_at(path))?);
+fn read_passphrase(path: &Path) -> Result<Zeroizing<Vec<u8>>, KeystoreError> {
+    let content = Zeroizing::new(std::fs::read(path).map_err(io_error_for(path))?);
     let line = content.split(|byte| *byte == b'\n').next().unwrap_or(&[]);
     if (PASSPHRASE_BYTES..=PASSPHRASE_LIMIT).contains(&line.len()) {
         Ok(Zeroizing::new(line.to_vec()))
@@ -329,7 +337,7 @@ fn passphrase(path: &Path) -> Result<Zeroizing<Vec<u8>>, KeystoreError> {
 }
 
 /// Returns `HKDF-SHA256(salt, key, E("bailiwick/v1/wrap", name))`.
-fn derive(key: &[u8; 32], salt: &[u8; 32], name: &str) -> Zeroizing<[u8; 32]> {
+fn derive_key(key: &[u8; 32], salt: &[u8; 32], name: &str) -> Zeroizing<[u8; 32]> {
     let mut info = Encoder::new();
     info.text("bailiwick/v1/wrap").text(name);
     let mut derived = Zeroizing::new([0; 32]);
@@ -342,7 +350,7 @@ fn derive(key: &[u8; 32], salt: &[u8; 32], name: &str) -> Zeroizing<[u8; 32]> {
 fn seal(key: &[u8; 32], name: &str, secret: &[u8], rng: &mut impl CryptoRng) -> Vec<u8> {
     let mut salt = [0; 32];
     rng.fill_bytes(&mut salt);
-    let derived = derive(key, &salt, name);
+    let derived = derive_key(key, &salt, name);
     let payload = Payload {
         msg: secret,
         aad: name.as_bytes(),
@@ -362,7 +370,7 @@ fn unseal(key: &[u8; 32], name: &str, file: &[u8]) -> Option<Zeroizing<Vec<u8>>>
     let salt = decoder.array("wrapped.salt").ok()?;
     let sealed = decoder.bytes("wrapped.sealed").ok()?;
     decoder.finish().ok()?;
-    let derived = derive(key, &salt, name);
+    let derived = derive_key(key, &salt, name);
     let payload = Payload {
         msg: sealed,
         aad: name.as_bytes(),
@@ -376,7 +384,7 @@ fn unseal(key: &[u8; 32], name: &str, file: &[u8]) -> Option<Zeroizing<Vec<u8>>>
 
 /// Reads a file into memory that is zeroed on drop. Returns `None` if the file does not exist.
 pub(crate) fn read(path: &Path) -> Result<Option<Zeroizing<Vec<u8>>>, KeystoreError> {
-    let bytes = files::optional(std::fs::read(path)).map_err(io_at(path))?;
+    let bytes = files::optional(std::fs::read(path)).map_err(io_error_for(path))?;
     Ok(bytes.map(Zeroizing::new))
 }
 

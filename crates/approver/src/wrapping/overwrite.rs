@@ -37,7 +37,7 @@ pub(crate) fn wipe_seed(path: &Path, number: usize) -> io::Result<()> {
 /// # Errors
 /// Returns any I/O error.
 pub(crate) fn wipe(path: &Path) -> io::Result<bool> {
-    if !empty(path)? {
+    if !wipe_and_truncate(path)? {
         return Ok(false);
     }
     std::fs::remove_file(path)?;
@@ -49,7 +49,7 @@ pub(crate) fn wipe(path: &Path) -> io::Result<bool> {
 ///
 /// # Errors
 /// Returns any I/O error.
-pub(crate) fn empty(path: &Path) -> io::Result<bool> {
+pub(crate) fn wipe_and_truncate(path: &Path) -> io::Result<bool> {
     let Some(mut file) = optional(OpenOptions::new().write(true).open(path))? else {
         return Ok(false);
     };

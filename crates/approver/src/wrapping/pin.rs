@@ -39,7 +39,7 @@ impl<'a> PinFile<'a> {
             TokenError::Pin { path, source }
         };
         let file = File::open(path).map_err(failed)?;
-        let state = state(&file.metadata().map_err(failed)?);
+        let state = file_fingerprint(&file.metadata().map_err(failed)?);
         let content = io::read_to_string(io::Read::take(file, PIN_LIMIT)).map_err(failed)?;
         let content = Zeroizing::new(content);
         let note = data.join(REFUSED);
@@ -51,7 +51,7 @@ impl<'a> PinFile<'a> {
     }
 
     /// Records that the token refused this PIN, and returns the error to report.
-    pub(super) fn refused(self) -> TokenError {
+    pub(super) fn record_refusal(self) -> TokenError {
         if let Err(error) = files::replace(&self.note, self.state.as_bytes()) {
             tracing::error!(%error, "cannot note that the token refused the PIN, so the next start will try it again");
         }
@@ -59,14 +59,14 @@ impl<'a> PinFile<'a> {
     }
 
     /// Clears the record of an earlier refusal.
-    pub(super) fn accepted(self) {
+    pub(super) fn clear_refusal(self) {
         // A failure is harmless, because the record is for another version of the PIN file and
         // blocks nothing.
         let _ = fs::remove_file(self.note);
     }
 }
 
-fn state(file: &Metadata) -> String {
+fn file_fingerprint(file: &Metadata) -> String {
     format!("{} {} {}\n", file.ino(), file.ctime(), file.ctime_nsec())
 }
 

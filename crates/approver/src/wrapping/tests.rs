@@ -8,7 +8,7 @@ use super::*;
 const SEED: [u8; 32] = [9; 32];
 const ID: Digest = Digest([4; 32]);
 
-struct Place {
+struct DataFolder {
     folder: tempfile::TempDir,
     source: MasterSource,
 }
@@ -18,15 +18,15 @@ fn france() -> Jurisdiction {
 }
 
 /// Creates a data folder with a master key file.
-fn place() -> Place {
+fn new_data_folder() -> DataFolder {
     let folder = tempfile::tempdir().expect("a folder");
     let path = folder.path().join("master.key");
     files::write_secret(&path, &[1; 32]).expect("written");
     let source = MasterSource::KeyFile(path);
-    Place { folder, source }
+    DataFolder { folder, source }
 }
 
-impl Place {
+impl DataFolder {
     fn open(&self) -> Wrapping {
         Wrapping::open(
             self.folder.path(),
@@ -43,12 +43,12 @@ impl Place {
 
 #[test]
 fn a_wrapped_key_survives_a_restart_and_not_its_erasure() {
-    let place = place();
+    let place = new_data_folder();
     let keys = place.keys();
     assert_eq!(keys.state(ID), KeyState::Absent);
     keys.keep(&place.open(), ID, &SEED, &mut bailiwick_random::rng())
         .expect("kept");
-    let read = |place: &Place| keys.read(&place.open(), ID).expect("read");
+    let read = |place: &DataFolder| keys.read(&place.open(), ID).expect("read");
     assert_eq!(read(&place).as_deref(), Some(&SEED));
     assert_eq!(keys.state(ID), KeyState::Wrapped);
     let backup = std::fs::read(keys.key_path(ID)).expect("a backup of the wrapped copy");
@@ -74,7 +74,7 @@ fn a_wrapped_key_survives_a_restart_and_not_its_erasure() {
 /// next call destroys.
 #[test]
 fn interrupted_destruction_can_be_finished() {
-    let place = place();
+    let place = new_data_folder();
     let keys = place.keys();
     let wrapping = place.open();
     let wrap = keys.wrap_path(ID);
@@ -107,7 +107,7 @@ fn interrupted_destruction_can_be_finished() {
 
 #[test]
 fn a_file_in_anothers_place_does_not_open() {
-    let place = place();
+    let place = new_data_folder();
     let keys = place.keys();
     let other = Digest([5; 32]);
     let wrapping = place.open();
@@ -145,7 +145,7 @@ fn a_file_in_anothers_place_does_not_open() {
 
 #[test]
 fn every_changed_byte_is_noticed() {
-    let place = place();
+    let place = new_data_folder();
     let keys = place.keys();
     let wrapping = place.open();
     keys.keep(&wrapping, ID, &SEED, &mut bailiwick_random::rng())
@@ -170,7 +170,7 @@ fn every_changed_byte_is_noticed() {
 
 #[test]
 fn wrong_master_key_is_distinguished_from_damage() {
-    let place = place();
+    let place = new_data_folder();
     drop(place.open());
     let path = place.folder.path().join("other.key");
     files::write_secret(&path, &[2; 32]).expect("written");
@@ -182,7 +182,7 @@ fn wrong_master_key_is_distinguished_from_damage() {
     let other = open(MasterSource::PassphraseFile(words.clone()));
     assert!(matches!(other, Err(KeystoreError::OtherMaster(_))));
     std::fs::write(&words, "short\n").expect("written");
-    let refused = passphrase(&words);
+    let refused = read_passphrase(&words);
     assert!(matches!(refused, Err(KeystoreError::Passphrase(_))));
     let absent = open(MasterSource::Credential("none".to_owned()));
     assert!(absent.is_err());
@@ -193,7 +193,7 @@ fn wrong_master_key_is_distinguished_from_damage() {
 
 #[test]
 fn a_passphrase_opens_what_it_wrapped() {
-    let place = place();
+    let place = new_data_folder();
     let words = place.folder.path().join("passphrase");
     std::fs::write(&words, "correct horse battery\n").expect("written");
     let data = place.folder.path().join("data");
@@ -218,7 +218,7 @@ fn a_passphrase_opens_what_it_wrapped() {
 /// A `wrapping` file that asks for too much memory is refused before the memory is allocated.
 #[test]
 fn costs_are_bounded() {
-    let mut note = WrappingHeader::draw(
+    let mut note = WrappingHeader::generate(
         &MasterSource::Credential(String::new()),
         &mut bailiwick_random::rng(),
     );

@@ -108,7 +108,7 @@ impl TokenError {
     }
 }
 
-fn refused(step: &'static str) -> impl FnOnce(Error) -> TokenError {
+fn token_error_for(step: &'static str) -> impl FnOnce(Error) -> TokenError {
     move |source| TokenError::Refused { step, source }
 }
 
@@ -125,22 +125,22 @@ impl TokenKey {
     ///
     /// # Errors
     /// [`TokenError`], which says what is missing or what the token refused.
-    pub(super) fn secret(
+    pub(super) fn compute_secret(
         &self,
         salt: &[u8; 32],
         make: bool,
         data: &Path,
     ) -> Result<Zeroizing<Vec<u8>>, TokenError> {
-        let session = self.session(data)?;
+        let session = self.open_session(data)?;
         let key = match (self.find(&session)?, make) {
             (Some(key), _) => key,
-            (None, true) => self.make(&session)?,
-            (None, false) => return Err(self.missing(0)),
+            (None, true) => self.generate_key(&session)?,
+            (None, false) => return Err(self.key_lookup_error(0)),
         };
         self.check_not_extractable(&session, key)?;
         let mac = session
             .sign(&Mechanism::Sha256Hmac, key, salt)
-            .map_err(refused("compute with the key"))?;
+            .map_err(token_error_for("compute with the key"))?;
         let mac = Zeroizing::new(mac);
         match mac.len() {
             32 => Ok(mac),
@@ -148,19 +148,19 @@ impl TokenKey {
         }
     }
 
-    fn session(&self, data: &Path) -> Result<Session, TokenError> {
-        let library = Pkcs11::new(&self.module).map_err(refused("load"))?;
+    fn open_session(&self, data: &Path) -> Result<Session, TokenError> {
+        let library = Pkcs11::new(&self.module).map_err(token_error_for("load"))?;
         match library.initialize(CInitializeArgs::new(CInitializeFlags::OS_LOCKING_OK)) {
             // Another approver in this process may have initialised the library already.
             Ok(()) | Err(Error::Pkcs11(RvError::CryptokiAlreadyInitialized, _)) => {}
-            Err(source) => return Err(refused("start")(source)),
+            Err(source) => return Err(token_error_for("start")(source)),
         }
         let slots = library.get_slots_with_initialized_token();
         let mut named = Vec::new();
-        for slot in slots.map_err(refused("list tokens"))? {
+        for slot in slots.map_err(token_error_for("list tokens"))? {
             let info = library
                 .get_token_info(slot)
-                .map_err(refused("report its label"))?;
+                .map_err(token_error_for("report its label"))?;
             if info.label().trim_end() == self.token {
                 named.push((slot, info));
             }
@@ -172,11 +172,11 @@ impl TokenKey {
         };
         let session = library
             .open_rw_session(*slot)
-            .map_err(refused("open a session"))?;
+            .map_err(token_error_for("open a session"))?;
         check_attempts(info)?;
         let (file, pin) = PinFile::read(&self.pin_file, data)?;
         match session.login(UserType::User, Some(&pin)) {
-            Ok(()) => file.accepted(),
+            Ok(()) => file.clear_refusal(),
             Err(Error::Pkcs11(RvError::UserAlreadyLoggedIn, _)) => {}
             Err(Error::Pkcs11(RvError::PinLocked, _)) => {
                 return Err(TokenError::PinLocked(self.token.clone()));
@@ -184,32 +184,35 @@ impl TokenKey {
             Err(Error::Pkcs11(
                 RvError::PinIncorrect | RvError::PinInvalid | RvError::PinLenRange,
                 _,
-            )) => return Err(file.refused()),
-            Err(source) => return Err(refused("accept the PIN")(source)),
+            )) => return Err(file.record_refusal()),
+            Err(source) => return Err(token_error_for("accept the PIN")(source)),
         }
         Ok(session)
     }
 
-    fn label(&self) -> Attribute {
+    fn label_attribute(&self) -> Attribute {
         Attribute::Label(self.key.as_bytes().to_vec())
     }
 
-    fn missing(&self, found: usize) -> TokenError {
+    fn key_lookup_error(&self, found: usize) -> TokenError {
         let label = self.key.clone();
         TokenError::Key { label, found }
     }
 
     fn find(&self, session: &Session) -> Result<Option<ObjectHandle>, TokenError> {
-        let template = [Attribute::Class(ObjectClass::SECRET_KEY), self.label()];
+        let template = [
+            Attribute::Class(ObjectClass::SECRET_KEY),
+            self.label_attribute(),
+        ];
         let found = session.find_objects(&template);
-        match found.map_err(refused("search for the key"))?[..] {
+        match found.map_err(token_error_for("search for the key"))?[..] {
             [] => Ok(None),
             [key] => Ok(Some(key)),
-            ref several => Err(self.missing(several.len())),
+            ref several => Err(self.key_lookup_error(several.len())),
         }
     }
 
-    fn make(&self, session: &Session) -> Result<ObjectHandle, TokenError> {
+    fn generate_key(&self, session: &Session) -> Result<ObjectHandle, TokenError> {
         let template = [
             Attribute::Class(ObjectClass::SECRET_KEY),
             Attribute::KeyType(KeyType::GENERIC_SECRET),
@@ -219,11 +222,11 @@ impl TokenKey {
             Attribute::Sensitive(true),
             Attribute::Extractable(false),
             Attribute::Sign(true),
-            self.label(),
+            self.label_attribute(),
         ];
         session
             .generate_key(&Mechanism::GenericSecretKeyGen, &template)
-            .map_err(refused("make a key"))
+            .map_err(token_error_for("make a key"))
     }
 
     /// Checks that the key cannot be exported. An exportable key would protect no better than a
@@ -236,7 +239,7 @@ impl TokenKey {
         let asked = [AttributeType::Sensitive, AttributeType::Extractable];
         let said = session
             .get_attributes(key, &asked)
-            .map_err(refused("describe the key"))?;
+            .map_err(token_error_for("describe the key"))?;
         let stays = said.contains(&Attribute::Sensitive(true))
             && said.contains(&Attribute::Extractable(false));
         if stays {

@@ -18,7 +18,7 @@ use bailiwick_types::{Digest, Jurisdiction, RequestId, Role, Timestamp};
 
 use crate::case::{CaseRefusal, CaseSources, KnownCase};
 use crate::checks::PolicyRefusal;
-use crate::checks::policy::{evaluate_both, panel_quorum, pins};
+use crate::checks::policy::{evaluate_both, panel_quorum, policy_pins};
 use crate::keys::MemberKeys;
 use crate::subjects::SubjectRefusal;
 use crate::trust::Seat;
@@ -59,7 +59,7 @@ pub fn evaluate_case(
             leaf_index: place.index,
             size: sources.follower.size(),
         }),
-        policies: Some(pins(sources.policies, request)?),
+        policies: Some(policy_pins(sources.policies, request)?),
         recipients: &recipients,
         received_at: Some(place.logged_at),
         case: case.facts(),
@@ -96,15 +96,15 @@ impl Judgement {
         // forbids.
         let worst = evaluations
             .iter()
-            .map(|(_, one)| assessed(one.disposition()))
-            .min_by_key(|one| rank(*one));
+            .map(|(_, one)| to_assessed_disposition(one.disposition()))
+            .min_by_key(|one| disposition_rank(*one));
         Ok(Self {
             request: request.id(),
             disposition: worst.ok_or(PolicyRefusal::OtherRequest)?,
             findings: findings_digest(&evaluations),
-            terms: terms(case, request, sources),
-            quorum: quorum(request, sources),
-            notice: notice(case, request, sources),
+            terms: case_terms(case, request, sources),
+            quorum: review_quorum(request, sources),
+            notice: notice_terms(case, request, sources),
         })
     }
 
@@ -194,7 +194,7 @@ impl MemberKeys {
     }
 }
 
-fn assessed(disposition: Disposition) -> AssessedDisposition {
+fn to_assessed_disposition(disposition: Disposition) -> AssessedDisposition {
     match disposition {
         Disposition::Review => AssessedDisposition::Review,
         Disposition::Escalate { rule } => AssessedDisposition::Escalate { rule: rule as u8 },
@@ -212,7 +212,7 @@ fn assessed(disposition: Disposition) -> AssessedDisposition {
     }
 }
 
-fn rank(disposition: AssessedDisposition) -> u8 {
+fn disposition_rank(disposition: AssessedDisposition) -> u8 {
     match disposition {
         AssessedDisposition::Refuse { .. } => 0,
         AssessedDisposition::Incomplete { .. } => 1,
@@ -245,15 +245,19 @@ fn findings_digest(evaluations: &[(Jurisdiction, Evaluation)]) -> Digest {
 /// Returns the deadlines of the issuing state's policy, and the larger of the two policies' quorums
 /// for the rights panel. These depend only on the request, the order and the policies, so approvers
 /// that agree sign identical terms.
-fn terms(case: &KnownCase, request: &DisclosureRequest, sources: &CaseSources<'_>) -> CaseTerms {
+fn case_terms(
+    case: &KnownCase,
+    request: &DisclosureRequest,
+    sources: &CaseSources<'_>,
+) -> CaseTerms {
     let panel = panel_quorum(sources.policies, request);
-    let clocks = clocks(case, request, sources).unwrap_or_default();
+    let clocks = deadline_terms(case, request, sources).unwrap_or_default();
     CaseTerms { panel, ..clocks }
 }
 
 /// Returns the larger of the two policies' reviewer quorums for each committee. Every committee
 /// needs two reviewers anyway, so a quorum of two or fewer is stated as 0.
-fn quorum(request: &DisclosureRequest, sources: &CaseSources<'_>) -> ReviewQuorum {
+fn review_quorum(request: &DisclosureRequest, sources: &CaseSources<'_>) -> ReviewQuorum {
     let asked = |role| {
         let most = [request.jurisdiction, request.forum]
             .into_iter()
@@ -270,12 +274,16 @@ fn quorum(request: &DisclosureRequest, sources: &CaseSources<'_>) -> ReviewQuoru
 
 /// Returns who notifies the enforcing authority and who informs the subject. Like the deadlines,
 /// this depends only on the issuing state's law and the order.
-fn notice(case: &KnownCase, request: &DisclosureRequest, sources: &CaseSources<'_>) -> NoticeTerms {
+fn notice_terms(
+    case: &KnownCase,
+    request: &DisclosureRequest,
+    sources: &CaseSources<'_>,
+) -> NoticeTerms {
     let Some(order) = case.facts().map(|facts| &facts.order) else {
         return NoticeTerms::default();
     };
     let secret_until = order.gag_until.unwrap_or_default();
-    let Some((law, terms)) = sources.terms(request, order) else {
+    let Some((law, terms)) = sources.law_and_terms(request, order) else {
         return NoticeTerms {
             secret_until,
             ..NoticeTerms::default()
@@ -293,13 +301,13 @@ fn notice(case: &KnownCase, request: &DisclosureRequest, sources: &CaseSources<'
     }
 }
 
-fn clocks(
+fn deadline_terms(
     case: &KnownCase,
     request: &DisclosureRequest,
     sources: &CaseSources<'_>,
 ) -> Option<CaseTerms> {
     let order = &case.facts()?.order;
-    let (law, terms) = sources.terms(request, order)?;
+    let (law, terms) = sources.law_and_terms(request, order)?;
     let validated = terms.issuers.contains(&order.issuer) || order.validator.is_some();
     let receipt = Timestamp::default();
     let expires = order.valid_until;

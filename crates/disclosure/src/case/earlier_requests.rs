@@ -14,14 +14,14 @@ use bailiwick_policy::is_same_reference;
 use bailiwick_types::limits::CASES_KEPT;
 use bailiwick_types::{Digest, Jurisdiction, Name, RequestId, SubjectPseudonym, Timestamp};
 
-use crate::facts::{LeafPlace, RequestHistory, day_of};
+use crate::facts::{LeafPlace, RequestHistory, utc_day};
 use crate::follower::LogFollower;
 use crate::follower::daily_releases::DailyRelease;
 use crate::trust::Seat;
 
 /// The fields that the approver keeps of an earlier request.
 #[derive(Clone, Debug)]
-struct Earlier {
+struct EarlierRequest {
     forum: Jurisdiction,
     authority: Name,
     reference: String,
@@ -36,7 +36,7 @@ struct Earlier {
 /// The requests of one jurisdiction whose content this approver has fetched and read.
 #[derive(Clone, Debug, Default)]
 pub struct EarlierRequests {
-    known: BTreeMap<RequestId, Earlier>,
+    requests: BTreeMap<RequestId, EarlierRequest>,
     /// The known requests that are searches.
     searches: Arc<BTreeSet<RequestId>>,
     /// The requests that a vault has deleted, and was allowed to delete.
@@ -74,7 +74,7 @@ impl Asker {
     /// Returns how many records count against the budget if the request selects `selected` entries.
     /// A search opens no records, so it returns 0. A search still counts as an order, with its
     /// numbers and addresses as subjects.
-    pub(crate) fn records(&self, selected: u32) -> u32 {
+    pub(crate) fn budgeted_records(&self, selected: u32) -> u32 {
         if self.is_search { 0 } else { selected }
     }
 }
@@ -110,13 +110,13 @@ impl EarlierRequests {
 
     /// Stores a request that the approver already has.
     pub fn note(&mut self, request: &DisclosureRequest) {
-        let earlier = Earlier {
+        let earlier = EarlierRequest {
             forum: request.forum,
             authority: request.authority.clone(),
             reference: request.reference.clone(),
             generation: request.generation,
             scope: request.scope.clone(),
-            subjects: subjects(&request.scope),
+            subjects: count_subjects(&request.scope),
             documents: request.documents,
             not_after: request.not_after,
         };
@@ -124,7 +124,7 @@ impl EarlierRequests {
         if request.purpose == Purpose::Search && !self.is_search(id) {
             Arc::make_mut(&mut self.searches).insert(id);
         }
-        self.known.insert(id, earlier);
+        self.requests.insert(id, earlier);
     }
 
     /// Drops the requests that the follower has dropped because they ended long ago, as a restart
@@ -136,7 +136,7 @@ impl EarlierRequests {
             return;
         }
         self.ended_count = ended.len();
-        self.known.retain(|id, _| !ended.has(*id));
+        self.requests.retain(|id, _| !ended.has(*id));
         Arc::make_mut(&mut self.searches).retain(|id| !ended.has(*id));
     }
 
@@ -157,7 +157,7 @@ impl EarlierRequests {
 
     /// Returns whether a request has been read and has expired, by `now` or by log time.
     pub fn has_lapsed(&self, request: RequestId, follower: &LogFollower, now: Timestamp) -> bool {
-        let known = self.known.get(&request);
+        let known = self.requests.get(&request);
         known.is_some_and(|known| known.not_after <= now.max(follower.log_time()))
     }
 
@@ -174,9 +174,9 @@ impl EarlierRequests {
         follower
             .facts()
             .daily_releases()
-            .since(seat, first)
+            .first_releases_since(seat, first)
             .map(|release| release.request)
-            .filter(|id| !self.known.contains_key(id) && !has_order(follower, *id))
+            .filter(|id| !self.requests.contains_key(id) && !has_order(follower, *id))
             .collect::<BTreeSet<_>>()
             .into_iter()
             .collect()
@@ -184,7 +184,7 @@ impl EarlierRequests {
 
     /// Returns the authority behind a request, with its recent releases that this approver knows
     /// of.
-    pub(crate) fn asker(
+    pub(crate) fn asking_authority(
         &self,
         follower: &LogFollower,
         seat: Seat,
@@ -192,7 +192,7 @@ impl EarlierRequests {
     ) -> Asker {
         let own = request.id();
         let first = first_day(follower, seat, own);
-        let of_authority = |release: &DailyRelease| match self.known.get(&release.request) {
+        let of_authority = |release: &DailyRelease| match self.requests.get(&release.request) {
             None => Some((*release, 1)),
             Some(known) if known.authority == request.authority => {
                 Some((*release, u64::from(known.subjects)))
@@ -202,14 +202,14 @@ impl EarlierRequests {
         let others = follower
             .facts()
             .daily_releases()
-            .since(seat, first)
+            .first_releases_since(seat, first)
             .filter(|release| release.request != own)
             .filter_map(of_authority)
             .filter(|(release, _)| !has_order(follower, release.request))
             .collect();
         Asker {
             authority: request.authority.clone(),
-            subjects: subjects(&request.scope),
+            subjects: count_subjects(&request.scope),
             others,
             posted: Vec::new(),
             is_search: request.purpose == Purpose::Search,
@@ -233,12 +233,12 @@ impl EarlierRequests {
         own: &DisclosureRequest,
     ) -> u32 {
         let mut latest = BTreeMap::from([(own.reference.as_str(), own.generation)]);
-        for one in orders.iter().filter_map(|(_, id)| self.known.get(id)) {
+        for one in orders.iter().filter_map(|(_, id)| self.requests.get(id)) {
             let generation = latest.entry(one.reference.as_str()).or_default();
             *generation = one.generation.max(*generation);
         }
         let is_replaced = |id: &RequestId| {
-            let has_later = |one: &Earlier| {
+            let has_later = |one: &EarlierRequest| {
                 latest
                     .get(one.reference.as_str())
                     .is_some_and(|latest| one.generation < *latest)
@@ -246,13 +246,13 @@ impl EarlierRequests {
             let is_over = |history: &RequestHistory| {
                 history.recall().is_some() && history.releases().is_empty()
             };
-            self.known.get(id).is_some_and(has_later)
+            self.requests.get(id).is_some_and(has_later)
                 && follower.facts().request(*id).is_some_and(is_over)
         };
         let mut claims = BTreeMap::<&Digest, BTreeSet<Result<_, &Digest>>>::new();
         for (order, id) in orders.iter().filter(|(_, id)| !is_replaced(id)) {
             let claim = self
-                .known
+                .requests
                 .get(id)
                 .map(|one| (one.reference.as_str(), one.scope.as_slice()));
             // An unread request could ask for anything, so its order counts separately.
@@ -270,8 +270,8 @@ impl EarlierRequests {
     /// the vaults were allowed to delete.
     pub fn unread(&self, follower: &LogFollower, place: LeafPlace) -> Vec<RequestId> {
         let is_unread =
-            |id: &RequestId| !self.known.contains_key(id) && !self.forgotten.contains(id);
-        logged_before(follower, place)
+            |id: &RequestId| !self.requests.contains_key(id) && !self.forgotten.contains(id);
+        requests_logged_before(follower, place)
             .map(|(id, _)| id)
             .filter(is_unread)
             .collect()
@@ -284,7 +284,7 @@ impl EarlierRequests {
     /// Two kinds of request are left out because they are really the same matter. One is an earlier
     /// generation of this case, or the same order before its officer signed it, if it was neither
     /// answered nor refused. The other is the search that found this request's subjects.
-    pub(crate) fn before(
+    pub(crate) fn related_earlier_requests(
         &self,
         follower: &LogFollower,
         place: LeafPlace,
@@ -293,8 +293,8 @@ impl EarlierRequests {
         let subjects: BTreeSet<SubjectPseudonym> =
             request.scope.iter().map(|line| line.subject).collect();
         let mut related = Vec::new();
-        for (id, history) in logged_before(follower, place) {
-            let known = match self.known.get(&id) {
+        for (id, history) in requests_logged_before(follower, place) {
+            let known = match self.requests.get(&id) {
                 None if self.forgotten.contains(&id) => continue,
                 known => known?,
             };
@@ -336,12 +336,12 @@ fn first_day(follower: &LogFollower, seat: Seat, request: RequestId) -> u64 {
         .request(request)
         .into_iter()
         .flat_map(|history| history.releases_of(seat))
-        .map(|release| day_of(release.place.logged_at))
-        .fold(day_of(follower.log_time()), u64::min)
+        .map(|release| utc_day(release.place.logged_at))
+        .fold(utc_day(follower.log_time()), u64::min)
 }
 
 /// Returns the number of distinct subjects in a scope, which is at most 256.
-fn subjects(scope: &[ScopeLine]) -> u32 {
+fn count_subjects(scope: &[ScopeLine]) -> u32 {
     let subjects: BTreeSet<SubjectPseudonym> = scope.iter().map(|line| line.subject).collect();
     u32::try_from(subjects.len()).unwrap_or(u32::MAX)
 }
@@ -363,7 +363,7 @@ fn has_order(follower: &LogFollower, request: RequestId) -> bool {
 fn replaces_earlier(
     follower: &LogFollower,
     request: &DisclosureRequest,
-    (id, earlier): (RequestId, &Earlier),
+    (id, earlier): (RequestId, &EarlierRequest),
 ) -> bool {
     let is_later_generation =
         earlier.reference == request.reference && earlier.generation < request.generation;
@@ -395,7 +395,7 @@ fn may_be_forgotten(follower: &LogFollower, request: RequestId) -> bool {
 /// Iterates over the requests logged before `place`, with their history. Requests that ended long
 /// ago have no history left. They are included only if they were answered, because the vaults have
 /// deleted the others.
-fn logged_before(
+fn requests_logged_before(
     follower: &LogFollower,
     place: LeafPlace,
 ) -> impl Iterator<Item = (RequestId, Option<&RequestHistory>)> {
@@ -407,5 +407,5 @@ fn logged_before(
             logged.is_some_and(|logged| logged.index < place.index)
         })
         .map(|(id, history)| (*id, Some(history)))
-        .chain(follower.ended().answered().map(|id| (id, None)))
+        .chain(follower.ended().answered_requests().map(|id| (id, None)))
 }

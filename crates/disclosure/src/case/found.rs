@@ -130,13 +130,13 @@ pub(crate) fn find_subjects(
     for identifier in accounts.iter().filter_map(|one| Identifier::named(one)) {
         sources.check_allowed(identifier.category())?;
     }
-    let window = window(opened)?;
+    let window = order_time_window(opened)?;
     let mut subjects = FoundSubjects::new();
     for (text, record) in &found.records {
         let identifier = Identifier::named(text)
             .filter(|_| accounts.contains(text))
             .ok_or(FoundRefusal::NotNamed)?;
-        let subject = sources.subject_of(opened, &identifier, record, window)?;
+        let subject = sources.verify_record_subject(opened, &identifier, record, window)?;
         subjects.entry(text.clone()).or_default().insert(subject);
     }
     Ok(subjects)
@@ -144,7 +144,7 @@ pub(crate) fn find_subjects(
 
 /// Returns the order's time window. For a request without an order, returns the span of the
 /// request's scope.
-fn window(opened: &OpenedOrder<'_>) -> Result<(Minute, Minute), FoundRefusal> {
+fn order_time_window(opened: &OpenedOrder<'_>) -> Result<(Minute, Minute), FoundRefusal> {
     if let Some(case) = &opened.document().case {
         let order = Order::parse(&String::from_utf8_lossy(&case.order))?;
         return Ok(order.scope.minutes());
@@ -165,7 +165,7 @@ impl FoundSources<'_> {
     }
 
     /// Verifies that a record has the given number or address, and returns the record's subject.
-    fn subject_of(
+    fn verify_record_subject(
         &self,
         opened: &OpenedOrder<'_>,
         identifier: &Identifier,
@@ -180,7 +180,7 @@ impl FoundSources<'_> {
             .edge(&body.edge)
             .ok_or_else(|| FoundRefusal::UnknownEdge(body.edge.clone()))?;
         let certificate = self
-            .certificate_of(&body.kid)
+            .certificate_for_period(&body.kid)
             .ok_or(FoundRefusal::Certificate(sid))?;
         let header = record.verify(certificate.body(), edge)?;
         let jurisdiction = self.trust.jurisdiction();
@@ -228,7 +228,7 @@ impl FoundSources<'_> {
     }
 
     /// Returns a key period's certificate, if the trust file accepts it and it is in the audit log.
-    fn certificate_of(&self, kid: &KeyId) -> Option<VerifiedCertificate> {
+    fn certificate_for_period(&self, kid: &KeyId) -> Option<VerifiedCertificate> {
         let certificate = self
             .certificates
             .iter()

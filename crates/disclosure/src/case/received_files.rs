@@ -24,7 +24,7 @@ impl ReceivedFiles {
 
     /// Finds the first file that the authority signed or sealed with one of its registered
     /// certificates. Returns the file's number, counted from 1, and the signature.
-    pub(crate) fn signed_by(
+    pub(crate) fn find_file_signed_by(
         &self,
         authority: &AuthorityEntry,
         received_at: Timestamp,

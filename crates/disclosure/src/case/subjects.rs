@@ -215,14 +215,14 @@ impl<'a> OpenedOrder<'a> {
     }
 
     /// Compares the request's subjects with those of the document.
-    fn confirm(
+    fn confirm_subjects(
         self,
         pseudonyms: &PseudonymKey,
         found: &FoundSubjects,
     ) -> Result<SubjectsConfirmed, SubjectRefusal> {
         let named = match self.request.purpose {
-            Purpose::Search => self.searched(pseudonyms)?,
-            Purpose::Identify | Purpose::History => self.named(pseudonyms, found)?,
+            Purpose::Search => self.search_pseudonyms(pseudonyms)?,
+            Purpose::Identify | Purpose::History => self.named_pseudonyms(pseudonyms, found)?,
         };
         check_subjects(&self.request.scope, &named)?;
         Ok(SubjectsConfirmed {
@@ -235,7 +235,7 @@ impl<'a> OpenedOrder<'a> {
 
     /// Returns the pseudonyms of the document's accounts, and of the people found by its numbers
     /// and addresses.
-    fn named(
+    fn named_pseudonyms(
         &self,
         pseudonyms: &PseudonymKey,
         found: &FoundSubjects,
@@ -254,7 +254,7 @@ impl<'a> OpenedOrder<'a> {
     /// Returns the pseudonyms by which a search refers to the document's numbers and addresses, and
     /// checks that each scope line has its identifier's kind. A search may also include a number's
     /// alternative form.
-    fn searched(
+    fn search_pseudonyms(
         &self,
         pseudonyms: &PseudonymKey,
     ) -> Result<BTreeSet<SubjectPseudonym>, SubjectRefusal> {
@@ -297,7 +297,7 @@ impl SubjectsConfirmed {
         sealed: &SealedDocument,
     ) -> Result<Self, SubjectRefusal> {
         let opened = OpenedOrder::open(keys, trust, pseudonyms, request, sealed)?;
-        opened.confirm(pseudonyms, &FoundSubjects::new())
+        opened.confirm_subjects(pseudonyms, &FoundSubjects::new())
     }
 
     /// Confirms the subjects of a request about the people whom a search found by the order's
@@ -316,7 +316,7 @@ impl SubjectsConfirmed {
         let subjects = find_subjects(&opened, found, sources)?;
         Ok(Self {
             people: found.most_people(),
-            ..opened.confirm(sources.pseudonyms, &subjects)?
+            ..opened.confirm_subjects(sources.pseudonyms, &subjects)?
         })
     }
 

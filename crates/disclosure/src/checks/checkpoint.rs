@@ -161,7 +161,7 @@ impl CommitteesCheckpoint {
         follower: &LogFollower,
         now: Timestamp,
     ) -> Result<Self, CheckpointRefusal> {
-        let reference = recomputed(signed, trust, follower)?;
+        let reference = check_recomputed_root(signed, trust, follower)?;
         let mut cosigned_at = now;
         for role in Role::ALL {
             let oldest = count_role(signed, trust, (role, 0), now)?;
@@ -218,7 +218,7 @@ impl CosignedCheckpoint {
         };
         let witnesses = trust.witnesses();
         let needed = trust.witnesses().needed();
-        let counted = witnesses.count(has_cosigned);
+        let counted = witnesses.count_cosigners(has_cosigned);
         if counted < needed {
             return Err(CheckpointRefusal::TooFewWitnesses { counted, needed });
         }
@@ -254,11 +254,11 @@ impl CosignedCheckpoint {
                 .iter()
                 .filter(|cosigner| cosigner.seat.role == role && is_named(&cosigner.verifier))
                 .count();
-            named >= needed_of(trust, role).max(trust.cosignatures().of(role))
+            named >= cosignatures_needed(trust, role).max(trust.cosignatures().of(role))
         };
-        recomputed(signed, trust, follower).is_ok()
+        check_recomputed_root(signed, trust, follower).is_ok()
             && Role::ALL.into_iter().all(has_quorum)
-            && trust.witnesses().count(is_named) >= trust.witnesses().needed()
+            && trust.witnesses().count_cosigners(is_named) >= trust.witnesses().needed()
     }
 
     /// Returns the checkpoint's tree.
@@ -287,7 +287,7 @@ fn is_fresh(time: Timestamp, now: Timestamp) -> bool {
 }
 
 /// Checks that a checkpoint has the root that the follower recomputed, and returns its tree.
-fn recomputed(
+fn check_recomputed_root(
     signed: &SignedCheckpoint,
     trust: &JurisdictionTrust,
     follower: &LogFollower,
@@ -322,7 +322,7 @@ fn recomputed(
 /// Returns the number of cosignatures that a checkpoint needs from a committee: at least its
 /// quorum, and more than half of its members (docs/cryptography.md section 13). It is never below
 /// two, so an empty committee can never suffice.
-fn needed_of(trust: &JurisdictionTrust, role: Role) -> usize {
+fn cosignatures_needed(trust: &JurisdictionTrust, role: Role) -> usize {
     let committee = trust.roster().committee(role);
     let majority = committee.members.len() / 2 + 1;
     majority.max(usize::from(committee.needed)).max(2)
@@ -344,8 +344,8 @@ fn count_role(
         .filter(|cosigner| cosigner.seat.role == role)
         .map(|cosigner| &cosigner.verifier)
         .collect();
-    keys.sort_by_cached_key(|key| !known.has(key, signed));
-    let needed = needed_of(trust, role).max(asked);
+    keys.sort_by_cached_key(|key| !known.is_cached(key, signed));
+    let needed = cosignatures_needed(trust, role).max(asked);
     let counted: Vec<Timestamp> = keys
         .into_iter()
         .filter_map(|key| known.cosigned_at(key, signed))

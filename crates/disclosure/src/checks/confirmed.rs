@@ -101,7 +101,7 @@ impl ConfirmedSelection {
             let answers = || answers.iter().filter(of_part);
             let is_omitted = |answer: &&VoterAnswer| {
                 let record = answer.omitted.as_ref();
-                record.is_some_and(|record| record.is_of(labels.request(), partition))
+                record.is_some_and(|record| record.belongs_to(labels.request(), partition))
             };
             if let Some(answer) = answers().find(is_omitted) {
                 let voter = answer.voter.clone();
@@ -140,7 +140,7 @@ impl ConfirmedSelection {
 
     /// Returns whether `labels` belongs to the request, and to the selections of each partition,
     /// that the vaults confirmed.
-    pub(crate) fn is_of(&self, labels: &VerifiedLabels) -> bool {
+    pub(crate) fn matches_labels(&self, labels: &VerifiedLabels) -> bool {
         self.request == labels.request() && self.parts == labels.parts()
     }
 }

@@ -41,7 +41,7 @@ pub struct IndexedSelection {
 
 impl IndexedSelection {
     /// Returns whether `labels` has the request and parts that were compared with the indexes.
-    pub(crate) fn is_of(&self, labels: &VerifiedLabels) -> bool {
+    pub(crate) fn matches_labels(&self, labels: &VerifiedLabels) -> bool {
         self.request == labels.request() && self.parts == labels.parts()
     }
 }
@@ -89,7 +89,7 @@ pub struct IndexVerifier {
     scope: Vec<ScopeLine>,
     subjects: Vec<SubjectPseudonym>,
     /// The number of (index, subject) pairs already checked, ordered by index and then by subject.
-    done: usize,
+    checked_pairs: usize,
     /// The records in the home group's part of the selection.
     listed: BTreeSet<RecordPosition>,
 }
@@ -146,13 +146,13 @@ impl IndexVerifier {
                 .collect(),
             scope,
             subjects: subjects.into_iter().collect(),
-            done: 0,
+            checked_pairs: 0,
             listed: records.filter(|at| at.partition == 0).collect(),
         })
     }
 
     /// Iterates over the scope lines for a subject whose records this index could list.
-    fn lines(
+    fn relevant_scope_lines(
         &self,
         index: &PeriodIndex,
         subject: SubjectPseudonym,
@@ -166,11 +166,11 @@ impl IndexVerifier {
     /// among all pairs. Only subjects in the home group are included.
     fn open(&self) -> impl Iterator<Item = (usize, PeriodIndex, SubjectPseudonym)> {
         let subjects = self.subjects.len();
-        (self.done..self.indexes.len() * subjects).filter_map(move |at| {
+        (self.checked_pairs..self.indexes.len() * subjects).filter_map(move |at| {
             let ((index, partitions), subject) =
                 (self.indexes[at / subjects], self.subjects[at % subjects]);
             let is_asked_for = partition_of(&subject, partitions) == 0
-                && self.lines(&index, subject).next().is_some();
+                && self.relevant_scope_lines(&index, subject).next().is_some();
             is_asked_for.then_some((at, index, subject))
         })
     }
@@ -195,7 +195,7 @@ impl IndexVerifier {
         }
         for ((at, index, subject), shown) in open.into_iter().zip(page) {
             self.compare(&index, subject, shown)?;
-            self.done = at + 1;
+            self.checked_pairs = at + 1;
         }
         Ok(())
     }
@@ -222,7 +222,9 @@ impl IndexVerifier {
                 ShownRecord::Erased(entry) if !erased.contains(entry) => {
                     return Err(IndexRefusal::Gone(kid));
                 }
-                ShownRecord::Kept(record) if self.lacks(index, subject, record) => {
+                ShownRecord::Kept(record)
+                    if self.is_missing_from_selection(index, subject, record) =>
+                {
                     let minute = record.minute;
                     return Err(IndexRefusal::Omitted { kid, minute });
                 }
@@ -233,13 +235,13 @@ impl IndexVerifier {
     }
 
     /// Returns whether a record is in the request's scope but missing from the selection.
-    fn lacks(
+    fn is_missing_from_selection(
         &self,
         index: &PeriodIndex,
         subject: SubjectPseudonym,
         record: &IndexedRecord,
     ) -> bool {
-        let mut lines = self.lines(index, subject);
+        let mut lines = self.relevant_scope_lines(index, subject);
         let position = RecordPosition {
             partition: 0,
             sid: record.sid,

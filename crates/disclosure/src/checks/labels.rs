@@ -100,7 +100,7 @@ impl VerifiedLabels {
     }
 
     /// Returns the time at which the keys of each period involved are due for destruction.
-    pub(crate) fn ends(&self) -> BTreeMap<KeyId, Timestamp> {
+    pub(crate) fn period_erasure_times(&self) -> BTreeMap<KeyId, Timestamp> {
         self.sessions
             .values()
             .map(|session| (session.kid, session.erase_by))
@@ -273,7 +273,7 @@ pub struct LabelVerifier<'a> {
     partitions: &'a TouchedPartitions,
     trust: &'a JurisdictionTrust,
     now: Timestamp,
-    kept: KeptPeriods,
+    kept_periods: KeptPeriods,
     /// The partitions' parts of the selection whose verification has begun, each with the number of
     /// records before it. Only the last can be incomplete.
     parts: Vec<Part>,
@@ -312,7 +312,7 @@ impl<'a> LabelVerifier<'a> {
             partitions,
             trust,
             now,
-            kept,
+            kept_periods: kept,
             parts: Vec::new(),
             sessions: BTreeMap::new(),
             blocks: BTreeMap::new(),
@@ -342,11 +342,11 @@ impl<'a> LabelVerifier<'a> {
         else {
             return false;
         };
-        self.end_of(at) - part.begin == part.selection.count as usize
+        self.records_through_part(at) - part.begin == part.selection.count as usize
     }
 
     /// Returns the total number of records up to the end of the part at position `at`.
-    fn end_of(&self, at: usize) -> usize {
+    fn records_through_part(&self, at: usize) -> usize {
         let next = self.parts.get(at + 1);
         next.map_or(self.records.len(), |next| next.begin)
     }
@@ -360,7 +360,7 @@ impl<'a> LabelVerifier<'a> {
             let part = self.partitions.home_part(self.quorum.selection());
             self.begin(0, part.ok_or(LabelRefusal::Partition(0))?)?;
         }
-        self.page_of(0, page)
+        self.verify_partition_page(0, page)
     }
 
     /// Verifies the next page of evidence from a partition other than the home group. `part` is the
@@ -384,13 +384,13 @@ impl<'a> LabelVerifier<'a> {
                 return Err(refused);
             };
             if selection.request != self.request.id()
-                || self.partitions.includes(partition, part).is_err()
+                || self.partitions.verify_inclusion(partition, part).is_err()
             {
                 return Err(refused);
             }
             self.begin(partition, selection.clone())?;
         }
-        self.page_of(partition, page)
+        self.verify_partition_page(partition, page)
     }
 
     /// Starts a partition's part. It must be the next partition that the request involves, and the
@@ -410,7 +410,11 @@ impl<'a> LabelVerifier<'a> {
         Ok(())
     }
 
-    fn page_of(&mut self, partition: u16, page: &EvidencePage) -> Result<(), LabelRefusal> {
+    fn verify_partition_page(
+        &mut self,
+        partition: u16,
+        page: &EvidencePage,
+    ) -> Result<(), LabelRefusal> {
         if self
             .parts
             .last()
@@ -433,16 +437,16 @@ impl<'a> LabelVerifier<'a> {
             return Err(LabelRefusal::EmptyPage);
         }
         for header in &page.sessions {
-            self.session(header)?;
+            self.verify_session(header)?;
         }
         self.blocks.clear();
         for block in &page.blocks {
-            self.block(block)?;
+            self.verify_block(block)?;
         }
         for record in &page.records {
             let verified = match self.request.request().purpose {
                 Purpose::Search => self.search_entry(partition, record)?,
-                Purpose::Identify | Purpose::History => self.record(partition, record)?,
+                Purpose::Identify | Purpose::History => self.verify_record(partition, record)?,
             };
             self.records.push(verified);
         }
@@ -492,7 +496,7 @@ impl<'a> LabelVerifier<'a> {
                 .parts
                 .get(at)
                 .ok_or(LabelRefusal::PartNotLogged { partition })?;
-            let inputs = self.records[part.begin..self.end_of(at)]
+            let inputs = self.records[part.begin..self.records_through_part(at)]
                 .iter()
                 .map(|record| (record.x, record.category));
             // With one partition, that partition's records are the whole selection, which
@@ -505,7 +509,7 @@ impl<'a> LabelVerifier<'a> {
         Ok(())
     }
 
-    fn session(&mut self, header: &SessionHeader) -> Result<(), LabelRefusal> {
+    fn verify_session(&mut self, header: &SessionHeader) -> Result<(), LabelRefusal> {
         let sid = header.id();
         if self.sessions.contains_key(&sid) {
             return Ok(());
@@ -519,10 +523,10 @@ impl<'a> LabelVerifier<'a> {
             .edge(&body.edge)
             .ok_or_else(|| LabelRefusal::UnknownEdge(body.edge.clone()))?;
         let (certificate, period) = self
-            .certificate_of(&body.kid)
+            .certificate_for_period(&body.kid)
             .ok_or(LabelRefusal::Certificate(sid))?;
         let erase_by = certificate.body().periods[period].erase_by;
-        if erase_by <= self.now && !self.kept.contains(&body.kid) {
+        if erase_by <= self.now && !self.kept_periods.contains(&body.kid) {
             return Err(LabelRefusal::EraseBy(sid));
         }
         let kid = body.kid;
@@ -541,14 +545,14 @@ impl<'a> LabelVerifier<'a> {
         Ok(())
     }
 
-    fn certificate_of(&self, kid: &KeyId) -> Option<(&'a VerifiedCertificate, usize)> {
+    fn certificate_for_period(&self, kid: &KeyId) -> Option<(&'a VerifiedCertificate, usize)> {
         self.quorum
             .certificates()
             .values()
             .find_map(|certificate| Some((certificate, certificate.period_of(kid)?)))
     }
 
-    fn block(&mut self, block: &EvidenceBlock) -> Result<(), LabelRefusal> {
+    fn verify_block(&mut self, block: &EvidenceBlock) -> Result<(), LabelRefusal> {
         let manifest = &block.manifest;
         let sid = manifest.sid;
         let number = manifest.block;
@@ -580,7 +584,7 @@ impl<'a> LabelVerifier<'a> {
         let hash = block.manifest.hash();
         block.logged.as_ref().is_some_and(|proven| {
             matches!(&proven.leaf.content, LeafContent::Block { manifest } if *manifest == hash)
-                && self.partitions.includes(partition, proven).is_ok()
+                && self.partitions.verify_inclusion(partition, proven).is_ok()
         })
     }
 
@@ -611,7 +615,7 @@ impl<'a> LabelVerifier<'a> {
         }
     }
 
-    fn record(
+    fn verify_record(
         &mut self,
         partition: u16,
         record: &EvidenceRecord,

@@ -9,10 +9,10 @@ use bailiwick_types::{RequestId, Timestamp};
 use crate::checks::checkpoint::{CosignedCheckpoint, FoldedCheckpoint};
 use crate::checks::freeze::{FrozenRefusal, NotFrozen};
 use crate::checks::policy::{
-    PolicyRefusal, Spending, budget_day, check_budget, check_budget_of_day,
+    BudgetInputs, PolicyRefusal, budget_day, check_budget, check_budget_of_day,
 };
 use crate::checks::request::{RequestRefusal, check_alive};
-use crate::facts::{LoggedRelease, day_of};
+use crate::facts::{LoggedRelease, utc_day};
 use crate::follower::LogFollower;
 use crate::release::Approvable;
 use crate::trust::JurisdictionTrust;
@@ -134,7 +134,7 @@ impl ReleaseLogged {
             return Err(ReleaseLoggedRefusal::Outdated);
         }
         let quorum = approvable.quorum();
-        let spending = Spending {
+        let spending = BudgetInputs {
             seat: approvable.seat(),
             asker: approvable.policy().asker(),
             before: leaf_index,
@@ -144,7 +144,7 @@ impl ReleaseLogged {
         // A release counts against the budget of the day in its leaf's log time. A dishonest leader
         // could stop log time so that all releases fall on one past day, so check that day's budget
         // too.
-        let day = day_of(place.logged_at);
+        let day = utc_day(place.logged_at);
         if day != budget_day(follower, now) {
             check_budget_of_day(trust, follower, quorum, spending, day)?;
         }

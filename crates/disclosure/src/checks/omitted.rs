@@ -67,7 +67,7 @@ pub struct OmittedRecord {
 impl OmittedRecord {
     /// Returns whether the record is missing from the given request's selection in the given
     /// partition.
-    pub(crate) fn is_of(&self, request: RequestId, partition: u16) -> bool {
+    pub(crate) fn belongs_to(&self, request: RequestId, partition: u16) -> bool {
         (self.request, self.position.partition) == (request, partition)
     }
 }
@@ -91,7 +91,7 @@ pub enum ListComparison {
 pub struct ListedRecords {
     request: LoggedRequest,
     trust: JurisdictionTrust,
-    life: KeyLifecycle,
+    lifecycle: KeyLifecycle,
     retention: Option<RetentionTerms>,
     /// The partition's number, and the total number of partitions.
     partition: (u16, u16),
@@ -102,7 +102,7 @@ pub struct ListedRecords {
     /// See [`VerifiedLabels::carried`].
     carried: Vec<ScopeLine>,
     /// The number of records that the other vault has shown so far.
-    shown: u32,
+    shown_records: u32,
 }
 
 impl ListedRecords {
@@ -129,21 +129,21 @@ impl ListedRecords {
         Some(Self {
             request: request.clone(),
             trust: trust.clone(),
-            life: follower.key_lifecycle().clone(),
+            lifecycle: follower.key_lifecycle().clone(),
             retention: policy.and_then(|policy| policy.statement().terms.retention),
             partition: (partition, follower.partitions().count()),
             frozen_at: frozen.logged_at,
             positions: records.clone().map(|record| record.position).collect(),
             ids: records.map(|record| record.record).collect(),
             carried: labels.carried().to_vec(),
-            shown: 0,
+            shown_records: 0,
         })
     }
 
     /// Returns the index of the next record that the vault should show. Use it as the `from` of the
     /// next page.
     pub fn next_index(&self) -> u32 {
-        self.shown
+        self.shown_records
     }
 
     /// Compares the next page of the vault's list with the logged selection. `page` is `None` if
@@ -154,15 +154,15 @@ impl ListedRecords {
             return ListComparison::Complete;
         }
         if let Some(page) = page {
-            if let Some(record) = self.lacks(page) {
+            if let Some(record) = self.first_omitted_record(page) {
                 return ListComparison::Omitted(record);
             }
             let Some(last) = page.records.last() else {
                 return ListComparison::Complete;
             };
             // Advance by at least one record for each page, whatever indexes the vault sends.
-            self.shown = last.index.max(self.shown).saturating_add(1);
-            if self.shown >= SELECTION_RECORDS {
+            self.shown_records = last.index.max(self.shown_records).saturating_add(1);
+            if self.shown_records >= SELECTION_RECORDS {
                 return ListComparison::Complete;
             }
         }
@@ -176,7 +176,7 @@ impl ListedRecords {
     }
 
     /// Returns the first record of a page that the logged selection lacks without a valid reason.
-    fn lacks(&self, page: &EvidencePage) -> Option<OmittedRecord> {
+    fn first_omitted_record(&self, page: &EvidencePage) -> Option<OmittedRecord> {
         let mut records = page
             .records
             .iter()
@@ -193,13 +193,13 @@ impl ListedRecords {
             .collect();
         records.find_map(|record| {
             let header = sessions.get(&record.label.sid)?;
-            self.omitted(page, header, record)
+            self.check_if_omitted(page, header, record)
         })
     }
 
     /// Returns a record of the session `header` as omitted if an edge wrote it into this partition,
     /// it is in the request's scope, and nothing excuses its absence.
-    fn omitted(
+    fn check_if_omitted(
         &self,
         page: &EvidencePage,
         header: &SessionHeader,
@@ -243,7 +243,7 @@ impl ListedRecords {
         let was_due = self
             .retention
             .is_some_and(|terms| due(terms) <= self.frozen_at);
-        let is_closed = self.life.closing(kid).is_some() || self.life.has_attested(kid);
+        let is_closed = self.lifecycle.closing(kid).is_some() || self.lifecycle.has_attested(kid);
         came_later || came_twice || was_due || is_closed
     }
 }

@@ -144,7 +144,11 @@ impl TouchedPartitions {
     ///
     /// # Errors
     /// Returns [`VerifyError`] if the proof fails or no root of that partition is known.
-    pub(crate) fn includes(&self, partition: u16, leaf: &ProvenLeaf) -> Result<(), VerifyError> {
+    pub(crate) fn verify_inclusion(
+        &self,
+        partition: u16,
+        leaf: &ProvenLeaf,
+    ) -> Result<(), VerifyError> {
         let index = leaf.index;
         let size = 0;
         let Some(Anchor::Root(root)) = self.touched.get(&partition) else {

@@ -16,7 +16,7 @@ use crate::case::KnownCase;
 use crate::checks::quorum::QuorumCertificate;
 use crate::checks::request::LoggedRequest;
 use crate::earlier_requests::Asker;
-use crate::facts::day_of;
+use crate::facts::utc_day;
 use crate::follower::LogFollower;
 use crate::order_history::CaseBasis;
 use crate::release::Approvable;
@@ -174,14 +174,14 @@ impl PolicyPassed {
                 leaf_index: request.place().index,
                 size: request.checkpoint().size,
             }),
-            policies: Some(pins(policies, asked)?),
+            policies: Some(policy_pins(policies, asked)?),
             recipients: &recipients,
             received_at: Some(received),
             case: case.facts(),
         };
         let evaluations = evaluate_both(policies, &facts)?;
-        evaluations.iter().try_for_each(permitted)?;
-        let spending = Spending {
+        evaluations.iter().try_for_each(check_permitted)?;
+        let spending = BudgetInputs {
             seat: case.seat(),
             asker: case.asker(),
             before: own_leaf(follower, case.seat(), request.id()),
@@ -229,7 +229,7 @@ impl PolicyPassed {
                 continue;
             }
             let of = other.policy().asker();
-            records.insert(request, of.records(other.intent().count));
+            records.insert(request, of.budgeted_records(other.intent().count));
             // Requests with an order are counted by their tickets instead.
             let has_order = follower
                 .order_history()
@@ -242,7 +242,7 @@ impl PolicyPassed {
         if records.is_empty() {
             return Ok(());
         }
-        let spending = Spending {
+        let spending = BudgetInputs {
             seat: self.seat,
             asker: &asker,
             before: own_leaf(follower, self.seat, self.request),
@@ -275,7 +275,7 @@ impl PolicyPassed {
     /// cosigning stalls, hours can pass between checking a request and computing its shares.
     pub(crate) fn is_current(&self, follower: &LogFollower, now: Timestamp) -> bool {
         follower.case_basis(self.request, self.basis.until) == self.basis
-            && self.basis.holds_at(now)
+            && self.basis.is_valid_at(now)
     }
 
     /// Returns the rules' findings for each policy, the custody jurisdiction's first.
@@ -369,7 +369,7 @@ fn check_panel(
 }
 
 /// Returns the digests of the member's own copies of both policies.
-pub(crate) fn pins(
+pub(crate) fn policy_pins(
     policies: &PolicyCopies,
     request: &DisclosureRequest,
 ) -> Result<PolicyPins, PolicyRefusal> {
@@ -398,7 +398,7 @@ pub(crate) fn evaluate_both(
     Ok(evaluations)
 }
 
-fn permitted((of, evaluation): &(Jurisdiction, Evaluation)) -> Result<(), PolicyRefusal> {
+fn check_permitted((of, evaluation): &(Jurisdiction, Evaluation)) -> Result<(), PolicyRefusal> {
     match evaluation.objection() {
         None => Ok(()),
         Some(_) if evaluation.disposition() == Disposition::HoldForAuthority => {
@@ -414,7 +414,7 @@ fn permitted((of, evaluation): &(Jurisdiction, Evaluation)) -> Result<(), Policy
 
 /// The inputs for checking a member's daily budgets.
 #[derive(Clone, Copy)]
-pub(crate) struct Spending<'a> {
+pub(crate) struct BudgetInputs<'a> {
     /// The member.
     pub(crate) seat: Seat,
     /// The requesting party.
@@ -442,11 +442,11 @@ pub(crate) fn check_budget(
     trust: &JurisdictionTrust,
     follower: &LogFollower,
     quorum: &QuorumCertificate,
-    spending: Spending<'_>,
+    spending: BudgetInputs<'_>,
     now: Timestamp,
 ) -> Result<(), PolicyRefusal> {
     let budget = trust.budget();
-    let count = spending.asker.records(quorum.selection().count);
+    let count = spending.asker.budgeted_records(quorum.selection().count);
     if count > budget.records_per_request {
         let budget = budget.records_per_request;
         return Err(PolicyRefusal::RequestBudget { count, budget });
@@ -457,7 +457,7 @@ pub(crate) fn check_budget(
 /// Returns the day whose budget applies at `now`. It uses the later of the member's clock and the
 /// folded log time.
 pub(crate) fn budget_day(follower: &LogFollower, now: Timestamp) -> u64 {
-    day_of(now.max(follower.log_time()))
+    utc_day(now.max(follower.log_time()))
 }
 
 /// Works like [`check_budget`], for a release whose leaf has not been posted yet. Just after
@@ -467,7 +467,7 @@ fn check_budget_ahead(
     trust: &JurisdictionTrust,
     follower: &LogFollower,
     quorum: &QuorumCertificate,
-    spending: Spending<'_>,
+    spending: BudgetInputs<'_>,
     now: Timestamp,
 ) -> Result<(), PolicyRefusal> {
     check_budget(trust, follower, quorum, spending, now)?;
@@ -484,17 +484,17 @@ pub(crate) fn check_budget_of_day(
     trust: &JurisdictionTrust,
     follower: &LogFollower,
     quorum: &QuorumCertificate,
-    spending: Spending<'_>,
+    spending: BudgetInputs<'_>,
     day: u64,
 ) -> Result<(), PolicyRefusal> {
     let request = quorum.request();
     check_orders_of_day(trust, follower, request, spending, day)?;
     let budget = trust.budget();
-    let count = spending.asker.records(quorum.selection().count);
+    let count = spending.asker.budgeted_records(quorum.selection().count);
     let releases = follower.facts().daily_releases();
     let posted = spending.posted.values();
     let counts = |other: &RequestId| *other != request && !spending.asker.searches.contains(other);
-    let logged = releases.records(spending.seat, day, spending.before, counts);
+    let logged = releases.records_before_leaf(spending.seat, day, spending.before, counts);
     let used = logged + posted.map(|records| u64::from(*records)).sum::<u64>();
     if used.saturating_add(u64::from(count)) > u64::from(budget.records_per_day) {
         let budget = budget.records_per_day;
@@ -514,7 +514,7 @@ fn check_orders_of_day(
     trust: &JurisdictionTrust,
     follower: &LogFollower,
     request: RequestId,
-    spending: Spending<'_>,
+    spending: BudgetInputs<'_>,
     day: u64,
 ) -> Result<(), PolicyRefusal> {
     let seat = spending.seat;
@@ -529,7 +529,7 @@ fn check_orders_of_day(
     let orders: Vec<&LoggedOrder> = follower
         .facts()
         .daily_releases()
-        .requests(seat, day, before)
+        .requests_before_leaf(seat, day, before)
         .chain(posted.keys().copied())
         .filter(|other| *other != request)
         .filter_map(|other| Some(order_history.case(other)?.order()?.0))

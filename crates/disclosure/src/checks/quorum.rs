@@ -176,8 +176,8 @@ impl QuorumCertificate {
             .filter(|(_, at)| at.index < size)
             .ok_or(missing)?;
         let at = request.place().logged_at;
-        let certificates = involved(certificates, follower, trust, (size, at))?;
-        let newest = newest_before(request, known, follower, trust);
+        let certificates = verify_involved_certificates(certificates, follower, trust, (size, at))?;
+        let newest = newest_certificate_before(request, known, follower, trust);
         let ballot = Ballot {
             newest: newest.as_ref(),
             request,
@@ -188,9 +188,9 @@ impl QuorumCertificate {
             now,
         };
         let looks = follower.second_looks().of(request.id());
-        let (decisions, objections, next) = ballot.count(history, looks)?;
+        let (decisions, objections, next) = ballot.count_decisions(history, looks)?;
         let complete_at = ballot
-            .complete_at(&decisions)
+            .size_at_quorum(&decisions)
             .map_err(|refusal| match next {
                 Some(until) => QuorumRefusal::Waits { until },
                 None => refusal,
@@ -251,7 +251,7 @@ impl QuorumCertificate {
     }
 }
 
-fn involved(
+fn verify_involved_certificates(
     certificates: &[VerifiedCertificate],
     follower: &LogFollower,
     trust: &JurisdictionTrust,
@@ -283,7 +283,7 @@ fn involved(
 
 /// Returns the newest certificate that was logged before a request, with the members that occupied
 /// its slots then. Returns `None` if it is not in `known`, or the trust file does not accept it.
-fn newest_before(
+fn newest_certificate_before(
     request: &LoggedRequest,
     known: &BTreeMap<CertificateId, VerifiedCertificate>,
     follower: &LogFollower,
@@ -320,22 +320,22 @@ struct Ballot<'a> {
 
 /// The result of counting: the first valid approval of each slot, the slots that refused and so do
 /// not count, and the time at which the next waiting approval starts to count.
-type Count = (Vec<CountedDecision>, BTreeSet<Seat>, Option<Timestamp>);
+type DecisionCount = (Vec<CountedDecision>, BTreeSet<Seat>, Option<Timestamp>);
 
 impl Ballot<'_> {
-    fn count(
+    fn count_decisions(
         &self,
         history: &RequestHistory,
         looks: &[LoggedLook],
-    ) -> Result<Count, QuorumRefusal> {
+    ) -> Result<DecisionCount, QuorumRefusal> {
         let logged = (history, looks);
         let reconsidered =
-            Reconsidered::of(logged, self.trust, |seat, key| self.reviewer(seat, key));
+            Reconsidered::of(logged, self.trust, |seat, key| self.key_owner(seat, key));
         let mut counted: BTreeMap<Seat, CountedDecision> = BTreeMap::new();
         let mut refused: BTreeSet<Seat> = BTreeSet::new();
         let mut next: Option<Timestamp> = None;
         for decision in history.decisions() {
-            let Some(person) = self.person(decision) else {
+            let Some(person) = self.deciding_person(decision) else {
                 continue;
             };
             let statement = &decision.approval.statement;
@@ -379,12 +379,12 @@ impl Ballot<'_> {
 
     /// Returns the person who made a decision on this request. The decision must be validly signed
     /// by a key that belongs to its slot in every certificate and in the member's trust file.
-    fn person(&self, decision: &LoggedDecision) -> Option<&Name> {
+    fn deciding_person(&self, decision: &LoggedDecision) -> Option<&Name> {
         let approval = &decision.approval;
         let statement = &approval.statement;
         let role = statement.role;
         let slot = statement.slot;
-        let person = self.reviewer(Seat { role, slot }, &approval.reviewer)?;
+        let person = self.key_owner(Seat { role, slot }, &approval.reviewer)?;
         let same = statement.request == self.request.id();
         let is_signed = || approval.verify_in(self.trust.origin()).is_ok();
         (same && is_signed()).then_some(person)
@@ -392,7 +392,7 @@ impl Ballot<'_> {
 
     /// Returns the owner of a key, if the key belongs to this slot in every certificate and in the
     /// member's trust file.
-    fn reviewer(&self, Seat { role, slot }: Seat, key: &IdentityKey) -> Option<&Name> {
+    fn key_owner(&self, Seat { role, slot }: Seat, key: &IdentityKey) -> Option<&Name> {
         let person = self.trust.roster().reviewer(role, slot, key)?;
         let of_slot = self
             .certificates
@@ -412,10 +412,10 @@ impl Ballot<'_> {
     }
 
     /// Returns the smallest log size at which both roles had their quorum.
-    fn complete_at(&self, decisions: &[CountedDecision]) -> Result<u64, QuorumRefusal> {
+    fn size_at_quorum(&self, decisions: &[CountedDecision]) -> Result<u64, QuorumRefusal> {
         let mut size = 0;
         for role in Role::ALL {
-            let needed = self.needed(role);
+            let needed = self.approvals_needed(role);
             let mut leaves: Vec<u64> = decisions
                 .iter()
                 .filter(|decision| decision.seat.role == role)
@@ -438,7 +438,7 @@ impl Ballot<'_> {
     /// Returns a role's highest threshold among the certificates, and at least two. The trust
     /// file's threshold is not used. It was checked when each certificate was signed and may have
     /// grown since, but old records have only the members of their own certificate.
-    fn needed(&self, role: Role) -> usize {
+    fn approvals_needed(&self, role: Role) -> usize {
         let of = |certificate: &VerifiedCertificate| {
             certificate.body().committee(role).threshold.needed()
         };

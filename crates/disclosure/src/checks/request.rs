@@ -9,7 +9,7 @@ use bailiwick_types::{RequestId, Timestamp};
 use crate::checks::checkpoint::{CheckpointReference, FoldedCheckpoint};
 use crate::facts::{LeafPlace, RequestHistory};
 use crate::follower::LogFollower;
-use crate::follower::ended_requests::is_over;
+use crate::follower::ended_requests::is_over_for_good;
 use crate::trust::{JurisdictionTrust, TrustedRecipient};
 
 /// Proof that a request is logged under a checkpoint, is still live, and has a recipient from the
@@ -139,7 +139,7 @@ pub(crate) fn check_alive(
     // can no longer be checked.
     let is_outlived = history
         .logged()
-        .is_some_and(|place| is_over(place.logged_at, follower.log_time()));
+        .is_some_and(|place| is_over_for_good(place.logged_at, follower.log_time()));
     if is_outlived || request.not_after <= now || request.not_after <= follower.log_time() {
         return Err(RequestRefusal::Expired);
     }

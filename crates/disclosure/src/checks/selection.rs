@@ -60,8 +60,9 @@ impl VerifiedSelection {
         (confirmed, indexed): (&ConfirmedSelection, &IndexedSelection),
     ) -> Result<Self, SelectionRefusal> {
         let reference = checkpoint.reference();
-        let together =
-            labels.request() == request.id() && confirmed.is_of(labels) && indexed.is_of(labels);
+        let together = labels.request() == request.id()
+            && confirmed.matches_labels(labels)
+            && indexed.matches_labels(labels);
         if !together || request.checkpoint() != reference {
             return Err(SelectionRefusal::OtherRequest);
         }

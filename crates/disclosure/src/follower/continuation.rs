@@ -111,7 +111,7 @@ impl AcceptedContinuation {
                 leaves: head.leaves,
             });
         }
-        let follower = before.continued(trust.origin());
+        let follower = before.for_continued_log(trust.origin());
         Ok(Self {
             continuation,
             follower,
@@ -147,10 +147,12 @@ impl MemberKeys {
 
 /// The way in which the followed log must begin, according to the member's trust file.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Beginning(Option<(Continuation, bailiwick_envelope::certificate::TrustRoster)>);
+pub(crate) struct ExpectedLogStart(
+    Option<(Continuation, bailiwick_envelope::certificate::TrustRoster)>,
+);
 
-impl Beginning {
-    pub(crate) fn of(trust: &JurisdictionTrust) -> Self {
+impl ExpectedLogStart {
+    pub(crate) fn from_trust(trust: &JurisdictionTrust) -> Self {
         let told = trust.continuation();
         Self(told.map(|told| (told, trust.roster().clone())))
     }
@@ -158,7 +160,7 @@ impl Beginning {
     /// Returns whether a leaf is allowed at `index`. If the trust file states a continuation, the
     /// second leaf must be exactly that continuation, validly signed. No other leaf may be a
     /// continuation.
-    pub(crate) fn allows(&self, index: u64, leaf: &OpenedLeaf) -> bool {
+    pub(crate) fn allows_leaf(&self, index: u64, leaf: &OpenedLeaf) -> bool {
         let signed: Option<&SignedContinuation> = match &leaf.content {
             LeafContent::Continuation(signed) => Some(signed),
             _ => None,

@@ -3,7 +3,7 @@
 
 use bailiwick_types::RequestId;
 
-use crate::facts::{LoggedRelease, RequestHistory, day_of};
+use crate::facts::{LoggedRelease, RequestHistory, utc_day};
 use crate::follower::shared_map::{SharedMap, get_or_insert_with};
 use crate::trust::Seat;
 
@@ -19,10 +19,10 @@ pub(crate) struct DailyRelease {
 }
 
 impl DailyRelease {
-    fn of(release: &LoggedRelease) -> Self {
+    fn from_release(release: &LoggedRelease) -> Self {
         Self {
-            day: day_of(release.place.logged_at),
-            leaf: release.leaf(),
+            day: utc_day(release.place.logged_at),
+            leaf: release.leaf_index(),
             request: release.intent.request,
         }
     }
@@ -30,7 +30,7 @@ impl DailyRelease {
 
 /// A release's contribution to its day's budget.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-struct Added {
+struct BudgetContribution {
     /// The number of its records beyond those in the member's earlier releases of the same request
     /// that day.
     records: u32,
@@ -41,25 +41,25 @@ struct Added {
 /// All members' releases.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct DailyReleases {
-    all: SharedMap<(Seat, DailyRelease), Added>,
+    all: SharedMap<(Seat, DailyRelease), BudgetContribution>,
 }
 
 impl DailyReleases {
     /// Builds the index from the releases of these requests.
-    pub(crate) fn of<'a>(requests: impl Iterator<Item = &'a RequestHistory>) -> Self {
+    pub(crate) fn from_requests<'a>(requests: impl Iterator<Item = &'a RequestHistory>) -> Self {
         let mut all = Self::default();
         for history in requests {
             let releases = history.releases();
             for (at, release) in releases.iter().enumerate() {
-                all.note(&releases[..at], release);
+                all.add_release(&releases[..at], release);
             }
         }
         all
     }
 
     /// Adds a new release. `before` has the earlier releases of the same request.
-    pub(crate) fn note(&mut self, before: &[LoggedRelease], release: &LoggedRelease) {
-        let place = |release: &LoggedRelease| (release.seat(), day_of(release.place.logged_at));
+    pub(crate) fn add_release(&mut self, before: &[LoggedRelease], release: &LoggedRelease) {
+        let place = |release: &LoggedRelease| (release.seat(), utc_day(release.place.logged_at));
         let (seat, day) = place(release);
         let known = before
             .iter()
@@ -68,8 +68,8 @@ impl DailyReleases {
             .max();
         // A request's releases in an earlier log share one entry, because they have no leaves in
         // this log.
-        let counted = (seat, DailyRelease::of(release));
-        let added = get_or_insert_with(&mut self.all, counted, Added::default);
+        let counted = (seat, DailyRelease::from_release(release));
+        let added = get_or_insert_with(&mut self.all, counted, BudgetContribution::default);
         added.records += release.intent.count.saturating_sub(known.unwrap_or(0));
         added.is_first |= known.is_none();
     }
@@ -78,12 +78,16 @@ impl DailyReleases {
     pub(crate) fn forget(&mut self, releases: &[LoggedRelease]) {
         for release in releases {
             self.all
-                .remove_mut(&(release.seat(), DailyRelease::of(release)));
+                .remove_mut(&(release.seat(), DailyRelease::from_release(release)));
         }
     }
 
     /// Iterates over a member's releases from `day` on.
-    fn releases(&self, seat: Seat, day: u64) -> impl Iterator<Item = (&DailyRelease, &Added)> {
+    fn releases_since(
+        &self,
+        seat: Seat,
+        day: u64,
+    ) -> impl Iterator<Item = (&DailyRelease, &BudgetContribution)> {
         let first = DailyRelease {
             day,
             leaf: 0,
@@ -96,46 +100,50 @@ impl DailyReleases {
     }
 
     /// Iterates over a member's releases on `day` that were logged before `leaf`.
-    fn before(
+    fn releases_before_leaf(
         &self,
         seat: Seat,
         day: u64,
         leaf: u64,
-    ) -> impl Iterator<Item = (&DailyRelease, &Added)> {
-        self.releases(seat, day)
+    ) -> impl Iterator<Item = (&DailyRelease, &BudgetContribution)> {
+        self.releases_since(seat, day)
             .take_while(move |(release, _)| release.day == day && release.leaf < leaf)
     }
 
     /// Sums the records of a member's releases on `day` before `leaf`, for the requests that
     /// `counts` accepts.
-    pub(crate) fn records(
+    pub(crate) fn records_before_leaf(
         &self,
         seat: Seat,
         day: u64,
         leaf: u64,
         counts: impl Fn(&RequestId) -> bool,
     ) -> u64 {
-        self.before(seat, day, leaf)
+        self.releases_before_leaf(seat, day, leaf)
             .filter(|(release, _)| counts(&release.request))
             .map(|(_, added)| u64::from(added.records))
             .sum()
     }
 
     /// Iterates over the distinct requests that a member released on `day` before `leaf`.
-    pub(crate) fn requests(
+    pub(crate) fn requests_before_leaf(
         &self,
         seat: Seat,
         day: u64,
         leaf: u64,
     ) -> impl Iterator<Item = RequestId> {
-        self.before(seat, day, leaf)
+        self.releases_before_leaf(seat, day, leaf)
             .filter(|(_, added)| added.is_first)
             .map(|(release, _)| release.request)
     }
 
     /// Iterates over a member's releases from `day` on, with each request at most once per day.
-    pub(crate) fn since(&self, seat: Seat, day: u64) -> impl Iterator<Item = &DailyRelease> {
-        self.releases(seat, day)
+    pub(crate) fn first_releases_since(
+        &self,
+        seat: Seat,
+        day: u64,
+    ) -> impl Iterator<Item = &DailyRelease> {
+        self.releases_since(seat, day)
             .filter(|(_, added)| added.is_first)
             .map(|(release, _)| release)
     }
@@ -191,30 +199,32 @@ mod tests {
             let logged_at = Timestamp::from_seconds(day * SECONDS_PER_DAY + index);
             let content = LeafContent::Release(intent);
             let leaf = OpenedLeaf::new(logged_at, content, &[0; 32], 0);
-            facts.fold(index, &leaf);
+            facts.fold_leaf(index, &leaf);
         }
         facts
     }
 
     /// Returns the number of records that slot 1 released on the second day before leaf `before`,
     /// not counting request `except`.
-    fn released(facts: &LogFacts, except: u8, before: u64) -> u64 {
+    fn released_records(facts: &LogFacts, except: u8, before: u64) -> u64 {
         let releases = facts.daily_releases();
-        releases.records(seat(1), 2, before, |other| *other != request(except))
+        releases.records_before_leaf(seat(1), 2, before, |other| *other != request(except))
     }
 
     #[test]
     fn a_days_releases_are_the_members_own_and_each_request_counts_once() {
         let facts = facts();
-        let used = |except, before| released(&facts, except, before);
+        let used = |except, before| released_records(&facts, except, before);
         assert_eq!(used(2, u64::MAX), 16);
         assert_eq!((used(1, u64::MAX), used(3, u64::MAX)), (15, 1));
         assert_eq!((used(2, 4), used(2, 5), used(2, 6)), (10, 11, 11));
         let releases = facts.daily_releases();
-        let requests: Vec<_> = releases.requests(seat(1), 2, u64::MAX).collect();
+        let requests: Vec<_> = releases
+            .requests_before_leaf(seat(1), 2, u64::MAX)
+            .collect();
         assert_eq!(requests, [request(3), request(1)]);
         let since: Vec<_> = releases
-            .since(seat(1), 2)
+            .first_releases_since(seat(1), 2)
             .map(|release| (release.day, release.leaf))
             .collect();
         assert_eq!(since, [(2, 2), (2, 4), (3, 7)]);
@@ -228,8 +238,8 @@ mod tests {
         let bytes = codec::encode_file(&facts).expect("encodes");
         let read: LogFacts = codec::decode_file(&bytes).expect("decodes");
         assert_eq!(read, facts);
-        let next = facts.continued();
-        assert_eq!(released(&next, 2, 1), 16);
+        let next = facts.for_continued_log();
+        assert_eq!(released_records(&next, 2, 1), 16);
         let bytes = codec::encode_file(&next).expect("encodes");
         assert_eq!(codec::decode_file::<LogFacts>(&bytes).ok(), Some(next));
     }

@@ -21,7 +21,7 @@ use bailiwick_types::limits::{CASES_KEPT, DELIVERY_TIME, REQUEST_LIFETIME};
 use bailiwick_types::{RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use crate::facts::{SECONDS_PER_DAY, day_of};
+use crate::facts::{SECONDS_PER_DAY, utc_day};
 
 /// How long a request is remembered after the last leaf that names it. This is a whole number of
 /// days, so that none of a day's releases is forgotten while a request of that day can still be
@@ -59,7 +59,7 @@ impl EndedRequests {
 
     /// Iterates over the requests that were answered. Vaults keep some of these for up to ten
     /// years, until their users are notified.
-    pub(crate) fn answered(&self) -> impl Iterator<Item = RequestId> {
+    pub(crate) fn answered_requests(&self) -> impl Iterator<Item = RequestId> {
         self.0
             .iter()
             .filter(|(_, is_answered)| *is_answered)
@@ -78,7 +78,7 @@ impl EndedRequests {
 
     /// Returns the set for the log that continues this one, in which no request has been answered
     /// yet.
-    pub(crate) fn continued(&self) -> Self {
+    pub(crate) fn for_continued_log(&self) -> Self {
         let ids = self.0.iter().map(|(id, _)| (*id, false));
         Self(Arc::new(ids.collect()))
     }
@@ -86,18 +86,18 @@ impl EndedRequests {
 
 /// Returns the number of the interval that contains `at`, when time is divided into intervals of
 /// [`ROUND_DAYS`] days. The follower forgets old requests once in each interval.
-fn round(at: Timestamp) -> u64 {
-    day_of(at) / ROUND_DAYS
+fn round_number(at: Timestamp) -> u64 {
+    utc_day(at) / ROUND_DAYS
 }
 
 /// Returns whether two log times lie in different 28-day intervals, so that the follower must look
 /// for old requests to forget.
 pub(crate) fn is_next_round(before: Timestamp, now: Timestamp) -> bool {
-    round(before) < round(now)
+    round_number(before) < round_number(now)
 }
 
 /// Returns whether a request that the log last named at `named_at` is over for good at `now`.
-pub(crate) fn is_over(named_at: Timestamp, now: Timestamp) -> bool {
-    let begin = Timestamp::from_seconds(round(now) * ROUND_DAYS * SECONDS_PER_DAY);
+pub(crate) fn is_over_for_good(named_at: Timestamp, now: Timestamp) -> bool {
+    let begin = Timestamp::from_seconds(round_number(now) * ROUND_DAYS * SECONDS_PER_DAY);
     named_at < begin.minus(REMEMBERED)
 }

@@ -14,8 +14,8 @@ use bailiwick_types::{CertificateId, Name, RequestId, SelectionId, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::follower::daily_releases::DailyReleases;
-use crate::follower::ended_requests::is_over;
-use crate::follower::memoized::Memoized;
+use crate::follower::ended_requests::is_over_for_good;
+use crate::follower::memoized::Memo;
 use crate::follower::shared_map::{SharedMap, get_or_insert_with};
 use crate::trust::Seat;
 
@@ -55,7 +55,7 @@ impl LoggedRelease {
 
     /// Returns the index of the release's leaf. A release from an earlier log has index 0, which
     /// sorts before all releases in this log.
-    pub(crate) fn leaf(&self) -> u64 {
+    pub(crate) fn leaf_index(&self) -> u64 {
         match self.place.index {
             EARLIER_LOG => 0,
             index => index,
@@ -75,7 +75,7 @@ pub struct RequestHistory {
     delivery: Option<(u32, LeafPlace)>,
     /// A cache of one verified release: the member's seat and the key that verified it.
     #[serde(skip)]
-    released_by: Memoized<(Seat, IdentityKey)>,
+    released_by: Memo<(Seat, IdentityKey)>,
 }
 
 impl RequestHistory {
@@ -162,7 +162,11 @@ impl RequestHistory {
     /// Statements do not postpone the end, because notice to users may be stated years later.
     /// Leaves logged after the end are ignored, although an earlier release of this program may
     /// have folded them.
-    pub(crate) fn ended(&self, order: Option<LeafPlace>, now: Timestamp) -> Option<bool> {
+    pub(crate) fn was_answered_if_ended(
+        &self,
+        order: Option<LeafPlace>,
+        now: Timestamp,
+    ) -> Option<bool> {
         let refusal = self.refusal.map(|(_, place)| place);
         let delivery = self.delivery.map(|(_, place)| place);
         let mut named: Vec<Timestamp> = [self.request, refusal, self.recall, delivery, order]
@@ -174,13 +178,17 @@ impl RequestHistory {
             .map(|place| place.logged_at)
             .collect();
         named.sort_unstable();
-        let last = named
-            .into_iter()
-            .reduce(|last, next| if is_over(last, next) { last } else { next })?;
+        let last = named.into_iter().reduce(|last, next| {
+            if is_over_for_good(last, next) {
+                last
+            } else {
+                next
+            }
+        })?;
         let counts = |place: LeafPlace| place.logged_at <= last;
         let is_answered = self.request.is_some_and(counts)
             && self.releases.iter().any(|release| counts(release.place));
-        is_over(last, now).then_some(is_answered)
+        is_over_for_good(last, now).then_some(is_answered)
     }
 }
 
@@ -209,7 +217,7 @@ impl From<StoredFacts> for LogFacts {
     fn from(stored: StoredFacts) -> Self {
         let histories = stored.requests.iter().map(|(_, history)| &**history);
         Self {
-            daily_releases: DailyReleases::of(histories),
+            daily_releases: DailyReleases::from_requests(histories),
             requests: stored.requests,
             certificates: stored.certificates,
             freeze: stored.freeze,
@@ -260,7 +268,7 @@ impl LogFacts {
     /// Returns the facts that carry over to the log that continues this one: releases, so that no
     /// daily budget is reset, as well as refusals, recalls and any freeze. The releases lose their
     /// leaf indices, because they are not in the new log.
-    pub(crate) fn continued(&self) -> Self {
+    pub(crate) fn for_continued_log(&self) -> Self {
         let requests = self
             .requests
             .iter()
@@ -286,7 +294,7 @@ impl LogFacts {
     }
 
     /// Forgets a request.
-    pub(crate) fn forget(&mut self, request: RequestId) {
+    pub(crate) fn forget_request(&mut self, request: RequestId) {
         if let Some(history) = self.requests.get(&request) {
             self.daily_releases.forget(history.releases());
             self.requests.remove_mut(&request);
@@ -294,7 +302,7 @@ impl LogFacts {
     }
 
     /// Folds the leaf with this index.
-    pub(crate) fn fold(&mut self, index: u64, leaf: &OpenedLeaf) {
+    pub(crate) fn fold_leaf(&mut self, index: u64, leaf: &OpenedLeaf) {
         let logged_at = leaf.logged_at;
         let place = LeafPlace { index, logged_at };
         match &leaf.content {
@@ -360,14 +368,14 @@ impl LogFacts {
             }
             LeafContent::Unfreeze { .. } => self.freeze = None,
             LeafContent::Request { request } => {
-                self.history(*request).request.get_or_insert(place);
+                self.history_mut(*request).request.get_or_insert(place);
             }
             LeafContent::Selection(selection) => {
-                let history = self.history(selection.request);
+                let history = self.history_mut(selection.request);
                 history.selections.push((selection.clone(), place));
             }
             LeafContent::Decision(approval) => {
-                let history = self.history(approval.statement.request);
+                let history = self.history_mut(approval.statement.request);
                 let approval = Approval::clone(approval);
                 history.decisions.push(LoggedDecision { approval, place });
             }
@@ -377,23 +385,23 @@ impl LogFacts {
                 let requests = &mut self.requests;
                 let history = get_or_insert_with(requests, intent.request, Arc::default);
                 let releases = &mut Arc::make_mut(history).releases;
-                self.daily_releases.note(releases, &release);
+                self.daily_releases.add_release(releases, &release);
                 releases.push(release);
             }
             LeafContent::Refusal { request, code } => {
-                self.history(*request).refusal.get_or_insert((*code, place));
+                self.history_mut(*request).refusal.get_or_insert((*code, place));
             }
             LeafContent::Recall { request, .. } => {
-                self.history(*request).recall.get_or_insert(place);
+                self.history_mut(*request).recall.get_or_insert(place);
             }
             LeafContent::Delivery { request, count } => {
                 let delivery = (*count, place);
-                self.history(*request).delivery.get_or_insert(delivery);
+                self.history_mut(*request).delivery.get_or_insert(delivery);
             }
         }
     }
 
-    fn history(&mut self, request: RequestId) -> &mut RequestHistory {
+    fn history_mut(&mut self, request: RequestId) -> &mut RequestHistory {
         Arc::make_mut(get_or_insert_with(
             &mut self.requests,
             request,
@@ -409,7 +417,7 @@ const EARLIER_LOG: u64 = u64::MAX;
 pub(crate) const SECONDS_PER_DAY: u64 = 86_400;
 
 /// Returns the UTC day that contains `at`.
-pub(crate) fn day_of(at: Timestamp) -> u64 {
+pub(crate) fn utc_day(at: Timestamp) -> u64 {
     at.seconds() / SECONDS_PER_DAY
 }
 

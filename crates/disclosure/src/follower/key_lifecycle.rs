@@ -121,7 +121,7 @@ impl KeyLifecycle {
     }
 
     /// Sets the member and the log size from which folding starts or resumes.
-    pub(crate) fn resumed(mut self, member: Option<IdentityKey>, size: u64) -> Self {
+    pub(crate) fn resume_at(mut self, member: Option<IdentityKey>, size: u64) -> Self {
         self.member = member.or(self.member);
         self.size = size;
         self
@@ -129,17 +129,17 @@ impl KeyLifecycle {
 
     /// Returns the state that carries over to the log that continues this one. It omits the closed
     /// periods and the member's leaves about them, which are logged again in the new log.
-    pub(crate) fn continued(&self) -> Self {
-        let mut next = self.clone().resumed(None, 0);
+    pub(crate) fn for_continued_log(&self) -> Self {
+        let mut next = self.clone().resume_at(None, 0);
         next.closed = Arc::default();
-        next.capsules = Arc::new(self.capsules.continued());
+        next.capsules = Arc::new(self.capsules.for_continued_log());
         next.announced = Arc::default();
         next.attested = Arc::default();
         next
     }
 
     /// Returns an empty state for the same member, for folding the log again.
-    pub(crate) fn restarted(&self) -> Self {
+    pub(crate) fn empty_for_same_member(&self) -> Self {
         Self {
             member: self.member,
             ..Self::default()
@@ -148,7 +148,7 @@ impl KeyLifecycle {
 
     /// Returns whether no leaf about keys has been folded.
     pub fn is_empty(&self) -> bool {
-        let blank = Self::default().resumed(self.member, self.size);
+        let blank = Self::default().resume_at(self.member, self.size);
         *self == blank
     }
 
@@ -175,16 +175,16 @@ impl KeyLifecycle {
                     let own = Arc::make_mut(&mut self.own);
                     own.entry(attestation.kid).or_insert(leaf.logged_at);
                     Arc::make_mut(&mut self.attested).insert(attestation.kid);
-                    if !self.capsules.has_any_own(attestation.kid) {
-                        self.forget(attestation.kid);
+                    if !self.capsules.has_own_capsules_in_period(attestation.kid) {
+                        self.forget_period(attestation.kid);
                     }
                 }
-                self.keep(attestation);
+                self.keep_attestation(attestation);
             }
             LeafContent::PeriodClosed(closed) => self.close(index, closed),
             LeafContent::Capsules(statement) if self.closed.contains_key(&statement.kid) => {
                 let is_own = is_own(&|key| statement.verify(key).is_ok());
-                Arc::make_mut(&mut self.capsules).keep(statement, is_own);
+                Arc::make_mut(&mut self.capsules).keep_statement(statement, is_own);
             }
             LeafContent::Preservation(change) => {
                 let hold = change.preservation;
@@ -224,23 +224,23 @@ impl KeyLifecycle {
     /// approver has no keys for it, or the log will close it again when its holds end.
     fn close(&mut self, index: u64, closed: &PeriodClosed) {
         let is_over = self.attested.contains(&closed.kid);
-        let has_capsules = self.capsules.has_any_own(closed.kid);
+        let has_capsules = self.capsules.has_own_capsules_in_period(closed.kid);
         if is_over && !has_capsules && !self.closed.contains_key(&closed.kid) {
             return;
         }
         if self.closed.len() >= PERIODS && !self.closed.contains_key(&closed.kid) {
             let oldest = self.closed.iter().min_by_key(|(_, (index, _))| *index);
             if let Some(oldest) = oldest.map(|(kid, _)| *kid) {
-                self.forget(oldest);
+                self.forget_period(oldest);
             }
         }
         Arc::make_mut(&mut self.capsules).close(closed);
         Arc::make_mut(&mut self.closed).insert(closed.kid, (index, closed.clone()));
     }
 
-    fn forget(&mut self, kid: KeyId) {
+    fn forget_period(&mut self, kid: KeyId) {
         Arc::make_mut(&mut self.closed).remove(&kid);
-        Arc::make_mut(&mut self.capsules).forget(kid);
+        Arc::make_mut(&mut self.capsules).forget_period(kid);
     }
 
     /// Drops all holds except those that are active, may still be approved, or are named in a
@@ -259,7 +259,7 @@ impl KeyLifecycle {
         });
     }
 
-    fn keep(&mut self, attestation: &ErasureAttestation) {
+    fn keep_attestation(&mut self, attestation: &ErasureAttestation) {
         let known = self.attestations.contains_key(&attestation.kid);
         if !known && self.attestations.len() >= PERIODS {
             return;
@@ -288,7 +288,7 @@ impl KeyLifecycle {
     /// had the member's statement that it keeps these capsules.
     pub fn is_orphan(&self, kid: KeyId, hold: HoldId) -> bool {
         let is_over = self.has_attested(kid) && !self.closed.contains_key(&kid);
-        is_over && !self.capsules.has_own(kid, hold)
+        is_over && !self.capsules.has_own_capsules(kid, hold)
     }
 
     /// Returns whether the current log has the member's own intent to destroy its keys of a period.
@@ -327,7 +327,9 @@ impl KeyLifecycle {
             });
             match self.erased(closed.kid) {
                 None => closed.others > 0 || standing.next().is_some(),
-                Some(_) => standing.any(|held| self.capsules.has_own(closed.kid, held.hold)),
+                Some(_) => {
+                    standing.any(|held| self.capsules.has_own_capsules(closed.kid, held.hold))
+                }
             }
         };
         let kept = self
@@ -371,7 +373,7 @@ impl KeyLifecycle {
             let member = self.member.as_ref();
             member.is_some_and(|member| statement.verify(member).is_ok())
         };
-        self.capsules.about(kid, *held).any(own)
+        self.capsules.statements_about(kid, *held).any(own)
     }
 
     /// Decides whether a closed period's holds allow erasing its keys at log time `now`. Returns
@@ -408,11 +410,15 @@ impl KeyLifecycle {
             kept: [SlotMask::default(); 2],
         };
         let kid = closed.kid;
-        let is_stated = !self.capsules.of(kid).is_empty();
+        let is_stated = !self.capsules.statements_for_period(kid).is_empty();
         let roster = is_stated.then(|| self.roster(certificate).0);
         let named = closed.holds.iter().map(|held| match &roster {
             Some(roster) if held.root != Digest::default() => {
-                let statements: Vec<_> = self.capsules.about(kid, *held).copied().collect();
+                let statements: Vec<_> = self
+                    .capsules
+                    .statements_about(kid, *held)
+                    .copied()
+                    .collect();
                 let about = (held.count, held.root);
                 HoldCoverage::of(held.hold, kid, about, &statements, roster)
             }

@@ -37,7 +37,7 @@ impl LoggedCapsules {
 
     /// Returns the state that carries over to the log that continues this one, in which members
     /// state their capsules again.
-    pub(crate) fn continued(&self) -> Self {
+    pub(crate) fn for_continued_log(&self) -> Self {
         Self {
             kept: BTreeMap::new(),
             own: self.own.clone(),
@@ -45,7 +45,7 @@ impl LoggedCapsules {
     }
 
     /// Records a statement about a closed period. `is_own` is true if the member itself signed it.
-    pub(crate) fn keep(&mut self, statement: &CapsuleStatement, is_own: bool) {
+    pub(crate) fn keep_statement(&mut self, statement: &CapsuleStatement, is_own: bool) {
         if is_own {
             self.own.insert((statement.kid, statement.hold));
         }
@@ -64,32 +64,32 @@ impl LoggedCapsules {
     }
 
     /// Forgets the statements about a period, but not which capsules the member itself keeps.
-    pub(crate) fn forget(&mut self, kid: KeyId) {
+    pub(crate) fn forget_period(&mut self, kid: KeyId) {
         self.kept.remove(&kid);
     }
 
     /// Returns the statements about a period, unverified.
-    pub(crate) fn of(&self, kid: KeyId) -> &[CapsuleStatement] {
+    pub(crate) fn statements_for_period(&self, kid: KeyId) -> &[CapsuleStatement] {
         self.kept.get(&kid).map_or(&[], Vec::as_slice)
     }
 
     /// Iterates over the statements about exactly these records, unverified.
-    pub(crate) fn about(
+    pub(crate) fn statements_about(
         &self,
         kid: KeyId,
         held: HeldInPeriod,
     ) -> impl Iterator<Item = &CapsuleStatement> {
-        let kept = self.of(kid).iter();
+        let kept = self.statements_for_period(kid).iter();
         kept.filter(move |kept| is_about(kept, &held))
     }
 
     /// Returns whether the member keeps capsules for a hold's records in a period.
-    pub(crate) fn has_own(&self, kid: KeyId, hold: HoldId) -> bool {
+    pub(crate) fn has_own_capsules(&self, kid: KeyId, hold: HoldId) -> bool {
         self.own.contains(&(kid, hold))
     }
 
     /// Returns whether the member keeps any capsules for a period.
-    pub(crate) fn has_any_own(&self, kid: KeyId) -> bool {
+    pub(crate) fn has_own_capsules_in_period(&self, kid: KeyId) -> bool {
         self.own.iter().any(|(of, _)| *of == kid)
     }
 }

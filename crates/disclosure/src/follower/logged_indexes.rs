@@ -30,7 +30,7 @@ impl LoggedIndexes {
 
     /// Folds the leaf at index `at`. Only a period's first index counts, and it is kept until it
     /// expires. Otherwise a leader could replace it with one that omits records.
-    pub(crate) fn fold(&mut self, at: u64, leaf: &OpenedLeaf) {
+    pub(crate) fn fold_leaf(&mut self, at: u64, leaf: &OpenedLeaf) {
         let LeafContent::PeriodIndex(index) = &leaf.content else {
             return;
         };

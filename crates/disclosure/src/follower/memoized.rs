@@ -5,18 +5,18 @@ use std::sync::OnceLock;
 
 /// A result that is computed at most once. It is ignored in comparisons and is never serialised.
 #[derive(Clone, Debug)]
-pub(crate) struct Memoized<T>(pub(crate) OnceLock<T>);
+pub(crate) struct Memo<T>(pub(crate) OnceLock<T>);
 
-impl<T> Default for Memoized<T> {
+impl<T> Default for Memo<T> {
     fn default() -> Self {
         Self(OnceLock::new())
     }
 }
 
-impl<T> PartialEq for Memoized<T> {
+impl<T> PartialEq for Memo<T> {
     fn eq(&self, _: &Self) -> bool {
         true
     }
 }
 
-impl<T> Eq for Memoized<T> {}
+impl<T> Eq for Memo<T> {}

@@ -16,7 +16,7 @@ use bailiwick_types::{Digest, Name, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::facts::LeafPlace;
-use crate::follower::memoized::Memoized;
+use crate::follower::memoized::Memo;
 use crate::follower::shared_map::{SharedMap, get_or_insert_with};
 
 /// All logged entries about the order behind one request.
@@ -27,7 +27,7 @@ pub struct CaseHistory {
     panel: Vec<(PanelDecision, LeafPlace)>,
     /// A cache of whether the ticket's signature is valid.
     #[serde(skip)]
-    is_signed: Memoized<bool>,
+    is_signed: Memo<bool>,
 }
 
 impl CaseHistory {
@@ -47,7 +47,7 @@ impl CaseHistory {
     }
 
     /// Returns the order if its ticket is validly signed by the key `officer`.
-    fn order_of(&self, officer: &IdentityKey) -> Option<(&LoggedOrder, LeafPlace)> {
+    fn order_signed_by(&self, officer: &IdentityKey) -> Option<(&LoggedOrder, LeafPlace)> {
         let (order, place) = self.order()?;
         let signature = order.ticket.signature.as_ref()?;
         let verify = || order.ticket.verify().is_ok();
@@ -71,14 +71,14 @@ pub struct CaseBasis {
     case: Option<Arc<CaseHistory>>,
     authorities: Arc<BTreeMap<Name, Digest>>,
     /// The number of logged second looks at the request's decisions.
-    looks: usize,
+    second_looks: usize,
     /// The case's next deadline, if it has one.
     pub(crate) until: Option<Timestamp>,
 }
 
 impl CaseBasis {
     /// Returns whether the case's next deadline, if it has one, is still in the future.
-    pub(crate) fn holds_at(&self, now: Timestamp) -> bool {
+    pub(crate) fn is_valid_at(&self, now: Timestamp) -> bool {
         self.until.is_none_or(|until| now < until)
     }
 }
@@ -97,7 +97,7 @@ impl OrderHistory {
     ) -> impl Iterator<Item = (&LoggedOrder, LeafPlace)> {
         self.cases
             .iter()
-            .filter_map(move |(_, case)| case.order_of(officer))
+            .filter_map(move |(_, case)| case.order_signed_by(officer))
     }
 
     /// Iterates over the requests that have a logged order, statement or panel decision, ordered by
@@ -114,7 +114,7 @@ impl OrderHistory {
 
     /// Returns a snapshot of the state on which a request's evaluation depends, valid `until` its
     /// next deadline. See [`crate::LogFollower::case_basis`].
-    pub(crate) fn basis(
+    pub(crate) fn case_basis(
         &self,
         request: RequestId,
         looks: usize,
@@ -123,7 +123,7 @@ impl OrderHistory {
         CaseBasis {
             case: self.cases.get(&request).cloned(),
             authorities: self.authorities.clone(),
-            looks,
+            second_looks: looks,
             until,
         }
     }
@@ -138,7 +138,7 @@ impl OrderHistory {
     /// It keeps each authority's latest entry, so that a suspended authority stays suspended, and
     /// the orders, so that no daily limit is reset. The orders sort before all leaves of the new
     /// log. Statements and panel decisions are dropped, because their requests have ended.
-    pub(crate) fn continued(&self) -> Self {
+    pub(crate) fn for_continued_log(&self) -> Self {
         let orders = self.cases.iter().filter_map(|(id, history)| {
             let (order, mut place) = history.order.clone()?;
             place.index = 0;
@@ -155,25 +155,27 @@ impl OrderHistory {
     }
 
     /// Forgets the order behind a request.
-    pub(crate) fn forget(&mut self, request: RequestId) {
+    pub(crate) fn forget_request(&mut self, request: RequestId) {
         self.cases.remove_mut(&request);
     }
 
     /// Records a leaf if it is about an order or an authority.
-    pub(crate) fn fold(&mut self, place: LeafPlace, content: &LeafContent) {
+    pub(crate) fn fold_leaf(&mut self, place: LeafPlace, content: &LeafContent) {
         match content {
             LeafContent::Order(order) => {
                 let order = (LoggedOrder::clone(order), place);
-                self.history(order.0.request).order.get_or_insert(order);
+                self.history_mut(order.0.request).order.get_or_insert(order);
             }
             LeafContent::Statement(statement) => {
                 let statement = CaseStatement::clone(statement);
-                let history = self.history(statement.request);
+                let history = self.history_mut(statement.request);
                 history.statements.push((statement, place));
             }
             LeafContent::Panel(decision) => {
                 let decision = PanelDecision::clone(decision);
-                self.history(decision.request).panel.push((decision, place));
+                self.history_mut(decision.request)
+                    .panel
+                    .push((decision, place));
             }
             LeafContent::AuthorityChange(change) => {
                 let name = change.authority.clone();
@@ -184,7 +186,7 @@ impl OrderHistory {
         }
     }
 
-    fn history(&mut self, request: RequestId) -> &mut CaseHistory {
+    fn history_mut(&mut self, request: RequestId) -> &mut CaseHistory {
         Arc::make_mut(get_or_insert_with(&mut self.cases, request, Arc::default))
     }
 }
@@ -227,7 +229,7 @@ mod tests {
                 subjects: 1,
                 ticket,
             };
-            order_history.fold(place, &LeafContent::Order(Box::new(order)));
+            order_history.fold_leaf(place, &LeafContent::Order(Box::new(order)));
         }
         let orders = |order_history: &OrderHistory, key| {
             let key = IdentityKey::of(key);
@@ -239,7 +241,7 @@ mod tests {
         assert_eq!(orders(&order_history, &own), [3]);
         assert!(orders(&order_history, &other).is_empty());
         let (order, _) = order_history
-            .history(RequestId([3; 32]))
+            .history_mut(RequestId([3; 32]))
             .order
             .as_mut()
             .expect("an order");

@@ -85,7 +85,7 @@ impl PartitionFacts {
     }
 
     /// Forgets the home group's own part of a request's selection.
-    pub(crate) fn forget(&mut self, request: RequestId) {
+    pub(crate) fn forget_request(&mut self, request: RequestId) {
         self.parts.remove_mut(&request);
     }
 
@@ -94,7 +94,7 @@ impl PartitionFacts {
     /// # Errors
     /// Returns [`PartitionsError`] if the number of partitions is logged twice, or a partition's
     /// root does not extend its previous root.
-    pub(crate) fn fold(
+    pub(crate) fn fold_leaf(
         &mut self,
         index: u64,
         content: &LeafContent,
@@ -104,7 +104,7 @@ impl PartitionFacts {
                 None => self.count = Some((*count, index)),
                 Some(_) => return Err(PartitionsError),
             },
-            LeafContent::PartitionRoot(root) => self.extend(index, root)?,
+            LeafContent::PartitionRoot(root) => self.add_root(index, root)?,
             LeafContent::Part(part) => {
                 let logged = || (part.clone(), index);
                 get_or_insert_with(&mut self.parts, part.request, logged);
@@ -114,7 +114,7 @@ impl PartitionFacts {
         Ok(())
     }
 
-    fn extend(&mut self, index: u64, root: &PartitionRoot) -> Result<(), PartitionsError> {
+    fn add_root(&mut self, index: u64, root: &PartitionRoot) -> Result<(), PartitionsError> {
         if !(1..self.count()).contains(&root.partition) {
             return Err(PartitionsError);
         }

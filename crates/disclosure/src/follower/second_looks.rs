@@ -62,12 +62,12 @@ impl SecondLooks {
     }
 
     /// Forgets the second looks at a request's decisions.
-    pub(crate) fn forget(&mut self, request: RequestId) {
+    pub(crate) fn forget_request(&mut self, request: RequestId) {
         self.0.remove_mut(&request);
     }
 
     /// Records a leaf if it is a second look.
-    pub(crate) fn fold(&mut self, place: LeafPlace, content: &LeafContent) {
+    pub(crate) fn fold_leaf(&mut self, place: LeafPlace, content: &LeafContent) {
         if let LeafContent::SecondLook(look) = content {
             let looks = get_or_insert_with(&mut self.0, look.statement.request, Arc::default);
             let look = SecondLook::clone(look);
@@ -90,7 +90,7 @@ pub fn next_to_count(
     history
         .decisions()
         .iter()
-        .filter(|decision| waits(&decision.approval))
+        .filter(|decision| needs_waiting_period(&decision.approval))
         .map(|decision| decision.place.logged_at.plus(wait.duration()))
         .chain(case.and_then(|case| open_until(case, wait)))
         .filter(|from| after < *from)
@@ -119,7 +119,7 @@ pub(crate) fn open_until(case: &CaseHistory, wait: SecondLookWait) -> Option<Tim
 }
 
 /// Returns whether a decision counts only after a wait, unless it is confirmed.
-fn waits(decision: &Approval) -> bool {
+fn needs_waiting_period(decision: &Approval) -> bool {
     decision.is_by_passkey() && decision.statement.decision == Decision::Approve
 }
 
@@ -190,8 +190,9 @@ impl Reconsidered {
             return None;
         }
         let wait = self.wait.duration();
-        let is_open =
-            waits(approval) && !wait.is_zero() && !self.confirmed.contains(&decision.place.index);
+        let is_open = needs_waiting_period(approval)
+            && !wait.is_zero()
+            && !self.confirmed.contains(&decision.place.index);
         Some(if is_open {
             decision.place.logged_at.plus(wait)
         } else {

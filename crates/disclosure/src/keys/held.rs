@@ -196,7 +196,7 @@ pub struct HeldRecords {
 }
 
 /// The state for verifying a hold's records page by page.
-struct Verifier<'a> {
+struct HeldRecordsVerifier<'a> {
     hold: &'a VerifiedHold,
     kid: KeyId,
     trust: &'a JurisdictionTrust,
@@ -223,7 +223,7 @@ impl HeldRecords {
         (kid, named): (KeyId, &HeldInPeriod),
         pages: &[EvidencePage],
     ) -> Result<Self, HeldRefusal> {
-        let mut verifier = Verifier {
+        let mut verifier = HeldRecordsVerifier {
             hold: logged.hold(),
             kid,
             trust,
@@ -235,7 +235,7 @@ impl HeldRecords {
             last: None,
         };
         for page in pages {
-            verifier.page(page)?;
+            verifier.verify_page(page)?;
         }
         let count = verifier.inputs.len() as u32;
         let root = Digest(MerkleTree::from_leaves(verifier.inputs).root());
@@ -273,8 +273,8 @@ impl HeldRecords {
     }
 }
 
-impl Verifier<'_> {
-    fn page(&mut self, page: &EvidencePage) -> Result<(), HeldRefusal> {
+impl HeldRecordsVerifier<'_> {
+    fn verify_page(&mut self, page: &EvidencePage) -> Result<(), HeldRefusal> {
         let longest = page
             .sessions
             .len()
@@ -284,18 +284,18 @@ impl Verifier<'_> {
             return Err(HeldRefusal::Page(longest));
         }
         for header in &page.sessions {
-            self.session(header)?;
+            self.verify_session(header)?;
         }
         self.blocks.clear();
         for block in &page.blocks {
-            self.block(block)?;
+            self.verify_block(block)?;
         }
         page.records
             .iter()
-            .try_for_each(|record| self.record(record))
+            .try_for_each(|record| self.verify_record(record))
     }
 
-    fn session(&mut self, header: &SessionHeader) -> Result<(), HeldRefusal> {
+    fn verify_session(&mut self, header: &SessionHeader) -> Result<(), HeldRefusal> {
         let sid = header.id();
         let body = &header.body;
         if self.sessions.contains_key(&sid) {
@@ -327,7 +327,7 @@ impl Verifier<'_> {
         Ok(())
     }
 
-    fn block(&mut self, block: &EvidenceBlock) -> Result<(), HeldRefusal> {
+    fn verify_block(&mut self, block: &EvidenceBlock) -> Result<(), HeldRefusal> {
         let manifest = &block.manifest;
         let sid = manifest.sid;
         let number = manifest.block;
@@ -349,7 +349,7 @@ impl Verifier<'_> {
         Ok(())
     }
 
-    fn record(&mut self, record: &EvidenceRecord) -> Result<(), HeldRefusal> {
+    fn verify_record(&mut self, record: &EvidenceRecord) -> Result<(), HeldRefusal> {
         let label = &record.label;
         let index = self.inputs.len();
         let missing = HeldRefusal::NoBlock(index);

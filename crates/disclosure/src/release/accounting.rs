@@ -200,7 +200,7 @@ impl Ledger {
             return Ok(None);
         };
         let seat = first.seat;
-        let member = *occupants(trust, seat)
+        let member = *slot_member_keys(trust, seat)
             .find(|member| first.verify(member).is_ok())
             .ok_or(LedgerError::NotSigned(first.number))?;
         let mut ledger = Self::new(trust.origin(), seat);
@@ -224,7 +224,7 @@ pub struct HandedLedger {
 }
 
 /// Iterates over the keys of a slot's current and former members in the trust file.
-fn occupants(trust: &JurisdictionTrust, seat: Seat) -> impl Iterator<Item = &IdentityKey> {
+fn slot_member_keys(trust: &JurisdictionTrust, seat: Seat) -> impl Iterator<Item = &IdentityKey> {
     let present = trust.roster().committee(seat.role).member(seat.slot);
     let former = trust
         .former()
@@ -334,13 +334,13 @@ pub struct Accounts {
 }
 
 /// Identifies a member by seat and key, because a slot may have had several members.
-type Who = (Seat, IdentityKey);
+type MemberIdentity = (Seat, IdentityKey);
 
 /// The logged releases and delivery of one request. Each approver's release, and the recipient's
 /// acknowledgement of delivery, is stored as its leaf index and its number of records.
 #[derive(Default)]
-struct Movements {
-    releases: BTreeMap<Who, (u64, u32)>,
+struct RequestActivity {
+    releases: BTreeMap<MemberIdentity, (u64, u32)>,
     /// The certificates whose thresholds apply.
     involved: InvolvedCertificates,
     delivery: Option<(u64, u32)>,
@@ -401,12 +401,12 @@ pub fn reconcile(
     ledgers: &[HandedLedger],
     needed: &dyn Fn(CertificateId, Role) -> Option<u8>,
 ) -> Accounts {
-    let mut requests: BTreeMap<RequestId, Movements> = BTreeMap::new();
+    let mut requests: BTreeMap<RequestId, RequestActivity> = BTreeMap::new();
     for (index, leaf) in leaves {
         match &leaf.content {
             LeafContent::Release(intent) => {
                 // A leaf that no member signed is not a release.
-                let Some(who) = signer(intent, trust) else {
+                let Some(who) = intent_signer(intent, trust) else {
                     continue;
                 };
                 let movements = requests.entry(intent.request).or_default();
@@ -429,9 +429,14 @@ pub fn reconcile(
     let mut found: Vec<(u64, Imbalance)> = Vec::new();
     for (request, movements) in &requests {
         let is_search = searches.contains(request);
-        found.extend(delivered((*request, is_search), movements, trust, needed));
+        found.extend(delivery_imbalance(
+            (*request, is_search),
+            movements,
+            trust,
+            needed,
+        ));
         for ledger in ledgers {
-            found.extend(issued(*request, movements, ledger));
+            found.extend(ledger_imbalance(*request, movements, ledger));
         }
     }
     for HandedLedger { member, ledger } in ledgers {
@@ -451,7 +456,7 @@ pub fn reconcile(
         }
     }
     found.sort_by_key(|(leaf, _)| *leaf);
-    let account = |who: Who| {
+    let account = |who: MemberIdentity| {
         let releases = requests.values().filter_map(|one| one.releases.get(&who));
         let (seat, member) = who;
         let present = trust.roster().committee(seat.role).member(seat.slot);
@@ -467,7 +472,7 @@ pub fn reconcile(
     };
     let members = trust.cosigners().iter().flat_map(|cosigner| {
         let seat = cosigner.seat;
-        occupants(trust, seat).map(move |member| account((seat, *member)))
+        slot_member_keys(trust, seat).map(move |member| account((seat, *member)))
     });
     // List a former member only if it has released something or provided a ledger.
     let is_of_interest =
@@ -481,20 +486,20 @@ pub fn reconcile(
 }
 
 /// Returns the slot's current or former member that signed an intent.
-fn signer(intent: &ReleaseIntent, trust: &JurisdictionTrust) -> Option<Who> {
+fn intent_signer(intent: &ReleaseIntent, trust: &JurisdictionTrust) -> Option<MemberIdentity> {
     let role = intent.role;
     let slot = intent.slot;
     let seat = Seat { role, slot };
-    let member = occupants(trust, seat).find(|member| intent.verify(member).is_ok());
+    let member = slot_member_keys(trust, seat).find(|member| intent.verify(member).is_ok());
     member.map(|member| (seat, *member))
 }
 
 /// Compares a delivery with the number of records for which t members of each role released parts.
 /// A release that was never acknowledged counts as zero records delivered. A search releases no
 /// records.
-fn delivered(
+fn delivery_imbalance(
     (request, is_search): (RequestId, bool),
-    movements: &Movements,
+    movements: &RequestActivity,
     trust: &JurisdictionTrust,
     needed: &dyn Fn(CertificateId, Role) -> Option<u8>,
 ) -> Option<(u64, Imbalance)> {
@@ -531,9 +536,9 @@ fn delivered(
 }
 
 /// Compares a member's ledger entry for a request with its release leaf.
-fn issued(
+fn ledger_imbalance(
     request: RequestId,
-    movements: &Movements,
+    movements: &RequestActivity,
     HandedLedger { member, ledger }: &HandedLedger,
 ) -> Option<(u64, Imbalance)> {
     let seat = ledger.seat;

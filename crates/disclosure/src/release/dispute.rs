@@ -122,13 +122,13 @@ pub enum DisputeError {
 
 /// Returns the share that a partial has for one record, computed from the session key that the
 /// slots in `holders` have in common.
-fn value_of(answer: &SignedPartial, index: u32, holders: SlotMask) -> Option<[u8; 32]> {
+fn share_in_partial(answer: &SignedPartial, index: u32, holders: SlotMask) -> Option<[u8; 32]> {
     let record = answer.body.records.iter().find(|one| one.index == index)?;
     let (_, value) = record.values.iter().find(|(set, _)| *set == holders)?;
     Some(*value)
 }
 
-fn seat_of(answer: &SignedPartial) -> Seat {
+fn partial_seat(answer: &SignedPartial) -> Seat {
     Seat {
         role: answer.body.place.role,
         slot: answer.body.place.slot,
@@ -138,7 +138,7 @@ fn seat_of(answer: &SignedPartial) -> Seat {
 /// Returns a set of slots that have a session key in common, if two approvers in that set sent
 /// different shares of a record for that key.
 fn differing_set(answers: [&SignedPartial; 2], index: u32) -> Option<SlotMask> {
-    let [first, second] = answers.map(seat_of);
+    let [first, second] = answers.map(partial_seat);
     if first.role != second.role || first.slot == second.slot {
         return None;
     }
@@ -151,7 +151,9 @@ fn differing_set(answers: [&SignedPartial; 2], index: u32) -> Option<SlotMask> {
         .values
         .iter()
         .filter(|(set, _)| set.contains(first.slot) && set.contains(second.slot))
-        .find(|(set, value)| value_of(answers[1], index, *set).is_some_and(|other| other != *value))
+        .find(|(set, value)| {
+            share_in_partial(answers[1], index, *set).is_some_and(|other| other != *value)
+        })
         .map(|(set, _)| *set)
 }
 
@@ -180,7 +182,7 @@ impl Dispute {
             });
             for other in others {
                 let answers: [&SignedPartial; 2] = [&contradiction.signed, other.signed()];
-                let seats = answers.map(seat_of);
+                let seats = answers.map(partial_seat);
                 if !disputes.contains_key(&seats)
                     && let Some(holders) = differing_set(answers, index)
                     && let Some(record) = records.get(index as usize)
@@ -204,7 +206,7 @@ impl Dispute {
 
     /// Returns the seat of the contradicted member, and then that of the other holder.
     pub fn seats(&self) -> [Seat; 2] {
-        self.answers.each_ref().map(seat_of)
+        self.answers.each_ref().map(partial_seat)
     }
 
     /// Returns the key period that the answers name.
@@ -240,7 +242,7 @@ impl Dispute {
         )
         .map_err(|_| DisputeError::NotSelected)?;
         for answer in &self.answers {
-            let seat = seat_of(answer);
+            let seat = partial_seat(answer);
             let is_signed = answer.body.selection == self.selection.id()
                 && answer.body.place.request == self.selection.request
                 && answer.body.place.kid == kid
@@ -271,7 +273,7 @@ struct VerifiedDispute<'a> {
 
 impl VerifiedDispute<'_> {
     /// Returns the HPKE context of the revealed key.
-    fn info(&self) -> Vec<u8> {
+    fn hpke_info(&self) -> Vec<u8> {
         let role = self.dispute.seats()[0].role;
         HpkeTag::Release.info(|e| {
             e.text("adjudication")
@@ -306,7 +308,7 @@ impl VerifiedDispute<'_> {
             return Err(DisputeError::NotLogged);
         }
         for answer in &self.dispute.answers {
-            let seat = seat_of(answer);
+            let seat = partial_seat(answer);
             let mut members = self.certificate.speakers(seat.role, seat.slot);
             if !members.any(|member| {
                 answer.verify(&member).is_ok() && has_released(seat, &member, u64::MAX)
@@ -321,9 +323,9 @@ impl VerifiedDispute<'_> {
     }
 
     /// Checks the disputed share in one approver's partial against the revealed session key.
-    fn judge(&self, answer: &SignedPartial, key: &[u8; 32]) -> Finding {
+    fn check_share(&self, answer: &SignedPartial, key: &[u8; 32]) -> Finding {
         let dispute = self.dispute;
-        let value = value_of(answer, dispute.index, dispute.holders)
+        let value = share_in_partial(answer, dispute.index, dispute.holders)
             .expect("both answers of a verified dispute have the value");
         adjudicate(
             &self.header,
@@ -373,7 +375,7 @@ impl MemberKeys {
         let own = dispute
             .answers
             .iter()
-            .find(|answer| seat_of(answer) == seat && answer.verify(&identity).is_ok())
+            .find(|answer| partial_seat(answer) == seat && answer.verify(&identity).is_ok())
             .ok_or(DisputeError::NotAParty)?;
         verified.check_log(follower, (seat, identity))?;
         let header = &verified.header;
@@ -389,14 +391,14 @@ impl MemberKeys {
         let certificate = &verified.certificate;
         let key = session_key_of_part(header, certificate, part, dispute.holders, period_key)
             .map_err(|_| DisputeError::Part)?;
-        if verified.judge(own, &key) != Finding::AsCommitted {
+        if verified.check_share(own, &key) != Finding::AsCommitted {
             return Err(DisputeError::OwnValueWrong);
         }
         Ok(Revelation {
             dispute: dispute.clone(),
             certificate: certificate.certificate().clone(),
             header: header.header().clone(),
-            sealed_key: hpke::seal(rng, auditor, &verified.info(), key.as_slice())?,
+            sealed_key: hpke::seal(rng, auditor, &verified.hpke_info(), key.as_slice())?,
         })
     }
 }
@@ -414,13 +416,13 @@ impl Revelation {
     ) -> Result<[(Seat, bool); 2], DisputeError> {
         let dispute = &self.dispute;
         let verified = dispute.verify(self.certificate.clone(), self.header.clone(), trust)?;
-        let opened = hpke::open(auditor, &verified.info(), &self.sealed_key)
+        let opened = hpke::open(auditor, &verified.hpke_info(), &self.sealed_key)
             .map_err(|_| DisputeError::OtherAuditor)?;
         let key = <&[u8; 32]>::try_from(opened.as_slice()).map_err(|_| DisputeError::FalseKey)?;
         let findings = dispute
             .answers
             .each_ref()
-            .map(|answer| (seat_of(answer), verified.judge(answer, key)));
+            .map(|answer| (partial_seat(answer), verified.check_share(answer, key)));
         if findings[0].1 == Finding::NotTheCommittedKey {
             return Err(DisputeError::FalseKey);
         }

@@ -62,7 +62,7 @@ pub struct DueRelease<Fetched> {
     /// waiting for other approvers to cosign them.
     pub checked_ahead: u64,
     /// The reasons for waiting that have already been reported.
-    said: ReportedDelays,
+    reported_delays: ReportedDelays,
     /// The last refusal from the checks that run before the approver logs its intent to release.
     refused_early: ProvisionalRefusal,
     /// The last refusal from the checks after the intent. It is kept even if the earlier checks
@@ -312,11 +312,11 @@ impl<Fetched: Default> ReleaseState<Fetched> {
                 ReleaseEvent::Woken { .. } | ReleaseEvent::LeaderChanged { .. } => (None, None),
                 _ => (Some(Self::Foreseen(fetched)), None),
             },
-            Self::Due(due) => due.on(event),
-            Self::Intended(intended) => intended.on(event),
-            Self::Sealing(sealing) => sealing.on(event),
-            Self::Sealed(outbox) => outbox.on(event),
-            Self::Delivered(outbox) => outbox.delivered(event),
+            Self::Due(due) => due.apply_event(event),
+            Self::Intended(intended) => intended.apply_event(event),
+            Self::Sealing(sealing) => sealing.apply_event(event),
+            Self::Sealed(outbox) => outbox.apply_event(event),
+            Self::Delivered(outbox) => outbox.apply_event_after_delivery(event),
             Self::Refused => match event {
                 ReleaseEvent::LeaderChanged { is_over, .. } => {
                     ((!is_over).then(Self::default), None)
@@ -358,7 +358,7 @@ impl<Fetched: Default> ReleaseState<Fetched> {
     /// Returns whether the release is waiting for room in the day's budget.
     pub fn is_over_budget(&self) -> bool {
         match self {
-            Self::Due(due) => due.said.is_over_budget,
+            Self::Due(due) => due.reported_delays.is_over_budget,
             Self::Intended(intended) => intended.is_over_budget,
             _ => false,
         }
@@ -366,7 +366,7 @@ impl<Fetched: Default> ReleaseState<Fetched> {
 
     /// Returns whether the release is waiting for old sessions to be re-supplied.
     pub fn is_unsupplied(&self) -> bool {
-        matches!(self, Self::Due(due) if due.said.is_unsupplied)
+        matches!(self, Self::Due(due) if due.reported_delays.is_unsupplied)
     }
 
     /// Returns whether the next partial is ready to be sent. The driver should fold any new leaves
@@ -390,7 +390,7 @@ impl<Fetched: Default> ReleaseState<Fetched> {
 }
 
 impl<Fetched: Default> DueRelease<Fetched> {
-    fn on(mut self, event: ReleaseEvent) -> Next<Fetched> {
+    fn apply_event(mut self, event: ReleaseEvent) -> Next<Fetched> {
         let action = match event {
             ReleaseEvent::Woken {
                 end: Some(RequestEnd::Acknowledged),
@@ -401,7 +401,10 @@ impl<Fetched: Default> DueRelease<Fetched> {
                 is_doubtful,
             } => {
                 let is_kept = !is_over && !is_doubtful;
-                return (is_kept.then(|| Self::again(self.said)), None);
+                return (
+                    is_kept.then(|| Self::restart_checks(self.reported_delays)),
+                    None,
+                );
             }
             ReleaseEvent::Passed {
                 approvable,
@@ -420,7 +423,7 @@ impl<Fetched: Default> DueRelease<Fetched> {
                 refusal,
                 sizes,
                 is_released,
-            } => return self.refused(refusal, sizes, is_released),
+            } => return self.handle_refusal(refusal, sizes, is_released),
             ReleaseEvent::Unreadable { is_unknown } => {
                 self.failed_reads += 1;
                 if is_unknown || self.failed_reads >= FAILED_READS {
@@ -431,7 +434,7 @@ impl<Fetched: Default> DueRelease<Fetched> {
             ReleaseEvent::Woken { .. } | ReleaseEvent::RefusedAhead => Some(ReleaseAction::Check),
             ReleaseEvent::Unanswered => Some(ReleaseAction::WakeSoon),
             ReleaseEvent::Unsupplied => {
-                let was_said = std::mem::replace(&mut self.said.is_unsupplied, true);
+                let was_said = std::mem::replace(&mut self.reported_delays.is_unsupplied, true);
                 (!was_said).then_some(ReleaseAction::Say(ReleaseNews::Unsupplied))
             }
             _ => None,
@@ -440,15 +443,15 @@ impl<Fetched: Default> DueRelease<Fetched> {
     }
 
     /// Restarts the release's checks from the beginning.
-    fn again(said: ReportedDelays) -> ReleaseState<Fetched> {
+    fn restart_checks(said: ReportedDelays) -> ReleaseState<Fetched> {
         ReleaseState::Due(Self {
-            said,
+            reported_delays: said,
             ..Self::default()
         })
     }
 
     /// Handles a check that failed before the intent.
-    fn refused(
+    fn handle_refusal(
         mut self,
         refusal: ReleaseRefusal,
         sizes: LogSizes,
@@ -466,8 +469,8 @@ impl<Fetched: Default> DueRelease<Fetched> {
         is_final: bool,
         is_released: bool,
     ) -> Next<Fetched> {
-        let was_over_budget = self.said.is_over_budget;
-        self.said.is_over_budget = refusal.is_over_budget();
+        let was_over_budget = self.reported_delays.is_over_budget;
+        self.reported_delays.is_over_budget = refusal.is_over_budget();
         if !is_final {
             let is_news = refusal.is_over_budget() && !was_over_budget;
             let news = is_news.then_some(ReleaseNews::OverBudget(refusal));
@@ -483,18 +486,18 @@ impl<Fetched: Default> DueRelease<Fetched> {
 
     /// Records that the day's budget has room for the release after all.
     pub fn note_room(&mut self) {
-        self.said.is_over_budget = false;
+        self.reported_delays.is_over_budget = false;
     }
 
     /// Returns whether the voting vaults disagree on the request's selection.
     pub fn is_disputed(&self) -> bool {
-        self.said.is_disputed
+        self.reported_delays.is_disputed
     }
 
     /// Records that the voting vaults disagree on the request's selection, and returns whether this
     /// is new.
     pub fn note_dispute(&mut self) -> bool {
-        !std::mem::replace(&mut self.said.is_disputed, true)
+        !std::mem::replace(&mut self.reported_delays.is_disputed, true)
     }
 }
 
@@ -527,14 +530,14 @@ impl ProvisionalRefusal {
         sizes: LogSizes,
     ) -> Next<Fetched> {
         let is_final = self.is_final(&refusal, sizes);
-        self.checked_again(said)
+        self.restart_checks(said)
             .follow_refusal(refusal, is_final, false)
     }
 
     /// Restarts the release's checks from the beginning, keeping this refusal.
-    fn checked_again<Fetched: Default>(self, said: ReportedDelays) -> DueRelease<Fetched> {
+    fn restart_checks<Fetched: Default>(self, said: ReportedDelays) -> DueRelease<Fetched> {
         DueRelease {
-            said,
+            reported_delays: said,
             refused_late: self,
             ..DueRelease::default()
         }
@@ -542,12 +545,12 @@ impl ProvisionalRefusal {
 }
 
 impl IntendedRelease {
-    fn on<Fetched: Default>(mut self, event: ReleaseEvent) -> Next<Fetched> {
+    fn apply_event<Fetched: Default>(mut self, event: ReleaseEvent) -> Next<Fetched> {
         let said = ReportedDelays {
             is_over_budget: self.is_over_budget,
             ..ReportedDelays::default()
         };
-        let due = |refused: ProvisionalRefusal| ReleaseState::Due(refused.checked_again(said));
+        let due = |refused: ProvisionalRefusal| ReleaseState::Due(refused.restart_checks(said));
         match event {
             ReleaseEvent::Woken { .. } | ReleaseEvent::IntentPosted => (
                 Some(ReleaseState::Intended(self)),
@@ -600,7 +603,7 @@ impl IntendedRelease {
 }
 
 impl SealingRelease {
-    fn on<Fetched: Default>(self, event: ReleaseEvent) -> Next<Fetched> {
+    fn apply_event<Fetched: Default>(self, event: ReleaseEvent) -> Next<Fetched> {
         match event {
             ReleaseEvent::Sealed(sealed) => {
                 let outbox = Outbox {
@@ -646,7 +649,7 @@ impl Outbox {
         self.sealed.partials(follower, now)
     }
 
-    fn on<Fetched: Default>(mut self, event: ReleaseEvent) -> Next<Fetched> {
+    fn apply_event<Fetched: Default>(mut self, event: ReleaseEvent) -> Next<Fetched> {
         let action = match event {
             ReleaseEvent::Woken { end: Some(_), .. } => return (None, None),
             ReleaseEvent::Woken { at, .. } => {
@@ -668,14 +671,14 @@ impl Outbox {
             }
             ReleaseEvent::Sent { taken, refused_at } => {
                 (self.taken, self.refused_at) = (taken, refused_at);
-                self.is_under_way = refused_at.is_none() && taken < self.sealed.count();
+                self.is_under_way = refused_at.is_none() && taken < self.sealed.partial_count();
                 if refused_at.is_none() && !self.is_under_way {
                     return (Some(ReleaseState::Delivered(self)), None);
                 }
                 None
             }
-            ReleaseEvent::LeaderChanged { is_over, .. } => return self.handed_over(is_over),
-            ReleaseEvent::Destroyed(what) if self.rests_on(what) => {
+            ReleaseEvent::LeaderChanged { is_over, .. } => return self.resend_all(is_over),
+            ReleaseEvent::Destroyed(what) if self.depends_on(what) => {
                 return (Some(ReleaseState::default()), None);
             }
             ReleaseEvent::TakenBack => return (Some(ReleaseState::default()), None),
@@ -686,14 +689,14 @@ impl Outbox {
 
     /// Handles an event after delivery. The partials are kept for the next leader until the request
     /// ends or they expire.
-    fn delivered<Fetched: Default>(self, event: ReleaseEvent) -> Next<Fetched> {
+    fn apply_event_after_delivery<Fetched: Default>(self, event: ReleaseEvent) -> Next<Fetched> {
         let state = match event {
             ReleaseEvent::Woken { end, now, .. } if end.is_some() || self.sealed.is_over(now) => {
                 return (None, None);
             }
-            ReleaseEvent::LeaderChanged { is_over, .. } => return self.handed_over(is_over),
-            ReleaseEvent::Approved => return self.handed_over(false),
-            ReleaseEvent::Destroyed(what) if self.rests_on(what) => ReleaseState::default(),
+            ReleaseEvent::LeaderChanged { is_over, .. } => return self.resend_all(is_over),
+            ReleaseEvent::Approved => return self.resend_all(false),
+            ReleaseEvent::Destroyed(what) if self.depends_on(what) => ReleaseState::default(),
             ReleaseEvent::TakenBack => ReleaseState::default(),
             _ => ReleaseState::Delivered(self),
         };
@@ -702,7 +705,7 @@ impl Outbox {
 
     /// Starts sending all partials again. A new leader has none of them, and a leader whose clock
     /// was ahead has discarded them as expired.
-    fn handed_over<Fetched>(self, is_over: bool) -> Next<Fetched> {
+    fn resend_all<Fetched>(self, is_over: bool) -> Next<Fetched> {
         let all = Self {
             taken: 0,
             refused_at: None,
@@ -712,7 +715,7 @@ impl Outbox {
         ((!is_over).then_some(ReleaseState::Sealed(all)), None)
     }
 
-    fn rests_on(&self, what: Destroyed) -> bool {
+    fn depends_on(&self, what: Destroyed) -> bool {
         match what {
             Destroyed::Period(kid) => self.sealed.rests_on(kid),
             Destroyed::Capsules(place) => self.sealed.rests_on_capsules(place),

@@ -16,7 +16,7 @@ use crate::follower::LogFollower;
 
 /// The facts that a release relies on and that can change while its partials wait.
 #[derive(Debug)]
-pub(crate) struct SealedUnder {
+pub(crate) struct ReleasePremises {
     pub(crate) request: DisclosureRequest,
     pub(crate) policy: PolicyPassed,
     pub(crate) intent: ReleaseIntent,
@@ -28,19 +28,22 @@ pub(crate) struct SealedUnder {
     pub(crate) opened: BTreeSet<KeyId>,
     /// The holds whose capsules were used, each with the period of the records.
     pub(crate) capsules: BTreeSet<(HoldId, KeyId)>,
-    pub(crate) at: Timestamp,
+    pub(crate) sealed_at: Timestamp,
 }
 
 /// The sealed partials of a release. Only [`SealedRelease::partials`] hands them out.
 #[derive(Debug)]
 pub struct SealedRelease {
-    under: SealedUnder,
+    premises: ReleasePremises,
     partials: Vec<SealedPartial>,
 }
 
 impl SealedRelease {
-    pub(crate) fn new(under: SealedUnder, partials: Vec<SealedPartial>) -> Self {
-        Self { under, partials }
+    pub(crate) fn new(under: ReleasePremises, partials: Vec<SealedPartial>) -> Self {
+        Self {
+            premises: under,
+            partials,
+        }
     }
 
     /// Returns the partials if they may be sent now. The request must be live, the jurisdiction
@@ -61,7 +64,7 @@ impl SealedRelease {
         if follower.is_catching_up() {
             return Err(ReleaseLoggedRefusal::Checkpoint);
         }
-        let under = &self.under;
+        let under = &self.premises;
         let facts = follower.facts();
         let life = follower.key_lifecycle();
         let history = facts
@@ -98,32 +101,32 @@ impl SealedRelease {
     }
 
     /// Returns the number of partials.
-    pub(crate) fn count(&self) -> usize {
+    pub(crate) fn partial_count(&self) -> usize {
         self.partials.len()
     }
 
     /// Returns the intent that was logged before the partials were made.
     pub fn intent(&self) -> &ReleaseIntent {
-        &self.under.intent
+        &self.premises.intent
     }
 
     /// Returns whether the partials have expired, because the request has expired or they are older
     /// than a vault would keep them for the recipient.
     pub fn is_over(&self, now: Timestamp) -> bool {
-        self.under.request.not_after <= now || self.is_old(now)
+        self.premises.request.not_after <= now || self.is_old(now)
     }
 
     fn is_old(&self, now: Timestamp) -> bool {
-        now.since(self.under.at) > SPOOL_LIFETIME
+        now.since(self.premises.sealed_at) > SPOOL_LIFETIME
     }
 
     /// Returns whether a period's keys were used to make the partials.
     pub fn rests_on(&self, kid: KeyId) -> bool {
-        self.under.opened.contains(&kid)
+        self.premises.opened.contains(&kid)
     }
 
     /// Returns whether a hold's capsules for a period were used to make the partials.
     pub fn rests_on_capsules(&self, place: (HoldId, KeyId)) -> bool {
-        self.under.capsules.contains(&place)
+        self.premises.capsules.contains(&place)
     }
 }

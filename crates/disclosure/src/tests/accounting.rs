@@ -18,7 +18,7 @@ use crate::trust::Seat;
 const REQUEST: RequestId = RequestId([1; 32]);
 const PARTS: u32 = 5;
 
-fn quorums() -> [Seat; 4] {
+fn quorum_seats() -> [Seat; 4] {
     [
         seat(Role::Workflow, 1),
         seat(Role::Workflow, 3),
@@ -35,7 +35,7 @@ fn member(world: &World, seat: Seat) -> &super::world::MemberWorld {
         .unwrap()
 }
 
-fn unsigned(seat: Seat, request: RequestId) -> ReleaseIntent {
+fn unsigned_intent(seat: Seat, request: RequestId) -> ReleaseIntent {
     ReleaseIntent {
         request,
         selection: SelectionId([2; 32]),
@@ -47,13 +47,13 @@ fn unsigned(seat: Seat, request: RequestId) -> ReleaseIntent {
     }
 }
 
-fn release(world: &mut World, seat: Seat, request: RequestId) {
+fn log_release(world: &mut World, seat: Seat, request: RequestId) {
     let key = member(world, seat).keys.signing_key();
-    let intent = ReleaseIntent::sign(unsigned(seat, request), key);
-    world.log(LeafContent::Release(intent));
+    let intent = ReleaseIntent::sign(unsigned_intent(seat, request), key);
+    world.log_leaf(LeafContent::Release(intent));
 }
 
-fn entries(world: &World, seat: Seat, issued: &[(RequestId, u32)]) -> Vec<IssuedParts> {
+fn ledger_entries(world: &World, seat: Seat, issued: &[(RequestId, u32)]) -> Vec<IssuedParts> {
     let mut ledger = Ledger::new(ORIGIN, seat);
     let enter = |(request, parts): &(RequestId, u32)| {
         let entry = ledger
@@ -65,7 +65,7 @@ fn entries(world: &World, seat: Seat, issued: &[(RequestId, u32)]) -> Vec<Issued
     issued.iter().map(enter).collect()
 }
 
-fn reconciled(world: &World, ledgers: &[(Seat, &[(RequestId, u32)])]) -> Accounts {
+fn reconcile_ledgers(world: &World, ledgers: &[(Seat, &[(RequestId, u32)])]) -> Accounts {
     let leaves: Vec<(u64, OpenedLeaf)> = (0..).zip(world.leaves.iter().cloned()).collect();
     let ledgers: Vec<HandedLedger> = ledgers
         .iter()
@@ -75,7 +75,7 @@ fn reconciled(world: &World, ledgers: &[(Seat, &[(RequestId, u32)])]) -> Account
                 ledger: Ledger::new(ORIGIN, *seat),
             },
             issued => {
-                let entries = entries(world, *seat, issued);
+                let entries = ledger_entries(world, *seat, issued);
                 Ledger::audited(&entries, &world.trust).unwrap().unwrap()
             }
         })
@@ -85,23 +85,23 @@ fn reconciled(world: &World, ledgers: &[(Seat, &[(RequestId, u32)])]) -> Account
 
 /// Returns a world in which both quorums have released one request, and the recipient has opened
 /// `records` records.
-fn disclosed(records: u32) -> World {
+fn world_after_disclosure(records: u32) -> World {
     let mut world = World::new();
-    for seat in quorums() {
-        release(&mut world, seat, REQUEST);
+    for seat in quorum_seats() {
+        log_release(&mut world, seat, REQUEST);
     }
     let request = REQUEST;
     let count = records;
-    world.log(LeafContent::Delivery { request, count });
+    world.log_leaf(LeafContent::Delivery { request, count });
     world
 }
 
 #[test]
 fn honest_books_balance() {
-    let world = disclosed(PARTS);
+    let world = world_after_disclosure(PARTS);
     let issued = [(REQUEST, PARTS)];
-    let ledgers = quorums().map(|seat| (seat, &issued[..]));
-    let accounts = reconciled(&world, &ledgers);
+    let ledgers = quorum_seats().map(|seat| (seat, &issued[..]));
+    let accounts = reconcile_ledgers(&world, &ledgers);
     assert_eq!(accounts.imbalances, []);
     assert_eq!(accounts.delivered, u64::from(PARTS));
     let sums = accounts
@@ -110,15 +110,16 @@ fn honest_books_balance() {
         .map(|member| (member.logged, member.issued));
     assert_eq!(sums.filter(|sum| *sum == (5, Some(5))).count(), 4);
     // Without any ledgers, the log alone still balances.
-    assert_eq!(reconciled(&world, &[]).imbalances, []);
+    assert_eq!(reconcile_ledgers(&world, &[]).imbalances, []);
 }
 
 #[test]
 fn unlogged_or_miscounted_release_is_an_alarm() {
-    let world = disclosed(PARTS);
-    let one = quorums()[0];
+    let world = world_after_disclosure(PARTS);
+    let one = quorum_seats()[0];
     let other = RequestId([9; 32]);
-    let found = |issued: &[(RequestId, u32)]| reconciled(&world, &[(one, issued)]).imbalances;
+    let found =
+        |issued: &[(RequestId, u32)]| reconcile_ledgers(&world, &[(one, issued)]).imbalances;
     let secret = found(&[(REQUEST, PARTS), (other, 7)]);
     let not_logged = Imbalance::NotLogged {
         seat: one,
@@ -147,7 +148,7 @@ fn unlogged_or_miscounted_release_is_an_alarm() {
 #[test]
 fn a_delivery_without_both_quorums_is_an_alarm() {
     for (records, alarm) in [(PARTS + 1, true), (PARTS - 1, false)] {
-        let found = reconciled(&disclosed(records), &[]).imbalances;
+        let found = reconcile_ledgers(&world_after_disclosure(records), &[]).imbalances;
         assert!(matches!(
             found[..],
             [Imbalance::Delivered {
@@ -158,13 +159,13 @@ fn a_delivery_without_both_quorums_is_an_alarm() {
         assert_eq!(found[0].is_alarm(), alarm, "{records}");
     }
     let mut world = World::new();
-    for seat in &quorums()[..3] {
-        release(&mut world, *seat, REQUEST);
+    for seat in &quorum_seats()[..3] {
+        log_release(&mut world, *seat, REQUEST);
     }
     let request = REQUEST;
     let count = PARTS;
-    world.log(LeafContent::Delivery { request, count });
-    let found = reconciled(&world, &[]).imbalances;
+    world.log_leaf(LeafContent::Delivery { request, count });
+    let found = reconcile_ledgers(&world, &[]).imbalances;
     assert!(
         matches!(found[..], [Imbalance::Delivered { released: 0, .. }]),
         "{found:?}"
@@ -177,15 +178,15 @@ fn a_delivery_without_both_quorums_is_an_alarm() {
 #[test]
 fn unsigned_release_leaf_is_not_counted() {
     let mut world = World::new();
-    let [one, other, signed, forged] = quorums();
+    let [one, other, signed, forged] = quorum_seats();
     for seat in [one, other, signed] {
-        release(&mut world, seat, REQUEST);
+        log_release(&mut world, seat, REQUEST);
     }
-    world.log(LeafContent::Release(unsigned(forged, REQUEST)));
+    world.log_leaf(LeafContent::Release(unsigned_intent(forged, REQUEST)));
     let request = REQUEST;
     let count = PARTS;
-    world.log(LeafContent::Delivery { request, count });
-    let accounts = reconciled(&world, &[]);
+    world.log_leaf(LeafContent::Delivery { request, count });
+    let accounts = reconcile_ledgers(&world, &[]);
     assert!(
         matches!(
             accounts.imbalances[..],
@@ -213,9 +214,9 @@ fn unsigned_release_leaf_is_not_counted() {
         departure: Departure::Lost,
     };
     member.identity = IdentityKey::of(&SigningKey::from_bytes(&[9; 32]));
-    assert_eq!(logged(&reconciled(&world, &[]), other), 0);
+    assert_eq!(logged(&reconcile_ledgers(&world, &[]), other), 0);
     world.trust.former.push(left);
-    let accounts = reconciled(&world, &[]);
+    let accounts = reconcile_ledgers(&world, &[]);
     let of_slot: Vec<_> = accounts
         .members
         .iter()
@@ -224,7 +225,7 @@ fn unsigned_release_leaf_is_not_counted() {
         .collect();
     assert_eq!(of_slot, [(false, 0), (true, 5)]);
     // A former approver's ledger is attributed to it, and not to its successor.
-    let accounts = reconciled(&world, &[(other, &[(REQUEST, PARTS + 1)])]);
+    let accounts = reconcile_ledgers(&world, &[(other, &[(REQUEST, PARTS + 1)])]);
     assert!(accounts.imbalances.iter().any(Imbalance::is_alarm));
     let issued: Vec<_> = accounts
         .members
@@ -240,11 +241,15 @@ fn unsigned_release_leaf_is_not_counted() {
 #[test]
 fn unacknowledged_release_is_reported() {
     let mut world = World::new();
-    for seat in quorums() {
-        assert_eq!(reconciled(&world, &[]).imbalances, [], "no quorum yet");
-        release(&mut world, seat, REQUEST);
+    for seat in quorum_seats() {
+        assert_eq!(
+            reconcile_ledgers(&world, &[]).imbalances,
+            [],
+            "no quorum yet"
+        );
+        log_release(&mut world, seat, REQUEST);
     }
-    let found = reconciled(&world, &[]).imbalances;
+    let found = reconcile_ledgers(&world, &[]).imbalances;
     assert!(
         matches!(
             found[..],
@@ -265,10 +270,10 @@ fn unacknowledged_release_is_reported() {
 fn a_search_balances_without_a_record() {
     let found = |event: CaseEvent, count: u32| {
         let mut world = World::new();
-        for seat in quorums() {
-            release(&mut world, seat, REQUEST);
+        for seat in quorum_seats() {
+            log_release(&mut world, seat, REQUEST);
         }
-        world.log(LeafContent::Tally(Box::new(Tally {
+        world.log_leaf(LeafContent::Tally(Box::new(Tally {
             case: 0,
             class: CaseClass {
                 forum: "FR".parse().unwrap(),
@@ -283,8 +288,8 @@ fn a_search_balances_without_a_record() {
             users: Vec::new(),
         })));
         let request = REQUEST;
-        world.log(LeafContent::Delivery { request, count });
-        reconciled(&world, &[]).imbalances
+        world.log_leaf(LeafContent::Delivery { request, count });
+        reconcile_ledgers(&world, &[]).imbalances
     };
     assert_eq!(found(CaseEvent::NoData, 0), []);
     assert!(found(CaseEvent::NoData, 1)[0].is_alarm());
@@ -299,14 +304,14 @@ fn a_search_that_is_not_counted_yet_balances() {
         let mut world = World::new();
         let request = REQUEST;
         if is_older {
-            world.log(LeafContent::Request { request });
+            world.log_leaf(LeafContent::Request { request });
         }
-        world.log(LeafContent::ReportPeriod("2026-Q4".parse().unwrap()));
-        for seat in quorums() {
-            release(&mut world, seat, request);
+        world.log_leaf(LeafContent::ReportPeriod("2026-Q4".parse().unwrap()));
+        for seat in quorum_seats() {
+            log_release(&mut world, seat, request);
         }
-        world.log(LeafContent::Delivery { request, count });
-        reconciled(&world, &[]).imbalances
+        world.log_leaf(LeafContent::Delivery { request, count });
+        reconcile_ledgers(&world, &[]).imbalances
     };
     assert_eq!(found(false, 0), []);
     assert!(found(false, 1)[0].is_alarm());
@@ -317,9 +322,9 @@ fn a_search_that_is_not_counted_yet_balances() {
 #[test]
 fn incomplete_or_foreign_ledger_is_refused() {
     let world = World::new();
-    let one = quorums()[0];
+    let one = quorum_seats()[0];
     let issued = [1, 2, 3].map(|number| (RequestId([number; 32]), u32::from(number)));
-    let honest = entries(&world, one, &issued);
+    let honest = ledger_entries(&world, one, &issued);
     let audited = |entries: &[IssuedParts]| {
         Ledger::audited(entries, &world.trust).map(|ledger| ledger.map(|l| l.ledger.total()))
     };
@@ -334,7 +339,7 @@ fn incomplete_or_foreign_ledger_is_refused() {
     let mut edited = honest.clone();
     edited[1].parts = 1;
     assert_eq!(audited(&edited), Err(LedgerError::NotSigned(2)));
-    let mut foreign = entries(&world, quorums()[1], &issued[..1]);
+    let mut foreign = ledger_entries(&world, quorum_seats()[1], &issued[..1]);
     foreign[0].seat = one;
     assert_eq!(audited(&foreign), Err(LedgerError::NotSigned(1)));
     for entry in &honest {

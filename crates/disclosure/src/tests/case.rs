@@ -32,7 +32,7 @@ use crate::subjects::{OpenedOrder, SubjectRefusal};
 use crate::trust::{Seat, TrustFile};
 use story::{CONTACT, HOUR, ORDER, POLICY, Story, register};
 
-fn refuse(rule: u8, code: RefusalCode) -> AssessedDisposition {
+fn refusing_disposition(rule: u8, code: RefusalCode) -> AssessedDisposition {
     AssessedDisposition::Refuse { rule, code }
 }
 
@@ -44,20 +44,23 @@ const FORGED: RefusalCode = RefusalCode::Authenticity;
 fn a_policy_with_instruments_demands_the_order() {
     let mut story = Story::new();
     let filing = story.filing(1);
-    let case = story.file(filing);
-    assert_eq!(story.judged(&case), AssessedDisposition::Review);
+    let case = story.submit_filing(filing);
+    assert_eq!(story.assess(&case), AssessedDisposition::Review);
     story.approve(&case);
-    let checks = story.world.checks(&case, seat(Role::Workflow, 1)).unwrap();
+    let checks = story
+        .world
+        .run_checks(&case, seat(Role::Workflow, 1))
+        .unwrap();
     let (_, evaluation) = &checks.policy.evaluations()[0];
     assert_eq!(evaluation.findings().len(), 30);
-    story.releases(&case).unwrap();
+    story.run_release_checks(&case).unwrap();
 
     let mut story = Story::new();
     let mut request = story.filing(1).request;
-    request = story.world.documented(request);
+    request = story.world.with_document(request);
     let case = story.world.submit(&request);
     story.approve(&case);
-    let refused = story.releases(&case).unwrap_err();
+    let refused = story.run_release_checks(&case).unwrap_err();
     assert!(
         matches!(&refused, ReleaseRefusal::Policy(PolicyRefusal::Rule { reason, .. }) if reason.contains("order")),
         "{refused}"
@@ -73,12 +76,12 @@ fn a_ticket_of_another_officer_is_refused() {
     let mut filing = story.filing(1);
     filing.officer = "officer-roux";
     filing.key = signing_key("officer-roux");
-    let case = story.file(filing);
+    let case = story.submit_filing(filing);
     assert_eq!(story.case_refusal(&case), CaseRefusal::Differs("officer"));
-    assert_eq!(story.judged(&case), refuse(0, FORGED));
+    assert_eq!(story.assess(&case), refusing_disposition(0, FORGED));
     story.approve(&case);
     assert!(matches!(
-        story.releases(&case),
+        story.run_release_checks(&case),
         Err(ReleaseRefusal::Case(_))
     ));
 
@@ -86,8 +89,8 @@ fn a_ticket_of_another_officer_is_refused() {
     let mut story = Story::new();
     let mut filing = story.filing(1);
     filing.key = signing_key("officer-roux");
-    let case = story.file(filing);
-    assert_eq!(story.judged(&case), refuse(2, FORGED));
+    let case = story.submit_filing(filing);
+    assert_eq!(story.assess(&case), refusing_disposition(2, FORGED));
 
     // A vault logs another ticket of the same officer instead of the one that came with the order.
     let mut story = Story::new();
@@ -114,11 +117,11 @@ fn a_swapped_subject_is_refused_at_triage_and_release() {
     let (mut request, ticket) = story.seal(filing);
     request.scope[0].subject = subject(2);
     let case = story.submit(request, ticket);
-    assert_eq!(story.judged(&case), refuse(0, FORGED));
+    assert_eq!(story.assess(&case), refusing_disposition(0, FORGED));
     story.approve(&case);
     for role in Role::ALL {
         for number in [1, 2] {
-            let refused = story.world.refused(&case, seat(role, number));
+            let refused = story.world.release_refusal(&case, seat(role, number));
             let expected = SubjectRefusal::NotNamed { line: 0 };
             assert_eq!(refused, ReleaseRefusal::Subjects(expected));
         }
@@ -128,10 +131,13 @@ fn a_swapped_subject_is_refused_at_triage_and_release() {
     let mut filing = story.filing(1);
     filing.accounts = vec![2];
     filing.request.scope[0].subject = subject(2);
-    let case = story.file(filing);
+    let case = story.submit_filing(filing);
     let beyond = CaseRefusal::Beyond("scope.subjects");
     assert_eq!(story.case_refusal(&case), beyond);
-    assert_eq!(story.judged(&case), refuse(0, RefusalCode::Overbroad));
+    assert_eq!(
+        story.assess(&case),
+        refusing_disposition(0, RefusalCode::Overbroad)
+    );
 }
 
 /// A request for a different person than its order names is refused without evaluating the rules.
@@ -148,11 +154,11 @@ fn a_mistaken_request_does_not_end_its_orders_secrecy() {
         filing.accounts = vec![2];
         filing.request.scope[0].subject = subject(2);
         filing.order = filing.order.replace("\"issued_at\"", &said);
-        let case = story.file(filing);
+        let case = story.submit_filing(filing);
         let refusal = story.case_refusal(&case);
         let request = &case.request;
         let at = seat(Role::Workflow, 1);
-        let sealed = story.world.sealed(request, at);
+        let sealed = story.world.sealed_document(request, at);
         let keys = &story.world.member(at).keys;
         let trust = &story.world.trust;
         let secrecy = OpenedOrder::open(keys, trust, &pseudonym_key(), request, &sealed)
@@ -173,55 +179,55 @@ fn a_forged_emergency_is_refused() {
         confirmed,
     };
     let mut story = Story::new();
-    let mut filing = story.emergency();
+    let mut filing = story.emergency_filing();
     filing.key = signing_key("mailbox");
-    let case = story.file(filing);
-    assert_eq!(story.judged(&case), refuse(2, FORGED));
+    let case = story.submit_filing(filing);
+    assert_eq!(story.assess(&case), refusing_disposition(2, FORGED));
 
     let waits = AssessedDisposition::Incomplete { rule: 21 };
     let mut story = Story::new();
-    let filing = story.emergency();
-    let case = story.file(filing);
-    assert_eq!(story.judged(&case), waits);
+    let filing = story.emergency_filing();
+    let case = story.submit_filing(filing);
+    assert_eq!(story.assess(&case), waits);
     // A call-back does not count if the trust file does not list the caller, or allows them only
     // other statements.
-    story.state(&case, "mallory", called(CONTACT, true));
-    story.state(&case, "vera", called(CONTACT, true));
-    assert_eq!(story.judged(&case), waits);
+    story.log_statement(&case, "mallory", called(CONTACT, true));
+    story.log_statement(&case, "vera", called(CONTACT, true));
+    assert_eq!(story.assess(&case), waits);
     // A call to a number from the order itself does not count. The real authority then denies the
     // order.
-    story.state(&case, "otto", called("+33 6 66 66 66 66", true));
-    assert_eq!(story.judged(&case), waits);
-    story.state(&case, "otto", called(CONTACT, false));
-    assert_eq!(story.judged(&case), refuse(21, FORGED));
+    story.log_statement(&case, "otto", called("+33 6 66 66 66 66", true));
+    assert_eq!(story.assess(&case), waits);
+    story.log_statement(&case, "otto", called(CONTACT, false));
+    assert_eq!(story.assess(&case), refusing_disposition(21, FORGED));
     // An officer's first order goes to the rights panel if it is an emergency, even after it was
     // confirmed.
-    story.state(&case, "otto", called(CONTACT, true));
+    story.log_statement(&case, "otto", called(CONTACT, true));
     assert_eq!(
-        story.judged(&case),
+        story.assess(&case),
         AssessedDisposition::Escalate { rule: 21 }
     );
     story.approve(&case);
     assert!(matches!(
-        story.releases(&case),
+        story.run_release_checks(&case),
         Err(ReleaseRefusal::Policy(_))
     ));
-    story.panel(&case, "rita", 1, Decision::Approve);
+    story.log_panel_decision(&case, "rita", 1, Decision::Approve);
     // The same person cannot clear it a second time from another person's seat.
-    story.panel(&case, "rita", 2, Decision::Approve);
+    story.log_panel_decision(&case, "rita", 2, Decision::Approve);
     assert!(matches!(
-        story.releases(&case),
+        story.run_release_checks(&case),
         Err(ReleaseRefusal::Policy(_))
     ));
     // A decision about a different selection does not count.
     let other = SelectionId([9; 32]);
     story.panel_about(&case, other, "rosa", 2, Decision::Approve);
     assert!(matches!(
-        story.releases(&case),
+        story.run_release_checks(&case),
         Err(ReleaseRefusal::Policy(_))
     ));
-    story.panel(&case, "rosa", 2, Decision::Approve);
-    story.releases(&case).unwrap();
+    story.log_panel_decision(&case, "rosa", 2, Decision::Approve);
+    story.run_release_checks(&case).unwrap();
 }
 
 /// An emergency order counts once against its officer's daily limit, even if a clerk enters it
@@ -231,7 +237,7 @@ fn a_forged_emergency_is_refused() {
 fn an_emergency_counts_once() {
     let mut story = Story::new();
     let urgent = |story: &Story, salt: u8, case: u8, said: &str| {
-        let mut filing = story.emergency();
+        let mut filing = story.emergency_filing();
         let reference = format!("2026/{case}");
         filing.order = filing.order.replace("2026/1", &reference);
         filing.order = filing.order.replace("a child is missing", said);
@@ -241,7 +247,10 @@ fn an_emergency_counts_once() {
     };
     let claimed = |story: &mut Story, case: &Case| {
         story.world.sync();
-        let (_, known) = story.world.known(case, seat(Role::Workflow, 1)).unwrap();
+        let (_, known) = story
+            .world
+            .assemble_case(case, seat(Role::Workflow, 1))
+            .unwrap();
         let officer = known.facts().unwrap().officer.clone();
         officer.unwrap().emergencies_today
     };
@@ -251,28 +260,28 @@ fn an_emergency_counts_once() {
         (3, "a girl"),
     ] {
         let filing = urgent(&story, salt, 1, said);
-        story.file(filing);
+        story.submit_filing(filing);
     }
     let filing = urgent(&story, 4, 2, "a man is missing");
-    let first = story.file(filing);
+    let first = story.submit_filing(filing);
     assert_eq!(claimed(&mut story, &first), 1);
 
     let mut filing = urgent(&story, 5, 2, "a man of eighty is missing");
     filing.request.generation = 2;
     let mut narrower = urgent(&story, 6, 9, "a boat is missing");
     narrower.request.scope[0].to.0 -= 10;
-    let other = story.file(narrower);
+    let other = story.submit_filing(narrower);
     assert_eq!(claimed(&mut story, &other), 2);
-    story.world.log(LeafContent::Recall {
+    story.world.log_leaf(LeafContent::Recall {
         request: first.request.id(),
         reason: "superseded".to_owned(),
         by: name("clerk"),
     });
     filing.request.scope[0].to.0 -= 10;
-    let corrected = story.file(filing);
+    let corrected = story.submit_filing(filing);
     assert_eq!(claimed(&mut story, &corrected), 2, "cases 1 and 9");
     let filing = urgent(&story, 7, 8, "a bus is missing");
-    let last = story.file(filing);
+    let last = story.submit_filing(filing);
     assert_eq!(claimed(&mut story, &last), 3, "cases 1, 2 and 9");
 }
 
@@ -296,7 +305,7 @@ fn emergencies_that_share_a_part_count_separately() {
             orders.push((Digest([number; 32]), entered.id()));
         }
     }
-    let follower = story.world.sources().follower;
+    let follower = story.world.case_sources().follower;
     for own in [request(8, 8), request(9, 0)] {
         assert_eq!(earlier.count_claims(follower, &orders, &own), 3);
         orders.reverse();
@@ -310,22 +319,22 @@ fn emergencies_that_share_a_part_count_separately() {
 fn an_objection_is_not_passed_over() {
     let mut story = Story::new();
     let filing = story.filing(1);
-    let case = story.file(filing);
+    let case = story.submit_filing(filing);
     let at = seat(Role::LegalReview, 3);
     let mut objection = story.world.statement(&case, at);
     objection.decision = Decision::Refuse(RefusalCode::Overbroad);
     let key = story.world.member(at).reviewer.clone();
-    story.world.decide(objection, &key);
+    story.world.log_approval(objection, &key);
     story.approve(&case);
     let needed = 2;
     let waits = |cleared| ReleaseRefusal::Policy(PolicyRefusal::Objection { cleared, needed });
-    let refused = story.releases(&case).unwrap_err();
+    let refused = story.run_release_checks(&case).unwrap_err();
     assert!(refused.may_pass_later(), "the panel may be about to decide");
     assert_eq!(refused, waits(0));
-    story.panel(&case, "rita", 1, Decision::Approve);
-    assert_eq!(story.releases(&case), Err(waits(1)));
-    story.panel(&case, "rosa", 2, Decision::Approve);
-    story.releases(&case).unwrap();
+    story.log_panel_decision(&case, "rita", 1, Decision::Approve);
+    assert_eq!(story.run_release_checks(&case), Err(waits(1)));
+    story.log_panel_decision(&case, "rosa", 2, Decision::Approve);
+    story.run_release_checks(&case).unwrap();
 }
 
 /// Attack: a leader logs a fake release of an officer's earlier order, so that the first emergency
@@ -334,11 +343,11 @@ fn an_objection_is_not_passed_over() {
 fn unsigned_release_does_not_make_an_officer_known() {
     let mut story = Story::new();
     let filing = story.other_case(2);
-    let earlier = story.file(filing);
-    let filing = story.emergency();
-    let case = story.file(filing);
+    let earlier = story.submit_filing(filing);
+    let filing = story.emergency_filing();
+    let case = story.submit_filing(filing);
     let at = seat(Role::Workflow, 1);
-    story.world.log(LeafContent::Release(ReleaseIntent {
+    story.world.log_leaf(LeafContent::Release(ReleaseIntent {
         request: earlier.request.id(),
         selection: earlier.selection.id(),
         role: at.role,
@@ -349,9 +358,9 @@ fn unsigned_release_does_not_make_an_officer_known() {
     }));
     let contact = contact_digest(CONTACT);
     let confirmed = true;
-    story.state(&case, "otto", Stated::CalledBack { contact, confirmed });
+    story.log_statement(&case, "otto", Stated::CalledBack { contact, confirmed });
     assert_eq!(
-        story.judged(&case),
+        story.assess(&case),
         AssessedDisposition::Escalate { rule: 21 }
     );
 }
@@ -363,15 +372,18 @@ fn unsigned_release_does_not_make_an_officer_known() {
 fn an_officer_is_known_for_two_years() {
     let mut story = Story::new();
     let filing = story.other_case(1);
-    let answered = story.file(filing);
+    let answered = story.submit_filing(filing);
     story.approve(&answered);
-    story.releases(&answered).unwrap();
+    story.run_release_checks(&answered).unwrap();
     let mut earlier_orders = |number: u8, at: Timestamp| {
         story.world.now = at;
         let filing = story.other_case(number);
-        let case = story.file(filing);
+        let case = story.submit_filing(filing);
         story.world.sync();
-        let (_, known) = story.world.known(&case, seat(Role::Workflow, 1)).unwrap();
+        let (_, known) = story
+            .world
+            .assemble_case(&case, seat(Role::Workflow, 1))
+            .unwrap();
         let officer = known.facts().unwrap().officer.clone();
         officer.unwrap().earlier_orders
     };
@@ -389,29 +401,29 @@ fn approvals_are_void_after_narrowing() {
     let mut story = Story::new();
     let mut filing = story.filing(1);
     filing.order = ORDER.replace("\"fraud\", \"label\"", "\"insult\", \"label\"");
-    let wide = story.file(filing);
+    let wide = story.submit_filing(filing);
     let escalated = AssessedDisposition::Escalate { rule: 12 };
-    assert_eq!(story.judged(&wide), escalated);
-    story.panel(&wide, "rita", 1, Decision::Approve);
-    story.panel(&wide, "rosa", 2, Decision::Approve);
-    assert_eq!(story.judged(&wide), AssessedDisposition::Review);
+    assert_eq!(story.assess(&wide), escalated);
+    story.log_panel_decision(&wide, "rita", 1, Decision::Approve);
+    story.log_panel_decision(&wide, "rosa", 2, Decision::Approve);
+    assert_eq!(story.assess(&wide), AssessedDisposition::Review);
     story.approve(&wide);
 
     let mut filing = story.filing(2);
     filing.order = ORDER.replace("\"fraud\", \"label\"", "\"insult\", \"label\"");
     filing.request.generation = 2;
     filing.request.scope[0].to.0 -= 10;
-    let narrow = story.file(filing);
+    let narrow = story.submit_filing(filing);
     // The new generation is not a duplicate of the one it replaces, but needs new decisions.
-    assert_eq!(story.judged(&narrow), escalated);
-    let refused = story.releases(&narrow).unwrap_err();
+    assert_eq!(story.assess(&narrow), escalated);
+    let refused = story.run_release_checks(&narrow).unwrap_err();
     assert!(matches!(refused, ReleaseRefusal::Quorum(_)), "{refused}");
     story.approve(&narrow);
-    let refused = story.releases(&narrow).unwrap_err();
+    let refused = story.run_release_checks(&narrow).unwrap_err();
     assert!(matches!(refused, ReleaseRefusal::Policy(_)), "{refused}");
-    story.panel(&narrow, "rita", 1, Decision::Approve);
-    story.panel(&narrow, "rosa", 2, Decision::Approve);
-    story.releases(&narrow).unwrap();
+    story.log_panel_decision(&narrow, "rita", 1, Decision::Approve);
+    story.log_panel_decision(&narrow, "rosa", 2, Decision::Approve);
+    story.run_release_checks(&narrow).unwrap();
 }
 
 /// Attack: one person decides in two bodies, or decides on a request that they entered or made a
@@ -454,12 +466,12 @@ fn nobody_is_in_two_roles_or_on_the_panel_too() {
     let mut filing = story.filing(1);
     filing.request.entered_by = name("rita");
     filing.order = ORDER.replace("\"fraud\", \"label\"", "\"insult\", \"label\"");
-    let case = story.file(filing);
+    let case = story.submit_filing(filing);
     for (person, number) in [("rita", 1), ("rosa", 2), ("rolf", 3)] {
-        story.panel(&case, person, number, Decision::Approve);
+        story.log_panel_decision(&case, person, number, Decision::Approve);
     }
     assert_eq!(
-        story.judged(&case),
+        story.assess(&case),
         AssessedDisposition::Escalate { rule: 12 }
     );
 }
@@ -470,7 +482,7 @@ fn nobody_is_in_two_roles_or_on_the_panel_too() {
 fn order_shopping_is_seen() {
     let mut story = Story::new();
     let filing = story.filing(1);
-    let first = story.file(filing);
+    let first = story.submit_filing(filing);
     let mut filing = story.other_case(2);
     filing.request.authority = name("parquet-paris");
     filing.officer = "officer-petit";
@@ -483,16 +495,16 @@ fn order_shopping_is_seen() {
     for (from, to) in shopped {
         filing.order = filing.order.replace(from, to);
     }
-    let second = story.file(filing);
+    let second = story.submit_filing(filing);
     story.world.earlier = Default::default();
     let unread = AssessedDisposition::Incomplete { rule: 20 };
-    assert_eq!(story.judged(&second), unread);
+    assert_eq!(story.assess(&second), unread);
     // A vault sends a different request in place of the one that would reveal the order shopping.
     let asked = first.request.id();
     let shown = second.request.id();
     let lie = story.world.earlier.learn(asked, &second.request);
     assert_eq!(lie.unwrap_err().shown, shown);
-    assert_eq!(story.judged(&second), unread);
+    assert_eq!(story.assess(&second), unread);
     let place = story
         .world
         .follower
@@ -504,13 +516,16 @@ fn order_shopping_is_seen() {
     let follower = &story.world.follower;
     assert_eq!(story.world.earlier.unread(follower, place), [asked]);
     story.world.earlier.learn(asked, &first.request).unwrap();
-    assert_eq!(story.judged(&second), AssessedDisposition::Review);
+    assert_eq!(story.assess(&second), AssessedDisposition::Review);
 
     // The same authority asks again with the same case and scope.
     let filing = story.filing(3);
     story.world.earlier.learn(shown, &second.request).unwrap();
-    let again = story.file(filing);
-    assert_eq!(story.judged(&again), refuse(20, RefusalCode::Duplicate));
+    let again = story.submit_filing(filing);
+    assert_eq!(
+        story.assess(&again),
+        refusing_disposition(20, RefusalCode::Duplicate)
+    );
 }
 
 /// Vaults delete requests that ended long ago. An approver that has since restarted and cannot read
@@ -520,13 +535,13 @@ fn order_shopping_is_seen() {
 fn a_forgotten_request_stops_no_later_order() {
     let mut story = Story::new();
     let filing = story.filing(1);
-    let first = story.file(filing);
+    let first = story.submit_filing(filing);
     let id = first.request.id();
     // The request was still open when an approver released it.
     let released_at = NOON.plus(24 * HOUR);
     story.world.now = released_at;
     let at = seat(Role::Workflow, 1);
-    story.world.log(LeafContent::Release(ReleaseIntent {
+    story.world.log_leaf(LeafContent::Release(ReleaseIntent {
         request: id,
         selection: first.selection.id(),
         role: at.role,
@@ -538,7 +553,7 @@ fn a_forgotten_request_stops_no_later_order() {
     let forgotten_at = released_at.plus(CASES_KEPT);
     story.world.now = forgotten_at.minus(HOUR);
     let filing = story.filing(2);
-    let again = story.file(filing).request;
+    let again = story.submit_filing(filing).request;
     story.world.sync();
     let place = story
         .world
@@ -551,7 +566,7 @@ fn a_forgotten_request_stops_no_later_order() {
 
     let mut earlier = EarlierRequests::default();
     let before = |earlier: &EarlierRequests, world: &World| {
-        let related = earlier.before(&world.follower, place, &again)?;
+        let related = earlier.related_earlier_requests(&world.follower, place, &again)?;
         Some(related.len())
     };
     assert!(!earlier.note_missing(&story.world.follower, id), "withheld");
@@ -560,7 +575,7 @@ fn a_forgotten_request_stops_no_later_order() {
 
     story.world.now = forgotten_at;
     let by = name("operator");
-    story.world.log(LeafContent::Unfreeze { by });
+    story.world.log_leaf(LeafContent::Unfreeze { by });
     story.world.sync();
     assert_eq!(earlier.unread(&story.world.follower, place), [id]);
     assert_eq!(before(&earlier, &story.world), None, "nobody has asked");
@@ -579,17 +594,17 @@ fn later_generation_of_a_refused_request_is_a_second_attempt() {
     for refused in [false, true] {
         let mut story = Story::new();
         let filing = story.filing(1);
-        let first = story.file(filing);
+        let first = story.submit_filing(filing);
         if refused {
             let request = first.request.id();
             let code = RefusalCode::Overbroad;
-            story.world.log(LeafContent::Refusal { request, code });
+            story.world.log_leaf(LeafContent::Refusal { request, code });
         }
         let mut filing = story.filing(2);
         filing.request.generation = 2;
-        let again = story.file(filing);
+        let again = story.submit_filing(filing);
         // This makes the approver read the log to its end.
-        story.judged(&again);
+        story.assess(&again);
         let again = again.request;
         let follower = &story.world.follower;
         let place = follower
@@ -601,7 +616,7 @@ fn later_generation_of_a_refused_request_is_a_second_attempt() {
         let mut earlier = EarlierRequests::default();
         earlier.note(&first.request);
         let answered: Vec<bool> = earlier
-            .before(follower, place, &again)
+            .related_earlier_requests(follower, place, &again)
             .unwrap()
             .iter()
             .map(|earlier| earlier.answered)
@@ -620,14 +635,17 @@ fn a_signed_order_is_no_duplicate_of_its_unsigned_version() {
         let mut story = Story::new();
         let mut typed = story.filing(1).request;
         typed.reference = "2026-1".to_owned();
-        let typed = story.world.documented(typed);
+        let typed = story.world.with_document(typed);
         let unsigned = story.world.submit(&typed);
         story.world.earlier.note(&typed);
         story.approve(&unsigned);
-        assert!(story.releases(&unsigned).is_err(), "it has no order");
+        assert!(
+            story.run_release_checks(&unsigned).is_err(),
+            "it has no order"
+        );
         if released {
             let at = seat(Role::Workflow, 2);
-            story.world.log(LeafContent::Release(ReleaseIntent {
+            story.world.log_leaf(LeafContent::Release(ReleaseIntent {
                 request: typed.id(),
                 selection: unsigned.selection.id(),
                 role: at.role,
@@ -638,17 +656,20 @@ fn a_signed_order_is_no_duplicate_of_its_unsigned_version() {
             }));
         }
         let filing = story.filing(2);
-        let signed = story.file(filing);
+        let signed = story.submit_filing(filing);
         let expected = if released {
-            refuse(20, RefusalCode::Duplicate)
+            refusing_disposition(20, RefusalCode::Duplicate)
         } else {
             AssessedDisposition::Review
         };
-        assert_eq!(story.judged(&signed), expected);
+        assert_eq!(story.assess(&signed), expected);
         // Entering the signed order a second time is a duplicate.
         let filing = story.filing(3);
-        let again = story.file(filing);
-        assert_eq!(story.judged(&again), refuse(20, RefusalCode::Duplicate));
+        let again = story.submit_filing(filing);
+        assert_eq!(
+            story.assess(&again),
+            refusing_disposition(20, RefusalCode::Duplicate)
+        );
     }
 }
 
@@ -661,14 +682,14 @@ fn a_request_of_another_forum_is_no_earlier_version() {
         let mut story = Story::new();
         let mut elsewhere = story.filing(1).request;
         elsewhere.forum = "DE".parse().unwrap();
-        let elsewhere = story.world.documented(elsewhere);
+        let elsewhere = story.world.with_document(elsewhere);
         story.world.submit(&elsewhere);
         story.world.earlier.note(&elsewhere);
         let mut filing = story.filing(2);
         filing.request.generation = generation;
-        let signed = story.file(filing);
-        let expected = refuse(20, RefusalCode::Duplicate);
-        assert_eq!(story.judged(&signed), expected, "{generation}");
+        let signed = story.submit_filing(filing);
+        let expected = refusing_disposition(20, RefusalCode::Duplicate);
+        assert_eq!(story.assess(&signed), expected, "{generation}");
     }
 }
 
@@ -678,7 +699,7 @@ fn a_request_of_another_forum_is_no_earlier_version() {
 fn a_logged_change_suspends_an_authority() {
     let mut story = Story::new();
     let filing = story.filing(1);
-    let case = story.file(filing);
+    let case = story.submit_filing(filing);
     let authority = name("tribunal-paris");
     let entry = story.world.register.authority(&authority).unwrap().clone();
     let logged = |digest| {
@@ -687,14 +708,14 @@ fn a_logged_change_suspends_an_authority() {
             digest,
         })
     };
-    story.world.log(logged(entry.digest()));
-    assert_eq!(story.judged(&case), AssessedDisposition::Review);
-    story.world.log(logged(Digest([1; 32])));
+    story.world.log_leaf(logged(entry.digest()));
+    assert_eq!(story.assess(&case), AssessedDisposition::Review);
+    story.world.log_leaf(logged(Digest([1; 32])));
     let invalid = RefusalCode::InvalidIssuingAuthority;
-    assert_eq!(story.judged(&case), refuse(1, invalid));
+    assert_eq!(story.assess(&case), refusing_disposition(1, invalid));
     story.approve(&case);
     assert!(matches!(
-        story.releases(&case),
+        story.run_release_checks(&case),
         Err(ReleaseRefusal::Policy(_))
     ));
 }
@@ -709,23 +730,25 @@ fn change_after_the_checks_stops_the_release() {
         let mut story = Story::new();
         let mut filing = story.filing(1);
         filing.order = ORDER.replace("2026-12-24T08:00:00Z", "2026-11-24T13:00:00Z");
-        let case = story.file(filing);
+        let case = story.submit_filing(filing);
         story.approve(&case);
         let approvable = story.world.approvable(&case, at).unwrap();
-        story.world.log(LeafContent::Release(*approvable.intent()));
+        story
+            .world
+            .log_leaf(LeafContent::Release(*approvable.intent()));
         assert!(story.world.release_logged(&approvable).is_ok());
         if is_suspended {
             let authority = paris.clone();
             let digest = Digest([1; 32]);
             let change = AuthorityChange { authority, digest };
-            story.world.log(LeafContent::AuthorityChange(change));
+            story.world.log_leaf(LeafContent::AuthorityChange(change));
         } else {
             story.world.now = NOON.plus(HOUR);
         }
         let refused = story.world.release_logged(&approvable).unwrap_err();
         let outdated = ReleaseLoggedRefusal::Outdated;
         assert_eq!(refused, ReleaseRefusal::Logged(outdated));
-        let refused = story.releases(&case).unwrap_err();
+        let refused = story.run_release_checks(&case).unwrap_err();
         assert!(matches!(refused, ReleaseRefusal::Policy(_)), "{refused}");
     }
 }
@@ -739,12 +762,12 @@ fn an_authority_orders_in_its_own_forum_only() {
     let abroad = register().replace("forum = \"FR\"", "forum = \"DE\"");
     story.world.register = Register::parse(&abroad).unwrap();
     let filing = story.filing(1);
-    let case = story.file(filing);
+    let case = story.submit_filing(filing);
     let invalid = RefusalCode::InvalidIssuingAuthority;
-    assert_eq!(story.judged(&case), refuse(1, invalid));
+    assert_eq!(story.assess(&case), refusing_disposition(1, invalid));
     story.approve(&case);
     assert!(matches!(
-        story.releases(&case),
+        story.run_release_checks(&case),
         Err(ReleaseRefusal::Policy(_))
     ));
 }
@@ -756,14 +779,14 @@ fn an_officers_day_is_counted_by_each_member() {
     let mut story = Story::new();
     for number in 1..=2 {
         let filing = story.other_case(number);
-        let case = story.file(filing);
+        let case = story.submit_filing(filing);
         story.approve(&case);
-        story.releases(&case).unwrap();
+        story.run_release_checks(&case).unwrap();
     }
     let filing = story.other_case(3);
-    let case = story.file(filing);
+    let case = story.submit_filing(filing);
     story.approve(&case);
-    let refused = story.releases(&case).unwrap_err();
+    let refused = story.run_release_checks(&case).unwrap_err();
     let over = matches!(
         &refused,
         ReleaseRefusal::Policy(PolicyRefusal::OrderBudget { what, used: 2, .. }) if what.contains("officer")
@@ -771,14 +794,14 @@ fn an_officers_day_is_counted_by_each_member() {
     assert!(over && refused.may_pass_later(), "{refused}");
     // A trust file without budgets for orders allows no order.
     story.world.trust.budget.orders = Default::default();
-    assert!(story.releases(&case).is_err());
+    assert!(story.run_release_checks(&case).is_err());
     // Other approvers keep their own count, and the budget is new on the next day.
     story.world.trust = Story::new().world.trust;
     story.world.use_policy(|_| POLICY.to_owned());
     let other: Seat = seat(Role::LegalReview, 1);
     assert!(story.world.approvable(&case, other).is_ok());
     story.world.now = NOON.plus(13 * HOUR);
-    story.releases(&case).unwrap();
+    story.run_release_checks(&case).unwrap();
 }
 
 /// A leader's clock may be ten seconds ahead of an approver's. A request that it has only just
@@ -788,7 +811,7 @@ fn a_leaf_from_a_clock_that_is_ahead_delays_no_release() {
     let mut story = Story::new();
     story.world.now = NOON.plus(STAMP_LEAD);
     let filing = story.filing(1);
-    let case = story.file(filing);
+    let case = story.submit_filing(filing);
     story.approve(&case);
     story.world.now = NOON;
     let at = seat(Role::Workflow, 1);
@@ -802,23 +825,23 @@ fn a_police_emergency_is_validated_in_time_or_not_released() {
     let police = |story: &mut Story| {
         let text = register().replace("\"investigating-judge\"", "\"police\"");
         story.world.register = Register::parse(&text).unwrap();
-        let mut filing = story.emergency();
+        let mut filing = story.emergency_filing();
         filing.request.not_after = NOON.plus(80 * HOUR);
         filing.order = filing.order.replace("investigating-judge", "police");
-        let case = story.file(filing);
+        let case = story.submit_filing(filing);
         let contact = contact_digest(CONTACT);
         let confirmed = true;
-        story.state(&case, "otto", Stated::CalledBack { contact, confirmed });
-        story.panel(&case, "rita", 1, Decision::Approve);
-        story.panel(&case, "rosa", 2, Decision::Approve);
+        story.log_statement(&case, "otto", Stated::CalledBack { contact, confirmed });
+        story.log_panel_decision(&case, "rita", 1, Decision::Approve);
+        story.log_panel_decision(&case, "rosa", 2, Decision::Approve);
         case
     };
     let mut story = Story::new();
     let case = police(&mut story);
-    assert_eq!(story.judged(&case), AssessedDisposition::Review);
+    assert_eq!(story.assess(&case), AssessedDisposition::Review);
     story.world.now = NOON.plus(49 * HOUR);
     let invalid = RefusalCode::InvalidIssuingAuthority;
-    assert_eq!(story.judged(&case), refuse(22, invalid));
+    assert_eq!(story.assess(&case), refusing_disposition(22, invalid));
     let ticket = story.world.documents[&case.request.documents].case.clone();
     let order = ticket.unwrap().ticket.order;
     let signed = |authority: &str, key: &str, at: Timestamp| {
@@ -826,13 +849,13 @@ fn a_police_emergency_is_validated_in_time_or_not_released() {
         Stated::Validated(Box::new(validation))
     };
     // Neither a validation with an unregistered key nor one by the police themselves counts.
-    story.state(&case, "otto", signed("parquet-paris", "mailbox", NOON));
-    story.state(
+    story.log_statement(&case, "otto", signed("parquet-paris", "mailbox", NOON));
+    story.log_statement(
         &case,
         "otto",
         signed("tribunal-paris", "officer-martin", NOON),
     );
-    assert_eq!(story.judged(&case), refuse(22, invalid));
+    assert_eq!(story.assess(&case), refusing_disposition(22, invalid));
     let mut story = Story::new();
     let case = police(&mut story);
     // An earlier validation by the police does not hide a later one that counts.
@@ -840,17 +863,17 @@ fn a_police_emergency_is_validated_in_time_or_not_released() {
         ("tribunal-paris", "officer-martin"),
         ("parquet-paris", "officer-petit"),
     ] {
-        story.state(&case, "otto", signed(authority, officer, NOON));
+        story.log_statement(&case, "otto", signed(authority, officer, NOON));
     }
     story.world.now = NOON.plus(49 * HOUR);
-    assert_eq!(story.judged(&case), AssessedDisposition::Review);
+    assert_eq!(story.assess(&case), AssessedDisposition::Review);
     // Another state's prosecutor cannot validate the order.
     let register = register().replace("\"investigating-judge\"", "\"police\"");
     let home = "\"parquet-paris\"\nforum = \"FR\"";
     let abroad = home.replace("FR", "DE");
     assert!(register.contains(home));
     story.world.register = Register::parse(&register.replace(home, &abroad)).unwrap();
-    assert_eq!(story.judged(&case), refuse(22, invalid));
+    assert_eq!(story.assess(&case), refusing_disposition(22, invalid));
 }
 
 /// Attack: an order without a period is entered for an earlier time, to get a number that the
@@ -868,10 +891,13 @@ fn an_order_without_a_period_covers_only_the_current_number() {
         line.categories = vec![Category::Phone];
         line.from = Minute(now - minutes_ago);
         line.to = Minute(now + 1);
-        let case = story.file(filing);
+        let case = story.submit_filing(filing);
         if is_current {
             story.world.sync();
-            story.world.known(&case, seat(Role::Workflow, 1)).unwrap();
+            story
+                .world
+                .assemble_case(&case, seat(Role::Workflow, 1))
+                .unwrap();
         } else {
             let beyond = CaseRefusal::Beyond("scope.window");
             assert_eq!(story.case_refusal(&case), beyond, "{minutes_ago}");

@@ -24,7 +24,7 @@ use crate::trust::Seat;
 const DAY: Duration = Duration::from_secs(86_400);
 
 /// Returns the closing of a period whose keys are still needed by the holds or requests in `held`.
-fn closed(kid: KeyId, held: &[[u8; 32]]) -> PeriodClosed {
+fn period_closing(kid: KeyId, held: &[[u8; 32]]) -> PeriodClosed {
     let held = held.iter().map(|id| HeldInPeriod {
         hold: HoldId(*id),
         count: 3,
@@ -37,7 +37,7 @@ fn closed(kid: KeyId, held: &[[u8; 32]]) -> PeriodClosed {
     }
 }
 
-fn life(world: &World, at: Seat) -> KeyLifecycle {
+fn key_lifecycle(world: &World, at: Seat) -> KeyLifecycle {
     let mut life = KeyLifecycle::of(world.member(at).keys.identity());
     for leaf in &world.leaves {
         life.fold(leaf);
@@ -45,7 +45,7 @@ fn life(world: &World, at: Seat) -> KeyLifecycle {
     life
 }
 
-fn word(voter: &str, closed: &PeriodClosed, intents: &[Seat]) -> ClosingAnswer {
+fn closing_answer(voter: &str, closed: &PeriodClosed, intents: &[Seat]) -> ClosingAnswer {
     ClosingAnswer {
         voter: name(voter),
         closed: closed.clone(),
@@ -60,12 +60,12 @@ fn one_lying_voter_destroys_no_key() {
     let mut world = World::without_records();
     let at = seat(Role::Workflow, 1);
     let kid = world.certificate.kid(0).unwrap();
-    let shown = closed(kid, &[]);
-    let found = closed(kid, &[[1; 32]]);
+    let shown = period_closing(kid, &[]);
+    let found = period_closing(kid, &[[1; 32]]);
     let before = CommitteesCheckpoint::from(&world.checkpoint());
-    world.log(LeafContent::PeriodClosed(shown.clone()));
+    world.log_leaf(LeafContent::PeriodClosed(shown.clone()));
     let checkpoint = CommitteesCheckpoint::from(&world.checkpoint());
-    let known = life(&world, at);
+    let known = key_lifecycle(&world, at);
     let leader = name("vault-1");
     let trust = world.trust.clone();
     let confirm = |words: &[ClosingAnswer]| {
@@ -75,12 +75,19 @@ fn one_lying_voter_destroys_no_key() {
     let needed = 2;
     let alone = Err(ClosingRefusal::TooFew { confirmed, needed });
     assert_eq!(confirm(&[]), alone);
-    assert_eq!(confirm(&[word("vault-1", &shown, &[])]), alone);
-    assert_eq!(confirm(&[word("vault-9", &shown, &[])]), alone, "no voter");
+    assert_eq!(confirm(&[closing_answer("vault-1", &shown, &[])]), alone);
+    assert_eq!(
+        confirm(&[closing_answer("vault-9", &shown, &[])]),
+        alone,
+        "no voter"
+    );
     let voter = name("vault-2");
     let contradicted = Err(ClosingRefusal::Contradicted { voter });
-    assert_eq!(confirm(&[word("vault-2", &found, &[])]), contradicted);
-    let same = [word("vault-2", &shown, &[])];
+    assert_eq!(
+        confirm(&[closing_answer("vault-2", &found, &[])]),
+        contradicted
+    );
+    let same = [closing_answer("vault-2", &shown, &[])];
     let early = ConfirmedClosing::verify(&before, &known, (kid, at), &same, &leader, &trust);
     assert_eq!(early, Err(ClosingRefusal::NotLogged(kid)), "not cosigned");
 
@@ -97,11 +104,11 @@ fn one_lying_voter_destroys_no_key() {
     };
     // The approver's own intent in the followed log is not enough either. The second vault must
     // have it too.
-    world.log(LeafContent::EraseIntent(intent));
+    world.log_leaf(LeafContent::EraseIntent(intent));
     let checkpoint = CommitteesCheckpoint::from(&world.checkpoint());
-    let announced = life(&world, at);
+    let announced = key_lifecycle(&world, at);
     let confirm = |intents: &[Seat]| {
-        let words = [word("vault-2", &shown, intents)];
+        let words = [closing_answer("vault-2", &shown, intents)];
         ConfirmedClosing::verify(&checkpoint, &announced, (kid, at), &words, &leader, &trust)
     };
     assert_eq!(confirm(&[]), contradicted);
@@ -126,29 +133,32 @@ fn held_records_are_released_after_their_keys_are_due() {
     request.not_after = world.now.plus(DAY);
     let case = world.submit(&request);
     world.approve_by_quorums(&case);
-    let refused = world.refused(&case, at);
+    let refused = world.release_refusal(&case, at);
     let due = matches!(refused, ReleaseRefusal::Labels(LabelRefusal::EraseBy(_)));
     assert!(due, "{refused}");
-    let named = closed(kid, &[request.id().0]);
-    world.log(LeafContent::PeriodClosed(named));
+    let named = period_closing(kid, &[request.id().0]);
+    world.log_leaf(LeafContent::PeriodClosed(named));
     let approvable = world.approvable(&case, at).unwrap();
-    world.order(approvable).unwrap();
-    let known = life(&world, at);
+    world.release_order(approvable).unwrap();
+    let known = key_lifecycle(&world, at);
     assert!(known.kept(world.now).contains(&kid));
 
     let approvable = world.approvable(&case, at).unwrap();
-    world.log(LeafContent::PeriodClosed(closed(kid, &[])));
-    let refused = world.order(approvable).unwrap_err();
+    world.log_leaf(LeafContent::PeriodClosed(period_closing(kid, &[])));
+    let refused = world.release_order(approvable).unwrap_err();
     let over = ReleaseRefusal::Logged(ReleaseLoggedRefusal::EraseBy);
     assert_eq!(refused, over);
 
-    world.log(LeafContent::PeriodClosed(closed(kid, &[request.id().0])));
+    world.log_leaf(LeafContent::PeriodClosed(period_closing(
+        kid,
+        &[request.id().0],
+    )));
     let intent = world
         .member(at)
         .keys
         .erase_intent(&world.certificate, kid, &world.trust);
-    world.log(LeafContent::EraseIntent(intent.unwrap()));
-    let known = life(&world, at);
+    world.log_leaf(LeafContent::EraseIntent(intent.unwrap()));
+    let known = key_lifecycle(&world, at);
     assert!(
         !known.kept(world.now).contains(&kid),
         "said to be destroyed"
@@ -162,7 +172,7 @@ fn periods_are_due_after_many_years() {
     let world = World::without_records();
     let at = seat(Role::Workflow, 1);
     let own = world.certificate.kid(0).unwrap();
-    let mut life = life(&world, at);
+    let mut life = key_lifecycle(&world, at);
     let mut fold = |content: LeafContent| {
         life.fold(&OpenedLeaf::new(NOON, content, &[3; 32], 0));
         life.due().map(|closed| closed.kid).collect::<Vec<_>>()
@@ -170,16 +180,16 @@ fn periods_are_due_after_many_years() {
     let most = (LIVE_CERTIFICATES * CERTIFICATE_PERIODS) as u64;
     let others = (0..most).map(|number| {
         let kid = KeyId(bailiwick_envelope::sha256(&number.to_be_bytes()).0);
-        fold(LeafContent::PeriodClosed(closed(kid, &[]))).len()
+        fold(LeafContent::PeriodClosed(period_closing(kid, &[]))).len()
     });
     assert_eq!(others.last(), Some(most as usize));
-    let due = fold(LeafContent::PeriodClosed(closed(own, &[])));
+    let due = fold(LeafContent::PeriodClosed(period_closing(own, &[])));
     assert!(due.contains(&own) && due.len() == most as usize);
 
     let key = world.member(at).keys.signing_key();
     let attested = ErasureAttestation::sign(own, at.role, at.slot, key);
     assert!(!fold(LeafContent::Erased(attested)).contains(&own));
-    let again = fold(LeafContent::PeriodClosed(closed(own, &[])));
+    let again = fold(LeafContent::PeriodClosed(period_closing(own, &[])));
     assert!(!again.contains(&own));
 }
 
@@ -193,7 +203,7 @@ fn capsules_that_were_never_stated_are_orphans() {
         let mut world = World::without_records();
         let kid = world.certificate.kid(0).unwrap();
         let key = world.member(at).keys.signing_key().clone();
-        world.log(LeafContent::PeriodClosed(closed(kid, &[hold.0])));
+        world.log_leaf(LeafContent::PeriodClosed(period_closing(kid, &[hold.0])));
         if is_stated {
             let unsigned = CapsuleStatement {
                 hold,
@@ -205,19 +215,21 @@ fn capsules_that_were_never_stated_are_orphans() {
                 signature: Signature([0; 64]),
             };
             let statement = CapsuleStatement::sign(unsigned, &key);
-            world.log(LeafContent::Capsules(statement));
+            world.log_leaf(LeafContent::Capsules(statement));
         }
-        let is_orphan = |world: &World| life(world, at).is_orphan(kid, hold);
+        let is_orphan = |world: &World| key_lifecycle(world, at).is_orphan(kid, hold);
         assert!(!is_orphan(&world), "the period's keys are there");
         let attested = ErasureAttestation::sign(kid, at.role, at.slot, &key);
-        world.log(LeafContent::Erased(attested));
+        world.log_leaf(LeafContent::Erased(attested));
         assert_eq!(is_orphan(&world), !is_stated);
         // A dishonest leader closes the period without the hold, and logs the attestation again.
-        world.log(LeafContent::PeriodClosed(closed(kid, &[])));
-        world.log(LeafContent::Erased(attested));
+        world.log_leaf(LeafContent::PeriodClosed(period_closing(kid, &[])));
+        world.log_leaf(LeafContent::Erased(attested));
         assert_eq!(is_orphan(&world), !is_stated);
         // The approver's statement also carries over to a log that continues this one.
-        let next = life(&world, at).continued().continued();
-        assert_eq!(next.capsules().has_own(kid, hold), is_stated);
+        let next = key_lifecycle(&world, at)
+            .for_continued_log()
+            .for_continued_log();
+        assert_eq!(next.capsules().has_own_capsules(kid, hold), is_stated);
     }
 }

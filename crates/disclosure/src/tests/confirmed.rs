@@ -20,26 +20,28 @@ use crate::refusal::ReleaseRefusal;
 /// The logged and approved selection lacks a record that the second vault has found.
 #[test]
 fn release_waits_if_the_selection_lacks_a_record() {
-    waits_where_the_second_voter_found(|logged| logged + 1);
+    assert_waits_when_second_voter_finds(|logged| logged + 1);
 }
 
 /// The logged selection has a record that the second vault has not found.
 #[test]
 fn record_added_to_the_selection_is_not_released() {
-    waits_where_the_second_voter_found(|logged| logged - 1);
+    assert_waits_when_second_voter_finds(|logged| logged - 1);
 }
 
 /// Asserts that the release waits when one of two vaults disagrees without showing a record,
 /// because a third vault may still answer.
-fn waits_where_the_second_voter_found(count: impl Fn(u32) -> u32) {
+fn assert_waits_when_second_voter_finds(count: impl Fn(u32) -> u32) {
     let mut world = World::new();
-    let case = world.approved();
+    let case = world.approved_case();
     let found = Selection {
         count: count(case.selection.count),
         ..case.selection.clone()
     };
     world.second_voter = SecondVoter::Found(found.id());
-    let refused = world.checks(&case, seat(Role::Workflow, 1)).unwrap_err();
+    let refused = world
+        .run_checks(&case, seat(Role::Workflow, 1))
+        .unwrap_err();
     let contradicted = ConfirmationRefusal::Contradicted {
         voter: name("vault-2"),
         partition: 0,
@@ -59,18 +61,18 @@ fn trust_also(world: &mut World, voter: &str, seed: u8) {
 #[test]
 fn a_lying_voter_is_outvoted() {
     let mut world = World::new();
-    let case = world.approved();
+    let case = world.approved_case();
     trust_also(&mut world, "vault-3", 33);
     let other = Selection {
         count: case.selection.count + 1,
         ..case.selection.clone()
     };
     world.second_voter = SecondVoter::Found(other.id());
-    assert!(world.checks(&case, seat(Role::Workflow, 1)).is_err());
+    assert!(world.run_checks(&case, seat(Role::Workflow, 1)).is_err());
     world.second_voter = SecondVoter::Outvoted(other.id());
-    assert!(world.checks(&case, seat(Role::Workflow, 1)).is_ok());
+    assert!(world.run_checks(&case, seat(Role::Workflow, 1)).is_ok());
     trust_also(&mut world, "vault-that-left", 34);
-    assert!(world.checks(&case, seat(Role::Workflow, 1)).is_ok());
+    assert!(world.run_checks(&case, seat(Role::Workflow, 1)).is_ok());
 }
 
 /// Sets up two of three vaults to collude: they log and confirm only two of a request's three
@@ -82,12 +84,12 @@ fn two_that_lie(after: Duration) -> (World, Case) {
     let request = world.request(1);
     let honest = world.find(&request);
     let omitted = honest.pages[0].records[1].label.clone();
-    let logged = world.show(&request, |label| request.covers(label) && *label != omitted);
+    let logged = world.case_selecting(&request, |label| request.covers(label) && *label != omitted);
     assert_eq!(logged.selection.count + 1, honest.selection.count);
     world.submit_case(&logged);
     world.approve_by_quorums(&logged);
     world.second_voter = SecondVoter::Outvoted(honest.selection.id());
-    world.shown = Some(honest.pages[0].clone());
+    world.second_vault_page = Some(honest.pages[0].clone());
     (world, logged)
 }
 
@@ -96,7 +98,9 @@ fn two_that_lie(after: Duration) -> (World, Case) {
 #[test]
 fn one_voter_that_has_the_record_outweighs_two_that_lie() {
     let (mut world, logged) = two_that_lie(Duration::from_secs(120));
-    let refused = world.checks(&logged, seat(Role::Workflow, 1)).unwrap_err();
+    let refused = world
+        .run_checks(&logged, seat(Role::Workflow, 1))
+        .unwrap_err();
     let omitted = ConfirmationRefusal::Omitted {
         voter: name("vault-2"),
         partition: 0,
@@ -105,21 +109,21 @@ fn one_voter_that_has_the_record_outweighs_two_that_lie() {
     assert!(!refused.may_pass_later());
 
     // The record that the third vault shows must be unaltered, and signed by a trusted edge.
-    let shown = world.shown.clone().unwrap();
+    let shown = world.second_vault_page.clone().unwrap();
     let mut changed = shown.clone();
     changed.records[1].alpha.0[0] ^= 1;
-    world.shown = Some(changed);
-    assert!(world.checks(&logged, seat(Role::Workflow, 1)).is_ok());
+    world.second_vault_page = Some(changed);
+    assert!(world.run_checks(&logged, seat(Role::Workflow, 1)).is_ok());
     let mut unsigned = shown.clone();
     unsigned.sessions[0].signature.0[0] ^= 1;
-    world.shown = Some(unsigned);
-    assert!(world.checks(&logged, seat(Role::Workflow, 1)).is_ok());
+    world.second_vault_page = Some(unsigned);
+    assert!(world.run_checks(&logged, seat(Role::Workflow, 1)).is_ok());
     let mut unsigned = shown;
     for block in &mut unsigned.blocks {
         block.signature.0[0] ^= 1;
     }
-    world.shown = Some(unsigned);
-    assert!(world.checks(&logged, seat(Role::Workflow, 1)).is_ok());
+    world.second_vault_page = Some(unsigned);
+    assert!(world.run_checks(&logged, seat(Role::Workflow, 1)).is_ok());
 }
 
 /// Attack: two vaults replace the omitted record with one that was sealed twice. Their list has the
@@ -137,7 +141,7 @@ fn substituted_record_does_not_hide_an_omission() {
     world.now = NOON.plus(Duration::from_secs(120));
     let request = world.request(1);
     let without = |places: [(u16, u16); 2]| {
-        world.show(&request, |label| {
+        world.case_selecting(&request, |label| {
             request.covers(label) && !places.contains(&(label.block, label.index))
         })
     };
@@ -147,8 +151,10 @@ fn substituted_record_does_not_hide_an_omission() {
     world.submit_case(&logged);
     world.approve_by_quorums(&logged);
     world.second_voter = SecondVoter::Outvoted(honest.selection.id());
-    world.shown = Some(honest.pages[0].clone());
-    let refused = world.checks(&logged, seat(Role::Workflow, 1)).unwrap_err();
+    world.second_vault_page = Some(honest.pages[0].clone());
+    let refused = world
+        .run_checks(&logged, seat(Role::Workflow, 1))
+        .unwrap_err();
     let omitted = ConfirmationRefusal::Omitted {
         voter: name("vault-2"),
         partition: 0,
@@ -162,8 +168,8 @@ fn substituted_record_does_not_hide_an_omission() {
 #[test]
 fn a_voter_has_a_minute_to_show_its_list() {
     let (mut world, logged) = two_that_lie(Duration::from_secs(120));
-    let mut listed = world.listed(&logged);
-    let shown = world.shown.clone().unwrap();
+    let mut listed = world.listed_records(&logged);
+    let shown = world.second_vault_page.clone().unwrap();
     let last = Duration::from_secs(59);
     let late = Duration::from_secs(60);
     assert_eq!(listed.compare(None, last), ListComparison::Unfinished);
@@ -192,17 +198,17 @@ fn a_voter_has_a_minute_to_show_its_list() {
 fn legitimately_missing_record_does_not_block_the_release() {
     // The record was sealed just before the list was frozen, so it may have arrived just after.
     let (mut world, logged) = two_that_lie(Duration::from_secs(60));
-    assert!(world.checks(&logged, seat(Role::Workflow, 1)).is_ok());
+    assert!(world.run_checks(&logged, seat(Role::Workflow, 1)).is_ok());
 
     // The record's key period is closed, so honest vaults have deleted its records.
     let (mut world, logged) = two_that_lie(Duration::from_secs(120));
     let kid = world.certificate.kid(0).unwrap();
-    world.log(LeafContent::PeriodClosed(PeriodClosed {
+    world.log_leaf(LeafContent::PeriodClosed(PeriodClosed {
         kid,
         holds: Vec::new(),
         others: 1,
     }));
-    assert!(world.checks(&logged, seat(Role::Workflow, 1)).is_ok());
+    assert!(world.run_checks(&logged, seat(Role::Workflow, 1)).is_ok());
 
     // The record was sealed again with the same id, and the vaults kept only the first copy.
     let mut world = World::without_records();
@@ -215,13 +221,13 @@ fn legitimately_missing_record_does_not_block_the_release() {
     world.now = NOON.plus(Duration::from_secs(120));
     let request = world.request(1);
     let both = world.find(&request);
-    let logged = world.show(&request, |label| request.covers(label) && label.block == 0);
+    let logged = world.case_selecting(&request, |label| request.covers(label) && label.block == 0);
     assert_eq!((logged.selection.count, both.selection.count), (2, 3));
     world.submit_case(&logged);
     world.approve_by_quorums(&logged);
     world.second_voter = SecondVoter::Outvoted(both.selection.id());
-    world.shown = Some(both.pages[0].clone());
-    assert!(world.checks(&logged, seat(Role::Workflow, 1)).is_ok());
+    world.second_vault_page = Some(both.pages[0].clone());
+    assert!(world.run_checks(&logged, seat(Role::Workflow, 1)).is_ok());
 
     // The records were sealed again in the next key period. Vaults still recognise the duplicates
     // of a period that has just ended.
@@ -245,17 +251,19 @@ fn legitimately_missing_record_does_not_block_the_release() {
     world.submit_case(&logged);
     world.approve_by_quorums(&logged);
     world.second_voter = SecondVoter::Outvoted(again.selection.id());
-    world.shown = Some(again.pages[0].clone());
-    assert!(world.checks(&logged, seat(Role::Workflow, 1)).is_ok());
+    world.second_vault_page = Some(again.pages[0].clone());
+    assert!(world.run_checks(&logged, seat(Role::Workflow, 1)).is_ok());
 }
 
 /// The leader's log counts as one vote, so no release happens without a second vault.
 #[test]
 fn the_leader_alone_confirms_nothing() {
     let mut world = World::new();
-    let case = world.approved();
+    let case = world.approved_case();
     world.second_voter = SecondVoter::Silent;
-    let refused = world.checks(&case, seat(Role::Workflow, 1)).unwrap_err();
+    let refused = world
+        .run_checks(&case, seat(Role::Workflow, 1))
+        .unwrap_err();
     let few = ConfirmationRefusal::TooFew {
         partition: 0,
         confirmed: 1,

@@ -20,8 +20,8 @@ use crate::follower::FollowError;
 use crate::refusal::ReleaseRefusal;
 use crate::trust::Seat;
 
-fn head(world: &World, size: usize) -> TreeHead {
-    let checkpoint = world.checkpoint_of(&world.leaves[..size]);
+fn tree_head(world: &World, size: usize) -> TreeHead {
+    let checkpoint = world.leader_checkpoint(&world.leaves[..size]);
     TreeHead {
         leaves: size as u64,
         root: Digest(checkpoint.checkpoint().root),
@@ -30,24 +30,24 @@ fn head(world: &World, size: usize) -> TreeHead {
 
 /// Updates the trust file to say that the whole log was cosigned, but only `kept` leaves were
 /// restored.
-fn told(world: &mut World, kept: usize) -> Continuation {
+fn announce_continuation(world: &mut World, kept: usize) -> Continuation {
     let before = LogBefore {
         origin: ORIGIN.to_owned(),
         reason: "a fire".to_owned(),
-        cosigned: head(world, world.leaves.len()),
-        kept: head(world, kept),
+        cosigned: tree_head(world, world.leaves.len()),
+        kept: tree_head(world, kept),
     };
     world.trust.origin = next_origin(ORIGIN);
     world.trust.continues = Some(before);
     world.trust.continuation().unwrap()
 }
 
-fn accepted(world: &World) -> Result<AcceptedContinuation, ContinuationRefusal> {
+fn accept_continuation(world: &World) -> Result<AcceptedContinuation, ContinuationRefusal> {
     AcceptedContinuation::verify(&world.trust, &world.follower)
 }
 
-fn signed_by(world: &World, seats: &[Seat]) -> SignedContinuation {
-    let accepted = accepted(world).unwrap();
+fn continuation_signed_by(world: &World, seats: &[Seat]) -> SignedContinuation {
+    let accepted = accept_continuation(world).unwrap();
     let signed = seats.iter().map(|at| {
         let keys = &world.member(*at).keys;
         keys.sign_continuation(&world.trust, &accepted).unwrap()
@@ -59,17 +59,17 @@ fn signed_by(world: &World, seats: &[Seat]) -> SignedContinuation {
 }
 
 /// Starts the new log, and makes the approver follow it.
-fn goes_on(world: &mut World, signed: SignedContinuation) {
-    world.follower = accepted(world).unwrap().follower().clone();
+fn start_continued_log(world: &mut World, signed: SignedContinuation) {
+    world.follower = accept_continuation(world).unwrap().follower().clone();
     world.leaves.clear();
     let origin = world.trust.origin.clone();
-    world.log(LeafContent::Genesis { origin });
-    world.log(LeafContent::Continuation(Box::new(signed)));
+    world.log_leaf(LeafContent::Genesis { origin });
+    world.log_leaf(LeafContent::Continuation(Box::new(signed)));
     let certificate = world.certificate.id();
-    world.log(LeafContent::Certificate { certificate });
+    world.log_leaf(LeafContent::Certificate { certificate });
 }
 
-fn quorum() -> [Seat; 4] {
+fn quorum_seats() -> [Seat; 4] {
     [
         seat(Role::Workflow, 1),
         seat(Role::Workflow, 2),
@@ -83,9 +83,9 @@ fn continued_log_keeps_budgets_and_voids_requests() {
     let at = seat(Role::Workflow, 1);
     let mut world = World::new();
     world.trust.budget.records_per_day = 5;
-    let released = world.approved();
+    let released = world.approved_case();
     let approvable = world.approvable(&released, at).unwrap();
-    drop(world.order(approvable).unwrap());
+    drop(world.release_order(approvable).unwrap());
     let open = world.submit(&world.request(2));
     world.approve_by_quorums(&open);
     world.sync();
@@ -95,11 +95,11 @@ fn continued_log_keeps_budgets_and_voids_requests() {
     };
     assert!(is_undelivered(&world));
 
-    told(&mut world, 3);
-    let signed = signed_by(&world, &quorum());
-    goes_on(&mut world, signed);
+    announce_continuation(&mut world, 3);
+    let signed = continuation_signed_by(&world, &quorum_seats());
+    start_continued_log(&mut world, signed);
     for void in [&open, &released] {
-        let refusal = world.refused(void, at);
+        let refusal = world.release_refusal(void, at);
         let not_there = RequestRefusal::NotIncluded { size: 3 };
         assert_eq!(refusal, ReleaseRefusal::Request(not_there));
     }
@@ -113,7 +113,10 @@ fn continued_log_keeps_budgets_and_voids_requests() {
         count: 3,
         budget: 5,
     };
-    assert_eq!(world.refused(&again, at), ReleaseRefusal::Policy(expected));
+    assert_eq!(
+        world.release_refusal(&again, at),
+        ReleaseRefusal::Policy(expected)
+    );
     // A release leaf of the old log does not count as logged in the new one, even for an identical
     // intent.
     let anew = world.submit(&released.request.clone());
@@ -136,7 +139,7 @@ fn log_ticket(world: &mut World, case: &Case) {
         priority: TicketPriority::Routine,
         signature: None,
     };
-    world.log(LeafContent::Order(Box::new(LoggedOrder {
+    world.log_leaf(LeafContent::Order(Box::new(LoggedOrder {
         request: case.request.id(),
         subjects: 1,
         ticket,
@@ -152,18 +155,18 @@ fn continued_log_keeps_officer_budgets_and_suspensions() {
     let digest = Digest([1; 32]);
     let mut world = World::new();
     world.trust.budget.orders.requests_per_officer_day = 1;
-    world.log(LeafContent::AuthorityChange(AuthorityChange {
+    world.log_leaf(LeafContent::AuthorityChange(AuthorityChange {
         authority: authority.clone(),
         digest,
     }));
-    let released = world.approved();
+    let released = world.approved_case();
     log_ticket(&mut world, &released);
     let approvable = world.approvable(&released, at).unwrap();
-    drop(world.order(approvable).unwrap());
+    drop(world.release_order(approvable).unwrap());
 
-    told(&mut world, 3);
-    let signed = signed_by(&world, &quorum());
-    goes_on(&mut world, signed);
+    announce_continuation(&mut world, 3);
+    let signed = continuation_signed_by(&world, &quorum_seats());
+    start_continued_log(&mut world, signed);
     let again = world.submit(&world.request(3));
     log_ticket(&mut world, &again);
     world.approve_by_quorums(&again);
@@ -173,7 +176,10 @@ fn continued_log_keeps_officer_budgets_and_suspensions() {
         more: 1,
         budget: 1,
     };
-    assert_eq!(world.refused(&again, at), ReleaseRefusal::Policy(expected));
+    assert_eq!(
+        world.release_refusal(&again, at),
+        ReleaseRefusal::Policy(expected)
+    );
     assert_eq!(
         world.follower.order_history().authority(&authority),
         Some(digest)
@@ -184,19 +190,22 @@ fn continued_log_keeps_officer_budgets_and_suspensions() {
 fn a_freeze_goes_on_until_it_is_ended() {
     let at = seat(Role::Workflow, 1);
     let mut world = World::new();
-    world.log(LeafContent::Freeze {
+    world.log_leaf(LeafContent::Freeze {
         reason: "a doubt".to_owned(),
         by: name("operator"),
     });
     world.sync();
-    told(&mut world, 2);
-    let signed = signed_by(&world, &quorum());
-    goes_on(&mut world, signed);
+    announce_continuation(&mut world, 2);
+    let signed = continuation_signed_by(&world, &quorum_seats());
+    start_continued_log(&mut world, signed);
     let case = world.submit(&world.request(3));
     world.approve_by_quorums(&case);
     let frozen = FrozenRefusal::Frozen { index: 2 };
-    assert_eq!(world.refused(&case, at), ReleaseRefusal::Frozen(frozen));
-    world.log(LeafContent::Unfreeze {
+    assert_eq!(
+        world.release_refusal(&case, at),
+        ReleaseRefusal::Frozen(frozen)
+    );
+    world.log_leaf(LeafContent::Unfreeze {
         by: name("operator"),
     });
     assert!(world.approvable(&case, at).is_ok());
@@ -206,43 +215,43 @@ fn a_freeze_goes_on_until_it_is_ended() {
 #[test]
 fn continuation_needs_a_quorum_of_both_committees() {
     let mut world = World::new();
-    world.approved();
+    world.approved_case();
     world.sync();
-    told(&mut world, 3);
-    let whole = signed_by(&world, &quorum());
-    let [first, second, third, fourth] = quorum();
+    announce_continuation(&mut world, 3);
+    let whole = continuation_signed_by(&world, &quorum_seats());
+    let [first, second, third, fourth] = quorum_seats();
     let mut otherwise = whole.clone();
     otherwise.continuation.before.reason = "another".to_owned();
     let bad = [
-        signed_by(&world, &[first, second]),
-        signed_by(&world, &[third, fourth]),
-        signed_by(&world, &[first, second, third]),
-        signed_by(&world, &[first, second, third, third]),
+        continuation_signed_by(&world, &[first, second]),
+        continuation_signed_by(&world, &[third, fourth]),
+        continuation_signed_by(&world, &[first, second, third]),
+        continuation_signed_by(&world, &[first, second, third, third]),
         otherwise,
     ];
     let refused = |world: &World| {
-        let signed = world.checkpoint_of(&world.leaves);
-        let vouched = world.vouched(&signed);
+        let signed = world.leader_checkpoint(&world.leaves);
+        let vouched = world.verify_leader_checkpoint(&signed);
         let advanced = world.follower.advance(&world.leaves, &vouched, world.now);
         assert_eq!(advanced, Err(FollowError::Continuation { index: 1 }));
     };
     let before = world.follower.clone();
     for signed in bad {
-        goes_on(&mut world, signed);
+        start_continued_log(&mut world, signed);
         refused(&world);
         world.follower = before.clone();
     }
     // A new log without a continuation leaf is refused too.
-    goes_on(&mut world, whole.clone());
+    start_continued_log(&mut world, whole.clone());
     world.leaves.remove(1);
     refused(&world);
     // An approver whose trust file does not mention the continuation refuses it.
     world.follower = before.clone();
-    goes_on(&mut world, whole);
+    start_continued_log(&mut world, whole);
     world.trust.continues = None;
     refused(&world);
     world.follower = before;
-    let refusal = accepted(&world).expect_err("not told");
+    let refusal = accept_continuation(&world).expect_err("not told");
     assert!(matches!(refusal, ContinuationRefusal::NotTold { .. }));
 }
 
@@ -251,16 +260,16 @@ fn continuation_needs_a_quorum_of_both_committees() {
 #[test]
 fn a_member_signs_only_what_its_own_log_allows() {
     let mut world = World::new();
-    world.approved();
+    world.approved_case();
     world.sync();
-    let continuation = told(&mut world, 3);
+    let continuation = announce_continuation(&mut world, 3);
     assert_eq!(continuation.jurisdiction, france());
-    assert!(accepted(&world).is_ok());
+    assert!(accept_continuation(&world).is_ok());
     let folded = world.follower.size();
     let change = |world: &mut World, change: fn(&mut LogBefore)| {
         world.trust.continues = Some(continuation.before.clone());
         change(world.trust.continues.as_mut().unwrap());
-        accepted(world).expect_err("refused")
+        accept_continuation(world).expect_err("refused")
     };
     let refusal = change(&mut world, |before| before.cosigned.leaves -= 1);
     let expected = ContinuationRefusal::More {

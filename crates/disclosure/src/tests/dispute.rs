@@ -17,11 +17,11 @@ use crate::follower::LogFollower;
 use crate::release::dispute::{Dispute, DisputeError, DisputedSession, Revelation};
 use crate::trust::Seat;
 
-fn auditor() -> DecapsulationKey {
+fn auditor_key() -> DecapsulationKey {
     DecapsulationKey::from_bytes(&[0xa1; 32])
 }
 
-fn workflow(slot: u8) -> Seat {
+fn workflow_seat(slot: u8) -> Seat {
     seat(Role::Workflow, slot)
 }
 
@@ -37,13 +37,13 @@ struct Scene {
     early_log: LogFollower,
 }
 
-fn signed_by(world: &World, at: Seat, body: PartialBody) -> SignedPartial {
+fn sign_partial(world: &World, at: Seat, body: PartialBody) -> SignedPartial {
     let signature = body.sign(world.member(at).keys.signing_key());
     SignedPartial { body, signature }
 }
 
 /// Seals an answer to the recipient and opens it again, as a partial travels.
-fn received(world: &mut World, at: Seat, answer: &SignedPartial) -> VerifiedPartial {
+fn seal_and_open(world: &mut World, at: Seat, answer: &SignedPartial) -> VerifiedPartial {
     let place = answer.body.place;
     let to = world.recipient.encapsulation_key();
     let sealed =
@@ -62,7 +62,7 @@ fn received(world: &mut World, at: Seat, answer: &SignedPartial) -> VerifiedPart
 
 fn release(world: &mut World, case: &Case, at: Seat) -> VerifiedPartial {
     let approvable = world.approvable(case, at).unwrap();
-    let order = world.order(approvable).unwrap();
+    let order = world.release_order(approvable).unwrap();
     let keys = &world
         .members
         .iter()
@@ -73,7 +73,7 @@ fn release(world: &mut World, case: &Case, at: Seat) -> VerifiedPartial {
     open_partial(&world.recipient, &sealed[0], &keys.identity()).unwrap()
 }
 
-fn selected(world: &World, case: &Case) -> Vec<SelectedRecord> {
+fn selected_records(world: &World, case: &Case) -> Vec<SelectedRecord> {
     case.pages[0]
         .records
         .iter()
@@ -102,12 +102,13 @@ fn cosigned_log(world: &mut World) -> LogFollower {
 impl Scene {
     fn new() -> Self {
         let mut world = World::new();
-        let case = world.approved();
-        world.approve(&case, workflow(3));
+        let case = world.approved_case();
+        world.approve(&case, workflow_seat(3));
         let legal = [1, 2].map(|slot| seat(Role::LegalReview, slot));
-        let mut partials = Vec::from([1, 2].map(|slot| release(&mut world, &case, workflow(slot))));
+        let mut partials =
+            Vec::from([1, 2].map(|slot| release(&mut world, &case, workflow_seat(slot))));
         let early_log = cosigned_log(&mut world);
-        for at in [workflow(3)].into_iter().chain(legal) {
+        for at in [workflow_seat(3)].into_iter().chain(legal) {
             partials.push(release(&mut world, &case, at));
         }
         let honest: Vec<SignedPartial> = partials[..3]
@@ -116,10 +117,10 @@ impl Scene {
             .collect();
         let mut body = honest[2].body.clone();
         body.records[2].values[0].1[0] ^= 1;
-        let lie = signed_by(&world, workflow(3), body);
-        partials[2] = received(&mut world, workflow(3), &lie);
+        let lie = sign_partial(&world, workflow_seat(3), body);
+        partials[2] = seal_and_open(&mut world, workflow_seat(3), &lie);
 
-        let records = selected(&world, &case);
+        let records = selected_records(&world, &case);
         let certificates = BTreeMap::from([(world.header.body.kid, &world.certificate)]);
         let selection = &case.selection;
         let opening = open_records(
@@ -156,7 +157,7 @@ impl Scene {
             .find(|one| one.seat == at)
             .unwrap()
             .keys;
-        let to = auditor().encapsulation_key();
+        let to = auditor_key().encapsulation_key();
         keys.reveal(
             &mut world.rng,
             dispute,
@@ -167,10 +168,10 @@ impl Scene {
     }
 
     /// Returns the reason that workflow member 1 reveals nothing for a changed dispute.
-    fn refusal(&mut self, change: impl FnOnce(&Self, &mut Dispute)) -> DisputeError {
+    fn refusal_after_change(&mut self, change: impl FnOnce(&Self, &mut Dispute)) -> DisputeError {
         let mut dispute = self.dispute.clone();
         change(self, &mut dispute);
-        self.reveal(workflow(1), &dispute).unwrap_err()
+        self.reveal(workflow_seat(1), &dispute).unwrap_err()
     }
 }
 
@@ -179,18 +180,24 @@ fn a_dispute_clears_the_honest_member_and_names_the_liar() {
     let mut scene = Scene::new();
     let dispute = scene.dispute.clone();
     assert_eq!((dispute.index, dispute.holders), (2, SlotMask(0b101)));
-    let revelation = scene.reveal(workflow(1), &dispute).unwrap();
+    let revelation = scene.reveal(workflow_seat(1), &dispute).unwrap();
     let revelation = Revelation::from_bytes(&revelation.to_bytes()).unwrap();
-    let verdict = revelation.judge(&scene.world.trust, &auditor());
-    assert_eq!(verdict, Ok([(workflow(3), false), (workflow(1), true)]));
+    let verdict = revelation.judge(&scene.world.trust, &auditor_key());
+    assert_eq!(
+        verdict,
+        Ok([(workflow_seat(3), false), (workflow_seat(1), true)])
+    );
 
     // If the edge had sealed under the liar's value, the honest member would have been the one that
     // is contradicted.
     let mut framed = dispute;
     framed.answers.reverse();
-    let revelation = scene.reveal(workflow(1), &framed).unwrap();
-    let verdict = revelation.judge(&scene.world.trust, &auditor());
-    assert_eq!(verdict, Ok([(workflow(1), true), (workflow(3), false)]));
+    let revelation = scene.reveal(workflow_seat(1), &framed).unwrap();
+    let verdict = revelation.judge(&scene.world.trust, &auditor_key());
+    assert_eq!(
+        verdict,
+        Ok([(workflow_seat(1), true), (workflow_seat(3), false)])
+    );
 
     let stranger = DecapsulationKey::from_bytes(&[0xa2; 32]);
     let verdict = revelation.judge(&scene.world.trust, &stranger);
@@ -200,42 +207,49 @@ fn a_dispute_clears_the_honest_member_and_names_the_liar() {
 #[test]
 fn no_key_is_revealed_without_a_logged_and_contradicted_release() {
     let mut scene = Scene::new();
-    let agreeing = scene.refusal(|scene, dispute| dispute.answers[0] = scene.honest[2].clone());
+    let agreeing =
+        scene.refusal_after_change(|scene, dispute| dispute.answers[0] = scene.honest[2].clone());
     assert_eq!(agreeing, DisputeError::NoContradiction);
-    let unsigned =
-        scene.refusal(|_, dispute| dispute.answers[0].body.records[2].values[0].1[1] ^= 1);
-    assert_eq!(unsigned, DisputeError::NotSigned(workflow(3)));
-    let other_record = scene.refusal(|_, dispute| dispute.label.block = 0);
+    let unsigned = scene
+        .refusal_after_change(|_, dispute| dispute.answers[0].body.records[2].values[0].1[1] ^= 1);
+    assert_eq!(unsigned, DisputeError::NotSigned(workflow_seat(3)));
+    let other_record = scene.refusal_after_change(|_, dispute| dispute.label.block = 0);
     assert_eq!(other_record, DisputeError::NotSelected);
 
     // The liar asks for the one key of member 1 that it does not hold itself.
-    let foreign_key = scene.refusal(|scene, dispute| {
+    let foreign_key = scene.refusal_after_change(|scene, dispute| {
         let mut body = scene.honest[2].body.clone();
         body.records[2].values.insert(0, (SlotMask(0b011), [0; 32]));
-        dispute.answers[0] = signed_by(&scene.world, workflow(3), body);
+        dispute.answers[0] = sign_partial(&scene.world, workflow_seat(3), body);
         dispute.holders = SlotMask(0b011);
     });
     assert_eq!(foreign_key, DisputeError::NoContradiction);
     // The other committee's values always differ, and prove nothing.
-    let other_committee = scene.refusal(|scene, dispute| {
+    let other_committee = scene.refusal_after_change(|scene, dispute| {
         let mut body = dispute.answers[0].body.clone();
         body.place.role = Role::LegalReview;
-        dispute.answers[0] = signed_by(&scene.world, seat(Role::LegalReview, 3), body);
+        dispute.answers[0] = sign_partial(&scene.world, seat(Role::LegalReview, 3), body);
     });
     assert_eq!(other_committee, DisputeError::NoContradiction);
 
     let dispute = scene.dispute.clone();
-    let outsider = scene.reveal(workflow(2), &dispute).unwrap_err();
+    let outsider = scene.reveal(workflow_seat(2), &dispute).unwrap_err();
     assert_eq!(outsider, DisputeError::NotAParty);
-    let liar = scene.reveal(workflow(3), &dispute).unwrap_err();
+    let liar = scene.reveal(workflow_seat(3), &dispute).unwrap_err();
     assert_eq!(liar, DisputeError::OwnValueWrong);
 
     let cosigned = std::mem::replace(&mut scene.log, scene.world.follower.clone());
-    assert_eq!(scene.refusal(|_, _| ()), DisputeError::NotLogged);
+    assert_eq!(
+        scene.refusal_after_change(|_, _| ()),
+        DisputeError::NotLogged
+    );
     scene.log = cosigned;
     let kid = scene.world.header.body.kid;
     assert!(scene.world.members[0].keys.erase(france(), kid));
-    assert!(matches!(scene.refusal(|_, _| ()), DisputeError::Keys(_)));
+    assert!(matches!(
+        scene.refusal_after_change(|_, _| ()),
+        DisputeError::Keys(_)
+    ));
 }
 
 /// A thief with only a member's identity key can sign a wrong answer, but leaves no release.
@@ -243,8 +257,8 @@ fn no_key_is_revealed_without_a_logged_and_contradicted_release() {
 fn no_key_is_revealed_against_a_member_that_logged_no_release() {
     let mut scene = Scene::new();
     scene.log = scene.early_log.clone();
-    let refusal = scene.refusal(|_, _| ());
-    assert_eq!(refusal, DisputeError::OtherNotLogged(workflow(3)));
+    let refusal = scene.refusal_after_change(|_, _| ());
+    assert_eq!(refusal, DisputeError::OtherNotLogged(workflow_seat(3)));
 }
 
 #[test]
@@ -273,8 +287,8 @@ fn no_key_is_revealed_during_a_freeze_or_after_a_recall() {
         ),
     ];
     for (leaf, expected) in steps {
-        scene.world.log(leaf);
+        scene.world.log_leaf(leaf);
         scene.log = cosigned_log(&mut scene.world);
-        assert_eq!(scene.reveal(workflow(1), &dispute).err(), expected);
+        assert_eq!(scene.reveal(workflow_seat(1), &dispute).err(), expected);
     }
 }

@@ -23,7 +23,7 @@ const REMEMBERED: u32 = 773;
 const FORGOTTEN: u32 = REMEMBERED + 29;
 
 /// Returns an approved request that expires in a hundred years.
-fn endless(world: &mut World) -> Case {
+fn long_lived_case(world: &mut World) -> Case {
     let mut request = world.request(1);
     request.not_after = NOON.plus(36_500 * DAY);
     let case = world.submit(&request);
@@ -32,10 +32,10 @@ fn endless(world: &mut World) -> Case {
 }
 
 /// Sets the clock to `days` after the start, and logs a leaf at that time.
-fn pass(world: &mut World, days: u32) {
+fn advance_days(world: &mut World, days: u32) {
     world.now = NOON.plus(days * DAY);
     let by = name("operator");
-    world.log(LeafContent::Unfreeze { by });
+    world.log_leaf(LeafContent::Unfreeze { by });
     world.sync();
 }
 
@@ -74,7 +74,7 @@ fn log_the_rest(world: &mut World, case: &Case) {
         LeafContent::SecondLook(Box::new(SecondLook::sign(look, &key))),
         LeafContent::Part(case.selection.clone()),
     ] {
-        world.log(content);
+        world.log_leaf(content);
     }
 }
 
@@ -84,23 +84,23 @@ fn log_the_rest(world: &mut World, case: &Case) {
 fn forgotten_request_cannot_be_revived() {
     let mut world = World::new();
     let at = seat(Role::Workflow, 1);
-    let case = endless(&mut world);
+    let case = long_lived_case(&mut world);
     let request = case.request.id();
     let approvable = world.approvable(&case, at).unwrap();
-    drop(world.order(approvable).unwrap());
+    drop(world.release_order(approvable).unwrap());
     log_the_rest(&mut world, &case);
     let is_about = |content: &LeafContent| content.request() == Some(request);
     let contents = world.leaves.iter().map(|leaf| leaf.content.clone());
     let again: Vec<LeafContent> = contents.filter(is_about).collect();
-    world.log(LeafContent::Recall {
+    world.log_leaf(LeafContent::Recall {
         request,
         reason: "annulled".to_owned(),
         by: name("judge"),
     });
-    pass(&mut world, REMEMBERED);
+    advance_days(&mut world, REMEMBERED);
     assert!(world.follower.facts().request(request).is_some());
 
-    pass(&mut world, FORGOTTEN);
+    advance_days(&mut world, FORGOTTEN);
     let follower = &world.follower;
     assert!(follower.ended().has(request));
     assert!(follower.facts().request(request).is_none());
@@ -113,9 +113,9 @@ fn forgotten_request_cannot_be_revived() {
 
     let before = follower.clone();
     for content in again {
-        world.log(content);
+        world.log_leaf(content);
     }
-    let refused = world.refused(&case, at);
+    let refused = world.release_refusal(&case, at);
     let size = world.leaves.len() as u64;
     let not_there = RequestRefusal::NotIncluded { size };
     assert_eq!(refused, ReleaseRefusal::Request(not_there));
@@ -127,7 +127,7 @@ fn forgotten_request_cannot_be_revived() {
     // The request also stays ended in a log that continues this one.
     assert!(
         after
-            .continued("bailiwick.example/FR/2")
+            .for_continued_log("bailiwick.example/FR/2")
             .ended()
             .has(request)
     );
@@ -138,13 +138,13 @@ fn forgotten_request_cannot_be_revived() {
 #[test]
 fn a_request_that_is_not_forgotten_ends_too() {
     let mut world = World::new();
-    let case = endless(&mut world);
+    let case = long_lived_case(&mut world);
     let request = case.request.id();
     world.now = NOON.plus(700 * DAY);
-    world.log(LeafContent::Delivery { request, count: 0 });
-    pass(&mut world, FORGOTTEN);
+    world.log_leaf(LeafContent::Delivery { request, count: 0 });
+    advance_days(&mut world, FORGOTTEN);
     assert!(world.follower.facts().request(request).is_some());
-    let refused = world.refused(&case, seat(Role::Workflow, 1));
+    let refused = world.release_refusal(&case, seat(Role::Workflow, 1));
     assert_eq!(refused, ReleaseRefusal::Request(RequestRefusal::Expired));
 }
 
@@ -153,11 +153,11 @@ fn a_request_that_is_not_forgotten_ends_too() {
 #[test]
 fn forgotten_answered_request_is_still_a_duplicate() {
     let mut world = World::new();
-    let answered = world.approved();
+    let answered = world.approved_case();
     let approvable = world.approvable(&answered, seat(Role::Workflow, 1));
-    drop(world.order(approvable.unwrap()).unwrap());
+    drop(world.release_order(approvable.unwrap()).unwrap());
     let unanswered = world.submit(&world.request(2)).request.id();
-    pass(&mut world, FORGOTTEN);
+    advance_days(&mut world, FORGOTTEN);
     let again = world.submit(&world.request(3)).request;
     world.sync();
     let follower = &world.follower;
@@ -168,9 +168,16 @@ fn forgotten_answered_request_is_still_a_duplicate() {
 
     let mut earlier = EarlierRequests::default();
     assert_eq!(earlier.unread(follower, place), [id]);
-    assert!(earlier.before(follower, place, &again).is_none(), "unread");
+    assert!(
+        earlier
+            .related_earlier_requests(follower, place, &again)
+            .is_none(),
+        "unread"
+    );
     earlier.learn(id, &answered.request).unwrap();
-    let before = earlier.before(follower, place, &again).unwrap();
+    let before = earlier
+        .related_earlier_requests(follower, place, &again)
+        .unwrap();
     let answers: Vec<bool> = before.iter().map(|one| one.answered).collect();
     assert_eq!(answers, [true]);
 
@@ -183,9 +190,9 @@ fn forgotten_answered_request_is_still_a_duplicate() {
 #[test]
 fn content_of_an_ended_request_is_forgotten() {
     let mut world = World::new();
-    let answered = world.approved();
+    let answered = world.approved_case();
     let approvable = world.approvable(&answered, seat(Role::Workflow, 1));
-    drop(world.order(approvable.unwrap()).unwrap());
+    drop(world.release_order(approvable.unwrap()).unwrap());
     let unanswered = world.submit(&world.request(2)).request;
     let old = [&answered.request, &unanswered];
     let mut earlier = EarlierRequests::default();
@@ -196,11 +203,11 @@ fn content_of_an_ended_request_is_forgotten() {
     let are_known = |earlier: &EarlierRequests, world: &World| {
         old.map(|request| earlier.has_lapsed(request.id(), &world.follower, world.now))
     };
-    pass(&mut world, REMEMBERED);
+    advance_days(&mut world, REMEMBERED);
     earlier.forget_ended(&world.follower);
     assert_eq!(are_known(&earlier, &world), [true, true]);
 
-    pass(&mut world, FORGOTTEN);
+    advance_days(&mut world, FORGOTTEN);
     let next = world.submit(&world.request(3)).request.id();
     world.sync();
     earlier.forget_ended(&world.follower);

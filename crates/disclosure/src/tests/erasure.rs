@@ -26,7 +26,7 @@ use crate::release::ReleaseError;
 
 const HOUR: Duration = Duration::from_secs(3600);
 
-fn life(world: &World, leaves: &[OpenedLeaf]) -> KeyLifecycle {
+fn key_lifecycle(world: &World, leaves: &[OpenedLeaf]) -> KeyLifecycle {
     let mut life = KeyLifecycle::of(world.member(seat(Role::Workflow, 1)).keys.identity());
     for leaf in leaves {
         let read = bailiwick_envelope::Canonical::to_bytes(leaf);
@@ -39,7 +39,7 @@ fn life(world: &World, leaves: &[OpenedLeaf]) -> KeyLifecycle {
 
 /// Returns each period of a certificate whose keys the approver holds, with its due time and the
 /// decision on destroying it.
-fn decide(
+fn erasure_decisions(
     keys: &MemberKeys,
     certificate: &VerifiedCertificate,
     holds: &[HoldCoverage],
@@ -75,7 +75,7 @@ fn header(world: &World) -> VerifiedHeader {
 }
 
 /// Returns an approver's keys with a period key restored from a backup.
-fn restored(backup: &[u8; 32], kid: KeyId) -> UnverifiedKeys {
+fn restore_keys(backup: &[u8; 32], kid: KeyId) -> UnverifiedKeys {
     let identity = bailiwick_envelope::sha256(b"workflow-1").0;
     let identity = bailiwick_envelope::SigningKey::from_bytes(&identity);
     let mut keys = MemberKeys::new("workflow-1".parse().unwrap(), identity);
@@ -90,20 +90,20 @@ fn restored(backup: &[u8; 32], kid: KeyId) -> UnverifiedKeys {
 fn restored_keystore_reerases() {
     let none = OwnErasures::default();
     let mut world = World::new();
-    let case = world.approved();
+    let case = world.approved_case();
     let at = seat(Role::Workflow, 1);
     let kid = world.certificate.kid(0).unwrap();
     let approvable = world.approvable(&case, at).unwrap();
-    let order = world.order(approvable).unwrap();
+    let order = world.release_order(approvable).unwrap();
     let backup = world
         .member(at)
         .keys
         .period_key(france(), kid)
         .unwrap()
         .to_bytes();
-    let known = restored(&backup, kid);
+    let known = restore_keys(&backup, kid);
     let checkpoint = world.checkpoint();
-    let still = life(&world, &world.leaves);
+    let still = key_lifecycle(&world, &world.leaves);
     let (keys, again) = known
         .serve(&(&checkpoint).into(), &still, &none, |_| {
             Err(ErasureError::NoPeriod(kid))
@@ -118,22 +118,23 @@ fn restored_keystore_reerases() {
     let intent = keys.erase_intent(&world.certificate, kid, &trust).unwrap();
     let early = keys.attest_erased(kid, &trust);
     assert_eq!(early, Err(ErasureError::StillHeld(kid)), "no lie is signed");
-    world.log(LeafContent::EraseIntent(intent));
+    world.log_leaf(LeafContent::EraseIntent(intent));
     assert!(world.members[index].keys.erase(france(), kid));
     let attested = world.members[index]
         .keys
         .attest_erased(kid, &trust)
         .unwrap();
-    let behind = life(&world, &world.leaves[..world.leaves.len() - 1]);
-    let with_intent = life(&world, &world.leaves);
-    world.log(LeafContent::Erased(attested));
+    let behind = key_lifecycle(&world, &world.leaves[..world.leaves.len() - 1]);
+    let with_intent = key_lifecycle(&world, &world.leaves);
+    world.log_leaf(LeafContent::Erased(attested));
     let checkpoint = world.checkpoint();
-    let whole = life(&world, &world.leaves);
+    let whole = key_lifecycle(&world, &world.leaves);
     assert_eq!(whole.attestations(kid), [attested]);
 
     // While the approver is behind the cosigned log, no key is used or destroyed.
     for stale in [&behind, &with_intent, &KeyLifecycle::default()] {
-        let served = restored(&backup, kid).serve(&(&checkpoint).into(), stale, &none, |_| Ok(()));
+        let served =
+            restore_keys(&backup, kid).serve(&(&checkpoint).into(), stale, &none, |_| Ok(()));
         let folded = stale.size();
         let size = checkpoint.size();
         assert!(
@@ -141,12 +142,12 @@ fn restored_keystore_reerases() {
         );
     }
     // If the key cannot be destroyed on disk, no key is used either.
-    let failing = restored(&backup, kid).serve(&(&checkpoint).into(), &whole, &none, |kid| {
+    let failing = restore_keys(&backup, kid).serve(&(&checkpoint).into(), &whole, &none, |kid| {
         Err(ErasureError::NoPeriod(kid))
     });
     assert!(failing.is_err());
     let destroyed = RefCell::new(Vec::new());
-    let (keys, again) = restored(&backup, kid)
+    let (keys, again) = restore_keys(&backup, kid)
         .serve(&(&checkpoint).into(), &whole, &none, |kid| {
             destroyed.borrow_mut().push(kid);
             Ok::<(), ErasureError>(())
@@ -173,9 +174,9 @@ fn a_new_log_brings_no_erased_key_back() {
     let shown = ErasureAttestation::sign(kid, at.role, at.slot, keys.signing_key());
     let attested = OwnErasures::of(&keys.identity(), &[shown]);
     let checkpoint = world.checkpoint();
-    let life = life(&world, &world.leaves);
+    let life = key_lifecycle(&world, &world.leaves);
     assert_eq!(life.erased(kid), None);
-    let (keys, again) = restored(&backup, kid)
+    let (keys, again) = restore_keys(&backup, kid)
         .serve(&(&checkpoint).into(), &life, &attested, |_| {
             Ok::<(), ErasureError>(())
         })
@@ -205,18 +206,18 @@ fn erasure_signed_by_another_key_is_ignored() {
         .clone();
     for key in [&stranger, &colleague] {
         let intent = EraseIntent::sign(kid, at.role, at.slot, world.now, key);
-        world.log(LeafContent::EraseIntent(intent));
+        world.log_leaf(LeafContent::EraseIntent(intent));
         let erased = ErasureAttestation::sign(kid, at.role, at.slot, key);
-        world.log(LeafContent::Erased(erased));
+        world.log_leaf(LeafContent::Erased(erased));
     }
     let checkpoint = world.checkpoint();
-    let life = life(&world, &world.leaves);
+    let life = key_lifecycle(&world, &world.leaves);
     assert_eq!(life.erased(kid), None);
     let attested = OwnErasures::of(
         &world.member(at).keys.identity(),
         &[&stranger, &colleague].map(|key| ErasureAttestation::sign(kid, at.role, at.slot, key)),
     );
-    let (keys, again) = restored(&backup, kid)
+    let (keys, again) = restore_keys(&backup, kid)
         .serve(&(&checkpoint).into(), &life, &attested, |_| {
             Ok::<(), ErasureError>(())
         })
@@ -298,7 +299,7 @@ fn no_key_outlives_retention_plus_period() {
             time.minus(WEEK)
         };
         let now = clock.max(log_time);
-        for (kid, erase_by, decision) in decide(keys, &certificate, &[], now) {
+        for (kid, erase_by, decision) in erasure_decisions(keys, &certificate, &[], now) {
             if !decision.erases() {
                 assert_eq!(decision, EraseDecision::NotDue { erase_by });
                 continue;
@@ -432,7 +433,7 @@ fn a_hold_without_capsules_keeps_the_keys() {
             kept: kept.map(SlotMask),
         };
         let holds: Vec<_> = kept.map(cover).into_iter().collect();
-        let decided = decide(keys, &world.certificate, &holds, now);
+        let decided = erasure_decisions(keys, &world.certificate, &holds, now);
         assert_eq!(decided.len(), 1);
         decided[0].2
     };

@@ -10,8 +10,8 @@ use crate::evidence::EvidencePage;
 use crate::refusal::ReleaseRefusal;
 
 /// Returns an approver's refusal of the evidence for an approved request.
-fn refused(world: &mut World, case: &Case) -> LabelRefusal {
-    match world.refused(case, seat(Role::Workflow, 1)) {
+fn evidence_refusal(world: &mut World, case: &Case) -> LabelRefusal {
+    match world.release_refusal(case, seat(Role::Workflow, 1)) {
         ReleaseRefusal::Labels(refusal) => refusal,
         other => panic!("another refusal: {other}"),
     }
@@ -29,10 +29,10 @@ fn part_for_more_than_the_scope_refused() {
     // The selection has a record of another subject.
     let mut world = World::new();
     let request = world.request(1);
-    let case = world.show(&request, |_| true);
+    let case = world.case_selecting(&request, |_| true);
     approve_all(&mut world, &case);
     assert_eq!(
-        refused(&mut world, &case),
+        evidence_refusal(&mut world, &case),
         LabelRefusal::OutOfScope { index: 2 }
     );
 
@@ -40,10 +40,10 @@ fn part_for_more_than_the_scope_refused() {
     let mut world = World::new();
     let mut request = world.request(1);
     request.scope[0].to.0 = NOON.minute().0 - 57;
-    let case = world.show(&request, |label: &Label| label.subject == subject(1));
+    let case = world.case_selecting(&request, |label: &Label| label.subject == subject(1));
     approve_all(&mut world, &case);
     assert_eq!(
-        refused(&mut world, &case),
+        evidence_refusal(&mut world, &case),
         LabelRefusal::OutOfScope { index: 2 }
     );
 
@@ -51,10 +51,10 @@ fn part_for_more_than_the_scope_refused() {
     let mut world = World::new();
     let mut request = world.request(1);
     request.scope[0].categories = vec![Category::Phone];
-    let case = world.show(&request, |label: &Label| label.subject == subject(1));
+    let case = world.case_selecting(&request, |label: &Label| label.subject == subject(1));
     approve_all(&mut world, &case);
     assert_eq!(
-        refused(&mut world, &case),
+        evidence_refusal(&mut world, &case),
         LabelRefusal::OutOfScope { index: 1 }
     );
 }
@@ -75,7 +75,7 @@ fn release_of_unwritten_label_refused() {
     case.selection = bailiwick_envelope::selection::Selection::of(request.id(), inputs);
     approve_all(&mut world, &case);
     assert!(matches!(
-        refused(&mut world, &case),
+        evidence_refusal(&mut world, &case),
         LabelRefusal::NotWritten { index: 0, .. }
     ));
 }
@@ -93,22 +93,22 @@ fn tampered_label_refused() {
     ];
     for change in change {
         let mut world = World::new();
-        let mut tampered = world.approved();
+        let mut tampered = world.approved_case();
         change(&mut tampered.pages[0].records[0].label);
         assert!(matches!(
-            refused(&mut world, &tampered),
+            evidence_refusal(&mut world, &tampered),
             LabelRefusal::NotWritten { index: 0, .. }
         ));
     }
     let mut world = World::new();
     let request = world.request(1);
-    let mut case = world.show(&request, |label: &Label| label.subject == subject(2));
+    let mut case = world.case_selecting(&request, |label: &Label| label.subject == subject(2));
     for record in &mut case.pages[0].records {
         record.label.subject = subject(1);
     }
     approve_all(&mut world, &case);
     assert!(matches!(
-        refused(&mut world, &case),
+        evidence_refusal(&mut world, &case),
         LabelRefusal::NotWritten { .. }
     ));
 }
@@ -118,17 +118,17 @@ fn tampered_label_refused() {
 #[test]
 fn tampered_alpha_refused() {
     let mut world = World::new();
-    let case = world.approved();
+    let case = world.approved_case();
     let mut tampered = case.clone();
     tampered.pages[0].records[1].alpha.0[0] ^= 1;
     assert!(matches!(
-        refused(&mut world, &tampered),
+        evidence_refusal(&mut world, &tampered),
         LabelRefusal::NotWritten { index: 1, .. }
     ));
     let mut tampered = case;
     tampered.pages[0].records[1].ciphertext_hash = Digest([1; 32]);
     assert!(matches!(
-        refused(&mut world, &tampered),
+        evidence_refusal(&mut world, &tampered),
         LabelRefusal::NotWritten { index: 1, .. }
     ));
 }
@@ -137,27 +137,30 @@ fn tampered_alpha_refused() {
 #[test]
 fn incomplete_repeated_or_reordered_list_refused() {
     let mut world = World::new();
-    let case = world.approved();
+    let case = world.approved_case();
     let mut short = case.clone();
     short.pages[0].records.pop();
     let expected = LabelRefusal::Index {
         expected: 3,
         got: 2,
     };
-    assert_eq!(refused(&mut world, &short), expected);
+    assert_eq!(evidence_refusal(&mut world, &short), expected);
     let mut twice = case.clone();
     let record = twice.pages[0].records[0].clone();
     twice.pages[0].records[1] = record;
     twice.pages[0].records[1].index = 1;
     assert_eq!(
-        refused(&mut world, &twice),
+        evidence_refusal(&mut world, &twice),
         LabelRefusal::Order { index: 1 }
     );
     let mut more = case;
     let mut record = more.pages[0].records[2].clone();
     record.index = 3;
     more.pages[0].records.push(record);
-    assert_eq!(refused(&mut world, &more), LabelRefusal::TooMany(3));
+    assert_eq!(
+        evidence_refusal(&mut world, &more),
+        LabelRefusal::TooMany(3)
+    );
 }
 
 /// Attack: the vault sends a manifest or header that a trusted edge did not sign, a session outside
@@ -165,45 +168,51 @@ fn incomplete_repeated_or_reordered_list_refused() {
 #[test]
 fn foreign_edges_and_manifests_refused() {
     let mut world = World::new();
-    let case = world.approved();
+    let case = world.approved_case();
     let mut forged = case.clone();
     forged.pages[0].blocks[0].manifest.count += 1;
     assert!(matches!(
-        refused(&mut world, &forged),
+        evidence_refusal(&mut world, &forged),
         LabelRefusal::Manifest { block: 0, .. }
     ));
     let mut forged = case.clone();
     forged.pages[0].sessions[0].body.max_block += 1;
     assert!(matches!(
-        refused(&mut world, &forged),
+        evidence_refusal(&mut world, &forged),
         LabelRefusal::Header { .. }
     ));
     let mut forged = case.clone();
     forged.pages[0].sessions[0].body.kid.0[0] ^= 1;
     assert!(matches!(
-        refused(&mut world, &forged),
+        evidence_refusal(&mut world, &forged),
         LabelRefusal::Certificate(_)
     ));
     let mut missing = case.clone();
     missing.pages[0].sessions.clear();
     assert!(matches!(
-        refused(&mut world, &missing),
+        evidence_refusal(&mut world, &missing),
         LabelRefusal::NoSession(_)
     ));
     let mut missing = case.clone();
     missing.pages[0].blocks.pop();
     assert!(matches!(
-        refused(&mut world, &missing),
+        evidence_refusal(&mut world, &missing),
         LabelRefusal::NoBlock { block: 1, .. }
     ));
     let mut empty = case.clone();
     empty.pages.insert(0, EvidencePage::default());
-    assert_eq!(refused(&mut world, &empty), LabelRefusal::EmptyPage);
+    assert_eq!(
+        evidence_refusal(&mut world, &empty),
+        LabelRefusal::EmptyPage
+    );
     let mut long = case;
     long.pages.insert(0, EvidencePage::default());
     let record = long.pages[1].records[0].clone();
     long.pages[0].records = vec![record; 1025];
-    assert_eq!(refused(&mut world, &long), LabelRefusal::Page(1025));
+    assert_eq!(
+        evidence_refusal(&mut world, &long),
+        LabelRefusal::Page(1025)
+    );
 }
 
 /// Keys that are due for destruction release nothing, even for a request that was approved in time.
@@ -217,7 +226,7 @@ fn keys_due_for_erasure_release_nothing() {
     world.approve_by_quorums(&case);
     world.now = erase_by;
     assert!(matches!(
-        refused(&mut world, &case),
+        evidence_refusal(&mut world, &case),
         LabelRefusal::EraseBy(_)
     ));
 }
@@ -226,13 +235,13 @@ fn keys_due_for_erasure_release_nothing() {
 #[test]
 fn another_list_than_the_frozen_one_refused() {
     let mut world = World::new();
-    let case = world.approved();
+    let case = world.approved_case();
     world.write(&[(1, 1, NOON.minute().0 - 30)]);
-    let mut other = world.show(&case.request, |label: &Label| {
+    let mut other = world.case_selecting(&case.request, |label: &Label| {
         case.request.covers(label) && !(label.block == 0 && label.index == 0)
     });
     assert_eq!(other.selection.count, case.selection.count);
     other.selection = case.selection;
-    let refusal = world.refused(&other, seat(Role::Workflow, 1));
+    let refusal = world.release_refusal(&other, seat(Role::Workflow, 1));
     assert!(matches!(refusal, ReleaseRefusal::Selection(_)), "{refusal}");
 }

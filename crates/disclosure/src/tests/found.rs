@@ -25,7 +25,7 @@ const BEFORE: u32 = 60;
 
 /// Returns a world with two subjects, who have a phone number each and share an IP address.
 fn world() -> World {
-    let mut world = World::searchable();
+    let mut world = World::with_searches_allowed();
     write(&mut world, BEFORE);
     world
 }
@@ -38,24 +38,24 @@ fn write(world: &mut World, before: u32) {
 
 /// Runs a search for a number or an address through both committees, and returns the proof for the
 /// first record found.
-fn proof(world: &mut World, account: &str) -> FoundRecord {
-    let request = world.search_for(&[account]);
+fn search_for_proof(world: &mut World, account: &str) -> FoundRecord {
+    let request = world.search_request(&[account]);
     let case = world.select_sessions(&request);
     world.submit_case(&case);
     world.approve_by_quorums(&case);
-    let tokens = world.tokens(&case);
+    let tokens = world.search_tokens(&case);
     assert_eq!(tokens.len(), 1);
-    world.proof(&tokens[0])
+    world.proof_for_token(&tokens[0])
 }
 
 /// Returns a request for subject 1's last two hours, whose order names these numbers and addresses.
 fn request(world: &mut World, accounts: &[&str]) -> DisclosureRequest {
     let request = world.request(3);
-    world.naming(request, accounts)
+    world.with_named_accounts(request, accounts)
 }
 
 /// Logs a request for subject 1 whose order names these numbers and addresses.
-fn submitted(world: &mut World, accounts: &[&str]) -> Case {
+fn submit_request(world: &mut World, accounts: &[&str]) -> Case {
     let request = request(world, accounts);
     let case = world.submit(&request);
     world.sync();
@@ -64,13 +64,17 @@ fn submitted(world: &mut World, accounts: &[&str]) -> Case {
 
 /// Attaches the search results `found` to a request, and returns the refusal that approvers of both
 /// committees give.
-fn refusal(world: &mut World, case: &Case, found: &[(&str, &FoundRecord)]) -> SubjectRefusal {
-    world.keep_found(&case.request, found);
-    refused(world, case)
+fn refusal_with_results(
+    world: &mut World,
+    case: &Case,
+    found: &[(&str, &FoundRecord)],
+) -> SubjectRefusal {
+    world.store_search_results(&case.request, found);
+    subject_refusal(world, case)
 }
 
-fn refused(world: &mut World, case: &Case) -> SubjectRefusal {
-    let by_role = Role::ALL.map(|role| match world.known(case, seat(role, 3)) {
+fn subject_refusal(world: &mut World, case: &Case) -> SubjectRefusal {
+    let by_role = Role::ALL.map(|role| match world.assemble_case(case, seat(role, 3)) {
         Err(ReleaseRefusal::Subjects(refusal)) => refusal,
         other => panic!("{other:?}"),
     });
@@ -84,7 +88,7 @@ fn refused(world: &mut World, case: &Case) -> SubjectRefusal {
 #[test]
 fn user_found_by_a_number_is_disclosed() {
     let mut world = world();
-    let found = proof(&mut world, NUMBER);
+    let found = search_for_proof(&mut world, NUMBER);
     assert_eq!(found.label.subject, subject(1));
     let request = request(&mut world, &[NUMBER]);
     let case = world.submit(&request);
@@ -93,11 +97,14 @@ fn user_found_by_a_number_is_disclosed() {
     let at = seat(Role::Workflow, 1);
     let nobody = SubjectRefusal::NotFound;
     assert_eq!(nobody.code(), RefusalCode::InsufficientInformation);
-    assert_eq!(world.refused(&case, at), ReleaseRefusal::Subjects(nobody));
-    world.keep_found(&request, &[(NUMBER, &found)]);
+    assert_eq!(
+        world.release_refusal(&case, at),
+        ReleaseRefusal::Subjects(nobody)
+    );
+    world.store_search_results(&request, &[(NUMBER, &found)]);
     for role in Role::ALL {
         let approvable = world.approvable(&case, seat(role, 2)).unwrap();
-        world.order(approvable).unwrap();
+        world.release_order(approvable).unwrap();
     }
 }
 
@@ -105,13 +112,13 @@ fn user_found_by_a_number_is_disclosed() {
 #[test]
 fn a_proof_of_something_else_is_refused() {
     let mut world = world();
-    let [own, other] = [NUMBER, OTHER].map(|account| proof(&mut world, account));
-    let case = submitted(&mut world, &[NUMBER]);
-    world.keep_found(&case.request, &[(NUMBER, &own)]);
-    assert!(world.known(&case, seat(Role::Workflow, 1)).is_ok());
+    let [own, other] = [NUMBER, OTHER].map(|account| search_for_proof(&mut world, account));
+    let case = submit_request(&mut world, &[NUMBER]);
+    world.store_search_results(&case.request, &[(NUMBER, &own)]);
+    assert!(world.assemble_case(&case, seat(Role::Workflow, 1)).is_ok());
 
     let mut refused = |record: &FoundRecord| {
-        let refusal = refusal(&mut world, &case, &[(NUMBER, record)]);
+        let refusal = refusal_with_results(&mut world, &case, &[(NUMBER, record)]);
         match refusal {
             SubjectRefusal::Found(refusal) => refusal,
             other => panic!("{other}"),
@@ -154,27 +161,34 @@ fn a_proof_of_something_else_is_refused() {
 #[test]
 fn a_proof_of_another_session_is_refused() {
     let mut world = world();
-    let first = proof(&mut world, NUMBER);
+    let first = search_for_proof(&mut world, NUMBER);
     world.open_searchable();
     write(&mut world, BEFORE);
-    let second = proof(&mut world, NUMBER);
+    let second = search_for_proof(&mut world, NUMBER);
     assert_ne!(first.values, second.values);
-    let case = submitted(&mut world, &[NUMBER]);
+    let case = submit_request(&mut world, &[NUMBER]);
     let mut values = second.clone();
     values.values.clone_from(&first.values);
     let mut header = second.clone();
     header.header = first.header.clone();
     for (record, expected) in [(values, FoundError::Values), (header, FoundError::Apart)] {
         let expected = SubjectRefusal::Found(FoundRefusal::Record(expected));
-        assert_eq!(refusal(&mut world, &case, &[(NUMBER, &record)]), expected);
+        assert_eq!(
+            refusal_with_results(&mut world, &case, &[(NUMBER, &record)]),
+            expected
+        );
     }
-    world.keep_found(&case.request, &[(NUMBER, &second)]);
-    assert!(world.known(&case, seat(Role::LegalReview, 1)).is_ok());
+    world.store_search_results(&case.request, &[(NUMBER, &second)]);
+    assert!(
+        world
+            .assemble_case(&case, seat(Role::LegalReview, 1))
+            .is_ok()
+    );
 }
 
 /// Returns the record as a dishonest edge could write it, validly signed and with a token that
 /// matches its values.
-fn written(world: &World, mut record: FoundRecord) -> FoundRecord {
+fn forge_record(world: &World, mut record: FoundRecord) -> FoundRecord {
     let SessionHeader { body, parts, .. } = record.header;
     record.header = SessionHeader::sign(body, parts, &world.edge);
     record.label.sid = record.header.id();
@@ -204,8 +218,8 @@ fn written(world: &World, mut record: FoundRecord) -> FoundRecord {
 #[test]
 fn dishonest_edge_cannot_forge_a_search_result() {
     let mut world = world();
-    let own = proof(&mut world, NUMBER);
-    let case = submitted(&mut world, &[NUMBER]);
+    let own = search_for_proof(&mut world, NUMBER);
+    let case = submit_request(&mut world, &[NUMBER]);
     type Change = fn(&mut FoundRecord);
     let change: [(Change, FoundRefusal); 3] = [
         (
@@ -227,9 +241,9 @@ fn dishonest_edge_cannot_forge_a_search_result() {
     for (change, expected) in change {
         let mut record = own.clone();
         change(&mut record);
-        let record = written(&world, record);
+        let record = forge_record(&world, record);
         assert_eq!(
-            refusal(&mut world, &case, &[(NUMBER, &record)]),
+            refusal_with_results(&mut world, &case, &[(NUMBER, &record)]),
             SubjectRefusal::Found(expected)
         );
     }
@@ -240,15 +254,15 @@ fn dishonest_edge_cannot_forge_a_search_result() {
 #[test]
 fn a_proof_is_not_replayed_for_another_order() {
     let mut world = world();
-    let own = proof(&mut world, NUMBER);
-    let first = submitted(&mut world, &[NUMBER]);
-    world.keep_found(&first.request, &[(NUMBER, &own)]);
+    let own = search_for_proof(&mut world, NUMBER);
+    let first = submit_request(&mut world, &[NUMBER]);
+    world.store_search_results(&first.request, &[(NUMBER, &own)]);
     let mut other = world.request(4);
     other.reference = "2026/2".to_owned();
-    let other = world.naming(other, &[OTHER]);
+    let other = world.with_named_accounts(other, &[OTHER]);
     let other = world.submit(&other);
     world.sync();
-    let replayed = refused(&mut world, &other);
+    let replayed = subject_refusal(&mut world, &other);
     assert!(matches!(
         replayed,
         SubjectRefusal::Found(FoundRefusal::File(OpenFileError::Sealed(_)))
@@ -258,14 +272,14 @@ fn a_proof_is_not_replayed_for_another_order() {
         (OTHER, FoundRefusal::OtherIdentifier),
     ] {
         assert_eq!(
-            refusal(&mut world, &other, &[(text, &own)]),
+            refusal_with_results(&mut world, &other, &[(text, &own)]),
             SubjectRefusal::Found(expected)
         );
     }
     // A phone number's record is presented as the result for an IP address.
-    let address = submitted(&mut world, &[ADDRESS]);
+    let address = submit_request(&mut world, &[ADDRESS]);
     assert_eq!(
-        refusal(&mut world, &address, &[(ADDRESS, &own)]),
+        refusal_with_results(&mut world, &address, &[(ADDRESS, &own)]),
         SubjectRefusal::Found(FoundRefusal::Elsewhere)
     );
 }
@@ -282,17 +296,21 @@ fn user_outside_the_window_is_refused() {
         (50_000, NUMBER, true),
         (0, NUMBER, false),
     ] {
-        let mut world = World::searchable();
+        let mut world = World::with_searches_allowed();
         write(&mut world, before);
-        let found = proof(&mut world, account);
-        let case = submitted(&mut world, &[account]);
-        world.keep_found(&case.request, &[(account, &found)]);
+        let found = search_for_proof(&mut world, account);
+        let case = submit_request(&mut world, &[account]);
+        world.store_search_results(&case.request, &[(account, &found)]);
         if is_meant {
-            assert!(world.known(&case, seat(Role::Workflow, 1)).is_ok());
+            assert!(world.assemble_case(&case, seat(Role::Workflow, 1)).is_ok());
             continue;
         }
         let outside = SubjectRefusal::Found(FoundRefusal::OutsideWindow);
-        assert_eq!(refused(&mut world, &case), outside, "{before} {account}");
+        assert_eq!(
+            subject_refusal(&mut world, &case),
+            outside,
+            "{before} {account}"
+        );
     }
 }
 
@@ -301,11 +319,11 @@ fn user_outside_the_window_is_refused() {
 #[test]
 fn the_request_asks_for_exactly_who_was_found() {
     let mut world = world();
-    let first = proof(&mut world, ADDRESS);
+    let first = search_for_proof(&mut world, ADDRESS);
     assert_eq!(first.label.subject, subject(1));
     // After this, the first record with the token is subject 2's.
     world.blocks.reverse();
-    let second = proof(&mut world, ADDRESS);
+    let second = search_for_proof(&mut world, ADDRESS);
     assert_eq!(second.label.subject, subject(2));
 
     let request = request(&mut world, &[ADDRESS]);
@@ -329,10 +347,10 @@ fn the_request_asks_for_exactly_who_was_found() {
         request.scope.sort();
         let case = world.submit(&request);
         world.sync();
-        world.keep_found(&case.request, found);
+        world.store_search_results(&case.request, found);
         match expected {
-            None => assert!(world.known(&case, seat(Role::Workflow, 1)).is_ok()),
-            Some(expected) => assert_eq!(refused(&mut world, &case), expected),
+            None => assert!(world.assemble_case(&case, seat(Role::Workflow, 1)).is_ok()),
+            Some(expected) => assert_eq!(subject_refusal(&mut world, &case), expected),
         }
     }
 }
@@ -342,16 +360,16 @@ fn the_request_asks_for_exactly_who_was_found() {
 #[test]
 fn an_address_stands_for_no_more_people_than_the_policy_allows() {
     for allowed in [1, 2] {
-        let mut world = World::searchable();
+        let mut world = World::with_searches_allowed();
         world.use_policy(|policy| {
             let search = "[search]\nkinds = [\"ip\"]\nmax_minutes = 180\n";
             format!("{policy}{search}max_people = {allowed}\n")
         });
         write(&mut world, BEFORE);
-        let first = proof(&mut world, ADDRESS);
+        let first = search_for_proof(&mut world, ADDRESS);
         // After this, the first record with the token is subject 2's.
         world.blocks.reverse();
-        let second = proof(&mut world, ADDRESS);
+        let second = search_for_proof(&mut world, ADDRESS);
         world.blocks.reverse();
 
         let mut request = request(&mut world, &[ADDRESS]);
@@ -363,7 +381,7 @@ fn an_address_stands_for_no_more_people_than_the_policy_allows() {
         request.scope.sort();
         let case = world.submit(&request);
         world.approve_by_quorums(&case);
-        world.keep_found(&request, &[(ADDRESS, &first), (ADDRESS, &second)]);
+        world.store_search_results(&request, &[(ADDRESS, &first), (ADDRESS, &second)]);
         match world.approvable(&case, seat(Role::Workflow, 1)) {
             Ok(_) => assert_eq!(allowed, 2),
             Err(ReleaseRefusal::Policy(PolicyRefusal::Rule { code, reason, .. })) => {
@@ -381,22 +399,22 @@ fn an_address_stands_for_no_more_people_than_the_policy_allows() {
 #[test]
 fn without_its_part_or_a_policy_a_member_confirms_nobody() {
     let mut world = world();
-    let found = proof(&mut world, NUMBER);
-    let case = submitted(&mut world, &[NUMBER]);
-    world.keep_found(&case.request, &[(NUMBER, &found)]);
+    let found = search_for_proof(&mut world, NUMBER);
+    let case = submit_request(&mut world, &[NUMBER]);
+    world.store_search_results(&case.request, &[(NUMBER, &found)]);
     let no_part = SubjectRefusal::Found(FoundRefusal::NoPart(found.header.id()));
     assert_eq!(no_part.code(), RefusalCode::InsufficientInformation);
     let now = std::mem::replace(&mut world.now, world.certificate.body().periods[0].erase_by);
-    assert_eq!(refused(&mut world, &case), no_part);
+    assert_eq!(subject_refusal(&mut world, &case), no_part);
     world.now = now;
     let kid = found.header.body.kid;
     for member in &mut world.members {
         assert!(member.keys.erase(case.request.jurisdiction, kid));
     }
-    assert_eq!(refused(&mut world, &case), no_part);
+    assert_eq!(subject_refusal(&mut world, &case), no_part);
 
     world.use_policy(|policy| format!("{policy}# nobody\n"));
-    let refusal = refused(&mut world, &case);
+    let refusal = subject_refusal(&mut world, &case);
     let expected = FoundRefusal::Account(AccountError::Number);
     assert_eq!(refusal, SubjectRefusal::Found(expected));
     assert_eq!(refusal.code(), RefusalCode::ServiceNotCovered);
@@ -406,22 +424,25 @@ fn without_its_part_or_a_policy_a_member_confirms_nobody() {
 #[test]
 fn a_number_is_found_under_its_other_form() {
     let [ordered, stored] = ["+541123456789", "+5491123456789"];
-    let mut world = World::searchable();
+    let mut world = World::with_searches_allowed();
     world.write_findable(&[(1, stored, NOON.minute().0 - BEFORE)]);
-    let both = world.search_for(&[ordered, stored]);
-    let search = world.naming(both, &[ordered]);
+    let both = world.search_request(&[ordered, stored]);
+    let search = world.with_named_accounts(both, &[ordered]);
     let case = world.select_sessions(&search);
     world.submit_case(&case);
     world.approve_by_quorums(&case);
-    assert_eq!(world.tokens(&case).len(), 2);
+    assert_eq!(world.search_tokens(&case).len(), 2);
 
-    let found = proof(&mut world, stored);
-    let case = submitted(&mut world, &[ordered]);
-    world.keep_found(&case.request, &[(ordered, &found)]);
-    assert!(world.known(&case, seat(Role::Workflow, 1)).is_ok());
+    let found = search_for_proof(&mut world, stored);
+    let case = submit_request(&mut world, &[ordered]);
+    world.store_search_results(&case.request, &[(ordered, &found)]);
+    assert!(world.assemble_case(&case, seat(Role::Workflow, 1)).is_ok());
 
     let neighbour = "+541123456788";
-    let case = submitted(&mut world, &[neighbour]);
+    let case = submit_request(&mut world, &[neighbour]);
     let other = SubjectRefusal::Found(FoundRefusal::OtherIdentifier);
-    assert_eq!(refusal(&mut world, &case, &[(neighbour, &found)]), other);
+    assert_eq!(
+        refusal_with_results(&mut world, &case, &[(neighbour, &found)]),
+        other
+    );
 }

@@ -18,7 +18,7 @@ use bailiwick_threshold::{HoldKey, open_capsule};
 use bailiwick_tlog::MerkleTree;
 use bailiwick_types::{Digest, HoldId, KeyId, Role, SlotMask, Timestamp};
 
-use super::succession::succeed;
+use super::succession::replace_member;
 use super::world::{Case, NOON, World, france, name, seat, subject};
 use crate::capsules::KeptCapsules;
 use crate::checks::ReleaseLoggedRefusal;
@@ -28,7 +28,7 @@ use crate::release::{Approvable, ReleaseError, StoredMaterial};
 
 const DAY: Duration = Duration::from_secs(86_400);
 
-fn life(world: &World) -> KeyLifecycle {
+fn key_lifecycle(world: &World) -> KeyLifecycle {
     let mut life = KeyLifecycle::of(world.members[0].keys.identity());
     for leaf in &world.leaves {
         life.fold(leaf);
@@ -63,25 +63,25 @@ fn root(case: &Case) -> Digest {
 }
 
 /// Logs a hold decision by the reviewer of slot 1 in each committee.
-fn decide(world: &mut World, statement: HoldStatement) {
+fn log_hold_decisions(world: &mut World, statement: HoldStatement) {
     for role in Role::ALL {
         let at = seat(role, 1);
         let decision = {
             let key = &world.member(at).reviewer;
             HoldDecision::sign(statement, at.role, at.slot, key)
         };
-        world.log(LeafContent::HoldDecision(decision));
+        world.log_leaf(LeafContent::HoldDecision(decision));
     }
 }
 
 /// Logs a hold on all of subject 1's records, and returns its id and an honest vault's evidence for
 /// them.
-fn placed(world: &mut World) -> (HoldId, Case) {
+fn place_hold(world: &mut World) -> (HoldId, Case) {
     let order = order(world);
-    placed_by(world, order)
+    place_hold_by_order(world, order)
 }
 
-fn placed_by(world: &mut World, order: HoldOrder) -> (HoldId, Case) {
+fn place_hold_by_order(world: &mut World, order: HoldOrder) -> (HoldId, Case) {
     let case = world.find(&world.request(1));
     let statement = HoldStatement {
         hold: order.id(),
@@ -89,20 +89,24 @@ fn placed_by(world: &mut World, order: HoldOrder) -> (HoldId, Case) {
         until: order.expires_at,
         root: root(&case),
     };
-    world.log(LeafContent::Hold(Box::new(order)));
-    decide(world, statement);
+    world.log_leaf(LeafContent::Hold(Box::new(order)));
+    log_hold_decisions(world, statement);
     (statement.hold, case)
 }
 
-fn logged(world: &mut World, id: HoldId, root: Digest) -> Result<LoggedHold, HeldRefusal> {
+fn verify_logged_hold(
+    world: &mut World,
+    id: HoldId,
+    root: Digest,
+) -> Result<LoggedHold, HeldRefusal> {
     let checkpoint = world.checkpoint();
-    let life = life(world);
+    let life = key_lifecycle(world);
     let trust = &world.trust;
     LoggedHold::verify(&checkpoint, &life, trust, quorum(), (id, root), world.now)
 }
 
 /// Returns the summary of the hold's records that the log has when it closes the period.
-fn named(world: &World, hold: HoldId) -> HeldInPeriod {
+fn held_summary(world: &World, hold: HoldId) -> HeldInPeriod {
     HeldInPeriod {
         hold,
         count: 3,
@@ -110,11 +114,15 @@ fn named(world: &World, hold: HoldId) -> HeldInPeriod {
     }
 }
 
-fn held(world: &World, logged: &LoggedHold, case: &Case) -> Result<HeldRecords, HeldRefusal> {
+fn verify_held_records(
+    world: &World,
+    logged: &LoggedHold,
+    case: &Case,
+) -> Result<HeldRecords, HeldRefusal> {
     let certificates: &[VerifiedCertificate] = std::slice::from_ref(&world.certificate);
     let closed = (
         world.certificate.kid(0).unwrap(),
-        &named(world, logged.hold().id()),
+        &held_summary(world, logged.hold().id()),
     );
     HeldRecords::verify(logged, &world.trust, certificates, closed, &case.pages)
 }
@@ -124,9 +132,9 @@ fn held(world: &World, logged: &LoggedHold, case: &Case) -> Result<HeldRecords, 
 #[test]
 fn members_keep_capsules_and_the_period_may_end() {
     let mut world = World::new();
-    let (id, case) = placed(&mut world);
-    let logged = logged(&mut world, id, root(&case)).unwrap();
-    let held = held(&world, &logged, &case).unwrap();
+    let (id, case) = place_hold(&mut world);
+    let logged = verify_logged_hold(&mut world, id, root(&case)).unwrap();
+    let held = verify_held_records(&world, &logged, &case).unwrap();
     let kid = world.certificate.kid(0).unwrap();
     assert_eq!(held.periods(), [kid]);
     let threshold = world.certificate.body().workflow.threshold;
@@ -181,13 +189,13 @@ fn members_keep_capsules_and_the_period_may_end() {
 #[test]
 fn a_successor_keeps_capsules_of_old_records() {
     let mut world = World::new();
-    let parts = succeed(&mut world)
+    let parts = replace_member(&mut world)
         .into_iter()
         .map(|(sid, part)| (sid, Some(part)))
         .collect();
-    let (id, case) = placed(&mut world);
-    let logged = logged(&mut world, id, root(&case)).unwrap();
-    let held = held(&world, &logged, &case).unwrap();
+    let (id, case) = place_hold(&mut world);
+    let logged = verify_logged_hold(&mut world, id, root(&case)).unwrap();
+    let held = verify_held_records(&world, &logged, &case).unwrap();
     let at = seat(Role::Workflow, 3);
     let keys = &world.member(at).keys;
     let key = HoldKey::from_bytes(&[1; 32]);
@@ -210,14 +218,14 @@ fn a_successor_keeps_capsules_of_old_records() {
 #[test]
 fn a_hold_is_taken_from_the_log_only() {
     let mut world = World::new();
-    let (id, case) = placed(&mut world);
+    let (id, case) = place_hold(&mut world);
     let root = root(&case);
     let other = HoldId([9; 32]);
-    let refused = logged(&mut world, other, root).unwrap_err();
+    let refused = verify_logged_hold(&mut world, other, root).unwrap_err();
     assert_eq!(refused, HeldRefusal::NotLogged(other));
     let mut elsewhere = root;
     elsewhere.0[0] ^= 1;
-    let refused = logged(&mut world, id, elsewhere).unwrap_err();
+    let refused = verify_logged_hold(&mut world, id, elsewhere).unwrap_err();
     assert!(matches!(refused, HeldRefusal::Hold(_)), "{refused:?}");
     let checkpoint = world.checkpoint();
     let behind = KeyLifecycle::default();
@@ -226,26 +234,26 @@ fn a_hold_is_taken_from_the_log_only() {
     let stale = LoggedHold::verify(&checkpoint, &behind, trust, quorum(), (id, root), now);
     assert_eq!(stale.unwrap_err(), HeldRefusal::Checkpoint);
     let more = HoldQuorum::new(2, 1).unwrap();
-    let life_now = life(&world);
+    let life_now = key_lifecycle(&world);
     let few = LoggedHold::verify(&checkpoint, &life_now, trust, more, (id, root), now);
     assert!(matches!(few, Err(HeldRefusal::Hold(_))));
 
     let mut undecided = World::new();
     let order = order(&undecided);
     let id_of_undecided = order.id();
-    undecided.log(LeafContent::Hold(Box::new(order)));
-    let refused = logged(&mut undecided, id_of_undecided, root).unwrap_err();
+    undecided.log_leaf(LeafContent::Hold(Box::new(order)));
+    let refused = verify_logged_hold(&mut undecided, id_of_undecided, root).unwrap_err();
     assert!(matches!(refused, HeldRefusal::Hold(_)));
 
-    assert!(logged(&mut world, id, root).is_ok());
+    assert!(verify_logged_hold(&mut world, id, root).is_ok());
     let release = HoldStatement {
         hold: id,
         action: HoldAction::Release,
         until: world.now,
         root,
     };
-    decide(&mut world, release);
-    let refused = logged(&mut world, id, root).unwrap_err();
+    log_hold_decisions(&mut world, release);
+    let refused = verify_logged_hold(&mut world, id, root).unwrap_err();
     assert_eq!(refused, HeldRefusal::Ended(id));
 }
 
@@ -254,13 +262,15 @@ fn a_hold_is_taken_from_the_log_only() {
 #[test]
 fn only_the_holds_own_records_get_capsules() {
     let mut world = World::new();
-    let (id, case) = placed(&mut world);
-    let logged = logged(&mut world, id, root(&case)).unwrap();
-    assert!(held(&world, &logged, &case).is_ok());
+    let (id, case) = place_hold(&mut world);
+    let logged = verify_logged_hold(&mut world, id, root(&case)).unwrap();
+    assert!(verify_held_records(&world, &logged, &case).is_ok());
     let changed = |change: &dyn Fn(&mut Case)| {
         let mut case = case.clone();
         change(&mut case);
-        held(&world, &logged, &case).map(|_| ()).unwrap_err()
+        verify_held_records(&world, &logged, &case)
+            .map(|_| ())
+            .unwrap_err()
     };
     let fewer = changed(&|case| drop(case.pages[0].records.pop()));
     assert_eq!(fewer, HeldRefusal::OtherRecords);
@@ -286,7 +296,7 @@ fn only_the_holds_own_records_get_capsules() {
     assert_eq!(long, HeldRefusal::Page(1025));
     let certificates = std::slice::from_ref(&world.certificate);
     let other = KeyId([7; 32]);
-    let records = named(&world, id);
+    let records = held_summary(&world, id);
     let elsewhere = HeldRecords::verify(
         &logged,
         &world.trust,
@@ -295,8 +305,10 @@ fn only_the_holds_own_records_get_capsules() {
         &case.pages,
     );
     assert!(matches!(elsewhere, Err(HeldRefusal::OtherPeriod(_))));
-    let more = world.show(&world.request(1), |_| true);
-    let refused = held(&world, &logged, &more).map(|_| ()).unwrap_err();
+    let more = world.case_selecting(&world.request(1), |_| true);
+    let refused = verify_held_records(&world, &logged, &more)
+        .map(|_| ())
+        .unwrap_err();
     assert!(matches!(refused, HeldRefusal::OutOfHold(_)));
 }
 
@@ -305,14 +317,14 @@ fn only_the_holds_own_records_get_capsules() {
 #[test]
 fn held_records_are_released_without_keys() {
     let mut world = World::new();
-    let (id, case) = placed(&mut world);
+    let (id, case) = place_hold(&mut world);
     let at = seat(Role::Workflow, 1);
     let kid = world.certificate.kid(0).unwrap();
-    let logged = logged(&mut world, id, root(&case)).unwrap();
-    let held = held(&world, &logged, &case).unwrap();
+    let logged = verify_logged_hold(&mut world, id, root(&case)).unwrap();
+    let held = verify_held_records(&world, &logged, &case).unwrap();
     let closed = PeriodClosed {
         kid,
-        holds: vec![named(&world, id)],
+        holds: vec![held_summary(&world, id)],
         others: 0,
     };
     let key = HoldKey::from_bytes(&[1; 32]);
@@ -332,21 +344,21 @@ fn held_records_are_released_without_keys() {
         kept.push((member.seat, capsules, statement));
     }
     world.now = world.certificate.body().periods[0].erase_by.plus(DAY);
-    world.log(LeafContent::Preservation(PreservationChange {
+    world.log_leaf(LeafContent::Preservation(PreservationChange {
         preservation: id,
         phase: PreservationPhase::Active,
         until: NOON.plus(DAY * 60),
         request: None,
     }));
-    world.log(LeafContent::PeriodClosed(closed.clone()));
+    world.log_leaf(LeafContent::PeriodClosed(closed.clone()));
     let erases = |world: &World| {
         let when = (DAY * 5, world.now);
-        let decision = life(world).decide(&world.certificate, &closed, when);
+        let decision = key_lifecycle(world).decide(&world.certificate, &closed, when);
         decision.unwrap().erases()
     };
     assert!(!erases(&world), "nobody keeps capsules yet");
     for (_, _, statement) in &kept {
-        world.log(LeafContent::Capsules(*statement));
+        world.log_leaf(LeafContent::Capsules(*statement));
     }
     assert!(erases(&world));
 
@@ -358,14 +370,14 @@ fn held_records_are_released_without_keys() {
         assert!(member.keys.erase(france(), kid));
     }
     let no_key = ReleaseError::NoKey(kid);
-    let without = world.refused(&case, at);
+    let without = world.release_refusal(&case, at);
     assert_eq!(without, no_key.clone().into(), "no release is logged");
     let release = |world: &mut World, capsules: KeptCapsules| {
         let parts = BTreeMap::new();
         let kept = StoredMaterial { parts, capsules };
-        let checks = world.checks(&case, at).unwrap();
+        let checks = world.run_checks(&case, at).unwrap();
         let approvable = Approvable::with(checks, kept, &world.member(at).keys).unwrap();
-        let order = world.order(approvable).unwrap();
+        let order = world.release_order(approvable).unwrap();
         let member = world.members.iter().find(|member| member.seat == at);
         order.execute(&member.unwrap().keys, &mut world.rng)
     };
@@ -395,9 +407,9 @@ fn shares_from_capsules_are_not_sent_after_the_hold_ends() {
             salt: [salt; 32],
             ..order(&world)
         };
-        let (id, case) = placed_by(&mut world, order);
-        let logged = logged(&mut world, id, root(&case)).unwrap();
-        let held = held(&world, &logged, &case).unwrap();
+        let (id, case) = place_hold_by_order(&mut world, order);
+        let logged = verify_logged_hold(&mut world, id, root(&case)).unwrap();
+        let held = verify_held_records(&world, &logged, &case).unwrap();
         let key = HoldKey::from_bytes(&[1; 32]);
         let keys = &world.member(at).keys;
         let trust = &world.trust;
@@ -416,11 +428,11 @@ fn shares_from_capsules_are_not_sent_after_the_hold_ends() {
     };
     world.now = world.certificate.body().periods[0].erase_by.plus(DAY);
     for id in &holds {
-        world.log(change(*id, PreservationPhase::Active));
+        world.log_leaf(change(*id, PreservationPhase::Active));
     }
-    world.log(LeafContent::PeriodClosed(PeriodClosed {
+    world.log_leaf(LeafContent::PeriodClosed(PeriodClosed {
         kid,
-        holds: holds.iter().map(|id| named(&world, *id)).collect(),
+        holds: holds.iter().map(|id| held_summary(&world, *id)).collect(),
         others: 0,
     }));
     let mut capsules = KeptCapsules::default();
@@ -428,11 +440,11 @@ fn shares_from_capsules_are_not_sent_after_the_hold_ends() {
         capsules.add(id, HoldKey::from_bytes(&[1; 32]), made.capsules.clone());
         let keys = &world.member(at).keys;
         let statement = made.kept(keys, |_| Ok::<(), ()>(())).unwrap();
-        world.log(LeafContent::Capsules(statement));
+        world.log_leaf(LeafContent::Capsules(statement));
     }
     let key = world.member(at).keys.signing_key();
     let erased = EraseIntent::sign(kid, at.role, at.slot, world.now, key);
-    world.log(LeafContent::EraseIntent(erased));
+    world.log_leaf(LeafContent::EraseIntent(erased));
     let member = world.members.iter_mut().find(|member| member.seat == at);
     assert!(member.unwrap().keys.erase(france(), kid));
 
@@ -442,9 +454,9 @@ fn shares_from_capsules_are_not_sent_after_the_hold_ends() {
     world.approve_by_quorums(&case);
     let parts = BTreeMap::new();
     let kept = StoredMaterial { parts, capsules };
-    let checks = world.checks(&case, at).unwrap();
+    let checks = world.run_checks(&case, at).unwrap();
     let approvable = Approvable::with(checks, kept, &world.member(at).keys).unwrap();
-    let order = world.order(approvable).unwrap();
+    let order = world.release_order(approvable).unwrap();
     let member = world.members.iter().find(|member| member.seat == at);
     let sealed = order
         .seal(&member.unwrap().keys, &mut world.rng, world.now)
@@ -459,7 +471,7 @@ fn shares_from_capsules_are_not_sent_after_the_hold_ends() {
         partials.map(<[_]>::len)
     };
     assert_eq!(sent(&world), Ok(1));
-    world.log(change(holds[0], PreservationPhase::Released));
+    world.log_leaf(change(holds[0], PreservationPhase::Released));
     world.sync();
     assert!(
         world
@@ -514,7 +526,7 @@ fn the_number_in_force_gets_a_capsule_but_no_earlier_address() {
         let mut world = World::new();
         let mut order = order(&world);
         order.scope[0].from.0 = NOON.minute().0 - 58;
-        let case = world.show(&world.request(1), |label| {
+        let case = world.case_selecting(&world.request(1), |label| {
             label.subject == subject(1) && (has_address || (label.block, label.index) != (0, 1))
         });
         let statement = HoldStatement {
@@ -523,9 +535,9 @@ fn the_number_in_force_gets_a_capsule_but_no_earlier_address() {
             until: order.expires_at,
             root: root(&case),
         };
-        world.log(LeafContent::Hold(Box::new(order)));
-        decide(&mut world, statement);
-        let logged = logged(&mut world, statement.hold, statement.root).unwrap();
+        world.log_leaf(LeafContent::Hold(Box::new(order)));
+        log_hold_decisions(&mut world, statement);
+        let logged = verify_logged_hold(&mut world, statement.hold, statement.root).unwrap();
         let named = HeldInPeriod {
             hold: statement.hold,
             count: case.selection.count,
@@ -562,10 +574,10 @@ fn a_hold_keeps_earlier_numbers_of_one_minute_only() {
     ] {
         let mut world = World::without_records();
         world.write(&[(1, 0, replaced), (1, 0, in_force)]);
-        let (id, placed) = placed(&mut world);
-        let logged = logged(&mut world, id, root(&placed)).unwrap();
+        let (id, placed) = place_hold(&mut world);
+        let logged = verify_logged_hold(&mut world, id, root(&placed)).unwrap();
         let is_listed = |label: &Label| minutes.contains(&label.minute.0);
-        let listed = world.show(&world.request(1), is_listed);
+        let listed = world.case_selecting(&world.request(1), is_listed);
         let named = HeldInPeriod {
             hold: id,
             count: minutes.len() as u32,

@@ -26,7 +26,7 @@ fn honest_index(world: &World) -> (PeriodIndex, ShownSubject) {
         .flat_map(|page| &page.records)
         .map(|record| &record.label)
         .filter(|label| label.category == Category::Ip)
-        .map(indexed)
+        .map(indexed_record)
         .collect();
     let mut index = PeriodIndex {
         kid: world.header.body.kid,
@@ -54,14 +54,14 @@ fn honest_index(world: &World) -> (PeriodIndex, ShownSubject) {
 }
 
 /// Returns the last record in a vault's answer.
-fn last(shown: &ShownSubject) -> IndexedRecord {
+fn last_record(shown: &ShownSubject) -> IndexedRecord {
     match shown.records.last() {
         Some(ShownRecord::Kept(record)) => *record,
         other => panic!("{other:?}"),
     }
 }
 
-fn indexed(label: &Label) -> IndexedRecord {
+fn indexed_record(label: &Label) -> IndexedRecord {
     IndexedRecord {
         minute: label.minute,
         sid: label.sid,
@@ -73,17 +73,17 @@ fn indexed(label: &Label) -> IndexedRecord {
 /// Logs and approves a selection from which all vaults have omitted one of subject 1's addresses.
 fn without_an_address(world: &mut World) -> Case {
     let request = world.request(1);
-    let last = last(&honest_index(world).1);
-    let lacking = world.show(&request, |label| {
-        request.covers(label) && indexed(label) != last
+    let last = last_record(&honest_index(world).1);
+    let lacking = world.case_selecting(&request, |label| {
+        request.covers(label) && indexed_record(label) != last
     });
     world.submit_case(&lacking);
     world.approve_by_quorums(&lacking);
     lacking
 }
 
-fn refusal(world: &mut World, case: &Case) -> Option<IndexRefusal> {
-    match world.checks(case, seat(Role::Workflow, 1)) {
+fn index_refusal(world: &mut World, case: &Case) -> Option<IndexRefusal> {
+    match world.run_checks(case, seat(Role::Workflow, 1)) {
         Ok(_) => None,
         Err(ReleaseRefusal::Index(refusal)) => Some(refusal),
         Err(other) => panic!("{other}"),
@@ -96,11 +96,11 @@ fn refusal(world: &mut World, case: &Case) -> Option<IndexRefusal> {
 fn index_reveals_a_record_that_all_voters_omit() {
     let mut world = World::new();
     let (index, shown) = honest_index(&world);
-    world.log(LeafContent::PeriodIndex(index));
+    world.log_leaf(LeafContent::PeriodIndex(index));
     let lacking = without_an_address(&mut world);
 
     assert_eq!(
-        refusal(&mut world, &lacking),
+        index_refusal(&mut world, &lacking),
         Some(IndexRefusal::NotShown(index.kid))
     );
     let mut less = shown.clone();
@@ -111,18 +111,18 @@ fn index_reveals_a_record_that_all_voters_omit() {
         kid: index.kid,
         source,
     };
-    assert_eq!(refusal(&mut world, &lacking), Some(other));
-    let minute = last(&shown).minute;
+    assert_eq!(index_refusal(&mut world, &lacking), Some(other));
+    let minute = last_record(&shown).minute;
     world.indexed = vec![shown];
     let omitted = IndexRefusal::Omitted {
         kid: index.kid,
         minute,
     };
-    assert_eq!(refusal(&mut world, &lacking), Some(omitted));
+    assert_eq!(index_refusal(&mut world, &lacking), Some(omitted));
 
     let whole = world.submit(&world.request(2));
     world.approve_by_quorums(&whole);
-    assert_eq!(refusal(&mut world, &whole), None);
+    assert_eq!(index_refusal(&mut world, &whole), None);
 }
 
 /// An index is checked only if it was logged after its period ended, and only until its first
@@ -134,10 +134,10 @@ fn index_is_checked_only_while_it_is_valid() {
         let mut world = World::new();
         let (mut index, _) = honest_index(&world);
         change(&mut world, &mut index);
-        world.log(LeafContent::PeriodIndex(index));
+        world.log_leaf(LeafContent::PeriodIndex(index));
         let lacking = without_an_address(&mut world);
-        world.log(LeafContent::PeriodIndex(honest_index(&world).0));
-        refusal(&mut world, &lacking).is_some()
+        world.log_leaf(LeafContent::PeriodIndex(honest_index(&world).0));
+        index_refusal(&mut world, &lacking).is_some()
     };
     assert!(asks(|_, _| ()));
     assert!(!asks(|_, index| index.until = NOON));
@@ -151,17 +151,17 @@ fn index_is_checked_only_while_it_is_valid() {
 
 /// Returns an approver's verdict on a selection that lacks an address which the leader proves as
 /// erased. `change` alters that proof.
-fn erased(change: fn(&mut ProvenErasure)) -> Option<IndexRefusal> {
+fn refusal_for_erased_address(change: fn(&mut ProvenErasure)) -> Option<IndexRefusal> {
     let mut world = World::new();
     let (index, mut shown) = honest_index(&world);
-    world.log(LeafContent::PeriodIndex(index));
-    let gone = last(&shown).entry();
+    world.log_leaf(LeafContent::PeriodIndex(index));
+    let gone = last_record(&shown).entry();
     let salt = Digest([1; 32]);
     let other = Tombstones::leaf(&salt, &Digest([2; 32]));
     let tombstones = [other, Tombstones::leaf(&salt, &gone)];
     let root = MerkleTree::from_leaves(tombstones.to_vec()).root();
     let leaf = world.leaves.len();
-    world.log(LeafContent::Tombstones(Tombstones {
+    world.log_leaf(LeafContent::Tombstones(Tombstones {
         records: 2,
         root: Digest(root),
     }));
@@ -182,13 +182,13 @@ fn erased(change: fn(&mut ProvenErasure)) -> Option<IndexRefusal> {
     shown.records.push(ShownRecord::Erased(gone));
     shown.erasures = vec![erasure];
     world.indexed = vec![shown];
-    refusal(&mut world, &lacking)
+    index_refusal(&mut world, &lacking)
 }
 
 /// A missing record is excused only if a logged leaf names exactly that record as erased.
 #[test]
 fn only_a_logged_erasure_excuses_a_missing_record() {
-    assert_eq!(erased(|_| ()), None);
+    assert_eq!(refusal_for_erased_address(|_| ()), None);
     let kid = honest_index(&World::new()).0.kid;
     let changes: [fn(&mut ProvenErasure); 6] = [
         |erasure| erasure.entries.clear(),
@@ -199,6 +199,9 @@ fn only_a_logged_erasure_excuses_a_missing_record() {
         |erasure| erasure.leaf.content = LeafContent::Unfreeze { by: name("clerk") },
     ];
     for change in changes {
-        assert_eq!(erased(change), Some(IndexRefusal::Gone(kid)));
+        assert_eq!(
+            refusal_for_erased_address(change),
+            Some(IndexRefusal::Gone(kid))
+        );
     }
 }

@@ -15,7 +15,7 @@ use crate::checks::{
 use crate::refusal::ReleaseRefusal;
 use crate::release::{Approvable, ReleaseOrder};
 
-fn release_under(
+fn verify_logged_release(
     world: &World,
     approvable: &Approvable,
     checkpoint: &CosignedCheckpoint,
@@ -36,20 +36,20 @@ fn release_needs_a_cosigned_checkpoint_over_intent_and_quorum() {
     world.approve_by_quorums(&case);
     let approvable = world.approvable(&case, at).unwrap();
     let before_the_leaf = world.checkpoint();
-    world.log(LeafContent::Release(*approvable.intent()));
+    world.log_leaf(LeafContent::Release(*approvable.intent()));
     // The checkpoint has only the approver's own cosignature.
-    let signed = world.cosigned_by(&[at], world.now);
+    let signed = world.checkpoint_cosigned_by(&[at], world.now);
     let alone = CosignedCheckpoint::verify(&signed, &world.trust, &world.follower, world.now);
     assert!(matches!(alone, Err(CheckpointRefusal::TooFew { .. })));
 
-    let refused = release_under(&world, &approvable, &before_the_quorum).unwrap_err();
+    let refused = verify_logged_release(&world, &approvable, &before_the_quorum).unwrap_err();
     assert_eq!(refused, ReleaseLoggedRefusal::Checkpoint);
-    let refused = release_under(&world, &approvable, &before_the_leaf).unwrap_err();
+    let refused = verify_logged_release(&world, &approvable, &before_the_leaf).unwrap_err();
     assert!(matches!(refused, ReleaseLoggedRefusal::NotLogged { .. }));
 
     // Control: one cosigned checkpoint over all leaves is enough.
     let whole = world.checkpoint();
-    let logged = release_under(&world, &approvable, &whole).unwrap();
+    let logged = verify_logged_release(&world, &approvable, &whole).unwrap();
     let order = ReleaseOrder::new(approvable, logged).unwrap();
     let keys = &world.member(at).keys;
     assert_eq!(order.execute(keys, &mut rand::rng()).unwrap().len(), 1);
@@ -61,17 +61,17 @@ fn release_needs_a_cosigned_checkpoint_over_intent_and_quorum() {
 fn a_checkpoint_that_was_cosigned_long_ago_gives_nothing() {
     let mut world = World::new();
     let at = seat(Role::Workflow, 1);
-    let case = world.approved();
+    let case = world.approved_case();
     let approvable = world.approvable(&case, at).unwrap();
-    world.log(LeafContent::Release(*approvable.intent()));
+    world.log_leaf(LeafContent::Release(*approvable.intent()));
     let kept = world.checkpoint();
     world.now = world.now.plus(CHECKPOINT_AGE);
-    assert!(release_under(&world, &approvable, &kept).is_ok());
+    assert!(verify_logged_release(&world, &approvable, &kept).is_ok());
     world.now = world.now.plus(Duration::from_secs(1));
-    let refused = release_under(&world, &approvable, &kept).unwrap_err();
+    let refused = verify_logged_release(&world, &approvable, &kept).unwrap_err();
     assert_eq!(refused, ReleaseLoggedRefusal::Checkpoint);
     let anew = world.checkpoint();
-    assert!(release_under(&world, &approvable, &anew).is_ok());
+    assert!(verify_logged_release(&world, &approvable, &anew).is_ok());
 }
 
 /// Attack: a leader presents another log's checkpoint as the cosigned one. Refusals are final, so
@@ -94,21 +94,21 @@ fn a_checkpoint_that_does_not_count_is_no_refusal() {
 fn checks_do_not_outlive_the_history_that_they_were_made_under() {
     let mut world = World::new();
     let at = seat(Role::Workflow, 1);
-    let case = world.approved();
+    let case = world.approved_case();
     let approvable = world.approvable(&case, at).unwrap();
     let size = world.follower.size();
     // Replace the last leaf with one that has the same content but a different hash.
     world.leaves.last_mut().unwrap().private_salt.0[0] ^= 1;
     world.follower = world.follower.restarted();
-    world.folded();
-    world.log(LeafContent::Release(*approvable.intent()));
+    world.folded_checkpoint();
+    world.log_leaf(LeafContent::Release(*approvable.intent()));
     let cosigned = world.checkpoint();
-    let refused = release_under(&world, &approvable, &cosigned).unwrap_err();
+    let refused = verify_logged_release(&world, &approvable, &cosigned).unwrap_err();
     assert_eq!(refused, ReleaseLoggedRefusal::OtherHistory { size });
 
     let again = world.approvable(&case, at).unwrap();
     assert_eq!(again.intent(), approvable.intent());
-    assert!(release_under(&world, &again, &cosigned).is_ok());
+    assert!(verify_logged_release(&world, &again, &cosigned).is_ok());
 }
 
 /// While an approver reads the log again after a fork, it makes no checks until it reaches the tree
@@ -116,7 +116,7 @@ fn checks_do_not_outlive_the_history_that_they_were_made_under() {
 #[test]
 fn nothing_is_checked_while_a_log_is_folded_anew() {
     let mut world = World::new();
-    world.approved();
+    world.approved_case();
     let agreed = world.checkpoint();
     let mut persisted = persist(world.follower.clone());
     persisted.agree(&(&agreed).into());

@@ -97,7 +97,7 @@ fn a_later_reviewer_counts_only_for_lasting_keys_and_once_certified() {
                 make_lasting,
             );
             let certificate = world.certificate.id();
-            world.log(LeafContent::Certificate { certificate });
+            world.log_leaf(LeafContent::Certificate { certificate });
         }
         world.trust.roster.workflow.members[0]
             .reviewers
@@ -110,13 +110,13 @@ fn a_later_reviewer_counts_only_for_lasting_keys_and_once_certified() {
             certificate: newest.id(),
         };
         if is_certified_first {
-            world.log(leaf.clone());
+            world.log_leaf(leaf.clone());
         }
         let case = world.submit(&world.request(1));
         if !is_certified_first {
-            world.log(leaf);
+            world.log_leaf(leaf);
         }
-        world.decide(world.statement(&case, seat(Role::Workflow, 1)), &newcomer);
+        world.log_approval(world.statement(&case, seat(Role::Workflow, 1)), &newcomer);
         for (role, slot) in [
             (Role::Workflow, 2),
             (Role::LegalReview, 1),
@@ -126,7 +126,7 @@ fn a_later_reviewer_counts_only_for_lasting_keys_and_once_certified() {
         }
         let checkpoint = world.checkpoint();
         let checkpoint = FoldedCheckpoint::from(&checkpoint);
-        let request = world.logged(checkpoint, &case.request).unwrap();
+        let request = world.logged_request(checkpoint, &case.request).unwrap();
         let involved = std::slice::from_ref(&world.certificate);
         let known =
             BTreeMap::from([&world.certificate, &newest].map(|one| (one.id(), one.clone())));

@@ -13,7 +13,7 @@ use crate::checks::{CheckpointRefusal, CommitteesCheckpoint, CosignedCheckpoint,
 use crate::follower::{ADVANCE_LEAVES, FollowError, LogFollower, PersistedFollower};
 use crate::refusal::ReleaseRefusal;
 
-fn all(world: &World) -> Vec<crate::Seat> {
+fn all_seats(world: &World) -> Vec<crate::Seat> {
     world.members.iter().map(|member| member.seat).collect()
 }
 
@@ -22,7 +22,7 @@ fn all(world: &World) -> Vec<crate::Seat> {
 #[test]
 fn stale_checkpoint_refused() {
     let mut world = World::new();
-    world.approved();
+    world.approved_case();
     let signed = world.sync();
     let verify = |world: &World, now: Timestamp| {
         CosignedCheckpoint::verify(&signed, &world.trust, &world.follower, now).map(|_| ())
@@ -47,14 +47,14 @@ fn stale_checkpoint_refused() {
 #[test]
 fn too_few_cosignatures_refused() {
     let mut world = World::new();
-    world.approved();
+    world.approved_case();
     let seats = [
         seat(Role::Workflow, 1),
         seat(Role::Workflow, 2),
         seat(Role::Workflow, 3),
         seat(Role::LegalReview, 1),
     ];
-    let signed = world.cosigned_by(&seats, NOON);
+    let signed = world.checkpoint_cosigned_by(&seats, NOON);
     let refusal = CosignedCheckpoint::verify(&signed, &world.trust, &world.follower, NOON);
     let expected = CheckpointRefusal::TooFew {
         role: Role::LegalReview,
@@ -65,13 +65,13 @@ fn too_few_cosignatures_refused() {
 }
 
 /// Returns the seats whose cosignatures of a checkpoint are cached as verified.
-fn known_in(world: &World, signed: &SignedCheckpoint) -> Vec<crate::Seat> {
+fn seats_with_cached_cosignature(world: &World, signed: &SignedCheckpoint) -> Vec<crate::Seat> {
     let lines = &world.trust.verified_cosignatures;
     world
         .trust
         .cosigners()
         .iter()
-        .filter(|cosigner| lines.has(&cosigner.verifier, signed))
+        .filter(|cosigner| lines.is_cached(&cosigner.verifier, signed))
         .map(|cosigner| cosigner.seat)
         .collect()
 }
@@ -82,10 +82,10 @@ fn known_in(world: &World, signed: &SignedCheckpoint) -> Vec<crate::Seat> {
 #[test]
 fn a_log_that_nobody_cosigns_is_noticed_without_verifying() {
     let mut world = World::new();
-    world.approved();
-    let seats = all(&world);
-    let few = world.cosigned_by(&seats[..4], NOON);
-    let enough = world.cosigned_by(&seats[1..5], NOON);
+    world.approved_case();
+    let seats = all_seats(&world);
+    let few = world.checkpoint_cosigned_by(&seats[..4], NOON);
+    let enough = world.checkpoint_cosigned_by(&seats[1..5], NOON);
     let is_claimed = |signed: &SignedCheckpoint, follower: &LogFollower, now: Timestamp| {
         CosignedCheckpoint::is_claimed(signed, &world.trust, follower, now)
     };
@@ -94,7 +94,7 @@ fn a_log_that_nobody_cosigns_is_noticed_without_verifying() {
     assert!(!is_claimed(&few, &world.follower, NOON));
     assert!(!is_claimed(&enough, &world.follower, late));
     assert!(!is_claimed(&enough, &LogFollower::new(ORIGIN), NOON));
-    assert!(known_in(&world, &enough).is_empty());
+    assert!(seats_with_cached_cosignature(&world, &enough).is_empty());
 }
 
 /// An approver verifies only as many cosignatures as it needs. Its own cosignature is cached when
@@ -102,11 +102,11 @@ fn a_log_that_nobody_cosigns_is_noticed_without_verifying() {
 #[test]
 fn no_cosignature_is_verified_that_is_known_or_not_needed() {
     let mut world = World::new();
-    world.approved();
+    world.approved_case();
     let own = seat(Role::Workflow, 3);
     let other = seat(Role::Workflow, 2);
     let before = persist(world.follower.clone());
-    let mut signed = world.cosigned_by(&[], NOON);
+    let mut signed = world.checkpoint_cosigned_by(&[], NOON);
     let log = persist(world.follower.clone());
     let cosign = |log: &PersistedFollower, at| {
         let keys = &world.member(at).keys;
@@ -117,7 +117,7 @@ fn no_cosignature_is_verified_that_is_known_or_not_needed() {
     let verify = |signed: &SignedCheckpoint| {
         CosignedCheckpoint::verify(signed, &world.trust, &world.follower, NOON).map(|_| ())
     };
-    let known = |signed: &SignedCheckpoint| known_in(&world, signed);
+    let known = |signed: &SignedCheckpoint| seats_with_cached_cosignature(&world, signed);
     signed.add_signature(cosign(&log, own)).unwrap();
     assert_eq!(known(&signed), [own]);
     // This cosignature was made for another tree, so it is not cached for this one.
@@ -145,7 +145,7 @@ fn no_cosignature_is_verified_that_is_known_or_not_needed() {
 #[test]
 fn forked_log_refused() {
     let mut world = World::new();
-    let case = world.approved();
+    let case = world.approved_case();
     world.sync();
     let honest = world.follower.clone();
     // The fork has the same length, but lacks one of the approvals.
@@ -161,11 +161,11 @@ fn forked_log_refused() {
         &[3; 32],
         last as u32,
     );
-    let fork = world.checkpoint_of(&forked);
+    let fork = world.leader_checkpoint(&forked);
     let Err(FollowError::Fork {
         offered,
         remembered,
-    }) = honest.advance(&[], &world.vouched(&fork), world.now)
+    }) = honest.advance(&[], &world.verify_leader_checkpoint(&fork), world.now)
     else {
         panic!("a fork was followed");
     };
@@ -173,7 +173,7 @@ fn forked_log_refused() {
     assert_eq!(remembered.as_deref(), honest.last_checkpoint());
     // The fork does not authorise a release either, although all approvers have cosigned it.
     let mut fooled = LogFollower::new(ORIGIN)
-        .advance(&forked, &world.vouched(&fork), world.now)
+        .advance(&forked, &world.verify_leader_checkpoint(&fork), world.now)
         .unwrap();
     let mut signed = fork.clone();
     for member in &world.members {
@@ -189,13 +189,21 @@ fn forked_log_refused() {
         &[3; 32],
         99,
     ));
-    let longer = world.checkpoint_of(&forked);
+    let longer = world.leader_checkpoint(&forked);
     fooled = fooled
-        .advance(&forked[last + 1..], &world.vouched(&longer), world.now)
+        .advance(
+            &forked[last + 1..],
+            &world.verify_leader_checkpoint(&longer),
+            world.now,
+        )
         .unwrap();
     assert_eq!(fooled.size(), honest.size() + 1);
     assert!(matches!(
-        honest.advance(&forked[last + 1..], &world.vouched(&longer), world.now),
+        honest.advance(
+            &forked[last + 1..],
+            &world.verify_leader_checkpoint(&longer),
+            world.now
+        ),
         Err(FollowError::Fork { .. })
     ));
 }
@@ -205,9 +213,9 @@ fn forked_log_refused() {
 fn checkpoint_older_than_the_request_refused() {
     let mut world = World::new();
     let before = world.checkpoint();
-    let case = world.approved();
+    let case = world.approved_case();
     world.sync();
-    let refusal = world.logged(&before, &case.request).unwrap_err();
+    let refusal = world.logged_request(&before, &case.request).unwrap_err();
     let size = before.size();
     assert_eq!(
         refusal,
@@ -220,7 +228,7 @@ fn checkpoint_older_than_the_request_refused() {
     world.approve_by_quorums(&case);
     world.sync();
     assert!(matches!(
-        world.quorum(&between, &case),
+        world.verify_quorum(&between, &case),
         Err(ReleaseRefusal::Quorum(_))
     ));
 }
@@ -229,11 +237,15 @@ fn checkpoint_older_than_the_request_refused() {
 #[test]
 fn leaves_must_be_exactly_what_the_checkpoint_adds() {
     let mut world = World::new();
-    world.approved();
-    let signed = world.checkpoint_of(&world.leaves);
+    world.approved_case();
+    let signed = world.leader_checkpoint(&world.leaves);
     let count = world.leaves.len() as u64;
     let new = LogFollower::new(ORIGIN);
-    let short = new.advance(&world.leaves[1..], &world.vouched(&signed), world.now);
+    let short = new.advance(
+        &world.leaves[1..],
+        &world.verify_leader_checkpoint(&signed),
+        world.now,
+    );
     let expected = FollowError::Leaves {
         leaves: count - 1,
         needed: count,
@@ -242,15 +254,23 @@ fn leaves_must_be_exactly_what_the_checkpoint_adds() {
     let mut swapped = world.leaves.clone();
     swapped.swap(2, 3);
     assert!(matches!(
-        new.advance(&swapped, &world.vouched(&signed), world.now),
+        new.advance(
+            &swapped,
+            &world.verify_leader_checkpoint(&signed),
+            world.now
+        ),
         Err(FollowError::Fork { .. })
     ));
     let folded = new
-        .advance(&world.leaves, &world.vouched(&signed), world.now)
+        .advance(
+            &world.leaves,
+            &world.verify_leader_checkpoint(&signed),
+            world.now,
+        )
         .unwrap();
-    let smaller = world.checkpoint_of(&world.leaves[..3]);
+    let smaller = world.leader_checkpoint(&world.leaves[..3]);
     assert_eq!(
-        folded.advance(&[], &world.vouched(&smaller), world.now),
+        folded.advance(&[], &world.verify_leader_checkpoint(&smaller), world.now),
         Err(FollowError::Smaller {
             folded: count,
             offered: 3
@@ -258,22 +278,30 @@ fn leaves_must_be_exactly_what_the_checkpoint_adds() {
     );
     let other = LogFollower::new("bailiwick.example/DE");
     assert!(matches!(
-        other.advance(&world.leaves, &world.vouched(&signed), world.now),
+        other.advance(
+            &world.leaves,
+            &world.verify_leader_checkpoint(&signed),
+            world.now
+        ),
         Err(FollowError::OtherOrigin { .. })
     ));
-    let unnamed = world.checkpoint_of(&world.leaves[1..]);
+    let unnamed = world.leader_checkpoint(&world.leaves[1..]);
     assert_eq!(
-        new.advance(&world.leaves[1..], &world.vouched(&unnamed), world.now),
+        new.advance(
+            &world.leaves[1..],
+            &world.verify_leader_checkpoint(&unnamed),
+            world.now
+        ),
         Err(FollowError::Genesis { index: 0 })
     );
     let many = vec![world.leaves[0].clone(); ADVANCE_LEAVES + 1];
     assert_eq!(
-        new.advance(&many, &world.vouched(&signed), world.now),
+        new.advance(&many, &world.verify_leader_checkpoint(&signed), world.now),
         Err(FollowError::TooMany(ADVANCE_LEAVES + 1))
     );
     // Applying the same checkpoint again changes nothing.
     assert_eq!(
-        folded.advance(&[], &world.vouched(&signed), world.now),
+        folded.advance(&[], &world.verify_leader_checkpoint(&signed), world.now),
         Ok(folded.clone())
     );
 }
@@ -282,13 +310,17 @@ fn leaves_must_be_exactly_what_the_checkpoint_adds() {
 #[test]
 fn log_time_does_not_run_back() {
     let mut world = World::new();
-    world.log(LeafContent::Unfreeze { by: name("x") });
+    world.log_leaf(LeafContent::Unfreeze { by: name("x") });
     world.now = NOON.minus(Duration::from_secs(1));
-    world.log(LeafContent::Unfreeze { by: name("x") });
-    let signed = world.checkpoint_of(&world.leaves);
+    world.log_leaf(LeafContent::Unfreeze { by: name("x") });
+    let signed = world.leader_checkpoint(&world.leaves);
     let index = world.leaves.len() as u64 - 1;
     assert_eq!(
-        LogFollower::new(ORIGIN).advance(&world.leaves, &world.vouched(&signed), world.now),
+        LogFollower::new(ORIGIN).advance(
+            &world.leaves,
+            &world.verify_leader_checkpoint(&signed),
+            world.now
+        ),
         Err(FollowError::TimeRunsBack { index })
     );
 }
@@ -297,23 +329,27 @@ fn log_time_does_not_run_back() {
 #[test]
 fn every_split_folds_to_the_same_state() {
     let mut world = World::new();
-    world.approved();
+    world.approved_case();
     for number in 0..20 {
         world.now = world.now.plus(Duration::from_secs(number));
-        world.log(LeafContent::Unfreeze { by: name("x") });
+        world.log_leaf(LeafContent::Unfreeze { by: name("x") });
     }
     let mut stepwise = LogFollower::new(ORIGIN);
     for size in 1..=world.leaves.len() {
-        let signed = world.checkpoint_of(&world.leaves[..size]);
+        let signed = world.leader_checkpoint(&world.leaves[..size]);
         stepwise = stepwise
             .advance(
                 &world.leaves[size - 1..size],
-                &world.vouched(&signed),
+                &world.verify_leader_checkpoint(&signed),
                 world.now,
             )
             .unwrap();
         let at_once = LogFollower::new(ORIGIN)
-            .advance(&world.leaves[..size], &world.vouched(&signed), world.now)
+            .advance(
+                &world.leaves[..size],
+                &world.verify_leader_checkpoint(&signed),
+                world.now,
+            )
             .unwrap();
         assert_eq!(stepwise.root(), at_once.root());
         assert_eq!(stepwise.facts(), at_once.facts());
@@ -324,7 +360,12 @@ fn every_split_folds_to_the_same_state() {
     }
     assert_eq!(
         stepwise.root_at(3),
-        Some(world.checkpoint_of(&world.leaves[..3]).checkpoint().root)
+        Some(
+            world
+                .leader_checkpoint(&world.leaves[..3])
+                .checkpoint()
+                .root
+        )
     );
 }
 
@@ -337,12 +378,12 @@ fn follower_step_copies_little_and_can_be_replayed() {
     let cases = [1, 2].map(|salt| world.submit(&world.request(salt)));
     for number in 0..=u8::MAX {
         let request = RequestId([number; 32]);
-        world.log(LeafContent::Request { request });
+        world.log_leaf(LeafContent::Request { request });
     }
     world.sync();
     let before = world.follower.clone();
     let [untouched, recalled] = cases.map(|case| case.request.id());
-    world.log(LeafContent::Recall {
+    world.log_leaf(LeafContent::Recall {
         request: recalled,
         reason: String::new(),
         by: name("clerk"),
@@ -378,7 +419,7 @@ fn follower_step_copies_little_and_can_be_replayed() {
 #[test]
 fn only_a_persisted_state_cosigns() {
     let mut world = World::new();
-    world.approved();
+    world.approved_case();
     world.sync();
     let failed = world.follower.clone().persisted(|_| Err("disk full"));
     assert_eq!(failed, Err("disk full"));
@@ -393,13 +434,13 @@ fn only_a_persisted_state_cosigns() {
         .unwrap();
     let read = PersistedFollower::load(|| bailiwick_types::codec::decode::<LogFollower>(&disk));
     assert_eq!(read.unwrap(), persisted);
-    world.log(LeafContent::Unfreeze { by: name("x") });
-    let signed = world.checkpoint_of(&world.leaves);
+    world.log_leaf(LeafContent::Unfreeze { by: name("x") });
+    let signed = world.leader_checkpoint(&world.leaves);
     let tail = &world.leaves[world.leaves.len() - 1..];
     assert!(
         persisted
             .follower()
-            .advance(tail, &world.vouched(&signed), world.now)
+            .advance(tail, &world.verify_leader_checkpoint(&signed), world.now)
             .is_ok()
     );
 }
@@ -409,9 +450,9 @@ fn only_a_persisted_state_cosigns() {
 fn unfolded_or_foreign_checkpoint_refused() {
     let mut world = World::new();
     let behind = world.follower.clone();
-    world.approved();
-    let seats = all(&world);
-    let signed = world.cosigned_by(&seats, NOON);
+    world.approved_case();
+    let seats = all_seats(&world);
+    let signed = world.checkpoint_cosigned_by(&seats, NOON);
     assert!(matches!(
         CosignedCheckpoint::verify(&signed, &world.trust, &behind, NOON),
         Err(CheckpointRefusal::NotFolded { folded: 0, .. })
@@ -428,7 +469,7 @@ fn unfolded_or_foreign_checkpoint_refused() {
 #[test]
 fn a_demanded_witness_is_waited_for() {
     let mut world = World::new();
-    world.approved();
+    world.approved_case();
     let keys = [1, 2, 3].map(|seed| bailiwick_envelope::SigningKey::from_bytes(&[seed; 32]));
     let names = ["first.example", "second.example", "third.example"];
     let vkeys = names
@@ -454,8 +495,8 @@ fn a_demanded_witness_is_waited_for() {
         .jurisdiction(world.trust.jurisdiction())
         .unwrap()
         .clone();
-    let seats = all(&world);
-    let mut signed = world.cosigned_by(&seats, NOON);
+    let seats = all_seats(&world);
+    let mut signed = world.checkpoint_cosigned_by(&seats, NOON);
     let checkpoint = signed.checkpoint().clone();
     for (counted, (name, key)) in names.iter().zip(&keys).enumerate() {
         let verified = CosignedCheckpoint::verify(&signed, &demanding, &world.follower, NOON);
@@ -480,7 +521,7 @@ fn a_demanded_witness_is_waited_for() {
 #[test]
 fn more_cosignatures_are_waited_for_where_the_trust_file_asks() {
     let mut world = World::new();
-    world.approved();
+    world.approved_case();
     let asking = |section: &str| {
         let text = format!("cosignatures = {{ {section} }}\nbudget");
         crate::TrustFile::parse(&world.trust_text.replacen("budget", &text, 1))
@@ -489,9 +530,9 @@ fn more_cosignatures_are_waited_for_where_the_trust_file_asks() {
     assert!(asking("panel = 2").is_err());
     let asking = asking("legal-review = 3").unwrap();
     let asking = asking.jurisdiction(world.trust.jurisdiction()).unwrap();
-    let two = all(&world)[..5].to_vec();
+    let two = all_seats(&world)[..5].to_vec();
     let last = seat(Role::LegalReview, 3);
-    let mut signed = world.cosigned_by(&two, NOON);
+    let mut signed = world.checkpoint_cosigned_by(&two, NOON);
     let refused = CosignedCheckpoint::verify(&signed, asking, &world.follower, NOON);
     let is_claimed = |signed: &SignedCheckpoint| {
         CosignedCheckpoint::is_claimed(signed, asking, &world.follower, NOON)

@@ -15,7 +15,12 @@ use protocol::{Bug, FalseApproval, Leader, OwnApproval, Protocol, Setup, Step, V
 type Outcome = Result<usize, Counterexample<Step, Violation>>;
 
 /// Searches all runs of a model, and returns the outcome with the model.
-fn search(members: u8, liars: [u8; 2], leader: Leader, bug: Option<Bug>) -> (Outcome, Protocol) {
+fn explore_model(
+    members: u8,
+    liars: [u8; 2],
+    leader: Leader,
+    bug: Option<Bug>,
+) -> (Outcome, Protocol) {
     let (mut protocol, initial) = Protocol::new(Setup {
         members,
         liars,
@@ -26,13 +31,13 @@ fn search(members: u8, liars: [u8; 2], leader: Leader, bug: Option<Bug>) -> (Out
 }
 
 /// Returns the shortest run in which a planted bug shows, in committees of 2 of 3 with one liar each.
-fn found(bug: Bug) -> Counterexample<Step, Violation> {
-    let (outcome, _) = search(3, [1, 1], Leader::OneHistory, Some(bug));
+fn counterexample_for(bug: Bug) -> Counterexample<Step, Violation> {
+    let (outcome, _) = explore_model(3, [1, 1], Leader::OneHistory, Some(bug));
     outcome.expect_err("the model finds the planted bug")
 }
 
 fn assert_no_fork(members: u8, liars: [u8; 2]) {
-    let (outcome, protocol) = search(members, liars, Leader::TwoHistories, None);
+    let (outcome, protocol) = explore_model(members, liars, Leader::TwoHistories, None);
     outcome.unwrap();
     assert!(!protocol.released_under.is_empty(), "some run releases");
 }
@@ -41,7 +46,7 @@ fn assert_no_fork(members: u8, liars: [u8; 2]) {
 #[test]
 fn no_run_releases_without_approvals_a_cosigned_leaf_or_after_a_stop() {
     for (members, liars) in [(3, [1, 3]), (4, [2, 4])] {
-        let (outcome, protocol) = search(members, liars, Leader::OneHistory, None);
+        let (outcome, protocol) = explore_model(members, liars, Leader::OneHistory, None);
         let states = outcome.unwrap();
         assert!(states > 100, "{states} states were searched");
         assert_eq!(
@@ -54,13 +59,13 @@ fn no_run_releases_without_approvals_a_cosigned_leaf_or_after_a_stop() {
 
 #[test]
 fn a_quorum_of_liars_in_both_committees_opens_without_approvals() {
-    let (outcome, _) = search(3, [2, 2], Leader::OneHistory, None);
+    let (outcome, _) = explore_model(3, [2, 2], Leader::OneHistory, None);
     assert_eq!(outcome.unwrap_err().violation, Violation::NotApproved);
 }
 
 #[test]
 fn one_liar_in_each_committee_forks_two_of_three() {
-    let (outcome, _) = search(3, [1, 1], Leader::TwoHistories, None);
+    let (outcome, _) = explore_model(3, [1, 1], Leader::TwoHistories, None);
     let run = outcome.unwrap_err();
     assert_eq!(run.violation, Violation::RecalledInAnotherHistory);
     assert!(run.steps.contains(&Step::Fork([1, 1])), "{run:?}");
@@ -72,46 +77,46 @@ fn one_liar_in_each_committee_forks_two_of_three() {
 fn one_liar_in_each_committee_does_not_fork_three_of_four() {
     assert_no_fork(4, [1, 1]);
     assert_no_fork(4, [1, 4]);
-    let (outcome, _) = search(4, [2, 2], Leader::TwoHistories, None);
+    let (outcome, _) = explore_model(4, [2, 2], Leader::TwoHistories, None);
     let violation = outcome.unwrap_err().violation;
     assert_eq!(violation, Violation::RecalledInAnotherHistory);
 }
 
 #[test]
 fn planted_counting_of_an_approval_for_another_selection_is_found() {
-    let run = found(Bug::Counts(FalseApproval::OtherSelection));
+    let run = counterexample_for(Bug::Counts(FalseApproval::OtherSelection));
     assert_eq!(run.violation, Violation::NotApproved);
 }
 
 #[test]
 fn planted_counting_of_one_person_twice_is_found() {
-    let run = found(Bug::Counts(FalseApproval::SamePerson));
+    let run = counterexample_for(Bug::Counts(FalseApproval::SamePerson));
     assert_eq!(run.violation, Violation::NotApproved);
 }
 
 #[test]
 fn planted_release_without_cosignatures_is_found() {
-    let run = found(Bug::SkipsCosignatures);
+    let run = counterexample_for(Bug::SkipsCosignatures);
     assert_eq!(run.violation, Violation::NotCosigned);
 }
 
 #[test]
 fn planted_resending_without_a_look_at_the_log_is_found() {
-    let run = found(Bug::ResendsUnchecked);
+    let run = counterexample_for(Bug::ResendsUnchecked);
     assert_eq!(run.violation, Violation::AfterStop);
     assert!(run.steps.contains(&Step::NewLeader), "{run:?}");
 }
 
 #[test]
 fn planted_ignoring_of_a_take_back_is_found() {
-    let run = found(Bug::IgnoresTakeBack);
+    let run = counterexample_for(Bug::IgnoresTakeBack);
     assert_eq!(run.violation, Violation::AfterStop);
     assert!(run.steps.contains(&Step::TakeBack), "{run:?}");
 }
 
 #[test]
 fn planted_forgetting_of_the_cosigned_history_is_found() {
-    let (outcome, _) = search(4, [1, 1], Leader::TwoHistories, Some(Bug::ForgetsHistory));
+    let (outcome, _) = explore_model(4, [1, 1], Leader::TwoHistories, Some(Bug::ForgetsHistory));
     let violation = outcome.unwrap_err().violation;
     assert_eq!(violation, Violation::RecalledInAnotherHistory);
 }

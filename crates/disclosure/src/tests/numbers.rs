@@ -21,7 +21,7 @@ const NUMBER_IN_FORCE: u32 = 5000;
 const OLD_ADDRESS: u32 = 4000;
 const NEW_NUMBER: u32 = 60;
 
-fn minute(before_noon: u32) -> Minute {
+fn minute_before_noon(before_noon: u32) -> Minute {
     Minute(NOON.minute().0 - before_noon)
 }
 
@@ -33,27 +33,31 @@ fn world() -> World {
         (1, OLD_ADDRESS),
         (0, NEW_NUMBER),
     ];
-    world.write(&records.map(|(kind, before)| (1, kind, minute(before).0)));
+    world.write(&records.map(|(kind, before)| (1, kind, minute_before_noon(before).0)));
     // By now the records have reached every honest vault.
     world.now = NOON.plus(Duration::from_secs(120));
     world
 }
 
-fn list(world: &World, minutes: &[u32]) -> Case {
-    let is_listed = |label: &Label| minutes.iter().any(|one| minute(*one) == label.minute);
-    world.show(&world.request(1), is_listed)
+fn case_listing_minutes(world: &World, minutes: &[u32]) -> Case {
+    let is_listed = |label: &Label| {
+        minutes
+            .iter()
+            .any(|one| minute_before_noon(*one) == label.minute)
+    };
+    world.case_selecting(&world.request(1), is_listed)
 }
 
 /// Logs a selection of the records at these times, and has both committees approve it.
-fn approved(world: &mut World, minutes: &[u32]) -> Case {
-    let case = list(world, minutes);
+fn approved_case(world: &mut World, minutes: &[u32]) -> Case {
+    let case = case_listing_minutes(world, minutes);
     world.submit_case(&case);
     world.approve_by_quorums(&case);
     case
 }
 
-fn refusal(world: &mut World, case: &Case) -> Option<ReleaseRefusal> {
-    world.checks(case, seat(Role::Workflow, 1)).err()
+fn release_refusal(world: &mut World, case: &Case) -> Option<ReleaseRefusal> {
+    world.run_checks(case, seat(Role::Workflow, 1)).err()
 }
 
 #[test]
@@ -66,9 +70,9 @@ fn the_number_in_force_is_released_but_no_other_record_from_before_the_window() 
         (&[OLD_ADDRESS, NEW_NUMBER], Some(0)),
     ] {
         let mut world = world();
-        let case = approved(&mut world, minutes);
+        let case = approved_case(&mut world, minutes);
         let expected = outside.map(|index| LabelRefusal::OutOfScope { index }.into());
-        assert_eq!(refusal(&mut world, &case), expected, "{minutes:?}");
+        assert_eq!(release_refusal(&mut world, &case), expected, "{minutes:?}");
     }
 }
 
@@ -76,11 +80,11 @@ fn the_number_in_force_is_released_but_no_other_record_from_before_the_window() 
 #[test]
 fn a_voter_that_shows_the_later_number_stops_the_release_of_the_earlier_one() {
     let mut world = world();
-    let honest = list(&world, &[NUMBER_IN_FORCE, NEW_NUMBER]);
-    let logged = approved(&mut world, &[OLD_NUMBER, NEW_NUMBER]);
+    let honest = case_listing_minutes(&world, &[NUMBER_IN_FORCE, NEW_NUMBER]);
+    let logged = approved_case(&mut world, &[OLD_NUMBER, NEW_NUMBER]);
 
     world.second_voter = SecondVoter::Silent;
-    let alone = refusal(&mut world, &logged);
+    let alone = release_refusal(&mut world, &logged);
     assert!(
         matches!(
             alone,
@@ -92,13 +96,13 @@ fn a_voter_that_shows_the_later_number_stops_the_release_of_the_earlier_one() {
     );
 
     world.second_voter = SecondVoter::Outvoted(honest.selection.id());
-    world.shown = Some(honest.pages[0].clone());
+    world.second_vault_page = Some(honest.pages[0].clone());
     let omitted = ConfirmationRefusal::Omitted {
         voter: name("vault-2"),
         partition: 0,
     };
     assert_eq!(
-        refusal(&mut world, &logged),
+        release_refusal(&mut world, &logged),
         Some(ReleaseRefusal::Confirmation(omitted))
     );
 }
@@ -107,10 +111,10 @@ fn a_voter_that_shows_the_later_number_stops_the_release_of_the_earlier_one() {
 #[test]
 fn an_earlier_number_is_not_missing_from_the_list() {
     let mut world = world();
-    let logged = approved(&mut world, &[NUMBER_IN_FORCE, NEW_NUMBER]);
-    let lie = list(&world, &[OLD_NUMBER, NEW_NUMBER]);
+    let logged = approved_case(&mut world, &[NUMBER_IN_FORCE, NEW_NUMBER]);
+    let lie = case_listing_minutes(&world, &[OLD_NUMBER, NEW_NUMBER]);
     let compared = world
-        .listed(&logged)
+        .listed_records(&logged)
         .compare(Some(&lie.pages[0]), Duration::ZERO);
     assert_eq!(compared, ListComparison::Unfinished);
 }
@@ -126,7 +130,7 @@ fn the_index_shows_that_the_listed_number_had_ended() {
             block: label.block,
             index: label.index,
         };
-        let records: Vec<_> = list(&world, &[OLD_NUMBER, NUMBER_IN_FORCE]).pages[0]
+        let records: Vec<_> = case_listing_minutes(&world, &[OLD_NUMBER, NUMBER_IN_FORCE]).pages[0]
             .records
             .iter()
             .map(|record| indexed(&record.label))
@@ -135,7 +139,7 @@ fn the_index_shows_that_the_listed_number_had_ended() {
             kid: world.header.body.kid,
             category: Category::Phone,
             from: Minute(0),
-            to: minute(1000),
+            to: minute_before_noon(1000),
             until: NOON.plus(Duration::from_secs(86_400)),
             records: 2,
             depth: 0,
@@ -147,18 +151,21 @@ fn the_index_shows_that_the_listed_number_had_ended() {
             &entries,
         )];
         index.root = Digest(bucket_leaf(&bucket));
-        world.log(LeafContent::PeriodIndex(index));
+        world.log_leaf(LeafContent::PeriodIndex(index));
         world.indexed = vec![ShownSubject {
             bucket,
             proof: Vec::new(),
             records: records.into_iter().map(ShownRecord::Kept).collect(),
             erasures: Vec::new(),
         }];
-        let logged = approved(&mut world, &[carried, NEW_NUMBER]);
+        let logged = approved_case(&mut world, &[carried, NEW_NUMBER]);
         let omitted = ReleaseRefusal::Index(IndexRefusal::Omitted {
             kid: index.kid,
-            minute: minute(NUMBER_IN_FORCE),
+            minute: minute_before_noon(NUMBER_IN_FORCE),
         });
-        assert_eq!(refusal(&mut world, &logged), is_refused.then_some(omitted));
+        assert_eq!(
+            release_refusal(&mut world, &logged),
+            is_refused.then_some(omitted)
+        );
     }
 }

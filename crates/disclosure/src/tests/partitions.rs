@@ -27,27 +27,27 @@ fn shard(partition: u16) -> ShardId {
 }
 
 /// The home group's log, and the log of the partition that has subject 1's records.
-struct Partitioned {
+struct PartitionedWorld {
     world: World,
     log: Vec<OpenedLeaf>,
     /// The last size of the partition's log that the home group has logged.
-    rooted: u64,
+    logged_size: u64,
 }
 
-impl Partitioned {
+impl PartitionedWorld {
     /// Creates two blocks of subject 1's records in the partition's log. The home group has not
     /// logged a root of it yet.
     fn new() -> Self {
         assert_eq!(partition_of(&subject(1), COUNT), HERE);
-        let mut world = World::of_shard(shard(HERE));
-        world.log(LeafContent::Partitions { count: COUNT });
+        let mut world = World::for_shard(shard(HERE));
+        world.log_leaf(LeafContent::Partitions { count: COUNT });
         let minute = NOON.minute().0 - 60;
         world.write(&[(1, 0, minute), (1, 1, minute)]);
         world.write(&[(1, 1, minute + 5)]);
         let mut partitioned = Self {
             world,
             log: Vec::new(),
-            rooted: 0,
+            logged_size: 0,
         };
         let origin = "bailiwick.example/FR/2".to_owned();
         partitioned.append(LeafContent::Genesis { origin });
@@ -78,9 +78,9 @@ impl Partitioned {
     /// home group.
     fn root(&self) -> PartitionRoot {
         let size = self.log.len() as u64;
-        let proof = match self.rooted {
+        let proof = match self.logged_size {
             0 => Vec::new(),
-            known => consistency(&self.log, known),
+            known => consistency_proof(&self.log, known),
         };
         PartitionRoot {
             partition: HERE,
@@ -92,11 +92,11 @@ impl Partitioned {
 
     fn commit(&mut self) {
         let root = self.root();
-        self.rooted = root.size;
-        self.world.log(LeafContent::PartitionRoot(root));
+        self.logged_size = root.size;
+        self.world.log_leaf(LeafContent::PartitionRoot(root));
     }
 
-    fn proven(&self, index: u64, size: u64) -> ProvenLeaf {
+    fn proven_leaf(&self, index: u64, size: u64) -> ProvenLeaf {
         let proof = self.tree(size).prove(index).unwrap();
         ProvenLeaf {
             index,
@@ -106,26 +106,26 @@ impl Partitioned {
     }
 
     /// Returns an honest partition's evidence for a request, proven against its latest root.
-    fn shown(&mut self, case: &Case) -> Case {
+    fn with_honest_evidence(&mut self, case: &Case) -> Case {
         let part = self.append(LeafContent::Part(case.selection.clone()));
         self.commit();
-        self.show(case, part)
+        self.with_evidence(case, part)
     }
 
-    fn show(&self, case: &Case, part: u64) -> Case {
+    fn with_evidence(&self, case: &Case, part: u64) -> Case {
         let mut shown = case.clone();
         for (at, block) in (1..).zip(&mut shown.pages[0].blocks) {
-            block.logged = Some(self.proven(at, self.rooted));
+            block.logged = Some(self.proven_leaf(at, self.logged_size));
         }
-        shown.part = Some((HERE, self.proven(part, self.rooted)));
+        shown.part = Some((HERE, self.proven_leaf(part, self.logged_size)));
         shown
     }
 
     /// Returns an honest request that both committees have approved.
-    fn approved(&mut self) -> Case {
+    fn approved_case(&mut self) -> Case {
         let request = self.world.request(1);
         let case = self.world.find(&request);
-        let shown = self.shown(&case);
+        let shown = self.with_honest_evidence(&case);
         self.approve(&shown);
         shown
     }
@@ -135,12 +135,12 @@ impl Partitioned {
         self.world.approve_by_quorums(case);
     }
 
-    fn refused(&mut self, case: &Case) -> ReleaseRefusal {
-        self.world.refused(case, seat(Role::Workflow, 1))
+    fn release_refusal(&mut self, case: &Case) -> ReleaseRefusal {
+        self.world.release_refusal(case, seat(Role::Workflow, 1))
     }
 
-    fn refused_labels(&mut self, case: &Case) -> LabelRefusal {
-        match self.refused(case) {
+    fn label_refusal(&mut self, case: &Case) -> LabelRefusal {
+        match self.release_refusal(case) {
             ReleaseRefusal::Labels(refusal) => refusal,
             other => panic!("another refusal: {other}"),
         }
@@ -149,7 +149,7 @@ impl Partitioned {
 
 /// Returns the consistency proof from the first `known` leaves to the whole log, for logs of at
 /// most 8 leaves. The log crate's verifier checks it, and has its own test vectors.
-fn consistency(log: &[OpenedLeaf], known: u64) -> Vec<Digest> {
+fn consistency_proof(log: &[OpenedLeaf], known: u64) -> Vec<Digest> {
     let leaves: Vec<_> = log.iter().map(|leaf| leaf_hash(&leaf.data())).collect();
     subproof(known as usize, &leaves, true)
         .into_iter()
@@ -181,12 +181,12 @@ fn subproof(known: usize, leaves: &[[u8; 32]], whole: bool) -> Vec<[u8; 32]> {
 
 #[test]
 fn records_of_a_further_partition_are_released() {
-    let mut partitioned = Partitioned::new();
-    let case = partitioned.approved();
+    let mut partitioned = PartitionedWorld::new();
+    let case = partitioned.approved_case();
     let at = seat(Role::Workflow, 1);
     let approvable = partitioned.world.approvable(&case, at).unwrap();
     assert_eq!(approvable.labels().len(), 3);
-    let order = partitioned.world.order(approvable).unwrap();
+    let order = partitioned.world.release_order(approvable).unwrap();
     let member = partitioned.world.members.iter().find(|m| m.seat == at);
     let keys = &member.unwrap().keys;
     let mut rng = rand::rng();
@@ -202,25 +202,25 @@ fn a_block_that_the_home_log_does_not_cover_is_refused() {
         shown.pages[0].blocks[1].logged = logged;
         shown
     };
-    let refusal = |partitioned: &mut Partitioned, case: &Case| {
-        let refusal = partitioned.refused_labels(case);
+    let refusal = |partitioned: &mut PartitionedWorld, case: &Case| {
+        let refusal = partitioned.label_refusal(case);
         assert!(
             matches!(refusal, LabelRefusal::BlockNotLogged { block: 1, .. }),
             "{refusal}"
         );
     };
-    let mut partitioned = Partitioned::new();
-    let case = partitioned.approved();
+    let mut partitioned = PartitionedWorld::new();
+    let case = partitioned.approved_case();
     refusal(&mut partitioned, &unlogged(&case, None));
-    let other = partitioned.proven(1, partitioned.rooted);
+    let other = partitioned.proven_leaf(1, partitioned.logged_size);
     refusal(&mut partitioned, &unlogged(&case, Some(other)));
     // The same leaf is logged again after the root.
     let late = partitioned.append_block(1);
     let size = partitioned.log.len() as u64;
-    let late = partitioned.proven(late, size);
+    let late = partitioned.proven_leaf(late, size);
     refusal(&mut partitioned, &unlogged(&case, Some(late)));
     // The leaf's content differs from what the root commits to.
-    let mut reopened = partitioned.proven(2, partitioned.rooted);
+    let mut reopened = partitioned.proven_leaf(2, partitioned.logged_size);
     reopened.leaf.logged_at = Timestamp(1);
     refusal(&mut partitioned, &unlogged(&case, Some(reopened)));
     // Only the evidence was refused. The request still passes with honest evidence.
@@ -232,17 +232,19 @@ fn a_block_that_the_home_log_does_not_cover_is_refused() {
 /// list.
 #[test]
 fn a_record_left_out_of_a_part_is_refused() {
-    let mut partitioned = Partitioned::new();
+    let mut partitioned = PartitionedWorld::new();
     let request = partitioned.world.request(1);
     let whole = partitioned.world.find(&request);
     let part = partitioned.append(LeafContent::Part(whole.selection.clone()));
     partitioned.commit();
-    let mut short = partitioned.world.show(&request, |label| label.block == 0);
+    let mut short = partitioned
+        .world
+        .case_selecting(&request, |label| label.block == 0);
     short.pages[0].blocks.truncate(1);
-    let short = partitioned.show(&short, part);
+    let short = partitioned.with_evidence(&short, part);
     partitioned.approve(&short);
     assert_eq!(
-        partitioned.refused_labels(&short),
+        partitioned.label_refusal(&short),
         LabelRefusal::PartDiffers { partition: HERE }
     );
 }
@@ -251,22 +253,22 @@ fn a_record_left_out_of_a_part_is_refused() {
 /// belongs to another request.
 #[test]
 fn a_part_that_was_not_frozen_is_refused() {
-    let mut partitioned = Partitioned::new();
+    let mut partitioned = PartitionedWorld::new();
     let request = partitioned.world.request(1);
     let other = LeafContent::Part(Selection {
         request: RequestId([9; 32]),
         ..partitioned.world.find(&request).selection
     });
     let other = partitioned.append(other);
-    let case = partitioned.approved();
+    let case = partitioned.approved_case();
     let own = partitioned.append(LeafContent::Part(case.selection.clone()));
     let size = partitioned.log.len() as u64;
     let refusal = LabelRefusal::PartNotLogged { partition: HERE };
-    let rooted = partitioned.rooted;
+    let rooted = partitioned.logged_size;
     for (index, size) in [(1, rooted), (other, rooted), (own, size)] {
         let mut shown = case.clone();
-        shown.part = Some((HERE, partitioned.proven(index, size)));
-        assert_eq!(partitioned.refused_labels(&shown), refusal);
+        shown.part = Some((HERE, partitioned.proven_leaf(index, size)));
+        assert_eq!(partitioned.label_refusal(&shown), refusal);
     }
 }
 
@@ -274,19 +276,19 @@ fn a_part_that_was_not_frozen_is_refused() {
 /// proof from the log. This must fail whether or not the log mentions partitions.
 #[test]
 fn a_further_partition_does_not_pass_for_the_home_group() {
-    let mut partitioned = Partitioned::new();
-    let mut case = partitioned.approved();
+    let mut partitioned = PartitionedWorld::new();
+    let mut case = partitioned.approved_case();
     case.part = None;
     for block in &mut case.pages[0].blocks {
         block.logged = None;
     }
-    let refusal = partitioned.refused_labels(&case);
+    let refusal = partitioned.label_refusal(&case);
     assert_eq!(refusal, LabelRefusal::Partition(0));
 
-    let mut world = World::of_shard(shard(HERE));
+    let mut world = World::for_shard(shard(HERE));
     world.write(&[(1, 0, NOON.minute().0 - 60)]);
-    let case = world.approved();
-    let refusal = world.refused(&case, seat(Role::Workflow, 1));
+    let case = world.approved_case();
+    let refusal = world.release_refusal(&case, seat(Role::Workflow, 1));
     assert!(
         matches!(
             refusal,
@@ -300,7 +302,7 @@ fn a_further_partition_does_not_pass_for_the_home_group() {
 /// that the request does not involve.
 #[test]
 fn a_partition_where_the_subject_does_not_live_is_refused() {
-    let mut partitioned = Partitioned::new();
+    let mut partitioned = PartitionedWorld::new();
     let strayed = (2..)
         .find(|number| {
             let home = partition_of(&subject(*number), COUNT);
@@ -313,13 +315,13 @@ fn a_partition_where_the_subject_does_not_live_is_refused() {
     let late = partitioned.append_block(2);
     let mut request = partitioned.world.request(1);
     request.scope[0].subject = subject(strayed);
-    let request = partitioned.world.documented(request);
+    let request = partitioned.world.with_document(request);
     let case = partitioned.world.find(&request);
-    let shown = partitioned.shown(&case);
+    let shown = partitioned.with_honest_evidence(&case);
     partitioned.approve(&shown);
     // The subject's real partition has no logged root yet.
     assert_eq!(
-        partitioned.refused(&shown),
+        partitioned.release_refusal(&shown),
         ReleaseRefusal::Partitions(PartitionRefusal::NoRoot {
             partition: elsewhere,
             size: partitioned.world.leaves.len() as u64,
@@ -329,9 +331,9 @@ fn a_partition_where_the_subject_does_not_live_is_refused() {
         partition: elsewhere,
         ..partitioned.first_root()
     };
-    partitioned.world.log(LeafContent::PartitionRoot(root));
+    partitioned.world.log_leaf(LeafContent::PartitionRoot(root));
     assert_eq!(
-        partitioned.refused_labels(&shown),
+        partitioned.label_refusal(&shown),
         LabelRefusal::PartNotLogged { partition: HERE },
         "not touched: no root of it counts"
     );
@@ -341,19 +343,19 @@ fn a_partition_where_the_subject_does_not_live_is_refused() {
     let mut line = request.scope[0].clone();
     line.subject = subject(strayed);
     request.scope.push(line);
-    let request = partitioned.world.documented(request);
+    let request = partitioned.world.with_document(request);
     let both = partitioned.world.find(&request);
-    let mut both = partitioned.shown(&both);
-    both.pages[0].blocks[2].logged = Some(partitioned.proven(late, partitioned.rooted));
+    let mut both = partitioned.with_honest_evidence(&both);
+    both.pages[0].blocks[2].logged = Some(partitioned.proven_leaf(late, partitioned.logged_size));
     partitioned.approve(&both);
     assert_eq!(
-        partitioned.refused_labels(&both),
+        partitioned.label_refusal(&both),
         LabelRefusal::Partition(HERE),
         "the subject does not live there"
     );
 }
 
-impl Partitioned {
+impl PartitionedWorld {
     /// Returns the current root without a consistency proof, as if it were the partition's first.
     fn first_root(&self) -> PartitionRoot {
         PartitionRoot {
@@ -370,23 +372,23 @@ fn the_home_groups_own_part_is_in_its_log() {
     let number = (1..)
         .find(|number| partition_of(&subject(*number), COUNT) == 0)
         .unwrap();
-    let mut world = World::of_shard(shard(0));
-    world.log(LeafContent::Partitions { count: COUNT });
+    let mut world = World::for_shard(shard(0));
+    world.log_leaf(LeafContent::Partitions { count: COUNT });
     let minute = NOON.minute().0 - 60;
     world.write(&[(number, 0, minute), (number, 1, minute)]);
     let mut request = world.request(1);
     request.scope[0].subject = subject(number);
-    let request = world.documented(request);
+    let request = world.with_document(request);
     let case = world.find(&request);
     world.submit_case(&case);
     world.approve_by_quorums(&case);
     let at = seat(Role::Workflow, 1);
-    let refusal = world.refused(&case, at);
+    let refusal = world.release_refusal(&case, at);
     let size = world.leaves.len() as u64;
     let missing = ReleaseRefusal::Partitions(PartitionRefusal::NoPart { size });
     assert_eq!(refusal, missing);
     assert!(refusal.may_pass_later());
-    world.log(LeafContent::Part(case.selection.clone()));
+    world.log_leaf(LeafContent::Part(case.selection.clone()));
     world.approvable(&case, at).unwrap();
 }
 
@@ -394,8 +396,8 @@ fn the_home_groups_own_part_is_in_its_log() {
 /// the follower stops and cosigns nothing.
 #[test]
 fn a_root_that_forks_a_partition_stops_the_follower() {
-    let mut partitioned = Partitioned::new();
-    partitioned.approved();
+    let mut partitioned = PartitionedWorld::new();
+    partitioned.approved_case();
     let before = partitioned.world.follower.clone();
     partitioned.world.sync();
     assert_ne!(partitioned.world.follower, before);
@@ -413,28 +415,28 @@ fn a_root_that_forks_a_partition_stops_the_follower() {
         LeafContent::PartitionRoot(beyond),
         count,
     ] {
-        let refused = folded_with(&partitioned.world, content);
+        let refused = fold_extra_leaf(&partitioned.world, content);
         assert_eq!(refused.unwrap_err(), FollowError::Partitions { index });
     }
-    folded_with(&partitioned.world, LeafContent::PartitionRoot(good)).unwrap();
+    fold_extra_leaf(&partitioned.world, LeafContent::PartitionRoot(good)).unwrap();
 }
 
-fn folded_with(world: &World, content: LeafContent) -> Result<LogFollower, FollowError> {
+fn fold_extra_leaf(world: &World, content: LeafContent) -> Result<LogFollower, FollowError> {
     let leaf = OpenedLeaf::new(NOON, content, &[3; 32], 99);
     let mut leaves = world.leaves.clone();
     leaves.push(leaf.clone());
-    let signed = world.checkpoint_of(&leaves);
+    let signed = world.leader_checkpoint(&leaves);
     world
         .follower
-        .advance(&[leaf], &world.vouched(&signed), world.now)
+        .advance(&[leaf], &world.verify_leader_checkpoint(&signed), world.now)
 }
 
 /// The facts about partitions are stored beside the follower, so its stored form is the same as
 /// before partitions existed.
 #[test]
 fn partitions_are_persisted_beside_the_follower() {
-    let mut partitioned = Partitioned::new();
-    partitioned.approved();
+    let mut partitioned = PartitionedWorld::new();
+    partitioned.approved_case();
     partitioned.world.sync();
     let follower = &partitioned.world.follower;
     assert!(!follower.partitions().is_empty());

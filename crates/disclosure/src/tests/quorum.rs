@@ -12,9 +12,9 @@ use super::world::{Case, World, name, seat, signing_key};
 use crate::checks::{PolicyRefusal, QuorumRefusal};
 use crate::refusal::ReleaseRefusal;
 
-pub(super) fn quorum(world: &mut World, case: &Case) -> Result<(), QuorumRefusal> {
+pub(super) fn check_quorum(world: &mut World, case: &Case) -> Result<(), QuorumRefusal> {
     let checkpoint = world.checkpoint();
-    match world.quorum(&checkpoint, case) {
+    match world.verify_quorum(&checkpoint, case) {
         Ok(_) => Ok(()),
         Err(ReleaseRefusal::Quorum(refusal)) => Err(refusal),
         Err(other) => panic!("another refusal: {other}"),
@@ -40,10 +40,16 @@ fn mix_two_requests_releases_nothing() {
         world.approve(&first, seat(Role::Workflow, slot));
         world.approve(&second, seat(Role::LegalReview, slot));
     }
-    assert_eq!(quorum(&mut world, &first), too_few(Role::LegalReview, 0));
-    assert_eq!(quorum(&mut world, &second), too_few(Role::Workflow, 0));
+    assert_eq!(
+        check_quorum(&mut world, &first),
+        too_few(Role::LegalReview, 0)
+    );
+    assert_eq!(
+        check_quorum(&mut world, &second),
+        too_few(Role::Workflow, 0)
+    );
     assert!(matches!(
-        world.refused(&first, seat(Role::Workflow, 1)),
+        world.release_refusal(&first, seat(Role::Workflow, 1)),
         ReleaseRefusal::Quorum(_)
     ));
 }
@@ -53,11 +59,11 @@ fn mix_two_requests_releases_nothing() {
 fn approvals_omitted_or_zero_is_refused() {
     let mut world = World::new();
     let case = world.submit(&world.request(1));
-    assert_eq!(quorum(&mut world, &case), too_few(Role::Workflow, 0));
+    assert_eq!(check_quorum(&mut world, &case), too_few(Role::Workflow, 0));
     // Even if the trust data required no approvals, two would still be needed.
     world.trust.roster.workflow.needed = 0;
     world.trust.roster.legal_review.needed = 0;
-    assert_eq!(quorum(&mut world, &case), too_few(Role::Workflow, 0));
+    assert_eq!(check_quorum(&mut world, &case), too_few(Role::Workflow, 0));
     // A trust file with a threshold of zero, or with none, does not parse.
     let text = world.trust_text.replace("needed = 2", "needed = 0");
     assert!(crate::TrustFile::parse(&text).is_err());
@@ -82,8 +88,8 @@ fn a_grown_committee_opens_what_was_sealed_before() {
     more.reviewers = Vec::new();
     committee.members.push(more);
     committee.needed = 4;
-    let checkpoint = world.folded();
-    assert!(world.quorum(checkpoint, &case).is_ok());
+    let checkpoint = world.folded_checkpoint();
+    assert!(world.verify_quorum(checkpoint, &case).is_ok());
 }
 
 /// Attack: one committee approves alone. Even if it is unanimous, nothing is released.
@@ -98,11 +104,11 @@ fn quorum_of_one_role_only_releases_nothing() {
         for slot in [1, 2, 3] {
             world.approve(&case, seat(role, slot));
         }
-        assert_eq!(quorum(&mut world, &case), too_few(missing, 0));
+        assert_eq!(check_quorum(&mut world, &case), too_few(missing, 0));
         world.approve(&case, seat(missing, 1));
-        assert_eq!(quorum(&mut world, &case), too_few(missing, 1));
+        assert_eq!(check_quorum(&mut world, &case), too_few(missing, 1));
         world.approve(&case, seat(missing, 2));
-        assert_eq!(quorum(&mut world, &case), Ok(()));
+        assert_eq!(check_quorum(&mut world, &case), Ok(()));
     }
 }
 
@@ -119,7 +125,10 @@ fn requester_cannot_approve() {
         world.approve(&case, seat(role, 2));
         world.approve(&case, seat(role, 3));
     }
-    assert_eq!(quorum(&mut world, &case), Err(QuorumRefusal::Requester(at)));
+    assert_eq!(
+        check_quorum(&mut world, &case),
+        Err(QuorumRefusal::Requester(at))
+    );
 }
 
 /// Attack: a reviewer with the same name in another jurisdiction approves (openbao #3815). An
@@ -135,13 +144,13 @@ fn namesake_elsewhere_does_not_approve() {
     // Another jurisdiction knows this key under the name of workflow slot 2's reviewer.
     let namesake = SigningKey::from_bytes(&[77; 32]);
     let statement = world.statement(&case, seat(Role::Workflow, 2));
-    world.decide(statement, &namesake);
-    assert_eq!(quorum(&mut world, &case), too_few(Role::Workflow, 1));
+    world.log_approval(statement, &namesake);
+    assert_eq!(check_quorum(&mut world, &case), too_few(Role::Workflow, 1));
     // A reviewer of another slot in the same committee signs for this slot.
     let statement = world.statement(&case, seat(Role::Workflow, 2));
     let neighbour = world.member(seat(Role::Workflow, 3)).reviewer.clone();
-    world.decide(statement, &neighbour);
-    assert_eq!(quorum(&mut world, &case), too_few(Role::Workflow, 1));
+    world.log_approval(statement, &neighbour);
+    assert_eq!(check_quorum(&mut world, &case), too_few(Role::Workflow, 1));
 }
 
 /// Attack: one person has keys in both committees. Such a trust file does not parse, and the count
@@ -149,7 +158,7 @@ fn namesake_elsewhere_does_not_approve() {
 #[test]
 fn same_person_in_both_roles_is_refused() {
     let mut world = World::new();
-    let case = world.approved();
+    let case = world.approved_case();
     let w = seat(Role::Workflow, 1);
     let l = seat(Role::LegalReview, 1);
     let twice = world.trust_text.replace(
@@ -168,7 +177,7 @@ fn same_person_in_both_roles_is_refused() {
         first: w,
         second: l,
     };
-    assert_eq!(quorum(&mut world, &case), Err(expected));
+    assert_eq!(check_quorum(&mut world, &case), Err(expected));
 }
 
 /// Adds a second reviewer to workflow slot 1, in the trust file and in a new certificate.
@@ -198,13 +207,13 @@ fn a_passkeys_approval_counts_if_every_field_is_right() {
     world.approve(&case, seat(Role::Workflow, 2));
     let statement = world.statement(&case, seat(Role::Workflow, 1));
     for (what, approval) in wrong_decisions(&statement) {
-        world.log(LeafContent::Decision(Box::new(approval)));
-        let counted = quorum(&mut world, &case);
+        world.log_leaf(LeafContent::Decision(Box::new(approval)));
+        let counted = check_quorum(&mut world, &case);
         assert_eq!(counted, too_few(Role::Workflow, 1), "{what}");
     }
     let approval = signer::decide(&statement);
-    world.log(LeafContent::Decision(Box::new(approval)));
-    assert_eq!(quorum(&mut world, &case), Ok(()));
+    world.log_leaf(LeafContent::Decision(Box::new(approval)));
+    assert_eq!(check_quorum(&mut world, &case), Ok(()));
 }
 
 /// Any reviewer of a slot counts for that slot and for no other. The certificate and the trust file
@@ -220,12 +229,12 @@ fn every_reviewer_of_a_slot_counts_for_it_alone() {
     world.approve(&case, seat(Role::Workflow, 2));
     for other in [seat(Role::Workflow, 3), seat(Role::LegalReview, 3)] {
         let statement = world.statement(&case, other);
-        world.decide(statement, &deputy);
+        world.log_approval(statement, &deputy);
     }
-    assert_eq!(quorum(&mut world, &case), too_few(Role::Workflow, 1));
+    assert_eq!(check_quorum(&mut world, &case), too_few(Role::Workflow, 1));
     let statement = world.statement(&case, seat(Role::Workflow, 1));
-    world.decide(statement, &deputy);
-    assert_eq!(quorum(&mut world, &case), Ok(()));
+    world.log_approval(statement, &deputy);
+    assert_eq!(check_quorum(&mut world, &case), Ok(()));
 }
 
 /// Attack: one slot approves twice in order to count as two, with the same reviewer or with two of
@@ -239,24 +248,24 @@ fn same_slot_counted_twice_is_refused() {
         world.approve(&case, seat(Role::Workflow, 1));
     }
     let statement = world.statement(&case, seat(Role::Workflow, 1));
-    world.decide(statement, &deputy);
+    world.log_approval(statement, &deputy);
     world.approve(&case, seat(Role::LegalReview, 1));
     world.approve(&case, seat(Role::LegalReview, 2));
-    assert_eq!(quorum(&mut world, &case), too_few(Role::Workflow, 1));
+    assert_eq!(check_quorum(&mut world, &case), too_few(Role::Workflow, 1));
 }
 
 /// Attack: a reviewer still signs after being removed from the approver's trust file.
 #[test]
 fn decision_by_revoked_reviewer_is_refused() {
     let mut world = World::new();
-    let case = world.approved();
-    assert_eq!(quorum(&mut world, &case), Ok(()));
+    let case = world.approved_case();
+    assert_eq!(check_quorum(&mut world, &case), Ok(()));
     // The certificate still names the key, but the trust file no longer does.
     let revoked = IdentityKey::of(&world.member(seat(Role::Workflow, 1)).reviewer);
     let reviewers = &mut world.trust.roster.workflow.members[0].reviewers;
     reviewers.retain(|reviewer| reviewer.key != revoked);
     assert!(matches!(
-        quorum(&mut world, &case),
+        check_quorum(&mut world, &case),
         Err(QuorumRefusal::Certificate(_))
     ));
     // The trust file lists a second reviewer for the slot, but the certificate does not.
@@ -270,22 +279,25 @@ fn decision_by_revoked_reviewer_is_refused() {
     let case = world.submit(&world.request(1));
     world.approve(&case, seat(Role::Workflow, 1));
     let statement = world.statement(&case, seat(Role::Workflow, 2));
-    world.decide(statement, &late);
+    world.log_approval(statement, &late);
     world.approve(&case, seat(Role::LegalReview, 1));
     world.approve(&case, seat(Role::LegalReview, 2));
-    assert_eq!(quorum(&mut world, &case), too_few(Role::Workflow, 1));
+    assert_eq!(check_quorum(&mut world, &case), too_few(Role::Workflow, 1));
 }
 
 /// Attack: approvals of generation 1 are used after the scope was narrowed to generation 2.
 #[test]
 fn approval_for_generation_one_is_void_after_narrowing() {
     let mut world = World::new();
-    let first = world.approved();
+    let first = world.approved_case();
     let mut narrowed = first.request.clone();
     narrowed.generation = 2;
     narrowed.scope[0].from.0 += 60;
     let second = world.submit(&narrowed);
-    assert_eq!(quorum(&mut world, &second), too_few(Role::Workflow, 0));
+    assert_eq!(
+        check_quorum(&mut world, &second),
+        too_few(Role::Workflow, 0)
+    );
     // The old approvals do not count either if a vault logs them again with the new request's id.
     let statement = world.statement(&first, seat(Role::Workflow, 1));
     let mut relabelled = bailiwick_envelope::approval::Approval::sign(
@@ -295,8 +307,11 @@ fn approval_for_generation_one_is_void_after_narrowing() {
     relabelled.statement.request = second.request.id();
     relabelled.statement.selection = second.selection.id();
     let content = bailiwick_envelope::leaf::LeafContent::Decision(Box::new(relabelled));
-    world.log(content);
-    assert_eq!(quorum(&mut world, &second), too_few(Role::Workflow, 0));
+    world.log_leaf(content);
+    assert_eq!(
+        check_quorum(&mut world, &second),
+        too_few(Role::Workflow, 0)
+    );
 }
 
 /// A decision does not count if it names another selection, or other certificates or rosters.
@@ -311,48 +326,54 @@ fn decisions_bind_selection_and_certificates() {
     let key = world.member(at).reviewer.clone();
     let mut statement = world.statement(&case, at);
     statement.selection.0[0] ^= 1;
-    world.decide(statement, &key);
+    world.log_approval(statement, &key);
     let mut statement = world.statement(&case, at);
     statement.rosters[0].roster = 1;
-    world.decide(statement, &key);
+    world.log_approval(statement, &key);
     let mut statement = world.statement(&case, at);
     statement.rosters.clear();
-    world.decide(statement, &key);
-    assert_eq!(quorum(&mut world, &case), too_few(Role::Workflow, 1));
+    world.log_approval(statement, &key);
+    assert_eq!(check_quorum(&mut world, &case), too_few(Role::Workflow, 1));
 }
 
 /// A slot that refused does not count, in whatever order its decisions were logged.
 #[test]
 fn a_refusal_takes_the_slots_approval_back() {
     let mut world = World::new();
-    let case = world.approved();
+    let case = world.approved_case();
     let at = seat(Role::LegalReview, 2);
     let key = world.member(at).reviewer.clone();
     let mut statement = world.statement(&case, at);
     statement.decision = Decision::Refuse(RefusalCode::Overbroad);
-    world.decide(statement, &key);
-    assert_eq!(quorum(&mut world, &case), too_few(Role::LegalReview, 1));
+    world.log_approval(statement, &key);
+    assert_eq!(
+        check_quorum(&mut world, &case),
+        too_few(Role::LegalReview, 1)
+    );
     world.approve(&case, at);
-    assert_eq!(quorum(&mut world, &case), too_few(Role::LegalReview, 1));
+    assert_eq!(
+        check_quorum(&mut world, &case),
+        too_few(Role::LegalReview, 1)
+    );
     world.approve(&case, seat(Role::LegalReview, 3));
-    assert_eq!(quorum(&mut world, &case), Ok(()));
+    assert_eq!(check_quorum(&mut world, &case), Ok(()));
 }
 
 /// A selection or a certificate is refused if it is not in the audit log.
 #[test]
 fn unlogged_selection_or_certificate_refused() {
     let mut world = World::new();
-    let mut case = world.approved();
+    let mut case = world.approved_case();
     case.selection.root = Digest([1; 32]);
     assert!(matches!(
-        quorum(&mut world, &case),
+        check_quorum(&mut world, &case),
         Err(QuorumRefusal::SelectionNotLogged { .. })
     ));
     let mut world = World::new();
     world.leaves.truncate(1);
-    let case = world.approved();
+    let case = world.approved_case();
     assert!(matches!(
-        quorum(&mut world, &case),
+        check_quorum(&mut world, &case),
         Err(QuorumRefusal::CertificateNotLogged(_))
     ));
 }
@@ -392,25 +413,25 @@ fn empty_allow_list_is_nobody() {
     assert!(refusal.contains("R17"), "{refusal}");
     // An empty list of recipients or edges allows none.
     let mut world = World::new();
-    let case = world.approved();
+    let case = world.approved_case();
     world.trust.recipients.clear();
     let at = seat(Role::Workflow, 1);
     assert!(matches!(
-        world.refused(&case, at),
+        world.release_refusal(&case, at),
         ReleaseRefusal::Request(_)
     ));
     let mut world = World::new();
-    let case = world.approved();
+    let case = world.approved_case();
     world.trust.edges.clear();
     assert!(matches!(
-        world.refused(&case, at),
+        world.release_refusal(&case, at),
         ReleaseRefusal::Labels(_)
     ));
     // Without its own copy of the policy, an approver releases nothing.
     let mut world = World::new();
-    let case = world.approved();
+    let case = world.approved_case();
     world.policies = crate::PolicyCopies::default();
-    let refusal = world.refused(&case, at);
+    let refusal = world.release_refusal(&case, at);
     assert!(matches!(
         refusal,
         ReleaseRefusal::Policy(PolicyRefusal::NoCopy(_))
@@ -423,9 +444,9 @@ fn empty_allow_list_is_nobody() {
 fn a_larger_quorum_of_the_policy_is_waited_for() {
     let mut world = World::new();
     world.use_policy(|policy| policy.replace("workflow = 2", "workflow = 3"));
-    let case = world.approved();
+    let case = world.approved_case();
     let at = seat(Role::Workflow, 1);
-    let refusal = world.refused(&case, at);
+    let refusal = world.release_refusal(&case, at);
     let role = Role::Workflow;
     let counted = 2;
     let needed = 3;
@@ -437,16 +458,16 @@ fn a_larger_quorum_of_the_policy_is_waited_for() {
     assert_eq!(refusal, ReleaseRefusal::Policy(too_few));
     assert!(refusal.may_pass_later());
     world.approve(&case, seat(Role::Workflow, 3));
-    assert!(world.checks(&case, at).is_ok());
+    assert!(world.run_checks(&case, at).is_ok());
 }
 
 /// A request names its policy's digest, and an approver with a different copy refuses it.
 #[test]
 fn another_policy_version_refused() {
     let mut world = World::new();
-    let case = world.approved();
+    let case = world.approved_case();
     world.use_policy(|policy| policy.replace("version = 1", "version = 2"));
-    let refusal = world.refused(&case, seat(Role::Workflow, 1));
+    let refusal = world.release_refusal(&case, seat(Role::Workflow, 1));
     assert!(refusal.to_string().contains("R28"), "{refusal}");
 }
 
@@ -455,8 +476,8 @@ fn another_policy_version_refused() {
 fn with_policy(change: impl Fn(&str) -> String) -> String {
     let mut world = World::new();
     world.use_policy(change);
-    let case = world.approved();
-    let refusal = world.refused(&case, seat(Role::Workflow, 1));
+    let case = world.approved_case();
+    let refusal = world.release_refusal(&case, seat(Role::Workflow, 1));
     assert!(matches!(
         refusal,
         ReleaseRefusal::Policy(PolicyRefusal::Rule { .. })

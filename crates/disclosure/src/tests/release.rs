@@ -25,7 +25,7 @@ const W1: (Role, u8) = (Role::Workflow, 1);
 /// The time from `NOON` until midnight.
 const MIDNIGHT: Duration = Duration::from_secs(43_200);
 
-fn selected(world: &World, case: &Case) -> Vec<SelectedRecord> {
+fn selected_records(world: &World, case: &Case) -> Vec<SelectedRecord> {
     let kid = world.certificate.kid(0).unwrap();
     let ciphertexts: BTreeMap<_, _> = world
         .blocks
@@ -54,7 +54,7 @@ fn release_and_open(world: &mut World, case: &Case) -> usize {
         for slot in [1, 2] {
             let at = seat(role, slot);
             let approvable = world.approvable(case, at).unwrap();
-            let order = world.order(approvable).unwrap();
+            let order = world.release_order(approvable).unwrap();
             let member = world.members.iter().find(|m| m.seat == at).unwrap();
             let sealed = order.execute(&member.keys, &mut world.rng).unwrap();
             for partial in &sealed {
@@ -65,7 +65,7 @@ fn release_and_open(world: &mut World, case: &Case) -> usize {
     }
     let kid = world.certificate.kid(0).unwrap();
     let certificates = BTreeMap::from([(kid, &world.certificate)]);
-    let records = selected(world, case);
+    let records = selected_records(world, case);
     let request = case.request.id();
     let opening =
         open_records(&certificates, request, &case.selection, &records, &partials).unwrap();
@@ -76,7 +76,7 @@ fn release_and_open(world: &mut World, case: &Case) -> usize {
 #[test]
 fn a_lawful_request_is_released_and_opens() {
     let mut world = World::new();
-    let case = world.approved();
+    let case = world.approved_case();
     assert_eq!(case.selection.count, 3);
     assert_eq!(release_and_open(&mut world, &case), 3);
 }
@@ -91,10 +91,10 @@ fn a_large_selection_comes_in_chunks() {
         let records: Vec<_> = (0..700).map(|_| (1, 1, minute)).collect();
         world.write(&records);
     }
-    let case = world.approved();
+    let case = world.approved_case();
     let at = seat(Role::Workflow, 1);
     let approvable = world.approvable(&case, at).unwrap();
-    let order = world.order(approvable).unwrap();
+    let order = world.release_order(approvable).unwrap();
     let member = world.members.iter().find(|m| m.seat == at).unwrap();
     let sealed = order.execute(&member.keys, &mut world.rng).unwrap();
     assert_eq!(
@@ -118,10 +118,10 @@ fn a_large_selection_comes_in_chunks() {
 #[test]
 fn a_release_can_be_repeated_after_a_restart() {
     let mut world = World::new();
-    let case = world.approved();
+    let case = world.approved_case();
     let at = seat(W1.0, W1.1);
     let approvable = world.approvable(&case, at).unwrap();
-    drop(world.order(approvable).unwrap());
+    drop(world.release_order(approvable).unwrap());
     let again = world.approvable(&case, at).unwrap();
     let logged = world.release_logged(&again).unwrap();
     assert_eq!(logged.leaf_index() as usize, world.leaves.len() - 1);
@@ -132,14 +132,14 @@ fn a_release_can_be_repeated_after_a_restart() {
 #[test]
 fn a_partial_is_begun_before_there_are_values() {
     let mut world = World::new();
-    let case = world.approved();
+    let case = world.approved_case();
     let at = seat(W1.0, W1.1);
     let mut approvable = world.approvable(&case, at).unwrap();
     let begin = |approvable: &mut Approvable, world: &mut World| {
         approvable.begin_partial(&world.follower, &mut world.rng)
     };
     assert!(!begin(&mut approvable, &mut world), "there is no leaf");
-    world.log(LeafContent::Release(*approvable.intent()));
+    world.log_leaf(LeafContent::Release(*approvable.intent()));
     let logged = world.release_logged(&approvable).unwrap();
     assert!(begin(&mut approvable, &mut world));
     assert!(!begin(&mut approvable, &mut world), "it is begun");
@@ -164,16 +164,16 @@ fn recalled_request_not_released() {
     };
     let at = seat(W1.0, W1.1);
     let mut world = World::new();
-    let case = world.approved();
+    let case = world.approved_case();
     let approvable = world.approvable(&case, at).unwrap();
-    world.log(LeafContent::Release(*approvable.intent()));
-    world.log(recall(&case));
+    world.log_leaf(LeafContent::Release(*approvable.intent()));
+    world.log_leaf(recall(&case));
     let refusal = world.release_logged(&approvable).unwrap_err();
     let late = ReleaseLoggedRefusal::Request(RequestRefusal::Recalled {
         index: world.leaves.len() as u64 - 1,
     });
     assert_eq!(refusal, ReleaseRefusal::Logged(late));
-    let refusal = world.refused(&case, at);
+    let refusal = world.release_refusal(&case, at);
     assert!(matches!(
         refusal,
         ReleaseRefusal::Request(RequestRefusal::Recalled { .. })
@@ -185,15 +185,17 @@ fn recalled_request_not_released() {
 #[test]
 fn a_recall_beyond_the_checkpoint_counts() {
     let mut world = World::new();
-    let case = world.approved();
+    let case = world.approved_case();
     let checkpoint = world.checkpoint();
-    world.log(LeafContent::Recall {
+    world.log_leaf(LeafContent::Recall {
         request: case.request.id(),
         reason: "annulled".to_owned(),
         by: name("judge"),
     });
     world.sync();
-    let refusal = world.logged(&checkpoint, &case.request).unwrap_err();
+    let refusal = world
+        .logged_request(&checkpoint, &case.request)
+        .unwrap_err();
     assert!(matches!(
         refusal,
         ReleaseRefusal::Request(RequestRefusal::Recalled { .. })
@@ -206,24 +208,24 @@ fn a_recall_beyond_the_checkpoint_counts() {
 fn frozen_jurisdiction_releases_nothing() {
     let at = seat(W1.0, W1.1);
     let mut world = World::new();
-    let case = world.approved();
+    let case = world.approved_case();
     let approvable = world.approvable(&case, at).unwrap();
-    world.log(LeafContent::Release(*approvable.intent()));
+    world.log_leaf(LeafContent::Release(*approvable.intent()));
     let freeze = LeafContent::Freeze {
         reason: "alarm".to_owned(),
         by: name("operator"),
     };
-    world.log(freeze);
+    world.log_leaf(freeze);
     let late = world.release_logged(&approvable).unwrap_err();
     assert!(matches!(
         late,
         ReleaseRefusal::Logged(ReleaseLoggedRefusal::Frozen(FrozenRefusal::Frozen { .. }))
     ));
     assert!(matches!(
-        world.refused(&case, at),
+        world.release_refusal(&case, at),
         ReleaseRefusal::Frozen(_)
     ));
-    world.log(LeafContent::Unfreeze {
+    world.log_leaf(LeafContent::Unfreeze {
         by: name("operator"),
     });
     assert!(world.release_logged(&approvable).is_ok());
@@ -235,7 +237,7 @@ fn frozen_jurisdiction_releases_nothing() {
 fn nothing_is_released_before_the_own_leaf_is_logged() {
     let at = seat(W1.0, W1.1);
     let mut world = World::new();
-    let case = world.approved();
+    let case = world.approved_case();
     let approvable = world.approvable(&case, at).unwrap();
     let unlogged = world.release_logged(&approvable).unwrap_err();
     assert!(matches!(
@@ -243,7 +245,7 @@ fn nothing_is_released_before_the_own_leaf_is_logged() {
         ReleaseRefusal::Logged(ReleaseLoggedRefusal::NotLogged { .. })
     ));
     let other = world.approvable(&case, seat(Role::Workflow, 2)).unwrap();
-    world.log(LeafContent::Release(*other.intent()));
+    world.log_leaf(LeafContent::Release(*other.intent()));
     assert!(world.release_logged(&approvable).is_err());
 }
 
@@ -252,12 +254,12 @@ fn nothing_is_released_before_the_own_leaf_is_logged() {
 fn a_leaf_before_the_quorum_does_not_count() {
     let at = seat(W1.0, W1.1);
     let mut other = World::new();
-    let case = other.approved();
+    let case = other.approved_case();
     let intent = *other.approvable(&case, at).unwrap().intent();
 
     let mut world = World::new();
     let case = world.submit(&world.request(1));
-    world.log(LeafContent::Release(intent));
+    world.log_leaf(LeafContent::Release(intent));
     world.approve_by_quorums(&case);
     let approvable = world.approvable(&case, at).unwrap();
     assert_eq!(*approvable.intent(), intent);
@@ -274,33 +276,33 @@ fn a_leaf_before_the_quorum_does_not_count() {
 fn rerelease_other_recipient_refused() {
     let at = seat(W1.0, W1.1);
     let mut world = World::new();
-    let case = world.approved();
+    let case = world.approved_case();
     let approvable = world.approvable(&case, at).unwrap();
-    drop(world.order(approvable).unwrap());
+    drop(world.release_order(approvable).unwrap());
 
     let mut request = case.request.clone();
     let thief = bailiwick_threshold::DecapsulationKey::from_bytes(&[66; 32]);
     request.recipient.key = thief.encapsulation_key();
     let other = world.submit(&request);
-    let refusal = world.refused(&other, at);
+    let refusal = world.release_refusal(&other, at);
     assert_eq!(refusal, ReleaseRefusal::Request(RequestRefusal::Recipient));
     // The approvals do not transfer even if the trust file lists the other recipient.
     world.trust.recipients[0].key = thief.encapsulation_key();
     assert!(matches!(
-        world.refused(&other, at),
+        world.release_refusal(&other, at),
         ReleaseRefusal::Quorum(_)
     ));
 
     // The log has a release of the first request in the approver's name, but to another recipient.
     let mut world = World::new();
-    let case = world.approved();
+    let case = world.approved_case();
     let approvable = world.approvable(&case, at).unwrap();
     let forged = ReleaseIntent {
         recipient: Digest([1; 32]),
         ..*approvable.intent()
     };
-    world.log(LeafContent::Release(forged));
-    world.log(LeafContent::Release(*approvable.intent()));
+    world.log_leaf(LeafContent::Release(forged));
+    world.log_leaf(LeafContent::Release(*approvable.intent()));
     let refusal = world.release_logged(&approvable).unwrap_err();
     assert!(matches!(
         refusal,
@@ -313,19 +315,19 @@ fn rerelease_other_recipient_refused() {
 #[test]
 fn recipient_key_swapped_refused() {
     let mut world = World::new();
-    let mut swapped = world.approved();
+    let mut swapped = world.approved_case();
     let thief = bailiwick_threshold::DecapsulationKey::from_bytes(&[66; 32]);
     swapped.request.recipient.key = thief.encapsulation_key();
     let at = seat(W1.0, W1.1);
     // The change makes it a different request, which is neither logged nor approved.
-    let refusal = world.refused(&swapped, at);
+    let refusal = world.release_refusal(&swapped, at);
     assert!(matches!(
         refusal,
         ReleaseRefusal::Request(RequestRefusal::NotIncluded { .. })
     ));
     // If a colluding vault logs that request, its key still does not match the trust file.
     world.submit_case(&swapped);
-    let refusal = world.refused(&swapped, at);
+    let refusal = world.release_refusal(&swapped, at);
     assert_eq!(refusal, ReleaseRefusal::Request(RequestRefusal::Recipient));
 }
 
@@ -334,16 +336,16 @@ fn recipient_key_swapped_refused() {
 #[test]
 fn recipient_of_another_authority_refused() {
     let mut world = World::new();
-    let case = world.approved();
+    let case = world.approved_case();
     world.trust.recipients[0].authorities.clear();
-    let refusal = world.refused(&case, seat(W1.0, W1.1));
+    let refusal = world.release_refusal(&case, seat(W1.0, W1.1));
     assert_eq!(
         refusal,
         ReleaseRefusal::Request(RequestRefusal::RecipientAuthority)
     );
 }
 
-fn mismatch(check: &'static str) -> ReleaseRefusal {
+fn mismatch_refusal(check: &'static str) -> ReleaseRefusal {
     MismatchError { check }.into()
 }
 
@@ -351,48 +353,48 @@ fn mismatch(check: &'static str) -> ReleaseRefusal {
 #[test]
 fn checks_of_two_requests_do_not_go_together() {
     let mut world = World::new();
-    let first = world.approved();
+    let first = world.approved_case();
     let second = world.submit(&world.request(2));
     world.approve_by_quorums(&second);
     let at = seat(W1.0, W1.1);
     let keys = |world: &World| world.members.iter().position(|m| m.seat == at).unwrap();
-    let a = world.checks(&first, at).unwrap();
-    let b = world.checks(&second, at).unwrap();
+    let a = world.run_checks(&first, at).unwrap();
+    let b = world.run_checks(&second, at).unwrap();
     let mixed = crate::Checks {
         quorum: b.quorum,
         ..a
     };
     let member = &world.members[keys(&world)].keys;
     let error = crate::Approvable::new(mixed, member).unwrap_err();
-    assert_eq!(error, mismatch("quorum"));
+    assert_eq!(error, mismatch_refusal("quorum"));
     let mixed = crate::Checks {
-        policy: world.checks(&first, at).unwrap().policy,
-        ..world.checks(&second, at).unwrap()
+        policy: world.run_checks(&first, at).unwrap().policy,
+        ..world.run_checks(&second, at).unwrap()
     };
     let member = &world.members[keys(&world)].keys;
     let error = crate::Approvable::new(mixed, member).unwrap_err();
-    assert_eq!(error, mismatch("policy"));
+    assert_eq!(error, mismatch_refusal("policy"));
 }
 
 /// A member cannot release in another member's place.
 #[test]
 fn another_members_keys_do_not_fit() {
     let mut world = World::new();
-    let case = world.approved();
-    let checks = world.checks(&case, seat(W1.0, W1.1)).unwrap();
+    let case = world.approved_case();
+    let checks = world.run_checks(&case, seat(W1.0, W1.1)).unwrap();
     let other = &world.member(seat(Role::LegalReview, 1)).keys;
     let error = crate::Approvable::new(checks, other).unwrap_err();
-    assert_eq!(error, mismatch("own reviewer"));
+    assert_eq!(error, mismatch_refusal("own reviewer"));
 }
 
 /// An approver whose own reviewer did not approve releases nothing, even if the others did.
 #[test]
 fn a_member_without_its_own_reviewers_approval_refuses() {
     let mut world = World::new();
-    let case = world.approved();
+    let case = world.approved_case();
     let at = seat(Role::Workflow, 3);
     assert!(matches!(
-        world.refused(&case, at),
+        world.release_refusal(&case, at),
         ReleaseRefusal::OwnReviewer(_)
     ));
 }
@@ -402,9 +404,9 @@ fn a_member_without_its_own_reviewers_approval_refuses() {
 fn budgets_per_request_and_day_hold() {
     let at = seat(W1.0, W1.1);
     let mut world = World::new();
-    let case = world.approved();
+    let case = world.approved_case();
     world.trust.budget.records_per_request = 2;
-    let refusal = world.refused(&case, at);
+    let refusal = world.release_refusal(&case, at);
     let expected = PolicyRefusal::RequestBudget {
         count: 3,
         budget: 2,
@@ -413,9 +415,9 @@ fn budgets_per_request_and_day_hold() {
 
     let mut world = World::new();
     world.trust.budget.records_per_day = 5;
-    let case = world.approved();
+    let case = world.approved_case();
     let approvable = world.approvable(&case, at).unwrap();
-    drop(world.order(approvable).unwrap());
+    drop(world.release_order(approvable).unwrap());
     // Releasing the same request again does not count twice.
     assert!(world.approvable(&case, at).is_ok());
     let second = world.submit(&world.request(2));
@@ -426,10 +428,10 @@ fn budgets_per_request_and_day_hold() {
         budget: 5,
     };
     let full = ReleaseRefusal::Policy(expected);
-    assert_eq!(world.refused(&second, at), full);
+    assert_eq!(world.release_refusal(&second, at), full);
     // The next day's budget applies once no leader could still date a leaf on the previous day.
     world.now = world.now.plus(MIDNIGHT);
-    assert_eq!(world.refused(&second, at), full);
+    assert_eq!(world.release_refusal(&second, at), full);
     world.now = world.now.plus(STAMP_LEAD);
     assert!(world.approvable(&second, at).is_ok());
 }
@@ -441,9 +443,9 @@ fn release_posted_just_after_midnight_counts_on_both_days() {
     let at = seat(W1.0, W1.1);
     let mut world = World::new();
     world.trust.budget.records_per_day = 8;
-    let first = world.approved();
+    let first = world.approved_case();
     let approvable = world.approvable(&first, at).unwrap();
-    drop(world.order(approvable).unwrap());
+    drop(world.release_order(approvable).unwrap());
     let [second, third] = [2, 3].map(|salt| {
         let case = world.submit(&world.request(salt));
         world.approve_by_quorums(&case);
@@ -475,7 +477,7 @@ fn a_full_day_delays_an_order_and_stops_no_other() {
     let at = seat(W1.0, W1.1);
     let mut world = World::new();
     world.trust.budget.records_per_day = 5;
-    let first = world.approved();
+    let first = world.approved_case();
     let second = world.submit(&world.request(2));
     world.approve_by_quorums(&second);
     let posted = world.approvable(&first, at).unwrap();
@@ -494,8 +496,8 @@ fn a_full_day_delays_an_order_and_stops_no_other() {
     assert_eq!(beside(&world, &posted), Err(full.clone()));
     assert_eq!(beside(&world, &late), Ok(()), "it is no other one");
 
-    world.log(LeafContent::Release(*posted.intent()));
-    world.log(LeafContent::Release(*late.intent()));
+    world.log_leaf(LeafContent::Release(*posted.intent()));
+    world.log_leaf(LeafContent::Release(*late.intent()));
     assert!(world.release_logged(&posted).is_ok());
     let refused = ReleaseLoggedRefusal::Budget(full.clone());
     assert_eq!(
@@ -503,7 +505,10 @@ fn a_full_day_delays_an_order_and_stops_no_other() {
         ReleaseRefusal::Logged(refused)
     );
     assert!(world.approvable(&first, at).is_ok(), "checked once more");
-    assert_eq!(world.refused(&second, at), ReleaseRefusal::Policy(full));
+    assert_eq!(
+        world.release_refusal(&second, at),
+        ReleaseRefusal::Policy(full)
+    );
 
     let mut world = World::new();
     world.trust.budget.orders.requests_per_authority_day = 1;
@@ -521,9 +526,9 @@ fn authority_budget_counts_requests_without_orders() {
     let at = seat(W1.0, W1.1);
     let mut world = World::new();
     world.trust.budget.orders.requests_per_authority_day = 1;
-    let first = world.approved();
+    let first = world.approved_case();
     let approvable = world.approvable(&first, at).unwrap();
-    drop(world.order(approvable).unwrap());
+    drop(world.release_order(approvable).unwrap());
     let second = world.submit(&world.request(2));
     world.approve_by_quorums(&second);
     let refused = ReleaseRefusal::Policy(PolicyRefusal::OrderBudget {
@@ -534,7 +539,7 @@ fn authority_budget_counts_requests_without_orders() {
     });
     // No vault has shown the first request, so it counts until it is known to belong to another
     // authority.
-    assert_eq!(world.refused(&second, at), refused);
+    assert_eq!(world.release_refusal(&second, at), refused);
     let unread = |world: &World, case: &Case| {
         let follower = &world.follower;
         let request = case.request.id();
@@ -542,17 +547,17 @@ fn authority_budget_counts_requests_without_orders() {
     };
     assert_eq!(unread(&world, &second), [first.request.id()]);
     world.earlier.note(&first.request);
-    assert_eq!(world.refused(&second, at), refused);
+    assert_eq!(world.release_refusal(&second, at), refused);
     let mut other = second.request.clone();
     other.authority = name("parquet-paris");
-    let asker = world.earlier.asker(&world.follower, at, &other);
+    let asker = world.earlier.asking_authority(&world.follower, at, &other);
     assert!(asker.others.is_empty());
 
     // After a restart days later, the approver reads the requests that count on the day of its
     // existing release leaf.
     world.earlier = EarlierRequests::default();
     world.now = world.now.plus(4 * MIDNIGHT);
-    world.log(LeafContent::Unfreeze {
+    world.log_leaf(LeafContent::Unfreeze {
         by: name("operator"),
     });
     world.sync();
@@ -567,7 +572,7 @@ fn a_log_whose_time_stands_still_gives_no_second_budget() {
     let at = seat(W1.0, W1.1);
     let mut world = World::new();
     world.trust.budget.records_per_day = 5;
-    let first = world.approved();
+    let first = world.approved_case();
     let second = world.submit(&world.request(2));
     world.approve_by_quorums(&second);
     let stamp = world.now;
@@ -576,7 +581,7 @@ fn a_log_whose_time_stands_still_gives_no_second_budget() {
         world.now = tomorrow;
         let approvable = world.approvable(case, at).unwrap();
         world.now = stamp;
-        world.log(LeafContent::Release(*approvable.intent()));
+        world.log_leaf(LeafContent::Release(*approvable.intent()));
         world.now = tomorrow;
         world.release_logged(&approvable).map(drop)
     };
@@ -600,9 +605,9 @@ fn a_log_whose_time_stands_still_gives_no_second_budget() {
 fn erased_key_releases_nothing() {
     let at = seat(W1.0, W1.1);
     let mut world = World::new();
-    let case = world.approved();
+    let case = world.approved_case();
     let approvable = world.approvable(&case, at).unwrap();
-    let order = world.order(approvable).unwrap();
+    let order = world.release_order(approvable).unwrap();
     let kid = world.certificate.kid(0).unwrap();
     let member = world.members.iter_mut().find(|m| m.seat == at).unwrap();
     assert!(member.keys.erase(super::world::france(), kid));
@@ -616,11 +621,11 @@ fn erased_key_releases_nothing() {
 fn member_without_the_key_logs_no_release() {
     let at = seat(W1.0, W1.1);
     let mut world = World::new();
-    let case = world.approved();
+    let case = world.approved_case();
     let kid = world.certificate.kid(0).unwrap();
     let member = world.members.iter_mut().find(|m| m.seat == at).unwrap();
     assert!(member.keys.erase(super::world::france(), kid));
-    let refusal = world.refused(&case, at);
+    let refusal = world.release_refusal(&case, at);
     assert_eq!(refusal, ReleaseRefusal::Release(ReleaseError::NoKey(kid)));
     assert!(!refusal.may_pass_later(), "it is said, and logged");
 }
@@ -632,10 +637,10 @@ fn empty_and_oversize_selections_refused() {
     let mut world = World::new();
     let mut request = world.request(1);
     request.scope[0].subject = super::world::subject(9);
-    let request = world.documented(request);
+    let request = world.with_document(request);
     let case = world.submit(&request);
     world.approve_by_quorums(&case);
-    let refusal = world.refused(&case, at);
+    let refusal = world.release_refusal(&case, at);
     assert_eq!(refusal, ReleaseRefusal::Selection(SelectionRefusal::Empty));
 
     let mut world = World::new();
@@ -644,7 +649,7 @@ fn empty_and_oversize_selections_refused() {
     let case = world.submit(&request);
     world.approve_by_quorums(&case);
     assert!(matches!(
-        world.refused(&case, at),
+        world.release_refusal(&case, at),
         ReleaseRefusal::Policy(_)
     ));
 }
@@ -654,16 +659,16 @@ fn empty_and_oversize_selections_refused() {
 fn expired_request_refused() {
     let at = seat(W1.0, W1.1);
     let mut world = World::new();
-    let case = world.approved();
+    let case = world.approved_case();
     world.now = case.request.not_after;
     let expired = ReleaseRefusal::Request(RequestRefusal::Expired);
-    assert_eq!(world.refused(&case, at), expired);
-    world.log(LeafContent::Unfreeze {
+    assert_eq!(world.release_refusal(&case, at), expired);
+    world.log_leaf(LeafContent::Unfreeze {
         by: name("operator"),
     });
     world.sync();
     world.now = NOON;
-    assert_eq!(world.refused(&case, at), expired);
+    assert_eq!(world.release_refusal(&case, at), expired);
 }
 
 /// A refusal is signed, and can be verified by itself.
@@ -672,7 +677,7 @@ fn refusals_are_signed() {
     let mut world = World::new();
     let case = world.submit(&world.request(1));
     let at = seat(W1.0, W1.1);
-    let refusal = world.refused(&case, at);
+    let refusal = world.release_refusal(&case, at);
     assert_eq!(refusal.check(), "quorum");
     assert!(refusal.may_pass_later());
     let keys = &world.member(at).keys;

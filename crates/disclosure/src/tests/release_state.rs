@@ -33,7 +33,7 @@ const NEW_LEADER: ReleaseEvent = ReleaseEvent::LeaderChanged {
     is_doubtful: false,
 };
 
-fn woken(end: Option<RequestEnd>) -> ReleaseEvent {
+fn wake_event(end: Option<RequestEnd>) -> ReleaseEvent {
     ReleaseEvent::Woken {
         end,
         at: Instant::now(),
@@ -41,7 +41,7 @@ fn woken(end: Option<RequestEnd>) -> ReleaseEvent {
     }
 }
 
-fn refused(refusal: impl Into<ReleaseRefusal>, sizes: LogSizes) -> ReleaseEvent {
+fn refusal_event(refusal: impl Into<ReleaseRefusal>, sizes: LogSizes) -> ReleaseEvent {
     ReleaseEvent::Refused {
         refusal: refusal.into(),
         sizes,
@@ -59,7 +59,7 @@ fn over_budget() -> PolicyRefusal {
 
 /// Unwraps the result of a transition that must keep the request, and returns the next state and
 /// action.
-fn kept(next: (Option<State>, Option<ReleaseAction>)) -> (State, Option<ReleaseAction>) {
+fn expect_kept(next: (Option<State>, Option<ReleaseAction>)) -> (State, Option<ReleaseAction>) {
     (next.0.expect("it is kept"), next.1)
 }
 
@@ -67,75 +67,80 @@ fn kept(next: (Option<State>, Option<ReleaseAction>)) -> (State, Option<ReleaseA
 struct Story {
     world: World,
     case: Case,
-    at: Seat,
+    seat: Seat,
 }
 
 impl Story {
     fn new() -> Self {
         let mut world = World::new();
-        let case = world.approved();
+        let case = world.approved_case();
         let at = seat(Role::Workflow, 1);
-        Self { world, case, at }
+        Self {
+            world,
+            case,
+            seat: at,
+        }
     }
 
-    fn passed(&mut self) -> ReleaseEvent {
-        let approvable = self.world.approvable(&self.case, self.at).unwrap();
+    fn passed_event(&mut self) -> ReleaseEvent {
+        let approvable = self.world.approvable(&self.case, self.seat).unwrap();
         ReleaseEvent::Passed {
             approvable: Box::new(approvable),
             register: REGISTER,
         }
     }
 
-    fn intended(&mut self) -> State {
-        let (state, action) = kept(State::default().on(self.passed()));
+    fn intended_state(&mut self) -> State {
+        let (state, action) = expect_kept(State::default().on(self.passed_event()));
         assert!(matches!(action, Some(ReleaseAction::PostIntent)));
         state
     }
 
     /// Logs the intent, repeats the final checks, and returns the resulting event.
-    fn logged(&mut self, state: &State) -> ReleaseEvent {
+    fn log_intent(&mut self, state: &State) -> ReleaseEvent {
         let approvable = state.approvable().unwrap();
-        self.world.log(LeafContent::Release(*approvable.intent()));
+        self.world
+            .log_leaf(LeafContent::Release(*approvable.intent()));
         ReleaseEvent::Logged {
             logged: self.world.release_logged(approvable).unwrap(),
             sizes: SIZES,
         }
     }
 
-    fn sealed(&mut self) -> State {
-        let intended = self.intended();
-        let logged = self.logged(&intended);
-        let (state, action) = kept(intended.on(logged));
+    fn sealed_state(&mut self) -> State {
+        let intended = self.intended_state();
+        let logged = self.log_intent(&intended);
+        let (state, action) = expect_kept(intended.on(logged));
         let Some(ReleaseAction::Seal { order, count: 3 }) = action else {
             panic!("{action:?}");
         };
-        let member = self.world.members.iter().find(|one| one.seat == self.at);
+        let member = self.world.members.iter().find(|one| one.seat == self.seat);
         let keys = &member.unwrap().keys;
         let rng = &mut self.world.rng;
         let sealed = order.seal(keys, rng, self.world.now).unwrap();
-        let (state, action) = kept(state.on(ReleaseEvent::Sealed(Box::new(sealed))));
+        let (state, action) = expect_kept(state.on(ReleaseEvent::Sealed(Box::new(sealed))));
         assert!(matches!(action, Some(ReleaseAction::Send)));
         state
     }
 
-    fn delivered(&mut self) -> State {
+    fn delivered_state(&mut self) -> State {
         let sent = ReleaseEvent::Sent {
             taken: 1,
             refused_at: None,
         };
-        let (state, action) = kept(self.sealed().on(sent));
+        let (state, action) = expect_kept(self.sealed_state().on(sent));
         assert!(matches!(state, State::Delivered(_)) && action.is_none());
         state
     }
 
     /// Returns one state of each kind that can last between two steps of the approver service.
-    fn all(&mut self) -> Vec<State> {
+    fn all_lasting_states(&mut self) -> Vec<State> {
         vec![
             State::Foreseen(None),
             State::default(),
-            self.intended(),
-            self.sealed(),
-            self.delivered(),
+            self.intended_state(),
+            self.sealed_state(),
+            self.delivered_state(),
             State::Refused,
         ]
     }
@@ -148,28 +153,28 @@ fn a_release_goes_from_its_approval_to_the_leaders_spool() {
     let mut story = Story::new();
     let fetched = Arc::new(());
     let foreseen = State::Foreseen(Some(fetched.clone()));
-    let (due, action) = kept(foreseen.on(ReleaseEvent::Approved));
+    let (due, action) = expect_kept(foreseen.on(ReleaseEvent::Approved));
     assert!(action.is_none());
-    let (due, action) = kept(due.on(woken(None)));
+    let (due, action) = expect_kept(due.on(wake_event(None)));
     assert!(matches!(action, Some(ReleaseAction::Check)));
-    let (due, action) = kept(due.on(ReleaseEvent::NotYet));
+    let (due, action) = expect_kept(due.on(ReleaseEvent::NotYet));
     assert!(action.is_none());
     assert_eq!(Arc::strong_count(&fetched), 2, "it is not fetched twice");
-    let (intended, _) = kept(due.on(story.passed()));
+    let (intended, _) = expect_kept(due.on(story.passed_event()));
     assert_eq!(Arc::strong_count(&fetched), 1, "nobody needs it any more");
-    let (intended, action) = kept(intended.on(ReleaseEvent::IntentPosted));
+    let (intended, action) = expect_kept(intended.on(ReleaseEvent::IntentPosted));
     assert!(matches!(action, Some(ReleaseAction::FindLeaf)));
-    let (intended, action) = kept(intended.on(ReleaseEvent::NotYet));
+    let (intended, action) = expect_kept(intended.on(ReleaseEvent::NotYet));
     assert!(action.is_none());
-    let logged = story.logged(&intended);
-    let (sealing, action) = kept(intended.on(logged));
+    let logged = story.log_intent(&intended);
+    let (sealing, action) = expect_kept(intended.on(logged));
     assert!(matches!(&sealing, State::Sealing(one) if one.register == REGISTER));
     assert!(matches!(action, Some(ReleaseAction::Seal { .. })));
-    let State::Sealed(outbox) = Story::new().sealed() else {
+    let State::Sealed(outbox) = Story::new().sealed_state() else {
         panic!("it is sealed");
     };
     assert_eq!((outbox.register, outbox.taken), (REGISTER, 0));
-    Story::new().delivered();
+    Story::new().delivered_state();
 }
 
 /// While encrypted shares wait to be sent, the approver's owner may suspend an authority in its
@@ -177,7 +182,7 @@ fn a_release_goes_from_its_approval_to_the_leaders_spool() {
 #[test]
 fn changed_register_stops_sending_until_checked_again() {
     let mut story = Story::new();
-    let State::Sealed(outbox) = story.sealed() else {
+    let State::Sealed(outbox) = story.sealed_state() else {
         panic!("it is sealed");
     };
     let follower = &story.world.follower;
@@ -193,7 +198,7 @@ fn changed_register_stops_sending_until_checked_again() {
 /// a cosigned checkpoint.
 #[test]
 fn failure_on_uncosigned_leaves_is_not_a_refusal() {
-    let (state, action) = kept(State::default().on(ReleaseEvent::RefusedAhead));
+    let (state, action) = expect_kept(State::default().on(ReleaseEvent::RefusedAhead));
     assert!(matches!(state, State::Due(_)));
     assert!(matches!(action, Some(ReleaseAction::Check)));
 }
@@ -214,13 +219,13 @@ fn a_refusal_waits_until_all_that_it_rests_on_is_cosigned() {
         // The log has grown meanwhile, but that does not postpone the refusal.
         (11, sizes(14, 12), true),
     ] {
-        let (next, action) = kept(state.on(refused(recalled(index), sizes)));
+        let (next, action) = expect_kept(state.on(refusal_event(recalled(index), sizes)));
         assert_eq!(matches!(next, State::Refused), is_final, "{sizes:?}");
         assert_eq!(matches!(action, Some(ReleaseAction::Refuse(_))), is_final);
         state = next;
     }
     // The refusal is not reported a second time.
-    let (state, action) = kept(state.on(woken(None)));
+    let (state, action) = expect_kept(state.on(wake_event(None)));
     assert!(matches!(state, State::Refused) && action.is_none());
 }
 
@@ -230,8 +235,8 @@ fn a_late_refusal_is_final_too() {
     let mut story = Story::new();
     let recalled = || ReleaseLoggedRefusal::from(RequestRefusal::Recalled { index: 9 });
     let sealing = State::Sealing(SealingRelease::default());
-    for state in [story.intended(), sealing] {
-        let (state, action) = kept(state.on(refused(recalled(), SIZES)));
+    for state in [story.intended_state(), sealing] {
+        let (state, action) = expect_kept(state.on(refusal_event(recalled(), SIZES)));
         assert!(matches!(state, State::Refused));
         assert!(matches!(action, Some(ReleaseAction::Refuse(_))));
     }
@@ -245,14 +250,15 @@ fn a_late_refusal_is_not_put_off_for_ever() {
         let mut state = State::default();
         for (folded, is_final) in [(12, false), (13, false), (14, true)] {
             let mut story = Story::new();
-            (state, _) = kept(state.on(story.passed()));
+            (state, _) = expect_kept(state.on(story.passed_event()));
             if is_sealing {
-                let logged = story.logged(&state);
-                (state, _) = kept(state.on(logged));
+                let logged = story.log_intent(&state);
+                (state, _) = expect_kept(state.on(logged));
             }
             let cosigned = folded - 2;
             let other = ReleaseLoggedRefusal::OtherRelease { index: 9 };
-            let (next, action) = kept(state.on(refused(other, LogSizes { folded, cosigned })));
+            let (next, action) =
+                expect_kept(state.on(refusal_event(other, LogSizes { folded, cosigned })));
             assert_eq!(matches!(next, State::Refused), is_final, "{folded}");
             assert_eq!(matches!(action, Some(ReleaseAction::Refuse(_))), is_final);
             state = next;
@@ -268,7 +274,7 @@ fn failure_after_sending_logs_no_refusal() {
         sizes: SIZES,
         is_released: true,
     };
-    let (state, action) = kept(State::default().on(refused));
+    let (state, action) = expect_kept(State::default().on(refused));
     assert!(matches!(state, State::Refused));
     let said = matches!(
         action,
@@ -285,22 +291,22 @@ fn a_release_that_waits_for_room_in_the_budget_says_so_once() {
         matches!(action, Some(ReleaseAction::Say(ReleaseNews::OverBudget(_))))
     };
     let late = || ReleaseLoggedRefusal::Budget(over_budget());
-    let (state, first) = kept(State::default().on(refused(over_budget(), SIZES)));
-    let (mut state, second) = kept(state.on(refused(over_budget(), SIZES)));
+    let (state, first) = expect_kept(State::default().on(refusal_event(over_budget(), SIZES)));
+    let (mut state, second) = expect_kept(state.on(refusal_event(over_budget(), SIZES)));
     assert!(says(&first) && !says(&second) && state.is_over_budget());
     if let State::Due(due) = &mut state {
         due.note_room();
     }
-    let (_, again) = kept(state.on(refused(over_budget(), SIZES)));
+    let (_, again) = expect_kept(state.on(refusal_event(over_budget(), SIZES)));
     assert!(says(&again));
 
-    let intended = Story::new().intended();
+    let intended = Story::new().intended_state();
     assert!(!intended.is_over_budget());
-    let (intended, first) = kept(intended.on(refused(late(), SIZES)));
-    let (intended, second) = kept(intended.on(refused(late(), SIZES)));
+    let (intended, first) = expect_kept(intended.on(refusal_event(late(), SIZES)));
+    let (intended, second) = expect_kept(intended.on(refusal_event(late(), SIZES)));
     assert!(says(&first) && !says(&second) && intended.is_over_budget());
     assert!(matches!(intended, State::Intended(_)), "its leaf stands");
-    let (due, _) = kept(intended.on(ReleaseEvent::IntentRefused));
+    let (due, _) = expect_kept(intended.on(ReleaseEvent::IntentRefused));
     assert!(due.is_over_budget(), "it was said");
 }
 
@@ -308,17 +314,17 @@ fn a_release_that_waits_for_room_in_the_budget_says_so_once() {
 /// leader changes.
 #[test]
 fn other_delays_are_reported_once() {
-    let (state, action) = kept(State::default().on(ReleaseEvent::Unsupplied));
+    let (state, action) = expect_kept(State::default().on(ReleaseEvent::Unsupplied));
     let said = matches!(action, Some(ReleaseAction::Say(ReleaseNews::Unsupplied)));
     assert!(said);
-    let (mut state, action) = kept(state.on(ReleaseEvent::Unsupplied));
+    let (mut state, action) = expect_kept(state.on(ReleaseEvent::Unsupplied));
     assert!(state.is_unsupplied() && action.is_none());
     for is_new in [true, false] {
         let State::Due(due) = &mut state else {
             panic!("it waits");
         };
         assert_eq!(due.note_dispute(), is_new);
-        state = kept(state.on(NEW_LEADER)).0;
+        state = expect_kept(state.on(NEW_LEADER)).0;
     }
     assert!(state.is_unsupplied());
 }
@@ -328,11 +334,11 @@ fn other_delays_are_reported_once() {
 #[test]
 fn unreadable_request_is_retried_and_then_dropped() {
     let unreadable = |is_unknown| ReleaseEvent::Unreadable { is_unknown };
-    let (state, action) = kept(State::default().on(ReleaseEvent::Unanswered));
+    let (state, action) = expect_kept(State::default().on(ReleaseEvent::Unanswered));
     assert!(matches!(action, Some(ReleaseAction::WakeSoon)));
-    let (state, action) = kept(state.on(unreadable(false)));
+    let (state, action) = expect_kept(state.on(unreadable(false)));
     assert!(matches!(action, Some(ReleaseAction::WakeSoon)));
-    let (state, _) = kept(state.on(unreadable(false)));
+    let (state, _) = expect_kept(state.on(unreadable(false)));
     assert!(matches!(state.on(unreadable(false)), (None, None)));
     assert!(matches!(
         State::default().on(unreadable(true)),
@@ -349,20 +355,20 @@ fn outdated_checks_are_made_again() {
     let other = ReleaseLoggedRefusal::OtherHistory { size: 4 };
     let held_back = ReleaseEvent::HeldBack(outdated().into());
     for next in [
-        story.intended().on(refused(outdated(), SIZES)),
-        story.intended().on(refused(other, SIZES)),
-        story.sealed().on(held_back),
+        story.intended_state().on(refusal_event(outdated(), SIZES)),
+        story.intended_state().on(refusal_event(other, SIZES)),
+        story.sealed_state().on(held_back),
     ] {
-        let (state, action) = kept(next);
+        let (state, action) = expect_kept(next);
         assert!(matches!(state, State::Due(_)));
         assert!(matches!(action, Some(ReleaseAction::Check)));
     }
     // An unusable checkpoint, or an intent that the leader refuses, does not make the release fail.
     let stale = CheckpointRefusal::OtherOrigin;
-    let (state, action) = kept(story.intended().on(refused(stale, SIZES)));
+    let (state, action) = expect_kept(story.intended_state().on(refusal_event(stale, SIZES)));
     assert!(matches!(state, State::Intended(_)) && action.is_none());
     for event in [ReleaseEvent::IntentRefused, ReleaseEvent::Interrupted] {
-        let (state, action) = kept(story.intended().on(event));
+        let (state, action) = expect_kept(story.intended_state().on(event));
         assert!(matches!(state, State::Due(_)) && action.is_none());
     }
 }
@@ -372,7 +378,11 @@ fn outdated_checks_are_made_again() {
 fn freeze_delays_and_recall_withholds_partials() {
     let mut story = Story::new();
     let frozen = ReleaseLoggedRefusal::from(FrozenRefusal::Frozen { index: 9 });
-    let (state, action) = kept(story.sealed().on(ReleaseEvent::HeldBack(frozen.into())));
+    let (state, action) = expect_kept(
+        story
+            .sealed_state()
+            .on(ReleaseEvent::HeldBack(frozen.into())),
+    );
     assert!(matches!(state, State::Sealed(_)) && action.is_none());
     let recalled = ReleaseLoggedRefusal::from(RequestRefusal::Recalled { index: 9 });
     let (state, action) = state.on(ReleaseEvent::HeldBack(recalled.into()));
@@ -389,14 +399,14 @@ fn log_is_checked_before_each_partial() {
         taken: 0,
         refused_at: None,
     };
-    let (state, action) = kept(Story::new().sealed().on(sent));
+    let (state, action) = expect_kept(Story::new().sealed_state().on(sent));
     assert!(state.is_under_way() && action.is_none());
-    let (state, action) = kept(state.on(woken(None)));
+    let (state, action) = expect_kept(state.on(wake_event(None)));
     assert!(matches!(action, Some(ReleaseAction::Send)));
     let frozen = ReleaseLoggedRefusal::from(FrozenRefusal::Frozen { index: 9 });
-    let (state, action) = kept(state.on(ReleaseEvent::HeldBack(frozen.into())));
+    let (state, action) = expect_kept(state.on(ReleaseEvent::HeldBack(frozen.into())));
     assert!(!state.is_under_way() && action.is_none());
-    let (state, _) = state.on(woken(Some(RequestEnd::Recalled)));
+    let (state, _) = state.on(wake_event(Some(RequestEnd::Recalled)));
     assert!(state.is_none());
 }
 
@@ -413,11 +423,11 @@ fn a_partial_that_was_not_taken_is_sent_again() {
         taken: 0,
         refused_at: Some(at),
     };
-    let (state, action) = kept(Story::new().sealed().on(sent));
+    let (state, action) = expect_kept(Story::new().sealed_state().on(sent));
     assert!(state.is_refused_by_leader() && action.is_none());
-    let (state, action) = kept(state.on(wake(Duration::ZERO)));
+    let (state, action) = expect_kept(state.on(wake(Duration::ZERO)));
     assert!(action.is_none());
-    let (_, action) = kept(state.on(wake(SEND_AGAIN)));
+    let (_, action) = expect_kept(state.on(wake(SEND_AGAIN)));
     assert!(matches!(action, Some(ReleaseAction::Send)));
 }
 
@@ -428,12 +438,12 @@ fn a_new_leader_gets_everything_again() {
     let mut story = Story::new();
     for (state, is_sealed) in [
         (State::default(), false),
-        (story.intended(), false),
+        (story.intended_state(), false),
         (State::Refused, false),
-        (story.sealed(), true),
-        (story.delivered(), true),
+        (story.sealed_state(), true),
+        (story.delivered_state(), true),
     ] {
-        let (state, action) = kept(state.on(NEW_LEADER));
+        let (state, action) = expect_kept(state.on(NEW_LEADER));
         assert!(action.is_none());
         match state {
             State::Sealed(outbox) => assert!(is_sealed && outbox.taken == 0),
@@ -460,10 +470,10 @@ fn state_derived_from_a_destroyed_key_is_dropped() {
         (Destroyed::Capsules((HoldId([9; 32]), kid)), false),
         (Destroyed::Log, false),
     ] {
-        let (state, _) = kept(story.intended().on(ReleaseEvent::Destroyed(what)));
+        let (state, _) = expect_kept(story.intended_state().on(ReleaseEvent::Destroyed(what)));
         assert!(matches!(state, State::Due(_)), "its parts are open");
-        for state in [story.sealed(), story.delivered()] {
-            let (state, action) = kept(state.on(ReleaseEvent::Destroyed(what)));
+        for state in [story.sealed_state(), story.delivered_state()] {
+            let (state, action) = expect_kept(state.on(ReleaseEvent::Destroyed(what)));
             assert_eq!(matches!(state, State::Due(_)), goes, "{what:?}");
             assert!(action.is_none());
         }
@@ -474,12 +484,12 @@ fn state_derived_from_a_destroyed_key_is_dropped() {
 /// or made again if they are too old.
 #[test]
 fn partials_that_the_leader_lost_are_sent_again() {
-    let delivered = Story::new().delivered();
+    let delivered = Story::new().delivered_state();
     assert!(!delivered.is_over(NOON));
     assert!(delivered.is_over(NOON.plus(SPOOL_LIFETIME + Duration::from_secs(1))));
-    let (state, action) = kept(delivered.on(ReleaseEvent::Approved));
+    let (state, action) = expect_kept(delivered.on(ReleaseEvent::Approved));
     assert!(matches!(&state, State::Sealed(outbox) if outbox.taken == 0) && action.is_none());
-    let (_, action) = kept(state.on(woken(None)));
+    let (_, action) = expect_kept(state.on(wake_event(None)));
     assert!(matches!(action, Some(ReleaseAction::Send)));
 }
 
@@ -490,12 +500,12 @@ fn after_a_decision_is_taken_back_all_is_checked_anew() {
     let mut story = Story::new();
     for state in [
         State::default(),
-        story.intended(),
-        story.sealed(),
-        story.delivered(),
+        story.intended_state(),
+        story.sealed_state(),
+        story.delivered_state(),
         State::Refused,
     ] {
-        let (state, action) = kept(state.on(ReleaseEvent::TakenBack));
+        let (state, action) = expect_kept(state.on(ReleaseEvent::TakenBack));
         assert!(matches!(state, State::Due(_)) && action.is_none());
     }
 }
@@ -508,19 +518,23 @@ fn nothing_of_an_ended_request_stays() {
         is_over: true,
         is_doubtful: false,
     };
-    for state in story.all() {
+    for state in story.all_lasting_states() {
         let name = format!("{state:?}");
         assert!(matches!(state.on(over()), (None, None)), "{name}");
     }
     let fetched = Arc::new(());
     let state = State::Foreseen(Some(fetched.clone()));
-    let (due, _) = kept(state.on(ReleaseEvent::Approved));
+    let (due, _) = expect_kept(state.on(ReleaseEvent::Approved));
     let acknowledged = Some(RequestEnd::Acknowledged);
-    assert!(matches!(due.on(woken(acknowledged)), (None, None)));
+    assert!(matches!(due.on(wake_event(acknowledged)), (None, None)));
     assert_eq!(Arc::strong_count(&fetched), 1);
     for end in [RequestEnd::Recalled, RequestEnd::Acknowledged] {
-        for state in [story.sealed(), story.delivered(), State::Foreseen(None)] {
-            assert!(matches!(state.on(woken(Some(end))), (None, None)));
+        for state in [
+            story.sealed_state(),
+            story.delivered_state(),
+            State::Foreseen(None),
+        ] {
+            assert!(matches!(state.on(wake_event(Some(end))), (None, None)));
         }
     }
     // Partials are dropped once they are older than any vault would keep them.
@@ -529,7 +543,7 @@ fn nothing_of_an_ended_request_stays() {
         at: Instant::now(),
         now: NOON.plus(SPOOL_LIFETIME + Duration::from_secs(1)),
     };
-    assert!(matches!(story.delivered().on(late), (None, None)));
+    assert!(matches!(story.delivered_state().on(late), (None, None)));
 }
 
 /// A recalled request that is still to be checked goes through the checks, so that the refusal is
@@ -537,11 +551,11 @@ fn nothing_of_an_ended_request_stays() {
 #[test]
 fn a_recall_is_answered_by_the_checks() {
     let mut story = Story::new();
-    let recalled = || woken(Some(RequestEnd::Recalled));
-    let (_, action) = kept(State::default().on(recalled()));
+    let recalled = || wake_event(Some(RequestEnd::Recalled));
+    let (_, action) = expect_kept(State::default().on(recalled()));
     assert!(matches!(action, Some(ReleaseAction::Check)));
-    let (_, action) = kept(story.intended().on(recalled()));
+    let (_, action) = expect_kept(story.intended_state().on(recalled()));
     assert!(matches!(action, Some(ReleaseAction::FindLeaf)));
-    let (_, action) = kept(State::Refused.on(recalled()));
+    let (_, action) = expect_kept(State::Refused.on(recalled()));
     assert!(action.is_none());
 }

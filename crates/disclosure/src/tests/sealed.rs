@@ -20,7 +20,7 @@ const DAY: Duration = Duration::from_secs(86_400);
 /// A released request that expires after ten days.
 struct Story {
     world: World,
-    at: Seat,
+    seat: Seat,
     request: RequestId,
     sealed: SealedRelease,
 }
@@ -36,11 +36,11 @@ impl Story {
         let case = world.submit(&request);
         world.approve_by_quorums(&case);
         let approvable = world.approvable(&case, at).unwrap();
-        let order = world.order(approvable).unwrap();
+        let order = world.release_order(approvable).unwrap();
         let member = world.members.iter().find(|m| m.seat == at).unwrap();
         let sealed = order.seal(&member.keys, &mut world.rng, world.now);
         Self {
-            at,
+            seat: at,
             request: request.id(),
             sealed: sealed.unwrap(),
             world,
@@ -48,7 +48,7 @@ impl Story {
     }
 
     /// Returns the number of partials that may be sent now.
-    fn sent(&self) -> Result<usize, ReleaseLoggedRefusal> {
+    fn sendable_partials(&self) -> Result<usize, ReleaseLoggedRefusal> {
         let follower = &self.world.follower;
         let now = self.world.now;
         let partials = self.sealed.partials(follower, now)?;
@@ -56,15 +56,18 @@ impl Story {
     }
 
     /// Logs a leaf, and returns the number of partials that may then be sent, and the leaf's index.
-    fn after(mut self, content: LeafContent) -> (Result<usize, ReleaseLoggedRefusal>, u64) {
-        self.world.log(content);
+    fn sendable_after_logging(
+        mut self,
+        content: LeafContent,
+    ) -> (Result<usize, ReleaseLoggedRefusal>, u64) {
+        self.world.log_leaf(content);
         self.world.sync();
-        (self.sent(), self.world.leaves.len() as u64 - 1)
+        (self.sendable_partials(), self.world.leaves.len() as u64 - 1)
     }
 
-    fn at(mut self, now: Timestamp) -> Result<usize, ReleaseLoggedRefusal> {
+    fn sendable_at(mut self, now: Timestamp) -> Result<usize, ReleaseLoggedRefusal> {
         self.world.now = now;
-        self.sent()
+        self.sendable_partials()
     }
 }
 
@@ -74,19 +77,19 @@ impl Story {
 fn nothing_is_sent_again_for_a_request_that_has_ended() {
     let story = Story::new();
     let request = story.request;
-    assert_eq!(story.sent(), Ok(1));
+    assert_eq!(story.sendable_partials(), Ok(1));
     let reason = "annulled".to_owned();
     let by = name("judge");
-    let (sent, index) = story.after(LeafContent::Recall {
+    let (sent, index) = story.sendable_after_logging(LeafContent::Recall {
         request,
         reason,
         by,
     });
     assert_eq!(sent, Err(RequestRefusal::Recalled { index }.into()));
     let code = RefusalCode::Overbroad;
-    let (sent, index) = Story::new().after(LeafContent::Refusal { request, code });
+    let (sent, index) = Story::new().sendable_after_logging(LeafContent::Refusal { request, code });
     assert_eq!(sent, Err(RequestRefusal::Refused { index }.into()));
-    let lapsed = Story::new().at(NOON.plus(10 * DAY));
+    let lapsed = Story::new().sendable_at(NOON.plus(10 * DAY));
     assert_eq!(lapsed, Err(RequestRefusal::Expired.into()));
 }
 
@@ -96,7 +99,7 @@ fn nothing_is_sent_again_for_a_request_that_has_ended() {
 fn outdated_partials_are_checked_again_before_resending() {
     let story = Story::new();
     let kid = story.world.certificate.kid(0).unwrap();
-    let at = story.at;
+    let at = story.seat;
     let key = story.world.member(at).keys.signing_key();
     let erased = EraseIntent::sign(kid, at.role, at.slot, NOON, key);
     assert!(story.sealed.rests_on(kid));
@@ -108,13 +111,16 @@ fn outdated_partials_are_checked_again_before_resending() {
         LeafContent::EraseIntent(erased),
         LeafContent::AuthorityChange(suspended),
     ] {
-        let (sent, _) = Story::new().after(content);
+        let (sent, _) = Story::new().sendable_after_logging(content);
         assert_eq!(sent, Err(ReleaseLoggedRefusal::Outdated));
     }
     let last = NOON.plus(SPOOL_LIFETIME);
-    assert_eq!(Story::new().at(last), Ok(1));
+    assert_eq!(Story::new().sendable_at(last), Ok(1));
     let late = last.plus(Duration::from_secs(1));
-    assert_eq!(Story::new().at(late), Err(ReleaseLoggedRefusal::Outdated));
+    assert_eq!(
+        Story::new().sendable_at(late),
+        Err(ReleaseLoggedRefusal::Outdated)
+    );
     assert!(story.sealed.is_over(late) && !story.sealed.is_over(last));
 }
 
@@ -128,10 +134,13 @@ fn partials_are_sent_after_a_freeze_ends() {
         reason,
         by: by.clone(),
     };
-    story.world.log(freeze);
+    story.world.log_leaf(freeze);
     story.world.sync();
     let index = story.world.leaves.len() as u64 - 1;
-    assert_eq!(story.sent(), Err(FrozenRefusal::Frozen { index }.into()));
-    let (sent, _) = story.after(LeafContent::Unfreeze { by });
+    assert_eq!(
+        story.sendable_partials(),
+        Err(FrozenRefusal::Frozen { index }.into())
+    );
+    let (sent, _) = story.sendable_after_logging(LeafContent::Unfreeze { by });
     assert_eq!(sent, Ok(1));
 }

@@ -18,14 +18,14 @@ use crate::trust::Seat;
 const NUMBER: &str = "+33612345678";
 const ADDRESS: &str = "203.0.113.7";
 
-fn at() -> Seat {
+fn first_workflow_seat() -> Seat {
     seat(Role::Workflow, 1)
 }
 
 /// Returns a world with three subjects, each with a number and an address. Two of them share an
 /// address.
 fn world() -> World {
-    let mut world = World::searchable();
+    let mut world = World::with_searches_allowed();
     let minute = NOON.minute().0 - 60;
     world.write_findable(&[(1, NUMBER, minute), (1, ADDRESS, minute)]);
     world.write_findable(&[(2, "+33698765432", minute), (2, ADDRESS, minute)]);
@@ -33,21 +33,21 @@ fn world() -> World {
     world
 }
 
-fn approved(world: &mut World, case: Case) -> Case {
+fn submit_and_approve(world: &mut World, case: Case) -> Case {
     world.submit_case(&case);
     world.approve_by_quorums(&case);
     case
 }
 
 /// Returns the refusal of an approved search whose evidence was altered by `change`.
-fn refused(change: impl FnOnce(&mut World, &mut Case)) -> ReleaseRefusal {
+fn refusal_after_change(change: impl FnOnce(&mut World, &mut Case)) -> ReleaseRefusal {
     let mut world = world();
-    let request = world.search_for(&[NUMBER, ADDRESS]);
+    let request = world.search_request(&[NUMBER, ADDRESS]);
     let mut case = world.select_sessions(&request);
     assert_eq!(case.selection.count, 2);
     change(&mut world, &mut case);
-    let case = approved(&mut world, case);
-    world.refused(&case, at())
+    let case = submit_and_approve(&mut world, case);
+    world.release_refusal(&case, first_workflow_seat())
 }
 
 /// Both committees release their shares for one number and one address in one session. The
@@ -55,25 +55,28 @@ fn refused(change: impl FnOnce(&mut World, &mut Case)) -> ReleaseRefusal {
 #[test]
 fn a_search_finds_the_records_of_a_number_or_an_address() {
     let mut world = world();
-    let request = world.search_for(&[NUMBER, ADDRESS]);
+    let request = world.search_request(&[NUMBER, ADDRESS]);
     let case = world.select_sessions(&request);
-    let case = approved(&mut world, case);
-    let tokens = world.tokens(&case);
+    let case = submit_and_approve(&mut world, case);
+    let tokens = world.search_tokens(&case);
     assert_eq!(tokens.len(), 2);
-    let mut found: Vec<_> = tokens.iter().map(|token| holders(&world, token)).collect();
+    let mut found: Vec<_> = tokens
+        .iter()
+        .map(|token| subjects_with_token(&world, token))
+        .collect();
     found.sort_by_key(Vec::len);
     assert_eq!(found, [vec![subject(1)], vec![subject(1), subject(2)]]);
     // Another number has a different token in the same session, which matches no record.
-    let request = world.search_for(&["+33600000000"]);
+    let request = world.search_request(&["+33600000000"]);
     let case = world.select_sessions(&request);
-    let case = approved(&mut world, case);
-    let tokens = world.tokens(&case);
+    let case = submit_and_approve(&mut world, case);
+    let tokens = world.search_tokens(&case);
     assert_eq!(tokens.len(), 1);
-    assert!(holders(&world, &tokens[0]).is_empty());
+    assert!(subjects_with_token(&world, &tokens[0]).is_empty());
 }
 
 /// Returns the subjects whose records have this token.
-fn holders(world: &World, token: &FoundToken) -> Vec<SubjectPseudonym> {
+fn subjects_with_token(world: &World, token: &FoundToken) -> Vec<SubjectPseudonym> {
     world
         .blocks
         .iter()
@@ -98,21 +101,21 @@ fn an_entry_that_is_not_of_the_scope_is_refused() {
         |entry| entry.proof.push(Digest([1; 32])),
     ];
     for change in change {
-        let refusal = refused(|_, case| change(&mut case.pages[0].records[1]));
+        let refusal = refusal_after_change(|_, case| change(&mut case.pages[0].records[1]));
         let outside = LabelRefusal::OutOfScope { index: 1 };
         assert_eq!(refusal, ReleaseRefusal::Labels(outside));
     }
-    let refusal = refused(|_, case| case.pages[0].sessions.clear());
+    let refusal = refusal_after_change(|_, case| case.pages[0].sessions.clear());
     assert!(matches!(
         refusal,
         ReleaseRefusal::Labels(LabelRefusal::NoSession(_))
     ));
-    let refusal = refused(|_, case| case.pages[0].records.swap(0, 1));
+    let refusal = refusal_after_change(|_, case| case.pages[0].records.swap(0, 1));
     assert!(matches!(
         refusal,
         ReleaseRefusal::Labels(LabelRefusal::Index { .. })
     ));
-    let refusal = refused(|_, case| {
+    let refusal = refusal_after_change(|_, case| {
         let first = case.pages[0].records[0].clone();
         case.pages[0].records[1] = EvidenceRecord { index: 1, ..first };
     });
@@ -126,7 +129,7 @@ fn an_entry_that_is_not_of_the_scope_is_refused() {
 #[test]
 fn a_session_outside_the_window_is_refused() {
     let mut world = world();
-    let shown = world.search_for(&[ADDRESS]);
+    let shown = world.search_request(&[ADDRESS]);
     let mut request = shown.clone();
     // The session was opened at noon.
     request.scope[0].to = NOON.minute();
@@ -138,9 +141,12 @@ fn a_session_outside_the_window_is_refused() {
         ..case.selection
     };
     case.request = request;
-    let case = approved(&mut world, case);
+    let case = submit_and_approve(&mut world, case);
     let outside = LabelRefusal::OutOfScope { index: 0 };
-    assert_eq!(world.refused(&case, at()), ReleaseRefusal::Labels(outside));
+    assert_eq!(
+        world.release_refusal(&case, first_workflow_seat()),
+        ReleaseRefusal::Labels(outside)
+    );
 }
 
 /// Attack: a vault uses a search that ends later to make approvers keep a period's keys past their
@@ -150,12 +156,12 @@ fn a_session_whose_keys_end_before_the_search_is_refused() {
     let mut world = world();
     let erase_by = world.certificate.body().periods[0].erase_by;
     for is_late in [false, true] {
-        let mut request = world.search_for(&[NUMBER]);
+        let mut request = world.search_request(&[NUMBER]);
         request.not_after = erase_by.minus(DELIVERY_TIME);
         request.not_after.0 += u64::from(is_late);
         let case = world.select_sessions(&request);
-        let case = approved(&mut world, case);
-        match world.approvable(&case, at()) {
+        let case = submit_and_approve(&mut world, case);
+        match world.approvable(&case, first_workflow_seat()) {
             Ok(_) => assert!(!is_late),
             Err(refusal) => {
                 let ends = LabelRefusal::EndsBeforeSearch(world.header.id());
@@ -173,9 +179,9 @@ fn a_search_is_for_the_orders_numbers_and_addresses_alone() {
     let refuse = |change: fn(&mut World) -> Case| {
         let mut world = world();
         let case = change(&mut world);
-        let case = approved(&mut world, case);
-        let seats = [at(), seat(Role::LegalReview, 2)];
-        let [one, other] = seats.map(|at| match world.refused(&case, at) {
+        let case = submit_and_approve(&mut world, case);
+        let seats = [first_workflow_seat(), seat(Role::LegalReview, 2)];
+        let [one, other] = seats.map(|at| match world.release_refusal(&case, at) {
             ReleaseRefusal::Subjects(refusal) => refusal,
             other => panic!("another refusal: {other}"),
         });
@@ -186,24 +192,24 @@ fn a_search_is_for_the_orders_numbers_and_addresses_alone() {
         let mut request = world.request(1);
         request.purpose = Purpose::Search;
         request.scope[0].categories.truncate(1);
-        let request = world.naming(request, &["account-1"]);
+        let request = world.with_named_accounts(request, &["account-1"]);
         world.select_sessions(&request)
     });
     assert_eq!(account, SubjectRefusal::SearchedAccount);
     let scoped = refuse(|world| {
-        let mut request = world.search_for(&[NUMBER]);
+        let mut request = world.search_request(&[NUMBER]);
         request.scope[0].subject = subject(1);
         world.select_sessions(&request)
     });
     assert_eq!(scoped, SubjectRefusal::NotNamed { line: 0 });
     let fewer = refuse(|world| {
-        let mut request = world.search_for(&[NUMBER, ADDRESS]);
+        let mut request = world.search_request(&[NUMBER, ADDRESS]);
         request.scope.truncate(1);
         world.select_sessions(&request)
     });
     assert_eq!(fewer, SubjectRefusal::NotAsked(1));
     let kind = refuse(|world| {
-        let mut request = world.search_for(&[NUMBER]);
+        let mut request = world.search_request(&[NUMBER]);
         request.scope[0].categories = vec![Category::Ip];
         world.select_sessions(&request)
     });
@@ -220,16 +226,20 @@ fn an_ordinary_request_selects_no_session() {
     for record in &mut case.pages[0].records {
         record.label.block = SEARCH_BLOCK;
     }
-    let case = approved(&mut world, case);
-    assert!(has_no_block(&world.refused(&case, at())));
+    let case = submit_and_approve(&mut world, case);
+    assert!(has_no_block(
+        &world.release_refusal(&case, first_workflow_seat())
+    ));
     // The attack also fails if an edge signs such a block.
     let mut case = case;
     let block = &mut case.pages[0].blocks[0];
     block.manifest.block = SEARCH_BLOCK;
     block.signature = block.manifest.sign(&world.edge);
-    assert!(has_no_block(&world.refused(&case, at())));
+    assert!(has_no_block(
+        &world.release_refusal(&case, first_workflow_seat())
+    ));
 
-    let refusal = refused(|world, case| {
+    let refusal = refusal_after_change(|world, case| {
         let records = world.find(&world.request(1)).pages.remove(0);
         case.pages[0] = records;
     });
@@ -251,7 +261,7 @@ fn has_no_block(refusal: &ReleaseRefusal) -> bool {
 /// Searches are off by default. Each approver's own policy must allow them.
 #[test]
 fn search_is_refused_unless_the_policy_allows_it() {
-    let refusal = refused(|world, case| {
+    let refusal = refusal_after_change(|world, case| {
         world.use_policy(|policy| format!("{policy}# nobody\n"));
         let digest = world.policies.of(case.request.forum).unwrap().digest();
         (case.request.forum_policy, case.request.custody_policy) = (digest, digest);
@@ -265,7 +275,7 @@ fn search_is_refused_unless_the_policy_allows_it() {
 /// learn who used an address.
 #[test]
 fn only_a_marked_recipient_receives_a_search() {
-    let refusal = refused(|world, _| world.trust.recipients[0].searches = false);
+    let refusal = refusal_after_change(|world, _| world.trust.recipients[0].searches = false);
     let rule = matches!(&refusal, ReleaseRefusal::Policy(PolicyRefusal::Rule { reason, .. }) if reason.starts_with("R30"));
     assert!(rule, "{refusal}");
     assert!(refusal.to_string().contains("add `searches = true`"));
@@ -282,20 +292,24 @@ fn a_search_counts_as_an_order_and_not_as_records() {
     });
     world.trust.budget.records_per_request = 2;
     world.trust.budget.records_per_day = 2;
-    let request = world.search_for(&[NUMBER, ADDRESS, "+4930123456"]);
+    let request = world.search_request(&[NUMBER, ADDRESS, "+4930123456"]);
     let case = world.select_sessions(&request);
     assert_eq!(case.selection.count, 3);
-    let case = approved(&mut world, case);
+    let case = submit_and_approve(&mut world, case);
     world.earlier.note(&case.request);
-    assert_eq!(world.tokens(&case).len(), 3);
+    assert_eq!(world.search_tokens(&case).len(), 3);
     let ordinary = world.submit(&world.request(2));
     assert_eq!(ordinary.selection.count, 2);
     world.approve_by_quorums(&ordinary);
-    let approvable = world.approvable(&ordinary, at()).unwrap();
-    world.order(approvable).unwrap();
+    let approvable = world.approvable(&ordinary, first_workflow_seat()).unwrap();
+    world.release_order(approvable).unwrap();
     // The search does count as one of the authority's orders.
     world.trust.budget.orders.requests_per_authority_day = 1;
-    assert!(world.refused(&ordinary, at()).is_over_budget());
+    assert!(
+        world
+            .release_refusal(&ordinary, first_workflow_seat())
+            .is_over_budget()
+    );
 }
 
 /// Attack: a vault shows a session that the logged list lacks. The session may have nothing to
@@ -303,19 +317,19 @@ fn a_search_counts_as_an_order_and_not_as_records() {
 #[test]
 fn a_header_is_no_proof_that_a_search_lacks_something() {
     let mut world = world();
-    let request = world.search_for(&[NUMBER]);
+    let request = world.search_request(&[NUMBER]);
     let logged = world.select_sessions(&request);
     world.open_searchable();
     let other = world.select_sessions(&request);
     world.second_voter = SecondVoter::Found(other.selection.id());
-    world.shown = other.pages.into_iter().next();
-    let case = approved(&mut world, logged);
+    world.second_vault_page = other.pages.into_iter().next();
+    let case = submit_and_approve(&mut world, logged);
     let contradicted = ConfirmationRefusal::Contradicted {
         voter: name("vault-2"),
         partition: 0,
     };
     assert_eq!(
-        world.refused(&case, at()),
+        world.release_refusal(&case, first_workflow_seat()),
         ReleaseRefusal::Confirmation(contradicted)
     );
 }

@@ -10,7 +10,7 @@ use bailiwick_envelope::second_look::{LookAction, SecondLook, SecondLookStatemen
 use bailiwick_envelope::{IdentityKey, SigningKey};
 use bailiwick_types::{Digest, Role};
 
-use super::quorum::{quorum, too_few};
+use super::quorum::{check_quorum, too_few};
 use super::signer::{self, passkey, second_passkey};
 use super::world::{Case, NOON, World, name, seat, signing_key};
 use crate::checks::{QuorumRefusal, ReleaseLoggedRefusal};
@@ -21,24 +21,24 @@ use crate::trust::Seat;
 const WAIT: Duration = Duration::from_secs(600);
 
 /// Returns the seat whose reviewer signs with the passkey.
-fn own() -> Seat {
+fn passkey_seat() -> Seat {
     seat(Role::Workflow, 1)
 }
 
 /// Returns the key of a second reviewer for the same seat.
-fn deputy() -> SigningKey {
+fn deputy_key() -> SigningKey {
     signing_key("deputy")
 }
 
 /// Returns a request that needs one more approval from the workflow committee. The reviewer of slot
 /// 1 also has a passkey.
-fn awaited() -> (World, Case) {
+fn case_awaiting_approval() -> (World, Case) {
     let mut world = World::new();
     let reviewer = |person, key| TrustedReviewer { person, key };
-    let person = world.member(own()).person.clone();
+    let person = world.member(passkey_seat()).person.clone();
     let reviewers = &mut world.trust.roster.workflow.members[0].reviewers;
     reviewers.push(reviewer(person, passkey().identity()));
-    for key in [IdentityKey::of(&deputy()), second_passkey().identity()] {
+    for key in [IdentityKey::of(&deputy_key()), second_passkey().identity()] {
         reviewers.push(reviewer(name("deputy"), key));
     }
     world.certify_again();
@@ -51,22 +51,22 @@ fn awaited() -> (World, Case) {
 }
 
 /// Returns a request whose last approval was signed with the passkey at noon.
-fn approved() -> (World, Case, Approval) {
-    let (mut world, case) = awaited();
-    let approval = signer::decide(&world.statement(&case, own()));
+fn approved_case() -> (World, Case, Approval) {
+    let (mut world, case) = case_awaiting_approval();
+    let approval = signer::decide(&world.statement(&case, passkey_seat()));
     log_decision(&mut world, &approval);
     (world, case, approval)
 }
 
 fn log_decision(world: &mut World, decision: &Approval) {
-    world.log(LeafContent::Decision(Box::new(decision.clone())));
+    world.log_leaf(LeafContent::Decision(Box::new(decision.clone())));
 }
 
 fn log_look(world: &mut World, look: SecondLook) {
-    world.log(LeafContent::SecondLook(Box::new(look)));
+    world.log_leaf(LeafContent::SecondLook(Box::new(look)));
 }
 
-fn waits() -> QuorumRefusal {
+fn waiting_refusal() -> QuorumRefusal {
     let until = NOON.plus(WAIT);
     QuorumRefusal::Waits { until }
 }
@@ -75,61 +75,65 @@ fn waits() -> QuorumRefusal {
 /// before this is noticed.
 #[test]
 fn release_waits_for_the_second_look() {
-    let (mut world, case, _) = approved();
+    let (mut world, case, _) = approved_case();
     // Approvers whose own reviewers signed with a key file wait too.
-    for at in [own(), seat(Role::Workflow, 2), seat(Role::LegalReview, 1)] {
-        let refused = world.refused(&case, at);
-        assert_eq!(refused, ReleaseRefusal::Quorum(waits()));
+    for at in [
+        passkey_seat(),
+        seat(Role::Workflow, 2),
+        seat(Role::LegalReview, 1),
+    ] {
+        let refused = world.release_refusal(&case, at);
+        assert_eq!(refused, ReleaseRefusal::Quorum(waiting_refusal()));
         assert!(refused.may_pass_later());
     }
     world.now = NOON.plus(WAIT - Duration::from_micros(1));
-    assert_eq!(quorum(&mut world, &case), Err(waits()));
+    assert_eq!(check_quorum(&mut world, &case), Err(waiting_refusal()));
     world.now = NOON.plus(WAIT);
-    assert!(world.checks(&case, own()).is_ok());
+    assert!(world.run_checks(&case, passkey_seat()).is_ok());
 }
 
 /// The other approvals may be enough for a quorum. The approver whose reviewer may have been
 /// deceived must still wait before it releases its own shares.
 #[test]
 fn a_member_waits_for_its_own_reviewer_though_others_suffice() {
-    let (mut world, case, _) = approved();
+    let (mut world, case, _) = approved_case();
     world.approve(&case, seat(Role::Workflow, 3));
-    assert!(world.checks(&case, seat(Role::Workflow, 2)).is_ok());
-    let refused = world.refused(&case, own());
+    assert!(world.run_checks(&case, seat(Role::Workflow, 2)).is_ok());
+    let refused = world.release_refusal(&case, passkey_seat());
     assert!(matches!(refused, ReleaseRefusal::OwnReviewer(_)));
     assert!(refused.may_pass_later());
     world.now = NOON.plus(WAIT);
-    assert!(world.checks(&case, own()).is_ok());
+    assert!(world.run_checks(&case, passkey_seat()).is_ok());
 }
 
 /// Attack: the page that obtained the approval also obtains a confirmation, by the same passkey or
 /// from another person.
 #[test]
 fn only_the_persons_key_file_confirms() {
-    let (mut world, case, approval) = approved();
+    let (mut world, case, approval) = approved_case();
     let [person, other] =
-        [own(), seat(Role::Workflow, 2)].map(|at| world.member(at).reviewer.clone());
+        [passkey_seat(), seat(Role::Workflow, 2)].map(|at| world.member(at).reviewer.clone());
     let statement = SecondLookStatement::about(&approval, LookAction::Confirm, NOON);
     let mut forged = SecondLook::sign(statement, &other);
     forged.reviewer = IdentityKey::of(&person);
     for look in [
         signer::look_again(&approval, LookAction::Confirm),
         SecondLook::sign(statement, &other),
-        SecondLook::sign(statement, &deputy()),
+        SecondLook::sign(statement, &deputy_key()),
         forged,
     ] {
         log_look(&mut world, look);
-        assert_eq!(quorum(&mut world, &case), Err(waits()));
+        assert_eq!(check_quorum(&mut world, &case), Err(waiting_refusal()));
     }
     log_look(&mut world, SecondLook::sign(statement, &person));
-    assert_eq!(quorum(&mut world, &case), Ok(()));
+    assert_eq!(check_quorum(&mut world, &case), Ok(()));
 }
 
 /// Attack: a vault logs an approval again after it was taken back, or the page submits a second
 /// approval that it obtained along with the first.
 #[test]
 fn an_approval_that_is_taken_back_counts_no_more() {
-    let (mut world, case, approval) = approved();
+    let (mut world, case, approval) = approved_case();
     let back = signer::look_again(&approval, LookAction::TakeBack);
     log_look(&mut world, back);
     let mut other = approval.statement.clone();
@@ -137,17 +141,17 @@ fn an_approval_that_is_taken_back_counts_no_more() {
     log_decision(&mut world, &approval);
     log_decision(&mut world, &signer::decide(&other));
     world.now = NOON.plus(WAIT * 2);
-    assert_eq!(quorum(&mut world, &case), too_few(Role::Workflow, 1));
-    world.approve(&case, own());
-    assert_eq!(quorum(&mut world, &case), Ok(()));
+    assert_eq!(check_quorum(&mut world, &case), too_few(Role::Workflow, 1));
+    world.approve(&case, passkey_seat());
+    assert_eq!(check_quorum(&mut world, &case), Ok(()));
 }
 
 #[test]
 fn nobody_takes_back_what_others_decided() {
-    let (mut world, case, approval) = approved();
+    let (mut world, case, approval) = approved_case();
     world.now = NOON.plus(WAIT);
     let statement = SecondLookStatement::about(&approval, LookAction::TakeBack, NOON);
-    log_look(&mut world, SecondLook::sign(statement, &deputy()));
+    log_look(&mut world, SecondLook::sign(statement, &deputy_key()));
     // A decision that was signed with a key file cannot be taken back either.
     let at = seat(Role::LegalReview, 1);
     let key = world.member(at).reviewer.clone();
@@ -155,87 +159,87 @@ fn nobody_takes_back_what_others_decided() {
     log_decision(&mut world, &read);
     let statement = SecondLookStatement::about(&read, LookAction::TakeBack, NOON);
     log_look(&mut world, SecondLook::sign(statement, &key));
-    assert_eq!(quorum(&mut world, &case), Ok(()));
+    assert_eq!(check_quorum(&mut world, &case), Ok(()));
 }
 
 /// Attack: another reviewer of the slot signs the same statement first, so that taking it back
 /// would only affect that reviewer's decision.
 #[test]
 fn one_statement_of_two_persons_is_taken_back_by_both() {
-    let (mut world, case) = awaited();
-    let statement = world.statement(&case, own());
+    let (mut world, case) = case_awaiting_approval();
+    let statement = world.statement(&case, passkey_seat());
     let approval = signer::decide(&statement);
     for decision in [signer::decide_by_second(&statement), approval.clone()] {
         log_decision(&mut world, &decision);
     }
-    let person = world.member(own()).reviewer.clone();
-    for key in [deputy(), person] {
+    let person = world.member(passkey_seat()).reviewer.clone();
+    for key in [deputy_key(), person] {
         let statement = SecondLookStatement::about(&approval, LookAction::TakeBack, NOON);
         log_look(&mut world, SecondLook::sign(statement, &key));
     }
     world.now = NOON.plus(WAIT);
-    assert_eq!(quorum(&mut world, &case), too_few(Role::Workflow, 1));
+    assert_eq!(check_quorum(&mut world, &case), too_few(Role::Workflow, 1));
 }
 
 /// Attack: a page makes the person who entered a request approve it, so that every approver refuses
 /// the request.
 #[test]
 fn a_requesters_approval_stands_in_the_way_until_it_is_taken_back() {
-    let (mut world, _) = awaited();
+    let (mut world, _) = case_awaiting_approval();
     let mut request = world.request(2);
-    request.entered_by = world.member(own()).person.clone();
+    request.entered_by = world.member(passkey_seat()).person.clone();
     let case = world.submit(&request);
     for role in Role::ALL {
         world.approve(&case, seat(role, 2));
         world.approve(&case, seat(role, 3));
     }
-    let approval = signer::decide(&world.statement(&case, own()));
+    let approval = signer::decide(&world.statement(&case, passkey_seat()));
     log_decision(&mut world, &approval);
-    let refused = QuorumRefusal::Requester(own());
-    assert_eq!(quorum(&mut world, &case), Err(refused));
+    let refused = QuorumRefusal::Requester(passkey_seat());
+    assert_eq!(check_quorum(&mut world, &case), Err(refused));
     log_look(
         &mut world,
         signer::look_again(&approval, LookAction::TakeBack),
     );
-    assert_eq!(quorum(&mut world, &case), Ok(()));
+    assert_eq!(check_quorum(&mut world, &case), Ok(()));
 }
 
 /// A refusal counts at once, and stops counting when it is taken back.
 #[test]
 fn a_refusal_is_taken_back() {
-    let (mut world, case) = awaited();
-    let mut statement = world.statement(&case, own());
+    let (mut world, case) = case_awaiting_approval();
+    let mut statement = world.statement(&case, passkey_seat());
     statement.decision = Decision::Refuse(RefusalCode::Overbroad);
     let refusal = signer::decide(&statement);
     log_decision(&mut world, &refusal);
-    world.approve(&case, own());
-    assert_eq!(quorum(&mut world, &case), too_few(Role::Workflow, 1));
+    world.approve(&case, passkey_seat());
+    assert_eq!(check_quorum(&mut world, &case), too_few(Role::Workflow, 1));
     let back = signer::look_again(&refusal, LookAction::TakeBack);
     log_look(&mut world, back);
-    assert_eq!(quorum(&mut world, &case), Ok(()));
+    assert_eq!(check_quorum(&mut world, &case), Ok(()));
 }
 
 /// An approver checks again between logging its intent and computing its shares. If a decision was
 /// taken back, the earlier intent does not count for approvals that come later.
 #[test]
 fn approval_taken_back_after_the_intent_stops_the_release() {
-    let (mut world, case, approval) = approved();
+    let (mut world, case, approval) = approved_case();
     world.now = NOON.plus(WAIT);
-    let approvable = world.approvable(&case, own()).unwrap();
-    world.log(LeafContent::Release(*approvable.intent()));
+    let approvable = world.approvable(&case, passkey_seat()).unwrap();
+    world.log_leaf(LeafContent::Release(*approvable.intent()));
     assert!(world.release_logged(&approvable).is_ok());
     let back = signer::look_again(&approval, LookAction::TakeBack);
     log_look(&mut world, back);
     let outdated = ReleaseRefusal::Logged(ReleaseLoggedRefusal::Outdated);
     assert_eq!(world.release_logged(&approvable).unwrap_err(), outdated);
 
-    world.approve(&case, own());
-    let approvable = world.approvable(&case, own()).unwrap();
+    world.approve(&case, passkey_seat());
+    let approvable = world.approvable(&case, passkey_seat()).unwrap();
     let refused = world.release_logged(&approvable).unwrap_err();
     let is_missing = matches!(
         refused,
         ReleaseRefusal::Logged(ReleaseLoggedRefusal::NotLogged { .. })
     );
     assert!(is_missing, "{refused}");
-    assert!(world.order(approvable).is_ok());
+    assert!(world.release_order(approvable).is_ok());
 }

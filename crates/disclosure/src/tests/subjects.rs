@@ -73,7 +73,7 @@ fn verify(
     SubjectsConfirmed::verify(keys, &world.trust, &key(1), request, sealed)
 }
 
-fn everybody(world: &World) -> Vec<Seat> {
+fn all_seats(world: &World) -> Vec<Seat> {
     world.members.iter().map(|member| member.seat).collect()
 }
 
@@ -92,7 +92,7 @@ fn pseudonym_checked_by_each_role() {
     let mut more = request(&world, &["suspect-1", "dissident-7"], digest);
     more.scope[1].subject = subject(1);
     let mut by_role = [0, 0];
-    for at in everybody(&world) {
+    for at in all_seats(&world) {
         let sealed = seal(&mut world, &bytes, digest, at);
         let confirmed = verify(&world, at, &good, &sealed).unwrap();
         assert_eq!((confirmed.request(), confirmed.seat()), (good.id(), at));

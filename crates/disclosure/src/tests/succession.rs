@@ -36,7 +36,7 @@ fn reviewer(person: &str) -> TrustedReviewer {
 
 /// Returns a trust file in which the lost approver of workflow slot 3 is replaced by a new one with
 /// the same name and a new reviewer.
-fn replaced(trust: &JurisdictionTrust) -> JurisdictionTrust {
+fn trust_with_successor(trust: &JurisdictionTrust) -> JurisdictionTrust {
     let mut trust = trust.clone();
     let member = &mut trust.roster.workflow.members[2];
     trust.former.push(FormerMember {
@@ -54,13 +54,16 @@ fn replaced(trust: &JurisdictionTrust) -> JurisdictionTrust {
 }
 
 fn update(world: &mut World, trust: &JurisdictionTrust) -> (Roster, ProposedUpdate) {
-    let (roster, update, _) = drawn(world, trust);
+    let (roster, update, _) = propose_update(world, trust);
     (roster, update)
 }
 
 /// Returns the roster, the proposed update that seats the successor, and the successor's private
 /// keys.
-fn drawn(world: &mut World, trust: &JurisdictionTrust) -> (Roster, ProposedUpdate, DraftKeys) {
+fn propose_update(
+    world: &mut World,
+    trust: &JurisdictionTrust,
+) -> (Roster, ProposedUpdate, DraftKeys) {
     let certificate = world.certificate.certificate().clone();
     let certificate = trust.verify_certificate(certificate).unwrap();
     assert!(!certificate.is_current(), "nothing new is sealed under it");
@@ -79,12 +82,12 @@ fn drawn(world: &mut World, trust: &JurisdictionTrust) -> (Roster, ProposedUpdat
 fn approve_by_update(world: &mut World, case: &Case, at: Seat, key: &SigningKey) {
     let mut statement = world.statement(case, at);
     statement.rosters[0].roster = 1;
-    world.decide(statement, key);
+    world.log_approval(statement, key);
 }
 
-fn quorum(world: &mut World, case: &Case) -> Result<u32, QuorumRefusal> {
+fn check_quorum(world: &mut World, case: &Case) -> Result<u32, QuorumRefusal> {
     let checkpoint = world.checkpoint();
-    match world.quorum(&checkpoint, case) {
+    match world.verify_quorum(&checkpoint, case) {
         Ok(quorum) => Ok(quorum
             .certificates()
             .values()
@@ -102,7 +105,7 @@ fn quorum(world: &mut World, case: &Case) -> Result<u32, QuorumRefusal> {
 fn a_member_signs_only_what_its_own_trust_file_says() {
     let mut world = World::without_records();
     let before = world.trust.clone();
-    let after = replaced(&before);
+    let after = trust_with_successor(&before);
     let (roster, update) = update(&mut world, &after);
     let keys = &world.member(seat(Role::Workflow, 1)).keys;
     assert!(keys.sign_update(&roster, &update, &after).is_ok());
@@ -142,16 +145,16 @@ fn a_member_signs_only_what_its_own_trust_file_says() {
 #[test]
 fn departed_reviewer_does_not_count_for_later_requests() {
     let mut world = World::new();
-    let after = replaced(&world.trust);
+    let after = trust_with_successor(&world.trust);
     let (mut roster, update) = update(&mut world, &after);
-    log(&mut world, &mut roster, update, &after);
+    sign_and_log_update(&mut world, &mut roster, update, &after);
 
     world.now = world.now.plus(DAY);
     let mut request = world.request(1);
     request.not_after = world.now.plus(DAY);
     let case = world.submit(&request);
     let place = seat(Role::Workflow, 3);
-    let signers = signers();
+    let signers = signer_seats();
     for at in [signers[0], signers[2], signers[3], place] {
         let key = world.member(at).reviewer.clone();
         approve_by_update(&mut world, &case, at, &key);
@@ -161,11 +164,11 @@ fn departed_reviewer_does_not_count_for_later_requests() {
         counted: 1,
         needed: 2,
     };
-    assert_eq!(quorum(&mut world, &case), Err(too_few.clone()));
+    assert_eq!(check_quorum(&mut world, &case), Err(too_few.clone()));
     world.trust = after;
-    assert_eq!(quorum(&mut world, &case), Err(too_few));
+    assert_eq!(check_quorum(&mut world, &case), Err(too_few));
     approve_by_update(&mut world, &case, place, &signing_key("gus"));
-    assert_eq!(quorum(&mut world, &case), Ok(1));
+    assert_eq!(check_quorum(&mut world, &case), Ok(1));
 }
 
 /// A reviewer leaves, but the approver stays. Certificates that name the reviewer's key stay valid,
@@ -175,7 +178,7 @@ fn a_reviewer_leaves_a_member_that_stays() {
     let mut world = World::new();
     let case = world.submit(&world.request(1));
     world.approve_by_quorums(&case);
-    assert_eq!(quorum(&mut world, &case), Ok(0));
+    assert_eq!(check_quorum(&mut world, &case), Ok(0));
     let member = &mut world.trust.roster.workflow.members[0];
     let gone = std::mem::replace(&mut member.reviewers, vec![reviewer("gus")]);
     let entry = FormerMember {
@@ -197,7 +200,7 @@ fn a_reviewer_leaves_a_member_that_stays() {
     let roster = &world.trust.roster;
     let former = &world.trust.former;
     assert_eq!(check_former(roster, former), Ok(()));
-    let refused = quorum(&mut world, &case);
+    let refused = check_quorum(&mut world, &case);
     assert!(
         matches!(refused, Err(QuorumRefusal::TooFew { counted: 1, .. })),
         "{refused:?}"
@@ -214,32 +217,32 @@ fn a_reviewer_leaves_a_member_that_stays() {
 #[test]
 fn name_of_a_stolen_member_cannot_be_reused() {
     let world = World::without_records();
-    let mut after = replaced(&world.trust);
+    let mut after = trust_with_successor(&world.trust);
     assert_eq!(check_former(&after.roster, &after.former), Ok(()));
     after.former[0].departure = Departure::Stolen;
     assert!(check_former(&after.roster, &after.former).is_err());
 }
 
-fn signers() -> [Seat; 4] {
+fn signer_seats() -> [Seat; 4] {
     let of = |role| [1, 2].map(|slot| seat(role, slot));
     let [workflow, legal_review] = Role::ALL.map(of);
     [workflow[0], workflow[1], legal_review[0], legal_review[1]]
 }
 
 /// Has two approvers of each committee sign an update, and logs it.
-fn log(
+fn sign_and_log_update(
     world: &mut World,
     roster: &mut Roster,
     proposed: ProposedUpdate,
     trust: &JurisdictionTrust,
 ) -> Digest {
-    let signatures = signers().map(|at| {
+    let signatures = signer_seats().map(|at| {
         let keys = &world.member(at).keys;
         keys.sign_update(roster, &proposed, trust).unwrap()
     });
     let mut signed = proposed.signed;
     signed.signatures = signatures.to_vec();
-    world.log(LeafContent::Roster(Box::new(signed.clone())));
+    world.log_leaf(LeafContent::Roster(Box::new(signed.clone())));
     roster.admit(signed, world.now).unwrap()
 }
 
@@ -248,9 +251,9 @@ fn log(
 #[test]
 fn backdated_update_does_not_skip_the_delay() {
     let mut world = World::without_records();
-    let after = replaced(&world.trust);
+    let after = trust_with_successor(&world.trust);
     let (mut roster, update) = update(&mut world, &after);
-    let id = log(&mut world, &mut roster, update, &after);
+    let id = sign_and_log_update(&mut world, &mut roster, update, &after);
     let mut life = KeyLifecycle::default();
     world.leaves.iter().for_each(|leaf| life.fold(leaf));
     let now = world.now.plus(DAY);
@@ -266,10 +269,10 @@ fn backdated_update_does_not_skip_the_delay() {
 
 /// Replaces workflow slot 3 and lets a day pass. Returns the successor's part of the world's
 /// session, as re-supplied by two other approvers. One approver alone is not enough.
-pub(super) fn succeed(world: &mut World) -> BTreeMap<SessionId, SealedPart> {
-    let after = replaced(&world.trust);
-    let (mut roster, update, drawn) = drawn(world, &after);
-    let id = log(world, &mut roster, update, &after);
+pub(super) fn replace_member(world: &mut World) -> BTreeMap<SessionId, SealedPart> {
+    let after = trust_with_successor(&world.trust);
+    let (mut roster, update, drawn) = propose_update(world, &after);
+    let id = sign_and_log_update(world, &mut roster, update, &after);
     assert!(roster.in_force(&id, world.now).is_err(), "not before a day");
 
     let now = world.now.plus(DAY);
@@ -301,9 +304,9 @@ pub(super) fn succeed(world: &mut World) -> BTreeMap<SessionId, SealedPart> {
 #[test]
 fn a_successor_releases_old_records_with_what_it_was_given() {
     let mut world = World::new();
-    let parts = succeed(&mut world);
+    let parts = replace_member(&mut world);
     let at = seat(Role::Workflow, 3);
-    let signers = signers();
+    let signers = signer_seats();
     let mut request = world.request(1);
     request.not_after = world.now.plus(DAY);
     let case = world.submit(&request);
@@ -314,8 +317,8 @@ fn a_successor_releases_old_records_with_what_it_was_given() {
     approve_by_update(&mut world, &case, at, &signing_key("gus"));
     let sid = *parts.keys().next().unwrap();
     let refused = ReleaseRefusal::Release(ReleaseError::Part(sid));
-    assert_eq!(world.refused(&case, at), refused);
-    let checks = world.checks(&case, at).unwrap();
+    assert_eq!(world.release_refusal(&case, at), refused);
+    let checks = world.run_checks(&case, at).unwrap();
     let keys = &world.member(at).keys;
     let dealt = checks.dealt_to_another(keys);
     assert!(dealt.iter().map(|one| one.sid).eq([sid]), "{dealt:?}");
@@ -324,11 +327,11 @@ fn a_successor_releases_old_records_with_what_it_was_given() {
         ..StoredMaterial::default()
     };
     let approvable = Approvable::with(checks, kept, keys).unwrap();
-    let order = world.order(approvable).unwrap();
+    let order = world.release_order(approvable).unwrap();
     let mut rng = StdRng::seed_from_u64(10);
     let sealed = order.execute(&world.member(at).keys, &mut rng).unwrap();
     assert_eq!(sealed.len(), 1);
-    let stayed = world.checks(&case, signers[0]).unwrap();
+    let stayed = world.run_checks(&case, signers[0]).unwrap();
     let dealt = stayed.dealt_to_another(&world.member(signers[0]).keys);
     assert!(dealt.is_empty(), "it was dealt its own part");
 }

@@ -8,7 +8,7 @@ use super::signer::{passkey, passkey_on};
 use super::world::{World, france, name, seat};
 use crate::trust::{PolicyCopies, PolicyCopyError, TrustError, TrustFile};
 
-fn error_of(text: &str) -> String {
+fn parse_error(text: &str) -> String {
     TrustFile::parse(text).unwrap_err().to_string()
 }
 
@@ -67,11 +67,11 @@ fn trust_files_are_refused_with_field_and_reason() {
     for (from, to, expected) in cases {
         let changed = text.replace(from, to);
         assert_ne!(changed, text, "{from}");
-        let error = error_of(&changed);
+        let error = parse_error(&changed);
         assert!(error.contains(expected), "{from} -> {to}: {error}");
     }
     let duplicate = format!("{text}\n{text}");
-    assert!(error_of(&duplicate).contains("listed twice"));
+    assert!(parse_error(&duplicate).contains("listed twice"));
     let long = " ".repeat(super::super::trust::TRUST_FILE_BYTES + 1);
     assert!(matches!(
         TrustFile::parse(&long),
@@ -99,7 +99,7 @@ fn a_retired_edge_keeps_its_records_but_opens_no_session_and_signs_no_command() 
 fn duplicate_keys_refused() {
     let world = World::without_records();
     let [first, second] = [0, 4].map(|at| world.members[at].keys.identity().to_string());
-    let error = error_of(&world.trust_text.replace(&second, &first));
+    let error = parse_error(&world.trust_text.replace(&second, &first));
     assert!(error.contains("a key is listed twice"), "{error}");
 }
 
@@ -120,9 +120,9 @@ fn a_reviewer_may_decide_with_a_passkey() {
     let person = roster.reviewer(at.role, at.slot, &passkey().identity());
     assert_eq!(person, Some(&world.member(at).person));
     assert!(file.is_passkey(&passkey().identity()) && !file.is_passkey(&key));
-    let error = error_of(&text.replace("https://decide.example.org", "https://example.com"));
+    let error = parse_error(&text.replace("https://decide.example.org", "https://example.com"));
     assert!(error.contains("origin: "), "{error}");
-    let error = error_of(&text.replace(&stated, "state = 1"));
+    let error = parse_error(&text.replace(&stated, "state = 1"));
     assert!(error.contains("state"), "{error}");
 }
 
@@ -147,7 +147,7 @@ fn a_passkey_on_two_pages_is_one_vote() {
     let text = text
         .replace(&key(&first.reviewer), &pages[0])
         .replace(&key(&second.reviewer), &pages[1]);
-    let error = error_of(&text);
+    let error = parse_error(&text);
     assert!(error.contains("a key is listed twice"), "{error}");
 }
 
@@ -183,7 +183,7 @@ fn panel_passkey_belongs_to_one_person() {
         (entry("rita", 1) + &worker("otto"), "caseworkers"),
         (entry("person-workflow-1", 4), "panel"),
     ] {
-        let error = error_of(&with(&entries));
+        let error = parse_error(&with(&entries));
         assert!(error.contains(&format!("field {field}")), "{error}");
     }
 }

@@ -16,8 +16,8 @@ use crate::voucher::{ForkEvidence, VouchedCheckpoint};
 
 /// Returns a checkpoint of the world's log, signed with the key labelled `key` under the name
 /// `who`.
-fn signed_as(world: &World, who: &str, key: &str) -> SignedCheckpoint {
-    let checkpoint: Checkpoint = world.checkpoint_of(&world.leaves).checkpoint().clone();
+fn checkpoint_signed_as(world: &World, who: &str, key: &str) -> SignedCheckpoint {
+    let checkpoint: Checkpoint = world.leader_checkpoint(&world.leaves).checkpoint().clone();
     let line = sign_checkpoint(who, &signing_key(key), &checkpoint).unwrap();
     SignedCheckpoint::new(checkpoint, line).unwrap()
 }
@@ -27,14 +27,14 @@ fn signed_as(world: &World, who: &str, key: &str) -> SignedCheckpoint {
 #[test]
 fn a_log_extended_by_a_vault_that_is_no_voter_is_not_followed() {
     let mut world = World::new();
-    world.approved();
+    world.approved_case();
     let outsider = name("vault-9");
-    let signed = signed_as(&world, "vault-9", "outsider");
+    let signed = checkpoint_signed_as(&world, "vault-9", "outsider");
     let refused = VouchedCheckpoint::verify(signed, &world.trust, &outsider);
     let sender = outsider;
     assert_eq!(refused, Err(FollowError::UnknownVoter { sender }));
     // Using a voter's name does not help, because the key is not that voter's.
-    let signed = signed_as(&world, "vault-1", "outsider");
+    let signed = checkpoint_signed_as(&world, "vault-1", "outsider");
     let refused = VouchedCheckpoint::verify(signed, &world.trust, &name("vault-1"));
     let sender = name("vault-1");
     assert_eq!(refused, Err(FollowError::NotSigned { sender }));
@@ -46,8 +46,8 @@ fn a_log_extended_by_a_vault_that_is_no_voter_is_not_followed() {
 #[test]
 fn checkpoint_relayed_by_another_vault_is_not_followed() {
     let mut world = World::new();
-    world.approved();
-    let genuine = world.checkpoint_of(&world.leaves);
+    world.approved_case();
+    let genuine = world.leader_checkpoint(&world.leaves);
     let relay = name("vault-2");
     let refused = VouchedCheckpoint::verify(genuine.clone(), &world.trust, &relay);
     let sender = relay;
@@ -67,7 +67,7 @@ fn a_trust_file_without_voters_follows_nobody() {
     let without = world.trust_text.replace(line, "voters = []");
     let file = TrustFile::parse(&without).unwrap();
     let trust = file.jurisdiction(world.trust.jurisdiction()).unwrap();
-    let signed = world.checkpoint_of(&world.leaves);
+    let signed = world.leader_checkpoint(&world.leaves);
     let refused = VouchedCheckpoint::verify(signed, trust, &name("vault-1"));
     assert!(matches!(refused, Err(FollowError::UnknownVoter { .. })));
     let entry = line.trim_start_matches("voters = [").trim_end_matches(']');
@@ -88,31 +88,35 @@ fn a_trust_file_without_voters_follows_nobody() {
 fn a_leaf_dated_into_the_future_counts_as_logged_now() {
     let mut world = World::new();
     world.now = NOON.plus(Duration::from_secs(3600));
-    world.log(LeafContent::Unfreeze { by: name("x") });
-    world.log(LeafContent::Unfreeze { by: name("x") });
-    let signed = world.checkpoint_of(&world.leaves);
+    world.log_leaf(LeafContent::Unfreeze { by: name("x") });
+    world.log_leaf(LeafContent::Unfreeze { by: name("x") });
+    let signed = world.leader_checkpoint(&world.leaves);
     let latest = NOON.plus(STAMP_LEAD);
     let follower = LogFollower::new(ORIGIN)
-        .advance(&world.leaves, &world.vouched(&signed), NOON)
+        .advance(
+            &world.leaves,
+            &world.verify_leader_checkpoint(&signed),
+            NOON,
+        )
         .expect("the log goes on");
     assert_eq!(follower.log_time(), latest);
 
     // The log's timestamps stand still until the clocks catch up, while this approver's log time
     // keeps advancing.
     let later = NOON.plus(Duration::from_secs(60));
-    world.log(LeafContent::Unfreeze { by: name("x") });
-    let signed = world.checkpoint_of(&world.leaves);
+    world.log_leaf(LeafContent::Unfreeze { by: name("x") });
+    let signed = world.leader_checkpoint(&world.leaves);
     let fresh = &world.leaves[world.leaves.len() - 1..];
     let follower = follower
-        .advance(fresh, &world.vouched(&signed), later)
+        .advance(fresh, &world.verify_leader_checkpoint(&signed), later)
         .expect("and on");
     assert_eq!(follower.log_time(), later.plus(STAMP_LEAD));
     let right = NOON.plus(Duration::from_secs(3601));
     world.now = right;
-    world.log(LeafContent::Unfreeze { by: name("x") });
-    let signed = world.checkpoint_of(&world.leaves);
+    world.log_leaf(LeafContent::Unfreeze { by: name("x") });
+    let signed = world.leader_checkpoint(&world.leaves);
     let fresh = &world.leaves[world.leaves.len() - 1..];
-    let follower = follower.advance(fresh, &world.vouched(&signed), right);
+    let follower = follower.advance(fresh, &world.verify_leader_checkpoint(&signed), right);
     assert_eq!(follower.expect("as ever").log_time(), right);
 }
 
@@ -121,17 +125,21 @@ fn a_leaf_dated_into_the_future_counts_as_logged_now() {
 #[test]
 fn a_fork_leaves_evidence_that_others_can_verify() {
     let mut world = World::new();
-    world.log(LeafContent::Unfreeze { by: name("x") });
-    let honest = world.checkpoint_of(&world.leaves);
+    world.log_leaf(LeafContent::Unfreeze { by: name("x") });
+    let honest = world.leader_checkpoint(&world.leaves);
     let new = LogFollower::new(ORIGIN);
     let folded = new
-        .advance(&world.leaves, &world.vouched(&honest), NOON)
+        .advance(
+            &world.leaves,
+            &world.verify_leader_checkpoint(&honest),
+            NOON,
+        )
         .unwrap();
     world.leaves.pop();
-    world.log(LeafContent::Unfreeze { by: name("thief") });
-    let fork = world.checkpoint_of(&world.leaves);
+    world.log_leaf(LeafContent::Unfreeze { by: name("thief") });
+    let fork = world.leader_checkpoint(&world.leaves);
     let error = folded
-        .advance(&[], &world.vouched(&fork), NOON)
+        .advance(&[], &world.verify_leader_checkpoint(&fork), NOON)
         .unwrap_err();
     let evidence = ForkEvidence::of(&error).unwrap();
     assert_eq!(
@@ -157,32 +165,34 @@ fn a_fork_leaves_evidence_that_others_can_verify() {
 fn a_shorter_log_that_never_was_is_a_fork() {
     let mut world = World::new();
     let new = LogFollower::new(ORIGIN);
-    let short = world.checkpoint_of(&world.leaves);
+    let short = world.leader_checkpoint(&world.leaves);
     let mut folded = new
-        .advance(&world.leaves, &world.vouched(&short), NOON)
+        .advance(&world.leaves, &world.verify_leader_checkpoint(&short), NOON)
         .unwrap();
-    world.log(LeafContent::Unfreeze { by: name("x") });
-    let long = world.checkpoint_of(&world.leaves);
+    world.log_leaf(LeafContent::Unfreeze { by: name("x") });
+    let long = world.leader_checkpoint(&world.leaves);
     let tail = &world.leaves[world.leaves.len() - 1..];
-    folded = folded.advance(tail, &world.vouched(&long), NOON).unwrap();
+    folded = folded
+        .advance(tail, &world.verify_leader_checkpoint(&long), NOON)
+        .unwrap();
     let behind = folded
-        .advance(&[], &world.vouched(&short), NOON)
+        .advance(&[], &world.verify_leader_checkpoint(&short), NOON)
         .unwrap_err();
     assert!(matches!(behind, FollowError::Smaller { .. }));
     assert_eq!(ForkEvidence::of(&behind), None);
     world.leaves.truncate(1);
     let certificate = bailiwick_types::CertificateId([9; 32]);
-    world.log(LeafContent::Certificate { certificate });
-    let never = world.checkpoint_of(&world.leaves);
+    world.log_leaf(LeafContent::Certificate { certificate });
+    let never = world.leader_checkpoint(&world.leaves);
     assert_eq!(never.checkpoint().size, short.checkpoint().size);
     let fork = folded
-        .advance(&[], &world.vouched(&never), NOON)
+        .advance(&[], &world.verify_leader_checkpoint(&never), NOON)
         .unwrap_err();
     assert!(ForkEvidence::of(&fork).is_some());
 }
 
 /// Returns the leaves with one more appended.
-fn extended(leaves: &[OpenedLeaf], by: &str) -> Vec<OpenedLeaf> {
+fn with_extra_leaf(leaves: &[OpenedLeaf], by: &str) -> Vec<OpenedLeaf> {
     let number = leaves.len() as u32;
     let content = LeafContent::Unfreeze { by: name(by) };
     let last = OpenedLeaf::new(NOON, content, &[3; 32], number);
@@ -196,18 +206,18 @@ fn extended(leaves: &[OpenedLeaf], by: &str) -> Vec<OpenedLeaf> {
 #[test]
 fn two_members_shown_different_histories_release_nothing_and_come_back() {
     let mut world = World::new();
-    world.approved();
+    world.approved_case();
     let signed = world.sync();
     let agreed = CommitteesCheckpoint::verify(&signed, &world.trust, &world.follower, NOON);
     let mut before = persist(world.follower.clone());
     before.agree(&agreed.unwrap());
     let before = before.follower().clone();
     let begin = before.size() as usize;
-    let histories = ["one", "other"].map(|by| extended(&world.leaves, by));
-    let mut notes = histories.each_ref().map(|log| world.checkpoint_of(log));
+    let histories = ["one", "other"].map(|by| with_extra_leaf(&world.leaves, by));
+    let mut notes = histories.each_ref().map(|log| world.leader_checkpoint(log));
     let members = [seat(Role::Workflow, 1), seat(Role::LegalReview, 1)];
     let followers = [0, 1].map(|at| {
-        let vouched = world.vouched(&notes[at]);
+        let vouched = world.verify_leader_checkpoint(&notes[at]);
         let follower = before.advance(&histories[at][begin..], &vouched, NOON);
         follower.unwrap()
     });
@@ -218,7 +228,7 @@ fn two_members_shown_different_histories_release_nothing_and_come_back() {
         let refused = CosignedCheckpoint::verify(&notes[at], &world.trust, &followers[at], NOON);
         assert!(matches!(refused, Err(CheckpointRefusal::TooFew { .. })));
     }
-    let shown = world.vouched(&notes[1]);
+    let shown = world.verify_leader_checkpoint(&notes[1]);
     let error = followers[0].advance(&[], &shown, NOON).unwrap_err();
     let evidence = ForkEvidence::of(&error).unwrap();
     let folded = evidence.folded.unwrap();
@@ -226,23 +236,23 @@ fn two_members_shown_different_histories_release_nothing_and_come_back() {
     let other = evidence.offered.checkpoint();
     assert!(one.size == other.size && one.root != other.root);
 
-    world.leaves = extended(&extended(&world.leaves, "x"), "y");
-    let honest = world.checkpoint_of(&world.leaves);
+    world.leaves = with_extra_leaf(&with_extra_leaf(&world.leaves, "x"), "y");
+    let honest = world.leader_checkpoint(&world.leaves);
     for follower in followers {
         let size = follower.size() as usize;
-        let vouched = world.vouched(&honest);
+        let vouched = world.verify_leader_checkpoint(&honest);
         let error = follower.advance(&world.leaves[size..], &vouched, NOON);
         let mut evidence = ForkEvidence::of(&error.unwrap_err()).unwrap();
         // The two checkpoints have different sizes. Another vault's checkpoint at one of those
         // sizes proves the fork to third parties.
         evidence.add(honest.clone());
         assert!(evidence.others.is_empty());
-        evidence.add(world.checkpoint_of(&world.leaves[..size]));
+        evidence.add(world.leader_checkpoint(&world.leaves[..size]));
         assert_eq!(evidence.others.len(), 1);
         assert_eq!(evidence.to_text().matches("== ").count(), 3);
 
         let keys = &world.member(members[0]).keys;
-        let first = world.vouched(&world.checkpoint_of(&world.leaves[..2]));
+        let first = world.verify_leader_checkpoint(&world.leader_checkpoint(&world.leaves[..2]));
         assert!(!follower.is_catching_up());
         let begun = follower.restarted();
         assert!(begun.is_catching_up());
@@ -250,7 +260,7 @@ fn two_members_shown_different_histories_release_nothing_and_come_back() {
         assert!(begun.is_catching_up());
         // The partly read log may lack a recall that this approver has acted on, so it authorises
         // no release, even if it is cosigned.
-        let early = world.checkpoint_of(&world.leaves[..2]);
+        let early = world.leader_checkpoint(&world.leaves[..2]);
         let refused = CosignedCheckpoint::verify(&early, &world.trust, &begun, NOON);
         assert!(matches!(refused, Err(CheckpointRefusal::NotFolded { .. })));
         let early = persist(begun.clone()).cosign(keys, NOON).unwrap_err();
@@ -262,9 +272,9 @@ fn two_members_shown_different_histories_release_nothing_and_come_back() {
         assert!(persist(whole).cosign(keys, NOON).is_ok());
         // A log that lacks the tree that both committees cosigned is a fork, whichever vault shows
         // it.
-        let rewritten = extended(&extended(&world.leaves[..2], "thief"), "thief");
+        let rewritten = with_extra_leaf(&with_extra_leaf(&world.leaves[..2], "thief"), "thief");
         let rewritten = [&rewritten[..], &world.leaves[4..]].concat();
-        let vouched = world.vouched(&world.checkpoint_of(&rewritten));
+        let vouched = world.verify_leader_checkpoint(&world.leader_checkpoint(&rewritten));
         let fork = begun.advance(&rewritten[2..], &vouched, NOON).unwrap_err();
         assert!(matches!(fork, FollowError::Fork { .. }));
     }

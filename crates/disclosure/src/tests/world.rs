@@ -122,7 +122,7 @@ pub(crate) struct World {
     pub(crate) earlier: EarlierRequests,
     pub(crate) second_voter: SecondVoter,
     /// The second vault's own list of records, if it differs from the logged one.
-    pub(crate) shown: Option<EvidencePage>,
+    pub(crate) second_vault_page: Option<EvidencePage>,
     /// The leader's answers about the logged indexes.
     pub(crate) indexed: Vec<ShownSubject>,
 }
@@ -151,7 +151,7 @@ pub(crate) struct Case {
     pub(crate) part: Option<(u16, ProvenLeaf)>,
 }
 
-fn session<'a>(
+fn session_parameters<'a>(
     certificate: &'a VerifiedCertificate,
     shard: ShardId,
     edge_key: &'a SigningKey,
@@ -185,21 +185,21 @@ impl World {
     }
 
     pub(crate) fn without_records() -> Self {
-        Self::of_shard(ShardId::home(france()))
+        Self::for_shard(ShardId::home(france()))
     }
 
     /// Creates a world whose only session belongs to this shard.
-    pub(crate) fn of_shard(shard: ShardId) -> Self {
-        Self::with(shard, 3)
+    pub(crate) fn for_shard(shard: ShardId) -> Self {
+        Self::with_shard_and_members(shard, 3)
     }
 
     /// Creates a world without records whose committees have this many members. The quorum is a
     /// majority.
     pub(crate) fn with_members(count: u8) -> Self {
-        Self::with(ShardId::home(france()), count)
+        Self::with_shard_and_members(ShardId::home(france()), count)
     }
 
-    fn with(shard: ShardId, count: u8) -> Self {
+    fn with_shard_and_members(shard: ShardId, count: u8) -> Self {
         let mut rng = StdRng::seed_from_u64(7);
         let recipient = DecapsulationKey::from_bytes(&[9; 32]);
         let mut members = members(count);
@@ -213,7 +213,7 @@ impl World {
         let policy = Policy::parse(POLICY).unwrap();
         let policies = PolicyCopies::new(&trust, vec![policy]).unwrap();
         let certificate = certify(&mut rng, &mut members, &trust);
-        let parameters = session(&certificate, shard, &edge);
+        let parameters = session_parameters(&certificate, shard, &edge);
         let (header, sealer) = open_session(&mut rng, parameters).unwrap();
         let mut world = Self {
             rng,
@@ -235,13 +235,13 @@ impl World {
             register: Register::default(),
             earlier: EarlierRequests::default(),
             second_voter: SecondVoter::Agrees,
-            shown: None,
+            second_vault_page: None,
             indexed: Vec::new(),
         };
         let origin = ORIGIN.to_owned();
-        world.log(LeafContent::Genesis { origin });
+        world.log_leaf(LeafContent::Genesis { origin });
         let certificate = world.certificate.id();
-        world.log(LeafContent::Certificate { certificate });
+        world.log_leaf(LeafContent::Certificate { certificate });
         world
     }
 
@@ -250,8 +250,8 @@ impl World {
     pub(crate) fn certify_again(&mut self) {
         self.certificate = certify(&mut self.rng, &mut self.members, &self.trust);
         let certificate = self.certificate.id();
-        self.log(LeafContent::Certificate { certificate });
-        let parameters = session(&self.certificate, ShardId::home(france()), &self.edge);
+        self.log_leaf(LeafContent::Certificate { certificate });
+        let parameters = session_parameters(&self.certificate, ShardId::home(france()), &self.edge);
         (self.header, self.sealer) = open_session(&mut self.rng, parameters).unwrap();
         self.blocks.clear();
         self.write_records();
@@ -290,7 +290,7 @@ impl World {
     /// Returns a request for all of subject 1's records of the last two hours.
     pub(crate) fn request(&self, salt: u8) -> DisclosureRequest {
         let digest = self.policies.of(france()).unwrap().digest();
-        self.documented(DisclosureRequest {
+        self.with_document(DisclosureRequest {
             jurisdiction: france(),
             forum: france(),
             scope: vec![ScopeLine {
@@ -321,14 +321,18 @@ impl World {
 
     /// Completes a request as an honest clerk would, with the digest of a document that names
     /// exactly the accounts in its scope.
-    pub(crate) fn documented(&self, mut request: DisclosureRequest) -> DisclosureRequest {
+    pub(crate) fn with_document(&self, mut request: DisclosureRequest) -> DisclosureRequest {
         request.scope.sort();
         request.documents = plain_document(&request).digest();
         request
     }
 
     /// Returns a request's document, encrypted to one approver.
-    pub(crate) fn sealed(&mut self, request: &DisclosureRequest, at: Seat) -> SealedDocument {
+    pub(crate) fn sealed_document(
+        &mut self,
+        request: &DisclosureRequest,
+        at: Seat,
+    ) -> SealedDocument {
         let digest = request.documents;
         let document = self
             .documents
@@ -354,28 +358,30 @@ impl World {
 
     /// Has an approver decrypt its copy of the document, confirm the subjects and assemble the
     /// case.
-    pub(crate) fn known(
+    pub(crate) fn assemble_case(
         &mut self,
         case: &Case,
         at: Seat,
     ) -> Result<(SubjectsConfirmed, KnownCase), ReleaseRefusal> {
         let request = &case.request;
-        let sealed = self.sealed(request, at);
+        let sealed = self.sealed_document(request, at);
         let member = self.member(at);
         let key = pseudonym_key();
         let subjects = SubjectsConfirmed::verify(&member.keys, &self.trust, &key, request, &sealed);
         let subjects = match subjects {
-            Err(SubjectRefusal::NotFound) => self.confirm_found(member, request, &sealed)?,
+            Err(SubjectRefusal::NotFound) => {
+                self.confirm_search_results(member, request, &sealed)?
+            }
             subjects => subjects?,
         };
         let selection = case.selection.id();
         let files = &self.files;
-        let sources = self.sources();
+        let sources = self.case_sources();
         let known = KnownCase::assemble(&subjects, request, selection, files, &sources)?;
         Ok((subjects, known))
     }
 
-    pub(crate) fn sources(&self) -> CaseSources<'_> {
+    pub(crate) fn case_sources(&self) -> CaseSources<'_> {
         CaseSources {
             trust: &self.trust,
             register: &self.register,
@@ -387,12 +393,12 @@ impl World {
 
     /// Returns the selection and evidence that an honest vault finds for a request.
     pub(crate) fn find(&self, request: &DisclosureRequest) -> Case {
-        self.show(request, |label| request.covers(label))
+        self.case_selecting(request, |label| request.covers(label))
     }
 
     /// Returns the selection and evidence of a vault that selects the records which `selects`
     /// accepts.
-    pub(crate) fn show(
+    pub(crate) fn case_selecting(
         &self,
         request: &DisclosureRequest,
         selects: impl Fn(&bailiwick_envelope::label::Label) -> bool,
@@ -450,12 +456,12 @@ impl World {
 
     pub(crate) fn submit_case(&mut self, case: &Case) {
         let request = case.request.id();
-        self.log(LeafContent::Request { request });
-        self.log(LeafContent::Selection(case.selection.clone()));
+        self.log_leaf(LeafContent::Request { request });
+        self.log_leaf(LeafContent::Selection(case.selection.clone()));
     }
 
     /// Returns a logged request that two reviewers of each committee have approved.
-    pub(crate) fn approved(&mut self) -> Case {
+    pub(crate) fn approved_case(&mut self) -> Case {
         let case = self.submit(&self.request(1));
         self.approve_by_quorums(&case);
         case
@@ -485,7 +491,7 @@ impl World {
     pub(crate) fn approve(&mut self, case: &Case, at: Seat) {
         let statement = self.statement(case, at);
         let key = self.member(at).reviewer.clone();
-        self.decide(statement, &key);
+        self.log_approval(statement, &key);
     }
 
     /// Logs approvals by two reviewers of each committee.
@@ -496,19 +502,19 @@ impl World {
         }
     }
 
-    pub(crate) fn decide(&mut self, statement: ApprovalStatement, key: &SigningKey) {
+    pub(crate) fn log_approval(&mut self, statement: ApprovalStatement, key: &SigningKey) {
         let approval = Approval::sign(statement, key);
-        self.log(LeafContent::Decision(Box::new(approval)));
+        self.log_leaf(LeafContent::Decision(Box::new(approval)));
     }
 
-    pub(crate) fn log(&mut self, content: LeafContent) {
+    pub(crate) fn log_leaf(&mut self, content: LeafContent) {
         let number = self.leaves.len() as u32;
         let leaf = OpenedLeaf::new(self.now, content, &[3; 32], number);
         self.leaves.push(leaf);
     }
 
     /// Returns a checkpoint over `leaves` that is signed only by the leader.
-    pub(crate) fn checkpoint_of(&self, leaves: &[OpenedLeaf]) -> SignedCheckpoint {
+    pub(crate) fn leader_checkpoint(&self, leaves: &[OpenedLeaf]) -> SignedCheckpoint {
         let hashes = leaves.iter().map(|leaf| leaf_hash(&leaf.data())).collect();
         let root = MerkleTree::from_leaves(hashes).root();
         let checkpoint = Checkpoint::new(self.trust.origin(), leaves.len() as u64, root).unwrap();
@@ -517,18 +523,26 @@ impl World {
     }
 
     /// Verifies a checkpoint as received from the leader.
-    pub(crate) fn vouched(&self, signed: &SignedCheckpoint) -> VouchedCheckpoint {
+    pub(crate) fn verify_leader_checkpoint(&self, signed: &SignedCheckpoint) -> VouchedCheckpoint {
         VouchedCheckpoint::verify(signed.clone(), &self.trust, &name("vault-1")).unwrap()
     }
 
     /// Makes the follower read all logged leaves, and returns a checkpoint that the approvers in
     /// `seats` have cosigned.
-    pub(crate) fn cosigned_by(&mut self, seats: &[Seat], at: Timestamp) -> SignedCheckpoint {
-        let mut signed = self.checkpoint_of(&self.leaves);
+    pub(crate) fn checkpoint_cosigned_by(
+        &mut self,
+        seats: &[Seat],
+        at: Timestamp,
+    ) -> SignedCheckpoint {
+        let mut signed = self.leader_checkpoint(&self.leaves);
         let from = self.follower.size() as usize;
         self.follower = self
             .follower
-            .advance(&self.leaves[from..], &self.vouched(&signed), self.now)
+            .advance(
+                &self.leaves[from..],
+                &self.verify_leader_checkpoint(&signed),
+                self.now,
+            )
             .unwrap();
         let persisted = persist(self.follower.clone());
         for place in seats {
@@ -543,12 +557,12 @@ impl World {
     /// Returns a checkpoint of the whole log that all approvers have cosigned just now.
     pub(crate) fn sync(&mut self) -> SignedCheckpoint {
         let seats: Vec<Seat> = self.members.iter().map(|member| member.seat).collect();
-        self.cosigned_by(&seats, self.now)
+        self.checkpoint_cosigned_by(&seats, self.now)
     }
 
     /// Makes the follower read all logged leaves, without any cosignature.
-    pub(crate) fn folded(&mut self) -> FoldedCheckpoint {
-        self.cosigned_by(&[], self.now);
+    pub(crate) fn folded_checkpoint(&mut self) -> FoldedCheckpoint {
+        self.checkpoint_cosigned_by(&[], self.now);
         FoldedCheckpoint::of(&persist(self.follower.clone()), &self.trust).unwrap()
     }
 

@@ -75,7 +75,7 @@ pub(super) struct EdgeForm {
 impl JurisdictionTrust {
     pub(super) fn from_form(form: JurisdictionForm) -> Result<Self, TrustError> {
         let jurisdiction = form.jurisdiction;
-        let bad = |name: &str, reason: &str| field(jurisdiction, name, reason);
+        let bad = |name: &str, reason: &str| field_error(jurisdiction, name, reason);
         if Checkpoint::new(&form.origin, 0, empty_root()).is_err() {
             return Err(bad("origin", "this cannot be the name of a log"));
         }
@@ -94,7 +94,7 @@ impl JurisdictionTrust {
         }
         check_people(&form)?;
         check_former(&form.roster, &form.former).map_err(|reason| bad("former", reason))?;
-        let signers = super::signers::listed(&form)?;
+        let signers = super::signers::list_signers(&form)?;
         let retired_edges = form
             .edges
             .iter()
@@ -113,14 +113,14 @@ impl JurisdictionTrust {
         }
         Ok(Self {
             jurisdiction,
-            cosigners: cosigners(jurisdiction, &form.roster)?,
-            voters: voters(jurisdiction, form.voters)?,
+            cosigners: build_cosigners(jurisdiction, &form.roster)?,
+            voters: parse_voters(jurisdiction, form.voters)?,
             witnesses: form.witnesses,
             cosignatures: form.cosignatures,
             origin: form.origin,
             continues: form.continues,
             roster: form.roster,
-            recipients: recipients(jurisdiction, form.recipients)?,
+            recipients: parse_recipients(jurisdiction, form.recipients)?,
             edges,
             retired_edges,
             policies: form.policies,
@@ -138,7 +138,7 @@ impl JurisdictionTrust {
     }
 }
 
-pub(super) fn field(jurisdiction: Jurisdiction, field: &str, reason: &str) -> TrustError {
+pub(super) fn field_error(jurisdiction: Jurisdiction, field: &str, reason: &str) -> TrustError {
     TrustError::Field {
         jurisdiction,
         field: field.to_owned(),
@@ -154,7 +154,7 @@ fn check_roster(jurisdiction: Jurisdiction, roster: &TrustRoster) -> Result<(), 
     let mut persons = BTreeSet::new();
     for role in Role::ALL {
         let committee = roster.committee(role);
-        let bad = |reason: &str| field(jurisdiction, &format!("roster.{role}"), reason);
+        let bad = |reason: &str| field_error(jurisdiction, &format!("roster.{role}"), reason);
         check_slots(committee).map_err(bad)?;
         for member in &committee.members {
             if !names.insert(&member.name) {
@@ -176,7 +176,7 @@ fn check_roster(jurisdiction: Jurisdiction, roster: &TrustRoster) -> Result<(), 
     let distinct: BTreeSet<_> = persons.iter().map(|(person, _)| person).collect();
     if distinct.len() != persons.len() {
         let reason = "one person decides for two slots";
-        return Err(field(jurisdiction, "roster", reason));
+        return Err(field_error(jurisdiction, "roster", reason));
     }
     check_organisations(jurisdiction, roster)
 }
@@ -187,7 +187,7 @@ fn check_roster(jurisdiction: Jurisdiction, roster: &TrustRoster) -> Result<(), 
 /// not decide twice. A caseworker may also be a reviewer, and rule R21 says who may not make a
 /// call-back. A person has at most one key file, and one passkey for each page.
 fn check_people(form: &JurisdictionForm) -> Result<(), TrustError> {
-    let bad = |name: &str, reason: &str| field(form.jurisdiction, name, reason);
+    let bad = |name: &str, reason: &str| field_error(form.jurisdiction, name, reason);
     // The person to whom each key belongs. A member's own key belongs to no person.
     let mut owners: BTreeMap<IdentityKey, Option<&Name>> = BTreeMap::new();
     for role in Role::ALL {
@@ -270,11 +270,11 @@ fn check_organisations(jurisdiction: Jurisdiction, roster: &TrustRoster) -> Resu
         Ok(())
     } else {
         let reason = "an organisation is in both committees";
-        Err(field(jurisdiction, "roster", reason))
+        Err(field_error(jurisdiction, "roster", reason))
     }
 }
 
-fn cosigners(
+fn build_cosigners(
     jurisdiction: Jurisdiction,
     roster: &TrustRoster,
 ) -> Result<Vec<Cosigner>, TrustError> {
@@ -287,7 +287,7 @@ fn cosigners(
                 .and_then(|key| NoteVerifier::cosigner(member.name.as_str(), key).ok())
                 .ok_or_else(|| {
                     let name = format!("roster.{role}.members.{slot}.identity");
-                    field(jurisdiction, &name, "not a valid Ed25519 key")
+                    field_error(jurisdiction, &name, "not a valid Ed25519 key")
                 })?;
             let seat = Seat { role, slot };
             cosigners.push(Cosigner { seat, verifier });
@@ -298,7 +298,7 @@ fn cosigners(
 
 /// Parses the voting vaults. Names and keys must be distinct, so that one vault cannot speak for
 /// another.
-fn voters(
+fn parse_voters(
     jurisdiction: Jurisdiction,
     forms: Vec<VoterForm>,
 ) -> Result<Vec<NoteVerifier>, TrustError> {
@@ -308,18 +308,18 @@ fn voters(
     for form in forms {
         if !names.insert(form.name.clone()) || !keys.insert(form.key) {
             let reason = "a voter's name or key is listed twice";
-            return Err(field(jurisdiction, "voters", reason));
+            return Err(field_error(jurisdiction, "voters", reason));
         }
         let verifier = VerifyingKey::from_bytes(&form.key.0)
             .ok()
             .and_then(|key| NoteVerifier::new(form.name.as_str(), KeyType::Ed25519, key).ok());
         let reason = "not a valid Ed25519 key";
-        voters.push(verifier.ok_or_else(|| field(jurisdiction, "voters.key", reason))?);
+        voters.push(verifier.ok_or_else(|| field_error(jurisdiction, "voters.key", reason))?);
     }
     Ok(voters)
 }
 
-fn recipients(
+fn parse_recipients(
     jurisdiction: Jurisdiction,
     forms: Vec<RecipientForm>,
 ) -> Result<Vec<TrustedRecipient>, TrustError> {
@@ -328,11 +328,11 @@ fn recipients(
     for form in forms {
         if !names.insert(form.name.clone()) {
             let reason = "a recipient is listed twice";
-            return Err(field(jurisdiction, "recipients.name", reason));
+            return Err(field_error(jurisdiction, "recipients.name", reason));
         }
         let key = parse_key(&form.key).ok_or_else(|| {
             let reason = "expected 1,216 bytes in hexadecimal or base64";
-            field(jurisdiction, "recipients.key", reason)
+            field_error(jurisdiction, "recipients.key", reason)
         })?;
         recipients.push(TrustedRecipient {
             name: form.name,

@@ -13,7 +13,7 @@ use bailiwick_types::{Jurisdiction, Name};
 use serde::Deserialize;
 
 use super::TrustError;
-use super::form::field;
+use super::form::field_error;
 
 /// The parts of a trust file that list people's keys. All other fields are parsed elsewhere.
 #[derive(Deserialize)]
@@ -83,7 +83,11 @@ pub(super) fn check(text: &str) -> Result<BTreeSet<IdentityKey>, TrustError> {
             };
             let person = owners.entry(key).or_insert(stated.person.clone());
             if *person != stated.person {
-                return Err(field(one.jurisdiction, "roster", "a key is listed twice"));
+                return Err(field_error(
+                    one.jurisdiction,
+                    "roster",
+                    "a key is listed twice",
+                ));
             }
         }
     }

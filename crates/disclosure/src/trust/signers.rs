@@ -7,7 +7,7 @@ use bailiwick_envelope::signers::{Grant, Right, SignerRoster, Signers};
 use bailiwick_envelope::statement::Stated;
 use bailiwick_types::{Role, Timestamp};
 
-use super::form::{JurisdictionForm, field};
+use super::form::{JurisdictionForm, field_error};
 use super::{JurisdictionTrust, TrustError};
 use crate::keys::{KeysError, MemberKeys};
 
@@ -15,8 +15,8 @@ use crate::keys::{KeysError, MemberKeys};
 ///
 /// # Errors
 /// Fails if one key would count as two signers, or if too few operators are listed to end a freeze.
-pub(super) fn listed(form: &JurisdictionForm) -> Result<Signers, TrustError> {
-    let bad = |name: &str, reason: &str| field(form.jurisdiction, name, reason);
+pub(super) fn list_signers(form: &JurisdictionForm) -> Result<Signers, TrustError> {
+    let bad = |name: &str, reason: &str| field_error(form.jurisdiction, name, reason);
     let mut grants = BTreeSet::new();
     let mut keys: BTreeSet<_> = form.edges.iter().map(|edge| edge.key).collect();
     for one in &form.operators {

@@ -60,13 +60,13 @@ impl VerifiedCosignatures {
 
     /// Returns whether the cosignature by `key` on this checkpoint is cached, and so needs no
     /// verification.
-    pub(crate) fn has(&self, key: &NoteVerifier, signed: &SignedCheckpoint) -> bool {
+    pub(crate) fn is_cached(&self, key: &NoteVerifier, signed: &SignedCheckpoint) -> bool {
         let line = signed.signature_of(key);
         line.is_ok_and(|line| self.find(key, signed.body(), line).is_some())
     }
 
     fn remember(&self, known: VerifiedCosignature) {
-        let mut lines = self.lines();
+        let mut lines = self.lock_lines();
         if lines.len() == LINES {
             lines.pop_front();
         }
@@ -74,14 +74,14 @@ impl VerifiedCosignatures {
     }
 
     fn find(&self, key: &NoteVerifier, body: &str, line: &NoteSignature) -> Option<Timestamp> {
-        let lines = self.lines();
+        let lines = self.lock_lines();
         let same = |known: &&VerifiedCosignature| {
             known.line == *line && known.body == body && known.key == *key
         };
         lines.iter().find(same).map(|known| known.time)
     }
 
-    fn lines(&self) -> MutexGuard<'_, VecDeque<VerifiedCosignature>> {
+    fn lock_lines(&self) -> MutexGuard<'_, VecDeque<VerifiedCosignature>> {
         self.0
             .lock()
             .expect("nothing panics while it holds the known lines")
@@ -140,7 +140,7 @@ mod tests {
         Checkpoint::new("bailiwick.example/FR", 3, [root; 32]).expect("valid")
     }
 
-    fn signed(root: u8, line: &NoteSignature) -> SignedCheckpoint {
+    fn signed_checkpoint(root: u8, line: &NoteSignature) -> SignedCheckpoint {
         SignedCheckpoint::new(checkpoint(root), line.clone()).expect("has a text")
     }
 
@@ -151,28 +151,31 @@ mod tests {
         let own = verifier(1);
         let line = cosign(NAME, &key(1), &checkpoint(9), 7).expect("signs");
         let time = Some(Timestamp::from_seconds(7));
-        let whole = signed(9, &line);
+        let whole = signed_checkpoint(9, &line);
         assert_eq!(known.find(&own, whole.body(), &line), None);
         assert_eq!(known.cosigned_at(&own, &whole), time);
         assert_eq!(known.find(&own, whole.body(), &line), time);
         assert_eq!(known.cosigned_at(&own, &whole), time);
 
         // Try a different tree, a changed time and a changed signature.
-        assert_eq!(known.cosigned_at(&own, &signed(8, &line)), None);
+        assert_eq!(known.cosigned_at(&own, &signed_checkpoint(8, &line)), None);
         for byte in [7, 8, 71] {
             let mut bytes = line.signature().to_vec();
             bytes[byte] ^= 1;
             let changed = NoteSignature::new(NAME, line.key_id(), bytes).expect("a line");
-            assert_eq!(known.cosigned_at(&own, &signed(9, &changed)), None);
+            assert_eq!(
+                known.cosigned_at(&own, &signed_checkpoint(9, &changed)),
+                None
+            );
         }
         // A key id has only four bytes, so another key can share it. The cache must not apply to
         // that key.
         assert_eq!(known.find(&verifier(2), whole.body(), &line), None);
         let signature = line.signature().to_vec();
         let line = NoteSignature::new(NAME, verifier(2).key_id(), signature).expect("a line");
-        let borrowed = signed(9, &line);
+        let borrowed = signed_checkpoint(9, &line);
         assert_eq!(known.cosigned_at(&verifier(2), &borrowed), None);
-        assert_eq!(known.lines().len(), 1, "what fails is not remembered");
+        assert_eq!(known.lock_lines().len(), 1, "what fails is not remembered");
     }
 
     #[test]
@@ -181,10 +184,17 @@ mod tests {
         let own = verifier(1);
         for root in 0..=LINES as u8 {
             let line = cosign(NAME, &key(1), &checkpoint(root), 7).expect("signs");
-            assert!(known.cosigned_at(&own, &signed(root, &line)).is_some());
+            assert!(
+                known
+                    .cosigned_at(&own, &signed_checkpoint(root, &line))
+                    .is_some()
+            );
         }
-        assert_eq!(known.lines().len(), LINES);
+        assert_eq!(known.lock_lines().len(), LINES);
         let first = cosign(NAME, &key(1), &checkpoint(0), 7).expect("signs");
-        assert_eq!(known.find(&own, signed(0, &first).body(), &first), None);
+        assert_eq!(
+            known.find(&own, signed_checkpoint(0, &first).body(), &first),
+            None
+        );
     }
 }

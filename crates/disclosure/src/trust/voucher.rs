@@ -8,7 +8,7 @@
 use bailiwick_tlog::SignedCheckpoint;
 use bailiwick_types::Name;
 
-use crate::continuation::Beginning;
+use crate::continuation::ExpectedLogStart;
 use crate::follower::FollowError;
 use crate::trust::JurisdictionTrust;
 
@@ -17,7 +17,7 @@ use crate::trust::JurisdictionTrust;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct VouchedCheckpoint {
     signed: SignedCheckpoint,
-    beginning: Beginning,
+    expected_start: ExpectedLogStart,
 }
 
 impl VouchedCheckpoint {
@@ -42,7 +42,7 @@ impl VouchedCheckpoint {
         match signed.verify_by(voter) {
             Ok(()) => Ok(Self {
                 signed,
-                beginning: Beginning::of(trust),
+                expected_start: ExpectedLogStart::from_trust(trust),
             }),
             Err(_) => Err(FollowError::NotSigned { sender: sender() }),
         }
@@ -54,8 +54,8 @@ impl VouchedCheckpoint {
     }
 
     /// Returns how the log must begin, according to the trust file.
-    pub(crate) fn beginning(&self) -> &Beginning {
-        &self.beginning
+    pub(crate) fn beginning(&self) -> &ExpectedLogStart {
+        &self.expected_start
     }
 }
 

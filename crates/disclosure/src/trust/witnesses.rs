@@ -68,7 +68,7 @@ impl OutsideWitnesses {
     }
 
     /// Counts the witnesses that have cosigned, stopping once there are enough.
-    pub(crate) fn count(&self, has_cosigned: impl Fn(&NoteVerifier) -> bool) -> usize {
+    pub(crate) fn count_cosigners(&self, has_cosigned: impl Fn(&NoteVerifier) -> bool) -> usize {
         self.keys
             .iter()
             .filter(|key| has_cosigned(key))

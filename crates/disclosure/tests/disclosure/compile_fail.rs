@@ -33,7 +33,7 @@ struct Rejection {
 }
 
 impl Rejection {
-    fn is(&self, line: u64, mark: &str) -> bool {
+    fn matches_mark(&self, line: u64, mark: &str) -> bool {
         let is_marked = match &self.code {
             Some(code) => code == mark,
             None => self.message.contains(mark),
@@ -43,15 +43,15 @@ impl Rejection {
 }
 
 /// Returns the folder in which Cargo keeps this test and its libraries.
-fn libraries() -> PathBuf {
+fn library_folder() -> PathBuf {
     let program = std::env::current_exe().expect("this program has a path");
     program.parent().expect("it is in a folder").to_owned()
 }
 
 /// Returns an `--extern` argument for each build of a library, newest first.
-fn builds_of(name: &str) -> Vec<String> {
+fn extern_arguments(name: &str) -> Vec<String> {
     let prefix = format!("lib{name}-");
-    let mut builds: Vec<_> = fs::read_dir(libraries())
+    let mut builds: Vec<_> = fs::read_dir(library_folder())
         .expect("the folder is readable")
         .flatten()
         .filter(|entry| {
@@ -70,7 +70,7 @@ fn builds_of(name: &str) -> Vec<String> {
 fn compile(source: &Path, externs: &[String], scratch: &Path) -> Vec<Rejection> {
     let output = Command::new(std::env::var_os("RUSTC").unwrap_or_else(|| "rustc".into()))
         .args(["--edition=2024", "--emit=metadata", "--error-format=json"])
-        .arg(format!("-Ldependency={}", libraries().display()))
+        .arg(format!("-Ldependency={}", library_folder().display()))
         .args(externs)
         .arg("--out-dir")
         .args([scratch, source])
@@ -103,10 +103,10 @@ fn compile(source: &Path, externs: &[String], scratch: &Path) -> Vec<Rejection> 
 fn matching_libraries(scratch: &Path) -> [String; 3] {
     let control = scratch.join("control.rs");
     fs::write(&control, CONTROL).expect("the folder is writable");
-    let disclosure = builds_of("bailiwick_disclosure").remove(0);
+    let disclosure = extern_arguments("bailiwick_disclosure").remove(0);
     let mut errors = Vec::new();
-    for types in builds_of("bailiwick_types") {
-        for rand in builds_of("rand") {
+    for types in extern_arguments("bailiwick_types") {
+        for rand in extern_arguments("rand") {
             let externs = [disclosure.clone(), types.clone(), rand];
             errors = compile(&control, &externs, scratch);
             if errors.is_empty() {
@@ -138,7 +138,7 @@ fn skipping_a_check_does_not_compile() {
 
         let errors = compile(&path, &externs, scratch.path());
         let is_reported =
-            |(line, mark): &(u64, &str)| errors.iter().any(|error| error.is(*line, mark));
+            |(line, mark): &(u64, &str)| errors.iter().any(|error| error.matches_mark(*line, mark));
         assert!(
             errors.len() == marks.len() && marks.iter().all(is_reported),
             "{} must fail with {marks:?}, but the errors are {errors:#?}",

@@ -5,20 +5,20 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// Returns a file's text without its unit tests, which by convention come last.
-fn production(path: &Path) -> String {
+fn text_without_tests(path: &Path) -> String {
     let text = fs::read_to_string(path).expect("a source file is readable");
     let end = text.find("#[cfg(test)]").unwrap_or(text.len());
     text[..end].to_owned()
 }
 
-fn sources(under: &Path, found: &mut Vec<PathBuf>) {
+fn collect_sources(under: &Path, found: &mut Vec<PathBuf>) {
     let Ok(entries) = fs::read_dir(under) else {
         return;
     };
     for entry in entries {
         let path = entry.expect("a folder is readable").path();
         if path.is_dir() {
-            sources(&path, found);
+            collect_sources(&path, found);
         } else if path.extension().is_some_and(|extension| extension == "rs") {
             found.push(path);
         }
@@ -56,7 +56,7 @@ fn callers_are_not_trusted_to_check_access() {
     for entry in fs::read_dir(crates).expect("the crates' folder is readable") {
         let path = entry.expect("a folder is readable").path();
         if !path.ends_with("threshold") {
-            sources(&path.join("src"), &mut found);
+            collect_sources(&path.join("src"), &mut found);
         }
     }
     assert!(
@@ -68,19 +68,19 @@ fn callers_are_not_trusted_to_check_access() {
         .iter()
         .filter(|path| !path.ends_with("disclosure/src/tests/release.rs"))
         .filter(|path| !path.ends_with("disclosure/src/tests/held.rs"))
-        .filter(|path| can_make_a_partial(&production(path)))
+        .filter(|path| can_make_a_partial(&text_without_tests(path)))
         .collect();
     let [only] = makers[..] else {
         panic!("partials can be made from {makers:?}");
     };
     assert!(only.ends_with("disclosure/src/release.rs"), "{only:?}");
-    let text = production(only);
+    let text = text_without_tests(only);
     assert_eq!(text.matches("seal_partial(").count(), 1);
     assert_eq!(text.matches("part.values(").count(), 1);
     // Capsules are made in a single place too, and only from verified held records.
     let sealers: Vec<&PathBuf> = found
         .iter()
-        .filter(|path| production(path).contains("seal_capsules("))
+        .filter(|path| text_without_tests(path).contains("seal_capsules("))
         .collect();
     assert!(
         matches!(sealers[..], [only] if only.ends_with("disclosure/src/keys/held.rs")),

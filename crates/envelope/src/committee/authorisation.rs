@@ -50,11 +50,11 @@ pub enum Action {
 }
 
 impl Action {
-    fn fields(&self, e: &mut Encoder) {
+    fn encode_fields(&self, e: &mut Encoder) {
         match self {
             Self::Recall { request, reason } => e.text("recall").bytes(&request.0).text(reason),
             Self::Unfreeze => e.text("unfreeze"),
-            Self::Enrol(who) => enrolment(e.text("enrol").text(who.name().as_str()), who),
+            Self::Enrol(who) => encode_enrolment(e.text("enrol").text(who.name().as_str()), who),
             Self::Propose(change) => e.text("propose").digest(change),
             Self::Confirm(change) => e.text("confirm").digest(change),
             Self::DeleteGroup => e.text("delete-group"),
@@ -71,7 +71,7 @@ impl Action {
     }
 }
 
-fn enrolment<'a>(e: &'a mut Encoder, who: &Enrolment) -> &'a mut Encoder {
+fn encode_enrolment<'a>(e: &'a mut Encoder, who: &Enrolment) -> &'a mut Encoder {
     match who {
         Enrolment::Edge { key, .. } => e.u8(1).bytes(&key.0),
         Enrolment::Intake { .. } => e.u8(2),
@@ -114,7 +114,7 @@ impl Authorisation {
             signature: Signature::MISSING,
         };
         signed.signature = sign(key, SignatureTag::Command, |e| {
-            signed.fields(e, group, action);
+            signed.encode_fields(e, group, action);
         });
         signed
     }
@@ -124,18 +124,23 @@ impl Authorisation {
     /// # Errors
     /// [`SignatureError`] when it did not.
     pub fn verify(&self, group: (&str, ShardId), action: &Action) -> Result<(), SignatureError> {
-        let fill = |e: &mut Encoder| self.fields(e, group, action);
+        let fill = |e: &mut Encoder| self.encode_fields(e, group, action);
         self.key
             .verify(SignatureTag::Command, fill, &self.signature)
     }
 
-    fn fields(&self, encoder: &mut Encoder, (origin, shard): (&str, ShardId), action: &Action) {
+    fn encode_fields(
+        &self,
+        encoder: &mut Encoder,
+        (origin, shard): (&str, ShardId),
+        action: &Action,
+    ) {
         encoder
             .text(origin)
             .text(shard.jurisdiction.as_str())
             .u16(shard.partition)
             .u64(self.signed_at.0)
             .bytes(&self.nonce);
-        action.fields(encoder);
+        action.encode_fields(encoder);
     }
 }

@@ -17,7 +17,7 @@ use bailiwick_types::limits::CERTIFICATE_PERIODS;
 use bailiwick_types::{CertificateId, Jurisdiction, KeyId, Name, Role, Slot, Threshold, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use crate::departed_members::{FormerMember, is_known};
+use crate::departed_members::{FormerMember, is_trusted_now_or_formerly};
 use crate::encoding::{Canonical, DecodeError, Decoder, Encoder};
 use crate::keys::{EncapsulationKey, IdentityKey, Signature, SignatureError, SigningKey, sign};
 use crate::tags::{HashTag, SignatureTag, hash};
@@ -323,12 +323,12 @@ impl KeyCertificate {
     /// substitute a certificate would be able to read every record sealed under it.
     pub fn verify(self, trust: &TrustRoster) -> Result<VerifiedCertificate, CertificateError> {
         let id = self.check_signed_by_its_members()?;
-        self.believed(id, trust)
+        self.check_against_trust(id, trust)
     }
 
     /// Checks the members against a trust file. The caller must already have checked their
     /// signatures.
-    fn believed(
+    fn check_against_trust(
         self,
         id: CertificateId,
         trust: &TrustRoster,
@@ -354,24 +354,24 @@ impl KeyCertificate {
         former: &[FormerMember],
     ) -> Result<VerifiedCertificate, CertificateError> {
         let id = self.check_signed_by_its_members()?;
-        self.believed_past(id, trust, former)
+        self.check_against_past_trust(id, trust, former)
     }
 
-    /// Checks the members like [`Self::believed`], but also accepts former members.
-    fn believed_past(
+    /// Checks the members like [`Self::check_against_trust`], but also accepts former members.
+    fn check_against_past_trust(
         self,
         id: CertificateId,
         trust: &TrustRoster,
         former: &[FormerMember],
     ) -> Result<VerifiedCertificate, CertificateError> {
-        if let Ok(current) = self.clone().believed(id, trust) {
+        if let Ok(current) = self.clone().check_against_trust(id, trust) {
             return Ok(current);
         }
         let mut successors = Vec::new();
         for (role, member) in self.body.members() {
             let slot = member.slot;
             let trusted = trust.committee(role).member(slot);
-            if !is_known(role, member, trusted, former) {
+            if !is_trusted_now_or_formerly(role, member, trusted, former) {
                 let slot = Some(slot);
                 return Err(CertificateError::NotTrusted { role, slot });
             }
@@ -449,7 +449,7 @@ impl VerifiedCertificate {
     ) -> Result<Self, CertificateError> {
         self.certificate
             .clone()
-            .believed_past(self.id, trust, former)
+            .check_against_past_trust(self.id, trust, former)
     }
 
     /// Returns the certificate's id.

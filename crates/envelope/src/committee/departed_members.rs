@@ -49,7 +49,7 @@ pub struct FormerMember {
 
 impl FormerMember {
     /// Returns the entry that the approver had while it was trusted.
-    fn trusted(&self) -> TrustedMember {
+    fn to_trusted_member(&self) -> TrustedMember {
         TrustedMember {
             slot: self.slot,
             name: self.name.clone(),
@@ -60,8 +60,8 @@ impl FormerMember {
     }
 
     /// Returns whether a certificate's entry is for this approver, ignoring reviewers.
-    fn names(&self, role: Role, member: &Member) -> bool {
-        role == self.role && self.trusted().names(member)
+    fn matches_member(&self, role: Role, member: &Member) -> bool {
+        role == self.role && self.to_trusted_member().matches_member(member)
     }
 
     /// Returns whether the approver itself has left, and not only some of its reviewers.
@@ -75,18 +75,18 @@ impl FormerMember {
 
 /// Returns whether the trust file lists a certificate's approver and all of its reviewers, either
 /// as current or as former.
-pub(crate) fn is_known(
+pub(crate) fn is_trusted_now_or_formerly(
     role: Role,
     member: &Member,
     trusted: Option<&TrustedMember>,
     former: &[FormerMember],
 ) -> bool {
-    unknown(role, member, trusted, former).is_none()
+    untrusted_part(role, member, trusted, former).is_none()
 }
 
 /// Returns the part of a certificate's entry that the trust file lacks, which is the approver
 /// itself or some of its reviewers.
-fn unknown(
+fn untrusted_part(
     role: Role,
     member: &Member,
     trusted: Option<&TrustedMember>,
@@ -94,10 +94,14 @@ fn unknown(
 ) -> Option<UnknownMember> {
     let mut same: Vec<TrustedMember> = former
         .iter()
-        .filter(|one| one.names(role, member))
-        .map(FormerMember::trusted)
+        .filter(|one| one.matches_member(role, member))
+        .map(FormerMember::to_trusted_member)
         .collect();
-    same.extend(trusted.filter(|trusted| trusted.names(member)).cloned());
+    same.extend(
+        trusted
+            .filter(|trusted| trusted.matches_member(member))
+            .cloned(),
+    );
     let is_unknown = |key: &&IdentityKey| !same.iter().any(|known| known.has_reviewer(key));
     let reviewers: Vec<IdentityKey> = member
         .reviewers
@@ -164,7 +168,7 @@ pub fn unknown_members(
     body.members()
         .filter_map(|(role, member)| {
             let trusted = roster.committee(role).member(member.slot);
-            unknown(role, member, trusted, former)
+            untrusted_part(role, member, trusted, former)
         })
         .collect()
 }
@@ -255,7 +259,7 @@ pub fn standing(
         let left = |member: &Member| {
             former
                 .iter()
-                .filter(|one| one.names(role, member))
+                .filter(|one| one.matches_member(role, member))
                 .filter(|one| one.has_left(roster))
                 .map(|one| one.departure)
                 .max_by_key(|departure| departure.lowers_the_threshold())

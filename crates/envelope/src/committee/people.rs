@@ -7,7 +7,7 @@ use bailiwick_types::digest::parse_hex;
 use bailiwick_types::{Name, Slot};
 use serde::Deserialize;
 
-use super::trusted::signs_by;
+use super::trusted::key_or_passkey;
 use crate::keys::{EncapsulationKey, IdentityKey};
 use crate::passkey::Credential;
 use crate::statement::Stated;
@@ -45,7 +45,7 @@ impl TryFrom<PanelForm> for PanelMember {
         Ok(Self {
             seat: form.seat,
             person: form.person,
-            key: signs_by(form.key, form.passkey)?,
+            key: key_or_passkey(form.key, form.passkey)?,
             is_passkey,
         })
     }
@@ -103,7 +103,7 @@ impl TryFrom<CaseworkerForm> for Caseworker {
         let is_passkey = form.passkey.is_some();
         Ok(Self {
             person: form.person,
-            key: signs_by(form.key, form.passkey)?,
+            key: key_or_passkey(form.key, form.passkey)?,
             is_passkey,
             states: form.states,
         })

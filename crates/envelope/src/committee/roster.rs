@@ -123,14 +123,14 @@ canonical_serde!(RosterUpdate, SignedRosterUpdate);
 
 /// An update that the roster has accepted, with the log time of its leaf.
 #[derive(Clone, Debug)]
-struct Admitted {
+struct AdmittedUpdate {
     update: RosterUpdate,
     id: Digest,
     logged_at: Timestamp,
 }
 
-impl Admitted {
-    fn since(&self) -> Timestamp {
+impl AdmittedUpdate {
+    fn in_force_from(&self) -> Timestamp {
         self.logged_at.plus(ROSTER_DELAY)
     }
 }
@@ -139,7 +139,7 @@ impl Admitted {
 #[derive(Clone, Debug)]
 pub struct Roster {
     certificate: VerifiedCertificate,
-    updates: Vec<Admitted>,
+    updates: Vec<AdmittedUpdate>,
 }
 
 impl Roster {
@@ -208,7 +208,7 @@ impl Roster {
     ) -> (EffectiveThresholds, Vec<KeyId>) {
         let mut then = self.clone();
         let id = update.id();
-        then.updates.push(Admitted {
+        then.updates.push(AdmittedUpdate {
             update: update.clone(),
             id,
             logged_at,
@@ -234,7 +234,7 @@ impl Roster {
         self.check_successor(update)?;
         let id = update.id();
         self.check_signatures(&signed, &id, logged_at)?;
-        self.updates.push(Admitted {
+        self.updates.push(AdmittedUpdate {
             update: signed.update,
             id,
             logged_at,
@@ -284,9 +284,9 @@ impl Roster {
             .map(|admitted| &admitted.update)
             .filter(|earlier| earlier.successor.is_some());
         for earlier in seated {
-            seat(&mut body, earlier);
+            seat_successor(&mut body, earlier);
         }
-        seat(&mut body, update);
+        seat_successor(&mut body, update);
         Ok(body.check()?)
     }
 
@@ -296,7 +296,7 @@ impl Roster {
         let mut signers: BTreeSet<IdentityKey> = BTreeSet::new();
         let mut receivers: BTreeSet<&EncapsulationKey> = BTreeSet::new();
         let mut names = BTreeSet::new();
-        for (role, member) in self.everybody() {
+        for (role, member) in self.all_members_ever() {
             let same_slot = (role, member.slot) == (update.role, update.slot);
             signers.insert(member.identity);
             if !same_slot || update.departure.lowers_the_threshold() {
@@ -338,7 +338,7 @@ impl Roster {
             let slot = signature.slot;
             let changed = (role, slot) == (signed.update.role, signed.update.slot);
             let identity = self
-                .voter(role, slot, logged_at)
+                .signing_key_at(role, slot, logged_at)
                 .filter(|_| !changed)
                 .ok_or(RosterError::MayNotSign { role, slot })?;
             let fill = |e: &mut Encoder| {
@@ -368,12 +368,14 @@ impl Roster {
 
     /// Returns the key that may sign for a slot at time `at`, or `None` if the slot is vacant or a
     /// change to it is pending.
-    fn voter(&self, role: Role, slot: Slot, at: Timestamp) -> Option<IdentityKey> {
-        let last = self.updates_of(role, slot).last();
+    fn signing_key_at(&self, role: Role, slot: Slot, at: Timestamp) -> Option<IdentityKey> {
+        let last = self.updates_for_slot(role, slot).last();
         match last {
-            Some(last) if last.since() > at => None,
+            Some(last) if last.in_force_from() > at => None,
             Some(last) => last.update.successor.as_ref().map(|member| member.identity),
-            None => self.first(role, slot).map(|member| member.identity),
+            None => self
+                .original_member(role, slot)
+                .map(|member| member.identity),
         }
     }
 
@@ -381,17 +383,21 @@ impl Roster {
         self.certificate.body().committee(role).threshold
     }
 
-    fn first(&self, role: Role, slot: Slot) -> Option<&Member> {
+    fn original_member(&self, role: Role, slot: Slot) -> Option<&Member> {
         self.certificate.body().committee(role).member(slot)
     }
 
-    fn updates_of(&self, role: Role, slot: Slot) -> impl DoubleEndedIterator<Item = &Admitted> {
+    fn updates_for_slot(
+        &self,
+        role: Role,
+        slot: Slot,
+    ) -> impl DoubleEndedIterator<Item = &AdmittedUpdate> {
         self.updates
             .iter()
             .filter(move |admitted| admitted.update.role == role && admitted.update.slot == slot)
     }
 
-    fn everybody(&self) -> impl Iterator<Item = (Role, &Member)> {
+    fn all_members_ever(&self) -> impl Iterator<Item = (Role, &Member)> {
         let successors = self.updates.iter().filter_map(|admitted| {
             let successor = admitted.update.successor.as_ref()?;
             Some((admitted.update.role, successor))
@@ -402,8 +408,8 @@ impl Roster {
     /// Iterates over every member that has ever occupied a slot, starting with the certificate's
     /// original member. Any of them may still hold keys of the slot.
     pub fn occupants(&self, role: Role, slot: Slot) -> impl Iterator<Item = &Member> {
-        self.first(role, slot).into_iter().chain(
-            self.updates_of(role, slot)
+        self.original_member(role, slot).into_iter().chain(
+            self.updates_for_slot(role, slot)
                 .filter_map(|admitted| admitted.update.successor.as_ref()),
         )
     }
@@ -412,7 +418,7 @@ impl Roster {
     pub fn number_at(&self, now: Timestamp) -> u32 {
         self.updates
             .iter()
-            .filter(|admitted| admitted.since() <= now)
+            .filter(|admitted| admitted.in_force_from() <= now)
             .count() as u32
     }
 
@@ -424,8 +430,8 @@ impl Roster {
             return self.certificate.clone();
         }
         let mut body = self.certificate.body().clone();
-        for admitted in self.updates.iter().filter(|a| a.since() <= now) {
-            seat(&mut body, &admitted.update);
+        for admitted in self.updates.iter().filter(|a| a.in_force_from() <= now) {
+            seat_successor(&mut body, &admitted.update);
         }
         self.certificate.with_roster(number, body)
     }
@@ -441,13 +447,13 @@ impl Roster {
             .iter()
             .find(|admitted| admitted.id == *id)
             .ok_or(NotInForce::Unknown(*id))?;
-        let since = admitted.since();
+        let since = admitted.in_force_from();
         if now < since {
             return Err(NotInForce::TooEarly { since });
         }
         let update = &admitted.update;
-        let mut later = self.updates_of(update.role, update.slot);
-        if later.any(|other| other.update.number > update.number && other.since() <= now) {
+        let mut later = self.updates_for_slot(update.role, update.slot);
+        if later.any(|other| other.update.number > update.number && other.in_force_from() <= now) {
             return Err(NotInForce::Superseded);
         }
         let successor = update.successor.as_ref().ok_or(NotInForce::Vacant)?;
@@ -473,11 +479,11 @@ impl Roster {
         let of = |role: Role| {
             let slots = || self.threshold(role).slots();
             let against = slots().filter(|slot| {
-                self.updates_of(role, *slot)
+                self.updates_for_slot(role, *slot)
                     .any(|admitted| admitted.update.departure.lowers_the_threshold())
             });
             let vacant = slots().filter(|slot| {
-                self.updates_of(role, *slot)
+                self.updates_for_slot(role, *slot)
                     .last()
                     .is_some_and(|admitted| admitted.update.successor.is_none())
             });
@@ -503,7 +509,7 @@ impl Roster {
             .updates
             .iter()
             .find(|admitted| admitted.id == *id)
-            .map(Admitted::since)
+            .map(AdmittedUpdate::in_force_from)
         else {
             return Vec::new();
         };
@@ -519,7 +525,7 @@ impl Roster {
 }
 
 /// Puts an update's successor into its slot, or leaves the slot without a member.
-fn seat(body: &mut CertificateBody, update: &RosterUpdate) {
+fn seat_successor(body: &mut CertificateBody, update: &RosterUpdate) {
     let committee = match update.role {
         Role::Workflow => &mut body.workflow,
         Role::LegalReview => &mut body.legal_review,
@@ -576,6 +582,6 @@ impl UpdateInForce<'_> {
     /// Returns the identity key of the current member of `slot` in the same role, or `None` if that
     /// slot is vacant or a change to it is pending.
     pub fn holder(&self, slot: Slot) -> Option<IdentityKey> {
-        self.roster.voter(self.role, slot, self.now)
+        self.roster.signing_key_at(self.role, slot, self.now)
     }
 }

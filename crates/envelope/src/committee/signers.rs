@@ -132,7 +132,7 @@ impl Signers {
         self.with(Right::Operator).next().is_some()
     }
 
-    fn fields(&self, encoder: &mut Encoder) {
+    fn encode_fields(&self, encoder: &mut Encoder) {
         encoder.u8(self.unfreeze_signers).list(|e| {
             for grant in &self.grants {
                 e.text(&grant.right)
@@ -182,7 +182,7 @@ impl SignerRoster {
             signers,
             signature: Signature::MISSING,
         };
-        roster.signature = sign(key, SignatureTag::Signers, |e| roster.fields(e));
+        roster.signature = sign(key, SignatureTag::Signers, |e| roster.encode_fields(e));
         roster
     }
 
@@ -191,17 +191,21 @@ impl SignerRoster {
     /// # Errors
     /// [`SignatureError`] when the key did not sign this roster.
     pub fn verify(&self, member: &IdentityKey) -> Result<(), SignatureError> {
-        member.verify(SignatureTag::Signers, |e| self.fields(e), &self.signature)
+        member.verify(
+            SignatureTag::Signers,
+            |e| self.encode_fields(e),
+            &self.signature,
+        )
     }
 
-    fn fields(&self, encoder: &mut Encoder) {
+    fn encode_fields(&self, encoder: &mut Encoder) {
         encoder
             .text(self.jurisdiction.as_str())
             .text(&self.origin)
             .u8(self.role.code())
             .u8(self.slot.number())
             .u64(self.issued_at.0);
-        self.signers.fields(encoder);
+        self.signers.encode_fields(encoder);
     }
 }
 
@@ -262,7 +266,7 @@ impl Root {
     pub fn digest(&self) -> Digest {
         hash(HashTag::CommandKey, |e| {
             e.text("root").u8(u8::from(self.requires_signatures));
-            self.signers.fields(e);
+            self.signers.encode_fields(e);
         })
     }
 }

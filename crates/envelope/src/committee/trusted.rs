@@ -58,14 +58,14 @@ impl TryFrom<ReviewerForm> for TrustedReviewer {
     type Error = &'static str;
 
     fn try_from(form: ReviewerForm) -> Result<Self, Self::Error> {
-        let key = signs_by(form.key, form.passkey)?;
+        let key = key_or_passkey(form.key, form.passkey)?;
         let person = form.person;
         Ok(Self { person, key })
     }
 }
 
 /// Returns the key in a person's entry, which must have exactly one of `key` and `passkey`.
-pub(super) fn signs_by(
+pub(super) fn key_or_passkey(
     key: Option<IdentityKey>,
     passkey: Option<Credential>,
 ) -> Result<IdentityKey, &'static str> {
@@ -83,11 +83,11 @@ impl TrustedMember {
     /// Returns whether a certificate's entry is for this approver, and names only trusted
     /// reviewers.
     pub fn is(&self, member: &Member) -> bool {
-        self.names(member) && member.reviewers.iter().all(|key| self.has_reviewer(key))
+        self.matches_member(member) && member.reviewers.iter().all(|key| self.has_reviewer(key))
     }
 
     /// Returns whether a certificate's entry is for this approver, ignoring reviewers.
-    pub(crate) fn names(&self, member: &Member) -> bool {
+    pub(crate) fn matches_member(&self, member: &Member) -> bool {
         self.slot == member.slot
             && self.identity == member.identity
             && self.name == member.name

@@ -90,7 +90,7 @@ impl Assertion {
         client_data: Vec<u8>,
         signature: Signature,
     ) -> Result<Self, AssertionError> {
-        Self::of_parts(
+        Self::from_parts(
             credential,
             authenticator_data,
             client_data,
@@ -98,7 +98,7 @@ impl Assertion {
         )
     }
 
-    fn of_parts(
+    fn from_parts(
         credential: Credential,
         authenticator_data: Vec<u8>,
         client_data: Vec<u8>,
@@ -134,11 +134,11 @@ impl Assertion {
         signature: &[u8],
     ) -> Result<Self, AssertionError> {
         let signature = match credential.key() {
-            PasskeyKey::Es256(_) => fixed_size(signature).map(Vec::from),
+            PasskeyKey::Es256(_) => der_to_fixed_signature(signature).map(Vec::from),
             key => (signature.len() == key.signature_bytes()).then(|| signature.to_vec()),
         };
         let signature = signature.ok_or(AssertionError::SignatureForm)?;
-        Self::of_parts(credential, authenticator_data, client_data, signature)
+        Self::from_parts(credential, authenticator_data, client_data, signature)
     }
 
     /// Returns whether only vaults that support version 15 or later of the commands accept this
@@ -202,10 +202,10 @@ canonical_fields!(
 );
 
 /// Converts a DER-encoded ECDSA signature to the fixed-size form `r || s`.
-fn fixed_size(der: &[u8]) -> Option<[u8; 64]> {
-    let (numbers, after) = element(der, 0x30)?;
-    let (r, rest) = element(numbers, 0x02)?;
-    let (s, last) = element(rest, 0x02)?;
+fn der_to_fixed_signature(der: &[u8]) -> Option<[u8; 64]> {
+    let (numbers, after) = read_der_element(der, 0x30)?;
+    let (r, rest) = read_der_element(numbers, 0x02)?;
+    let (s, last) = read_der_element(rest, 0x02)?;
     if !after.is_empty() || !last.is_empty() {
         return None;
     }
@@ -221,7 +221,7 @@ fn fixed_size(der: &[u8]) -> Option<[u8; 64]> {
 
 /// Reads a DER element with this tag and under 128 bytes. Returns its content and the remaining
 /// input.
-fn element(der: &[u8], tag: u8) -> Option<(&[u8], &[u8])> {
+fn read_der_element(der: &[u8], tag: u8) -> Option<(&[u8], &[u8])> {
     match der {
         [found, length @ 0..0x80, rest @ ..] if *found == tag => {
             rest.split_at_checked(usize::from(*length))

@@ -72,7 +72,7 @@ fn read(text: &[u8]) -> Option<BTreeMap<String, Value>> {
     let mut reader = Reader {
         rest: text.strip_prefix(BYTE_ORDER_MARK).unwrap_or(text),
     };
-    let fields = reader.object(DEPTH)?;
+    let fields = reader.read_object(DEPTH)?;
     reader.rest.trim_ascii().is_empty().then_some(fields)
 }
 
@@ -82,67 +82,69 @@ struct Reader<'a> {
 
 impl Reader<'_> {
     /// Consumes the next non-whitespace byte if it is `sign`, and returns whether it did.
-    fn takes(&mut self, sign: u8) -> bool {
+    fn consume_if(&mut self, sign: u8) -> bool {
         let rest = self.rest.trim_ascii_start().strip_prefix(&[sign]);
         self.rest = rest.unwrap_or(self.rest);
         rest.is_some()
     }
 
-    fn value(&mut self, depth: u8) -> Option<Value> {
+    fn read_value(&mut self, depth: u8) -> Option<Value> {
         match self.rest.trim_ascii_start().first()? {
-            b'"' => self.text().map(Value::Text),
-            b'{' => self.object(depth.checked_sub(1)?).map(|_| Value::Other),
-            b'[' => self.list(depth.checked_sub(1)?).map(|()| Value::Other),
-            _ => self.word(),
+            b'"' => self.read_string().map(Value::Text),
+            b'{' => self
+                .read_object(depth.checked_sub(1)?)
+                .map(|_| Value::Other),
+            b'[' => self.read_list(depth.checked_sub(1)?).map(|()| Value::Other),
+            _ => self.read_literal(),
         }
     }
 
-    fn object(&mut self, depth: u8) -> Option<BTreeMap<String, Value>> {
+    fn read_object(&mut self, depth: u8) -> Option<BTreeMap<String, Value>> {
         let mut fields = BTreeMap::new();
-        if !self.takes(b'{') {
+        if !self.consume_if(b'{') {
             return None;
         }
-        if self.takes(b'}') {
+        if self.consume_if(b'}') {
             return Some(fields);
         }
         loop {
-            let name = self.text()?;
-            if !self.takes(b':') {
+            let name = self.read_string()?;
+            if !self.consume_if(b':') {
                 return None;
             }
-            let value = self.value(depth)?;
+            let value = self.read_value(depth)?;
             if fields.insert(name, value).is_some() {
                 return None;
             }
-            if self.takes(b'}') {
+            if self.consume_if(b'}') {
                 return Some(fields);
             }
-            if !self.takes(b',') {
+            if !self.consume_if(b',') {
                 return None;
             }
         }
     }
 
-    fn list(&mut self, depth: u8) -> Option<()> {
-        if !self.takes(b'[') {
+    fn read_list(&mut self, depth: u8) -> Option<()> {
+        if !self.consume_if(b'[') {
             return None;
         }
-        if self.takes(b']') {
+        if self.consume_if(b']') {
             return Some(());
         }
         loop {
-            self.value(depth)?;
-            if self.takes(b']') {
+            self.read_value(depth)?;
+            if self.consume_if(b']') {
                 return Some(());
             }
-            if !self.takes(b',') {
+            if !self.consume_if(b',') {
                 return None;
             }
         }
     }
 
     /// Reads a number or a literal such as `true`.
-    fn word(&mut self) -> Option<Value> {
+    fn read_literal(&mut self) -> Option<Value> {
         let rest = self.rest.trim_ascii_start();
         let is_part = |byte: &&u8| byte.is_ascii_alphanumeric() || b"+-.".contains(*byte);
         let (word, rest) = rest.split_at(rest.iter().take_while(is_part).count());
@@ -155,17 +157,17 @@ impl Reader<'_> {
         }
     }
 
-    fn text(&mut self) -> Option<String> {
-        if !self.takes(b'"') {
+    fn read_string(&mut self) -> Option<String> {
+        if !self.consume_if(b'"') {
             return None;
         }
         let mut text = Vec::new();
         loop {
-            match self.byte()? {
+            match self.read_byte()? {
                 b'"' => return String::from_utf8(text).ok(),
                 b'\\' => {
                     let mut buffer = [0; 4];
-                    let character = self.escaped()?;
+                    let character = self.read_escape()?;
                     text.extend_from_slice(character.encode_utf8(&mut buffer).as_bytes());
                 }
                 // JSON allows control characters only as escapes.
@@ -177,8 +179,8 @@ impl Reader<'_> {
 
     /// Reads the escape after a backslash. Surrogates such as `\ud83d` are rejected, because none
     /// of our names needs one.
-    fn escaped(&mut self) -> Option<char> {
-        match self.byte()? {
+    fn read_escape(&mut self) -> Option<char> {
+        match self.read_byte()? {
             sign @ (b'"' | b'\\' | b'/') => Some(char::from(sign)),
             b'b' => Some('\u{8}'),
             b'f' => Some('\u{c}'),
@@ -196,7 +198,7 @@ impl Reader<'_> {
         }
     }
 
-    fn byte(&mut self) -> Option<u8> {
+    fn read_byte(&mut self) -> Option<u8> {
         let (byte, rest) = self.rest.split_first()?;
         self.rest = rest;
         Some(*byte)
@@ -207,7 +209,7 @@ impl Reader<'_> {
 mod tests {
     use super::*;
 
-    fn verdict(text: &str) -> Result<(), AssertionError> {
+    fn check_client_data(text: &str) -> Result<(), AssertionError> {
         let challenge = BASE64_URL_SAFE_NO_PAD.encode([7; 32]);
         let text = text.replace("CHALLENGE", &challenge);
         check(text.as_bytes(), &Digest([7; 32]), "https://example.org")
@@ -225,7 +227,7 @@ mod tests {
             r#"{ "type" : "webauthn.get", "challenge": "CHALLENGE", "origin": "https:\u002f\u002Fexample.org", "tokenBinding": {"status": "supported"} }"#,
             r#"{"type":"webauthn.get","challenge":"CHALLENGE","origin":"https://example.org","more":[1,-2.5e+3,{"a":[true,null]},"é\n"]}"#,
         ] {
-            assert_eq!(verdict(text), Ok(()), "{text}");
+            assert_eq!(check_client_data(text), Ok(()), "{text}");
         }
     }
 
@@ -239,7 +241,7 @@ mod tests {
             good.replace('}', r#","crossOrigin":null}"#),
             good.replace('}', r#","crossOrigin":false,"topOrigin":null}"#),
         ] {
-            assert_eq!(verdict(&text), Ok(()), "{text}");
+            assert_eq!(check_client_data(&text), Ok(()), "{text}");
             assert!(is_unusual(text.as_bytes()), "{text}");
         }
     }
@@ -248,7 +250,7 @@ mod tests {
     fn ambiguous_json_is_refused() {
         let good =
             r#"{"type":"webauthn.get","challenge":"CHALLENGE","origin":"https://example.org"}"#;
-        assert_eq!(verdict(good), Ok(()));
+        assert_eq!(check_client_data(good), Ok(()));
         let with = |more: &str| good.replace('}', &format!(",{more}}}"));
         for text in [
             String::new(),
@@ -264,7 +266,11 @@ mod tests {
             with(r#""more":[[[[[]]]]]"#),
             with(r#""more":"#),
         ] {
-            assert_eq!(verdict(&text), Err(AssertionError::ClientData), "{text}");
+            assert_eq!(
+                check_client_data(&text),
+                Err(AssertionError::ClientData),
+                "{text}"
+            );
         }
         for (more, error) in [
             (r#""crossOrigin":true"#, AssertionError::CrossOrigin),
@@ -274,7 +280,7 @@ mod tests {
                 AssertionError::CrossOrigin,
             ),
         ] {
-            assert_eq!(verdict(&with(more)), Err(error), "{more}");
+            assert_eq!(check_client_data(&with(more)), Err(error), "{more}");
         }
     }
 }

@@ -49,7 +49,7 @@ impl SessionAcknowledgement {
             verdict,
             signature: Signature::MISSING,
         };
-        answer.signature = sign(key, tag(verdict), |e| answer.signed(e));
+        answer.signature = sign(key, signature_tag(verdict), |e| answer.signed(e));
         answer
     }
 
@@ -58,11 +58,15 @@ impl SessionAcknowledgement {
     /// # Errors
     /// [`SignatureError`] when the key did not sign this answer.
     pub fn verify(&self, member: &IdentityKey) -> Result<(), SignatureError> {
-        member.verify(tag(self.verdict), |e| self.signed(e), &self.signature)
+        member.verify(
+            signature_tag(self.verdict),
+            |e| self.signed(e),
+            &self.signature,
+        )
     }
 }
 
-fn tag(verdict: Verdict) -> SignatureTag {
+fn signature_tag(verdict: Verdict) -> SignatureTag {
     match verdict {
         Verdict::Ok => SignatureTag::Acknowledge,
         Verdict::Complaint => SignatureTag::Complain,

@@ -290,7 +290,7 @@ impl SealedBlock {
 pub fn block_leaves(place: &BlockPlace, records: &[SealedRecord]) -> Vec<[u8; 32]> {
     let mut hasher = LeafHasher::new(place);
     let leaf =
-        |(index, record): (usize, &SealedRecord)| hasher.leaf_of_sealed(index as u16, record);
+        |(index, record): (usize, &SealedRecord)| hasher.hash_sealed_record(index as u16, record);
     records.iter().enumerate().map(leaf).collect()
 }
 

@@ -61,17 +61,17 @@ impl<'a> BorrowedBlock<'a> {
         let Some((head, mut rows)) = bytes.split_at_checked(BLOCK_HEAD) else {
             return Err(DecodeError::Truncated { field: "block" });
         };
-        let count = u16::from_be_bytes(fixed(head, 34));
+        let count = u16::from_be_bytes(array_at(head, 34));
         if count == 0 || usize::from(count) > BLOCK_RECORDS {
             return Err(DecodeError::value("block.count", "outside 1 to 4096"));
         }
         let manifest = BatchManifest {
-            sid: SessionId(fixed(head, 0)),
-            block: u16::from_be_bytes(fixed(head, 32)),
+            sid: SessionId(array_at(head, 0)),
+            block: u16::from_be_bytes(array_at(head, 32)),
             count,
-            root: Digest(fixed(head, 36)),
-            previous: Digest(fixed(head, 68)),
-            edge_time: Timestamp(u64::from_be_bytes(fixed(head, 100))),
+            root: Digest(array_at(head, 36)),
+            previous: Digest(array_at(head, 68)),
+            edge_time: Timestamp(u64::from_be_bytes(array_at(head, 100))),
         };
         let mut records = Vec::with_capacity(usize::from(count));
         for _ in 0..count {
@@ -82,8 +82,8 @@ impl<'a> BorrowedBlock<'a> {
         }
         Ok(Self {
             manifest,
-            signature: Signature(fixed(head, 108)),
-            pseudonym_version: u16::from_be_bytes(fixed(head, 172)),
+            signature: Signature(array_at(head, 108)),
+            pseudonym_version: u16::from_be_bytes(array_at(head, 172)),
             records,
         })
     }
@@ -162,11 +162,11 @@ impl<'a> BorrowedRecord<'a> {
         };
         *rest = tail;
         Ok(Self {
-            record: RecordId(fixed(row, 1)),
-            subject: SubjectPseudonym(fixed(row, 17)),
+            record: RecordId(array_at(row, 1)),
+            subject: SubjectPseudonym(array_at(row, 17)),
             category,
-            minute: Minute(u32::from_be_bytes(fixed(row, 33))),
-            alpha: Digest(fixed(row, 37)),
+            minute: Minute(u32::from_be_bytes(array_at(row, 33))),
+            alpha: Digest(array_at(row, 37)),
             ciphertext: &row[ROW_HEAD..],
             row,
         })
@@ -203,7 +203,7 @@ impl<'a> BorrowedRecord<'a> {
     }
 }
 
-fn fixed<const N: usize>(bytes: &[u8], at: usize) -> [u8; N] {
+fn array_at<const N: usize>(bytes: &[u8], at: usize) -> [u8; N] {
     let mut array = [0; N];
     array.copy_from_slice(&bytes[at..at + N]);
     array

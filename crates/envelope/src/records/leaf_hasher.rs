@@ -6,7 +6,7 @@ use bailiwick_types::{Category, Digest, Minute, RecordId, SubjectPseudonym};
 use super::block::{BlockPlace, BorrowedRecord, SealedRecord};
 use crate::encoding::Canonical;
 use crate::label::Label;
-use crate::tags::{HashTag, hashed, sha256};
+use crate::tags::{HashTag, hash_input, sha256};
 
 /// Computes the leaves of one block without allocating. It encodes the hash's input once, and
 /// overwrites the fields that differ between records.
@@ -34,7 +34,7 @@ impl LeafHasher {
             minute: Minute(0),
         }
         .to_bytes();
-        let input = hashed(HashTag::Leaf, |e| {
+        let input = hash_input(HashTag::Leaf, |e| {
             e.u16(0).bytes(&label).digest(&zero).digest(&zero);
         });
         let label_start = input.len() - 2 * (4 + 32) - label.len();
@@ -63,7 +63,7 @@ impl LeafHasher {
     }
 
     /// Computes the leaf of an owned record.
-    pub(super) fn leaf_of_sealed(&mut self, index: u16, record: &SealedRecord) -> [u8; 32] {
+    pub(super) fn hash_sealed_record(&mut self, index: u16, record: &SealedRecord) -> [u8; 32] {
         let record = BorrowedRecord {
             record: record.record,
             subject: record.subject,
@@ -117,7 +117,7 @@ mod tests {
                 let borrowed = BorrowedRecord::from_row(&row).expect("a row");
                 prop_assert_eq!(borrowed.row, &row[..]);
                 prop_assert_eq!(hasher.leaf(index, &borrowed), expected);
-                prop_assert_eq!(hasher.leaf_of_sealed(index, &record), expected);
+                prop_assert_eq!(hasher.hash_sealed_record(index, &record), expected);
             }
         }
     }

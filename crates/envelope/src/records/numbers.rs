@@ -224,7 +224,7 @@ mod tests {
         }
     }
 
-    fn number(minute: u32) -> Label {
+    fn phone_label(minute: u32) -> Label {
         Label {
             sid: SessionId([2; 32]),
             block: 0,
@@ -253,11 +253,13 @@ mod tests {
             (&[40], false),
         ] {
             let mut carried = CarriedNumbers::default();
-            let admits = |minute: &u32| carried.admits(&scope, &number(*minute));
+            let admits = |minute: &u32| carried.admits(&scope, &phone_label(*minute));
             assert_eq!(minutes.iter().all(admits), is_admitted, "{minutes:?}");
         }
         let mut carried = CarriedNumbers::default();
-        assert!(carried.admits(&scope, &number(5)) && carried.admits(&scope, &number(30)));
+        assert!(
+            carried.admits(&scope, &phone_label(5)) && carried.admits(&scope, &phone_label(30))
+        );
         assert_eq!(carried.lines(), [line(&[Category::Phone], 5, 10)]);
     }
 
@@ -268,15 +270,15 @@ mod tests {
         };
         let address = Label {
             category: Category::Ip,
-            ..number(5)
+            ..phone_label(5)
         };
         let of_another = Label {
             subject: SubjectPseudonym([9; 16]),
-            ..number(5)
+            ..phone_label(5)
         };
-        assert!(admits(&Category::ALL, &number(5)));
+        assert!(admits(&Category::ALL, &phone_label(5)));
         assert!(!admits(&Category::ALL, &address));
         assert!(!admits(&Category::ALL, &of_another));
-        assert!(!admits(&[Category::Ip], &number(5)));
+        assert!(!admits(&[Category::Ip], &phone_label(5)));
     }
 }

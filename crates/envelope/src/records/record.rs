@@ -182,7 +182,7 @@ fn encode_ip(ip: &IpRecord, bytes: &mut Vec<u8>) -> Result<(), DecodeError> {
     Ok(())
 }
 
-fn array<const N: usize>(padded: &[u8], at: usize) -> [u8; N] {
+fn array_at<const N: usize>(padded: &[u8], at: usize) -> [u8; N] {
     let mut bytes = [0; N];
     bytes.copy_from_slice(&padded[at..at + N]);
     bytes
@@ -195,18 +195,18 @@ fn decode_phone(padded: &[u8]) -> Result<PhoneRecord, DecodeError> {
         digits: std::str::from_utf8(digits)
             .map_err(|_| DecodeError::value("phone.digits", "not digits"))?
             .to_owned(),
-        confirmed_at: Timestamp(u64::from_be_bytes(array(padded, 2 + DIGITS))),
+        confirmed_at: Timestamp(u64::from_be_bytes(array_at(padded, 2 + DIGITS))),
     })
 }
 
 fn decode_ip(padded: &[u8]) -> Result<IpRecord, DecodeError> {
-    let octets: [u8; 16] = array(padded, 2);
+    let octets: [u8; 16] = array_at(padded, 2);
     let address = match padded[1] {
         4 => IpAddr::V4(Ipv4Addr::new(octets[0], octets[1], octets[2], octets[3])),
         6 => IpAddr::V6(Ipv6Addr::from(octets)),
         _ => return Err(DecodeError::value("ip.family", "neither 4 nor 6")),
     };
-    let port = u16::from_be_bytes(array(padded, 19));
+    let port = u16::from_be_bytes(array_at(padded, 19));
     let transport = match padded[21] {
         6 => TransportProtocol::Tcp,
         17 => TransportProtocol::Udp,
@@ -223,8 +223,8 @@ fn decode_ip(padded: &[u8]) -> Result<IpRecord, DecodeError> {
         port: (padded[18] == 1).then_some(port),
         transport,
         event,
-        seen_at: Timestamp(u64::from_be_bytes(array(padded, 23))),
-        accuracy_ms: u32::from_be_bytes(array(padded, 31)),
+        seen_at: Timestamp(u64::from_be_bytes(array_at(padded, 23))),
+        accuracy_ms: u32::from_be_bytes(array_at(padded, 31)),
     })
 }
 

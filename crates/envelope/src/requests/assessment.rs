@@ -65,7 +65,7 @@ impl AssessedDisposition {
 
     /// Returns the numbers that encode the disposition, the rule and the refusal code. A missing
     /// rule or code is 0.
-    fn codes(self) -> (u8, u8, u8) {
+    fn wire_codes(self) -> (u8, u8, u8) {
         match self {
             Self::Review => (1, 0, 0),
             Self::Escalate { rule } => (2, rule, 0),
@@ -202,7 +202,7 @@ pub struct Assessment {
 impl Assessment {
     /// Signs `unsigned`, overwriting its `signature`.
     pub fn sign(mut unsigned: Self, key: &SigningKey) -> Self {
-        unsigned.signature = sign(key, SignatureTag::Assess, |e| unsigned.fields(e));
+        unsigned.signature = sign(key, SignatureTag::Assess, |e| unsigned.encode_fields(e));
         unsigned
     }
 
@@ -211,11 +211,15 @@ impl Assessment {
     /// # Errors
     /// [`SignatureError`] when the key did not sign this assessment.
     pub fn verify(&self, member: &IdentityKey) -> Result<(), SignatureError> {
-        member.verify(SignatureTag::Assess, |e| self.fields(e), &self.signature)
+        member.verify(
+            SignatureTag::Assess,
+            |e| self.encode_fields(e),
+            &self.signature,
+        )
     }
 
-    fn fields(&self, encoder: &mut Encoder) {
-        let (disposition, rule, code) = self.disposition.codes();
+    fn encode_fields(&self, encoder: &mut Encoder) {
+        let (disposition, rule, code) = self.disposition.wire_codes();
         encoder
             .bytes(&self.request.0)
             .u8(self.role.code())
@@ -234,7 +238,7 @@ impl Assessment {
 
 impl Canonical for Assessment {
     fn encode(&self, encoder: &mut Encoder) {
-        self.fields(encoder);
+        self.encode_fields(encoder);
         encoder.bytes(&self.signature.0);
     }
 

@@ -15,7 +15,7 @@ use sha2::block_api::compress256;
 
 use crate::encoding::{Canonical, Decoder};
 use crate::request::DisclosureRequest;
-use crate::tags::{HashTag, SHA256_INITIAL, hashed};
+use crate::tags::{HashTag, SHA256_INITIAL, hash_input};
 
 const BLOCK: usize = 64;
 /// The encoded size of a request's last fields, with their length prefixes: cap, `not_after`, both
@@ -56,15 +56,15 @@ pub struct ShownRequest {
 impl RequestExcerpt {
     /// Creates an excerpt that hides the request's fields up to and including `entered_by`.
     pub fn of(request: &DisclosureRequest) -> Self {
-        let whole = hashed(HashTag::Request, |e| request.encode(e));
-        let particulars = hashed(HashTag::Request, |e| request.encode_particulars(e));
+        let whole = hash_input(HashTag::Request, |e| request.encode(e));
+        let particulars = hash_input(HashTag::Request, |e| request.encode_particulars(e));
         // Hide a whole number of SHA-256 blocks. Rounding up does not reach the fields to be shown,
         // because the recipient's key comes before them and is longer than a block.
         let hidden = particulars.len().next_multiple_of(BLOCK);
         let mut state = SHA256_INITIAL;
         compress256(&mut state, whole[..hidden].as_chunks::<BLOCK>().0);
         Self {
-            scope: bytes_of(state),
+            scope: state_to_digest(state),
             hidden: hidden as u64,
             rest: hex::encode(&whole[hidden..]),
         }
@@ -106,11 +106,11 @@ impl RequestExcerpt {
         padded.resize((rest.len() + 9).next_multiple_of(BLOCK) - 8, 0);
         padded.extend_from_slice(&bits.to_be_bytes());
         compress256(&mut state, padded.as_chunks::<BLOCK>().0);
-        Some(bytes_of(state))
+        Some(state_to_digest(state))
     }
 }
 
-fn bytes_of(state: [u32; 8]) -> Digest {
+fn state_to_digest(state: [u32; 8]) -> Digest {
     let mut bytes = [0; 32];
     for (bytes, word) in bytes.as_chunks_mut::<4>().0.iter_mut().zip(state) {
         *bytes = word.to_be_bytes();

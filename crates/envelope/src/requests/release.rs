@@ -41,7 +41,7 @@ pub struct ReleaseIntent {
 impl ReleaseIntent {
     /// Signs an intent.
     pub fn sign(mut unsigned: Self, key: &SigningKey) -> Self {
-        unsigned.signature = sign(key, SignatureTag::Release, |e| unsigned.fields(e));
+        unsigned.signature = sign(key, SignatureTag::Release, |e| unsigned.encode_fields(e));
         unsigned
     }
 
@@ -50,10 +50,14 @@ impl ReleaseIntent {
     /// # Errors
     /// [`SignatureError`] when the key did not sign this intent.
     pub fn verify(&self, member: &IdentityKey) -> Result<(), SignatureError> {
-        member.verify(SignatureTag::Release, |e| self.fields(e), &self.signature)
+        member.verify(
+            SignatureTag::Release,
+            |e| self.encode_fields(e),
+            &self.signature,
+        )
     }
 
-    fn fields(&self, encoder: &mut Encoder) {
+    fn encode_fields(&self, encoder: &mut Encoder) {
         encoder.text("intent");
         self.signed(encoder);
     }
@@ -147,7 +151,7 @@ pub struct PartialBody {
 impl PartialBody {
     /// Signs the body as a member: `Sig(m, "rel", "partial", body)`.
     pub fn sign(&self, key: &SigningKey) -> Signature {
-        sign(key, SignatureTag::Release, |e| self.fields(e))
+        sign(key, SignatureTag::Release, |e| self.encode_fields(e))
     }
 
     /// Verifies the member's signature.
@@ -155,10 +159,10 @@ impl PartialBody {
     /// # Errors
     /// [`SignatureError`] when the key did not sign this body.
     pub fn verify(&self, key: &IdentityKey, signature: &Signature) -> Result<(), SignatureError> {
-        key.verify(SignatureTag::Release, |e| self.fields(e), signature)
+        key.verify(SignatureTag::Release, |e| self.encode_fields(e), signature)
     }
 
-    fn fields(&self, encoder: &mut Encoder) {
+    fn encode_fields(&self, encoder: &mut Encoder) {
         encoder.text("partial");
         self.encode(encoder);
     }

@@ -97,7 +97,9 @@ pub enum TicketError {
 impl OrderTicket {
     /// Signs a ticket on the officer's own device, replacing any existing signature.
     pub fn sign(mut self, key: &SigningKey, signed_at: Timestamp) -> Self {
-        let signature = sign(key, SignatureTag::Order, |e| self.fields(e, signed_at));
+        let signature = sign(key, SignatureTag::Order, |e| {
+            self.encode_fields(e, signed_at)
+        });
         self.signature = Some(OfficerSignature {
             key: IdentityKey::of(key),
             signed_at,
@@ -113,14 +115,14 @@ impl OrderTicket {
     /// another ticket.
     pub fn verify(&self) -> Result<&OfficerSignature, TicketError> {
         let signed = self.signature.as_ref().ok_or(TicketError::Unsigned)?;
-        let fill = |e: &mut Encoder| self.fields(e, signed.signed_at);
+        let fill = |e: &mut Encoder| self.encode_fields(e, signed.signed_at);
         signed
             .key
             .verify(SignatureTag::Order, fill, &signed.signature)?;
         Ok(signed)
     }
 
-    fn fields(&self, encoder: &mut Encoder, signed_at: Timestamp) {
+    fn encode_fields(&self, encoder: &mut Encoder, signed_at: Timestamp) {
         self.signed(encoder);
         encoder.u64(signed_at.0);
     }

@@ -229,12 +229,12 @@ pub fn shred_status(
     let roles = Role::ALL.map(of);
     Some(ShredStatus {
         kid,
-        state: state(&roles),
+        state: shred_state(&roles),
         roles,
     })
 }
 
-fn state(roles: &[RoleErasure; 2]) -> ShredState {
+fn shred_state(roles: &[RoleErasure; 2]) -> ShredState {
     if let Some(whole) = roles.iter().find(|role| role.missing.count() == 0) {
         return ShredState::Shredded(whole.role);
     }

@@ -183,7 +183,7 @@ impl HoldQuorum {
         })
     }
 
-    fn of(&self, role: Role, action: HoldAction) -> u8 {
+    fn approvals_needed(&self, role: Role, action: HoldAction) -> u8 {
         let needed = match role {
             Role::Workflow => self.workflow,
             Role::LegalReview => self.legal_review,
@@ -274,7 +274,7 @@ impl VerifiedHold {
             until,
             root,
         };
-        count(&statement, &order.entered_by, decisions, trust, quorum)?;
+        check_hold_quorum(&statement, &order.entered_by, decisions, trust, quorum)?;
         Ok(Self {
             order,
             id,
@@ -321,7 +321,7 @@ impl VerifiedHold {
             HoldAction::Extend => check_lifetime(self.until, statement.until)?,
             HoldAction::Release => {}
         }
-        count(statement, &self.order.entered_by, decisions, trust, quorum)?;
+        check_hold_quorum(statement, &self.order.entered_by, decisions, trust, quorum)?;
         self.released = statement.action == HoldAction::Release;
         self.until = match statement.action {
             HoldAction::Release => self.until.min(statement.until),
@@ -377,7 +377,7 @@ fn check_lifetime(from: Timestamp, until: Timestamp) -> Result<(), HoldError> {
     }
 }
 
-fn count(
+fn check_hold_quorum(
     statement: &HoldStatement,
     entered_by: &Name,
     decisions: &[SignedHoldDecision],
@@ -401,7 +401,7 @@ fn count(
     }
     for role in Role::ALL {
         let counted = seats.keys().filter(|(of, _)| *of == role).count();
-        let needed = usize::from(quorum.of(role, statement.action));
+        let needed = usize::from(quorum.approvals_needed(role, statement.action));
         if counted < needed {
             return Err(HoldError::TooFew {
                 role,

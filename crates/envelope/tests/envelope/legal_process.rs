@@ -50,7 +50,7 @@ fn slot(number: u8) -> Slot {
     Slot::new(number).expect("1 to 7")
 }
 
-fn unsigned() -> OrderTicket {
+fn unsigned_ticket() -> OrderTicket {
     OrderTicket {
         forum: "FR".parse().expect("France"),
         instrument: name("epoc"),
@@ -63,7 +63,7 @@ fn unsigned() -> OrderTicket {
 }
 
 fn validation() -> OrderValidation {
-    OrderValidation::sign(name("court-paris"), unsigned().order, AT, &key(2))
+    OrderValidation::sign(name("court-paris"), unsigned_ticket().order, AT, &key(2))
 }
 
 fn statement(what: Stated) -> CaseStatement {
@@ -89,7 +89,7 @@ fn assessment(disposition: AssessedDisposition) -> Assessment {
     Assessment::sign(unsigned, &key(4))
 }
 
-fn panel(decision: Decision) -> PanelDecision {
+fn panel_decision(decision: Decision) -> PanelDecision {
     let unsigned = PanelDecision {
         request: RequestId([1; 32]),
         selection: SelectionId([2; 32]),
@@ -118,7 +118,7 @@ fn case() -> CaseDocument {
     CaseDocument {
         order: ORDER.to_vec(),
         order_salt: SALT,
-        ticket: unsigned().sign(&key(1), AT),
+        ticket: unsigned_ticket().sign(&key(1), AT),
         validation: Some(validation()),
         findings: vec![1, 2, 3],
     }
@@ -144,7 +144,7 @@ fn one_encoding<T: Canonical + PartialEq + std::fmt::Debug>(value: &T) {
     }
 }
 
-fn all_stated() -> Vec<Stated> {
+fn all_statement_kinds() -> Vec<Stated> {
     vec![
         Stated::CalledBack {
             contact: Digest([4; 32]),
@@ -175,12 +175,12 @@ fn all_dispositions() -> Vec<AssessedDisposition> {
 
 #[test]
 fn each_object_has_one_encoding() {
-    one_encoding(&unsigned());
-    one_encoding(&unsigned().sign(&key(1), AT));
+    one_encoding(&unsigned_ticket());
+    one_encoding(&unsigned_ticket().sign(&key(1), AT));
     one_encoding(&validation());
     one_encoding(&document(None));
     one_encoding(&document(Some(case())));
-    for what in all_stated() {
+    for what in all_statement_kinds() {
         one_encoding(&statement(what));
     }
     for disposition in all_dispositions() {
@@ -204,7 +204,7 @@ fn each_object_has_one_encoding() {
         one_encoding(&secret);
     }
     for decision in [Decision::Approve, Decision::Refuse(RefusalCode::Overbroad)] {
-        one_encoding(&panel(decision));
+        one_encoding(&panel_decision(decision));
     }
 }
 
@@ -270,7 +270,7 @@ fn leaves() -> Vec<(u8, LeafContent, Option<RequestId>)> {
     let order = LoggedOrder {
         request: RequestId([1; 32]),
         subjects: 1,
-        ticket: unsigned(),
+        ticket: unsigned_ticket(),
     };
     let erasure = SubjectErasure {
         receipt: Digest([3; 32]),
@@ -353,7 +353,7 @@ fn leaves() -> Vec<(u8, LeafContent, Option<RequestId>)> {
     let request = Some(RequestId([1; 32]));
     let stated = LeafContent::Statement(Box::new(statement(Stated::Notified)));
     let assessed = LeafContent::Assessment(assessment(AssessedDisposition::Review));
-    let decided = LeafContent::Panel(Box::new(panel(Decision::Approve)));
+    let decided = LeafContent::Panel(Box::new(panel_decision(Decision::Approve)));
     let mut leaves = vec![
         (26, stated, request),
         (27, assessed, request),
@@ -393,7 +393,7 @@ fn leaves_have_fixed_kinds_and_one_encoding() {
 /// The signature covers every field, because an attacker could change any field that it omitted.
 #[test]
 fn a_changed_field_is_not_what_was_signed() {
-    let signed = unsigned().sign(&key(1), AT);
+    let signed = unsigned_ticket().sign(&key(1), AT);
     signed.verify().expect("as signed");
     let changes: [fn(&mut OrderTicket); 7] = [
         |ticket| ticket.forum = "DE".parse().expect("Germany"),
@@ -412,7 +412,7 @@ fn a_changed_field_is_not_what_was_signed() {
         change(&mut changed);
         assert!(matches!(changed.verify(), Err(TicketError::Signature(_))));
     }
-    assert_eq!(unsigned().verify(), Err(TicketError::Unsigned));
+    assert_eq!(unsigned_ticket().verify(), Err(TicketError::Unsigned));
 
     let mut other = validation();
     other.order = Digest([0; 32]);
@@ -429,7 +429,7 @@ fn a_changed_field_is_not_what_was_signed() {
     assessed.disposition = AssessedDisposition::Review;
     assert!(assessed.verify(&member).is_err());
 
-    let mut decided = panel(Decision::Refuse(RefusalCode::PressOrExpression));
+    let mut decided = panel_decision(Decision::Refuse(RefusalCode::PressOrExpression));
     decided.verify().expect("as signed");
     decided.decision = Decision::Approve;
     assert!(decided.verify().is_err());
@@ -452,7 +452,7 @@ fn reviewer_signature_is_not_valid_for_the_panel() {
         },
         &key(5),
     );
-    let mut forged = panel(Decision::Approve);
+    let mut forged = panel_decision(Decision::Approve);
     forged.signature = approval.signature;
     assert!(forged.verify().is_err());
 }
@@ -506,13 +506,13 @@ fn the_order_hides_behind_its_salt() {
 }
 
 /// Returns the text of docs/cryptography.md, the specification for independent implementations.
-fn page() -> String {
+fn specification_text() -> String {
     let page = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/cryptography.md");
     std::fs::read_to_string(page).expect("the page")
 }
 
 /// Splits a text at each separator that is not inside brackets.
-fn parts(text: &str, separator: char) -> Vec<&str> {
+fn split_outside_brackets(text: &str, separator: char) -> Vec<&str> {
     let mut depth = 0;
     text.split(|letter: char| {
         match letter {
@@ -537,8 +537,8 @@ fn documented_leaves(page: &str) -> Vec<(u8, &str, &str)> {
             .expect("a whole row")
             .split_once(" | ")
             .expect("two columns");
-        let kinds = parts(kinds, ',');
-        let fields = parts(fields, ';');
+        let kinds = split_outside_brackets(kinds, ',');
+        let fields = split_outside_brackets(fields, ';');
         // A row lists either one set of fields for all of its kinds, or one set for each.
         let has_own = fields.len() >= kinds.len();
         for (place, kind) in kinds.into_iter().enumerate() {
@@ -557,7 +557,7 @@ fn documented_leaves(page: &str) -> Vec<(u8, &str, &str)> {
 /// implementations.
 #[test]
 fn every_kind_of_leaf_is_documented() {
-    let page = page();
+    let page = specification_text();
     let documented = documented_leaves(&page);
     for (number, name, _) in &documented {
         let kind: LeafKind = serde_json::from_value((*name).into()).expect("a kind's name");
@@ -591,7 +591,7 @@ fn check_fields(what: &str, documented: &[&str], mut encoding: &[u8]) {
         let fields = field
             .strip_prefix('[')
             .and_then(|list| list.strip_suffix(']'))
-            .map(|list| parts(list, ','))
+            .map(|list| split_outside_brackets(list, ','))
             .unwrap_or_default();
         // A single word stands for a structure that the specification describes elsewhere.
         if fields.len() > 1 {
@@ -610,7 +610,7 @@ fn check_fields(what: &str, documented: &[&str], mut encoding: &[u8]) {
 /// Each kind of leaf must have the fields that docs/cryptography.md lists for it.
 #[test]
 fn leaves_have_the_fields_that_the_page_lists() {
-    let page = page();
+    let page = specification_text();
     let documented = documented_leaves(&page);
     for (kind, content, _) in leaves() {
         let (_, name, fields) = documented
@@ -619,7 +619,7 @@ fn leaves_have_the_fields_that_the_page_lists() {
             .expect("it is documented");
         let fields = match *fields {
             "nothing" => Vec::new(),
-            fields => parts(fields, ','),
+            fields => split_outside_brackets(fields, ','),
         };
         // Skip the kind, which is one byte after a four-byte length.
         check_fields(name, &fields, &content.to_bytes()[5..]);
@@ -630,7 +630,7 @@ fn leaves_have_the_fields_that_the_page_lists() {
 /// that does not exist.
 #[test]
 fn every_tag_is_documented() {
-    let page = page();
+    let page = specification_text();
     let hashes: BTreeSet<&str> = HashTag::ALL.iter().map(|tag| tag.as_str()).collect();
     let named: BTreeSet<&str> = page
         .split("H(\"")
@@ -661,7 +661,10 @@ fn every_tag_is_documented() {
 /// their numeric order.
 #[test]
 fn codes_and_events_stand_in_the_order_of_the_page() {
-    let page = page().split_whitespace().collect::<Vec<_>>().join(" ");
+    let page = specification_text()
+        .split_whitespace()
+        .collect::<Vec<_>>()
+        .join(" ");
     let codes: Vec<&str> = RefusalCode::ALL.iter().map(|code| code.as_str()).collect();
     let events: Vec<&str> = CaseEvent::ALL.iter().map(|event| event.as_str()).collect();
     for words in [codes, events] {

@@ -23,16 +23,16 @@ use signer::{
     Answer, answer, decide, look_again, passkey, passkey_on, wrong_decisions, wrong_signatures,
 };
 
-fn vectors() -> PathBuf {
+fn vectors_folder() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/vectors")
 }
 
-fn committed() -> Value {
-    let text = std::fs::read_to_string(vectors().join("passkey.json")).unwrap();
+fn committed_vectors() -> Value {
+    let text = std::fs::read_to_string(vectors_folder().join("passkey.json")).unwrap();
     serde_json::from_str(&text).unwrap()
 }
 
-fn bytes(value: &Value) -> Vec<u8> {
+fn hex_bytes(value: &Value) -> Vec<u8> {
     hex::decode(value.as_str().unwrap()).unwrap()
 }
 
@@ -56,17 +56,20 @@ fn statement() -> ApprovalStatement {
 /// those from frames, are refused.
 #[test]
 fn the_specifications_assertions_are_judged() {
-    let committed = committed();
+    let committed = committed_vectors();
     for vector in committed["assertions"].as_array().unwrap() {
         let name = vector["name"].as_str().unwrap();
-        let assertion = Assertion::from_bytes(&bytes(&vector["assertion"])).unwrap();
+        let assertion = Assertion::from_bytes(&hex_bytes(&vector["assertion"])).unwrap();
         let credential = assertion.credential().clone();
-        assert_eq!(credential.key().as_bytes(), bytes(&vector["public_key"]));
+        assert_eq!(
+            credential.key().as_bytes(),
+            hex_bytes(&vector["public_key"])
+        );
         let read = Assertion::of_browser(
             credential,
-            bytes(&vector["authenticator_data"]),
+            hex_bytes(&vector["authenticator_data"]),
             vector["client_data"].as_str().unwrap().into(),
-            &bytes(&vector["signature"]),
+            &hex_bytes(&vector["signature"]),
         )
         .unwrap();
         assert_eq!(read, assertion, "{name}");
@@ -75,7 +78,7 @@ fn the_specifications_assertions_are_judged() {
             "none-es256-crossOrigin" | "none-es256-topOrigin" => Err(AssertionError::CrossOrigin),
             _ => Ok(()),
         };
-        let challenge = Digest(bytes(&vector["challenge"]).try_into().unwrap());
+        let challenge = Digest(hex_bytes(&vector["challenge"]).try_into().unwrap());
         assert_eq!(assertion.verify(&challenge), expected, "{name}");
         assert_eq!(vector["holds"], expected.is_ok(), "{name}");
     }
@@ -85,15 +88,15 @@ fn the_specifications_assertions_are_judged() {
 /// verify here.
 #[test]
 fn the_committed_decision_verifies() {
-    let committed = committed();
+    let committed = committed_vectors();
     let decision = &committed["decision"];
-    let approval = Approval::from_bytes(&bytes(&decision["approval"])).unwrap();
+    let approval = Approval::from_bytes(&hex_bytes(&decision["approval"])).unwrap();
     assert_eq!(approval.statement, statement());
     assert_eq!(decision["reviewer"], approval.reviewer.to_string());
     let challenge = approval.statement.challenge().to_string();
     assert_eq!(decision["challenge"], challenge);
     approval.verify().unwrap();
-    assert_eq!(approval.to_bytes(), bytes(&decision["approval"]));
+    assert_eq!(approval.to_bytes(), hex_bytes(&decision["approval"]));
 }
 
 #[test]
@@ -120,7 +123,7 @@ fn no_byte_of_a_decision_can_be_changed() {
 }
 
 /// Returns an unsigned decision of the rights panel.
-fn of_panel() -> PanelDecision {
+fn unsigned_panel_decision() -> PanelDecision {
     PanelDecision {
         request: RequestId([1; 32]),
         selection: SelectionId([2; 32]),
@@ -134,7 +137,7 @@ fn of_panel() -> PanelDecision {
 }
 
 /// Returns an unsigned statement.
-fn stated(what: Stated) -> CaseStatement {
+fn unsigned_statement(what: Stated) -> CaseStatement {
     let by = "mila".parse().unwrap();
     CaseStatement::unsigned(RequestId([1; 32]), what, by, Timestamp(5))
 }
@@ -144,8 +147,8 @@ fn stated(what: Stated) -> CaseStatement {
 #[test]
 fn every_wrong_field_is_refused_of_panels_and_statements_too() {
     let log = "example.org/FR";
-    let unsigned = stated(Stated::Withdrawn);
-    let undecided = of_panel();
+    let unsigned = unsigned_statement(Stated::Withdrawn);
+    let undecided = unsigned_panel_decision();
     let said = CaseStatement::by_passkey(unsigned.clone(), answer(unsigned.challenge()));
     let decided = PanelDecision::by_passkey(undecided.clone(), answer(undecided.challenge()));
     assert_eq!(
@@ -193,7 +196,7 @@ fn every_wrong_field_is_refused_of_panels_and_statements_too() {
 /// signature is still a repetition.
 #[test]
 fn a_statement_is_the_same_whatever_its_signature() {
-    let unsigned = stated(Stated::Notified);
+    let unsigned = unsigned_statement(Stated::Notified);
     let sign = || CaseStatement::by_passkey(unsigned.clone(), answer(unsigned.challenge()));
     let first = sign();
     let second = sign();
@@ -302,7 +305,7 @@ fn key_file_panel_decisions_and_statements_keep_their_encoding() {
     let decided = PanelDecision {
         key,
         signature: DecisionSignature::Key(signature),
-        ..of_panel()
+        ..unsigned_panel_decision()
     };
     let mut before = Encoder::new();
     before
@@ -321,7 +324,7 @@ fn key_file_panel_decisions_and_statements_keep_their_encoding() {
     let said = CaseStatement {
         key,
         signature: DecisionSignature::Key(signature),
-        ..stated(Stated::Notified)
+        ..unsigned_statement(Stated::Notified)
     };
     let mut before = Encoder::new();
     before

@@ -28,7 +28,7 @@ use bailiwick_types::{
     SubjectPseudonym,
 };
 
-fn state(code: &str) -> Jurisdiction {
+fn jurisdiction(code: &str) -> Jurisdiction {
     code.parse().unwrap()
 }
 
@@ -38,7 +38,7 @@ fn quarter() -> Quarter {
 
 fn class(forum: &str) -> CaseClass {
     CaseClass {
-        forum: state(forum),
+        forum: jurisdiction(forum),
         instrument: Some("requisition".parse().unwrap()),
         category: Some(AskedCategory::Identification),
         priority: Some(TicketPriority::Routine),
@@ -47,7 +47,13 @@ fn class(forum: &str) -> CaseClass {
 
 /// Builds the tally leaf of one case. `users` identifies the users of a disclosure by number.
 fn tally(case: u64, forum: &str, events: &[Event], minutes: u32, users: &[u8]) -> LeafContent {
-    let tag = |number: &u8| UserTag::of(&[1; 32], state(forum), &SubjectPseudonym([*number; 16]));
+    let tag = |number: &u8| {
+        UserTag::of(
+            &[1; 32],
+            jurisdiction(forum),
+            &SubjectPseudonym([*number; 16]),
+        )
+    };
     let mut users: Vec<UserTag> = users.iter().map(tag).collect();
     users.sort();
     let refused = events.contains(&Event::Refused);
@@ -107,7 +113,7 @@ fn root(log: &[OpenedLeaf]) -> Digest {
 }
 
 fn openings() -> Openings {
-    let whose = (state("FR"), quarter());
+    let whose = (jurisdiction("FR"), quarter());
     Openings::of_log(whose, ("example/FR", "a note"), &log()).unwrap()
 }
 
@@ -260,7 +266,7 @@ fn openings_have_one_spelling_and_one_place_in_the_log() {
 fn a_report_does_not_depend_on_when_it_is_made() {
     let made = |size: usize| {
         let log = &log()[..size];
-        let whose = (state("FR"), quarter());
+        let whose = (jurisdiction("FR"), quarter());
         let opened = Openings::of_log(whose, ("example/FR", "a note"), log).unwrap();
         let (log_size, log_root) = opened.tree(size as u64, &root(log)).unwrap();
         let counts = opened.counts().unwrap();
@@ -284,7 +290,7 @@ fn a_report_does_not_depend_on_when_it_is_made() {
 #[test]
 fn a_quarter_that_is_not_over_says_so() {
     let log = &log()[..9];
-    let whose = (state("FR"), quarter());
+    let whose = (jurisdiction("FR"), quarter());
     let opened = Openings::of_log(whose, ("example/FR", ""), log).unwrap();
     let counts = opened.counts().unwrap();
     let part = Part {
@@ -301,7 +307,7 @@ fn a_quarter_that_is_not_over_says_so() {
         claims.counts().is_err(),
         "nobody closes a quarter but the log"
     );
-    let next = Openings::of_log((state("FR"), quarter().next()), ("", ""), log);
+    let next = Openings::of_log((jurisdiction("FR"), quarter().next()), ("", ""), log);
     assert_eq!(next, Err(OpeningsError::NotCounted(quarter().next())));
 }
 
@@ -311,15 +317,17 @@ fn a_quarter_that_is_not_over_says_so() {
 fn every_jurisdiction_is_there_once_with_the_same_quarter() {
     let one = part(&openings());
     let mut later = one.clone();
-    later.counts.jurisdiction = state("DE");
-    assert!(judged(&[one.clone(), later.clone()]).is_ok());
+    later.counts.jurisdiction = jurisdiction("DE");
+    assert!(check_report(&[one.clone(), later.clone()]).is_ok());
     later.counts.period = quarter().next();
     for parts in [[one.clone(), later], [one.clone(), one]] {
-        assert_eq!(judged(&parts).unwrap_err().file, "openings");
+        assert_eq!(check_report(&parts).unwrap_err().file, "openings");
     }
 }
 
-fn judged(parts: &[Part]) -> Result<bailiwick_report::Checked, Box<bailiwick_report::Difference>> {
+fn check_report(
+    parts: &[Part],
+) -> Result<bailiwick_report::Checked, Box<bailiwick_report::Difference>> {
     let tables = Tables::of(quarter(), parts, &Rules::new());
     check(&files(&tables), parts)
 }
@@ -381,7 +389,7 @@ fn small_numbers_stay_with_the_auditors() {
         band: 1,
         suppress_below: 5,
     };
-    let rules = Rules::from([(state("DE"), rule)]);
+    let rules = Rules::from([(jurisdiction("DE"), rule)]);
     let whole = part(&openings());
     let tables = Tables::of(quarter(), std::slice::from_ref(&whole), &rules);
     let germany = row(&tables, "DE");
@@ -406,7 +414,7 @@ fn small_numbers_stay_with_the_auditors() {
             .counts
             .classes
             .keys()
-            .any(|class| class.forum == state("DE"))
+            .any(|class| class.forum == jurisdiction("DE"))
     );
     let files = files(&tables);
     let checked = check(&files, std::slice::from_ref(&known)).unwrap();
@@ -445,7 +453,7 @@ fn omitted_country_is_listed_as_unchecked_leaves() {
         band: 1,
         suppress_below: 5,
     };
-    let rules = Rules::from([(state("DE"), rule)]);
+    let rules = Rules::from([(jurisdiction("DE"), rule)]);
     let whole = part(&openings());
     let mut published = openings();
     published.withhold(&hidden(&whole.counts, &rules));
@@ -516,7 +524,10 @@ const SEARCH: RequestId = RequestId([8; 32]);
 
 /// Checks that a log counts its disclosures. Certificate number n needs n approvers of each
 /// committee, and certificate 9 is unknown.
-fn counted(contents: Vec<LeafContent>, leaves: Range<u64>) -> Result<(), DisclosuresError> {
+fn check_disclosures_counted(
+    contents: Vec<LeafContent>,
+    leaves: Range<u64>,
+) -> Result<(), DisclosuresError> {
     let leaf = |(number, content)| OpenedLeaf::new(quarter().begin(), content, &[9; 32], number);
     let log: Vec<OpenedLeaf> = (0..).zip(contents).map(leaf).collect();
     let needed =
@@ -529,7 +540,7 @@ fn counted(contents: Vec<LeafContent>, leaves: Range<u64>) -> Result<(), Disclos
 }
 
 /// Builds the leaf in which a reviewer of `slot` takes back a decision on request 2.
-fn taken_back(slot: u8) -> LeafContent {
+fn take_back_leaf(slot: u8) -> LeafContent {
     LeafContent::SecondLook(Box::new(SecondLook {
         statement: SecondLookStatement {
             request: RequestId([2; 32]),
@@ -544,7 +555,7 @@ fn taken_back(slot: u8) -> LeafContent {
     }))
 }
 
-fn requested(number: u8) -> LeafContent {
+fn request_leaf(number: u8) -> LeafContent {
     LeafContent::Request {
         request: RequestId([number; 32]),
     }
@@ -558,9 +569,9 @@ fn a_disclosure_that_no_tally_counts_is_named() {
     let found = |tallied: Vec<LeafContent>, leaves: Range<u64>| {
         let mut contents = vec![
             // The first request arrived before counting began.
-            requested(1),
+            request_leaf(1),
             LeafContent::ReportPeriod(quarter()),
-            requested(2),
+            request_leaf(2),
             approval(1, &[1]),
             approval(2, &[1]),
             release(1, one, 1),
@@ -569,7 +580,7 @@ fn a_disclosure_that_no_tally_counts_is_named() {
             release(2, other, 3),
         ];
         contents.extend(tallied);
-        counted(contents, leaves)
+        check_disclosures_counted(contents, leaves)
     };
     let disclosed = |users: &[u8]| tally(2, "FR", &[Event::Disclosed], 9, users);
     assert_eq!(found(vec![disclosed(&[1])], 1..20), Ok(()));
@@ -600,13 +611,13 @@ fn a_search_is_no_disclosure() {
     let found = |request: u8| {
         let log = vec![
             LeafContent::ReportPeriod(quarter()),
-            requested(request),
+            request_leaf(request),
             approval(request, &[1]),
             release(request, Role::Workflow, 1),
             release(request, Role::LegalReview, 1),
             tally(1, "FR", &[Event::NoData], 9, &[]),
         ];
-        counted(log, 0..20)
+        check_disclosures_counted(log, 0..20)
     };
     assert_eq!(found(SEARCH.0[0]), Ok(()));
     let hidden = found(2);
@@ -621,17 +632,17 @@ fn releases_are_counted_anew_after_a_take_back() {
     let other = Role::LegalReview;
     let mut log = vec![
         LeafContent::ReportPeriod(quarter()),
-        requested(2),
+        request_leaf(2),
         approval(2, &[1]),
         release(2, one, 1),
-        taken_back(1),
+        take_back_leaf(1),
         release(2, other, 1),
         release(2, one, 2),
     ];
-    let hidden = counted(log.clone(), 0..20);
+    let hidden = check_disclosures_counted(log.clone(), 0..20);
     assert!(matches!(hidden, Err(DisclosuresError::Uncounted { .. })));
     log.push(tally(2, "FR", &[Event::Disclosed], 9, &[1]));
-    assert_eq!(counted(log, 0..20), Ok(()));
+    assert_eq!(check_disclosures_counted(log, 0..20), Ok(()));
 }
 
 /// Some approvers released before a decision was taken back, and another after it. Neither round
@@ -642,15 +653,15 @@ fn releases_split_by_a_take_back_are_no_disclosure() {
     let other = Role::LegalReview;
     let log = vec![
         LeafContent::ReportPeriod(quarter()),
-        requested(2),
+        request_leaf(2),
         approval(2, &[2]),
         release(2, one, 1),
         release(2, one, 2),
         release(2, other, 1),
-        taken_back(1),
+        take_back_leaf(1),
         release(2, other, 2),
     ];
-    assert_eq!(counted(log, 0..20), Ok(()));
+    assert_eq!(check_disclosures_counted(log, 0..20), Ok(()));
 }
 
 /// Attack: the leader splits a quorum of releases with a second look that is forged or replayed.
@@ -658,17 +669,17 @@ fn releases_split_by_a_take_back_are_no_disclosure() {
 fn a_disclosure_is_not_hidden_behind_a_forged_second_look() {
     let one = Role::Workflow;
     let other = Role::LegalReview;
-    for between in [taken_back(7), taken_back(1)] {
+    for between in [take_back_leaf(7), take_back_leaf(1)] {
         let log = vec![
             LeafContent::ReportPeriod(quarter()),
-            requested(2),
+            request_leaf(2),
             approval(2, &[1]),
-            taken_back(1),
+            take_back_leaf(1),
             release(2, one, 1),
             between,
             release(2, other, 1),
         ];
-        let hidden = counted(log, 0..20);
+        let hidden = check_disclosures_counted(log, 0..20);
         assert!(matches!(hidden, Err(DisclosuresError::Uncounted { .. })));
     }
 }
@@ -681,7 +692,7 @@ fn releases_that_no_member_signed_count_for_nothing() {
     let other = Role::LegalReview;
     let log = vec![
         LeafContent::ReportPeriod(quarter()),
-        requested(2),
+        request_leaf(2),
         approval(2, &[1]),
         release(2, one, 7),
         release(2, other, 7),
@@ -694,7 +705,7 @@ fn releases_that_no_member_signed_count_for_nothing() {
         leaf: 7,
         records: 2,
     };
-    assert_eq!(counted(log, 0..20), Err(uncounted));
+    assert_eq!(check_disclosures_counted(log, 0..20), Err(uncounted));
 }
 
 /// The certificate decides how many releases make a disclosure, even if a trust file accepts fewer.
@@ -707,7 +718,7 @@ fn certificate_sets_the_quorum_of_releases() {
     let begun = |certificates: &[u8]| {
         vec![
             LeafContent::ReportPeriod(quarter()),
-            requested(2),
+            request_leaf(2),
             approval(2, certificates),
             release(2, one, 1),
             release(2, other, 1),
@@ -724,28 +735,34 @@ fn certificate_sets_the_quorum_of_releases() {
             records: 2,
         })
     };
-    assert_eq!(counted(begun(&[2]), 0..20), uncounted(7));
+    assert_eq!(check_disclosures_counted(begun(&[2]), 0..20), uncounted(7));
     // Records under two certificates need the higher of the two quorums.
     for certificates in [&[3][..], &[2, 3]] {
-        assert_eq!(counted(begun(certificates), 0..20), Ok(()));
+        assert_eq!(
+            check_disclosures_counted(begun(certificates), 0..20),
+            Ok(())
+        );
         let mut log = begun(certificates);
         log.extend([release(2, other, 5), release(2, one, 2)]);
-        assert_eq!(counted(log.clone(), 0..20), uncounted(9));
+        assert_eq!(check_disclosures_counted(log.clone(), 0..20), uncounted(9));
         let disclosed = tally(1, "FR", &[Event::Disclosed], 9, &[1]);
         // A further release after the tally needs no second tally.
         log.extend([disclosed, release(2, one, 3)]);
-        assert_eq!(counted(log, 0..20), Ok(()));
+        assert_eq!(check_disclosures_counted(log, 0..20), Ok(()));
     }
 
     // The leader cannot raise the quorum with a forged approval that names a stricter certificate.
     let mut forged = begun(&[2]);
     forged.push(approval(2, &[5]));
-    assert_eq!(counted(forged, 0..20), uncounted(7));
+    assert_eq!(check_disclosures_counted(forged, 0..20), uncounted(7));
     let hidden = DisclosuresError::UnknownCertificate {
         request: RequestId([2; 32]),
         certificate: CertificateId([9; 32]),
     };
-    assert_eq!(counted(begun(&[2, 9]), 0..20), Err(hidden));
+    assert_eq!(
+        check_disclosures_counted(begun(&[2, 9]), 0..20),
+        Err(hidden)
+    );
 }
 
 #[test]

@@ -16,7 +16,7 @@ use bailiwick_report::{
 };
 use bailiwick_types::{Digest, Jurisdiction, Quarter};
 
-fn state(code: &str) -> Jurisdiction {
+fn jurisdiction(code: &str) -> Jurisdiction {
     code.parse().unwrap()
 }
 
@@ -26,14 +26,14 @@ fn quarter() -> Quarter {
 
 fn class(forum: &str) -> CaseClass {
     CaseClass {
-        forum: state(forum),
+        forum: jurisdiction(forum),
         instrument: None,
         category: None,
         priority: None,
     }
 }
 
-fn counted(forum: &str, events: &[Event], minutes: u32) -> CountedStep {
+fn counted_step(forum: &str, events: &[Event], minutes: u32) -> CountedStep {
     let refusal = events
         .contains(&Event::Refused)
         .then_some(RefusalCode::Overbroad);
@@ -41,7 +41,7 @@ fn counted(forum: &str, events: &[Event], minutes: u32) -> CountedStep {
 }
 
 /// Builds the leaf for one step of a case. Each disclosure has three records of one user.
-fn step(case: u64, counted: CountedStep) -> LeafContent {
+fn step_leaf(case: u64, counted: CountedStep) -> LeafContent {
     let disclosed = counted.events.contains(Event::Disclosed);
     let (records, users) = if disclosed { (3, 1) } else { (0, 0) };
     LeafContent::CaseStep(Box::new(CaseStep {
@@ -52,49 +52,49 @@ fn step(case: u64, counted: CountedStep) -> LeafContent {
     }))
 }
 
-fn total(total: QuarterTotal) -> LeafContent {
+fn total_leaf(total: QuarterTotal) -> LeafContent {
     LeafContent::QuarterTotal(Box::new(total))
 }
 
-fn row(forum: &str, untold: u32, disclosed: Option<Disclosed>) -> LeafContent {
+fn row_leaf(forum: &str, untold: u32, disclosed: Option<Disclosed>) -> LeafContent {
     let open = OpenCases {
         untold,
         ..OpenCases::default()
     };
     let class = class(forum);
-    total(QuarterTotal::Class {
+    total_leaf(QuarterTotal::Class {
         class,
         open,
         disclosed,
     })
 }
 
-fn country(users: u32) -> LeafContent {
-    let forum = state("FR");
-    total(QuarterTotal::Country { forum, users })
+fn country_leaf(users: u32) -> LeafContent {
+    let forum = jurisdiction("FR");
+    total_leaf(QuarterTotal::Country { forum, users })
 }
 
 /// Returns a quarter with two answered French cases and one refused German case. The totals start
 /// at leaf 6.
 fn contents() -> Vec<LeafContent> {
-    let received = || counted("FR", &[Event::Received], 0);
-    let answered = || counted("FR", &[Event::Approved, Event::Disclosed], 95);
-    let refused = || counted("DE", &[Event::Received, Event::Refused], 600);
-    let steps = |step, times| total(QuarterTotal::Steps { step, times });
+    let received = || counted_step("FR", &[Event::Received], 0);
+    let answered = || counted_step("FR", &[Event::Approved, Event::Disclosed], 95);
+    let refused = || counted_step("DE", &[Event::Received, Event::Refused], 600);
+    let steps = |step, times| total_leaf(QuarterTotal::Steps { step, times });
     vec![
         LeafContent::ReportPeriod(quarter()),
-        step(1, received()),
-        step(2, received()),
-        step(2, answered()),
-        step(4, refused()),
-        step(1, answered()),
-        total(QuarterTotal::Begin { leaves: 6 }),
+        step_leaf(1, received()),
+        step_leaf(2, received()),
+        step_leaf(2, answered()),
+        step_leaf(4, refused()),
+        step_leaf(1, answered()),
+        total_leaf(QuarterTotal::Begin { leaves: 6 }),
         steps(refused(), 1),
         steps(received(), 2),
         steps(answered(), 2),
-        row("DE", 0, None),
-        row("FR", 2, None),
-        country(2),
+        row_leaf("DE", 0, None),
+        row_leaf("FR", 2, None),
+        country_leaf(2),
         LeafContent::ReportPeriod(quarter().next()),
     ]
 }
@@ -104,8 +104,13 @@ fn log(contents: Vec<LeafContent>) -> Vec<OpenedLeaf> {
     (0..).zip(contents).map(leaf).collect()
 }
 
-fn opened(contents: Vec<LeafContent>) -> Openings {
-    Openings::of_log((state("FR"), quarter()), ("example/FR", ""), &log(contents)).unwrap()
+fn open_leaves(contents: Vec<LeafContent>) -> Openings {
+    Openings::of_log(
+        (jurisdiction("FR"), quarter()),
+        ("example/FR", ""),
+        &log(contents),
+    )
+    .unwrap()
 }
 
 fn part(openings: &Openings) -> Part {
@@ -126,7 +131,7 @@ fn files(tables: &Tables) -> BTreeMap<String, String> {
 
 #[test]
 fn totals_are_all_that_is_published_and_make_the_same_report() {
-    let whole = opened(contents());
+    let whole = open_leaves(contents());
     let mut published = whole.clone();
     published.withhold(&BTreeSet::new());
     let published = Openings::parse(&published.to_text()).unwrap();
@@ -167,23 +172,23 @@ fn totals_that_differ_from_the_cases_are_reported() {
     let error = |at: usize, content| {
         let mut changed = contents();
         changed[at] = content;
-        opened(changed).counts().unwrap_err()
+        open_leaves(changed).counts().unwrap_err()
     };
-    let received = counted("FR", &[Event::Received], 0);
+    let received = counted_step("FR", &[Event::Received], 0);
     let steps = |times| {
         let step = received.clone();
-        total(QuarterTotal::Steps { step, times })
+        total_leaf(QuarterTotal::Steps { step, times })
     };
     let other = OpeningsError::Count(CountError::OtherTotals(13));
     assert_eq!(error(8, steps(3)), other);
-    assert_eq!(error(11, row("FR", 1, None)), other);
+    assert_eq!(error(11, row_leaf("FR", 1, None)), other);
     let missing = |leaf| OpeningsError::Count(CountError::NoTotal(leaf));
-    let begin = |leaves| total(QuarterTotal::Begin { leaves });
+    let begin = |leaves| total_leaf(QuarterTotal::Begin { leaves });
     assert_eq!(error(6, begin(5)), missing(12));
     assert_eq!(error(6, begin(7)), missing(13));
     assert_eq!(error(6, steps(1)), missing(6));
     assert_eq!(error(9, begin(3)), missing(9));
-    assert_eq!(error(9, step(4, received.clone())), missing(9));
+    assert_eq!(error(9, step_leaf(4, received.clone())), missing(9));
 }
 
 /// The report's author cannot withhold an unwelcome total if the report claims exact numbers.
@@ -193,9 +198,9 @@ fn no_total_is_closed_where_exact_numbers_are_shown() {
         band: 1,
         suppress_below: 5,
     };
-    let rules = Rules::from([(state("DE"), rule)]);
-    let whole = part(&opened(contents()));
-    let mut published = opened(contents());
+    let rules = Rules::from([(jurisdiction("DE"), rule)]);
+    let whole = part(&open_leaves(contents()));
+    let mut published = open_leaves(contents());
     published.withhold(&hidden(&whole.counts, &rules));
     let known = part(&published);
     assert_eq!(known.counts.withheld, 2, "the German row and its only step");
@@ -211,7 +216,7 @@ fn no_total_is_closed_where_exact_numbers_are_shown() {
 
 #[test]
 fn before_its_end_a_quarter_has_no_users_yet() {
-    let mut openings = opened(contents()[..6].to_vec());
+    let mut openings = open_leaves(contents()[..6].to_vec());
     openings.withhold(&BTreeSet::new());
     let part = part(&openings);
     let tables = Tables::of(quarter(), std::slice::from_ref(&part), &Rules::new());
@@ -240,7 +245,7 @@ fn auditors_compare_users_and_records_with_the_cases() {
         changed[at] = content;
         judged(changed)
     };
-    let forum = state("FR");
+    let forum = jurisdiction("FR");
     let most = 2;
     for said in [0, 1, 3] {
         let wrong = TotalsError::Country {
@@ -248,7 +253,7 @@ fn auditors_compare_users_and_records_with_the_cases() {
             said: u64::from(said),
             most,
         };
-        assert_eq!(with(12, country(said)), Err(wrong));
+        assert_eq!(with(12, country_leaf(said)), Err(wrong));
     }
     let few = Disclosed {
         users: 2,
@@ -257,17 +262,17 @@ fn auditors_compare_users_and_records_with_the_cases() {
     let disclosures = 2;
     let told = Err(TotalsError::Class { forum, disclosures });
     assert_eq!(
-        with(11, row("FR", 2, Some(few))),
+        with(11, row_leaf("FR", 2, Some(few))),
         told,
         "too few to be said"
     );
 
     // Eleven disclosures are enough for their sums to be published, and the sums must be correct.
     let crowd = |said: Option<Disclosed>, users| {
-        let answered = counted("FR", &[Event::Disclosed], 0);
-        let mut contents = vec![step(1, answered); 11];
-        contents.push(total(QuarterTotal::Begin { leaves: 2 }));
-        contents.extend([row("FR", 11, said), country(users)]);
+        let answered = counted_step("FR", &[Event::Disclosed], 0);
+        let mut contents = vec![step_leaf(1, answered); 11];
+        contents.push(total_leaf(QuarterTotal::Begin { leaves: 2 }));
+        contents.extend([row_leaf("FR", 11, said), country_leaf(users)]);
         judged(contents)
     };
     let sum = |records| Disclosed { users: 11, records };

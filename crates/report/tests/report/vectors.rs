@@ -30,7 +30,7 @@ const ORIGIN: &str = "log.example/FR";
 /// The log's witnesses, of which two must cosign.
 const WITNESSES: [&str; 3] = ["first.example", "second.example", "third.example"];
 
-fn vectors(name: &str) -> PathBuf {
+fn vector_path(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR"))
         .join("../../docs/vectors")
         .join(name)
@@ -178,7 +178,7 @@ fn part(openings: &Openings) -> Part {
     }
 }
 
-fn made() -> BTreeMap<String, String> {
+fn generate_files() -> BTreeMap<String, String> {
     let log = log();
     let whose = ("FR".parse().unwrap(), quarter());
     assert_eq!(check_totals(&log), Ok(()));
@@ -196,7 +196,7 @@ fn made() -> BTreeMap<String, String> {
 }
 
 /// Reads a committed report, and verifies its checkpoint as `bailiwick report verify` does.
-fn published(folder: &Path) -> (Openings, BTreeMap<String, String>) {
+fn read_published_report(folder: &Path) -> (Openings, BTreeMap<String, String>) {
     let read = |name: &str| std::fs::read_to_string(folder.join(name)).unwrap();
     let openings = Openings::parse(&read("openings/FR.jsonl")).unwrap();
     let policy = LogPolicy::parse(&read("policy")).unwrap();
@@ -207,16 +207,16 @@ fn published(folder: &Path) -> (Openings, BTreeMap<String, String>) {
     (openings, files.into())
 }
 
-fn checked(folder: &Path) -> (Openings, Checked) {
-    let (openings, files) = published(folder);
+fn check_published_report(folder: &Path) -> (Openings, Checked) {
+    let (openings, files) = read_published_report(folder);
     let checked = check(&files, &[part(&openings)]).unwrap();
     (openings, checked)
 }
 
 #[test]
 fn committed_vectors_are_what_the_code_makes() {
-    let folder = vectors("report");
-    for (name, text) in made() {
+    let folder = vector_path("report");
+    for (name, text) in generate_files() {
         let path = folder.join(name);
         if std::env::var_os(WRITE).is_some() {
             std::fs::create_dir_all(path.parent().unwrap()).unwrap();
@@ -230,14 +230,14 @@ fn committed_vectors_are_what_the_code_makes() {
             path.display()
         );
     }
-    let (openings, checked) = checked(&folder);
+    let (openings, checked) = check_published_report(&folder);
     assert!(!openings.has_tags() && checked.auditors_only.is_empty());
 }
 
 /// A report that was published by the first release must remain verifiable.
 #[test]
 fn a_released_report_is_verified_as_before() {
-    let (openings, checked) = checked(&vectors("report-8ef5708"));
+    let (openings, checked) = check_published_report(&vector_path("report-8ef5708"));
     assert!(openings.has_tags() && checked.auditors_only.is_empty());
     let short = checked.tables.short.csv();
     assert!(short.contains("France,2026-Q4,2,2\n"), "{short}");
@@ -247,7 +247,7 @@ fn a_released_report_is_verified_as_before() {
 /// and a changed number on it is detected.
 #[test]
 fn a_published_page_is_checked_as_it_was_drawn() {
-    let (openings, mut files) = published(&vectors("report-8ef5708"));
+    let (openings, mut files) = read_published_report(&vector_path("report-8ef5708"));
     let parts = [part(&openings)];
     let mut change = |from: &str, to: &str| {
         let page = files.get_mut("index.html").unwrap();

@@ -84,7 +84,7 @@ async fn admit<S: Service>(
         caller.id.as_str(),
         role.as_str(),
         action,
-        &object(&parameters),
+        &join_path_parameters(&parameters),
     );
     if call.method() == Method::POST {
         // Write the access log before a call that changes something, because the call takes effect
@@ -124,7 +124,7 @@ fn check<S: Service>(
 }
 
 /// Joins the parameters of a call's path, such as a jurisdiction and a request.
-fn object(parameters: &RawPathParams) -> String {
+fn join_path_parameters(parameters: &RawPathParams) -> String {
     let values: Vec<&str> = parameters.iter().map(|(_, value)| value).collect();
     values.join("/")
 }

@@ -142,7 +142,7 @@ impl AccessLog {
         }
         let folder = File::open(&self.folder)?;
         folder.lock()?;
-        let months = self.months()?;
+        let months = self.monthly_files()?;
         let previous = months
             .iter()
             .rev()
@@ -187,7 +187,7 @@ impl AccessLog {
     /// Returns the I/O error if the folder or one of its files cannot be read.
     pub fn read(&self, mut each: impl FnMut(AccessEntry, Digest)) -> io::Result<ChainReport> {
         let mut report = ChainReport::default();
-        for path in self.months()? {
+        for path in self.monthly_files()? {
             let mut reader = BufReader::new(File::open(&path)?);
             for number in 1_u64.. {
                 let mut line = Vec::new();
@@ -219,7 +219,7 @@ impl AccessLog {
     }
 
     /// Lists the log's files, oldest first.
-    fn months(&self) -> io::Result<Vec<PathBuf>> {
+    fn monthly_files(&self) -> io::Result<Vec<PathBuf>> {
         let mut paths = std::fs::read_dir(&self.folder)?
             .map(|entry| Ok(entry?.path()))
             .collect::<io::Result<Vec<_>>>()?;
@@ -258,7 +258,7 @@ mod tests {
         Ok(log.record_at(access, Timestamp::parse_rfc3339(at)?)?)
     }
 
-    fn people(log: &AccessLog) -> io::Result<(Vec<String>, ChainReport)> {
+    fn logged_people(log: &AccessLog) -> io::Result<(Vec<String>, ChainReport)> {
         let mut people = Vec::new();
         let report = log.read(|entry, _| people.push(entry.access.person))?;
         Ok((people, report))
@@ -277,7 +277,7 @@ mod tests {
         let mut file = OpenOptions::new().append(true).open(&december)?;
         file.write_all(b"{\"at\":")?;
         record(&log, "dan", "2026-11-30T23:59:00Z")?;
-        let (found, report) = people(&log)?;
+        let (found, report) = logged_people(&log)?;
         assert_eq!(found, ["ada", "ben", "cleo", "dan"]);
         assert_eq!((report.fault, report.lacks_start), (None, false));
 
@@ -285,10 +285,10 @@ mod tests {
         let first = format!("{}\n", text.lines().next().unwrap_or_default());
         for changed in [text.replace("ben", "bob"), first, format!("{text}x\n")] {
             std::fs::write(&november, &changed)?;
-            assert!(people(&log)?.1.fault.is_some(), "{changed}");
+            assert!(logged_people(&log)?.1.fault.is_some(), "{changed}");
         }
         std::fs::remove_file(&november)?;
-        let (_, report) = people(&log)?;
+        let (_, report) = logged_people(&log)?;
         assert_eq!((report.fault, report.lacks_start), (None, true));
         Ok(())
     }
@@ -307,7 +307,7 @@ mod tests {
                 });
             }
         });
-        let (_, report) = people(&log)?;
+        let (_, report) = logged_people(&log)?;
         assert_eq!((report.entries, report.fault), (20, None));
         Ok(())
     }

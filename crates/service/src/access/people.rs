@@ -77,7 +77,7 @@ impl People {
     pub fn places(&self, person: &Name, post: Post) -> BTreeSet<Jurisdiction> {
         self.jurisdictions
             .iter()
-            .filter(|staff| staff.has(person, post))
+            .filter(|staff| staff.lists_person(person, post))
             .map(|staff| staff.jurisdiction)
             .collect()
     }
@@ -97,12 +97,12 @@ impl People {
             && self
                 .jurisdictions
                 .iter()
-                .all(|staff| staff.has(person, post))
+                .all(|staff| staff.lists_person(person, post))
     }
 }
 
 impl Staff {
-    fn has(&self, person: &Name, post: Post) -> bool {
+    fn lists_person(&self, person: &Name, post: Post) -> bool {
         let lists = |entries: &[Entry]| entries.iter().any(|entry| entry.person == *person);
         match post {
             Post::Panel => lists(&self.panel),

@@ -14,9 +14,9 @@ use crate::http::Problem;
 
 /// A service with the desk's table. A caller's id is the name of their only role, which they have
 /// only in France.
-struct ByName(AccessLog);
+struct NameBasedService(AccessLog);
 
-impl Service for ByName {
+impl Service for NameBasedService {
     const ACCESS: &'static Table = &table::DESK;
 
     fn roles(
@@ -47,11 +47,11 @@ fn router(log: &AccessLog) -> Router {
     let routes = paths.into_iter().fold(Router::new(), |routes, path| {
         routes.route(path, get(|| async { "read" }).post(|| async { "done" }))
     });
-    let service = Arc::new(ByName(log.clone()));
+    let service = Arc::new(NameBasedService(log.clone()));
     guard(routes, &service).with_state(service)
 }
 
-async fn status(router: &Router, role: AccessRole, action: &str, place: &str) -> u16 {
+async fn response_status(router: &Router, role: AccessRole, action: &str, place: &str) -> u16 {
     let (method, pattern) = action.split_once(' ').expect("a method and a path");
     let caller = Identity {
         trust_domain: "bailiwick.example".parse().expect("a name"),
@@ -85,7 +85,7 @@ async fn the_gate_admits_only_what_the_table_lists() -> anyhow::Result<()> {
                 rule.condition != Condition::Always && rule.action.contains("{jurisdiction}");
             for place in ["FR", "DE"] {
                 let may = rule.roles.contains(&role) && (place == "FR" || !is_bound);
-                let found = status(&router, role, rule.action, place).await;
+                let found = response_status(&router, role, rule.action, place).await;
                 assert_eq!(
                     found,
                     if may { 200 } else { 403 },
@@ -96,7 +96,7 @@ async fn the_gate_admits_only_what_the_table_lists() -> anyhow::Result<()> {
             }
         }
         for unlisted in ["GET /v1/unlisted", "POST /v1/unlisted", "POST /v1/queue"] {
-            assert_eq!(status(&router, role, unlisted, "FR").await, 403);
+            assert_eq!(response_status(&router, role, unlisted, "FR").await, 403);
         }
     }
     let mut logged = Vec::new();
@@ -115,14 +115,14 @@ async fn an_access_that_cannot_be_logged_is_refused() -> anyhow::Result<()> {
         ("POST /v1/arrivals/{arrival}/closed", 503),
         ("GET /v1/tasks", 200),
     ] {
-        let found = status(&router, AccessRole::Clerk, action, "FR").await;
+        let found = response_status(&router, AccessRole::Clerk, action, "FR").await;
         assert_eq!(found, expected, "{action}");
     }
     Ok(())
 }
 
 /// Formats a rule as the manual's row, whose last two cells may be empty.
-fn row(rule: &Rule) -> String {
+fn manual_row(rule: &Rule) -> String {
     let roles: Vec<&str> = rule.roles.iter().map(|role| role.as_str()).collect();
     format!(
         "| `{}` | {} | {} | {} |",
@@ -146,7 +146,7 @@ fn the_manual_shows_every_table() {
             .take_while(|line| !line.starts_with('#'))
             .filter(|line| line.starts_with("| `"))
             .collect();
-        let mut rows: Vec<String> = table.rules.iter().map(row).collect();
+        let mut rows: Vec<String> = table.rules.iter().map(manual_row).collect();
         shown.sort_unstable();
         rows.sort_unstable();
         assert_eq!(shown, rows, "docs/access.md, {}", table.title);

@@ -261,7 +261,7 @@ mod tests {
     use super::*;
 
     /// Loads the sample configuration with `line` added, and returns its record limit or the error.
-    fn limit_with(line: &str) -> Result<u64, String> {
+    fn record_limit_with_line(line: &str) -> Result<u64, String> {
         let folder = tempfile::tempdir().expect("a folder");
         let path = folder.path().join("vault.toml");
         let sample = include_str!("../../../../config/vault.toml");
@@ -273,12 +273,13 @@ mod tests {
 
     #[test]
     fn a_group_limit_is_one_to_two_billion_records() {
-        assert_eq!(limit_with(""), Ok(2_000_000_000));
-        assert_eq!(limit_with("max_group_records = 1"), Ok(1));
-        let limit = limit_with("max_group_records = 2_000_000_000");
+        assert_eq!(record_limit_with_line(""), Ok(2_000_000_000));
+        assert_eq!(record_limit_with_line("max_group_records = 1"), Ok(1));
+        let limit = record_limit_with_line("max_group_records = 2_000_000_000");
         assert_eq!(limit, Ok(2_000_000_000));
         for (limit, reason) in [(0, "at least 1"), (2_000_000_001_u64, "at most 2000000000")] {
-            let refused = limit_with(&format!("max_group_records = {limit}")).expect_err("refused");
+            let refused = record_limit_with_line(&format!("max_group_records = {limit}"))
+                .expect_err("refused");
             assert!(refused.contains("max_group_records"), "{refused}");
             assert!(refused.contains(reason), "{refused}");
         }

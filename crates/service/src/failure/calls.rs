@@ -135,7 +135,7 @@ impl ToFailure for CheckpointError {
     }
 }
 
-fn untrusted_jurisdiction(what: &str, code: impl std::fmt::Display) -> Failure {
+fn untrusted_jurisdiction_failure(what: &str, code: impl std::fmt::Display) -> Failure {
     Failure::usage(
         what,
         format!("the profile's trust file does not list {code}"),
@@ -146,7 +146,7 @@ fn untrusted_jurisdiction(what: &str, code: impl std::fmt::Display) -> Failure {
 impl ToFailure for CertificatesError {
     fn to_failure(&self, what: &str) -> Failure {
         match self {
-            CertificatesError::NotTrusted(code) => untrusted_jurisdiction(what, code),
+            CertificatesError::NotTrusted(code) => untrusted_jurisdiction_failure(what, code),
             CertificatesError::Call(call) => call.to_failure(what),
             CertificatesError::Checkpoint(checkpoint) => checkpoint.to_failure(what),
             CertificatesError::NoPeriod(code) => Failure::refused(
@@ -162,7 +162,7 @@ impl ToFailure for CertificatesError {
 impl ToFailure for AuditError {
     fn to_failure(&self, what: &str) -> Failure {
         match self {
-            AuditError::NotTrusted(code) => untrusted_jurisdiction(what, code),
+            AuditError::NotTrusted(code) => untrusted_jurisdiction_failure(what, code),
             AuditError::Call(call) => call.to_failure(what),
             AuditError::Checkpoint(checkpoint) => checkpoint.to_failure(what),
             other => verification_failure(what, other),

@@ -235,11 +235,11 @@ pub trait WithRemedy<T> {
 
 impl<T, E: Into<Box<dyn std::error::Error>>> WithRemedy<T> for Result<T, E> {
     fn or_usage(self, what: impl Into<String>, remedy: impl Into<String>) -> Result<T, Failure> {
-        self.map_err(|error| Failure::usage(what, why(error), remedy))
+        self.map_err(|error| Failure::usage(what, describe_error(error), remedy))
     }
 
     fn or_refused(self, what: impl Into<String>, remedy: impl Into<String>) -> Result<T, Failure> {
-        self.map_err(|error| Failure::refused(what, why(error), remedy))
+        self.map_err(|error| Failure::refused(what, describe_error(error), remedy))
     }
 }
 
@@ -258,7 +258,7 @@ impl<T, E: std::error::Error> ForFile<T> for Result<T, E> {
     }
 }
 
-fn why(error: impl Into<Box<dyn std::error::Error>>) -> String {
+fn describe_error(error: impl Into<Box<dyn std::error::Error>>) -> String {
     let error: Box<dyn std::error::Error> = error.into();
     chain(&*error)
 }

@@ -11,13 +11,13 @@ pub(crate) fn login_name() -> String {
         .ok()
         .and_then(|text| text.trim().parse::<u32>().ok())
         .filter(|user| *user != NO_LOGIN)
-        .map(|user| name_of(user, &users))
+        .map(|user| user_name_in_passwd(user, &users))
         .or_else(|| std::env::var("SUDO_USER").ok())
-        .unwrap_or_else(|| name_of(rustix::process::getuid().as_raw(), &users))
+        .unwrap_or_else(|| user_name_in_passwd(rustix::process::getuid().as_raw(), &users))
 }
 
 /// Looks a user up in the text of `/etc/passwd`. A user who is not there is named by number.
-fn name_of(user: u32, users: &str) -> String {
+fn user_name_in_passwd(user: u32, users: &str) -> String {
     let number = user.to_string();
     users
         .lines()
@@ -33,7 +33,7 @@ mod tests {
     #[test]
     fn a_user_is_named_by_the_list_of_users_or_by_number() {
         let users = "root:x:0:0::/root:/bin/sh\nada:x:1000:1001::/home/ada:/bin/sh\n";
-        assert_eq!(name_of(1000, users), "ada");
-        assert_eq!(name_of(1001, users), "uid 1001");
+        assert_eq!(user_name_in_passwd(1000, users), "ada");
+        assert_eq!(user_name_in_passwd(1001, users), "uid 1001");
     }
 }

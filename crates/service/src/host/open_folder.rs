@@ -25,7 +25,7 @@ impl OpenFolder {
     }
 
     /// Opens a subfolder, and creates it if necessary.
-    pub(crate) fn subfolder(&self, name: &str) -> io::Result<Self> {
+    pub(crate) fn open_subfolder(&self, name: &str) -> io::Result<Self> {
         match mkdirat(&self.0, name, Mode::RWXU) {
             Ok(()) | Err(Errno::EXIST) => {}
             Err(error) => return Err(error.into()),
@@ -48,8 +48,8 @@ impl OpenFolder {
 
     /// Replaces a file atomically and durably, unless it already has this content. The new file
     /// belongs to the folder's owner before it takes the old one's place.
-    pub(crate) fn replace(&self, name: &str, content: &[u8]) -> io::Result<()> {
-        if self.has(name, content).unwrap_or(false) {
+    pub(crate) fn replace_file(&self, name: &str, content: &[u8]) -> io::Result<()> {
+        if self.has_content(name, content).unwrap_or(false) {
             return Ok(());
         }
         let next = format!("{name}.next");
@@ -81,7 +81,7 @@ impl OpenFolder {
     }
 
     /// Returns whether a file has exactly this content.
-    fn has(&self, name: &str, content: &[u8]) -> io::Result<bool> {
+    fn has_content(&self, name: &str, content: &[u8]) -> io::Result<bool> {
         let mut present = Vec::new();
         // A named pipe in the file's place must not block the caller.
         self.open(name, OFlags::RDONLY | OFlags::NONBLOCK)?
@@ -114,18 +114,18 @@ mod tests {
         fs::create_dir(path("other"))?;
         fs::write(path("other/old"), "kept")?;
         let state = OpenFolder::create(&path("state"))?;
-        let keys = state.subfolder("keys")?;
-        keys.replace("old", b"one")?;
+        let keys = state.open_subfolder("keys")?;
+        keys.replace_file("old", b"one")?;
 
         fs::rename(path("state/keys"), path("state/moved"))?;
         symlink(path("other"), path("state/keys"))?;
-        keys.replace("new", b"two")?;
+        keys.replace_file("new", b"two")?;
         keys.delete_all_except(&["new"])?;
         assert_eq!(fs::read(path("other/old"))?, b"kept");
         assert!(!path("other/new").exists());
         assert_eq!(fs::read(path("state/moved/new"))?, b"two");
         assert!(!path("state/moved/old").exists());
-        assert!(state.subfolder("keys").is_err());
+        assert!(state.open_subfolder("keys").is_err());
         Ok(())
     }
 
@@ -138,7 +138,7 @@ mod tests {
         symlink(path("other"), path("state/file"))?;
         fs::hard_link(path("other"), path("state/file.next"))?;
         for content in ["longer", "long"] {
-            state.replace("file", content.as_bytes())?;
+            state.replace_file("file", content.as_bytes())?;
             assert_eq!(fs::read_to_string(path("state/file"))?, content);
         }
         assert_eq!(fs::read(path("other"))?, b"kept");

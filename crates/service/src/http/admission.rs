@@ -13,7 +13,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 
-use super::woken::when_woken;
+use super::woken::poll_only_when_woken;
 
 /// A connection that has sent no request after this long is closed. It covers the TLS handshake too.
 const FIRST_REQUEST: Duration = Duration::from_secs(15);
@@ -29,7 +29,7 @@ const RETRY: Duration = Duration::from_millis(20);
 tokio::task_local! {
     /// The activity of the connection that the current Tokio task serves. A full listener uses it
     /// to choose an idle connection to close.
-    static PLACE: Arc<Place>;
+    static PLACE: Arc<ConnectionSlot>;
 }
 
 /// A source of incoming connections, such as a TCP or Unix socket listener.
@@ -59,11 +59,11 @@ pub async fn accept_connections<Source: Listener, Served>(
 ) where
     Served: Future<Output = ()> + Send + 'static,
 {
-    admit(listener, limit, FIRST_REQUEST, stop, serve).await;
+    accept_with_limit(listener, limit, FIRST_REQUEST, stop, serve).await;
 }
 
 /// Accepts connections, and closes each one that has sent no request within `first_request`.
-async fn admit<Source: Listener, Served>(
+async fn accept_with_limit<Source: Listener, Served>(
     listener: Source,
     limit: usize,
     first_request: Duration,
@@ -72,7 +72,7 @@ async fn admit<Source: Listener, Served>(
 ) where
     Served: Future<Output = ()> + Send + 'static,
 {
-    let mut places: Vec<Weak<Place>> = Vec::new();
+    let mut places: Vec<Weak<ConnectionSlot>> = Vec::new();
     while let Some(accepted) = stop.run_until_cancelled(listener.next()).await {
         let Ok(stream) = accepted else {
             // The process has most likely run out of file descriptors, so wait for some to close.
@@ -84,7 +84,7 @@ async fn admit<Source: Listener, Served>(
                 return;
             }
         }
-        let place = Arc::new(Place::new());
+        let place = Arc::new(ConnectionSlot::new());
         places.push(Arc::downgrade(&place));
         let served = PLACE.scope(place.clone(), serve(stream));
         tokio::spawn(async move {
@@ -93,7 +93,7 @@ async fn admit<Source: Listener, Served>(
                 .run_until_cancelled(place.stays_silent(first_request));
             tokio::select! {
                 () = served => {}
-                _ = when_woken(dismissed) => {}
+                _ = poll_only_when_woken(dismissed) => {}
             }
         });
     }
@@ -101,7 +101,7 @@ async fn admit<Source: Listener, Served>(
 
 /// Returns whether there is room for one more connection, and closes an idle one to make room if
 /// possible.
-fn make_room(places: &mut Vec<Weak<Place>>, limit: usize) -> bool {
+fn make_room(places: &mut Vec<Weak<ConnectionSlot>>, limit: usize) -> bool {
     if places.len() >= limit {
         places.retain(|place| place.strong_count() > 0);
     }
@@ -124,7 +124,7 @@ fn make_room(places: &mut Vec<Weak<Place>>, limit: usize) -> bool {
 }
 
 /// The admission state of one connection: its usage, and a token that closes it.
-pub(super) struct Place {
+pub(super) struct ConnectionSlot {
     usage: Mutex<Usage>,
     closed: CancellationToken,
 }
@@ -135,7 +135,7 @@ struct Usage {
     idle_since: Instant,
 }
 
-impl Place {
+impl ConnectionSlot {
     fn new() -> Self {
         Self {
             usage: Mutex::new(Usage {
@@ -154,21 +154,21 @@ impl Place {
 
     /// Records the start of a request, which counts as in progress until the returned guard is
     /// dropped.
-    pub(super) fn begin_request(self: &Arc<Self>) -> RequestUnderWay {
-        let mut usage = self.usage();
+    pub(super) fn begin_request(self: &Arc<Self>) -> RequestGuard {
+        let mut usage = self.lock_usage();
         usage.was_used = true;
         usage.under_way += 1;
-        RequestUnderWay(self.clone())
+        RequestGuard(self.clone())
     }
 
-    fn usage(&self) -> MutexGuard<'_, Usage> {
+    fn lock_usage(&self) -> MutexGuard<'_, Usage> {
         self.usage.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Ranks a connection for being closed when the listener is full. The lowest rank is closed
     /// first, and `None` means that the connection must stay open.
     fn spare_rank(&self, now: Instant) -> Option<(bool, Instant)> {
-        let usage = self.usage();
+        let usage = self.lock_usage();
         let grace = if usage.was_used {
             USED_GRACE
         } else {
@@ -181,18 +181,18 @@ impl Place {
     /// Resolves if the first request does not arrive in time, and otherwise never.
     async fn stays_silent(&self, patience: Duration) {
         sleep(patience).await;
-        if self.usage().was_used {
+        if self.lock_usage().was_used {
             std::future::pending::<()>().await;
         }
     }
 }
 
 /// A guard that keeps a connection from being closed to make room while a request is in progress.
-pub(super) struct RequestUnderWay(Arc<Place>);
+pub(super) struct RequestGuard(Arc<ConnectionSlot>);
 
-impl Drop for RequestUnderWay {
+impl Drop for RequestGuard {
     fn drop(&mut self) {
-        let mut usage = self.0.usage();
+        let mut usage = self.0.lock_usage();
         usage.under_way -= 1;
         usage.idle_since = Instant::now();
     }
@@ -231,7 +231,7 @@ mod tests {
             .route("/slow", get(slow));
         tokio::spawn(async move {
             let serve = |stream| serve_router(stream, router.clone(), std::future::pending());
-            admit(
+            accept_with_limit(
                 listener,
                 limit,
                 first_request,
@@ -250,7 +250,7 @@ mod tests {
     }
 
     /// Reads everything that arrives until the server closes the connection.
-    async fn rest(mut stream: TcpStream) -> io::Result<Vec<u8>> {
+    async fn read_until_closed(mut stream: TcpStream) -> io::Result<Vec<u8>> {
         let mut rest = Vec::new();
         timeout(PATIENCE, stream.read_to_end(&mut rest)).await??;
         Ok(rest)
@@ -265,8 +265,8 @@ mod tests {
             silent.push(send(address, opening).await?);
         }
         let quick = send(address, b"GET / HTTP/1.0\r\n\r\n").await?;
-        assert!(rest(quick).await?.ends_with(b"quick"));
-        assert!(rest(slow).await?.ends_with(b"slow"));
+        assert!(read_until_closed(quick).await?.ends_with(b"quick"));
+        assert!(read_until_closed(slow).await?.ends_with(b"slow"));
         Ok(())
     }
 
@@ -278,7 +278,7 @@ mod tests {
             silent.push(send(address, opening).await?);
         }
         for stream in silent {
-            rest(stream).await?;
+            read_until_closed(stream).await?;
         }
         Ok(())
     }

@@ -31,13 +31,13 @@ const ZSTD_WINDOW_BYTES: u64 = 16 << 20;
 
 /// The maximum size of a body in bytes, both before and after decompression.
 pub(super) struct BodyLimits {
-    pub(super) usual: usize,
+    pub(super) default_bytes: usize,
     /// The paths that have a limit of their own.
     pub(super) of_paths: Vec<(&'static str, usize)>,
 }
 
 /// Reads a request's whole body, and passes the request on.
-pub(super) async fn whole(
+pub(super) async fn buffer_body(
     State(limits): State<Arc<BodyLimits>>,
     call: Request,
     next: Next,
@@ -46,14 +46,14 @@ pub(super) async fn whole(
         .of_paths
         .iter()
         .find(|(path, _)| *path == call.uri().path());
-    let limit = own.map_or(limits.usual, |(_, limit)| *limit);
+    let limit = own.map_or(limits.default_bytes, |(_, limit)| *limit);
     let (mut head, body) = call.into_parts();
     let read = async {
         if head.headers.contains_key(EXPECT) && content_length(&head.headers) > Some(limit) {
             // The client waits for permission to send the body, so there is nothing to discard.
             return Err(too_long(limit));
         }
-        let coding = coding(&head.headers);
+        let coding = content_coding(&head.headers);
         let body = tokio::time::timeout(BODY_TIMEOUT, collect(body, limit))
             .await
             .map_err(|_| {
@@ -82,7 +82,7 @@ pub(super) async fn whole(
 }
 
 /// Reads and discards a body, so that the client receives the error response that follows.
-pub(super) async fn discard(body: Body) {
+pub(super) async fn discard_body(body: Body) {
     // Ignore failures, because a slow or disconnected client is refused anyway.
     let _ = tokio::time::timeout(BODY_TIMEOUT, collect(body, 0)).await;
 }
@@ -92,7 +92,7 @@ fn too_long(limit: usize) -> Problem {
     Problem::new(StatusCode::PAYLOAD_TOO_LARGE, "body", "too_long", &reason)
 }
 
-fn unreadable(reason: &str) -> Problem {
+fn unreadable_body_problem(reason: &str) -> Problem {
     Problem::new(StatusCode::BAD_REQUEST, "body", "unreadable", reason)
 }
 
@@ -104,7 +104,8 @@ async fn collect(mut body: Body, limit: usize) -> Result<Bytes, Problem> {
     let mut kept = Vec::new();
     let mut count = 0;
     while let Some(frame) = body.frame().await {
-        let frame = frame.map_err(|_| unreadable("the connection ended before the body did"))?;
+        let frame = frame
+            .map_err(|_| unreadable_body_problem("the connection ended before the body did"))?;
         let Some(data) = frame.data_ref() else {
             continue;
         };
@@ -123,21 +124,21 @@ async fn collect(mut body: Body, limit: usize) -> Result<Bytes, Problem> {
 }
 
 #[derive(Clone, Copy)]
-enum Coding {
+enum ContentCoding {
     Gzip,
     Zstd,
 }
 
 /// Returns how a body is compressed, if it is. An unknown content coding is an error.
-fn coding(headers: &HeaderMap) -> Result<Option<Coding>, Problem> {
+fn content_coding(headers: &HeaderMap) -> Result<Option<ContentCoding>, Problem> {
     let mut codings = headers.get_all(CONTENT_ENCODING).iter();
     let first = codings.next();
     let second = codings.next();
     let first = first.map_or("identity", |coding| coding.to_str().unwrap_or_default());
     match (first.trim().to_ascii_lowercase().as_str(), second) {
         ("" | "identity", None) => Ok(None),
-        ("gzip" | "x-gzip", None) => Ok(Some(Coding::Gzip)),
-        ("zstd", None) => Ok(Some(Coding::Zstd)),
+        ("gzip" | "x-gzip", None) => Ok(Some(ContentCoding::Gzip)),
+        ("zstd", None) => Ok(Some(ContentCoding::Zstd)),
         _ => {
             let status = StatusCode::UNSUPPORTED_MEDIA_TYPE;
             let field = "content-encoding";
@@ -173,15 +174,15 @@ fn unpack_zstd(mut packed: &[u8], limit: usize, unpacked: &mut Vec<u8>) -> io::R
     Ok(())
 }
 
-async fn unpack(packed: Bytes, coding: Coding, limit: usize) -> Result<Bytes, Problem> {
+async fn unpack(packed: Bytes, coding: ContentCoding, limit: usize) -> Result<Bytes, Problem> {
     let unpacked = tokio::task::spawn_blocking(move || {
         let mut unpacked = Vec::new();
         match coding {
-            Coding::Gzip => {
+            ContentCoding::Gzip => {
                 let mut bounded = MultiGzDecoder::new(&packed[..]).take(limit as u64 + 1);
                 bounded.read_to_end(&mut unpacked)?;
             }
-            Coding::Zstd => unpack_zstd(&packed, limit, &mut unpacked)?,
+            ContentCoding::Zstd => unpack_zstd(&packed, limit, &mut unpacked)?,
         }
         io::Result::Ok(unpacked)
     })
@@ -189,7 +190,7 @@ async fn unpack(packed: Bytes, coding: Coding, limit: usize) -> Result<Bytes, Pr
     match unpacked {
         Ok(Ok(body)) if body.len() <= limit => Ok(body.into()),
         Ok(Ok(_)) => Err(too_long(limit)),
-        Ok(Err(_)) => Err(unreadable(
+        Ok(Err(_)) => Err(unreadable_body_problem(
             "the body is incomplete, or is not compressed as its Content-Encoding says",
         )),
         Err(_) => {

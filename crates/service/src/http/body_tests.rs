@@ -19,7 +19,7 @@ use ruzstd::encoding::{CompressionLevel, compress_to_vec};
 use tokio::net::{TcpListener, TcpStream};
 use tokio_util::sync::{CancellationToken, DropGuard};
 
-use super::route::{closed_to, with_limits};
+use super::route::{forbidding_router, with_limits};
 use super::serve_plain;
 
 const LIMIT: usize = 64 << 10;
@@ -28,12 +28,12 @@ const LIMIT: usize = 64 << 10;
 const LONG: usize = 8 << 20;
 
 /// Builds a router that answers with the length of the body that it received.
-fn counting() -> Router {
+fn length_reporting_router() -> Router {
     let count = |body: Bytes| async move { body.len().to_string() };
     with_limits(
         Router::new().route("/", post(count)),
         super::body::BodyLimits {
-            usual: LIMIT,
+            default_bytes: LIMIT,
             of_paths: Vec::new(),
         },
     )
@@ -86,12 +86,12 @@ async fn call(
     (head.status.as_u16(), head.headers, text)
 }
 
-fn code(answer: &str) -> String {
+fn error_code(answer: &str) -> String {
     let body: ErrorBody = serde_json::from_str(answer).expect("a refusal");
     format!("{} {}", body.error.field, body.error.code)
 }
 
-fn packed(body: &[u8]) -> Vec<u8> {
+fn gzip(body: &[u8]) -> Vec<u8> {
     let mut encoder = GzEncoder::new(Vec::new(), Compression::fast());
     encoder.write_all(body).expect("packs");
     encoder.finish().expect("packs")
@@ -99,22 +99,22 @@ fn packed(body: &[u8]) -> Vec<u8> {
 
 #[tokio::test]
 async fn an_oversized_body_gets_status_413() {
-    let (address, _served) = serve(counting()).await;
+    let (address, _served) = serve(length_reporting_router()).await;
     for version in [Version::One, Version::Two] {
         let (status, _, body) = call(&address, version, None, vec![b' '; LIMIT]).await;
         assert_eq!((status, body), (200, LIMIT.to_string()), "{version:?}");
         for length in [LIMIT + 1, LONG] {
             let (status, _, body) = call(&address, version, None, vec![b' '; length]).await;
             assert_eq!(status, 413, "{version:?}, {length} bytes");
-            assert_eq!(code(&body), "body too_long");
+            assert_eq!(error_code(&body), "body too_long");
         }
     }
 }
 
 #[tokio::test]
 async fn a_packed_body_is_bounded_as_it_unpacks() {
-    let (address, _served) = serve(counting()).await;
-    let whole = packed(&vec![b' '; LIMIT]);
+    let (address, _served) = serve(length_reporting_router()).await;
+    let whole = gzip(&vec![b' '; LIMIT]);
     let broken = whole[..whole.len() - 9].to_vec();
     let zstd = |length: usize| compress_to_vec(&vec![b' '; length][..], CompressionLevel::Fastest);
     let skipped = [0x50, 0x2a, 0x4d, 0x18, 1, 0, 0, 0, 0xff];
@@ -141,7 +141,7 @@ async fn a_packed_body_is_bounded_as_it_unpacks() {
         ("X-GZIP", whole.clone(), 200, ""),
         ("identity", vec![b' '; LIMIT], 200, ""),
         // This compresses to 8 KiB, but would expand to 8 MiB.
-        ("gzip", packed(&vec![b' '; LONG]), 413, "body too_long"),
+        ("gzip", gzip(&vec![b' '; LONG]), 413, "body too_long"),
         ("gzip", broken, 400, "body unreadable"),
         ("gzip", b"{}".to_vec(), 400, "body unreadable"),
         ("br", b"{}".to_vec(), 415, "content-encoding unsupported"),
@@ -151,7 +151,7 @@ async fn a_packed_body_is_bounded_as_it_unpacks() {
         assert_eq!(got, status, "{coding}: {body}");
         match status {
             200 => assert_eq!(body, LIMIT.to_string(), "{coding}"),
-            _ => assert_eq!(code(&body), answer, "{coding}"),
+            _ => assert_eq!(error_code(&body), answer, "{coding}"),
         }
         assert_eq!(headers.contains_key(ACCEPT_ENCODING), status == 415);
     }
@@ -159,9 +159,12 @@ async fn a_packed_body_is_bounded_as_it_unpacks() {
 
 #[tokio::test]
 async fn a_wrong_role_gets_status_403_for_any_body() {
-    let (address, _served) = serve(closed_to(PeerRole::Recipient)).await;
+    let (address, _served) = serve(forbidding_router(PeerRole::Recipient)).await;
     for version in [Version::One, Version::Two] {
         let (status, _, body) = call(&address, version, None, vec![b' '; LONG]).await;
-        assert_eq!((status, code(&body)), (403, "certificate role".to_owned()));
+        assert_eq!(
+            (status, error_code(&body)),
+            (403, "certificate role".to_owned())
+        );
     }
 }

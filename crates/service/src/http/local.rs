@@ -33,9 +33,9 @@ use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
 use super::admission::{Listener, accept_connections};
-use super::body::discard;
+use super::body::discard_body;
 use super::problem::refuse;
-use super::server::{aged, serve_router};
+use super::server::{serve_router, wait_for_max_age_or_stop};
 use crate::files::optional;
 
 /// The maximum number of concurrent connections. A console needs one for each page that it is
@@ -119,17 +119,17 @@ pub fn serve_local(
                       console's own user";
         return Err(io::Error::other(reason));
     }
-    let listener = listen(&section.socket)?;
+    let listener = bind_socket(&section.socket)?;
     let own = || rustix::process::geteuid().as_raw();
     let user = section.user.unwrap_or_else(own);
-    let router = router.layer(from_fn_with_state(caller, identified));
+    let router = router.layer(from_fn_with_state(caller, attach_caller_identity));
     Ok(tokio::spawn(async move {
         let serve = |stream: UnixStream| {
             let router = router.clone();
             let stop = stop.clone();
             async move {
-                if is_of(&stream, user) {
-                    serve_router(stream, router, aged(stop)).await;
+                if is_peer_user(&stream, user) {
+                    serve_router(stream, router, wait_for_max_age_or_stop(stop)).await;
                 }
             }
         };
@@ -139,7 +139,7 @@ pub fn serve_local(
 
 /// Binds the socket under a temporary name and then renames it, so that it never appears without
 /// the right mode.
-fn listen(socket: &Path) -> io::Result<UnixListener> {
+fn bind_socket(socket: &Path) -> io::Result<UnixListener> {
     let address = address(socket)?;
     // Replace only a socket, because a mistyped path may be that of a key file.
     if fs::symlink_metadata(address.path()).is_ok_and(|file| !file.file_type().is_socket()) {
@@ -165,7 +165,7 @@ impl Listener for UnixListener {
 }
 
 /// Returns whether the connected process runs as `user`.
-fn is_of(stream: &UnixStream, user: u32) -> bool {
+fn is_peer_user(stream: &UnixStream, user: u32) -> bool {
     match stream.peer_cred() {
         Ok(peer) if peer.uid() == user => true,
         Ok(peer) => {
@@ -185,9 +185,13 @@ fn is_of(stream: &UnixStream, user: u32) -> bool {
 }
 
 /// Adds the identity of the person whom the console has signed in to a request, and passes it on.
-async fn identified(State(caller): State<LocalCaller>, mut call: Request, next: Next) -> Response {
-    let Some(id) = person(call.headers()) else {
-        discard(call.into_body()).await;
+async fn attach_caller_identity(
+    State(caller): State<LocalCaller>,
+    mut call: Request,
+    next: Next,
+) -> Response {
+    let Some(id) = person_from_headers(call.headers()) else {
+        discard_body(call.into_body()).await;
         let reason = "name the person who signed in, exactly once";
         return refuse(StatusCode::BAD_REQUEST, PERSON, "malformed", reason);
     };
@@ -200,7 +204,7 @@ async fn identified(State(caller): State<LocalCaller>, mut call: Request, next: 
     next.run(call).await
 }
 
-fn person(headers: &HeaderMap) -> Option<Name> {
+fn person_from_headers(headers: &HeaderMap) -> Option<Name> {
     let mut named = headers.get_all(PERSON).iter();
     match (named.next(), named.next()) {
         (Some(one), None) => one.to_str().ok()?.parse().ok(),
@@ -237,7 +241,7 @@ mod tests {
 
     /// Makes a call, and returns the whole response. It is empty if the server closes the
     /// connection first.
-    async fn ask(socket: &Path, headers: &str) -> String {
+    async fn send_request(socket: &Path, headers: &str) -> String {
         let address = address(socket).expect("a folder");
         let mut stream = UnixStream::connect(address.path()).await.expect("connects");
         let call =
@@ -260,12 +264,12 @@ mod tests {
         serve(&own, Some(user), &stop).expect("it listens");
         serve(&other, Some(user + 1), &stop).expect("it listens");
         let ada = "bailiwick-person: ada\r\n";
-        let answer = ask(&own, ada).await;
+        let answer = send_request(&own, ada).await;
         assert!(
             answer.ends_with("spiffe://bailiwick.example/reviewer/ada"),
             "{answer}"
         );
-        assert_eq!(ask(&other, ada).await, "");
+        assert_eq!(send_request(&other, ada).await, "");
         let mode = fs::metadata(&own).expect("a socket").permissions().mode();
         assert_eq!(mode & 0o777, MODE);
     }
@@ -282,7 +286,7 @@ mod tests {
             "bailiwick-person: Ada!\r\n",
             "bailiwick-person: ada\r\nbailiwick-person: ben\r\n",
         ] {
-            let answer = ask(&socket, headers).await;
+            let answer = send_request(&socket, headers).await;
             let is_refused = answer.starts_with("HTTP/1.1 400") && answer.contains(PERSON);
             assert!(is_refused, "{headers}: {answer}");
         }
@@ -300,7 +304,7 @@ mod tests {
         let socket = deep.join("console.sock");
         for _ in 0..2 {
             serve(&socket, None, &stop).expect("it listens");
-            let answer = ask(&socket, "bailiwick-person: ada\r\n").await;
+            let answer = send_request(&socket, "bailiwick-person: ada\r\n").await;
             assert!(answer.starts_with("HTTP/1.1 200"), "{answer}");
         }
     }
@@ -310,7 +314,7 @@ mod tests {
         let folder = tempfile::tempdir().expect("a folder");
         let key = folder.path().join("identity.key");
         fs::write(&key, "secret").expect("written");
-        assert!(listen(&key).is_err());
+        assert!(bind_socket(&key).is_err());
         assert_eq!(fs::read(&key).expect("there"), b"secret");
     }
 }

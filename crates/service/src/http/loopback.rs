@@ -9,7 +9,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio_util::sync::CancellationToken;
 
 use super::admission::accept_connections;
-use super::server::{aged, serve_router};
+use super::server::{serve_router, wait_for_max_age_or_stop};
 
 /// The maximum number of concurrent connections. A browser opens about six.
 const CONNECTIONS: usize = 32;
@@ -33,8 +33,8 @@ fn serve_user(listener: TcpListener, router: Router, user: u32) {
             let router = router.clone();
             let stop = stop.clone();
             async move {
-                if user_of(&stream) == Some(user) {
-                    serve_router(stream, router, aged(stop)).await;
+                if peer_user_id(&stream) == Some(user) {
+                    serve_router(stream, router, wait_for_max_age_or_stop(stop)).await;
                 }
             }
         };
@@ -43,20 +43,20 @@ fn serve_user(listener: TcpListener, router: Router, user: u32) {
 }
 
 /// Returns the id of the user whose process opened this connection.
-fn user_of(stream: &TcpStream) -> Option<u32> {
+fn peer_user_id(stream: &TcpStream) -> Option<u32> {
     let ends = (stream.peer_addr().ok()?, stream.local_addr().ok()?);
     let (SocketAddr::V4(peer), SocketAddr::V4(own)) = ends else {
         return None;
     };
     let connections = std::fs::read_to_string(TCP_CONNECTIONS_FILE).ok()?;
-    user_in(&connections, peer, own)
+    find_socket_owner(&connections, peer, own)
 }
 
 /// Finds the user who owns the socket at `from` that is connected to `to`, in the text of
 /// `/proc/net/tcp`. The direction matters, because that file also lists the other end with its own
 /// owner.
-fn user_in(connections: &str, from: SocketAddrV4, to: SocketAddrV4) -> Option<u32> {
-    let [from, to] = [from, to].map(listed);
+fn find_socket_owner(connections: &str, from: SocketAddrV4, to: SocketAddrV4) -> Option<u32> {
+    let [from, to] = [from, to].map(format_like_proc);
     connections.lines().find_map(|line| {
         let fields: Vec<&str> = line.split_whitespace().collect();
         let [_, own, peer, state, _queues, _timer, _resent, user, ..] = fields[..] else {
@@ -68,7 +68,7 @@ fn user_in(connections: &str, from: SocketAddrV4, to: SocketAddrV4) -> Option<u3
 }
 
 /// Formats an address as `/proc/net/tcp` does.
-fn listed(address: SocketAddrV4) -> String {
+fn format_like_proc(address: SocketAddrV4) -> String {
     let ip = u32::from_ne_bytes(address.ip().octets());
     format!("{ip:08X}:{:04X}", address.port())
 }
@@ -81,7 +81,7 @@ mod tests {
     use super::*;
 
     /// Serves a page for `user`, and returns the response that this process gets from it.
-    async fn answer_of_page_for(user: u32) -> String {
+    async fn response_from_page_for(user: u32) -> String {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let address = listener.local_addr().expect("an address");
         let router = Router::new().route("/", get(|| async { "decisions" }));
@@ -98,9 +98,9 @@ mod tests {
     #[tokio::test]
     async fn another_user_gets_no_answer() {
         let own = rustix::process::geteuid().as_raw();
-        let answer = answer_of_page_for(own).await;
+        let answer = response_from_page_for(own).await;
         assert!(answer.ends_with("decisions"), "{answer}");
-        assert_eq!(answer_of_page_for(own.wrapping_add(1)).await, "");
+        assert_eq!(response_from_page_for(own.wrapping_add(1)).await, "");
     }
 
     #[tokio::test]
@@ -110,7 +110,7 @@ mod tests {
         let (client, accepted) = tokio::join!(TcpStream::connect(address), listener.accept());
         let (_client, (stream, _)) = (client.expect("connects"), accepted.expect("a connection"));
         let own = rustix::process::geteuid().as_raw();
-        assert_eq!(user_of(&stream), Some(own));
+        assert_eq!(peer_user_id(&stream), Some(own));
     }
 
     /// Attack: another user of the machine has learnt the page's address and connects. They may
@@ -120,8 +120,8 @@ mod tests {
         let [browser, page, other, closed] = [40_000, 50_000, 60_000, 60_001]
             .map(|port| SocketAddrV4::new([127, 0, 0, 1].into(), port));
         let line = |from, to, state: &str, user: u32| {
-            let from = listed(from);
-            let to = listed(to);
+            let from = format_like_proc(from);
+            let to = format_like_proc(to);
             format!(
                 "   1: {from} {to} {state} 00000000:00000000 00:00000000 00000000  {user}  0 7 1"
             )
@@ -134,9 +134,9 @@ mod tests {
             line(closed, page, "05", 0),
         ]
         .join("\n");
-        assert_eq!(user_in(&list, browser, page), Some(1001));
-        assert_eq!(user_in(&list, other, page), Some(1000));
-        assert_eq!(user_in(&list, other, browser), None);
-        assert_eq!(user_in(&list, closed, page), None);
+        assert_eq!(find_socket_owner(&list, browser, page), Some(1001));
+        assert_eq!(find_socket_owner(&list, other, page), Some(1000));
+        assert_eq!(find_socket_owner(&list, other, browser), None);
+        assert_eq!(find_socket_owner(&list, closed, page), None);
     }
 }

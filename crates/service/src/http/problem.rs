@@ -89,7 +89,7 @@ impl From<CallFailure> for Problem {
         let reason = failure.to_string();
         let of = |status, field, code| Self::new(status, field, code, &reason);
         match &failure {
-            CallFailure::Refused(refusal) => Self::of_refusal(refusal),
+            CallFailure::Refused(refusal) => Self::from_vault_refusal(refusal),
             CallFailure::NotAuthorised(_) => {
                 of(StatusCode::BAD_GATEWAY, "service", "not_authorised")
             }
@@ -108,7 +108,7 @@ impl From<CallFailure> for Problem {
 }
 
 impl Problem {
-    fn of_refusal(refusal: &Refusal) -> Self {
+    fn from_vault_refusal(refusal: &Refusal) -> Self {
         let reason = refusal.to_string();
         let of = |status, field, code| Self::new(status, field, code, &reason);
         match refusal {
@@ -122,7 +122,7 @@ impl Problem {
                 of(StatusCode::FORBIDDEN, "jurisdiction", code.as_str())
             }
             Refusal::Rejected { code, message } => {
-                let field = field_of(code);
+                let field = field_for_rejection(code);
                 // Many messages begin with the field's name, which need not be shown twice.
                 let reason = message.strip_prefix(&format!("{field}: "));
                 let reason = reason.unwrap_or(message);
@@ -135,7 +135,7 @@ impl Problem {
 }
 
 /// Returns the field of a call that a vault's rejection is about.
-fn field_of(code: &RejectionCode) -> &'static str {
+fn field_for_rejection(code: &RejectionCode) -> &'static str {
     use RejectionCode as Code;
     match code {
         Code::CaseTurn => "turn",
@@ -194,7 +194,7 @@ mod tests {
             ("frozen", "note: try later", "request", "note: try later"),
             ("of-another-release", "no", "request", "no"),
         ] {
-            let problem = Problem::of_refusal(&Refusal::Rejected {
+            let problem = Problem::from_vault_refusal(&Refusal::Rejected {
                 code: code.into(),
                 message: message.to_owned(),
             });

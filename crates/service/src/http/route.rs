@@ -22,7 +22,7 @@ use serde::de::DeserializeOwned;
 use serde_json::{Map, Value, json};
 
 use super::api_error::with_error_details;
-use super::body::{BodyLimits, discard, whole};
+use super::body::{BodyLimits, buffer_body, discard_body};
 use super::problem::{Problem, refuse};
 use crate::access::{Service, guard};
 
@@ -115,7 +115,7 @@ where
                         uri: Uri| {
         let act = act.clone();
         async move {
-            let asked = parameters::<Asked>(&path, &uri)?;
+            let asked = parse_parameters::<Asked>(&path, &uri)?;
             act(Call { service, caller }, asked).await.map(Json)
         }
     };
@@ -156,7 +156,7 @@ where
                         body: Bytes| {
         let act = act.clone();
         async move {
-            let asked = parameters::<Asked>(&path, &uri)?;
+            let asked = parse_parameters::<Asked>(&path, &uri)?;
             let body = parse::<Body>(&body)?;
             act(Call { service, caller }, asked, body).await.map(Json)
         }
@@ -170,7 +170,10 @@ where
 
 /// Parses the path and query parameters as one set of fields. The query cannot override a parameter
 /// of the path.
-fn parameters<Asked: DeserializeOwned>(path: &RawPathParams, uri: &Uri) -> Result<Asked, Problem> {
+fn parse_parameters<Asked: DeserializeOwned>(
+    path: &RawPathParams,
+    uri: &Uri,
+) -> Result<Asked, Problem> {
     let mut fields: Vec<String> = Vec::new();
     for (name, value) in path {
         // Percent-encode the path's value, so that none of its characters has a special meaning in
@@ -226,7 +229,7 @@ pub fn router<S: Service>(
     service: Arc<S>,
 ) -> Router {
     let limits = BodyLimits {
-        usual: body_bytes,
+        default_bytes: body_bytes,
         of_paths: routes
             .iter()
             .filter_map(|route| Some((route.path, route.body_bytes?)))
@@ -251,14 +254,14 @@ pub(super) fn with_limits<S: Clone + Send + Sync + 'static>(
             refuse(status, "method", "not_allowed", reason)
         })
         .fallback(|| async { refuse(StatusCode::NOT_FOUND, "path", "not_found", "no such path") })
-        .layer(from_fn_with_state(Arc::new(limits), whole))
+        .layer(from_fn_with_state(Arc::new(limits), buffer_body))
 }
 
 /// Builds a router that refuses every call with status 403, for a peer whose role may not use this
 /// service.
-pub(super) fn closed_to(role: PeerRole) -> Router {
+pub(super) fn forbidding_router(role: PeerRole) -> Router {
     Router::new().fallback(move |call: Request| async move {
-        discard(call.into_body()).await;
+        discard_body(call.into_body()).await;
         let reason = format!("this service does not accept calls from the role {role}");
         refuse(StatusCode::FORBIDDEN, "certificate", "role", &reason)
     })
@@ -269,7 +272,7 @@ pub fn document<S>(title: &str, description: &str, routes: &[Route<S>]) -> Value
     let mut schemas = Schemas::default();
     let mut paths = Map::new();
     for route in routes {
-        let operation = operation(route, &mut schemas);
+        let operation = openapi_operation(route, &mut schemas);
         let path = paths.entry(route.path).or_insert_with(|| json!({}));
         path[route.method] = operation;
     }
@@ -319,7 +322,7 @@ const REFUSALS: [(&str, &str); 7] = [
     ),
 ];
 
-fn operation<S>(route: &Route<S>, schemas: &mut Schemas) -> Value {
+fn openapi_operation<S>(route: &Route<S>, schemas: &mut Schemas) -> Value {
     let content = |schema: Value| json!({ "application/json": { "schema": schema } });
     let refusal = schemas.of::<ErrorBody>();
     let mut responses = Map::new();
@@ -380,9 +383,9 @@ mod tests {
     use crate::access::{AccessLog, AccessRole, Table, table};
 
     /// A test service that admits only the caller `ada`.
-    struct Guarded(AccessLog);
+    struct GuardedService(AccessLog);
 
-    impl Service for Guarded {
+    impl Service for GuardedService {
         const ACCESS: &'static Table = &table::DESK;
 
         fn roles(
@@ -399,12 +402,12 @@ mod tests {
         }
     }
 
-    async fn read(_: Call<Guarded>, _: OfJurisdiction) -> Result<Nothing, Problem> {
+    async fn read(_: Call<GuardedService>, _: OfJurisdiction) -> Result<Nothing, Problem> {
         Ok(Nothing {})
     }
 
-    async fn change(
-        _: Call<Guarded>,
+    async fn echo_body(
+        _: Call<GuardedService>,
         _: OfJurisdiction,
         body: Nothing,
     ) -> Result<Nothing, Problem> {
@@ -417,11 +420,11 @@ mod tests {
         let path = "/v1/changes/{jurisdiction}";
         let routes = vec![
             get(path, "readThing", "Read a thing.", read),
-            post(path, "changeThing", "Change a thing.", change),
+            post(path, "changeThing", "Change a thing.", echo_body),
         ];
         let folder = tempfile::tempdir().expect("a folder");
         let log = AccessLog::new(folder.path().join("log"));
-        let router = router(routes, 8, Arc::new(Guarded(log)));
+        let router = router(routes, 8, Arc::new(GuardedService(log)));
         for (method, path, body, of_ada, of_ben) in [
             ("GET", "/v1/changes/FR", "", 200, 403),
             ("POST", "/v1/changes/FR", "{}", 200, 403),

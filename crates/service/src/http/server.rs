@@ -19,9 +19,9 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio_util::sync::CancellationToken;
 use tower::ServiceExt;
 
-use super::admission::{Place, accept_connections};
-use super::route::closed_to;
-use super::woken::when_woken;
+use super::admission::{ConnectionSlot, accept_connections};
+use super::route::forbidding_router;
+use super::woken::poll_only_when_woken;
 
 /// The maximum number of concurrent connections. `admission` describes what happens beyond it.
 const CONNECTIONS: usize = 512;
@@ -48,7 +48,7 @@ pub async fn serve(
         let tls = tls.clone();
         let router = router.clone();
         let stop = stop.clone();
-        async move { connection(stream, &tls, gate, router, stop).await }
+        async move { serve_connection(stream, &tls, gate, router, stop).await }
     };
     accept_connections(listener, CONNECTIONS, &stop, accept).await;
 }
@@ -61,14 +61,14 @@ pub async fn serve_plain(listener: TcpListener, router: Router, stop: Cancellati
         let stop = stop.clone();
         async move {
             let _ = stream.set_nodelay(true);
-            serve_router(stream, router, aged(stop)).await;
+            serve_router(stream, router, wait_for_max_age_or_stop(stop)).await;
         }
     };
     accept_connections(listener, CONNECTIONS, &stop, accept).await;
 }
 
 /// Resolves when a connection reaches its maximum age, or when `stop` is cancelled.
-pub(super) async fn aged(stop: CancellationToken) {
+pub(super) async fn wait_for_max_age_or_stop(stop: CancellationToken) {
     let _ = tokio::time::timeout(MAX_CONNECTION_AGE, stop.cancelled()).await;
 }
 
@@ -82,20 +82,20 @@ where
     });
     let ends = async {
         ends.await;
-        Closing::Graceful
+        CloseMode::Graceful
     };
     serve_http(stream, service, ends).await;
 }
 
 /// The way in which the server closes a connection.
-enum Closing {
+enum CloseMode {
     /// Finish the responses in progress first.
     Graceful,
     /// Close at once, because the peer is no longer accepted.
     Immediate,
 }
 
-async fn connection(
+async fn serve_connection(
     stream: TcpStream,
     tls: &Arc<TlsIdentity>,
     gate: Operation,
@@ -116,7 +116,7 @@ async fn connection(
         Ok(peer) if allowed(peer.role, gate) => (Arc::new(peer), router),
         Ok(peer) => {
             tracing::warn!(peer = %peer, operation = %gate, "refusing a caller whose role may not call this service");
-            let router = closed_to(peer.role);
+            let router = forbidding_router(peer.role);
             (Arc::new(peer), router)
         }
         Err(error) => {
@@ -133,10 +133,10 @@ async fn connection(
     });
     let ends = async {
         tokio::select! {
-            () = tokio::time::sleep(MAX_CONNECTION_AGE) => Closing::Graceful,
-            () = validity.ending(LAST_ANSWERS) => Closing::Graceful,
-            () = invalidated(&validity, &named) => Closing::Immediate,
-            () = stop.cancelled() => Closing::Graceful,
+            () = tokio::time::sleep(MAX_CONNECTION_AGE) => CloseMode::Graceful,
+            () = validity.ending(LAST_ANSWERS) => CloseMode::Graceful,
+            () = wait_until_peer_invalid(&validity, &named) => CloseMode::Immediate,
+            () = stop.cancelled() => CloseMode::Graceful,
         }
     };
     serve_http(stream, service, ends).await;
@@ -146,7 +146,7 @@ async fn connection(
 async fn serve_http<Stream, Service>(
     stream: Stream,
     service: Service,
-    ends: impl Future<Output = Closing>,
+    ends: impl Future<Output = CloseMode>,
 ) where
     Stream: AsyncRead + AsyncWrite + Unpin + 'static,
     Service: hyper::service::Service<
@@ -167,9 +167,9 @@ async fn serve_http<Stream, Service>(
         .keep_alive_interval(PING)
         .keep_alive_timeout(PING)
         .max_concurrent_streams(64);
-    let place = Place::current();
+    let place = ConnectionSlot::current();
     let service = hyper::service::service_fn(move |request: hyper::Request<Incoming>| {
-        let under_way = place.as_ref().map(Place::begin_request);
+        let under_way = place.as_ref().map(ConnectionSlot::begin_request);
         let answer = service.call(request);
         async move {
             let _under_way = under_way;
@@ -180,16 +180,16 @@ async fn serve_http<Stream, Service>(
     tokio::pin!(served);
     let ending = tokio::select! {
         _ = &mut served => return,
-        ending = when_woken(ends) => ending,
+        ending = poll_only_when_woken(ends) => ending,
     };
-    if matches!(ending, Closing::Graceful) {
+    if matches!(ending, CloseMode::Graceful) {
         served.as_mut().graceful_shutdown();
         let _ = tokio::time::timeout(LAST_ANSWERS, served).await;
     }
 }
 
 /// Resolves when a certificate of the connection has expired, or its peer is no longer accepted.
-async fn invalidated(validity: &Validity, peer: &Identity) {
+async fn wait_until_peer_invalid(validity: &Validity, peer: &Identity) {
     let invalidated = validity.invalidated().await;
     tracing::warn!(%peer, error = &invalidated as &dyn std::error::Error, "connection closed");
 }

@@ -68,7 +68,7 @@ impl Authority {
 }
 
 /// Connects to an edge with a client certificate that is valid for `lasts`, and completes one call.
-async fn connected(lasts: Duration, stop: &CancellationToken) -> TlsStream<TcpStream> {
+async fn connect_client(lasts: Duration, stop: &CancellationToken) -> TlsStream<TcpStream> {
     let authority = Authority::new();
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("binds");
     let address = listener.local_addr().expect("bound");
@@ -91,20 +91,20 @@ async fn connected(lasts: Duration, stop: &CancellationToken) -> TlsStream<TcpSt
         .connect(name, socket)
         .await
         .expect("let in");
-    ask(&mut stream, "quick").await;
+    send_request(&mut stream, "quick").await;
     let mut answer = [0; 1024];
     let read = stream.read(&mut answer).await.expect("answers");
     assert!(answer[..read].ends_with(b"quick"));
     stream
 }
 
-async fn ask(stream: &mut TlsStream<TcpStream>, path: &str) {
+async fn send_request(stream: &mut TlsStream<TcpStream>, path: &str) {
     let request = format!("GET /{path} HTTP/1.1\r\nhost: edge\r\n\r\n");
     stream.write_all(request.as_bytes()).await.expect("sent");
 }
 
 /// Reads until the server closes the connection, and returns the data and the time that took.
-async fn rest(mut stream: TlsStream<TcpStream>) -> (String, Duration) {
+async fn read_until_closed(mut stream: TlsStream<TcpStream>) -> (String, Duration) {
     let begun = Instant::now();
     let mut rest = Vec::new();
     let read = tokio::time::timeout(SOON, stream.read_to_end(&mut rest)).await;
@@ -119,13 +119,13 @@ async fn a_connection_ends_with_its_clients_certificate() {
     let _stopped = stop.clone().drop_guard();
     let short = Duration::from_secs(4);
     let long = LAST_ANSWERS + Duration::from_secs(2);
-    let idle = async { rest(connected(short, &stop).await).await };
+    let idle = async { read_until_closed(connect_client(short, &stop).await).await };
     // The server starts to close before the certificate expires, so the response in progress is
     // complete and no new request is accepted.
     let busy = async {
-        let mut stream = connected(long, &stop).await;
-        ask(&mut stream, "slow").await;
-        rest(stream).await
+        let mut stream = connect_client(long, &stop).await;
+        send_request(&mut stream, "slow").await;
+        read_until_closed(stream).await
     };
     let ((nothing, _), (answer, took)) = tokio::join!(idle, busy);
     assert_eq!(nothing, "");

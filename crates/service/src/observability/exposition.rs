@@ -75,7 +75,7 @@ impl From<Jurisdiction> for OfJurisdiction {
 /// A gauge with one value for each jurisdiction.
 pub trait JurisdictionGauge {
     /// Sets a jurisdiction's value, which may be a number or a boolean.
-    fn set(&self, of: Jurisdiction, value: impl TryInto<i64>);
+    fn set_value(&self, of: Jurisdiction, value: impl TryInto<i64>);
 }
 
 impl JurisdictionGauge for Family<OfJurisdiction, Gauge> {
@@ -140,7 +140,7 @@ impl Exposition<'_> {
         samples: impl IntoIterator<Item = (L, f64)>,
     ) -> Result<(), Error> {
         let description = (name, unit, help, MetricType::Gauge);
-        self.family(description, samples, |sample, value| {
+        self.write_family(description, samples, |sample, value| {
             sample.encode_gauge(&value)
         })
     }
@@ -154,7 +154,7 @@ impl Exposition<'_> {
         samples: impl IntoIterator<Item = (L, f64)>,
     ) -> Result<(), Error> {
         let description = (name, unit, help, MetricType::Counter);
-        self.family(description, samples, |sample, value| {
+        self.write_family(description, samples, |sample, value| {
             sample.encode_counter::<NoLabelSet, _, f64>(&value, None)
         })
     }
@@ -167,14 +167,14 @@ impl Exposition<'_> {
         samples: impl IntoIterator<Item = (L, Distribution)>,
     ) -> Result<(), Error> {
         let description = (name, Some(Unit::Seconds), help, MetricType::Histogram);
-        self.family(description, samples, |sample, counted| {
+        self.write_family(description, samples, |sample, counted| {
             let sum = counted.sum;
             let count = counted.count;
             sample.encode_histogram::<NoLabelSet>(sum, count, &counted.buckets, None)
         })
     }
 
-    fn family<L: EncodeLabelSet + Copy + 'static, Value>(
+    fn write_family<L: EncodeLabelSet + Copy + 'static, Value>(
         &mut self,
         (name, unit, help, kind): (&str, Option<Unit>, &str, MetricType),
         samples: impl IntoIterator<Item = (L, Value)>,
@@ -182,14 +182,14 @@ impl Exposition<'_> {
     ) -> Result<(), Error> {
         let mut family = self.0.encode_descriptor(name, help, unit.as_ref(), kind)?;
         for (labels, value) in samples {
-            labelled(&mut family, &labels, |sample| write(sample, value))?;
+            write_labelled_sample(&mut family, &labels, |sample| write(sample, value))?;
         }
         Ok(())
     }
 }
 
 /// Writes one sample of a family. An empty label set is written without braces.
-fn labelled<L: EncodeLabelSet>(
+fn write_labelled_sample<L: EncodeLabelSet>(
     family: &mut MetricEncoder<'_>,
     labels: &L,
     write: impl FnOnce(&mut MetricEncoder<'_>) -> Result<(), Error>,

@@ -112,10 +112,10 @@ pub trait Health: Send + Sync + 'static {
 }
 
 /// Returns [`Health::degraded`] together with the faults that any service can have.
-pub(super) fn all_degraded(service: &dyn Health) -> Vec<String> {
+pub(super) fn all_degradations(service: &dyn Health) -> Vec<String> {
     let mut lines = service.degraded();
     lines.extend(super::telemetry::log_fault());
-    lines.extend(crate::joined::fault());
+    lines.extend(crate::joined::bundle_fault());
     lines
 }
 
@@ -148,7 +148,7 @@ pub struct HealthReport {
 }
 
 impl HealthReport {
-    fn of(service: &dyn Health, tolerance: Tolerance) -> Self {
+    fn from_service(service: &dyn Health, tolerance: Tolerance) -> Self {
         let missing = if tolerance.partialok && service.serves_in_part() {
             Vec::new()
         } else {
@@ -156,7 +156,7 @@ impl HealthReport {
         };
         let standing = service.standing(&missing);
         let degraded = if missing.is_empty() {
-            all_degraded(service)
+            all_degradations(service)
         } else {
             Vec::new()
         };
@@ -179,15 +179,15 @@ impl HealthReport {
 /// The query parameter with which a caller accepts a partly working service as ready.
 #[derive(Clone, Copy, Debug, Deserialize)]
 struct Tolerance {
-    #[serde(default, deserialize_with = "flag")]
+    #[serde(default, deserialize_with = "deserialize_flag")]
     partialok: bool,
 }
 
 /// The query parameters that override the status codes of `/v1/sys/health`. Their names and
 /// defaults are those of HashiCorp's Vault.
 #[derive(Clone, Debug, Default, Deserialize)]
-struct Codes {
-    #[serde(default, deserialize_with = "flag")]
+struct StatusOverrides {
+    #[serde(default, deserialize_with = "deserialize_flag")]
     standbyok: bool,
     activecode: Option<u16>,
     standbycode: Option<u16>,
@@ -197,7 +197,7 @@ struct Codes {
 
 /// Parses a boolean parameter in the spellings that HashiCorp's Vault accepts. `?standbyok` without
 /// a value is true.
-fn flag<'de, D: Deserializer<'de>>(deserializer: D) -> Result<bool, D::Error> {
+fn deserialize_flag<'de, D: Deserializer<'de>>(deserializer: D) -> Result<bool, D::Error> {
     let word = String::deserialize(deserializer)?;
     match word.as_str() {
         "" | "1" | "t" | "T" | "true" | "True" | "TRUE" => Ok(true),
@@ -206,10 +206,10 @@ fn flag<'de, D: Deserializer<'de>>(deserializer: D) -> Result<bool, D::Error> {
     }
 }
 
-impl Codes {
+impl StatusOverrides {
     /// Returns the status code for a health state, or `None` if the caller asked for a code outside
     /// 200 to 599.
-    fn of(&self, standing: Standing) -> Option<StatusCode> {
+    fn status_for(&self, standing: Standing) -> Option<StatusCode> {
         let (asked, usual) = match standing {
             Standing::Active => (self.activecode, 200),
             Standing::Standby if self.standbyok => (self.activecode, 200),
@@ -244,14 +244,14 @@ pub async fn serve(
         .route("/livez", get(|| async { "ok\n" }))
         .route("/readyz", get(readyz))
         .route("/v1/sys/health", get(sys_health))
-        .route("/metrics", get(metrics))
+        .route("/metrics", get(serve_metrics))
         .with_state(state);
     tokio::spawn(crate::http::serve_plain(listener, router, stop));
     Ok(())
 }
 
 /// Queries the service on a thread that may block.
-async fn ask<T: Send + 'static>(
+async fn query_service<T: Send + 'static>(
     listener: Arc<Listener>,
     question: impl FnOnce(&Listener) -> T + Send + 'static,
 ) -> Result<T, Response> {
@@ -260,9 +260,12 @@ async fn ask<T: Send + 'static>(
         .map_err(|_| (StatusCode::SERVICE_UNAVAILABLE, "stopping\n").into_response())
 }
 
-async fn report(listener: Arc<Listener>, tolerance: Tolerance) -> Result<HealthReport, Response> {
-    ask(listener, move |listener| {
-        HealthReport::of(&*listener.service, tolerance)
+async fn health_report(
+    listener: Arc<Listener>,
+    tolerance: Tolerance,
+) -> Result<HealthReport, Response> {
+    query_service(listener, move |listener| {
+        HealthReport::from_service(&*listener.service, tolerance)
     })
     .await
 }
@@ -271,7 +274,7 @@ async fn readyz(
     State(listener): State<Arc<Listener>>,
     Query(tolerance): Query<Tolerance>,
 ) -> Result<Response, Response> {
-    let report = report(listener, tolerance).await?;
+    let report = health_report(listener, tolerance).await?;
     let (status, lines) = if report.missing.is_empty() {
         (
             StatusCode::OK,
@@ -285,19 +288,19 @@ async fn readyz(
 
 async fn sys_health(
     State(listener): State<Arc<Listener>>,
-    Query(codes): Query<Codes>,
+    Query(codes): Query<StatusOverrides>,
     Query(tolerance): Query<Tolerance>,
 ) -> Result<Response, Response> {
-    let report = report(listener, tolerance).await?;
-    let code = codes.of(report.standing).ok_or_else(|| {
+    let report = health_report(listener, tolerance).await?;
+    let code = codes.status_for(report.standing).ok_or_else(|| {
         let text = "a status code must be 200 to 599\n";
         (StatusCode::BAD_REQUEST, text).into_response()
     })?;
     Ok((code, [(CACHE_CONTROL, "no-store")], Json(report)).into_response())
 }
 
-async fn metrics(State(listener): State<Arc<Listener>>) -> Result<Response, Response> {
-    let text = ask(listener, |listener| {
+async fn serve_metrics(State(listener): State<Arc<Listener>>) -> Result<Response, Response> {
+    let text = query_service(listener, |listener| {
         listener.service.before_scrape();
         let mut text = String::new();
         prometheus_client::encoding::text::encode(&mut text, &listener.registry).map(|()| text)
@@ -315,24 +318,25 @@ async fn metrics(State(listener): State<Arc<Listener>>) -> Result<Response, Resp
 mod tests {
     use super::*;
 
-    fn code(codes: &Codes, standing: Standing) -> Option<u16> {
-        codes.of(standing).map(|code| code.as_u16())
+    fn status_code(codes: &StatusOverrides, standing: Standing) -> Option<u16> {
+        codes.status_for(standing).map(|code| code.as_u16())
     }
 
     #[test]
     fn the_codes_are_those_that_people_know() {
-        let codes = Codes::default();
-        assert_eq!(code(&codes, Standing::Active), Some(200));
-        assert_eq!(code(&codes, Standing::Standby), Some(429));
-        assert_eq!(code(&codes, Standing::Uninitialised), Some(501));
-        assert_eq!(code(&codes, Standing::NotReady), Some(503));
+        let codes = StatusOverrides::default();
+        assert_eq!(status_code(&codes, Standing::Active), Some(200));
+        assert_eq!(status_code(&codes, Standing::Standby), Some(429));
+        assert_eq!(status_code(&codes, Standing::Uninitialised), Some(501));
+        assert_eq!(status_code(&codes, Standing::NotReady), Some(503));
     }
 
     #[test]
     fn a_standby_is_ok_where_the_caller_says_true() {
         let asked = |query: &str| {
             let uri = format!("/v1/sys/health{query}").parse().expect("a URI");
-            Query::<Codes>::try_from_uri(&uri).map(|Query(codes)| code(&codes, Standing::Standby))
+            Query::<StatusOverrides>::try_from_uri(&uri)
+                .map(|Query(codes)| status_code(&codes, Standing::Standby))
         };
         for query in [
             "?standbyok",
@@ -360,17 +364,17 @@ mod tests {
 
     #[test]
     fn a_caller_may_ask_for_other_codes() {
-        let codes = Codes {
+        let codes = StatusOverrides {
             standbyok: true,
             activecode: Some(204),
             sealedcode: Some(599),
             uninitcode: Some(100),
-            ..Codes::default()
+            ..StatusOverrides::default()
         };
-        assert_eq!(code(&codes, Standing::Standby), Some(204));
-        assert_eq!(code(&codes, Standing::NotReady), Some(599));
+        assert_eq!(status_code(&codes, Standing::Standby), Some(204));
+        assert_eq!(status_code(&codes, Standing::NotReady), Some(599));
         assert_eq!(
-            code(&codes, Standing::Uninitialised),
+            status_code(&codes, Standing::Uninitialised),
             None,
             "no final answer"
         );

@@ -48,7 +48,7 @@ impl LogQueue {
     }
 
     /// Returns the number of lines that were dropped.
-    pub(super) fn dropped(&self) -> u64 {
+    pub(super) fn dropped_lines(&self) -> u64 {
         self.sender.error_counter().dropped_lines() as u64
             + self.counts.failed.load(Ordering::Relaxed)
     }
@@ -58,7 +58,7 @@ impl LogQueue {
     pub(super) fn drain(&self, patience: Duration) {
         let offered = self.counts.offered.load(Ordering::Relaxed);
         let until = Instant::now() + patience;
-        while self.counts.written.load(Ordering::Relaxed) + self.dropped() < offered
+        while self.counts.written.load(Ordering::Relaxed) + self.dropped_lines() < offered
             && Instant::now() < until
         {
             std::thread::sleep(DRAIN_POLL);
@@ -113,13 +113,13 @@ mod tests {
         queue.write_all(b"one\n")?;
         let mut line = [0; 4];
         reader.read_exact(&mut line)?;
-        assert_eq!((&line, queue.dropped()), (b"one\n", 0));
+        assert_eq!((&line, queue.dropped_lines()), (b"one\n", 0));
 
         drop(reader);
         queue.write_all(b"two\n")?;
         queue.write_all(b"three\n")?;
         queue.drain(PATIENCE);
-        assert_eq!(queue.dropped(), 2);
+        assert_eq!(queue.dropped_lines(), 2);
         Ok(())
     }
 
@@ -131,7 +131,7 @@ mod tests {
             queue.write_all(&[b'x'; 250])?;
         }
         queue.drain(Duration::from_millis(10));
-        assert!(queue.dropped() > QUEUED_LINES as u64);
+        assert!(queue.dropped_lines() > QUEUED_LINES as u64);
         Ok(())
     }
 }

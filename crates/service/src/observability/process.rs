@@ -15,7 +15,7 @@ use rustix::time::{ClockId, clock_gettime};
 use crate::clock;
 use crate::disk_space::disk_space;
 use crate::exposition::{Exposition, Unlabelled};
-use crate::health::{Health, ServiceKind, all_degraded};
+use crate::health::{Health, ServiceKind, all_degradations};
 
 /// The collector of the metrics that every service has.
 struct ProcessMetrics {
@@ -64,7 +64,7 @@ impl ProcessMetrics {
         let ready = f64::from(u8::from(self.service.missing().is_empty()));
         let help = "1 when the service is ready, as /readyz reports";
         metrics.gauge("bailiwick_ready", None, help, [(Unlabelled, ready)])?;
-        let degraded = f64::from(u8::from(!all_degraded(&*self.service).is_empty()));
+        let degraded = f64::from(u8::from(!all_degradations(&*self.service).is_empty()));
         let help = "1 when something needs an operator although the service may be ready; /readyz says what";
         metrics.gauge("bailiwick_degraded", None, help, [(Unlabelled, degraded)])?;
         let dropped = super::telemetry::dropped_lines() as f64;

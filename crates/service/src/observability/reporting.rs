@@ -19,7 +19,7 @@ use futures::future::join_all;
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 
-use super::health::{Health, all_degraded};
+use super::health::{Health, all_degradations};
 
 /// How often a service reports, and how long it waits for a vault's answer.
 pub const REPORT_PERIOD: Duration = Duration::from_secs(2);
@@ -48,15 +48,18 @@ impl TrustComparison {
     /// Returns a line for the health report about each jurisdiction in which this service's trust
     /// file disagrees with those of most approvers.
     pub fn faults(&self) -> Vec<String> {
-        self.differing().iter().map(describe_difference).collect()
+        self.lock_differing()
+            .iter()
+            .map(describe_difference)
+            .collect()
     }
 
-    fn differing(&self) -> MutexGuard<'_, BTreeSet<Jurisdiction>> {
+    fn lock_differing(&self) -> MutexGuard<'_, BTreeSet<Jurisdiction>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn update(&self, differing: BTreeSet<Jurisdiction>) {
-        let mut known = self.differing();
+        let mut known = self.lock_differing();
         for code in differing.difference(&known) {
             tracing::warn!("{}", describe_difference(code));
         }
@@ -113,7 +116,7 @@ pub fn report_of(service: &dyn Health, tls: &TlsIdentity) -> ServiceReport {
     let mut report = ServiceReport::default();
     report.version = env!("CARGO_PKG_VERSION").to_owned();
     report.missing = service.missing();
-    report.degraded = all_degraded(service);
+    report.degraded = all_degradations(service);
     report.certificate_expires = tls.not_after();
     report.revocations_expire = tls.revocation_lists().iter().map(|list| list.ends).min();
     report
@@ -140,7 +143,7 @@ async fn run(service: Arc<dyn Reporting>, cluster: Cluster) {
         if (Instant::now() >= describe_at || served != described)
             && let Ok(description) = cluster.describe().await
         {
-            let found = vaults_of(&description, &report.jurisdictions);
+            let found = home_voter_addresses(&description, &report.jurisdictions);
             // Look up the vaults again before every report until all of the service's jurisdictions
             // exist. While a cluster is being set up, one may appear at any moment.
             let existing = description.jurisdictions();
@@ -152,7 +155,7 @@ async fn run(service: Arc<dyn Reporting>, cluster: Cluster) {
         }
         let reports: Vec<(&String, ServiceReport)> = vaults
             .iter()
-            .map(|(address, hosted)| (address, about(&report, hosted)))
+            .map(|(address, hosted)| (address, report_for_vault(&report, hosted)))
             .collect();
         let calls = reports.iter().map(|(address, report)| {
             cluster.send_to_node_within(address, calls::REPORT_SERVICE, report, REPORT_PERIOD)
@@ -174,7 +177,7 @@ async fn run(service: Arc<dyn Reporting>, cluster: Cluster) {
 
 /// Returns the addresses of the voters of these jurisdictions' home groups, each with the
 /// jurisdictions in which it votes.
-fn vaults_of(
+fn home_voter_addresses(
     cluster: &ClusterDescription,
     served: &[JurisdictionReport],
 ) -> BTreeMap<String, BTreeSet<Jurisdiction>> {
@@ -193,7 +196,7 @@ fn vaults_of(
 
 /// Tailors the report for one vault, which must not learn of requests in jurisdictions that it does
 /// not host.
-fn about(report: &ServiceReport, hosted: &BTreeSet<Jurisdiction>) -> ServiceReport {
+fn report_for_vault(report: &ServiceReport, hosted: &BTreeSet<Jurisdiction>) -> ServiceReport {
     let mut report = report.clone();
     for one in report
         .jurisdictions
@@ -247,7 +250,7 @@ mod tests {
                 .push((bailiwick_types::RequestId([1; 32]), "a reason".to_owned()));
             report.jurisdictions.push(one);
         }
-        let sent = about(&report, &BTreeSet::from([codes[0]])).jurisdictions;
+        let sent = report_for_vault(&report, &BTreeSet::from([codes[0]])).jurisdictions;
         assert_eq!((sent[0].waiting.len(), sent[1].waiting.len()), (1, 0));
     }
 

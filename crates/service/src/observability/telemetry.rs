@@ -37,12 +37,13 @@ static LOG: OnceLock<Log> = OnceLock::new();
 /// # Errors
 /// The filter's error when it does not parse.
 pub fn start_logging(section: &LogSection) -> Result<(), ParseError> {
-    let filter = filter(section)?;
+    let filter = build_filter(section)?;
     LOG.get_or_init(|| {
         let queue = LogQueue::new(std::io::stderr());
         let writer = queue.clone();
         let has_colours = std::io::stderr().is_terminal();
-        let (logger, filter) = logger(filter, section.format, move || writer.clone(), has_colours);
+        let (logger, filter) =
+            build_logger(filter, section.format, move || writer.clone(), has_colours);
         if logger.try_init().is_err() {
             tracing::debug!("logging has already been started");
         }
@@ -55,7 +56,7 @@ pub fn start_logging(section: &LogSection) -> Result<(), ParseError> {
     Ok(())
 }
 
-fn filter(section: &LogSection) -> Result<EnvFilter, ParseError> {
+fn build_filter(section: &LogSection) -> Result<EnvFilter, ParseError> {
     // The Raft library logs every restart and reconnection at length, and Bailiwick's own lines
     // cover the important events. Quieten it unless the filter names it.
     let quiet = if section.filter.contains("openraft") {
@@ -66,7 +67,7 @@ fn filter(section: &LogSection) -> Result<EnvFilter, ParseError> {
     EnvFilter::try_new(translate_filter(&format!("{}{quiet}", section.filter)))
 }
 
-fn logger<W>(
+fn build_logger<W>(
     filter: EnvFilter,
     format: LogFormat,
     writer: W,
@@ -88,7 +89,7 @@ where
 
 /// Replaces the filter. The format stays as it is.
 pub(crate) fn set_filter(section: &LogSection) -> anyhow::Result<()> {
-    let filter = filter(section)?;
+    let filter = build_filter(section)?;
     if let Some(log) = LOG.get() {
         log.filter.reload(filter)?;
     }
@@ -109,7 +110,7 @@ pub(crate) fn flush_log() {
 
 /// Returns the number of lines that were dropped since the process started.
 pub(crate) fn dropped_lines() -> u64 {
-    LOG.get().map_or(0, |log| log.queue.dropped())
+    LOG.get().map_or(0, |log| log.queue.dropped_lines())
 }
 
 /// Returns a line for the health report if log lines were dropped recently.
@@ -133,14 +134,14 @@ mod tests {
     use super::*;
 
     /// Returns the log of one debug event from each of four modules.
-    fn logged(filter: &str, format: LogFormat) -> String {
+    fn sample_log_output(filter: &str, format: LogFormat) -> String {
         let file = tempfile::NamedTempFile::new().expect("a file");
         let section = LogSection {
             filter: filter.to_owned(),
             format,
         };
         // The logger starts with another filter, so that every case also covers a reload.
-        let (logger, handle) = logger(
+        let (logger, handle) = build_logger(
             EnvFilter::new("error"),
             format,
             file.reopen().expect("the file"),
@@ -148,7 +149,7 @@ mod tests {
         );
         tracing::dispatcher::with_default(&logger, || {
             handle
-                .reload(super::filter(&section).expect("a filter"))
+                .reload(super::build_filter(&section).expect("a filter"))
                 .expect("reloads");
             tracing::debug!(target: "bailiwick_vault::cosigning::driver", "not bailiwick_vault");
             tracing::debug!(target: "bailiwick_approver::wrapping::pin", "a line");
@@ -184,7 +185,7 @@ mod tests {
             ("bailiwick_gateway::desk::orders=debug,info", &[desk]),
             ("bailiwick_gateway::edge=debug,info", &[]),
         ] {
-            let targets: Vec<serde_json::Value> = logged(filter, LogFormat::Json)
+            let targets: Vec<serde_json::Value> = sample_log_output(filter, LogFormat::Json)
                 .lines()
                 .map(|line| {
                     serde_json::from_str::<serde_json::Value>(line).expect("JSON")["target"].take()
@@ -192,7 +193,7 @@ mod tests {
                 .collect();
             assert_eq!(targets, expected, "{filter}");
         }
-        let text = logged("debug", LogFormat::Text);
+        let text = sample_log_output("debug", LogFormat::Text);
         assert!(
             text.contains(&format!("{vault}: not bailiwick_vault")),
             "{text}"

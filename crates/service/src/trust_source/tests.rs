@@ -13,7 +13,7 @@ fn key(seed: u8) -> SigningKey {
     SigningKey::from_bytes(&[seed; 32])
 }
 
-fn listing(clerk: &str) -> String {
+fn trust_text_with_clerk(clerk: &str) -> String {
     format!("[[jurisdictions]]\njurisdiction = 'FR'\nclerks = ['{clerk}']\n")
 }
 
@@ -47,33 +47,38 @@ fn has_access(source: &Arc<TrustSource>, clerk: &str) -> bool {
 #[test]
 fn forged_changed_and_older_files_are_refused_also_after_a_restart() -> anyhow::Result<()> {
     let host = Host(tempfile::tempdir()?);
-    let first = sign(&listing("eve"), 1, &key(1));
-    let second = sign(&listing("ada"), 2, &key(1));
-    host.write(&listing("eve"))?;
+    let first = sign(&trust_text_with_clerk("eve"), 1, &key(1));
+    let second = sign(&trust_text_with_clerk("ada"), 2, &key(1));
+    host.write(&trust_text_with_clerk("eve"))?;
     assert!(host.start().is_err(), "there is no signed file at all");
     host.write(&first)?;
     let (source, _) = host.start()?;
-    assert_eq!((source.look(), source.fault()), (None, None));
+    assert_eq!((source.new_version_on_disk(), source.fault()), (None, None));
 
     host.write(&second)?;
-    let version = source.look().context("the second version is offered")?;
+    let version = source
+        .new_version_on_disk()
+        .context("the second version is offered")?;
     assert_eq!(version.text(), second);
     source.save(&version)?;
     source.confirm(&version);
 
     for (text, reason) in [
-        (listing("eve"), "it is not signed"),
-        (sign(&listing("eve"), 3, &key(2)), "another organisation"),
+        (trust_text_with_clerk("eve"), "it is not signed"),
+        (
+            sign(&trust_text_with_clerk("eve"), 3, &key(2)),
+            "another organisation",
+        ),
         (second.replace("'ada'", "'eve'"), "it was changed"),
         (first.replace("version 1", "version 3"), "it was changed"),
         (first.clone(), "version 1, which is older than version 2"),
         (
-            sign(&listing("eve"), 2, &key(1)),
+            sign(&trust_text_with_clerk("eve"), 2, &key(1)),
             "already signed as version 2",
         ),
     ] {
         host.write(&text)?;
-        assert_eq!(source.look(), None, "{reason}");
+        assert_eq!(source.new_version_on_disk(), None, "{reason}");
         let (restarted, in_use) = host.start()?;
         assert_eq!(in_use, second, "{reason}");
         for source in [&source, &restarted] {
@@ -89,7 +94,11 @@ fn forged_changed_and_older_files_are_refused_also_after_a_restart() -> anyhow::
         }
         host.write(&second)?;
         for source in [&source, &restarted] {
-            assert_eq!((source.look(), source.fault()), (None, None), "{reason}");
+            assert_eq!(
+                (source.new_version_on_disk(), source.fault()),
+                (None, None),
+                "{reason}"
+            );
         }
     }
     Ok(())
@@ -98,13 +107,16 @@ fn forged_changed_and_older_files_are_refused_also_after_a_restart() -> anyhow::
 #[test]
 fn a_signed_file_that_cannot_be_used_still_removes_a_person() -> anyhow::Result<()> {
     let host = Host(tempfile::tempdir()?);
-    let first = sign(&listing("eve"), 1, &key(1));
+    let first = sign(&trust_text_with_clerk("eve"), 1, &key(1));
     host.write(&first)?;
     host.start()?;
-    host.write(&sign(&listing("wrong"), 2, &key(1)))?;
+    host.write(&sign(&trust_text_with_clerk("wrong"), 2, &key(1)))?;
     let (source, in_use) = host.start()?;
     assert_eq!(in_use, first);
-    assert!(source.look().is_some(), "the service may try it again");
+    assert!(
+        source.new_version_on_disk().is_some(),
+        "the service may try it again"
+    );
     host.write(&first)?;
     assert!(!has_access(&source, "eve"));
     Ok(())

@@ -47,17 +47,17 @@ pub enum Addition {
 
 /// The validation data that was appended to a signed PDF.
 #[derive(Debug, Default)]
-pub(crate) struct Proof {
+pub(crate) struct ValidationData {
     /// Certificates, in DER.
     pub(crate) certificates: Vec<Vec<u8>>,
     /// Lists of revoked certificates, in DER.
     pub(crate) lists: Vec<Vec<u8>>,
 }
 
-impl Proof {
+impl ValidationData {
     /// Returns how many more bytes of certificates and revocation lists may be decompressed from
     /// the PDF.
-    pub(super) fn left(&self) -> usize {
+    pub(super) fn remaining_bytes(&self) -> usize {
         let all = self.certificates.iter().chain(&self.lists);
         UNPACKED.saturating_sub(all.map(Vec::len).sum())
     }
@@ -69,16 +69,16 @@ pub(crate) struct Additions<'a> {
     file: &'a [u8],
     /// The offset from which the rest of the PDF is known to contain only data for validating its
     /// signatures, or the forbidden addition that was found.
-    judged: Result<usize, Addition>,
-    proof: Proof,
+    checked_from: Result<usize, Addition>,
+    proof: ValidationData,
 }
 
 impl<'a> Additions<'a> {
     pub(crate) fn new(file: &'a [u8]) -> Self {
         Self {
             file,
-            judged: Ok(file.len()),
-            proof: Proof::default(),
+            checked_from: Ok(file.len()),
+            proof: ValidationData::default(),
         }
     }
 
@@ -88,18 +88,18 @@ impl<'a> Additions<'a> {
     ///
     /// # Errors
     /// Returns the first [`Addition`] that is not validation data.
-    pub(crate) fn after(&mut self, signed: usize) -> Result<&Proof, Addition> {
-        self.judged = match self.judged.clone() {
-            Ok(judged) => self.judge(signed, judged),
+    pub(crate) fn check_after(&mut self, signed: usize) -> Result<&ValidationData, Addition> {
+        self.checked_from = match self.checked_from.clone() {
+            Ok(judged) => self.check_revisions(signed, judged),
             refused => refused,
         };
-        match &self.judged {
+        match &self.checked_from {
             Ok(_) => Ok(&self.proof),
             Err(addition) => Err(addition.clone()),
         }
     }
 
-    fn judge(&mut self, signed: usize, judged: usize) -> Result<usize, Addition> {
+    fn check_revisions(&mut self, signed: usize, judged: usize) -> Result<usize, Addition> {
         let file = self.file;
         let is_judged = |end: usize| {
             let between = file.get(end..judged);
@@ -112,8 +112,8 @@ impl<'a> Additions<'a> {
         for _ in 0..REVISIONS {
             let revision = Revision::read(file, &document).ok_or(Addition::Unreadable)?;
             let shown = VisibleObjects::read(&document)?;
-            Comparison::new(&document, &revision, &shown).judge(&mut self.proof)?;
-            document.follow(revision);
+            Comparison::new(&document, &revision, &shown).check_revision(&mut self.proof)?;
+            document.apply_revision(revision);
             if is_judged(document.file.len()) {
                 return Ok(signed);
             }

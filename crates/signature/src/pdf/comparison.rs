@@ -4,12 +4,12 @@
 
 use std::collections::BTreeSet;
 
-use super::additions::{Addition, Proof};
+use super::additions::{Addition, ValidationData};
 use super::document::Document;
 use super::revision::Revision;
 use super::store;
 use super::stream::unpack;
-use super::value::{Dictionary, NULL, Object, Reader, Value, entry};
+use super::value::{Dictionary, NULL, Object, Reader, Value, entry_or_null};
 use super::visible::VisibleObjects;
 
 /// The maximum number of unchanged values that an update to a signed PDF may move into separate
@@ -60,15 +60,15 @@ const SIGNATURE: [&[u8]; 13] = [
 /// The keys allowed in the dictionary of a standard font, which every viewer has built in.
 const FONT: [&[u8]; 4] = [b"BaseFont", b"Encoding", b"Subtype", b"Type"];
 
-type Judged = Result<(), Addition>;
+type CheckResult = Result<(), Addition>;
 
 /// The state of comparing a revision with the objects that were visible before it.
 pub(super) struct Comparison<'a> {
     before: &'a Document<'a>,
     revision: &'a Revision<'a>,
-    shown: &'a VisibleObjects<'a>,
+    visible: &'a VisibleObjects<'a>,
     /// The objects in the PDF's update that have been found to serve an allowed purpose.
-    known: BTreeSet<u32>,
+    allowed_objects: BTreeSet<u32>,
     /// The new signature fields, which pages may list among their annotations.
     fields: BTreeSet<u32>,
     moves: usize,
@@ -83,8 +83,8 @@ impl<'a> Comparison<'a> {
         Self {
             before,
             revision,
-            shown,
-            known: BTreeSet::new(),
+            visible: shown,
+            allowed_objects: BTreeSet::new(),
             fields: BTreeSet::new(),
             moves: 0,
         }
@@ -95,7 +95,7 @@ impl<'a> Comparison<'a> {
     ///
     /// # Errors
     /// Returns the first [`Addition`] that is not validation data.
-    pub(super) fn judge(mut self, proof: &mut Proof) -> Judged {
+    pub(super) fn check_revision(mut self, proof: &mut ValidationData) -> CheckResult {
         let revision = self.revision;
         let before = self.before;
         let takes_place = |number: &u32| {
@@ -103,30 +103,33 @@ impl<'a> Comparison<'a> {
         };
         let moves_others = revision.objects.keys().any(takes_place)
             || revision.structure.iter().any(takes_place)
-            || revision.structure.iter().any(|one| self.shown.has(*one));
+            || revision
+                .structure
+                .iter()
+                .any(|one| self.visible.contains(*one));
         if moves_others {
             return Err(Addition::Pages);
         }
-        self.catalogue(proof)?;
-        self.information()?;
-        self.pages()?;
+        self.check_catalogue(proof)?;
+        self.check_information()?;
+        self.check_pages()?;
         for (number, object) in &revision.objects {
-            match self.shown.object(*number) {
-                _ if self.known.contains(number) => {}
-                Some(was) => self.replaced(was, object)?,
-                None if store::is_left_over(object) => {}
+            match self.visible.object(*number) {
+                _ if self.allowed_objects.contains(number) => {}
+                Some(was) => self.check_replaced_object(was, object)?,
+                None if store::is_unused_store_object(object) => {}
                 None => return Err(Addition::Object(*number)),
             }
         }
         Ok(())
     }
 
-    fn catalogue(&mut self, proof: &mut Proof) -> Judged {
-        let number = self.shown.catalogue;
-        let was = self.shown.object(number).ok_or(Addition::Unreadable)?;
-        let now = match *entry(&self.revision.section.trailer, b"Root") {
+    fn check_catalogue(&mut self, proof: &mut ValidationData) -> CheckResult {
+        let number = self.visible.catalogue;
+        let was = self.visible.object(number).ok_or(Addition::Unreadable)?;
+        let now = match *entry_or_null(&self.revision.section.trailer, b"Root") {
             Value::Reference(root) if root == number => {
-                self.known.insert(number);
+                self.allowed_objects.insert(number);
                 self.revision.objects.get(&number).unwrap_or(was)
             }
             // Some tools write the catalogue under a new number.
@@ -134,16 +137,16 @@ impl<'a> Comparison<'a> {
             _ => return Err(Addition::Unreadable),
         };
         let (was, now) = was
-            .plain()
-            .dictionary()
-            .zip(now.plain().dictionary())
+            .value_unless_stream()
+            .as_dictionary()
+            .zip(now.value_unless_stream().as_dictionary())
             .ok_or(Addition::Unreadable)?;
-        for key in keys(was, now) {
-            let was = entry(was, key);
-            let now = entry(now, key);
+        for key in union_of_keys(was, now) {
+            let was = entry_or_null(was, key);
+            let now = entry_or_null(now, key);
             let is_fine = match key {
-                b"AcroForm" => self.form(was, now).map(|()| true)?,
-                b"DSS" => self.store(now, proof).is_some(),
+                b"AcroForm" => self.check_form(was, now).map(|()| true)?,
+                b"DSS" => self.read_security_store(now, proof).is_some(),
                 b"Extensions" => {
                     if self.is_old(now) {
                         was == now
@@ -159,7 +162,7 @@ impl<'a> Comparison<'a> {
                     }
                 }
                 b"Version" => matches!(now, Value::Name(_)),
-                _ => self.keeps(was, now),
+                _ => self.is_unchanged(was, now),
             };
             if !is_fine {
                 // The name appears in an error message, so keep it short and alphanumeric.
@@ -178,8 +181,8 @@ impl<'a> Comparison<'a> {
 
     /// Checks the information dictionary, which has the document's title, dates and producing
     /// software. A new one must not refer to other objects.
-    fn information(&mut self) -> Judged {
-        let information = entry(&self.revision.section.trailer, b"Info");
+    fn check_information(&mut self) -> CheckResult {
+        let information = entry_or_null(&self.revision.section.trailer, b"Info");
         match information {
             Value::Reference(number) if !self.is_old(information) => {
                 if self.new_value(information).is_some_and(Value::is_plain) {
@@ -202,25 +205,31 @@ impl<'a> Comparison<'a> {
     }
 
     /// Checks the document's form. Only signature fields may be added to it.
-    fn form(&mut self, was: &'a Value, now: &'a Value) -> Judged {
-        let now = self.successor(was, now).and_then(Value::entries);
-        let (was, now) = self.was(was).entries().zip(now).ok_or(Addition::Form)?;
-        let fields = entry(now, b"Fields");
-        let added = self.appended(entry(was, b"Fields"), fields);
+    fn check_form(&mut self, was: &'a Value, now: &'a Value) -> CheckResult {
+        let now = self
+            .resolve_extended_value(was, now)
+            .and_then(Value::entries_or_empty);
+        let (was, now) = self
+            .resolve_before(was)
+            .entries_or_empty()
+            .zip(now)
+            .ok_or(Addition::Form)?;
+        let fields = entry_or_null(now, b"Fields");
+        let added = self.appended_items(entry_or_null(was, b"Fields"), fields);
         for field in added.ok_or(Addition::Form)? {
             let Value::Reference(number) = field else {
                 return Err(Addition::Form);
             };
             let field = self
                 .new_object(*number)
-                .and_then(|field| field.plain().dictionary());
-            self.signature(field.ok_or(Addition::Form)?, None)?;
+                .and_then(|field| field.value_unless_stream().as_dictionary());
+            self.check_signature_field(field.ok_or(Addition::Form)?, None)?;
             self.fields.insert(*number);
         }
-        let signs_only = self.signs_only(fields);
-        for key in keys(was, now) {
-            let was = entry(was, key);
-            let now = entry(now, key);
+        let signs_only = self.has_only_signature_fields(fields);
+        for key in union_of_keys(was, now) {
+            let was = entry_or_null(was, key);
+            let now = entry_or_null(now, key);
             let is_fine = match key {
                 b"Fields" => true,
                 b"SigFlags" => matches!(now, Value::Number(_)),
@@ -228,7 +237,7 @@ impl<'a> Comparison<'a> {
                 // some tools add them anyway.
                 b"DA" if signs_only && *was == Value::Null => now.is_plain(),
                 b"DR" if signs_only && was != now => self.adds_fonts(was, now).is_some(),
-                _ => self.keeps(was, now),
+                _ => self.is_unchanged(was, now),
             };
             if !is_fine {
                 return Err(Addition::Form);
@@ -238,37 +247,38 @@ impl<'a> Comparison<'a> {
     }
 
     /// Returns whether all fields are signature fields.
-    fn signs_only(&self, fields: &Value) -> bool {
+    fn has_only_signature_fields(&self, fields: &Value) -> bool {
         let signs = |field: &Value| {
-            let field = self.now(field).dictionary();
+            let field = self.resolve_after(field).as_dictionary();
             field.is_some_and(|field| {
-                entry(field, b"FT").is_name(b"Sig") && *entry(field, b"Kids") == Value::Null
+                entry_or_null(field, b"FT").is_name(b"Sig")
+                    && *entry_or_null(field, b"Kids") == Value::Null
             })
         };
-        self.now(fields)
-            .items()
+        self.resolve_after(fields)
+            .items_or_empty()
             .is_some_and(|fields| fields.iter().all(signs))
     }
 
     /// Checks that only standard fonts were added to the form's resources.
     fn adds_fonts(&mut self, was: &'a Value, now: &'a Value) -> Option<()> {
-        let was = self.was(was).entries()?;
-        let now = self.new_value(now)?.entries()?;
-        for key in keys(was, now) {
-            let was = entry(was, key);
-            let now = entry(now, key);
+        let was = self.resolve_before(was).entries_or_empty()?;
+        let now = self.new_value(now)?.entries_or_empty()?;
+        for key in union_of_keys(was, now) {
+            let was = entry_or_null(was, key);
+            let now = entry_or_null(now, key);
             if key != b"Font" || *was != Value::Null {
-                if !self.keeps(was, now) {
+                if !self.is_unchanged(was, now) {
                     return None;
                 }
                 continue;
             }
-            for font in self.new_value(now)?.entries()?.values() {
+            for font in self.new_value(now)?.entries_or_empty()?.values() {
                 let font = self.new_value(font)?;
                 // Reject a custom encoding, because it could draw one digit with the glyph of
                 // another.
-                let mut values = font.entries()?.values();
-                if !says_only(font, &FONT) || !values.all(|one| matches!(one, Value::Name(_))) {
+                let mut values = font.entries_or_empty()?.values();
+                if !has_only_keys(font, &FONT) || !values.all(|one| matches!(one, Value::Name(_))) {
                     return None;
                 }
             }
@@ -278,18 +288,22 @@ impl<'a> Comparison<'a> {
 
     /// Checks that a field holds an invisible signature or time-stamp. `was` is the field's earlier
     /// state, if it existed unsigned.
-    fn signature(&mut self, field: &'a Dictionary, was: Option<&Dictionary>) -> Judged {
-        let is_signature = entry(field, b"FT").is_name(b"Sig")
+    fn check_signature_field(
+        &mut self,
+        field: &'a Dictionary,
+        was: Option<&Dictionary>,
+    ) -> CheckResult {
+        let is_signature = entry_or_null(field, b"FT").is_name(b"Sig")
             && field.keys().all(|key| FIELD.contains(&key.as_slice()));
         if !is_signature {
             return Err(Addition::Form);
         }
-        if !is_empty(entry(field, b"Rect")) {
+        if !is_empty(entry_or_null(field, b"Rect")) {
             return Err(Addition::VisibleSignature);
         }
         for (key, value) in field {
             let is_fine = match key.as_slice() {
-                _ if was.is_some_and(|was| entry(was, key) == value) => true,
+                _ if was.is_some_and(|was| entry_or_null(was, key) == value) => true,
                 b"AP" => self.draws_nothing(value).is_some(),
                 // Viewers display other kinds of annotation even if their rectangle is empty.
                 b"Subtype" => value.is_name(b"Widget"),
@@ -298,7 +312,7 @@ impl<'a> Comparison<'a> {
                 b"P" => true,
                 b"V" => self
                     .new_value(value)
-                    .is_some_and(|value| says_only(value, &SIGNATURE)),
+                    .is_some_and(|value| has_only_keys(value, &SIGNATURE)),
                 _ => value.is_plain(),
             };
             if !is_fine {
@@ -309,47 +323,47 @@ impl<'a> Comparison<'a> {
     }
 
     fn draws_nothing(&mut self, appearance: &'a Value) -> Option<()> {
-        let appearance = self.new_value(appearance)?.dictionary()?;
-        let Value::Reference(number) = entry(appearance, b"N") else {
+        let appearance = self.new_value(appearance)?.as_dictionary()?;
+        let Value::Reference(number) = entry_or_null(appearance, b"N") else {
             return None;
         };
         let object = self.new_object(*number)?;
         let drawn = unpack(
-            object.value.dictionary()?,
+            object.value.as_dictionary()?,
             object.body?,
             MAX_APPEARANCE_BYTES,
         )?;
         let mut reader = Reader::new(&drawn, 0);
         reader.skip_blank();
-        let is_blank = reader.rest().is_empty() && object.value.is_plain();
+        let is_blank = reader.remaining_bytes().is_empty() && object.value.is_plain();
         (is_blank && appearance.len() == 1).then_some(())
     }
 
     /// Checks that all pages are unchanged, except that they may list new signature fields among
     /// their annotations.
-    fn pages(&mut self) -> Judged {
-        let shown = self.shown;
+    fn check_pages(&mut self) -> CheckResult {
+        let shown = self.visible;
         let revision = self.revision;
         for page in shown.objects() {
-            let Some(was) = page.plain().dictionary() else {
+            let Some(was) = page.value_unless_stream().as_dictionary() else {
                 continue;
             };
-            if !entry(was, b"Type").is_name(b"Page") {
+            if !entry_or_null(was, b"Type").is_name(b"Page") {
                 continue;
             }
-            self.known.insert(page.number);
+            self.allowed_objects.insert(page.number);
             let now = revision
                 .objects
                 .get(&page.number)
                 .unwrap_or(page)
-                .plain()
-                .dictionary()
+                .value_unless_stream()
+                .as_dictionary()
                 .ok_or(Addition::Pages)?;
-            for key in keys(was, now) {
-                let was = entry(was, key);
-                let now = entry(now, key);
+            for key in union_of_keys(was, now) {
+                let was = entry_or_null(was, key);
+                let now = entry_or_null(now, key);
                 if key == b"Annots" {
-                    let added = self.appended(was, now).ok_or(Addition::Annotation)?;
+                    let added = self.appended_items(was, now).ok_or(Addition::Annotation)?;
                     let is_signature = |one: &Value| match one {
                         Value::Reference(number) => self.fields.contains(number),
                         _ => false,
@@ -357,7 +371,7 @@ impl<'a> Comparison<'a> {
                     if !added.iter().all(is_signature) {
                         return Err(Addition::Annotation);
                     }
-                } else if !self.keeps(was, now) {
+                } else if !self.is_unchanged(was, now) {
                     return Err(Addition::Pages);
                 }
             }
@@ -367,23 +381,27 @@ impl<'a> Comparison<'a> {
 
     /// Checks a visible object, other than a page or the catalogue, that an update to a signed PDF
     /// replaces. It must be identical, or be an empty signature field that has now been signed.
-    fn replaced(&mut self, was: &'a Object<'a>, now: &'a Object<'a>) -> Judged {
-        let was = was.plain();
-        let now = now.plain();
+    fn check_replaced_object(&mut self, was: &'a Object<'a>, now: &'a Object<'a>) -> CheckResult {
+        let was = was.value_unless_stream();
+        let now = now.value_unless_stream();
         if was == now && *was != Value::Null {
             return Ok(());
         }
-        let (was, now) = was.entries().zip(now.dictionary()).ok_or(Addition::Pages)?;
-        let is_unsigned = entry(was, b"FT").is_name(b"Sig") && *entry(was, b"V") == Value::Null;
+        let (was, now) = was
+            .entries_or_empty()
+            .zip(now.as_dictionary())
+            .ok_or(Addition::Pages)?;
+        let is_unsigned =
+            entry_or_null(was, b"FT").is_name(b"Sig") && *entry_or_null(was, b"V") == Value::Null;
         let is_signed_now = |key: &&[u8]| match *key {
             b"AP" | b"V" => true,
-            key => entry(was, key) == entry(now, key),
+            key => entry_or_null(was, key) == entry_or_null(now, key),
         };
-        if is_unsigned && keys(was, now).iter().all(is_signed_now) {
-            self.signature(now, Some(was))
-        } else if *entry(was, b"FT") != Value::Null {
+        if is_unsigned && union_of_keys(was, now).iter().all(is_signed_now) {
+            self.check_signature_field(now, Some(was))
+        } else if *entry_or_null(was, b"FT") != Value::Null {
             Err(Addition::Form)
-        } else if entry(was, b"Type").is_name(b"Annot") {
+        } else if entry_or_null(was, b"Type").is_name(b"Annot") {
             Err(Addition::Annotation)
         } else {
             Err(Addition::Pages)
@@ -399,49 +417,52 @@ impl<'a> Comparison<'a> {
     /// Returns `None` if it is absent, or if a visible object refers to it.
     pub(super) fn new_object(&mut self, number: u32) -> Option<&'a Object<'a>> {
         let object = self.revision.objects.get(&number)?;
-        if self.shown.has(number) {
+        if self.visible.contains(number) {
             return None;
         }
-        self.known.insert(number);
+        self.allowed_objects.insert(number);
         Some(object)
     }
 
     /// Resolves a value of this revision. A reference must point to a new object.
     pub(super) fn new_value(&mut self, value: &'a Value) -> Option<&'a Value> {
         match value {
-            Value::Reference(number) => self.new_object(*number).map(Object::plain),
+            Value::Reference(number) => self.new_object(*number).map(Object::value_unless_stream),
             value => Some(value),
         }
     }
 
     /// Resolves a visible value as it was before this revision.
-    fn was(&self, value: &'a Value) -> &'a Value {
+    fn resolve_before(&self, value: &'a Value) -> &'a Value {
         match value {
-            Value::Reference(number) => self.shown.object(*number).map_or(&NULL, Object::plain),
+            Value::Reference(number) => self
+                .visible
+                .object(*number)
+                .map_or(&NULL, Object::value_unless_stream),
             value => value,
         }
     }
 
     /// Resolves a value as it is after this revision.
-    fn now<'b>(&'b self, value: &'b Value) -> &'b Value {
+    fn resolve_after<'b>(&'b self, value: &'b Value) -> &'b Value {
         match value {
             Value::Reference(number) => self
                 .revision
                 .objects
                 .get(number)
-                .or_else(|| self.shown.object(*number))
-                .map_or(&NULL, Object::plain),
+                .or_else(|| self.visible.object(*number))
+                .map_or(&NULL, Object::value_unless_stream),
             value => value,
         }
     }
 
     /// Returns whether a value is unchanged. It may have been moved into a separate object.
-    fn keeps(&mut self, was: &'a Value, now: &'a Value) -> bool {
+    fn is_unchanged(&mut self, was: &'a Value, now: &'a Value) -> bool {
         if was == now {
             return true;
         }
         self.moves += 1;
-        let was = self.was(was);
+        let was = self.resolve_before(was);
         let now = self.new_value(now);
         self.moves <= MOVES && *was != Value::Null && now == Some(was)
     }
@@ -449,45 +470,45 @@ impl<'a> Comparison<'a> {
     /// Resolves the new version of a PDF value to which an update may add, such as the list of form
     /// fields. It must be either in a new object, or in the same object as before if nothing else
     /// refers to that.
-    fn successor(&mut self, was: &'a Value, now: &'a Value) -> Option<&'a Value> {
+    fn resolve_extended_value(&mut self, was: &'a Value, now: &'a Value) -> Option<&'a Value> {
         let number = match now {
-            Value::Reference(number) if self.shown.has(*number) => *number,
+            Value::Reference(number) if self.visible.contains(*number) => *number,
             now => return self.new_value(now),
         };
         match self.revision.objects.get(&number) {
             _ if was != now => None,
-            None => Some(self.was(was)),
+            None => Some(self.resolve_before(was)),
             Some(object) => {
-                self.known.insert(number);
-                let is_alone = self.shown.is_used_once(number);
-                is_alone.then(|| object.plain())
+                self.allowed_objects.insert(number);
+                let is_alone = self.visible.is_used_once(number);
+                is_alone.then(|| object.value_unless_stream())
             }
         }
     }
 
     /// Returns the items that were appended to an array, or `None` if it changed in any other way.
-    fn appended(&mut self, was: &'a Value, now: &'a Value) -> Option<&'a [Value]> {
-        let now = self.successor(was, now)?.items()?;
-        now.strip_prefix(self.was(was).items()?)
+    fn appended_items(&mut self, was: &'a Value, now: &'a Value) -> Option<&'a [Value]> {
+        let now = self.resolve_extended_value(was, now)?.items_or_empty()?;
+        now.strip_prefix(self.resolve_before(was).items_or_empty()?)
     }
 }
 
 /// Returns the union of the keys of two dictionaries.
-fn keys<'a>(was: &'a Dictionary, now: &'a Dictionary) -> BTreeSet<&'a [u8]> {
+fn union_of_keys<'a>(was: &'a Dictionary, now: &'a Dictionary) -> BTreeSet<&'a [u8]> {
     was.keys().chain(now.keys()).map(Vec::as_slice).collect()
 }
 
 /// Returns whether a value is a dictionary with no keys other than `keys`, and with no references.
-pub(super) fn says_only(value: &Value, keys: &[&[u8]]) -> bool {
+pub(super) fn has_only_keys(value: &Value, keys: &[&[u8]]) -> bool {
     value.is_plain()
         && value
-            .dictionary()
+            .as_dictionary()
             .is_some_and(|entries| entries.keys().all(|key| keys.contains(&key.as_slice())))
 }
 
 /// Returns whether a rectangle is missing or is a single point, so that its field is not displayed.
 fn is_empty(rectangle: &Value) -> bool {
-    match rectangle.items() {
+    match rectangle.items_or_empty() {
         Some([left, bottom, right, top]) => left == right && bottom == top,
         items => items.is_some_and(<[Value]>::is_empty),
     }

@@ -7,14 +7,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::additions::Addition;
 use super::revision::Revision;
 use super::stream::{Container, UNPACKED, unpack};
-use super::value::{Dictionary, Object, Reader, Value, entry};
+use super::value::{Dictionary, Object, Reader, Value, entry_or_null};
 
 /// The maximum number of cross-reference sections. A file gains one each time that it is saved.
 const SECTIONS: usize = 128;
 
 /// The location of an object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Place {
+pub(super) enum ObjectLocation {
     /// No object has this number.
     Free,
     /// The object starts at this byte offset in the file.
@@ -26,7 +26,7 @@ pub(super) enum Place {
 /// A cross-reference table or stream, with its trailer.
 #[derive(Debug)]
 pub(super) struct Section {
-    pub(super) places: BTreeMap<u32, Place>,
+    pub(super) places: BTreeMap<u32, ObjectLocation>,
     pub(super) trailer: Dictionary,
 }
 
@@ -38,7 +38,7 @@ pub(super) struct Document<'a> {
     pub(super) start: usize,
     /// The last trailer.
     pub(super) trailer: Dictionary,
-    places: BTreeMap<u32, Place>,
+    places: BTreeMap<u32, ObjectLocation>,
     pub(super) containers: BTreeMap<u32, Container>,
     /// The objects that hold the lengths of object streams.
     pub(super) lengths: BTreeSet<u32>,
@@ -49,29 +49,29 @@ pub(super) struct Document<'a> {
 impl Section {
     fn read(file: &[u8], at: usize) -> Option<Self> {
         let mut reader = Reader::new(file, at);
-        if reader.word(b"xref") {
-            return Self::table(&mut reader);
+        if reader.consume_word(b"xref") {
+            return Self::parse_table(&mut reader);
         }
-        let object = reader.object()?;
-        let trailer = object.value.dictionary()?;
-        let length = entry(trailer, b"Length").integer()?;
-        let bytes = Reader::new(object.body?, 0).stream(length)?;
-        Self::stream(trailer, bytes)
+        let object = reader.read_object()?;
+        let trailer = object.value.as_dictionary()?;
+        let length = entry_or_null(trailer, b"Length").as_integer()?;
+        let bytes = Reader::new(object.body?, 0).read_stream_data(length)?;
+        Self::parse_stream(trailer, bytes)
     }
 
     /// Parses a cross-reference table. `reader` must be just after the keyword `xref`.
-    pub(super) fn table(reader: &mut Reader<'_>) -> Option<Self> {
+    pub(super) fn parse_table(reader: &mut Reader<'_>) -> Option<Self> {
         let mut places = BTreeMap::new();
-        while !reader.word(b"trailer") {
-            let first = reader.integer()?;
-            let count = reader.integer()?;
+        while !reader.consume_word(b"trailer") {
+            let first = reader.read_integer()?;
+            let count = reader.read_integer()?;
             for number in first..first.checked_add(count)? {
-                let offset = reader.integer()?;
-                let generation = reader.integer()?;
-                let place = if reader.word(b"f") {
-                    Place::Free
-                } else if generation == 0 && reader.word(b"n") {
-                    Place::At(offset)
+                let offset = reader.read_integer()?;
+                let generation = reader.read_integer()?;
+                let place = if reader.consume_word(b"f") {
+                    ObjectLocation::Free
+                } else if generation == 0 && reader.consume_word(b"n") {
+                    ObjectLocation::At(offset)
                 } else {
                     return None;
                 };
@@ -81,26 +81,26 @@ impl Section {
                 }
             }
         }
-        match reader.value()? {
+        match reader.read_value()? {
             Value::Dictionary(trailer) => Some(Self { places, trailer }),
             _ => None,
         }
     }
 
     /// Parses a cross-reference stream, whose dictionary also serves as the trailer.
-    pub(super) fn stream(trailer: &Dictionary, bytes: &[u8]) -> Option<Self> {
-        let [kinds, offsets, indexes] = integers(entry(trailer, b"W"))?[..] else {
+    pub(super) fn parse_stream(trailer: &Dictionary, bytes: &[u8]) -> Option<Self> {
+        let [kinds, offsets, indexes] = integer_array(entry_or_null(trailer, b"W"))?[..] else {
             return None;
         };
-        let is_known = entry(trailer, b"Type").is_name(b"XRef")
+        let is_known = entry_or_null(trailer, b"Type").is_name(b"XRef")
             && offsets > 0
             && kinds.max(offsets).max(indexes) <= 8;
         if !is_known {
             return None;
         }
-        let numbers = match entry(trailer, b"Index") {
-            Value::Null => vec![0, entry(trailer, b"Size").integer()?],
-            index => integers(index)?,
+        let numbers = match entry_or_null(trailer, b"Index") {
+            Value::Null => vec![0, entry_or_null(trailer, b"Size").as_integer()?],
+            index => integer_array(index)?,
         };
         let unpacked = unpack(trailer, bytes, UNPACKED)?;
         let mut rows = unpacked.chunks_exact(kinds + offsets + indexes);
@@ -112,12 +112,12 @@ impl Section {
             for number in *first..first.checked_add(*count)? {
                 let (kind, row) = rows.next()?.split_at(kinds);
                 let (offset, index) = row.split_at(offsets);
-                let offset = whole(offset);
-                let index = whole(index);
-                let place = match (kind.is_empty(), whole(kind)) {
-                    (false, 0) => Place::Free,
-                    (true, _) | (_, 1) if index == 0 => Place::At(offset),
-                    (false, 2) => Place::Within {
+                let offset = big_endian_integer(offset);
+                let index = big_endian_integer(index);
+                let place = match (kind.is_empty(), big_endian_integer(kind)) {
+                    (false, 0) => ObjectLocation::Free,
+                    (true, _) | (_, 1) if index == 0 => ObjectLocation::At(offset),
+                    (false, 2) => ObjectLocation::Within {
                         container: u32::try_from(offset).ok()?,
                         index,
                     },
@@ -139,7 +139,7 @@ impl Section {
     /// write them so, and every viewer skips the line end.
     pub(super) fn skip_line_ends(&mut self, file: &[u8]) {
         for place in self.places.values_mut() {
-            if let Place::At(offset) = place {
+            if let ObjectLocation::At(offset) = place {
                 let bytes = file.iter().skip(*offset).take(2);
                 *offset += bytes.take_while(|byte| b"\r\n ".contains(byte)).count();
             }
@@ -151,7 +151,7 @@ impl Section {
     fn add_hidden(&mut self, hidden: Self) -> Option<()> {
         for (number, place) in hidden.places {
             match self.places.insert(number, place) {
-                None | Some(Place::Free) => {}
+                None | Some(ObjectLocation::Free) => {}
                 Some(other) if other == place => {}
                 Some(_) => return None,
             }
@@ -167,7 +167,7 @@ impl<'a> Document<'a> {
     /// Fails if the file is damaged or encrypted.
     pub(super) fn read(file: &'a [u8]) -> Result<Self, Addition> {
         let mut document = Self::read_sections(file).ok_or(Addition::Unreadable)?;
-        if *entry(&document.trailer, b"Encrypt") != Value::Null {
+        if *entry_or_null(&document.trailer, b"Encrypt") != Value::Null {
             return Err(Addition::Encrypted);
         }
         document.open_containers().ok_or(Addition::Unreadable)?;
@@ -188,16 +188,16 @@ impl<'a> Document<'a> {
                 return None;
             }
             let mut section = Section::read(file, at)?;
-            match entry(&section.trailer, b"XRefStm") {
+            match entry_or_null(&section.trailer, b"XRefStm") {
                 Value::Null => {}
                 hidden => {
-                    let hidden = Section::read(file, hidden.integer()?)?;
+                    let hidden = Section::read(file, hidden.as_integer()?)?;
                     section.add_hidden(hidden)?;
                 }
             }
-            next = match entry(&section.trailer, b"Prev") {
+            next = match entry_or_null(&section.trailer, b"Prev") {
                 Value::Null => None,
-                earlier => Some(earlier.integer()?),
+                earlier => Some(earlier.as_integer()?),
             };
             for (number, place) in section.places {
                 places.entry(number).or_insert(place);
@@ -208,7 +208,7 @@ impl<'a> Document<'a> {
             file,
             start,
             trailer: trailer?,
-            starts: starts(&places),
+            starts: sorted_object_offsets(&places),
             places,
             containers: BTreeMap::new(),
             lengths: BTreeSet::new(),
@@ -220,22 +220,22 @@ impl<'a> Document<'a> {
             .places
             .values()
             .filter_map(|place| match place {
-                Place::Within { container, .. } => Some(*container),
+                ObjectLocation::Within { container, .. } => Some(*container),
                 _ => None,
             })
             .collect();
         let mut left = UNPACKED;
         for number in numbers {
-            let object = self.object(number)?;
-            let dictionary = object.value.dictionary()?;
-            let length = match entry(dictionary, b"Length") {
+            let object = self.parse_object(number)?;
+            let dictionary = object.value.as_dictionary()?;
+            let length = match entry_or_null(dictionary, b"Length") {
                 Value::Reference(length) => {
                     self.lengths.insert(*length);
-                    self.object(*length)?.value.integer()?
+                    self.parse_object(*length)?.value.as_integer()?
                 }
-                length => length.integer()?,
+                length => length.as_integer()?,
             };
-            let bytes = Reader::new(object.body?, 0).stream(length)?;
+            let bytes = Reader::new(object.body?, 0).read_stream_data(length)?;
             let container = Container::read(dictionary, unpack(dictionary, bytes, left)?)?;
             left -= container.len();
             self.containers.insert(number, container);
@@ -245,36 +245,36 @@ impl<'a> Document<'a> {
 
     /// Parses the object with this number. A missing object has a null value, and a damaged one
     /// gives `None`.
-    pub(super) fn object(&self, number: u32) -> Option<Object<'a>> {
+    pub(super) fn parse_object(&self, number: u32) -> Option<Object<'a>> {
         let object = match self.places.get(&number) {
-            None | Some(Place::Free) => return Some(Object::none(number)),
-            Some(Place::At(start)) => {
+            None | Some(ObjectLocation::Free) => return Some(Object::null(number)),
+            Some(ObjectLocation::At(start)) => {
                 // An object must end before the next one starts.
                 let next = self.starts.partition_point(|other| other <= start);
                 let end = self.starts.get(next).copied().unwrap_or(self.file.len());
                 let bytes = &self.file[..end.min(self.file.len())];
-                Reader::new(bytes, *start).object()?
+                Reader::new(bytes, *start).read_object()?
             }
-            Some(Place::Within { container, index }) => {
-                self.containers.get(container)?.object(*index)?
+            Some(ObjectLocation::Within { container, index }) => {
+                self.containers.get(container)?.parse_object(*index)?
             }
         };
         (object.number == number).then_some(object)
     }
 
     /// Returns whether the document has no object with this number.
-    pub(super) fn lacks(&self, number: u32) -> bool {
-        matches!(self.places.get(&number), None | Some(Place::Free))
+    pub(super) fn lacks_object(&self, number: u32) -> bool {
+        matches!(self.places.get(&number), None | Some(ObjectLocation::Free))
     }
 
     /// Applies the next revision to the document.
-    pub(super) fn follow(&mut self, revision: Revision<'a>) {
+    pub(super) fn apply_revision(&mut self, revision: Revision<'a>) {
         self.file = revision.file;
         self.start = revision.start;
         self.trailer = revision.section.trailer;
         self.places.extend(revision.section.places);
         self.containers.extend(revision.containers);
-        self.starts = starts(&self.places);
+        self.starts = sorted_object_offsets(&self.places);
     }
 }
 
@@ -288,15 +288,19 @@ fn last_section(file: &[u8]) -> Option<usize> {
         .windows(WORD.len())
         .rposition(|window| window == WORD)?;
     let mut reader = Reader::new(file, line + word + WORD.len());
-    let start = reader.integer()?;
-    reader.rest().trim_ascii().is_empty().then_some(start)
+    let start = reader.read_integer()?;
+    reader
+        .remaining_bytes()
+        .trim_ascii()
+        .is_empty()
+        .then_some(start)
 }
 
-fn starts(places: &BTreeMap<u32, Place>) -> Vec<usize> {
+fn sorted_object_offsets(places: &BTreeMap<u32, ObjectLocation>) -> Vec<usize> {
     let mut starts: Vec<usize> = places
         .values()
         .filter_map(|place| match place {
-            Place::At(start) => Some(*start),
+            ObjectLocation::At(start) => Some(*start),
             _ => None,
         })
         .collect();
@@ -304,12 +308,16 @@ fn starts(places: &BTreeMap<u32, Place>) -> Vec<usize> {
     starts
 }
 
-fn integers(value: &Value) -> Option<Vec<usize>> {
-    value.items()?.iter().map(Value::integer).collect()
+fn integer_array(value: &Value) -> Option<Vec<usize>> {
+    value
+        .items_or_empty()?
+        .iter()
+        .map(Value::as_integer)
+        .collect()
 }
 
 /// Decodes a big-endian integer of at most eight bytes.
-fn whole(bytes: &[u8]) -> usize {
+fn big_endian_integer(bytes: &[u8]) -> usize {
     bytes
         .iter()
         .fold(0, |number, byte| (number << 8) | usize::from(*byte))

@@ -23,7 +23,7 @@ use std::cmp::Reverse;
 use crate::container::contains;
 
 pub use additions::Addition;
-pub(crate) use additions::{Additions, Proof};
+pub(crate) use additions::{Additions, ValidationData};
 
 /// The maximum number of signatures that are examined, counted from the end of the file.
 const SIGNATURES: usize = 16;
@@ -35,17 +35,17 @@ const BYTE_RANGE: &[u8] = b"/ByteRange";
 const CONTENTS: &[u8] = b"/Contents";
 
 /// An unverified signature found in a PDF.
-pub(crate) struct Embedded<'a> {
+pub(crate) struct EmbeddedSignature<'a> {
     /// The signed bytes before and after the signature.
     pub(crate) signed: [&'a [u8]; 2],
     /// The length of the file's signed prefix, including the signature itself.
-    pub(crate) covers: usize,
+    pub(crate) covered_bytes: usize,
     /// The CMS message, padded with trailing zeros.
     pub(crate) message: Vec<u8>,
 }
 
 /// Returns the signatures in a PDF, starting with the one that covers the most bytes.
-pub(crate) fn signatures(file: &[u8]) -> Vec<Embedded<'_>> {
+pub(crate) fn find_signatures(file: &[u8]) -> Vec<EmbeddedSignature<'_>> {
     let mut signatures: Vec<_> = file
         .windows(BYTE_RANGE.len())
         .enumerate()
@@ -53,11 +53,11 @@ pub(crate) fn signatures(file: &[u8]) -> Vec<Embedded<'_>> {
         .filter(|(_, window)| *window == BYTE_RANGE)
         .map(|(at, _)| at + BYTE_RANGE.len())
         .take(SIGNATURES)
-        .filter_map(|at| embedded(file, at))
+        .filter_map(|at| extract_signature(file, at))
         .collect();
-    signatures.sort_by_key(|one| Reverse(one.covers));
+    signatures.sort_by_key(|one| Reverse(one.covered_bytes));
     // Two valid signatures cannot cover the same prefix, because each would have to sign the other.
-    signatures.dedup_by_key(|one| one.covers);
+    signatures.dedup_by_key(|one| one.covered_bytes);
     signatures
 }
 
@@ -67,7 +67,7 @@ pub(crate) fn mentions_signature(file: &[u8]) -> bool {
 }
 
 /// Extracts the signature whose `/ByteRange` array starts at offset `at`.
-fn embedded(file: &[u8], at: usize) -> Option<Embedded<'_>> {
+fn extract_signature(file: &[u8], at: usize) -> Option<EmbeddedSignature<'_>> {
     let entry = file.get(at..)?.trim_ascii_start().strip_prefix(b"[")?;
     let end = entry
         .iter()
@@ -93,9 +93,9 @@ fn embedded(file: &[u8], at: usize) -> Option<Embedded<'_>> {
     if !start.trim_ascii_end().ends_with(CONTENTS) {
         return None;
     }
-    Some(Embedded {
+    Some(EmbeddedSignature {
         signed: [start, file.get(after..covers)?],
-        covers,
+        covered_bytes: covers,
         // The unsigned gap must contain only hexadecimal digits, because a viewer could display
         // anything else.
         message: hex::decode(message).ok()?,

@@ -9,9 +9,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::document::{Document, Place, Section};
+use super::document::{Document, ObjectLocation, Section};
 use super::stream::{Container, UNPACKED, unpack};
-use super::value::{Dictionary, Object, Reader, Value, entry};
+use super::value::{Dictionary, Object, Reader, Value, entry_or_null};
 
 const END_OF_STREAM: &[u8] = b"endstream";
 
@@ -34,27 +34,29 @@ impl<'a> Revision<'a> {
     pub(super) fn read(file: &'a [u8], before: &Document<'_>) -> Option<Self> {
         let from = before.file.len();
         let mut reader = Reader::new(file, from);
-        let mut added = Added::read(&mut reader)?;
+        let mut added = AddedObjects::read(&mut reader)?;
         let written = added.objects.len();
-        let streams = added.sections()?;
+        let streams = added.parse_sections()?;
         let containers = added.open_containers()?;
 
         let behind = reader.position();
-        let table = if reader.word(b"xref") {
-            Some(Section::table(&mut reader)?)
+        let table = if reader.consume_word(b"xref") {
+            Some(Section::parse_table(&mut reader)?)
         } else {
             None
         };
         let place = match (&table, streams.first_key_value()) {
-            (Some(_), _) => Place::At(behind),
+            (Some(_), _) => ObjectLocation::At(behind),
             (None, Some((number, _))) if streams.len() == 1 => *added.places.get(number)?,
             (None, _) => return None,
         };
-        let (start, file) = end(reader, file)?;
+        let (start, file) = parse_final_lines(reader, file)?;
         let mut named = Reader::new(file, start);
         named.skip_blank();
         let trailers = usize::from(table.is_some());
-        if Place::At(named.position()) != place || hides(&file[from..], written, trailers) {
+        if ObjectLocation::At(named.position()) != place
+            || has_hidden_objects(&file[from..], written, trailers)
+        {
             return None;
         }
 
@@ -62,11 +64,12 @@ impl<'a> Revision<'a> {
         let mut sections = table.into_iter().chain(streams.into_values());
         let mut section = sections.next()?;
         section.skip_line_ends(file);
-        let mut agree = added.agrees(&section, before);
+        let mut agree = added.agrees_with_section(&section, before);
         for mut other in sections {
             other.skip_line_ends(file);
-            agree &= added.agrees(&other, before)
-                && entry(&other.trailer, b"Root") == entry(&section.trailer, b"Root");
+            agree &= added.agrees_with_section(&other, before)
+                && entry_or_null(&other.trailer, b"Root")
+                    == entry_or_null(&section.trailer, b"Root");
             section.places.extend(other.places);
         }
         let all_named = added
@@ -90,38 +93,38 @@ impl<'a> Revision<'a> {
 
 /// The objects that a revision adds, with their locations.
 #[derive(Default)]
-struct Added<'a> {
+struct AddedObjects<'a> {
     objects: BTreeMap<u32, Object<'a>>,
-    places: BTreeMap<u32, Place>,
+    places: BTreeMap<u32, ObjectLocation>,
 }
 
-impl<'a> Added<'a> {
+impl<'a> AddedObjects<'a> {
     fn read(reader: &mut Reader<'a>) -> Option<Self> {
         let mut added = Self::default();
         let mut unmeasured = Vec::new();
         loop {
             reader.skip_blank();
-            if !reader.rest().first()?.is_ascii_digit() {
+            if !reader.remaining_bytes().first()?.is_ascii_digit() {
                 break;
             }
-            let place = Place::At(reader.position());
-            let mut object = reader.object()?;
+            let place = ObjectLocation::At(reader.position());
+            let mut object = reader.read_object()?;
             if object.body.is_some() {
-                match entry(object.value.dictionary()?, b"Length") {
+                match entry_or_null(object.value.as_dictionary()?, b"Length") {
                     // The length usually follows the stream, so it is checked afterwards.
                     Value::Reference(length) => {
                         let start = *reader;
-                        let mut rest = reader.rest().windows(END_OF_STREAM.len());
-                        reader.stream(rest.position(|word| word == END_OF_STREAM)?)?;
+                        let mut rest = reader.remaining_bytes().windows(END_OF_STREAM.len());
+                        reader.read_stream_data(rest.position(|word| word == END_OF_STREAM)?)?;
                         unmeasured.push((object.number, *length, start, reader.position()));
                     }
-                    length => object.body = Some(reader.stream(length.integer()?)?),
+                    length => object.body = Some(reader.read_stream_data(length.as_integer()?)?),
                 }
             }
             added.add(object, place)?;
         }
         for (number, length, start, end) in unmeasured {
-            added.measure(number, length, start, end)?;
+            added.resolve_stream_length(number, length, start, end)?;
         }
         Some(added)
     }
@@ -129,16 +132,16 @@ impl<'a> Added<'a> {
     /// Sets the data of a PDF stream whose length is stored in the separate object `length`. That
     /// object must be in the same update of the file. The length must make the stream end at `end`,
     /// the position found by scanning for `endstream`.
-    fn measure(
+    fn resolve_stream_length(
         &mut self,
         number: u32,
         length: u32,
         mut start: Reader<'a>,
         end: usize,
     ) -> Option<()> {
-        let length = self.objects.get(&length)?.plain().clone();
+        let length = self.objects.get(&length)?.value_unless_stream().clone();
         let object = self.objects.get_mut(&number)?;
-        object.body = Some(start.stream(length.integer()?)?);
+        object.body = Some(start.read_stream_data(length.as_integer()?)?);
         // An object stream or cross-reference stream must not keep its length in a separate object.
         // A later update to the PDF could replace the length, and so change the stream's contents.
         let has_objects = object.is_stream(b"ObjStm") || object.is_stream(b"XRef");
@@ -149,7 +152,7 @@ impl<'a> Added<'a> {
     }
 
     /// Adds an object. Returns `None` if its number is already in use in this revision.
-    fn add(&mut self, object: Object<'a>, place: Place) -> Option<()> {
+    fn add(&mut self, object: Object<'a>, place: ObjectLocation) -> Option<()> {
         let number = object.number;
         let is_new = self.places.insert(number, place).is_none();
         self.objects.insert(number, object);
@@ -157,17 +160,20 @@ impl<'a> Added<'a> {
     }
 
     /// Returns the number, dictionary and bytes of each stream of type `kind`.
-    fn streams(&self, kind: &'static [u8]) -> impl Iterator<Item = (u32, &Dictionary, &'a [u8])> {
+    fn streams_of_type(
+        &self,
+        kind: &'static [u8],
+    ) -> impl Iterator<Item = (u32, &Dictionary, &'a [u8])> {
         self.objects
             .values()
             .filter(move |object| object.is_stream(kind))
-            .filter_map(|object| Some((object.number, object.value.dictionary()?, object.body?)))
+            .filter_map(|object| Some((object.number, object.value.as_dictionary()?, object.body?)))
     }
 
     /// Parses the revision's cross-reference streams.
-    fn sections(&self) -> Option<BTreeMap<u32, Section>> {
-        self.streams(b"XRef")
-            .map(|(number, trailer, bytes)| Some((number, Section::stream(trailer, bytes)?)))
+    fn parse_sections(&self) -> Option<BTreeMap<u32, Section>> {
+        self.streams_of_type(b"XRef")
+            .map(|(number, trailer, bytes)| Some((number, Section::parse_stream(trailer, bytes)?)))
             .collect()
     }
 
@@ -175,15 +181,15 @@ impl<'a> Added<'a> {
     fn open_containers(&mut self) -> Option<BTreeMap<u32, Container>> {
         let mut left = UNPACKED;
         let mut containers = BTreeMap::new();
-        for (number, dictionary, bytes) in self.streams(b"ObjStm") {
+        for (number, dictionary, bytes) in self.streams_of_type(b"ObjStm") {
             let container = Container::read(dictionary, unpack(dictionary, bytes, left)?)?;
             left -= container.len();
             containers.insert(number, container);
         }
         for (number, opened) in &containers {
-            for (index, object) in opened.objects().enumerate() {
+            for (index, object) in opened.parse_objects().enumerate() {
                 let container = *number;
-                self.add(object?, Place::Within { container, index })?;
+                self.add(object?, ObjectLocation::Within { container, index })?;
             }
         }
         Some(containers)
@@ -191,26 +197,26 @@ impl<'a> Added<'a> {
 
     /// Returns whether a cross-reference section continues from the document `before`, and lists
     /// only this revision's objects.
-    fn agrees(&self, section: &Section, before: &Document<'_>) -> bool {
+    fn agrees_with_section(&self, section: &Section, before: &Document<'_>) -> bool {
         let trailer = &section.trailer;
-        let size = |trailer: &Dictionary| entry(trailer, b"Size").integer().unwrap_or(0);
+        let size = |trailer: &Dictionary| entry_or_null(trailer, b"Size").as_integer().unwrap_or(0);
         let is_section = |place: usize| {
-            let mut streams = self.streams(b"XRef");
-            streams.any(|(number, ..)| self.places.get(&number) == Some(&Place::At(place)))
+            let mut streams = self.streams_of_type(b"XRef");
+            streams.any(|(number, ..)| self.places.get(&number) == Some(&ObjectLocation::At(place)))
         };
-        let goes_on = entry(trailer, b"Prev").integer() == Some(before.start)
-            && *entry(trailer, b"Encrypt") == Value::Null
+        let goes_on = entry_or_null(trailer, b"Prev").as_integer() == Some(before.start)
+            && *entry_or_null(trailer, b"Encrypt") == Value::Null
             && size(trailer) >= size(&before.trailer);
-        let hides_none = match entry(trailer, b"XRefStm") {
+        let hides_none = match entry_or_null(trailer, b"XRefStm") {
             Value::Null => true,
-            hidden => hidden.integer().is_some_and(is_section),
+            hidden => hidden.as_integer().is_some_and(is_section),
         };
         let is_free = |number: &u32| {
             let object = self.objects.get(number);
-            before.lacks(*number) && object.is_none_or(|object| object.is_stream(b"XRef"))
+            before.lacks_object(*number) && object.is_none_or(|object| object.is_stream(b"XRef"))
         };
         let names_these = section.places.iter().all(|(number, place)| match place {
-            Place::Free => is_free(number),
+            ObjectLocation::Free => is_free(number),
             place => (*number as usize) < size(trailer) && self.places.get(number) == Some(place),
         });
         goes_on && hides_none && names_these
@@ -219,18 +225,21 @@ impl<'a> Added<'a> {
 
 /// Parses the revision's final lines. Returns the `startxref` offset, and the file up to the end of
 /// `%%EOF`.
-fn end<'a>(mut reader: Reader<'a>, file: &'a [u8]) -> Option<(usize, &'a [u8])> {
-    if !reader.word(b"startxref") {
+fn parse_final_lines<'a>(mut reader: Reader<'a>, file: &'a [u8]) -> Option<(usize, &'a [u8])> {
+    if !reader.consume_word(b"startxref") {
         return None;
     }
-    let start = reader.integer()?;
-    let rest = reader.rest().trim_ascii_start().strip_prefix(b"%%EOF")?;
+    let start = reader.read_integer()?;
+    let rest = reader
+        .remaining_bytes()
+        .trim_ascii_start()
+        .strip_prefix(b"%%EOF")?;
     Some((start, &file[..file.len() - rest.len()]))
 }
 
 /// Returns whether extra objects or trailers are hidden in strings, streams or comments. A viewer
 /// that repairs the file would find them.
-fn hides(bytes: &[u8], objects: usize, trailers: usize) -> bool {
+fn has_hidden_objects(bytes: &[u8], objects: usize, trailers: usize) -> bool {
     let count = |word: &[u8]| {
         let windows = bytes.windows(word.len());
         windows.filter(|window| *window == word).count()

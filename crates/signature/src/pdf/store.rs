@@ -2,8 +2,8 @@
 //! certificates, revocation lists and OCSP responses, so that the signatures can still be verified
 //! when those are no longer available online.
 
-use super::additions::Proof;
-use super::comparison::{Comparison, says_only};
+use super::additions::ValidationData;
+use super::comparison::{Comparison, has_only_keys};
 use super::stream::unpack;
 use super::value::{Object, Value};
 
@@ -19,26 +19,30 @@ const PARTS: [&[u8]; 10] = [
 impl<'a> Comparison<'a> {
     /// Adds the certificates and revocation lists in a PDF's new or changed document security store
     /// to `proof`. Returns `None` if the store contains anything unexpected.
-    pub(super) fn store(&mut self, store: &'a Value, proof: &mut Proof) -> Option<()> {
+    pub(super) fn read_security_store(
+        &mut self,
+        store: &'a Value,
+        proof: &mut ValidationData,
+    ) -> Option<()> {
         if self.is_old(store) {
             return Some(());
         }
-        for (key, value) in self.new_value(store)?.entries()? {
+        for (key, value) in self.new_value(store)?.entries_or_empty()? {
             let key = key.as_slice();
             let streams = match key {
-                b"Certs" | b"CRLs" | b"OCSPs" => self.streams(value)?,
+                b"Certs" | b"CRLs" | b"OCSPs" => self.new_streams(value)?,
                 b"VRI" => {
-                    self.records(value)?;
+                    self.check_validation_records(value)?;
                     continue;
                 }
                 b"Type" => continue,
                 _ => return None,
             };
             for stream in streams {
-                let (dictionary, body) = stream.value.dictionary().zip(stream.body)?;
+                let (dictionary, body) = stream.value.as_dictionary().zip(stream.body)?;
                 // Ignore a certificate or revocation list that cannot be decompressed. It validates
                 // nothing, and PDF viewers do not display it.
-                let unpacked = unpack(dictionary, body, proof.left());
+                let unpacked = unpack(dictionary, body, proof.remaining_bytes());
                 match key {
                     b"Certs" => proof.certificates.extend(unpacked),
                     b"CRLs" => proof.lists.extend(unpacked),
@@ -51,18 +55,18 @@ impl<'a> Comparison<'a> {
 
     /// Checks the `VRI` dictionary, which has the validation data for each signature, keyed by the
     /// signature's hash.
-    fn records(&mut self, records: &'a Value) -> Option<()> {
+    fn check_validation_records(&mut self, records: &'a Value) -> Option<()> {
         if self.is_old(records) {
             return Some(());
         }
-        for (name, record) in self.new_value(records)?.entries()? {
+        for (name, record) in self.new_value(records)?.entries_or_empty()? {
             if name.as_slice() == b"Type" || self.is_old(record) {
                 continue;
             }
-            for (key, value) in self.new_value(record)?.entries()? {
+            for (key, value) in self.new_value(record)?.entries_or_empty()? {
                 let is_fine = match key.as_slice() {
-                    b"Cert" | b"CRL" | b"OCSP" => self.streams(value).is_some(),
-                    b"TS" => self.is_old(value) || self.stream(value).is_some(),
+                    b"Cert" | b"CRL" | b"OCSP" => self.new_streams(value).is_some(),
+                    b"TS" => self.is_old(value) || self.new_stream(value).is_some(),
                     key => matches!(key, b"TU" | b"Type"),
                 };
                 if !is_fine {
@@ -74,33 +78,33 @@ impl<'a> Comparison<'a> {
     }
 
     /// Returns the new streams in an array of streams.
-    fn streams(&mut self, streams: &'a Value) -> Option<Vec<&'a Object<'a>>> {
+    fn new_streams(&mut self, streams: &'a Value) -> Option<Vec<&'a Object<'a>>> {
         let mut new = Vec::new();
         if self.is_old(streams) {
             return Some(new);
         }
-        for stream in self.new_value(streams)?.items()? {
+        for stream in self.new_value(streams)?.items_or_empty()? {
             if !self.is_old(stream) {
-                new.push(self.stream(stream)?);
+                new.push(self.new_stream(stream)?);
             }
         }
         Some(new)
     }
 
-    fn stream(&mut self, stream: &Value) -> Option<&'a Object<'a>> {
+    fn new_stream(&mut self, stream: &Value) -> Option<&'a Object<'a>> {
         let Value::Reference(number) = stream else {
             return None;
         };
         let object = self.new_object(*number)?;
-        (object.body.is_some() && says_only(&object.value, &STREAM)).then_some(object)
+        (object.body.is_some() && has_only_keys(&object.value, &STREAM)).then_some(object)
     }
 }
 
 /// Returns whether an unreferenced PDF object looks like part of a document security store, which
 /// has the data for validating signatures. Signing tools leave such objects behind.
-pub(super) fn is_left_over(object: &Object<'_>) -> bool {
+pub(super) fn is_unused_store_object(object: &Object<'_>) -> bool {
     match &object.value {
-        value if object.body.is_some() => says_only(value, &STREAM),
+        value if object.body.is_some() => has_only_keys(value, &STREAM),
         // Strings are not allowed, because they could hide objects that only a repairing viewer
         // would find.
         Value::Array(items) => items

@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use flate2::bufread::ZlibDecoder;
 
-use super::value::{Dictionary, Object, Reader, Value, entry};
+use super::value::{Dictionary, Object, Reader, Value, entry_or_null};
 
 /// The limit in bytes for the total decompressed size of a PDF's object streams, and separately for
 /// the certificates and revocation lists appended to it. Those for some countries' signature cards
@@ -25,15 +25,15 @@ pub(super) struct Container {
 impl Container {
     /// Parses the index of an unpacked object stream.
     pub(super) fn read(dictionary: &Dictionary, bytes: Vec<u8>) -> Option<Self> {
-        if !entry(dictionary, b"Type").is_name(b"ObjStm") {
+        if !entry_or_null(dictionary, b"Type").is_name(b"ObjStm") {
             return None;
         }
-        let first = entry(dictionary, b"First").integer()?;
+        let first = entry_or_null(dictionary, b"First").as_integer()?;
         let mut reader = Reader::new(&bytes, 0);
         let mut starts = Vec::new();
-        for _ in 0..entry(dictionary, b"N").integer()? {
-            let number = u32::try_from(reader.integer()?).ok()?;
-            starts.push((number, first.checked_add(reader.integer()?)?));
+        for _ in 0..entry_or_null(dictionary, b"N").as_integer()? {
+            let number = u32::try_from(reader.read_integer()?).ok()?;
+            starts.push((number, first.checked_add(reader.read_integer()?)?));
         }
         let ends = starts.iter().skip(1).map(|(_, start)| *start);
         let objects: Vec<_> = starts
@@ -52,14 +52,14 @@ impl Container {
     }
 
     /// Parses the object at position `index`.
-    pub(super) fn object(&self, index: usize) -> Option<Object<'static>> {
+    pub(super) fn parse_object(&self, index: usize) -> Option<Object<'static>> {
         let (number, range) = self.objects.get(index)?;
         let mut reader = Reader::new(self.bytes.get(..range.end)?, range.start);
-        let value = reader.value()?;
+        let value = reader.read_value()?;
         reader.skip_blank();
         let number = *number;
         let body = None;
-        reader.rest().is_empty().then_some(Object {
+        reader.remaining_bytes().is_empty().then_some(Object {
             number,
             value,
             body,
@@ -67,15 +67,15 @@ impl Container {
     }
 
     /// Parses all objects, in order.
-    pub(super) fn objects(&self) -> impl Iterator<Item = Option<Object<'static>>> {
-        (0..self.objects.len()).map(|index| self.object(index))
+    pub(super) fn parse_objects(&self) -> impl Iterator<Item = Option<Object<'static>>> {
+        (0..self.objects.len()).map(|index| self.parse_object(index))
     }
 }
 
 /// Decodes a stream. Returns `None` if its encoding is unsupported, or the result exceeds `limit`
 /// bytes.
 pub(super) fn unpack(dictionary: &Dictionary, bytes: &[u8], limit: usize) -> Option<Vec<u8>> {
-    let filter = only(entry(dictionary, b"Filter"))?;
+    let filter = single_value(entry_or_null(dictionary, b"Filter"))?;
     if *filter == Value::Null {
         return (bytes.len() <= limit).then(|| bytes.to_vec());
     }
@@ -91,25 +91,25 @@ pub(super) fn unpack(dictionary: &Dictionary, bytes: &[u8], limit: usize) -> Opt
     if unpacked.len() > limit {
         return None;
     }
-    let parameters = match only(entry(dictionary, b"DecodeParms"))? {
+    let parameters = match single_value(entry_or_null(dictionary, b"DecodeParms"))? {
         Value::Null => return Some(unpacked),
-        parameters => parameters.dictionary()?,
+        parameters => parameters.as_dictionary()?,
     };
-    let stated = |key: &[u8], default| match entry(parameters, key) {
+    let stated = |key: &[u8], default| match entry_or_null(parameters, key) {
         Value::Null => Some(default),
-        stated => stated.integer(),
+        stated => stated.as_integer(),
     };
     let pixel = (stated(b"Colors", 1)?, stated(b"BitsPerComponent", 8)?);
     match (stated(b"Predictor", 1)?, pixel) {
         (1, _) => Some(unpacked),
-        (10..=15, (1, 8)) => rows(&unpacked, stated(b"Columns", 1)?),
+        (10..=15, (1, 8)) => undo_png_predictor(&unpacked, stated(b"Columns", 1)?),
         _ => None,
     }
 }
 
 /// Returns a single value, unwrapping an array with one element. Returns `None` for any other
 /// array.
-fn only(value: &Value) -> Option<&Value> {
+fn single_value(value: &Value) -> Option<&Value> {
     match value {
         Value::Array(items) => match &items[..] {
             [item] => Some(item),
@@ -121,7 +121,7 @@ fn only(value: &Value) -> Option<&Value> {
 
 /// Reverses the PNG predictor. Each row starts with a filter byte, which says whether it is stored
 /// as it is (0) or as the difference from the row above (2).
-fn rows(written: &[u8], columns: usize) -> Option<Vec<u8>> {
+fn undo_png_predictor(written: &[u8], columns: usize) -> Option<Vec<u8>> {
     let mut above = vec![0; columns.min(written.len())];
     let mut table = Vec::new();
     for row in written.chunks(columns.checked_add(1)?) {

@@ -10,8 +10,8 @@ use proptest::sample::Index;
 use proptest::test_runner::RngSeed;
 
 use super::document::Document;
-use super::{Addition, Additions, signatures};
-use sample::{Sample, invisible_field, stream, unsigned};
+use super::{Addition, Additions, find_signatures};
+use sample::{Sample, invisible_field, placeholder_signature, stream_object};
 
 const CATALOGUE: &str = "/Type /Catalog /Pages 2 0 R";
 const FORM: &str = "/AcroForm << /Fields [6 0 R 8 0 R] /SigFlags 3 >>";
@@ -22,18 +22,18 @@ const NAME: &str = "/Type /Annot /Subtype /Widget /FT /Tx /T (name) /Rect [50 90
 
 type Objects = Vec<(u32, String)>;
 
-fn text(line: &str) -> String {
-    String::from_utf8(stream(line.as_bytes())).unwrap()
+fn text_stream(line: &str) -> String {
+    String::from_utf8(stream_object(line.as_bytes())).unwrap()
 }
 
 /// Returns the objects of a one-page order with a form and a visible signature. The page also
 /// refers to object 20, which does not exist.
-fn order(more: &str) -> Objects {
+fn order_objects(more: &str) -> Objects {
     vec![
         (1, format!("<< {CATALOGUE} {FORM} {more} >>")),
         (2, "<< /Type /Pages /Kids [3 0 R] /Count 1 >>".to_owned()),
         (3, format!("<< {PAGE} /Annots [6 0 R 8 0 R] >>")),
-        (4, text("BT /F 12 Tf (Account 4711) Tj ET")),
+        (4, text_stream("BT /F 12 Tf (Account 4711) Tj ET")),
         (
             5,
             "<< /Type /Font /Subtype /Type1 /BaseFont /Courier >>".to_owned(),
@@ -45,11 +45,11 @@ fn order(more: &str) -> Objects {
 }
 
 /// Returns the objects of a security store with a certificate and a revocation list.
-fn store() -> Objects {
+fn security_store_objects() -> Objects {
     let store = "<< /Type /DSS /Certs [30 0 R] /CRLs 32 0 R /VRI << /0A << /Cert [30 0 R] >> >> >>";
     vec![
-        (30, text("certificate")),
-        (31, text("list")),
+        (30, text_stream("certificate")),
+        (31, text_stream("list")),
         (32, "[31 0 R]".to_owned()),
         (33, store.to_owned()),
         (1, format!("<< {CATALOGUE} {FORM} /DSS 33 0 R >>")),
@@ -57,14 +57,14 @@ fn store() -> Objects {
 }
 
 /// Returns the objects of a time-stamp, in a field that the page lists.
-fn stamp() -> Objects {
+fn time_stamp_objects() -> Objects {
     let form = FORM.replace("8 0 R", "8 0 R 40 0 R");
     vec![
         (
             40,
             invisible_field("time", 41).replace("/T ", "/TU (Time) /T "),
         ),
-        (41, unsigned("DocTimeStamp")),
+        (41, placeholder_signature("DocTimeStamp")),
         (3, format!("<< {PAGE} /Annots [6 0 R 8 0 R 40 0 R] >>")),
         (1, format!("<< {CATALOGUE} {form} /DSS 33 0 R >>")),
     ]
@@ -72,9 +72,9 @@ fn stamp() -> Objects {
 
 /// Checks the additions in `file` after `signed`, and returns the numbers of certificates and
 /// revocation lists in them.
-fn judge(signed: &Sample, file: &Sample) -> Result<(usize, usize), Addition> {
+fn check_additions(signed: &Sample, file: &Sample) -> Result<(usize, usize), Addition> {
     let mut additions = Additions::new(&file.bytes);
-    let proof = additions.after(signed.bytes.len())?;
+    let proof = additions.check_after(signed.bytes.len())?;
     Ok((proof.certificates.len(), proof.lists.len()))
 }
 
@@ -85,7 +85,7 @@ fn message_must_follow_the_contents_key() {
     for (key, count) in [("/Contents ", 1), ("(Account 4711) ", 0)] {
         let start = "%PDF-1.7 /ByteRange [0 60 64 2]";
         let file = format!("{start:<45}{key:>15}<00>>>");
-        assert_eq!(signatures(file.as_bytes()).len(), count, "{key}");
+        assert_eq!(find_signatures(file.as_bytes()).len(), count, "{key}");
     }
 }
 
@@ -93,28 +93,31 @@ fn message_must_follow_the_contents_key() {
 #[test]
 fn proof_may_follow() {
     let renewed = [
-        (50, text("list")),
+        (50, text_stream("list")),
         (33, "<< /CRLs [31 0 R 50 0 R] >>".to_owned()),
     ];
     for signed in [
-        Sample::new().save(&order("")),
-        Sample::new().save_packed(&order("")),
+        Sample::new().save(&order_objects("")),
+        Sample::new().save_packed(&order_objects("")),
     ] {
-        assert_eq!(judge(&signed, &signed), Ok((0, 0)));
+        assert_eq!(check_additions(&signed, &signed), Ok((0, 0)));
         let [stored, packed] = [
-            signed.clone().save(&store()),
-            signed.clone().save_packed(&store()),
+            signed.clone().save(&security_store_objects()),
+            signed.clone().save_packed(&security_store_objects()),
         ];
-        assert_eq!(judge(&signed, &stored), Ok((1, 1)));
-        assert_eq!(judge(&signed, &packed), Ok((1, 1)));
-        for file in [stored.save(&stamp()), packed.save_packed(&stamp())] {
-            assert_eq!(judge(&signed, &file.save(&renewed)), Ok((1, 2)));
+        assert_eq!(check_additions(&signed, &stored), Ok((1, 1)));
+        assert_eq!(check_additions(&signed, &packed), Ok((1, 1)));
+        for file in [
+            stored.save(&time_stamp_objects()),
+            packed.save_packed(&time_stamp_objects()),
+        ] {
+            assert_eq!(check_additions(&signed, &file.save(&renewed)), Ok((1, 2)));
         }
     }
 }
 
 /// Returns a sample in which the last occurrence of `old` is replaced by text of the same length.
-fn replaced(mut file: Sample, old: &str, new: &str) -> Sample {
+fn with_last_replaced(mut file: Sample, old: &str, new: &str) -> Sample {
     let mut windows = file.bytes.windows(old.len());
     let at = windows.rposition(|text| text == old.as_bytes()).unwrap();
     file.bytes[at..at + old.len()].copy_from_slice(new.as_bytes());
@@ -123,12 +126,12 @@ fn replaced(mut file: Sample, old: &str, new: &str) -> Sample {
 
 #[test]
 fn a_stream_may_have_its_length_in_another_object() {
-    let signed = Sample::new().save(&order(""));
+    let signed = Sample::new().save(&order_objects(""));
     let with_length = |number: u32, length: &str| {
-        let mut objects = store();
+        let mut objects = security_store_objects();
         objects[0].1 = format!("<< /Length {number} 0 R >>\nstream\ncertificate\nendstream");
         objects.push((number, length.to_owned()));
-        judge(&signed, &signed.clone().save(&objects))
+        check_additions(&signed, &signed.clone().save(&objects))
     };
     assert_eq!(with_length(34, "11"), Ok((1, 1)));
     for wrong in ["5", "60", "(11)"] {
@@ -140,13 +143,13 @@ fn a_stream_may_have_its_length_in_another_object() {
 
 #[test]
 fn an_offset_may_point_at_the_line_end_before_its_object() {
-    let signed = Sample::new().save(&order(""));
+    let signed = Sample::new().save(&order_objects(""));
     let start = signed.bytes.len();
     let moved = |bytes: usize| {
         let [old, new] = [start, start - bytes].map(|at| format!("{at:010} 00000 n"));
-        judge(
+        check_additions(
             &signed,
-            &replaced(signed.clone().save(&store()), &old, &new),
+            &with_last_replaced(signed.clone().save(&security_store_objects()), &old, &new),
         )
     };
     assert_eq!(moved(1), Ok((1, 1)));
@@ -155,12 +158,15 @@ fn an_offset_may_point_at_the_line_end_before_its_object() {
 
 #[test]
 fn a_catalogue_with_a_new_number_is_compared_with_the_old_one() {
-    let signed = Sample::new().save(&order(""));
+    let signed = Sample::new().save(&order_objects(""));
     let renumbered = |old: &str, new: &str| {
-        let mut objects = store();
+        let mut objects = security_store_objects();
         objects[4] = (9, objects[4].1.replace(old, new));
         let file = signed.clone().save(&objects);
-        judge(&signed, &replaced(file, "/Root 1 0 R", "/Root 9 0 R"))
+        check_additions(
+            &signed,
+            &with_last_replaced(file, "/Root 1 0 R", "/Root 9 0 R"),
+        )
     };
     assert_eq!(renumbered("/DSS", "/DSS"), Ok((1, 1)));
     let pages = Addition::Catalogue("Pages".to_owned());
@@ -170,10 +176,10 @@ fn a_catalogue_with_a_new_number_is_compared_with_the_old_one() {
 
 #[test]
 fn an_addition_to_an_encrypted_file_is_refused_as_such() {
-    let signed = Sample::new().save(&order(""));
-    let signed = replaced(signed, "/Size 9 /Root 1 0 R  ", "/Root 1 0 R/Encrypt 9");
-    let file = signed.clone().save(&store());
-    assert_eq!(judge(&signed, &file), Err(Addition::Encrypted));
+    let signed = Sample::new().save(&order_objects(""));
+    let signed = with_last_replaced(signed, "/Size 9 /Root 1 0 R  ", "/Root 1 0 R/Encrypt 9");
+    let file = signed.clone().save(&security_store_objects());
+    assert_eq!(check_additions(&signed, &file), Err(Addition::Encrypted));
 }
 
 /// Further officers may sign, in a new field or an existing empty one, as long as their signatures
@@ -183,13 +189,15 @@ fn invisible_signatures_may_follow() {
     let form = FORM.replace("8 0 R", "8 0 R 40 0 R");
     let field = invisible_field("officer", 41);
     let empty = field.replace("/V 41 0 R", "");
-    let signed = Sample::new().save(&order(""));
+    let signed = Sample::new().save(&order_objects(""));
     let waiting = signed
         .clone()
         .save(&[(40, empty), (1, format!("<< {CATALOGUE} {form} >>"))]);
-    let twice = waiting.clone().save(&[(40, field), (41, unsigned("Sig"))]);
+    let twice = waiting
+        .clone()
+        .save(&[(40, field), (41, placeholder_signature("Sig"))]);
     for earlier in [signed, waiting] {
-        assert_eq!(judge(&earlier, &twice), Ok((0, 0)));
+        assert_eq!(check_additions(&earlier, &twice), Ok((0, 0)));
     }
 }
 
@@ -208,23 +216,26 @@ fn fonts_may_follow_where_nothing_is_written() {
             ),
         ]
     };
-    let with_text = Sample::new().save(&order(""));
+    let with_text = Sample::new().save(&order_objects(""));
     let written = with_text.clone().save(&fonts("6 0 R 8 0 R"));
-    assert_eq!(judge(&with_text, &written), Err(Addition::Form));
-    let mut objects = order("");
+    assert_eq!(check_additions(&with_text, &written), Err(Addition::Form));
+    let mut objects = order_objects("");
     for (_, text) in &mut objects {
         *text = text.replace("[6 0 R 8 0 R]", "[6 0 R]");
     }
     let signatures_only = Sample::new().save(&objects);
     let file = signatures_only.clone().save(&fonts("6 0 R"));
-    assert_eq!(judge(&signatures_only, &file), Ok((0, 0)));
+    assert_eq!(check_additions(&signatures_only, &file), Ok((0, 0)));
     let mut changed = fonts("6 0 R");
     changed[2].1 = changed[2].1.replace(
         "/Helvetica",
         "/Helvetica /Encoding << /Differences [49 /two] >>",
     );
     let file = signatures_only.clone().save(&changed);
-    assert_eq!(judge(&signatures_only, &file), Err(Addition::Form));
+    assert_eq!(
+        check_additions(&signatures_only, &file),
+        Err(Addition::Form)
+    );
 }
 
 #[test]
@@ -236,7 +247,7 @@ fn nothing_else_may_follow() {
         let form = (1, format!("<< {CATALOGUE} {form} >>"));
         vec![(30, field), (31, "<< >>".to_owned()), form]
     };
-    let other = || text("BT /F 12 Tf (Account 4712) Tj ET");
+    let other = || text_stream("BT /F 12 Tf (Account 4712) Tj ET");
     let of = |entry: &str| Addition::Catalogue(entry.to_owned());
     let cases: Vec<(&str, Objects, Addition)> = vec![
         ("other contents", vec![(4, other())], Addition::Pages),
@@ -345,36 +356,45 @@ fn nothing_else_may_follow() {
             Addition::Object(30),
         ),
     ];
-    let signed = Sample::new().save(&order(""));
+    let signed = Sample::new().save(&order_objects(""));
     for (name, objects, addition) in cases {
         for file in [
             signed.clone().save(&objects),
             signed.clone().save_packed(&objects),
         ] {
-            assert_eq!(judge(&signed, &file), Err(addition.clone()), "{name}");
+            assert_eq!(
+                check_additions(&signed, &file),
+                Err(addition.clone()),
+                "{name}"
+            );
         }
     }
-    let runs = Sample::new().save(&order("/Names << /JavaScript << /JS (show) >> >>"));
+    let runs = Sample::new().save(&order_objects("/Names << /JavaScript << /JS (show) >> >>"));
     let stored = runs.clone().save(&[(30, "[1]")]);
-    assert_eq!(judge(&runs, &stored), Err(Addition::Program));
+    assert_eq!(check_additions(&runs, &stored), Err(Addition::Program));
 }
 
 /// Viewers interpret or repair such files in different ways.
 #[test]
 fn an_unusual_structure_is_refused() {
-    let signed = Sample::new().save(&order(""));
+    let signed = Sample::new().save(&order_objects(""));
     let trailer = format!("/Size 9 /Root 1 0 R /Prev {}", signed.start);
     let table = |entries: &str, trailer: &str| {
         let start = signed.bytes.len();
         let table = format!("xref\n{entries}trailer\n<< {trailer} >>\nstartxref\n{start}\n%%EOF\n");
         signed.clone().add(table.as_bytes())
     };
-    assert_eq!(judge(&signed, &table("0 0\n", &trailer)), Ok((0, 0)));
-    let hidden = text("4 0 obj << >> endobj");
-    let between = text("4\x0b0\x0bobj << >> endobj");
-    let without = text("4 0obj << >> endobj");
+    assert_eq!(
+        check_additions(&signed, &table("0 0\n", &trailer)),
+        Ok((0, 0))
+    );
+    let hidden = text_stream("4 0 obj << >> endobj");
+    let between = text_stream("4\x0b0\x0bobj << >> endobj");
+    let without = text_stream("4 0obj << >> endobj");
     let nested = format!("{}{}", "[".repeat(33), "]".repeat(33));
-    let saved_too_often = (0..65).fold(signed.clone(), |file, _| file.save(&store()));
+    let saved_too_often = (0..65).fold(signed.clone(), |file, _| {
+        file.save(&security_store_objects())
+    });
     for (name, file) in [
         (
             "no table",
@@ -396,7 +416,10 @@ fn an_unusual_structure_is_refused() {
         ("no earlier objects", table("0 0\n", "/Size 9 /Root 1 0 R")),
         (
             "an object in a comment",
-            signed.clone().add(b"%4 0 obj << >>\n").save(&store()),
+            signed
+                .clone()
+                .add(b"%4 0 obj << >>\n")
+                .save(&security_store_objects()),
         ),
         (
             "an object in a stream",
@@ -417,7 +440,11 @@ fn an_unusual_structure_is_refused() {
         ),
         ("many revisions", saved_too_often),
     ] {
-        assert_eq!(judge(&signed, &file), Err(Addition::Unreadable), "{name}");
+        assert_eq!(
+            check_additions(&signed, &file),
+            Err(Addition::Unreadable),
+            "{name}"
+        );
     }
 }
 
@@ -428,18 +455,18 @@ proptest! {
     /// the signed content.
     #[test]
     fn damage_shows_nothing_else(damage in vec((any::<Index>(), any::<u8>()), 1..4), is_packed: bool) {
-        let signed = Sample::new().save(&order(""));
-        let mut file = if is_packed {signed.clone().save_packed(&store()).save_packed(&stamp())} else {signed.clone().save(&store()).save(&stamp())};
+        let signed = Sample::new().save(&order_objects(""));
+        let mut file = if is_packed {signed.clone().save_packed(&security_store_objects()).save_packed(&time_stamp_objects())} else {signed.clone().save(&security_store_objects()).save(&time_stamp_objects())};
         let start = signed.bytes.len();
         for (place, byte) in damage {
             let added = &mut file.bytes[start..];
             added[place.index(added.len())] = byte;
         }
-        if judge(&signed, &file).is_ok() {
+        if check_additions(&signed, &file).is_ok() {
             let before = Document::read(&signed.bytes).unwrap();
             let after = Document::read(&file.bytes).unwrap();
             for number in [2, 4, 5, 6, 7, 8, 20] {
-                let [was, now] = [&before, &after].map(|one| one.object(number).unwrap());
+                let [was, now] = [&before, &after].map(|one| one.parse_object(number).unwrap());
                 prop_assert_eq!((was.value, was.body), (now.value, now.body));
             }
         }
@@ -448,12 +475,12 @@ proptest! {
     /// A truncated file is rejected, even if only part of its last line is missing.
     #[test]
     fn truncated_file_is_rejected(cut: Index, is_packed: bool) {
-        let signed = Sample::new().save(&order(""));
-        let mut file = if is_packed {signed.clone().save_packed(&store())} else {signed.clone().save(&store())};
+        let signed = Sample::new().save(&order_objects(""));
+        let mut file = if is_packed {signed.clone().save_packed(&security_store_objects())} else {signed.clone().save(&security_store_objects())};
         let start = signed.bytes.len();
         let whole = file.bytes.len();
         file.bytes.truncate(start + 1 + cut.index(whole - start - 2));
-        prop_assert_eq!(judge(&signed, &file), Err(Addition::Unreadable));
+        prop_assert_eq!(check_additions(&signed, &file), Err(Addition::Unreadable));
     }
 
     /// Arbitrary bytes are rejected, wherever the signed part is said to end.
@@ -461,6 +488,6 @@ proptest! {
     fn noise_is_refused(noise in vec(any::<u8>(), 2..300), end: Index) {
         let file = [b"%PDF-", &noise[..], b"!"].concat();
         let signed = end.index(file.len() - 1);
-        prop_assert!(Additions::new(&file).after(signed).is_err());
+        prop_assert!(Additions::new(&file).check_after(signed).is_err());
     }
 }

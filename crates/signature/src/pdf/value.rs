@@ -32,18 +32,18 @@ pub(super) enum Value {
 pub(super) struct Object<'a> {
     pub(super) number: u32,
     pub(super) value: Value,
-    /// The stream's bytes, if the object is a stream. After `Reader::object`, the slice may extend
+    /// The stream's bytes, if the object is a stream. After `Reader::read_object`, the slice may extend
     /// beyond the end of the stream.
     pub(super) body: Option<&'a [u8]>,
 }
 
 /// Returns the value for `key`, or null if the dictionary does not have it.
-pub(super) fn entry<'a>(dictionary: &'a Dictionary, key: &[u8]) -> &'a Value {
+pub(super) fn entry_or_null<'a>(dictionary: &'a Dictionary, key: &[u8]) -> &'a Value {
     dictionary.get(key).unwrap_or(&NULL)
 }
 
 impl Value {
-    pub(super) fn dictionary(&self) -> Option<&Dictionary> {
+    pub(super) fn as_dictionary(&self) -> Option<&Dictionary> {
         match self {
             Self::Dictionary(entries) => Some(entries),
             _ => None,
@@ -51,15 +51,15 @@ impl Value {
     }
 
     /// Returns the entries of a dictionary, treating null as an empty dictionary.
-    pub(super) fn entries(&self) -> Option<&Dictionary> {
+    pub(super) fn entries_or_empty(&self) -> Option<&Dictionary> {
         match self {
             Self::Null => Some(&EMPTY),
-            _ => self.dictionary(),
+            _ => self.as_dictionary(),
         }
     }
 
     /// Returns the items of an array, treating null as an empty array.
-    pub(super) fn items(&self) -> Option<&[Self]> {
+    pub(super) fn items_or_empty(&self) -> Option<&[Self]> {
         match self {
             Self::Array(items) => Some(items),
             Self::Null => Some(&[]),
@@ -68,7 +68,7 @@ impl Value {
     }
 
     /// Returns the value as a non-negative integer, if it is one.
-    pub(super) fn integer(&self) -> Option<usize> {
+    pub(super) fn as_integer(&self) -> Option<usize> {
         match self {
             // Stay below 2^53, so that every integer is represented exactly.
             Self::Number(number) if number.fract() == 0.0 && (0.0..9e15).contains(number) => {
@@ -83,17 +83,17 @@ impl Value {
     }
 
     /// Calls `visit` on this value and, recursively, on every value within it.
-    pub(super) fn each(&self, visit: &mut dyn FnMut(&Self)) {
+    pub(super) fn visit_recursively(&self, visit: &mut dyn FnMut(&Self)) {
         visit(self);
         match self {
             Self::Array(items) => {
                 for item in items {
-                    item.each(visit);
+                    item.visit_recursively(visit);
                 }
             }
             Self::Dictionary(entries) => {
                 for value in entries.values() {
-                    value.each(visit);
+                    value.visit_recursively(visit);
                 }
             }
             _ => {}
@@ -103,14 +103,14 @@ impl Value {
     /// Returns whether the value contains no references to other objects.
     pub(super) fn is_plain(&self) -> bool {
         let mut is_plain = true;
-        self.each(&mut |value| is_plain &= !matches!(value, Self::Reference(_)));
+        self.visit_recursively(&mut |value| is_plain &= !matches!(value, Self::Reference(_)));
         is_plain
     }
 }
 
 impl Object<'_> {
     /// Returns the null object that stands for a missing object number.
-    pub(super) fn none(number: u32) -> Self {
+    pub(super) fn null(number: u32) -> Self {
         Self {
             number,
             value: Value::Null,
@@ -121,14 +121,14 @@ impl Object<'_> {
     /// Returns whether the object is a stream whose `Type` is `kind`.
     pub(super) fn is_stream(&self, kind: &[u8]) -> bool {
         self.value
-            .dictionary()
+            .as_dictionary()
             .filter(|_| self.body.is_some())
-            .is_some_and(|entries| entry(entries, b"Type").is_name(kind))
+            .is_some_and(|entries| entry_or_null(entries, b"Type").is_name(kind))
     }
 
     /// Returns the object's value, or null for a stream, whose dictionary does not represent its
     /// contents.
-    pub(super) fn plain(&self) -> &Value {
+    pub(super) fn value_unless_stream(&self) -> &Value {
         match self.body {
             None => &self.value,
             Some(_) => &NULL,
@@ -152,14 +152,14 @@ impl<'a> Reader<'a> {
         self.at
     }
 
-    pub(super) fn rest(&self) -> &'a [u8] {
+    pub(super) fn remaining_bytes(&self) -> &'a [u8] {
         self.bytes.get(self.at..).unwrap_or_default()
     }
 
     /// Skips white space and comments.
     pub(super) fn skip_blank(&mut self) {
         let mut is_comment = false;
-        let blank = self.rest().iter().take_while(|byte| {
+        let blank = self.remaining_bytes().iter().take_while(|byte| {
             is_comment = match byte {
                 b'%' => true,
                 b'\r' | b'\n' => false,
@@ -171,8 +171,8 @@ impl<'a> Reader<'a> {
     }
 
     /// Consumes the next token, up to whitespace or a delimiter.
-    fn written(&mut self) -> &'a [u8] {
-        let rest = self.rest();
+    fn read_token(&mut self) -> &'a [u8] {
+        let rest = self.remaining_bytes();
         let end = rest
             .iter()
             .position(|byte| is_space(*byte) || b"()<>[]{}/%".contains(byte));
@@ -182,10 +182,10 @@ impl<'a> Reader<'a> {
     }
 
     /// Consumes `word` if it is the next token, and returns whether it was.
-    pub(super) fn word(&mut self, word: &[u8]) -> bool {
+    pub(super) fn consume_word(&mut self, word: &[u8]) -> bool {
         let mut ahead = *self;
         ahead.skip_blank();
-        let is_next = ahead.written() == word;
+        let is_next = ahead.read_token() == word;
         if is_next {
             *self = ahead;
         }
@@ -193,35 +193,35 @@ impl<'a> Reader<'a> {
     }
 
     /// Consumes and returns the next token if it is a non-negative integer.
-    pub(super) fn integer(&mut self) -> Option<usize> {
+    pub(super) fn read_integer(&mut self) -> Option<usize> {
         let mut ahead = *self;
         ahead.skip_blank();
-        let number = whole(ahead.written())?;
+        let number = parse_unsigned(ahead.read_token())?;
         *self = ahead;
         Some(number)
     }
 
-    pub(super) fn value(&mut self) -> Option<Value> {
-        self.nested(NESTING)
+    pub(super) fn read_value(&mut self) -> Option<Value> {
+        self.read_nested_value(NESTING)
     }
 
     /// Parses an indirect object such as `5 0 obj .. endobj`. For a stream, it stops at the first
     /// byte of the data. Objects with a non-zero generation number are rejected.
-    pub(super) fn object(&mut self) -> Option<Object<'a>> {
-        let number = u32::try_from(self.integer()?).ok()?;
-        if self.integer()? != 0 || !self.word(b"obj") {
+    pub(super) fn read_object(&mut self) -> Option<Object<'a>> {
+        let number = u32::try_from(self.read_integer()?).ok()?;
+        if self.read_integer()? != 0 || !self.consume_word(b"obj") {
             return None;
         }
-        let value = self.value()?;
-        if !self.word(b"stream") {
+        let value = self.read_value()?;
+        if !self.consume_word(b"stream") {
             let body = None;
-            return self.word(b"endobj").then_some(Object {
+            return self.consume_word(b"endobj").then_some(Object {
                 number,
                 value,
                 body,
             });
         }
-        let body = match self.rest() {
+        let body = match self.remaining_bytes() {
             [b'\r', b'\n', body @ ..] | [b'\n', body @ ..] => body,
             _ => return None,
         };
@@ -234,82 +234,85 @@ impl<'a> Reader<'a> {
     }
 
     /// Consumes `length` bytes of stream data, and the `endstream` and `endobj` that must follow.
-    pub(super) fn stream(&mut self, length: usize) -> Option<&'a [u8]> {
-        let bytes = self.rest().get(..length)?;
+    pub(super) fn read_stream_data(&mut self, length: usize) -> Option<&'a [u8]> {
+        let bytes = self.remaining_bytes().get(..length)?;
         self.at += length;
-        self.at += match self.rest() {
+        self.at += match self.remaining_bytes() {
             [b'\r', b'\n', ..] => 2,
             [b'\r' | b'\n', ..] => 1,
             _ => 0,
         };
-        let is_over = self.rest().starts_with(b"endstream")
-            && self.word(b"endstream")
-            && self.word(b"endobj");
+        let is_over = self.remaining_bytes().starts_with(b"endstream")
+            && self.consume_word(b"endstream")
+            && self.consume_word(b"endobj");
         is_over.then_some(bytes)
     }
 
     /// Consumes the delimiter `mark` if it comes next, and returns whether it did.
-    fn mark(&mut self, mark: &[u8]) -> bool {
-        let is_next = self.rest().starts_with(mark);
+    fn consume_delimiter(&mut self, mark: &[u8]) -> bool {
+        let is_next = self.remaining_bytes().starts_with(mark);
         if is_next {
             self.at += mark.len();
         }
         is_next
     }
 
-    fn nested(&mut self, depth: usize) -> Option<Value> {
+    fn read_nested_value(&mut self, depth: usize) -> Option<Value> {
         let depth = depth.checked_sub(1)?;
         self.skip_blank();
-        if self.mark(b"<<") {
-            self.dictionary(depth)
-        } else if self.mark(b"[") {
-            self.array(depth)
-        } else if self.mark(b"/") {
+        if self.consume_delimiter(b"<<") {
+            self.read_dictionary(depth)
+        } else if self.consume_delimiter(b"[") {
+            self.read_array(depth)
+        } else if self.consume_delimiter(b"/") {
             self.name().map(Value::Name)
-        } else if self.mark(b"(") {
-            self.literal().map(Value::String)
-        } else if self.mark(b"<") {
-            self.hexadecimal().map(Value::String)
+        } else if self.consume_delimiter(b"(") {
+            self.read_literal_string().map(Value::String)
+        } else if self.consume_delimiter(b"<") {
+            self.read_hex_string().map(Value::String)
         } else {
-            self.simple()
+            self.read_simple_value()
         }
     }
 
-    fn dictionary(&mut self, depth: usize) -> Option<Value> {
+    fn read_dictionary(&mut self, depth: usize) -> Option<Value> {
         let mut entries = Dictionary::new();
         loop {
             self.skip_blank();
-            if self.mark(b">>") {
+            if self.consume_delimiter(b">>") {
                 entries.retain(|_, value| *value != Value::Null);
                 return Some(Value::Dictionary(entries));
             }
-            if !self.mark(b"/") {
+            if !self.consume_delimiter(b"/") {
                 return None;
             }
             let key = self.name()?;
-            if entries.insert(key, self.nested(depth)?).is_some() {
+            if entries
+                .insert(key, self.read_nested_value(depth)?)
+                .is_some()
+            {
                 return None;
             }
         }
     }
 
-    fn array(&mut self, depth: usize) -> Option<Value> {
+    fn read_array(&mut self, depth: usize) -> Option<Value> {
         let mut items = Vec::new();
         loop {
             self.skip_blank();
-            if self.mark(b"]") {
+            if self.consume_delimiter(b"]") {
                 return Some(Value::Array(items));
             }
-            items.push(self.nested(depth)?);
+            items.push(self.read_nested_value(depth)?);
         }
     }
 
     fn name(&mut self) -> Option<Vec<u8>> {
-        let mut written = self.written().iter().copied();
+        let mut written = self.read_token().iter().copied();
         let mut name = Vec::new();
         while let Some(byte) = written.next() {
             name.push(match byte {
-                b'#' => 16 * digit(written.next()?)? + digit(written.next()?)?,
+                b'#' => 16 * hex_digit_value(written.next()?)? + hex_digit_value(written.next()?)?,
                 other => other,
             });
         }
@@ -317,8 +320,8 @@ impl<'a> Reader<'a> {
     }
 
     /// Parses a literal string. The opening parenthesis has already been consumed.
-    fn literal(&mut self) -> Option<Vec<u8>> {
-        let mut written = self.rest().iter().copied().peekable();
+    fn read_literal_string(&mut self) -> Option<Vec<u8>> {
+        let mut written = self.remaining_bytes().iter().copied().peekable();
         let mut string = Vec::new();
         let mut open = 1;
         let start = written.len();
@@ -362,8 +365,8 @@ impl<'a> Reader<'a> {
     }
 
     /// Parses a hexadecimal string. The opening `<` has already been consumed.
-    fn hexadecimal(&mut self) -> Option<Vec<u8>> {
-        let rest = self.rest();
+    fn read_hex_string(&mut self) -> Option<Vec<u8>> {
+        let rest = self.remaining_bytes();
         let end = rest.iter().position(|byte| *byte == b'>')?;
         self.at += end + 1;
         let mut digits: Vec<u8> = rest[..end]
@@ -378,12 +381,12 @@ impl<'a> Reader<'a> {
     }
 
     /// Parses a number, a reference, or one of `true`, `false` and `null`.
-    fn simple(&mut self) -> Option<Value> {
-        let word = self.written();
-        if let Some(number) = whole(word) {
+    fn read_simple_value(&mut self) -> Option<Value> {
+        let word = self.read_token();
+        if let Some(number) = parse_unsigned(word) {
             let mut ahead = *self;
-            if let Some(generation) = ahead.integer()
-                && ahead.word(b"R")
+            if let Some(generation) = ahead.read_integer()
+                && ahead.consume_word(b"R")
             {
                 *self = ahead;
                 let number = u32::try_from(number).ok()?;
@@ -410,11 +413,11 @@ fn is_space(byte: u8) -> bool {
 }
 
 /// Returns the value of a hexadecimal digit.
-fn digit(byte: u8) -> Option<u8> {
+fn hex_digit_value(byte: u8) -> Option<u8> {
     u8::try_from(char::from(byte).to_digit(16)?).ok()
 }
 
-fn whole(word: &[u8]) -> Option<usize> {
+fn parse_unsigned(word: &[u8]) -> Option<usize> {
     if word.iter().all(u8::is_ascii_digit) {
         std::str::from_utf8(word).ok()?.parse().ok()
     } else {

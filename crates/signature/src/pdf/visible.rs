@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::additions::Addition;
 use super::document::Document;
-use super::value::{Object, Value, entry};
+use super::value::{Object, Value, entry_or_null};
 
 /// The catalogue entries that are never displayed: validation data and metadata.
 const NOTES: [&[u8]; 3] = [b"DSS", b"Extensions", b"Metadata"];
@@ -29,7 +29,7 @@ impl<'a> VisibleObjects<'a> {
     /// # Errors
     /// Fails if an object cannot be parsed, or contains a script.
     pub(super) fn read(document: &Document<'a>) -> Result<Self, Addition> {
-        let Value::Reference(catalogue) = *entry(&document.trailer, b"Root") else {
+        let Value::Reference(catalogue) = *entry_or_null(&document.trailer, b"Root") else {
             return Err(Addition::Unreadable);
         };
         let mut shown = Self {
@@ -39,19 +39,19 @@ impl<'a> VisibleObjects<'a> {
         };
         let mut next = vec![catalogue];
         while let Some(number) = next.pop() {
-            if shown.has(number) {
+            if shown.contains(number) {
                 continue;
             }
-            let object = document.object(number).ok_or(Addition::Unreadable)?;
+            let object = document.parse_object(number).ok_or(Addition::Unreadable)?;
             match &object.value {
                 Value::Dictionary(entries) if number == catalogue => {
                     for (key, value) in entries {
                         if !NOTES.contains(&key.as_slice()) {
-                            shown.follow(value, &mut next)?;
+                            shown.follow_references(value, &mut next)?;
                         }
                     }
                 }
-                value => shown.follow(value, &mut next)?,
+                value => shown.follow_references(value, &mut next)?,
             }
             shown.objects.insert(number, object);
         }
@@ -60,9 +60,9 @@ impl<'a> VisibleObjects<'a> {
 
     /// Counts the references in `value`, and queues their targets in `next`. Fails if the value
     /// contains a script.
-    fn follow(&mut self, value: &Value, next: &mut Vec<u32>) -> Result<(), Addition> {
+    fn follow_references(&mut self, value: &Value, next: &mut Vec<u32>) -> Result<(), Addition> {
         let mut runs = false;
-        value.each(&mut |value| match value {
+        value.visit_recursively(&mut |value| match value {
             Value::Reference(number) => {
                 *self.uses.entry(*number).or_default() += 1;
                 next.push(*number);
@@ -75,7 +75,7 @@ impl<'a> VisibleObjects<'a> {
         if runs { Err(Addition::Program) } else { Ok(()) }
     }
 
-    pub(super) fn has(&self, number: u32) -> bool {
+    pub(super) fn contains(&self, number: u32) -> bool {
         self.objects.contains_key(&number)
     }
 

@@ -19,7 +19,7 @@ fn every_accepted_algorithm_verifies_and_detects_a_change() {
         (&curve("brainpoolP384r1"), String::new()),
         (&curve("P-521"), String::new()),
     ] {
-        let trusted = court.trusted("issuer");
+        let trusted = court.trusted_certificates("issuer");
         let mut signature = court.sign(ORDER, &options);
         let verified = verify(ORDER, Some(&signature), &trusted, now());
         assert_eq!(verified.map(|all| all.len()), Ok(1), "{options}");
@@ -29,7 +29,12 @@ fn every_accepted_algorithm_verifies_and_detects_a_change() {
     }
     for weak in [Court::new("rsa:1024", SEAL), curve("brainpoolP224r1")] {
         let signature = weak.sign(ORDER, "");
-        let refused = verify(ORDER, Some(&signature), &weak.trusted("issuer"), now());
+        let refused = verify(
+            ORDER,
+            Some(&signature),
+            &weak.trusted_certificates("issuer"),
+            now(),
+        );
         assert_eq!(refused, Err(SignatureRefusal::Algorithm));
     }
 }
@@ -37,7 +42,7 @@ fn every_accepted_algorithm_verifies_and_detects_a_change() {
 #[test]
 fn a_p7m_file_is_verified_and_unpacked() {
     let court = Court::new(EC, SEAL);
-    let trusted = court.trusted("issuer");
+    let trusted = court.trusted_certificates("issuer");
     let signatures = |file: &[u8]| verify(file, None, &trusted, now()).map(|all| all.len());
     // A long document is streamed in several pieces.
     let document = ORDER.repeat(400);
@@ -80,8 +85,8 @@ fn a_p7m_file_is_verified_and_unpacked() {
 #[test]
 fn an_unsupported_format_is_named_and_never_called_unsigned() {
     let court = Court::new(EC, SEAL);
-    court.openssl("cms -encrypt -aes256 -in issuer -outform DER -out encrypted seal");
-    court.openssl("cms -sign -in issuer -signer seal -inkey seal.key -out mail");
+    court.run_openssl("cms -encrypt -aes256 -in issuer -outform DER -out encrypted seal");
+    court.run_openssl("cms -sign -in issuer -signer seal -inkey seal.key -out mail");
     let read = |name: &str| fs::read(court.folder().join(name)).unwrap();
     let asic = b"PK\x03\x04 mimetypeapplication/vnd.etsi.asic-e+zip".to_vec();
     for (file, name) in [
@@ -89,7 +94,7 @@ fn an_unsupported_format_is_named_and_never_called_unsigned() {
         (read("encrypted"), "an encrypted CMS message"),
         (read("mail"), "a signed or encrypted e-mail"),
     ] {
-        let refused = verify(&file, None, &court.trusted("issuer"), now());
+        let refused = verify(&file, None, &court.trusted_certificates("issuer"), now());
         assert_eq!(refused, Err(SignatureRefusal::Unsupported(name)));
     }
 }

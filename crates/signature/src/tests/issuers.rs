@@ -18,7 +18,10 @@ fn below_root(issuer_key: &str, of_issuer: &str, of_seal: &str) -> Court {
     court
 }
 
-fn judge(court: &Court, trusted: &TrustedCertificates) -> Result<Revocation, SignatureRefusal> {
+fn verify_for_revocation(
+    court: &Court,
+    trusted: &TrustedCertificates,
+) -> Result<Revocation, SignatureRefusal> {
     let signature = court.sign(ORDER, " -certfile issuer");
     verify(ORDER, Some(&signature), trusted, now()).map(|all| all[0].revocation)
 }
@@ -45,10 +48,10 @@ fn paths_of_qualified_issuers_are_accepted() {
         ),
     ] {
         let court = below_root(key, of_issuer, of_seal);
-        let mut trusted = court.trusted("root");
+        let mut trusted = court.trusted_certificates("root");
         let list = court.revocation_list(None);
         trusted.add_revocation_list(&list).unwrap();
-        let judged = judge(&court, &trusted);
+        let judged = verify_for_revocation(&court, &trusted);
         assert_eq!(judged, Ok(Revocation::NotRevoked), "{of_issuer}");
     }
 }
@@ -78,7 +81,8 @@ fn an_invalid_path_is_refused_with_its_reason() {
         ("rsa:1024", POLICY, SEAL, "algorithm"),
     ] {
         let court = below_root(key, of_issuer, of_seal);
-        let refused = judge(&court, &court.trusted("root")).unwrap_err();
+        let refused =
+            verify_for_revocation(&court, &court.trusted_certificates("root")).unwrap_err();
         assert!(refused.to_string().contains(reason), "{refused}");
     }
 }
@@ -87,13 +91,17 @@ fn an_invalid_path_is_refused_with_its_reason() {
 fn an_issuer_with_the_right_name_and_another_key_is_not_trusted() {
     let [court, forger] = [(); 2].map(|()| below_root(EC, POLICY, SEAL));
     for name in ["root", "issuer"] {
-        let refused = judge(&forger, &court.trusted(name)).unwrap_err();
+        let refused =
+            verify_for_revocation(&forger, &court.trusted_certificates(name)).unwrap_err();
         assert!(matches!(refused, SignatureRefusal::Untrusted(_)), "{name}");
     }
-    let mut trusted = court.trusted("root");
+    let mut trusted = court.trusted_certificates("root");
     let forged = forger.revocation_list(None);
     trusted.add_revocation_list(&forged).unwrap();
-    assert_eq!(judge(&court, &trusted), Ok(Revocation::Unknown));
+    assert_eq!(
+        verify_for_revocation(&court, &trusted),
+        Ok(Revocation::Unknown)
+    );
 }
 
 /// The signature comes without its issuer's certificate, so the list's own signature cannot be
@@ -107,7 +115,7 @@ fn a_signer_on_a_given_list_is_never_accepted() {
         court.revocation_list(Some(hours_from_now(1))),
     ];
     for name in ["seal", "issuer"] {
-        let mut trusted = court.trusted(name);
+        let mut trusted = court.trusted_certificates(name);
         trusted.add_revocation_list(&lists.concat()).unwrap();
         let refused = verify(ORDER, Some(&signature), &trusted, hours_from_now(2)).unwrap_err();
         assert!(matches!(refused, SignatureRefusal::Revoked(_)), "{refused}");
@@ -130,7 +138,13 @@ fn an_issuer_cannot_lift_its_own_name_constraints() {
         ["issuer", "second", "third"].map(|name| fs::read(court.folder().join(name)).unwrap());
     fs::write(court.folder().join("chain"), chain.concat()).unwrap();
     let signature = court.sign(ORDER, " -certfile chain");
-    let refused = verify(ORDER, Some(&signature), &court.trusted("root"), now()).unwrap_err();
+    let refused = verify(
+        ORDER,
+        Some(&signature),
+        &court.trusted_certificates("root"),
+        now(),
+    )
+    .unwrap_err();
     assert!(
         refused.to_string().contains("name constraints"),
         "{refused}"
@@ -141,9 +155,9 @@ fn an_issuer_cannot_lift_its_own_name_constraints() {
 fn der_lists_that_are_joined_in_one_file_are_refused() {
     let court = Court::new(EC, SEAL);
     court.revocation_list(None);
-    court.openssl("crl -in list -outform DER -out list.der");
+    court.run_openssl("crl -in list -outform DER -out list.der");
     let list = fs::read(court.folder().join("list.der")).unwrap();
-    let mut trusted = court.trusted("issuer");
+    let mut trusted = court.trusted_certificates("issuer");
     assert!(trusted.add_revocation_list(&list).is_ok());
     assert!(trusted.add_revocation_list(&list.repeat(2)).is_err());
 }

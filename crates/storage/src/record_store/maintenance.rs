@@ -15,7 +15,7 @@ use std::sync::atomic::Ordering;
 
 use bailiwick_types::store::{ALL_KEYS, StoreError, Table};
 
-use super::{Inner, RecordStore, turn};
+use super::{Inner, RecordStore, lock_ignoring_poison};
 use crate::merge::Merge;
 use crate::runs::{self, Access, Run, RunWriter, Target, merging, purging};
 use crate::store_view::Base;
@@ -32,7 +32,7 @@ pub(super) enum Job {
 }
 
 /// The result of a job, whose files are written but not yet in the catalogue.
-pub(super) struct Prepared {
+pub(super) struct PreparedJob {
     table: Table,
     is_conversion: bool,
     /// The table's runs when the job began, which `new` replaces. Checkpoints may have added more.
@@ -56,13 +56,13 @@ impl RecordStore {
     /// the next call first turns to other tables.
     pub fn maintain(&self) -> Result<bool, StoreError> {
         let inner = &self.inner;
-        let mut failures = turn(&inner.maintaining);
+        let mut failures = lock_ignoring_poison(&inner.maintaining);
         if inner.folder.is_stopping.load(Ordering::SeqCst) {
             return Ok(false);
         }
         inner.has_work.store(false, Ordering::SeqCst);
         let worked = inner.next_step(&mut failures);
-        let is_tidy = inner.tidy();
+        let is_tidy = inner.remove_unused_data();
         if !matches!((&worked, &is_tidy), (Ok(false), Ok(true))) || !failures.is_empty() {
             inner.has_work.store(true, Ordering::SeqCst);
         }
@@ -81,7 +81,7 @@ impl RecordStore {
     /// [`StoreError`] if the disk fails.
     pub fn is_converted(&self) -> Result<bool, StoreError> {
         let base = self.inner.base();
-        Ok(base.catalogue.layout.is_some() && self.inner.unconverted(&base)?.is_empty())
+        Ok(base.catalogue.layout.is_some() && self.inner.unconverted_tables(&base)?.is_empty())
     }
 
     /// Makes running and future background work end early, because the store is about to be closed.
@@ -102,24 +102,24 @@ impl RecordStore {
     /// Returns a [`StoreError`] if the disk fails or is nearly full. No row is lost.
     pub fn rewrite(&self) -> Result<(), StoreError> {
         let inner = &self.inner;
-        let tables: Vec<Table> = inner.state().base.redb.tables().collect();
+        let tables: Vec<Table> = inner.read_state().base.redb.tables().collect();
         // One table's failure must not keep the other tables' deleted rows on disk.
         let mut result = Ok(());
         for table in tables {
-            let mut failures = turn(&inner.maintaining);
-            match inner.purge(table) {
+            let mut failures = lock_ignoring_poison(&inner.maintaining);
+            match inner.purge_table(table) {
                 Ok(false) => continue,
                 Ok(true) => {}
                 Err(error) => result = result.and(Err(error)),
             }
             // Keep up with merges, and free disk space. `maintain` reports errors of this work.
             let _ = inner.next_job(&mut failures);
-            let _ = inner.tidy();
+            let _ = inner.remove_unused_data();
         }
-        let _maintaining = turn(&inner.maintaining);
-        let result = result.and(inner.tidy().map(drop));
+        let _maintaining = lock_ignoring_poison(&inner.maintaining);
+        let result = result.and(inner.remove_unused_data().map(drop));
         // Copying large tables along with the redb file would take too long, and too much space.
-        if result.is_err() && !inner.unconverted(&inner.base())?.is_empty() {
+        if result.is_err() && !inner.unconverted_tables(&inner.base())?.is_empty() {
             return result;
         }
         result.and(inner.rewrite_redb())
@@ -141,7 +141,7 @@ impl Inner {
 
     /// Runs the most urgent job, and returns whether there was one.
     fn next_job(&self, failures: &mut BTreeSet<Table>) -> Result<bool, StoreError> {
-        let Some((table, job)) = self.choose(failures)? else {
+        let Some((table, job)) = self.choose_job(failures)? else {
             return Ok(false);
         };
         self.run(table, job).inspect_err(|_| {
@@ -150,7 +150,7 @@ impl Inner {
         Ok(true)
     }
 
-    pub(super) fn choose(
+    pub(super) fn choose_job(
         &self,
         failures: &BTreeSet<Table>,
     ) -> Result<Option<(Table, Job)>, StoreError> {
@@ -158,7 +158,7 @@ impl Inner {
         let has_old_rows = self.has_old_rows.swap(false, Ordering::SeqCst);
         let base = self.base();
         let old = if has_old_rows {
-            self.unconverted(&base)
+            self.unconverted_tables(&base)
         } else {
             Ok(Vec::new())
         };
@@ -177,7 +177,7 @@ impl Inner {
             {
                 return Some((table, Job::Purge));
             }
-            let oldest = merging::due(runs, layout, catalogue.is_quiet(table))?;
+            let oldest = merging::oldest_run_to_merge(runs, layout, catalogue.is_quiet(table))?;
             Some((table, Job::Merge(oldest)))
         };
         // The table with the most runs has the slowest reads.
@@ -208,7 +208,7 @@ impl Inner {
     }
 
     /// Returns the large tables that still have rows in the redb file.
-    fn unconverted(&self, base: &Base) -> Result<Vec<Table>, StoreError> {
+    fn unconverted_tables(&self, base: &Base) -> Result<Vec<Table>, StoreError> {
         let mut tables = Vec::new();
         for table in base.redb.tables() {
             if self.is_unconverted(base, table)? {
@@ -219,11 +219,11 @@ impl Inner {
     }
 
     fn is_unconverted(&self, base: &Base, table: Table) -> Result<bool, StoreError> {
-        Ok(self.target(&base.catalogue, table).is_some() && base.redb.has_rows(table)?)
+        Ok(self.segment_target(&base.catalogue, table).is_some() && base.redb.has_rows(table)?)
     }
 
     /// Converts a large table and removes its deleted rows. Returns whether there was anything to do.
-    fn purge(&self, table: Table) -> Result<bool, StoreError> {
+    fn purge_table(&self, table: Table) -> Result<bool, StoreError> {
         let has_old_rows = self.is_unconverted(&self.base(), table)?;
         if has_old_rows {
             self.log_conversion(true);
@@ -237,14 +237,18 @@ impl Inner {
     }
 
     fn run(&self, table: Table, job: Job) -> Result<(), StoreError> {
-        match self.prepare(table, job)? {
+        match self.prepare_job(table, job)? {
             Some(prepared) => self.commit_job(prepared),
             None => Ok(()),
         }
     }
 
     /// Writes a job's files. Returns `None` if the table was dropped since the job was chosen.
-    pub(super) fn prepare(&self, table: Table, job: Job) -> Result<Option<Prepared>, StoreError> {
+    pub(super) fn prepare_job(
+        &self,
+        table: Table,
+        job: Job,
+    ) -> Result<Option<PreparedJob>, StoreError> {
         self.check_usable()?;
         let Base { redb, catalogue } = self.base();
         let Some(layout) = catalogue.layout.clone() else {
@@ -261,8 +265,8 @@ impl Inner {
         drop(catalogue);
         let new = match job {
             Job::Convert if has_old_rows => {
-                let mut writer = RunWriter::in_background(target, false);
-                writer.push_all(Merge::new(redb.sources(table, ALL_KEYS)?))?;
+                let mut writer = RunWriter::for_background_work(target, false);
+                writer.push_all(Merge::new(redb.row_sources(table, ALL_KEYS)?))?;
                 writer.finish()?.into_iter().chain(old.clone()).collect()
             }
             Job::Merge(oldest) if oldest < old.len() => {
@@ -273,11 +277,11 @@ impl Inner {
             }
             Job::Purge if !has_old_rows && !old.is_empty() => {
                 drop(redb);
-                purging::purge(target, &old)?
+                purging::purge_deleted_rows(target, &old)?
             }
             _ => return Ok(None),
         };
-        Ok(Some(Prepared {
+        Ok(Some(PreparedJob {
             table,
             is_conversion: matches!(job, Job::Convert),
             old,
@@ -286,9 +290,9 @@ impl Inner {
     }
 
     /// Puts a job's files into the catalogue, unless the table was dropped meanwhile.
-    pub(super) fn commit_job(&self, job: Prepared) -> Result<(), StoreError> {
+    pub(super) fn commit_job(&self, job: PreparedJob) -> Result<(), StoreError> {
         let table = job.table;
-        let _committing = turn(&self.committing);
+        let _committing = lock_ignoring_poison(&self.committing);
         let base = self.base();
         let current = base.catalogue.runs(table);
         let mut pairs = job.old.iter().zip(current);
@@ -298,7 +302,7 @@ impl Inner {
         if !is_current {
             return Ok(());
         }
-        planted!(UnlinkBeforeCommit => self.unlink_replaced(&job));
+        planted!(UnlinkBeforeCommit => self.unlink_replaced_files(&job));
         let added = &current[job.old.len()..];
         self.commit(
             |redb, catalogue| {
@@ -315,9 +319,9 @@ impl Inner {
     }
 
     #[cfg(test)]
-    fn unlink_replaced(&self, job: &Prepared) {
-        let kept: Vec<String> = runs::segments(&job.new).map(|new| new.path()).collect();
-        for path in runs::segments(&job.old).map(|old| old.path()) {
+    fn unlink_replaced_files(&self, job: &PreparedJob) {
+        let kept: Vec<String> = runs::all_segments(&job.new).map(|new| new.path()).collect();
+        for path in runs::all_segments(&job.old).map(|old| old.path()) {
             if !kept.contains(&path) {
                 let _ = self.folder.disk.remove(&path);
             }
@@ -326,14 +330,14 @@ impl Inner {
 
     /// Removes the files and the parts of files that nothing uses. Returns `false` if some have to
     /// wait for a view.
-    fn tidy(&self) -> Result<bool, StoreError> {
-        let unclaimed = self.folder.unclaimed();
+    fn remove_unused_data(&self) -> Result<bool, StoreError> {
+        let unclaimed = self.folder.unclaimed_numbers();
         // Check this after listing, because the files of a failed commit lose their claims too.
         self.check_usable()?;
         let mut result = self.folder.remove(&unclaimed).map(|()| true);
         let catalogue = self.catalogue();
         for segment in catalogue.segments() {
-            let is_tidy = segment.tidy();
+            let is_tidy = segment.remove_unused_bytes();
             result = result.and_then(|others| Ok(is_tidy? && others));
         }
         Ok(result? && self.folder.file_count() == catalogue.segments().count())

@@ -11,9 +11,9 @@ use std::sync::atomic::Ordering;
 use bailiwick_types::store::{ALL_KEYS, StoreError, Table};
 use redb::Database;
 
-use super::{Inner, UNFINISHED, database, turn};
+use super::{Inner, UNFINISHED, lock_ignoring_poison, open_database};
 use crate::merge::{Merge, Source};
-use crate::redb_tables::{RedbSnapshot, RedbWriter, begin, failed};
+use crate::redb_tables::{RedbSnapshot, RedbWriter, begin, store_error};
 use crate::runs::{Allowance, Catalogue};
 use crate::store_view::Base;
 
@@ -33,7 +33,7 @@ impl Inner {
     pub(super) fn rewrite_redb(&self) -> Result<(), StoreError> {
         self.check_usable()?;
         let copy = self.copy_redb();
-        self.switch_to(copy)
+        self.switch_to_copy(copy)
     }
 
     fn unfinished_path(&self) -> String {
@@ -41,15 +41,15 @@ impl Inner {
     }
 
     /// Copies all tables to a new file and syncs it. The result must be passed to
-    /// [`Inner::switch_to`], even if it is an error.
+    /// [`Inner::switch_to_copy`], even if it is an error.
     pub(super) fn copy_redb(&self) -> Result<Database, StoreError> {
         let old = {
-            let _committing = turn(&self.committing);
-            *turn(&self.changes) = Some(Changes::new());
+            let _committing = lock_ignoring_poison(&self.committing);
+            *lock_ignoring_poison(&self.changes) = Some(Changes::new());
             self.base().redb
         };
         let file = self.folder.disk.create(&self.unfinished_path());
-        let copy = database(file, &self.options)?;
+        let copy = open_database(file, &self.options)?;
         let transaction = begin(&copy)?;
         let mut writer = RedbWriter::new(&transaction)?;
         let mut allowance = Allowance::new(&self.folder);
@@ -57,23 +57,28 @@ impl Inner {
             copy_table(&old, table, &mut writer, &mut allowance)?;
         }
         drop(writer);
-        transaction.commit().map_err(failed)?;
+        transaction.commit().map_err(store_error)?;
         Ok(copy)
     }
 
     /// Brings a copy up to date, and makes it the store's redb file.
-    pub(super) fn switch_to(&self, copy: Result<Database, StoreError>) -> Result<(), StoreError> {
-        let committing = turn(&self.committing);
-        let changes = turn(&self.changes).take().unwrap_or_default();
+    pub(super) fn switch_to_copy(
+        &self,
+        copy: Result<Database, StoreError>,
+    ) -> Result<(), StoreError> {
+        let committing = lock_ignoring_poison(&self.committing);
+        let changes = lock_ignoring_poison(&self.changes)
+            .take()
+            .unwrap_or_default();
         let old = self.base();
         let disk = &self.folder.disk;
         let unfinished = self.unfinished_path();
         let base = copy
             .and_then(|copy| {
                 self.check_usable()?;
-                let base = self.catch_up(&Arc::new(copy), &old, &changes)?;
+                let base = self.update_copy(&Arc::new(copy), &old, &changes)?;
                 let renamed = disk.rename(&unfinished, &self.folder.store_path);
-                renamed.map(|()| base).map_err(failed)
+                renamed.map(|()| base).map_err(store_error)
             })
             .inspect_err(|_| {
                 // Report the original error. If the file remains, the next start removes it.
@@ -84,14 +89,14 @@ impl Inner {
         // durable.
         let synced = self.folder.sync_names();
         self.is_broken.fetch_or(synced.is_err(), Ordering::SeqCst);
-        turn(&self.replaced).push(Arc::clone(old.redb.database()));
+        lock_ignoring_poison(&self.replaced).push(Arc::clone(old.redb.database()));
         drop((old, committing));
-        self.close_replaced();
+        self.close_replaced_files();
         synced
     }
 
     /// Durably gives the copy the current rows of the changed keys, and the current catalogue.
-    fn catch_up(
+    fn update_copy(
         &self,
         copy: &Arc<Database>,
         current: &Base,
@@ -104,7 +109,7 @@ impl Inner {
             if changes.was_dropped {
                 writer.drop_table(table)?;
             }
-            if !current.redb.has(table) {
+            if !current.redb.has_table(table) {
                 continue;
             }
             if changes.was_dropped {
@@ -120,9 +125,9 @@ impl Inner {
         catalogue.is_bloated = false;
         catalogue.save(&Catalogue::default(), &writer)?;
         drop(writer);
-        transaction.commit().map_err(failed)?;
+        transaction.commit().map_err(store_error)?;
         Ok(Base {
-            redb: Arc::new(RedbSnapshot::of(copy)?),
+            redb: Arc::new(RedbSnapshot::take(copy)?),
             catalogue: Arc::new(catalogue),
         })
     }
@@ -135,7 +140,7 @@ fn copy_table(
     allowance: &mut Allowance<'_>,
 ) -> Result<(), StoreError> {
     let mut copy = to.open(table)?;
-    let mut rows = Merge::new(from.sources(table, ALL_KEYS)?);
+    let mut rows = Merge::new(from.row_sources(table, ALL_KEYS)?);
     while let Some((key, value)) = rows.row() {
         allowance.spend(key.len() + value.map_or(0, <[u8]>::len))?;
         copy.apply((key, value))?;

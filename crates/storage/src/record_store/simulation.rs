@@ -18,7 +18,7 @@ use rand::{RngExt, SeedableRng};
 
 use super::{FileEntry, RecordStore, RecordStoreOptions, StoreView};
 use crate::disk::Disk;
-use crate::redb_tables::failed;
+use crate::redb_tables::store_error;
 use crate::runs::{Access, Layout};
 use crate::simulated_disk::{Operation, SimulatedDisk};
 
@@ -104,7 +104,7 @@ fn layout() -> Layout {
 
 /// Returns a row's table and key. One table has two families of ascending keys, as records do. The
 /// keys of the others are scattered.
-fn place(row: u32) -> (Table, Vec<u8>) {
+fn table_and_key(row: u32) -> (Table, Vec<u8>) {
     let table = TABLES[[0, 1, 1, 1, 2, 2, 2, 3][row as usize % 8]];
     let start = if table == TABLES[1] {
         (u64::from(row / 64 % 2) << 32) | u64::from(row)
@@ -116,7 +116,7 @@ fn place(row: u32) -> (Table, Vec<u8>) {
 }
 
 /// Returns the numbers of the rows whose key or value is among the bytes.
-fn rows_in(bytes: &[u8]) -> impl Iterator<Item = u32> {
+fn row_numbers_in(bytes: &[u8]) -> impl Iterator<Item = u32> {
     let mut rest = bytes;
     std::iter::from_fn(move || {
         loop {
@@ -131,7 +131,7 @@ fn rows_in(bytes: &[u8]) -> impl Iterator<Item = u32> {
 }
 
 /// Copies a view's rows. Empty tables are left out, as they are in snapshots.
-fn copy(view: &dyn ReadStore) -> Result<MemoryStore, StoreError> {
+fn copy_rows(view: &dyn ReadStore) -> Result<MemoryStore, StoreError> {
     let mut rows = MemoryStore::default();
     for table in view.tables()? {
         for (key, value) in view.scan(table, ALL_KEYS, usize::MAX)? {
@@ -179,7 +179,7 @@ impl World {
     }
 
     /// Chooses the changes of a transaction: values to write, or `None` for rows to delete.
-    fn changes(&mut self, puts: u32, deletes: u32) -> Vec<(u32, Option<Vec<u8>>)> {
+    fn random_changes(&mut self, puts: u32, deletes: u32) -> Vec<(u32, Option<Vec<u8>>)> {
         let mut changes = Vec::new();
         for _ in 0..puts {
             let row = if self.random.random_range(0..10) == 0 {
@@ -205,63 +205,63 @@ impl World {
         change(&mut self.model)
     }
 
-    fn change(&mut self, puts: u32, deletes: u32) -> Result<(), StoreError> {
-        let changes = self.changes(puts, deletes);
+    fn write_random_changes(&mut self, puts: u32, deletes: u32) -> Result<(), StoreError> {
+        let changes = self.random_changes(puts, deletes);
         self.write(|rows| apply(rows, &changes))
     }
 
     fn checkpoint(&mut self) -> Result<(), StoreError> {
-        self.possible.push(copy(&self.model)?);
+        self.possible.push(copy_rows(&self.model)?);
         self.store.checkpoint()?;
         self.possible.drain(..self.possible.len() - 1);
         Ok(())
     }
 
-    fn act(&mut self, step: Step) -> Result<(), StoreError> {
+    fn perform_step(&mut self, step: Step) -> Result<(), StoreError> {
         match step {
-            Step::Put(rows) => self.change(rows, 0)?,
-            Step::Delete(rows) => self.change(0, rows)?,
+            Step::Put(rows) => self.write_random_changes(rows, 0)?,
+            Step::Delete(rows) => self.write_random_changes(0, rows)?,
             Step::DropTable => {
                 let table = TABLES[self.random.random_range(0..TABLES.len())];
                 self.write(|rows| rows.drop_table(table))?;
             }
             Step::GiveUp => {
-                let changes = self.changes(20, 20);
+                let changes = self.random_changes(20, 20);
                 let given_up = self.store.write(|rows| {
                     rows.drop_table(TABLES[2])?;
                     apply(rows, &changes)?;
                     rows.scan(TABLES[2], ALL_KEYS, 1)?;
                     rows.get(TABLES[2], b"absent")?;
-                    Err::<(), _>(failed("given up"))
+                    Err::<(), _>(store_error("given up"))
                 });
                 assert!(given_up.is_err());
             }
             Step::Checkpoint => self.checkpoint()?,
             Step::UseFiles => self.store.use_files(&layout())?,
             Step::Maintain => while self.store.maintain()? {},
-            Step::Interleave => self.interleave()?,
+            Step::Interleave => self.interleave_job()?,
             Step::Rewrite => {
                 self.checkpoint()?;
                 self.store.rewrite()?;
             }
             Step::InterleaveRewrite => self.interleave_rewrite()?,
-            Step::Ship => self.ship()?,
+            Step::Ship => self.transfer_store()?,
             Step::OpenView => self.views.push((self.store.read(), self.model.clone())),
             Step::CloseViews => self.views.clear(),
         }
         Ok(())
     }
 
-    fn interleave(&mut self) -> Result<(), StoreError> {
+    fn interleave_job(&mut self) -> Result<(), StoreError> {
         let store = self.store.clone();
-        let Some((table, job)) = store.inner.choose(&BTreeSet::new())? else {
+        let Some((table, job)) = store.inner.choose_job(&BTreeSet::new())? else {
             return Ok(());
         };
-        let prepared = store.inner.prepare(table, job)?;
+        let prepared = store.inner.prepare_job(table, job)?;
         if self.random.random_range(0..3) == 0 {
             self.write(|rows| rows.drop_table(table))?;
         }
-        self.change(30, 10)?;
+        self.write_random_changes(30, 10)?;
         self.checkpoint()?;
         prepared.map_or(Ok(()), |job| store.inner.commit_job(job))
     }
@@ -270,32 +270,32 @@ impl World {
         let store = self.store.clone();
         let copy = store.inner.copy_redb();
         for _ in 0..2 {
-            self.change(30, 30)?;
+            self.write_random_changes(30, 30)?;
             if self.random.random_range(0..3) == 0 {
-                self.act(Step::DropTable)?;
+                self.perform_step(Step::DropTable)?;
             }
             self.checkpoint()?;
         }
         let tables = store.read().tables()?;
-        store.inner.switch_to(copy)?;
+        store.inner.switch_to_copy(copy)?;
         assert_eq!(store.read().tables()?, tables);
         Ok(())
     }
 
-    fn ship(&mut self) -> Result<(), StoreError> {
+    fn transfer_store(&mut self) -> Result<(), StoreError> {
         self.checkpoint()?;
         let pinned = self.store.pin()?;
         let path = |file: &FileEntry| format!("incoming-{}", file.id());
         for file in &pinned.files().files {
-            let received = self.disk.create(&path(file)).map_err(failed)?;
+            let received = self.disk.create(&path(file)).map_err(store_error)?;
             for offset in (0..file.length()).step_by(5000) {
                 let bytes = pinned.read(file, offset, 5000)?;
-                received.write_at(offset, &bytes).map_err(failed)?;
+                received.write_at(offset, &bytes).map_err(store_error)?;
             }
             file.check(&self.disk, &path(file))?;
         }
         // These changes are not durable, and must be gone afterwards.
-        let changes = self.changes(5, 5);
+        let changes = self.random_changes(5, 5);
         self.store.write(|rows| apply(rows, &changes))?;
         self.store.replace(pinned.files(), path, |put| {
             for table in pinned.rows().tables()? {
@@ -309,8 +309,8 @@ impl World {
 
     /// Takes a step. If it fails, the process ends and starts again. That is a violation unless
     /// the disk `may_fail`.
-    fn step(&mut self, step: Step, may_fail: bool) -> Result<(), Violation> {
-        match self.act(step) {
+    fn take_step(&mut self, step: Step, may_fail: bool) -> Result<(), Violation> {
+        match self.perform_step(step) {
             Ok(()) => Ok(()),
             Err(_) if may_fail => self.restart(),
             Err(error) => Err(format!("{step:?} failed: {error}")),
@@ -332,7 +332,7 @@ impl World {
         }
         let lost = |error: StoreError| format!("rows were lost: {error}");
         self.store = open(&self.disk).map_err(lost)?;
-        self.model = copy(&self.store.read()).map_err(lost)?;
+        self.model = copy_rows(&self.store.read()).map_err(lost)?;
         let Some(at) = self.possible.iter().position(|rows| *rows == self.model) else {
             return Err("rows were lost: the state is that of no recent checkpoint".to_owned());
         };
@@ -345,7 +345,7 @@ impl World {
         let rows: Vec<u32> = (0..8).map(|_| self.old_row()).collect();
         let latest = (self.store.read(), self.model.clone());
         for (view, model) in self.views.iter().chain([&latest]) {
-            match is_like(view, model, &rows) {
+            match matches_model(view, model, &rows) {
                 Ok(true) => {}
                 Ok(false) => return Err("a view differs from the model".to_owned()),
                 Err(error) => return Err(format!("rows were lost: {error}")),
@@ -357,10 +357,10 @@ impl World {
     /// Checks that the files have exactly the model's rows, both now and after a power cut.
     fn check_erased(&mut self) -> Result<(), Violation> {
         for step in [Step::CloseViews, Step::Rewrite] {
-            self.step(step, false)?;
+            self.take_step(step, false)?;
         }
         let is_live = |row: &u32| {
-            let (table, key) = place(*row);
+            let (table, key) = table_and_key(*row);
             self.model.get(table, &key).is_ok_and(|row| row.is_some())
         };
         let live: BTreeSet<u32> = (0..=self.rows).filter(is_live).collect();
@@ -368,7 +368,7 @@ impl World {
             let mut found = BTreeSet::new();
             for path in self.disk.paths() {
                 let bytes = read(&self.disk, &path).unwrap_or_default();
-                for row in rows_in(&bytes).filter(|row| *row <= self.rows) {
+                for row in row_numbers_in(&bytes).filter(|row| *row <= self.rows) {
                     if !live.contains(&row) {
                         return Err(format!("erased row {row} is still in {path}"));
                     }
@@ -385,7 +385,7 @@ impl World {
 
 fn apply(rows: &mut dyn WriteStore, changes: &[(u32, Option<Vec<u8>>)]) -> Result<(), StoreError> {
     changes.iter().try_for_each(|(row, value)| {
-        let (table, key) = place(*row);
+        let (table, key) = table_and_key(*row);
         match value {
             Some(value) => rows.put(table, &key, value),
             None => rows.delete(table, &key),
@@ -394,9 +394,9 @@ fn apply(rows: &mut dyn WriteStore, changes: &[(u32, Option<Vec<u8>>)]) -> Resul
 }
 
 /// Returns whether a view has the model's rows, and answers like it around the given ones.
-fn is_like(view: &StoreView, model: &MemoryStore, rows: &[u32]) -> Result<bool, StoreError> {
+fn matches_model(view: &StoreView, model: &MemoryStore, rows: &[u32]) -> Result<bool, StoreError> {
     let mut is_like = true;
-    let places: Vec<_> = rows.iter().map(|row| place(*row)).collect();
+    let places: Vec<_> = rows.iter().map(|row| table_and_key(*row)).collect();
     let keys: Vec<&[u8]> = places.iter().map(|(_, key)| &key[..]).collect();
     for table in TABLES {
         is_like &= view.get_many(table, &keys)? == model.get_many(table, &keys)?;
@@ -405,7 +405,7 @@ fn is_like(view: &StoreView, model: &MemoryStore, rows: &[u32]) -> Result<bool, 
             && view.last(table)? == model.last(table)?;
     }
     for row in rows {
-        let (table, key) = place(*row);
+        let (table, key) = table_and_key(*row);
         let keys = (Bound::Excluded(&key[..]), Bound::Unbounded);
         is_like &= view.get(table, &key)? == model.get(table, &key)?
             && view.scan_prefix(table, &key[..16], 3)?
@@ -416,7 +416,7 @@ fn is_like(view: &StoreView, model: &MemoryStore, rows: &[u32]) -> Result<bool, 
 }
 
 /// Runs one random history. The store starts without segment files, so it is also converted.
-fn history(seed: u64) -> Result<(), Violation> {
+fn run_random_history(seed: u64) -> Result<(), Violation> {
     const OPERATIONS: [Operation; 4] = [
         Operation::Write,
         Operation::Sync,
@@ -428,7 +428,7 @@ fn history(seed: u64) -> Result<(), Violation> {
     let mut may_fail = false;
     for number in 0..50 {
         if number >= converts_at && !world.store.uses_files() {
-            world.step(Step::UseFiles, may_fail)?;
+            world.take_step(Step::UseFiles, may_fail)?;
         }
         let step = world.random_step();
         let fate = world.random.random_range(0..20);
@@ -442,7 +442,7 @@ fn history(seed: u64) -> Result<(), Violation> {
             world.disk.fail_nth(operation, nth, ErrorKind::Other);
         }
         may_fail |= fate <= 3;
-        world.step(step, may_fail)?;
+        world.take_step(step, may_fail)?;
         if fate == 4 || world.disk.has_no_power() {
             world.restart()?;
             may_fail = false;
@@ -457,13 +457,13 @@ fn history(seed: u64) -> Result<(), Violation> {
 
 /// Runs [`SCRIPT`] until the power fails, after `cut` disk operations of the step `cut_step`.
 /// Returns whether that interrupted the step.
-fn scripted(seed: u64, (cut_step, cut): (usize, u64)) -> Result<bool, Violation> {
+fn run_script_with_power_cut(seed: u64, (cut_step, cut): (usize, u64)) -> Result<bool, Violation> {
     let mut world = World::new(0);
     for step in &SCRIPT[..cut_step] {
-        world.step(*step, false)?;
+        world.take_step(*step, false)?;
     }
     world.disk.fail_power_after(cut);
-    let was_cut = world.act(SCRIPT[cut_step]).is_err();
+    let was_cut = world.perform_step(SCRIPT[cut_step]).is_err();
     world.random = StdRng::seed_from_u64(seed);
     world.restart()?;
     world.check_erased()?;
@@ -496,7 +496,7 @@ fn a_power_cut_at_every_write_loses_nothing_and_keeps_no_erased_row() {
     for step in 2..SCRIPT.len() {
         for cut in 0.. {
             cuts += 1;
-            match scripted(cuts, (step, cut)) {
+            match run_script_with_power_cut(cuts, (step, cut)) {
                 Ok(true) => {}
                 Ok(false) => break,
                 Err(violation) => panic!("after {cut} writes of step {step}: {violation}"),
@@ -512,7 +512,7 @@ fn random_histories_keep_every_invariant() {
     let (from, to) = seeds.split_once("..").expect("a range such as 0..1000");
     let [from, to] = [from, to].map(|seed| seed.parse::<u64>().expect("a number"));
     for seed in from..to {
-        if let Err(violation) = history(seed) {
+        if let Err(violation) = run_random_history(seed) {
             let next = seed + 1;
             panic!("{violation}; run it again with BAILIWICK_STORE_SEEDS={seed}..{next}");
         }
@@ -520,27 +520,27 @@ fn random_histories_keep_every_invariant() {
 }
 
 /// Returns the first violation that the simulation finds with a fault.
-fn found_with(fault: Fault) -> Violation {
+fn first_violation_with(fault: Fault) -> Violation {
     PLANTED.set(Some(fault));
-    let found = (0..200).find_map(|seed| history(seed).err());
+    let found = (0..200).find_map(|seed| run_random_history(seed).err());
     PLANTED.set(None);
     found.unwrap_or_else(|| panic!("200 seeds did not find {fault:?}"))
 }
 
 #[test]
 fn a_commit_before_the_sync_is_found() {
-    let found = found_with(Fault::CommitBeforeSync);
+    let found = first_violation_with(Fault::CommitBeforeSync);
     assert!(found.contains("is damaged"), "{found}");
 }
 
 #[test]
 fn an_unlink_before_the_commit_is_found() {
-    let found = found_with(Fault::UnlinkBeforeCommit);
+    let found = first_violation_with(Fault::UnlinkBeforeCommit);
     assert!(found.contains("opening records.redb."), "{found}");
 }
 
 #[test]
 fn a_lost_erasure_is_found() {
-    let found = found_with(Fault::LostErasure);
+    let found = first_violation_with(Fault::LostErasure);
     assert!(found.starts_with("erased row"), "{found}");
 }

@@ -9,7 +9,7 @@ use std::sync::atomic::Ordering;
 use bailiwick_types::store::{ReadStore, StoreError, Table};
 use serde::{Deserialize, Serialize};
 
-use super::{Inner, RecordStore, State, turn};
+use super::{Inner, RecordStore, State, lock_ignoring_poison};
 use crate::disk::Disk;
 use crate::redb_tables::{OpenTable, RedbWriter};
 use crate::runs::{Catalogue, Description, Layout, RunWriter, Segment, check_file};
@@ -88,7 +88,7 @@ impl PinnedStore {
 }
 
 /// A function that takes one row.
-type Put<'store> = dyn FnMut(Table, &[u8], &[u8]) -> Result<(), StoreError> + 'store;
+type PutRow<'store> = dyn FnMut(Table, &[u8], &[u8]) -> Result<(), StoreError> + 'store;
 
 impl RecordStore {
     /// Makes all writes so far durable, and pins that state or a later one.
@@ -139,21 +139,22 @@ impl RecordStore {
         &self,
         files: &FileList,
         path_of: impl Fn(&FileEntry) -> String,
-        rows: impl FnOnce(&mut Put<'_>) -> Result<T, E>,
+        rows: impl FnOnce(&mut PutRow<'_>) -> Result<T, E>,
     ) -> Result<T, E> {
         let inner = &self.inner;
-        let _maintaining = turn(&inner.maintaining);
+        let _maintaining = lock_ignoring_poison(&inner.maintaining);
         inner.check_usable()?;
         if files.layout.is_none() && !files.files.is_empty() {
             return Err(StoreError("a list of segment files has no layout".to_owned()).into());
         }
         let received = files.files.iter().map(|file| {
-            let segment = Segment::adopt(&inner.folder, &file.description, &path_of(file))?;
+            let segment =
+                Segment::adopt_received_file(&inner.folder, &file.description, &path_of(file))?;
             Ok((file.table, file.run, Arc::new(segment)))
         });
         let received: Result<Vec<_>, StoreError> = received.collect();
-        let _committing = turn(&inner.committing);
-        let _writing = turn(&inner.writing);
+        let _committing = lock_ignoring_poison(&inner.committing);
+        let _writing = lock_ignoring_poison(&inner.writing);
         let change = |redb: &mut RedbWriter<'_>, catalogue: &mut Catalogue| -> Result<T, E> {
             let received = received?;
             let layout = catalogue.layout.take().or_else(|| files.layout.clone());
@@ -185,7 +186,7 @@ impl RecordStore {
 }
 
 /// The table to which rows are being loaded.
-enum Loading<'transaction, 'store> {
+enum LoadTarget<'transaction, 'store> {
     Small(OpenTable<'transaction>),
     Large(Box<RunWriter<'store>>),
 }
@@ -198,30 +199,30 @@ impl Inner {
         empty: &Catalogue,
         redb: &mut RedbWriter<'_>,
         catalogue: &mut Catalogue,
-        rows: impl FnOnce(&mut Put<'_>) -> Result<T, E>,
+        rows: impl FnOnce(&mut PutRow<'_>) -> Result<T, E>,
     ) -> Result<T, E> {
-        let mut end = |loading: Option<(Table, Loading<'_, '_>)>| -> Result<(), StoreError> {
-            if let Some((table, Loading::Large(writer))) = loading {
+        let mut end = |loading: Option<(Table, LoadTarget<'_, '_>)>| -> Result<(), StoreError> {
+            if let Some((table, LoadTarget::Large(writer))) = loading {
                 catalogue.add_run(table, writer.finish()?);
             }
             Ok(())
         };
-        let mut current: Option<(Table, Loading<'_, '_>)> = None;
+        let mut current: Option<(Table, LoadTarget<'_, '_>)> = None;
         let mut last_key: Vec<u8> = Vec::new();
         let value = rows(&mut |table: Table, key: &[u8], value: &[u8]| {
             let goes_on = |(open, _): &(Table, _)| *open == table && last_key[..] < *key;
             if !current.as_ref().is_some_and(goes_on) {
                 end(current.take())?;
-                let loading = match self.target(empty, table) {
-                    Some(target) => Loading::Large(Box::new(RunWriter::new(target, false))),
-                    None => Loading::Small(redb.open(table)?),
+                let loading = match self.segment_target(empty, table) {
+                    Some(target) => LoadTarget::Large(Box::new(RunWriter::new(target, false))),
+                    None => LoadTarget::Small(redb.open(table)?),
                 };
                 current = Some((table, loading));
             }
             key.clone_into(&mut last_key);
             match &mut current {
-                Some((_, Loading::Small(small))) => small.apply((key, Some(value))),
-                Some((_, Loading::Large(writer))) => writer.push((key, Some(value))),
+                Some((_, LoadTarget::Small(small))) => small.apply((key, Some(value))),
+                Some((_, LoadTarget::Large(writer))) => writer.push((key, Some(value))),
                 None => Ok(()),
             }
         })?;

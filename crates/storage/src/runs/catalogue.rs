@@ -20,8 +20,8 @@ use bailiwick_types::store::{StoreError, Table};
 use super::folder::Folder;
 use super::layout::Layout;
 use super::segment::{Description, Segment};
-use super::{Run, segments};
-use crate::redb_tables::{RedbSnapshot, RedbWriter, failed};
+use super::{Run, all_segments};
+use crate::redb_tables::{RedbSnapshot, RedbWriter, store_error};
 
 const LAYOUT_KEY: &[u8] = &[0];
 const BLOATED_KEY: &[u8] = &[1];
@@ -60,7 +60,7 @@ impl Catalogue {
         let damaged = || StoreError(format!("{} has a damaged catalogue", folder.store_path));
         let mut catalogue = Self::default();
         let mut found = Vec::new();
-        for (key, value) in redb.catalogue()? {
+        for (key, value) in redb.catalogue_rows()? {
             if key == LAYOUT_KEY {
                 catalogue.layout = Some(codec::decode_file(&value).map_err(|_| damaged())?);
             } else if key == BLOATED_KEY {
@@ -85,7 +85,7 @@ impl Catalogue {
         };
         let mut rows = redb.open_catalogue()?;
         if self.layout != before.layout {
-            let value = codec::encode_file(layout).map_err(failed)?;
+            let value = codec::encode_file(layout).map_err(store_error)?;
             rows.apply((LAYOUT_KEY, Some(&value[..])))?;
         }
         if self.is_bloated != before.is_bloated {
@@ -105,7 +105,7 @@ impl Catalogue {
             for (run, segments) in new.iter().enumerate().skip(same) {
                 for (at, segment) in segments.iter().enumerate() {
                     let value = codec::encode_file(&segment.current_description());
-                    let value = value.map_err(failed)?;
+                    let value = value.map_err(store_error)?;
                     rows.apply((&key(table, run, at), Some(&value[..])))?;
                 }
             }
@@ -153,11 +153,13 @@ impl Catalogue {
 
     pub(crate) fn count_checkpoint(&mut self) {
         self.checkpoints += 1;
-        self.segments().for_each(|segment| segment.age());
+        self.segments().for_each(|segment| segment.age_filter());
     }
 
     pub(crate) fn segments(&self) -> impl Iterator<Item = &Arc<Segment>> {
-        self.tables.values().flat_map(|known| segments(&known.runs))
+        self.tables
+            .values()
+            .flat_map(|known| all_segments(&known.runs))
     }
 
     /// Lists all segments in order, each with its table and the number of its run.

@@ -7,16 +7,16 @@ use std::sync::Arc;
 use bailiwick_types::store::StoreError;
 
 use super::page::Decoder;
-use super::segment::{Opened, Segment, damaged, io_error};
+use super::segment::{OpenSegment, Segment, damaged_extent_error, io_error};
 use crate::key::{compare, is_before};
-use crate::merge::{Source, Version};
+use crate::merge::{RowVersion, Source};
 
 /// The maximum number of bytes that are read at once, unless a single page is larger.
 const READ_AHEAD_BYTES: u64 = 128 << 10;
 
 /// A position in one segment.
 pub(super) struct SegmentCursor {
-    opened: Arc<Opened>,
+    opened: Arc<OpenSegment>,
     /// One or more pages, as they lie in the file from `buffer_offset` on.
     buffer: Vec<u8>,
     buffer_offset: u64,
@@ -29,16 +29,16 @@ pub(super) struct SegmentCursor {
 
 impl SegmentCursor {
     /// Returns a cursor at the first row whose key is at least `key`.
-    pub(super) fn at(segment: &Segment, key: &[u8]) -> Result<Self, StoreError> {
+    pub(super) fn starting_at(segment: &Segment, key: &[u8]) -> Result<Self, StoreError> {
         let opened = segment.open()?;
-        let page = opened.index.page_of(key);
+        let page = opened.index.page_for_key(key);
         let mut cursor = Self::at_page(opened, page)?;
         cursor.skip_to(key)?;
         Ok(cursor)
     }
 
     /// Returns a cursor at the first row of a page, which must exist.
-    pub(super) fn at_page(opened: Arc<Opened>, page: usize) -> Result<Self, StoreError> {
+    pub(super) fn at_page(opened: Arc<OpenSegment>, page: usize) -> Result<Self, StoreError> {
         let mut cursor = Self {
             opened,
             buffer: Vec::new(),
@@ -58,7 +58,7 @@ impl SegmentCursor {
         let index = &self.opened.index;
         let next = self.page + 1;
         if next < index.pages.len() && compare(index.first_key(next), key).is_le() {
-            let page = index.page_of(key);
+            let page = index.page_for_key(key);
             self.load(page)?;
             self.advance()?;
         }
@@ -73,7 +73,7 @@ impl SegmentCursor {
     }
 
     /// Returns the number of the current row's page, and the row's index within that page.
-    pub(super) fn place(&self) -> (usize, usize) {
+    pub(super) fn page_and_row(&self) -> (usize, usize) {
         (self.page, self.rows_read - 1)
     }
 
@@ -110,7 +110,7 @@ impl SegmentCursor {
         let start = (extent.start() - self.buffer_offset) as usize;
         let end = start + extent.length as usize;
         if start == end || crc32c::crc32c(&self.buffer[start..end]) != extent.checksum {
-            return Err(damaged(&self.opened.path, extent));
+            return Err(damaged_extent_error(&self.opened.path, extent));
         }
         self.decoder.begin_page(start, end);
         self.page = page;
@@ -120,7 +120,7 @@ impl SegmentCursor {
 }
 
 impl Source for SegmentCursor {
-    fn row(&self) -> Option<Version<'_>> {
+    fn row(&self) -> Option<RowVersion<'_>> {
         self.has_row.then(|| self.decoder.row(&self.buffer))
     }
 
@@ -132,9 +132,9 @@ impl Source for SegmentCursor {
             }
             self.load(self.page + 1)?;
         }
-        if self.decoder.step(&self.buffer).is_none() {
+        if self.decoder.advance(&self.buffer).is_none() {
             let extent = self.opened.index.pages[self.page];
-            return Err(damaged(&self.opened.path, extent));
+            return Err(damaged_extent_error(&self.opened.path, extent));
         }
         self.rows_read += 1;
         self.has_row = true;
@@ -160,7 +160,7 @@ impl<'run> RunCursor<'run> {
             Bound::Unbounded => &[],
         };
         let first = rest.split_off_first();
-        let current = first.map(|segment| SegmentCursor::at(segment, key));
+        let current = first.map(|segment| SegmentCursor::starting_at(segment, key));
         let mut cursor = Self {
             current: current.transpose()?,
             rest,
@@ -173,7 +173,7 @@ impl<'run> RunCursor<'run> {
 }
 
 impl Source for RunCursor<'_> {
-    fn row(&self) -> Option<Version<'_>> {
+    fn row(&self) -> Option<RowVersion<'_>> {
         self.current.as_ref()?.row()
     }
 
@@ -185,7 +185,7 @@ impl Source for RunCursor<'_> {
         if !current.has_row
             && let Some(next) = self.rest.split_off_first()
         {
-            *current = SegmentCursor::at(next, &[])?;
+            *current = SegmentCursor::starting_at(next, &[])?;
         }
         Ok(())
     }

@@ -12,9 +12,9 @@ use std::sync::{Arc, Mutex, Weak};
 use bailiwick_types::store::StoreError;
 use rustix::process::{Resource, getrlimit};
 
-use super::segment::{Opened, io_error};
+use super::segment::{OpenSegment, io_error};
 use crate::disk::Disk;
-use crate::record_store::turn;
+use crate::record_store::lock_ignoring_poison;
 
 const SUFFIX: &str = ".rows";
 /// A store may keep one file open for this many bytes of its cache.
@@ -32,7 +32,7 @@ const SPACE_CHECK_BYTES: u64 = 1 << 20;
 pub(super) struct Claim(pub(super) u64);
 
 /// The place in which a segment keeps its open file, until the folder closes it.
-pub(super) type Slot = Mutex<Option<Arc<Opened>>>;
+pub(super) type Slot = Mutex<Option<Arc<OpenSegment>>>;
 
 /// The segment files of one store.
 pub(crate) struct Folder {
@@ -64,20 +64,20 @@ struct OpenFiles {
 
 /// Returns whether `name` is that of a segment file of the record store with the file name `store`.
 pub fn is_segment_of(store: &str, name: &str) -> bool {
-    number_of(store, name).is_some()
+    segment_number(store, name).is_some()
 }
 
 fn segment_name(store: &str, number: u64) -> String {
     format!("{store}.{number:08}{SUFFIX}")
 }
 
-fn number_of(store: &str, name: &str) -> Option<u64> {
+fn segment_number(store: &str, name: &str) -> Option<u64> {
     let digits = name.strip_prefix(store)?.strip_suffix(SUFFIX)?.get(1..)?;
     let number = digits.parse().ok()?;
     (segment_name(store, number) == name).then_some(number)
 }
 
-fn split(path: &str) -> (&str, &str) {
+fn split_directory(path: &str) -> (&str, &str) {
     path.rsplit_once('/').unwrap_or(("", path))
 }
 
@@ -89,13 +89,13 @@ impl Folder {
         path: &str,
         cache_bytes: usize,
     ) -> Result<Self, StoreError> {
-        let (directory, store) = split(path);
+        let (directory, store) = split_directory(path);
         let mut names = Names::default();
         for name in disk
             .list(directory)
             .map_err(io_error("listing", directory))?
         {
-            if let Some(number) = number_of(store, &name) {
+            if let Some(number) = segment_number(store, &name) {
                 names.last = names.last.max(number);
                 names.claims.insert(number, Weak::new());
             }
@@ -121,24 +121,24 @@ impl Folder {
 
     /// Claims a file that the catalogue lists.
     pub(super) fn claim(&self, number: u64) -> Arc<Claim> {
-        turn(&self.names).claim(number)
+        lock_ignoring_poison(&self.names).claim(number)
     }
 
     /// Claims a number for a new file.
     pub(super) fn claim_new(&self) -> Arc<Claim> {
-        let mut names = turn(&self.names);
+        let mut names = lock_ignoring_poison(&self.names);
         let number = names.last + 1;
         names.claim(number)
     }
 
     /// Returns the number of files that may exist, whether or not they are needed.
     pub(crate) fn file_count(&self) -> usize {
-        turn(&self.names).claims.len()
+        lock_ignoring_poison(&self.names).claims.len()
     }
 
     /// Returns the numbers of the files that have no claim. They will never have one again.
-    pub(crate) fn unclaimed(&self) -> Vec<u64> {
-        let names = turn(&self.names);
+    pub(crate) fn unclaimed_numbers(&self) -> Vec<u64> {
+        let names = lock_ignoring_poison(&self.names);
         let claims = names.claims.iter();
         claims
             .filter(|(_, claim)| claim.strong_count() == 0)
@@ -160,7 +160,7 @@ impl Folder {
             }
         }
         self.sync_names()?;
-        let mut names = turn(&self.names);
+        let mut names = lock_ignoring_poison(&self.names);
         for number in numbers {
             names.claims.remove(number);
         }
@@ -169,20 +169,20 @@ impl Folder {
 
     /// Makes the names of the store's files durable.
     pub(crate) fn sync_names(&self) -> Result<(), StoreError> {
-        let (directory, _) = split(&self.store_path);
+        let (directory, _) = split_directory(&self.store_path);
         let synced = self.disk.sync_directory(directory);
         synced.map_err(io_error("syncing the folder of", &self.store_path))
     }
 
     /// Counts a file that was just opened, and closes the earliest ones if there are too many.
     pub(super) fn note_opened(&self, slot: &Arc<Slot>, bytes: usize) {
-        let mut open = turn(&self.open);
+        let mut open = lock_ignoring_poison(&self.open);
         while (open.bytes + bytes > self.cache_bytes || open.slots.len() >= self.most_open)
             && let Some((earliest, freed)) = open.slots.pop_front()
         {
             open.bytes -= freed;
             if let Some(earliest) = earliest.upgrade() {
-                *turn(&earliest) = None;
+                *lock_ignoring_poison(&earliest) = None;
             }
         }
         open.bytes += bytes;

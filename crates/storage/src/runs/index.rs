@@ -70,19 +70,19 @@ impl Index {
     }
 
     /// Returns the number of the only page that can have a key.
-    pub(super) fn page_of(&self, key: &[u8]) -> usize {
+    pub(super) fn page_for_key(&self, key: &[u8]) -> usize {
         self.key_places
             .partition_point(|place| compare(self.key(*place), key).is_le())
             .saturating_sub(1)
     }
 
     /// Returns the approximate memory that the index uses, in bytes.
-    pub(super) fn bytes(&self) -> usize {
+    pub(super) fn memory_bytes(&self) -> usize {
         self.pages.len() * (size_of::<Extent>() + 8) + self.keys.len()
     }
 
     pub(super) fn to_bytes(&self) -> Vec<u8> {
-        let mut bytes = Vec::with_capacity(self.bytes());
+        let mut bytes = Vec::with_capacity(self.memory_bytes());
         for count in [self.pages.len(), self.retired.len()] {
             bytes.extend_from_slice(&(count as u32).to_le_bytes());
         }

@@ -11,7 +11,7 @@ use bailiwick_types::store::{ALL_KEYS, StoreError};
 use super::layout::Layout;
 use super::segment::Segment;
 use super::writer::{RunWriter, Target};
-use super::{Run, sources};
+use super::{Run, row_sources};
 use crate::merge::Merge;
 
 /// How many times larger than a run the newer ones must be before they are merged with it.
@@ -24,7 +24,7 @@ const QUIET_RATIO: u64 = 4;
 const MAX_MERGE_FILES: u64 = 256;
 
 /// Returns the index of the oldest run that should now be merged with all newer ones, if any.
-pub(crate) fn due(runs: &[Run], layout: &Layout, is_quiet: bool) -> Option<usize> {
+pub(crate) fn oldest_run_to_merge(runs: &[Run], layout: &Layout, is_quiet: bool) -> Option<usize> {
     // Tiny runs count as equal, because opening them costs more than copying them.
     let least = layout.file_bytes() / 128;
     let mut newer = 0;
@@ -48,13 +48,13 @@ pub(crate) fn merge(
     runs: &[Run],
     keeps_deletions: bool,
 ) -> Result<Option<Run>, StoreError> {
-    let mut writer = RunWriter::in_background(target, keeps_deletions);
-    for cluster in clusters(runs) {
+    let mut writer = RunWriter::for_background_work(target, keeps_deletions);
+    for cluster in overlapping_groups(runs) {
         if let [(_, only)] = cluster[..]
             && only.live_bytes() >= target.layout.small_file_bytes()
             && (writer.keeps_deletions || only.description.deletions == 0)
         {
-            writer.keep(Arc::clone(only))?;
+            writer.add_existing_segment(Arc::clone(only))?;
             continue;
         }
         let of_run = |run: usize| -> Run {
@@ -62,30 +62,30 @@ pub(crate) fn merge(
             own.map(|(_, segment)| Arc::clone(segment)).collect()
         };
         let parts: Vec<Run> = (0..runs.len()).map(of_run).collect();
-        writer.push_all(Merge::new(sources(&parts, ALL_KEYS)?))?;
+        writer.push_all(Merge::new(row_sources(&parts, ALL_KEYS)?))?;
     }
     writer.finish()
 }
 
 /// Segments whose key ranges overlap, each with the index of its run.
-type Cluster<'runs> = Vec<(usize, &'runs Arc<Segment>)>;
+type OverlappingSegments<'runs> = Vec<(usize, &'runs Arc<Segment>)>;
 
 /// Groups the runs' segments so that no two groups overlap, in the order of their keys.
-fn clusters(runs: &[Run]) -> Vec<Cluster<'_>> {
-    let mut segments: Cluster<'_> = runs
+fn overlapping_groups(runs: &[Run]) -> Vec<OverlappingSegments<'_>> {
+    let mut segments: OverlappingSegments<'_> = runs
         .iter()
         .enumerate()
         .flat_map(|(at, run)| run.iter().map(move |segment| (at, segment)))
         .collect();
-    segments.sort_by(|one, other| one.1.first().cmp(other.1.first()));
-    let mut clusters: Vec<Cluster<'_>> = Vec::new();
+    segments.sort_by(|one, other| one.1.first_key().cmp(other.1.first_key()));
+    let mut clusters: Vec<OverlappingSegments<'_>> = Vec::new();
     let mut greatest: &[u8] = &[];
     for (run, segment) in segments {
         match clusters.last_mut() {
-            Some(cluster) if segment.first() <= greatest => cluster.push((run, segment)),
+            Some(cluster) if segment.first_key() <= greatest => cluster.push((run, segment)),
             _ => clusters.push(vec![(run, segment)]),
         }
-        greatest = greatest.max(segment.last());
+        greatest = greatest.max(segment.last_key());
     }
     clusters
 }

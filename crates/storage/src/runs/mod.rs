@@ -25,7 +25,7 @@ use bailiwick_types::store::{KeyRange, StoreError};
 
 use crate::filter::KeyHash;
 use crate::key::{compare, is_after, is_before};
-use crate::merge::{Found, Sources};
+use crate::merge::{LookupResult, Sources};
 
 pub(crate) use catalogue::Catalogue;
 use cursor::RunCursor;
@@ -45,15 +45,15 @@ pub(crate) type Run = Arc<[Arc<Segment>]>;
 
 /// Returns the newest version of a row in the runs, if there is one: its value, or `None` if the
 /// row was deleted.
-pub(crate) fn get(runs: &[Run], key: &[u8]) -> Result<Found, StoreError> {
+pub(crate) fn get(runs: &[Run], key: &[u8]) -> Result<LookupResult, StoreError> {
     if runs.is_empty() {
         return Ok(None);
     }
-    let hash = KeyHash::of(key);
+    let hash = KeyHash::from_key(key);
     for runs in runs.rchunks(PROBED_TOGETHER) {
         let mut candidates: [Option<&Segment>; PROBED_TOGETHER] =
-            std::array::from_fn(|at| segment_for(runs.get(at)?, key));
-        Segment::rule_out(&mut candidates, hash);
+            std::array::from_fn(|at| segment_for_key(runs.get(at)?, key));
+        Segment::retain_possible_matches(&mut candidates, hash);
         for segment in candidates.into_iter().rev().flatten() {
             if segment.may_have(hash)?
                 && let Some(found) = segment.get(key)?
@@ -70,7 +70,7 @@ pub(crate) fn get(runs: &[Run], key: &[u8]) -> Result<Found, StoreError> {
 pub(crate) fn get_many(
     runs: &[Run],
     keys: &[&[u8]],
-    found: &mut [Found],
+    found: &mut [LookupResult],
 ) -> Result<(), StoreError> {
     if runs.is_empty() {
         return Ok(());
@@ -78,17 +78,20 @@ pub(crate) fn get_many(
     let mut wanted: Vec<(&[u8], usize)> = keys.iter().copied().zip(0..).collect();
     wanted.retain(|(_, at)| found[*at].is_none());
     wanted.sort_unstable_by(|one, other| compare(one.0, other.0));
-    let hashes: Vec<KeyHash> = wanted.iter().map(|(key, _)| KeyHash::of(key)).collect();
+    let hashes: Vec<KeyHash> = wanted
+        .iter()
+        .map(|(key, _)| KeyHash::from_key(key))
+        .collect();
     for run in runs.iter().rev() {
         let mut start = 0;
         while let Some((first, _)) = wanted.get(start) {
-            let Some(segment) = segment_for(run, first) else {
+            let Some(segment) = segment_for_key(run, first) else {
                 start += 1;
                 continue;
             };
-            let count =
-                wanted[start..].partition_point(|(key, _)| compare(key, segment.last()).is_le());
-            for candidate in segment.candidates(&hashes[start..start + count])? {
+            let count = wanted[start..]
+                .partition_point(|(key, _)| compare(key, segment.last_key()).is_le());
+            for candidate in segment.possible_matches(&hashes[start..start + count])? {
                 let (key, at) = wanted[start + candidate];
                 if found[at].is_none() {
                     found[at] = segment.get(key)?;
@@ -101,23 +104,23 @@ pub(crate) fn get_many(
 }
 
 /// Returns the run's only segment that can have a key.
-fn segment_for<'run>(run: &'run [Arc<Segment>], key: &[u8]) -> Option<&'run Segment> {
-    let at = run.partition_point(|segment| compare(segment.last(), key).is_lt());
+fn segment_for_key<'run>(run: &'run [Arc<Segment>], key: &[u8]) -> Option<&'run Segment> {
+    let at = run.partition_point(|segment| compare(segment.last_key(), key).is_lt());
     let segment: &Segment = run.get(at)?;
-    compare(segment.first(), key).is_le().then_some(segment)
+    compare(segment.first_key(), key).is_le().then_some(segment)
 }
 
 /// Returns each run's rows from the start of a key range, newest run first. The rows may go on
 /// beyond the range's end.
-pub(crate) fn sources<'runs>(
+pub(crate) fn row_sources<'runs>(
     runs: &'runs [Run],
     keys: KeyRange<'_>,
 ) -> Result<Sources<'runs>, StoreError> {
     let mut sources: Sources<'runs> = Vec::new();
-    let hash = KeyHash::of_range(keys);
+    let hash = KeyHash::common_to_range(keys);
     for run in runs.iter().rev() {
-        let run = &run[run.partition_point(|segment| is_before(segment.last(), keys.0))..];
-        let run = &run[..run.partition_point(|segment| !is_after(segment.first(), keys.1))];
+        let run = &run[run.partition_point(|segment| is_before(segment.last_key(), keys.0))..];
+        let run = &run[..run.partition_point(|segment| !is_after(segment.first_key(), keys.1))];
         let may_have = match (run, hash) {
             ([], _) => false,
             ([only], Some(hash)) => only.may_have(hash)?,
@@ -132,19 +135,21 @@ pub(crate) fn sources<'runs>(
 
 /// Returns the greatest key in the runs, which may be that of a deleted row.
 pub(crate) fn greatest_key(runs: &[Run]) -> Option<&[u8]> {
-    runs.iter().filter_map(|run| Some(run.last()?.last())).max()
+    runs.iter()
+        .filter_map(|run| Some(run.last()?.last_key()))
+        .max()
 }
 
-pub(crate) fn segments(runs: &[Run]) -> impl Iterator<Item = &Arc<Segment>> {
+pub(crate) fn all_segments(runs: &[Run]) -> impl Iterator<Item = &Arc<Segment>> {
     runs.iter().flat_map(|run| run.iter())
 }
 
 /// Returns whether any of the runs marks a row as deleted.
 pub(crate) fn has_deletions(runs: &[Run]) -> bool {
-    segments(runs).any(|segment| segment.description.deletions > 0)
+    all_segments(runs).any(|segment| segment.description.deletions > 0)
 }
 
 /// Makes a run of segments, or returns `None` if there are none.
-fn run_of(segments: Vec<Arc<Segment>>) -> Option<Run> {
+fn run_from_segments(segments: Vec<Arc<Segment>>) -> Option<Run> {
     (!segments.is_empty()).then(|| segments.into())
 }

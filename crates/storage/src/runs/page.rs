@@ -11,8 +11,8 @@
 //! value code   0 for a deleted row, which has no value; otherwise the value's length plus 1
 //! ```
 
-use crate::key::shared_bytes;
-use crate::merge::Version;
+use crate::key::common_prefix_length;
+use crate::merge::RowVersion;
 
 /// The first byte of a row that states its lengths.
 const WITH_LENGTHS: u8 = 255;
@@ -35,10 +35,10 @@ impl Encoder {
     }
 
     #[inline]
-    pub(super) fn push(&mut self, page: &mut Vec<u8>, (key, value): Version<'_>) {
+    pub(super) fn push(&mut self, page: &mut Vec<u8>, (key, value): RowVersion<'_>) {
         let shape = (key.len(), value.map_or(0, |value| value.len() + 1));
         let most = self.shape.map_or(0, |_| usize::from(WITH_LENGTHS) - 1);
-        let shared = shared_bytes(&self.key, key).min(most);
+        let shared = common_prefix_length(&self.key, key).min(most);
         if self.shape == Some(shape) {
             page.push(shared as u8);
         } else {
@@ -79,7 +79,7 @@ impl Decoder {
 
     /// Moves to the next row. Returns `None` if it is malformed.
     #[inline]
-    pub(super) fn step(&mut self, buffer: &[u8]) -> Option<()> {
+    pub(super) fn advance(&mut self, buffer: &[u8]) -> Option<()> {
         let mut rest = buffer.get(self.at..self.end)?;
         let mut shared = *rest.split_off_first()?;
         if shared == WITH_LENGTHS {
@@ -98,9 +98,9 @@ impl Decoder {
         Some(())
     }
 
-    /// Returns the row to which the last successful [`Decoder::step`] moved.
+    /// Returns the row to which the last successful [`Decoder::advance`] moved.
     #[inline]
-    pub(super) fn row<'row>(&'row self, buffer: &'row [u8]) -> Version<'row> {
+    pub(super) fn row<'row>(&'row self, buffer: &'row [u8]) -> RowVersion<'row> {
         let length = self.shape.1.checked_sub(1);
         let value = length.map(|length| &buffer[self.at - length..self.at]);
         (&self.key, value)
@@ -139,7 +139,7 @@ mod tests {
         decoder.begin_page(0, page.len());
         let mut rows = Vec::new();
         while !decoder.is_at_end() {
-            decoder.step(page)?;
+            decoder.advance(page)?;
             let (key, value) = decoder.row(page);
             rows.push((key.to_vec(), value.map(<[u8]>::to_vec)));
         }

@@ -13,10 +13,10 @@ use bailiwick_types::store::StoreError;
 use super::cursor::{RunCursor, SegmentCursor};
 use super::folder::Allowance;
 use super::merging::merge;
-use super::segment::{Description, Opened, Segment};
+use super::segment::{Description, OpenSegment, Segment};
 use super::writer::{RunWriter, SegmentWriter, Target};
-use super::{Run, segments};
-use crate::merge::{Merge, Source, Sources, Version};
+use super::{Run, all_segments};
+use crate::merge::{Merge, RowVersion, Source, Sources};
 
 /// The runs are merged if at least one in this many rows marks a deletion.
 const DENSE_ONE_IN: u64 = 32;
@@ -28,9 +28,9 @@ type Hits = BTreeMap<usize, Vec<usize>>;
 
 /// Returns the runs without their deleted rows. They must be all runs of a table that has no rows
 /// in the redb file.
-pub(crate) fn purge(target: Target<'_>, runs: &[Run]) -> Result<Vec<Run>, StoreError> {
+pub(crate) fn purge_deleted_rows(target: Target<'_>, runs: &[Run]) -> Result<Vec<Run>, StoreError> {
     let count = |of: fn(&Description) -> u32| -> u64 {
-        let counts = segments(runs).map(|segment| u64::from(of(&segment.description)));
+        let counts = all_segments(runs).map(|segment| u64::from(of(&segment.description)));
         counts.sum()
     };
     if count(|segment| segment.deletions) * DENSE_ONE_IN >= count(|segment| segment.rows) {
@@ -46,11 +46,11 @@ pub(crate) fn purge(target: Target<'_>, runs: &[Run]) -> Result<Vec<Run>, StoreE
             sources.push(Box::new(Deletions::new(segments)?));
         }
         let mut deleted = Merge::new(sources);
-        let mut writer = RunWriter::in_background(target, false);
+        let mut writer = RunWriter::for_background_work(target, false);
         for segment in run.iter() {
             let hits = find(segment, &mut deleted)?;
             if hits.is_empty() {
-                writer.keep(Arc::clone(segment))?;
+                writer.add_existing_segment(Arc::clone(segment))?;
                 continue;
             }
             let opened = segment.open()?;
@@ -61,7 +61,9 @@ pub(crate) fn purge(target: Target<'_>, runs: &[Run]) -> Result<Vec<Run>, StoreE
             if (u64::from(old.dead_bytes) + replaced) * DEAD_ONE_IN <= old.length()
                 && hits.len() < opened.index.pages.len()
             {
-                writer.keep(patch(target, segment, &opened, &hits)?)?;
+                writer.add_existing_segment(append_version_without_hits(
+                    target, segment, &opened, &hits,
+                )?)?;
             } else {
                 copy_without(opened, &hits, &mut writer)?;
             }
@@ -97,7 +99,7 @@ impl<'run> Deletions<'run> {
 }
 
 impl Source for Deletions<'_> {
-    fn row(&self) -> Option<Version<'_>> {
+    fn row(&self) -> Option<RowVersion<'_>> {
         self.0.row()
     }
 
@@ -111,15 +113,15 @@ impl Source for Deletions<'_> {
 fn find(segment: &Segment, deleted: &mut Merge<'_>) -> Result<Hits, StoreError> {
     let mut hits = Hits::new();
     let mut cursor = None;
-    while let Some((key, _)) = deleted.row().filter(|(key, _)| *key <= segment.last()) {
-        if key >= segment.first() {
+    while let Some((key, _)) = deleted.row().filter(|(key, _)| *key <= segment.last_key()) {
+        if key >= segment.first_key() {
             let cursor: &mut SegmentCursor = match &mut cursor {
                 Some(cursor) => cursor,
-                none => none.insert(SegmentCursor::at(segment, key)?),
+                none => none.insert(SegmentCursor::starting_at(segment, key)?),
             };
             cursor.seek(key)?;
             if cursor.row().is_some_and(|(found, _)| found == key) {
-                let (page, row) = cursor.place();
+                let (page, row) = cursor.page_and_row();
                 hits.entry(page).or_default().push(row);
             }
         }
@@ -134,13 +136,13 @@ fn is_hit(hits: &Hits, (page, row): (usize, usize)) -> bool {
 }
 
 fn copy_without(
-    opened: Arc<Opened>,
+    opened: Arc<OpenSegment>,
     hits: &Hits,
     writer: &mut RunWriter<'_>,
 ) -> Result<(), StoreError> {
     let mut cursor = SegmentCursor::at_page(opened, 0)?;
     while let Some(row) = cursor.row() {
-        if !is_hit(hits, cursor.place()) {
+        if !is_hit(hits, cursor.page_and_row()) {
             writer.push(row)?;
         }
         cursor.advance()?;
@@ -149,14 +151,14 @@ fn copy_without(
 }
 
 /// Calls `take` for each row of a page that is not among the `hits`.
-fn survivors(
-    (opened, page): (&Arc<Opened>, usize),
+fn for_each_surviving_row(
+    (opened, page): (&Arc<OpenSegment>, usize),
     hits: &Hits,
-    mut take: impl FnMut(Version<'_>) -> Result<(), StoreError>,
+    mut take: impl FnMut(RowVersion<'_>) -> Result<(), StoreError>,
 ) -> Result<(), StoreError> {
     let mut cursor = SegmentCursor::at_page(Arc::clone(opened), page)?;
     while let Some(row) = cursor.row() {
-        if !is_hit(hits, cursor.place()) {
+        if !is_hit(hits, cursor.page_and_row()) {
             take(row)?;
         }
         if cursor.ends_page() {
@@ -169,10 +171,10 @@ fn survivors(
 
 /// Appends a new version to a segment's file, without the rows in `hits`. At least one page must be
 /// unaffected.
-fn patch(
+fn append_version_without_hits(
     target: Target<'_>,
     segment: &Segment,
-    opened: &Arc<Opened>,
+    opened: &Arc<OpenSegment>,
     hits: &Hits,
 ) -> Result<Arc<Segment>, StoreError> {
     let old = &segment.description;
@@ -183,7 +185,7 @@ fn patch(
     for (page, extent) in opened.index.pages.iter().enumerate() {
         let pages_before = writer.index.pages.len();
         if hits.contains_key(&page) {
-            survivors((opened, page), hits, |row| writer.push(row))?;
+            for_each_surviving_row((opened, page), hits, |row| writer.push(row))?;
             writer.end_page()?;
             retired.push(*extent);
         } else {
@@ -194,7 +196,7 @@ fn patch(
         }
     }
     let mut last = Vec::new();
-    survivors((opened, last_page), hits, |(key, _)| {
+    for_each_surviving_row((opened, last_page), hits, |(key, _)| {
         key.clone_into(&mut last);
         Ok(())
     })?;

@@ -23,8 +23,8 @@ use super::folder::{Claim, Folder, Slot};
 use super::index::{Extent, Index};
 use crate::disk::{Disk, DiskFile};
 use crate::filter::{Filter, KeyHash};
-use crate::merge::{Found, Source};
-use crate::record_store::turn;
+use crate::merge::{LookupResult, Source};
+use crate::record_store::lock_ignoring_poison;
 
 const MAGIC: &[u8; 8] = b"BWKROWS\n";
 /// The format version, which is that of the record store as a whole.
@@ -82,7 +82,7 @@ pub(crate) struct Segment {
 }
 
 /// An open segment file with its index.
-pub(super) struct Opened {
+pub(super) struct OpenSegment {
     pub(super) file: Box<dyn DiskFile>,
     pub(super) path: String,
     pub(super) index: Index,
@@ -105,7 +105,7 @@ impl Segment {
 
     /// Checks the length and the index of a file that another replica has sent, syncs it, and gives
     /// it a name in `folder`.
-    pub(crate) fn adopt(
+    pub(crate) fn adopt_received_file(
         folder: &Arc<Folder>,
         description: &Description,
         from: &str,
@@ -125,11 +125,11 @@ impl Segment {
         Ok(Self::new(folder, claim, description))
     }
 
-    pub(super) fn first(&self) -> &[u8] {
+    pub(super) fn first_key(&self) -> &[u8] {
         &self.description.first
     }
 
-    pub(super) fn last(&self) -> &[u8] {
+    pub(super) fn last_key(&self) -> &[u8] {
         &self.description.last
     }
 
@@ -155,28 +155,32 @@ impl Segment {
         }
     }
 
-    pub(super) fn open(&self) -> Result<Arc<Opened>, StoreError> {
-        if let Some(opened) = &*turn(&self.opened) {
+    pub(super) fn open(&self) -> Result<Arc<OpenSegment>, StoreError> {
+        if let Some(opened) = &*lock_ignoring_poison(&self.opened) {
             return Ok(Arc::clone(opened));
         }
-        let opened = Opened::new(&*self.folder.disk, self.path(), &self.description)?;
+        let opened = OpenSegment::new(&*self.folder.disk, self.path(), &self.description)?;
         let opened = Arc::new(opened);
-        *turn(&self.opened) = Some(Arc::clone(&opened));
-        self.folder.note_opened(&self.opened, opened.index.bytes());
+        *lock_ignoring_poison(&self.opened) = Some(Arc::clone(&opened));
+        self.folder
+            .note_opened(&self.opened, opened.index.memory_bytes());
         Ok(opened)
     }
 
     /// Returns the segment's version of a row, if it has one: its value, or `None` for a deletion.
     /// It reads a page, so ask the filter first.
-    pub(super) fn get(&self, key: &[u8]) -> Result<Found, StoreError> {
-        let cursor = SegmentCursor::at(self, key)?;
+    pub(super) fn get(&self, key: &[u8]) -> Result<LookupResult, StoreError> {
+        let cursor = SegmentCursor::starting_at(self, key)?;
         let found = cursor.row().filter(|(found, _)| *found == key);
         Ok(found.map(|(_, value)| value.map(<[u8]>::to_vec)))
     }
 
     /// Removes those segments whose filters are in memory and lack a hash. Each filter costs a miss
     /// of the processor's cache. All locks are taken first, so that these misses overlap.
-    pub(super) fn rule_out<const N: usize>(segments: &mut [Option<&Self>; N], hash: KeyHash) {
+    pub(super) fn retain_possible_matches<const N: usize>(
+        segments: &mut [Option<&Self>; N],
+        hash: KeyHash,
+    ) {
         let listed = *segments;
         let filters = listed.map(|segment| {
             let segment = segment.filter(|segment| segment.description.filter.is_some())?;
@@ -198,9 +202,9 @@ impl Segment {
     }
 
     /// Returns the indexes of the hashes for which the segment may have a key.
-    pub(super) fn candidates(&self, hashes: &[KeyHash]) -> Result<Vec<usize>, StoreError> {
+    pub(super) fn possible_matches(&self, hashes: &[KeyHash]) -> Result<Vec<usize>, StoreError> {
         let lookups = u32::try_from(hashes.len()).unwrap_or(u32::MAX);
-        let answer = self.ask_filter(lookups, |filter| filter.candidates(hashes))?;
+        let answer = self.ask_filter(lookups, |filter| filter.possible_matches(hashes))?;
         Ok(answer.unwrap_or_else(|| (0..hashes.len()).collect()))
     }
 
@@ -224,7 +228,7 @@ impl Segment {
         }
         let opened = self.open()?;
         let filter = Filter::from_bytes(&read(&*opened.file, &opened.path, extent)?)
-            .ok_or_else(|| damaged(&opened.path, extent))?;
+            .ok_or_else(|| damaged_extent_error(&opened.path, extent))?;
         let answer = question(&filter);
         self.set_filter(Some(filter));
         Ok(Some(answer))
@@ -236,7 +240,7 @@ impl Segment {
     }
 
     /// Counts a checkpoint, and frees the filter if it has not been used for long.
-    pub(super) fn age(&self) {
+    pub(super) fn age_filter(&self) {
         if self.description.filter.is_some()
             && self.idle.fetch_add(1, Ordering::Relaxed) == FILTER_IDLE_CHECKPOINTS
         {
@@ -257,10 +261,11 @@ impl Segment {
     /// Removes all bytes from the file that this version does not use. Returns `false` if that has
     /// to wait for a view of an older version. This must be the durable version, and no erasure
     /// may be running.
-    pub(crate) fn tidy(&self) -> Result<bool, StoreError> {
+    pub(crate) fn remove_unused_bytes(&self) -> Result<bool, StoreError> {
         if self.must_trim.load(Ordering::Acquire) {
             let path = self.path();
-            self.trim(&path).map_err(io_error("truncating", &path))?;
+            self.trim_file(&path)
+                .map_err(io_error("truncating", &path))?;
             self.must_trim.store(false, Ordering::Release);
         }
         if self.must_zero() && Arc::strong_count(&self.claim) == 1 {
@@ -278,7 +283,7 @@ impl Segment {
         Ok(!self.must_zero())
     }
 
-    fn trim(&self, path: &str) -> io::Result<()> {
+    fn trim_file(&self, path: &str) -> io::Result<()> {
         let file = self.folder.disk.open(path)?;
         let length = self.description.length();
         if file.length()? > length {
@@ -319,13 +324,13 @@ impl Segment {
     }
 }
 
-impl Opened {
+impl OpenSegment {
     fn new(disk: &dyn Disk, path: String, description: &Description) -> Result<Self, StoreError> {
         let file = disk.open(&path).map_err(io_error("opening", &path))?;
         let is_inside = |extent: &Extent| extent.end() <= description.index.start();
         let index = Index::from_bytes(&read(&*file, &path, description.index)?)
             .filter(|index| index.pages.iter().chain(&index.retired).all(is_inside))
-            .ok_or_else(|| damaged(&path, description.index))?;
+            .ok_or_else(|| damaged_extent_error(&path, description.index))?;
         Ok(Self { file, path, index })
     }
 
@@ -339,7 +344,11 @@ impl Opened {
 }
 
 /// Opens a copy of a segment file, and verifies its length, header and index.
-fn open_copy(disk: &dyn Disk, path: &str, description: &Description) -> Result<Opened, StoreError> {
+fn open_copy(
+    disk: &dyn Disk,
+    path: &str,
+    description: &Description,
+) -> Result<OpenSegment, StoreError> {
     let length = disk.open(path).and_then(|file| file.length());
     let is_inside = |filter: Extent| filter.end() <= description.length();
     if length.map_err(io_error("opening", path))? != description.length()
@@ -348,7 +357,7 @@ fn open_copy(disk: &dyn Disk, path: &str, description: &Description) -> Result<O
         return Err(StoreError(format!("{path} is damaged: wrong length")));
     }
     segment_owner(disk, path)?;
-    Opened::new(disk, path.to_owned(), description)
+    OpenSegment::new(disk, path.to_owned(), description)
 }
 
 /// Verifies the length, the header and every checksum of a segment file.
@@ -386,7 +395,7 @@ pub fn segment_owner(disk: &dyn Disk, path: &str) -> Result<Option<u32>, StoreEr
     }
 }
 
-pub(super) fn header(owner: u32) -> Vec<u8> {
+pub(super) fn file_header(owner: u32) -> Vec<u8> {
     [&MAGIC[..], &VERSION.to_le_bytes(), &owner.to_le_bytes()].concat()
 }
 
@@ -396,12 +405,12 @@ fn read(file: &dyn DiskFile, path: &str, extent: Extent) -> Result<Vec<u8>, Stor
     file.read_at(extent.start(), &mut bytes)
         .map_err(io_error("reading", path))?;
     if crc32c::crc32c(&bytes) != extent.checksum {
-        return Err(damaged(path, extent));
+        return Err(damaged_extent_error(path, extent));
     }
     Ok(bytes)
 }
 
-pub(super) fn damaged(path: &str, extent: Extent) -> StoreError {
+pub(super) fn damaged_extent_error(path: &str, extent: Extent) -> StoreError {
     StoreError(format!("{path} {DAMAGED} {}", extent.offset))
 }
 

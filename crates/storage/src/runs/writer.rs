@@ -10,11 +10,11 @@ use super::folder::{Allowance, Claim, Folder};
 use super::index::{Extent, Index};
 use super::layout::{Access, Layout};
 use super::page::Encoder;
-use super::segment::{Description, Segment, header, io_error};
-use super::{Run, run_of};
+use super::segment::{Description, Segment, file_header, io_error};
+use super::{Run, run_from_segments};
 use crate::disk::DiskFile;
 use crate::filter::{Filter, KeyHash};
-use crate::merge::{Source, Version};
+use crate::merge::{RowVersion, Source};
 
 /// The number of bytes that are collected before they are written.
 const WRITE_BYTES: usize = 256 << 10;
@@ -76,7 +76,7 @@ impl SegmentWriter {
         let file = file.map_err(io_error("creating", &path))?;
         let has_filter = target.layout.access(target.table) == Some(Access::Lookups);
         Ok(Self {
-            buffer: header(target.layout.owner),
+            buffer: file_header(target.layout.owner),
             hashes: has_filter.then(Vec::new),
             ..Self::new(target, claim, file)
         })
@@ -102,7 +102,7 @@ impl SegmentWriter {
     }
 
     /// Adds a row, whose key must be greater than all before.
-    pub(super) fn push(&mut self, row: Version<'_>) -> Result<(), StoreError> {
+    pub(super) fn push(&mut self, row: RowVersion<'_>) -> Result<(), StoreError> {
         if self.page_start.is_none() {
             self.page_start = Some(self.buffer.len());
             self.encoder.begin_page();
@@ -112,7 +112,7 @@ impl SegmentWriter {
         self.rows += 1;
         self.deletions += u32::from(row.1.is_none());
         if let Some(hashes) = &mut self.hashes {
-            let hash = KeyHash::of(row.0);
+            let hash = KeyHash::from_key(row.0);
             if hashes.last() != Some(&hash) {
                 hashes.push(hash);
             }
@@ -177,7 +177,10 @@ impl SegmentWriter {
         amend: impl FnOnce(Description) -> Description,
     ) -> Result<Arc<Segment>, StoreError> {
         self.end_page()?;
-        let filter = self.hashes.take().map(|keys| Filter::of(&keys).to_bytes());
+        let filter = self
+            .hashes
+            .take()
+            .map(|keys| Filter::from_hashes(&keys).to_bytes());
         let filter = filter.map(|bytes| self.add(&bytes)).transpose()?;
         let index = self.add(&self.index.to_bytes())?;
         self.write()?;
@@ -226,7 +229,7 @@ impl<'store> RunWriter<'store> {
     }
 
     /// Returns a writer that fails if the store is closing or the disk is getting full.
-    pub(crate) fn in_background(target: Target<'store>, keeps_deletions: bool) -> Self {
+    pub(crate) fn for_background_work(target: Target<'store>, keeps_deletions: bool) -> Self {
         Self {
             allowance: Some(Allowance::new(target.folder)),
             ..Self::new(target, keeps_deletions)
@@ -234,14 +237,14 @@ impl<'store> RunWriter<'store> {
     }
 
     /// Adds a row, whose key must be greater than all before.
-    pub(crate) fn push(&mut self, (key, value): Version<'_>) -> Result<(), StoreError> {
+    pub(crate) fn push(&mut self, (key, value): RowVersion<'_>) -> Result<(), StoreError> {
         if value.is_none() && !self.keeps_deletions {
             return Ok(());
         }
         if let Some(allowance) = &mut self.allowance {
             allowance.spend(key.len() + value.map_or(0, <[u8]>::len))?;
         }
-        if self.ends_before(key) {
+        if self.should_end_segment_before(key) {
             self.end_segment()?;
         }
         let current = match &mut self.current {
@@ -261,7 +264,7 @@ impl<'store> RunWriter<'store> {
     }
 
     /// Returns whether the current segment should end before this key.
-    fn ends_before(&mut self, key: &[u8]) -> bool {
+    fn should_end_segment_before(&mut self, key: &[u8]) -> bool {
         let Some(current) = &self.current else {
             return false;
         };
@@ -286,7 +289,7 @@ impl<'store> RunWriter<'store> {
     }
 
     /// Adds an existing segment, whose keys must be greater than all before.
-    pub(super) fn keep(&mut self, segment: Arc<Segment>) -> Result<(), StoreError> {
+    pub(super) fn add_existing_segment(&mut self, segment: Arc<Segment>) -> Result<(), StoreError> {
         self.end_segment()?;
         self.segments.push(segment);
         Ok(())
@@ -295,6 +298,6 @@ impl<'store> RunWriter<'store> {
     /// Returns the run, or `None` if it has no rows.
     pub(crate) fn finish(mut self) -> Result<Option<Run>, StoreError> {
         self.end_segment()?;
-        Ok(run_of(self.segments))
+        Ok(run_from_segments(self.segments))
     }
 }

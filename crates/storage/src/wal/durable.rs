@@ -2,7 +2,7 @@
 //! would give.
 //!
 //! Recovery builds it from the segments, and the writer updates it after every synced batch. Both
-//! use [`Durable::apply`]. It lags behind the state that callers see (see [`super::shared`]). It
+//! use [`DurableRecords::apply`]. It lags behind the state that callers see (see [`super::shared`]). It
 //! alone decides which segments are still needed, so a segment is deleted only when the records
 //! that supersede it are on disk.
 
@@ -43,7 +43,7 @@ impl DurableGroup {
     }
 
     /// Returns the first entry whose index does not follow the previous entry or the purge marker.
-    pub(super) fn gap(&self) -> Option<Location> {
+    pub(super) fn first_gap(&self) -> Option<Location> {
         let mut expected = self.purged.as_ref().map(|(upto, _, _)| upto.checked_add(1));
         for (index, location) in &self.entries {
             if expected.is_some_and(|expected| expected != Some(*index)) {
@@ -57,7 +57,7 @@ impl DurableGroup {
 
 /// The live records of all groups, and the number of live bytes in each segment.
 #[derive(Debug, Default)]
-pub(super) struct Durable {
+pub(super) struct DurableRecords {
     pub(super) groups: BTreeMap<GroupId, DurableGroup>,
     /// Groups whose removal is on disk, but whose data may still be in older segments.
     pub(super) removed: BTreeSet<GroupId>,
@@ -66,7 +66,7 @@ pub(super) struct Durable {
     live: BTreeMap<u64, u64>,
 }
 
-impl Durable {
+impl DurableRecords {
     /// Returns the total size in bytes of a segment's live records.
     pub(super) fn live_bytes(&self, segment: u64) -> u64 {
         self.live.get(&segment).copied().unwrap_or(0)
@@ -96,7 +96,7 @@ impl Durable {
                 self.release_all(state.state_locations());
             }
             Kind::Entry | Kind::Moved => {
-                self.retain(location);
+                self.count_as_live(location);
                 let entries = &mut self.groups.entry(group).or_default().entries;
                 let old = entries.insert(index, location);
                 self.release_all(old);
@@ -107,7 +107,7 @@ impl Durable {
                 self.release_all(dropped.into_values());
             }
             Kind::Purge => {
-                self.retain(location);
+                self.count_as_live(location);
                 let state = self.groups.entry(group).or_default();
                 let kept = index
                     .checked_add(1)
@@ -118,13 +118,13 @@ impl Durable {
                 self.release_all(old.map(|(_, _, location)| location));
             }
             Kind::Vote => {
-                self.retain(location);
+                self.count_as_live(location);
                 let state = self.groups.entry(group).or_default();
                 let old = state.vote.replace((payload.clone(), location));
                 self.release_all(old.map(|(_, location)| location));
             }
             Kind::Committed => {
-                self.retain(location);
+                self.count_as_live(location);
                 let state = self.groups.entry(group).or_default();
                 let old = state.committed.replace((payload.clone(), location));
                 self.release_all(old.map(|(_, location)| location));
@@ -141,7 +141,7 @@ impl Durable {
         );
     }
 
-    fn retain(&mut self, location: Location) {
+    fn count_as_live(&mut self, location: Location) {
         *self.live.entry(location.segment).or_default() += u64::from(location.length);
     }
 

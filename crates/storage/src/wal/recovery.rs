@@ -17,7 +17,7 @@ use std::sync::Arc;
 use bailiwick_types::GroupId;
 use bytes::Bytes;
 
-use super::durable::{Durable, Location};
+use super::durable::{DurableRecords, Location};
 use super::error::{Damage, WalError};
 use super::format::{self, HEADER_BYTES, Kind};
 use super::{WalOptions, segment_path};
@@ -34,15 +34,15 @@ pub(super) struct Segment {
 
 /// The state that recovery has read from the segments.
 #[derive(Default)]
-pub(super) struct Recovered {
-    pub(super) durable: Durable,
+pub(super) struct RecoveredLog {
+    pub(super) durable: DurableRecords,
     pub(super) segments: BTreeMap<u64, Segment>,
     /// The number of the last batch; 0 when there is none.
     pub(super) last_batch: u64,
 }
 
 /// Reads all segments of a log.
-pub(super) fn recover(disk: &dyn Disk, options: &WalOptions) -> Result<Recovered, WalError> {
+pub(super) fn recover(disk: &dyn Disk, options: &WalOptions) -> Result<RecoveredLog, WalError> {
     let directory = &options.directory;
     disk.create_directory(directory)
         .map_err(|error| WalError::io("creating the directory", directory, error))?;
@@ -50,24 +50,24 @@ pub(super) fn recover(disk: &dyn Disk, options: &WalOptions) -> Result<Recovered
     // still be lost later.
     disk.sync_directory(directory)
         .map_err(|error| WalError::io("syncing the directory", directory, error))?;
-    let sequences = sequences(disk, options)?;
+    let sequences = segment_sequences(disk, options)?;
     let mut recovery = Recovery {
         disk,
         options,
-        recovered: Recovered::default(),
+        recovered: RecoveredLog::default(),
     };
     for (position, sequence) in sequences.iter().enumerate() {
         let is_last = position + 1 == sequences.len();
-        recovery.segment(*sequence, is_last)?;
+        recovery.read_segment(*sequence, is_last)?;
     }
     let recovered = recovery.recovered;
-    check_whole(options, &recovered)?;
+    check_nothing_missing(options, &recovered)?;
     Ok(recovered)
 }
 
 /// Returns the segments' sequence numbers in ascending order, and fails if one is missing in
 /// between.
-fn sequences(disk: &dyn Disk, options: &WalOptions) -> Result<Vec<u64>, WalError> {
+fn segment_sequences(disk: &dyn Disk, options: &WalOptions) -> Result<Vec<u64>, WalError> {
     let names = disk
         .list(&options.directory)
         .map_err(|error| WalError::io("listing", &options.directory, error))?;
@@ -86,7 +86,7 @@ fn sequences(disk: &dyn Disk, options: &WalOptions) -> Result<Vec<u64>, WalError
 }
 
 /// Checks, once all segments are read, that no old segment and no entry is missing.
-fn check_whole(options: &WalOptions, recovered: &Recovered) -> Result<(), WalError> {
+fn check_nothing_missing(options: &WalOptions, recovered: &RecoveredLog) -> Result<(), WalError> {
     let oldest = recovered.segments.keys().next().copied();
     let floor = recovered.durable.floor.max(1);
     if oldest.is_some_and(|oldest| oldest > floor) {
@@ -97,7 +97,7 @@ fn check_whole(options: &WalOptions, recovered: &Recovered) -> Result<(), WalErr
         .durable
         .groups
         .values()
-        .find_map(|group| group.gap())
+        .find_map(|group| group.first_gap())
     {
         Some(location) => Err(WalError::Damaged {
             file: segment_path(&options.directory, location.segment),
@@ -111,11 +111,11 @@ fn check_whole(options: &WalOptions, recovered: &Recovered) -> Result<(), WalErr
 struct Recovery<'a> {
     disk: &'a dyn Disk,
     options: &'a WalOptions,
-    recovered: Recovered,
+    recovered: RecoveredLog,
 }
 
 impl Recovery<'_> {
-    fn segment(&mut self, sequence: u64, is_last: bool) -> Result<(), WalError> {
+    fn read_segment(&mut self, sequence: u64, is_last: bool) -> Result<(), WalError> {
         let path = segment_path(&self.options.directory, sequence);
         let io = |error| WalError::io("reading", &path, error);
         let file = self.disk.open(&path).map_err(io)?;
@@ -128,14 +128,14 @@ impl Recovery<'_> {
             return self.remove_unfinished(&path);
         }
         self.check_header(&path, sequence, &bytes)?;
-        let scanned = self.records(&path, sequence, &bytes)?;
+        let scanned = self.apply_records(&path, sequence, &bytes)?;
         let is_reserve = is_last && bytes[scanned.end..].iter().all(|byte| *byte == 0);
         if scanned.end < bytes.len() && !is_reserve {
             if !is_last {
-                return Err(damaged(&path, scanned.end, Damage::Record));
+                return Err(damage_error(&path, scanned.end, Damage::Record));
             }
             if tail_is_damaged(&bytes, scanned.end, self.recovered.last_batch) {
-                return Err(damaged(&path, scanned.end, Damage::FollowedByRecords));
+                return Err(damage_error(&path, scanned.end, Damage::FollowedByRecords));
             }
             tracing::warn!(
                 file = path,
@@ -165,7 +165,7 @@ impl Recovery<'_> {
 
     fn check_header(&self, path: &str, sequence: u64, bytes: &[u8]) -> Result<(), WalError> {
         let header =
-            format::decode_header(bytes).ok_or_else(|| damaged(path, 0, Damage::Header))?;
+            format::decode_header(bytes).ok_or_else(|| damage_error(path, 0, Damage::Header))?;
         if header.version != format::VERSION {
             return Err(WalError::UnsupportedVersion {
                 file: path.to_owned(),
@@ -181,13 +181,13 @@ impl Recovery<'_> {
             });
         }
         if header.sequence != sequence {
-            return Err(damaged(path, 0, Damage::Sequence));
+            return Err(damage_error(path, 0, Damage::Sequence));
         }
         Ok(())
     }
 
     /// Applies a segment's records, up to its end or the first invalid record.
-    fn records(
+    fn apply_records(
         &mut self,
         path: &str,
         sequence: u64,
@@ -202,12 +202,12 @@ impl Recovery<'_> {
             if record.kind == Kind::Batch {
                 let expected = recovered.last_batch + 1;
                 if recovered.last_batch != 0 && record.index != expected {
-                    return Err(damaged(path, scanned.end, Damage::Batch));
+                    return Err(damage_error(path, scanned.end, Damage::Batch));
                 }
                 recovered.last_batch = record.index;
                 scanned.last_batch_at = Some(scanned.end);
             } else if scanned.last_batch_at.is_none() {
-                return Err(damaged(path, scanned.end, Damage::Batch));
+                return Err(damage_error(path, scanned.end, Damage::Batch));
             }
             let location = Location {
                 segment: sequence,
@@ -236,7 +236,7 @@ struct ScannedRecords {
     last_batch_at: Option<usize>,
 }
 
-fn damaged(file: &str, offset: usize, reason: Damage) -> WalError {
+fn damage_error(file: &str, offset: usize, reason: Damage) -> WalError {
     WalError::Damaged {
         file: file.to_owned(),
         offset: offset as u64,

@@ -13,7 +13,7 @@ use bailiwick_types::GroupId;
 use bytes::Bytes;
 use tokio::sync::Notify;
 
-use super::durable::{Durable, Location};
+use super::durable::{DurableRecords, Location};
 use super::error::WalError;
 use super::format::{Kind, RECORD_HEADER_BYTES};
 use super::statistics::WalStatistics;
@@ -24,7 +24,7 @@ use crate::disk::DiskFile;
 pub(super) const MAXIMUM_QUEUED_BYTES: usize = 256 << 20;
 
 /// A record that is queued to be written.
-pub(super) struct Pending {
+pub(super) struct PendingRecord {
     pub(super) group: GroupId,
     pub(super) kind: Kind,
     pub(super) index: u64,
@@ -36,7 +36,7 @@ pub(super) struct Pending {
     pub(super) moved_from: Option<Location>,
 }
 
-impl Pending {
+impl PendingRecord {
     pub(super) fn new(group: GroupId, kind: Kind, index: u64, payload: Bytes) -> Self {
         Self {
             group,
@@ -52,21 +52,21 @@ impl Pending {
 /// The records that one call has queued, and its completion callback.
 #[derive(Default)]
 pub(super) struct Command {
-    pub(super) records: Vec<Pending>,
-    pub(super) done: Option<Done>,
+    pub(super) records: Vec<PendingRecord>,
+    pub(super) on_done: Option<Done>,
 }
 
 impl Command {
     /// Calls the completion callback. A panic in it is caught, so that the other callers are still
     /// notified.
-    pub(super) fn answer(self, result: Result<(), WalError>) {
-        let Some(done) = self.done else { return };
+    pub(super) fn complete(self, result: Result<(), WalError>) {
+        let Some(done) = self.on_done else { return };
         if catch_unwind(AssertUnwindSafe(|| done(result))).is_err() {
             tracing::error!("a callback of the write-ahead log panicked");
         }
     }
 
-    pub(super) fn bytes(&self) -> usize {
+    pub(super) fn encoded_bytes(&self) -> usize {
         self.records
             .iter()
             .map(|record| record.payload.len())
@@ -108,16 +108,16 @@ impl Group {
     }
 
     /// Returns the index after the last entry.
-    pub(super) fn end(&self) -> u64 {
+    pub(super) fn end_index(&self) -> u64 {
         self.first.saturating_add(self.slots.len() as u64)
     }
 
     /// Returns the index that the next appended entry must have, or `None` if any index is allowed.
-    pub(super) fn next(&self) -> Option<u64> {
+    pub(super) fn next_index(&self) -> Option<u64> {
         if self.slots.is_empty() {
             self.purged.as_ref().map(|(upto, _)| upto.saturating_add(1))
         } else {
-            Some(self.end())
+            Some(self.end_index())
         }
     }
 
@@ -139,7 +139,7 @@ impl Group {
         let holds = !self.slots.is_empty();
         GroupState {
             first: holds.then_some(self.first),
-            last: holds.then(|| self.end() - 1),
+            last: holds.then(|| self.end_index() - 1),
             purged: self.purged.clone(),
             vote: self.vote.clone(),
             committed: self.committed.clone(),
@@ -175,7 +175,7 @@ pub(super) struct State {
 }
 
 /// The log's state, and the signals with which callers and the writer wait for each other.
-pub(super) struct Shared {
+pub(super) struct SharedState {
     state: Mutex<State>,
     /// Wakes the writer thread when there is work.
     work: Condvar,
@@ -186,9 +186,9 @@ pub(super) struct Shared {
     pub(super) writer: OnceLock<ThreadId>,
 }
 
-impl Shared {
+impl SharedState {
     pub(super) fn new(
-        durable: &Durable,
+        durable: &DurableRecords,
         cache_bytes: usize,
         segments: BTreeMap<u64, Arc<dyn DiskFile>>,
     ) -> Self {
@@ -223,18 +223,19 @@ impl Shared {
         &self,
         group: GroupId,
         done: Done,
-        change: impl FnOnce(&mut State) -> Result<Vec<Pending>, WalError>,
+        change: impl FnOnce(&mut State) -> Result<Vec<PendingRecord>, WalError>,
     ) {
         let mut state = self.lock();
         // A callback may submit from the writer thread, which must not wait for itself.
         let is_writer = self.writer.get() == Some(&std::thread::current().id());
-        while state.queued_bytes > MAXIMUM_QUEUED_BYTES && state.accepts().is_ok() && !is_writer {
+        while state.queued_bytes > MAXIMUM_QUEUED_BYTES && state.check_open().is_ok() && !is_writer
+        {
             state = self
                 .space
                 .wait(state)
                 .unwrap_or_else(PoisonError::into_inner);
         }
-        let records = state.accepts().and_then(|()| {
+        let records = state.check_open().and_then(|()| {
             let changes = change(&mut state)?;
             let riding = state.take_committed(group);
             Ok(riding.into_iter().chain(changes).collect::<Vec<_>>())
@@ -243,9 +244,9 @@ impl Shared {
             Ok(records) => {
                 let command = Command {
                     records,
-                    done: Some(done),
+                    on_done: Some(done),
                 };
-                state.queued_bytes += command.bytes();
+                state.queued_bytes += command.encoded_bytes();
                 state.queue.push_back(command);
                 let wakes = std::mem::take(&mut state.is_writer_asleep);
                 drop(state);
@@ -268,7 +269,9 @@ impl Shared {
         let mut state = self.lock();
         while state.queue.is_empty() {
             if state.closing {
-                return state.last_committed().map(|command| vec![command]);
+                return state
+                    .take_final_commit_command()
+                    .map(|command| vec![command]);
             }
             if !wait {
                 return Some(Vec::new());
@@ -285,12 +288,12 @@ impl Shared {
         while bytes < limit
             && let Some(command) = state.queue.pop_front()
         {
-            bytes += command.bytes();
+            bytes += command.encoded_bytes();
             batch.push(command);
         }
         state.queued_bytes = state.queued_bytes.saturating_sub(bytes);
         if state.queue.is_empty() {
-            batch.extend(state.last_committed());
+            batch.extend(state.take_final_commit_command());
         }
         drop(state);
         if was_full {
@@ -301,7 +304,7 @@ impl Shared {
 
     /// Closes the log for good after a failure, and fails all waiting and queued calls with
     /// `error`.
-    pub(super) fn latch(&self, error: &WalError, waiting: Vec<Command>) {
+    pub(super) fn fail_permanently(&self, error: &WalError, waiting: Vec<Command>) {
         let mut state = self.lock();
         state.failed.get_or_insert_with(|| error.clone());
         let queued = std::mem::take(&mut state.queue);
@@ -309,7 +312,7 @@ impl Shared {
         drop(state);
         self.space.notify_all();
         for command in waiting.into_iter().chain(queued) {
-            command.answer(Err(error.clone()));
+            command.complete(Err(error.clone()));
         }
     }
 
@@ -323,7 +326,7 @@ impl Shared {
 }
 
 impl State {
-    pub(super) fn accepts(&self) -> Result<(), WalError> {
+    pub(super) fn check_open(&self) -> Result<(), WalError> {
         match &self.failed {
             Some(error) => Err(error.clone()),
             None if self.closing => Err(WalError::Closed),
@@ -331,30 +334,30 @@ impl State {
         }
     }
 
-    fn take_committed(&mut self, group: GroupId) -> Option<Pending> {
+    fn take_committed(&mut self, group: GroupId) -> Option<PendingRecord> {
         let committed = self.committed.remove(&group)?;
-        Some(Pending::new(group, Kind::Committed, 0, committed))
+        Some(PendingRecord::new(group, Kind::Committed, 0, committed))
     }
 
     /// Takes all waiting commit positions as one command. Called only when the queue is empty,
     /// because a position must not reach the disk before the entries that it covers.
-    fn last_committed(&mut self) -> Option<Command> {
+    fn take_final_commit_command(&mut self) -> Option<Command> {
         let committed = std::mem::take(&mut self.committed);
         if committed.is_empty() {
             return None;
         }
         let records = committed
             .into_iter()
-            .map(|(group, committed)| Pending::new(group, Kind::Committed, 0, committed))
+            .map(|(group, committed)| PendingRecord::new(group, Kind::Committed, 0, committed))
             .collect();
         Some(Command {
             records,
-            done: None,
+            on_done: None,
         })
     }
 
     /// Records an entry's location on disk, and hands its payload over to the cache.
-    pub(super) fn entry_is_on_disk(&mut self, entry: &Pending, location: Location) {
+    pub(super) fn entry_is_on_disk(&mut self, entry: &PendingRecord, location: Location) {
         let Some(slot) = self
             .groups
             .get_mut(&entry.group)
@@ -392,7 +395,7 @@ impl State {
 }
 
 /// Builds the in-memory state of all groups from the result of recovery.
-fn groups_on_disk(durable: &Durable) -> BTreeMap<GroupId, Group> {
+fn groups_on_disk(durable: &DurableRecords) -> BTreeMap<GroupId, Group> {
     let mut groups = BTreeMap::new();
     for (id, on_disk) in &durable.groups {
         let slots = on_disk.entries.values().map(|location| Slot {

@@ -7,13 +7,13 @@
 use std::sync::Arc;
 
 use super::error::WalError;
-use super::shared::{Command, Shared};
+use super::shared::{Command, SharedState};
 use super::writer::{BATCH_BYTES, Writer};
 
 /// Writes a log's batches one at a time, on request. Dropping it fails all waiting calls.
 pub struct LogWriter {
     writer: Writer,
-    shared: Arc<Shared>,
+    shared: Arc<SharedState>,
 }
 
 /// Calls whose records are on disk, but whose callbacks have not run yet.
@@ -29,12 +29,12 @@ impl Written {
     pub fn answer(self) {
         self.0
             .into_iter()
-            .for_each(|command| command.answer(Ok(())));
+            .for_each(|command| command.complete(Ok(())));
     }
 }
 
 impl LogWriter {
-    pub(super) fn new(writer: Writer, shared: Arc<Shared>) -> Self {
+    pub(super) fn new(writer: Writer, shared: Arc<SharedState>) -> Self {
         Self { writer, shared }
     }
 
@@ -50,7 +50,7 @@ impl LogWriter {
         match self.writer.commit(&self.shared, batch) {
             Ok(written) => Some(Written(written)),
             Err((error, batch)) => {
-                self.shared.latch(&error, batch);
+                self.shared.fail_permanently(&error, batch);
                 None
             }
         }
@@ -61,13 +61,14 @@ impl LogWriter {
     pub fn maintain(&mut self) -> Option<bool> {
         let maintained = self.writer.maintain(&self.shared);
         maintained
-            .inspect_err(|error| self.shared.latch(error, Vec::new()))
+            .inspect_err(|error| self.shared.fail_permanently(error, Vec::new()))
             .ok()
     }
 }
 
 impl Drop for LogWriter {
     fn drop(&mut self) {
-        self.shared.latch(&WalError::WriterStopped, Vec::new());
+        self.shared
+            .fail_permanently(&WalError::WriterStopped, Vec::new());
     }
 }

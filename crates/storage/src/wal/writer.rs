@@ -12,11 +12,11 @@ use std::time::Instant;
 use bailiwick_types::GroupId;
 use bytes::Bytes;
 
-use super::durable::{Durable, Location};
+use super::durable::{DurableRecords, Location};
 use super::error::{Damage, WalError};
 use super::format::{self, HEADER_BYTES, Kind};
-use super::recovery::{Recovered, Segment};
-use super::shared::{Command, Pending, Shared};
+use super::recovery::{RecoveredLog, Segment};
+use super::shared::{Command, PendingRecord, SharedState};
 use super::{WalOptions, segment_path};
 use crate::disk::Disk;
 
@@ -34,7 +34,7 @@ const SMALL_BATCH_BYTES: usize = 32 << 10;
 pub(super) struct Writer {
     disk: Arc<dyn Disk>,
     options: WalOptions,
-    durable: Durable,
+    durable: DurableRecords,
     segments: BTreeMap<u64, Segment>,
     last_batch: u64,
     /// The number of zeros after the last batch of the newest segment.
@@ -47,7 +47,7 @@ pub(super) struct Writer {
 
 impl Writer {
     /// Creates a writer that continues at the end of the recovered segments.
-    pub(super) fn new(disk: Arc<dyn Disk>, options: WalOptions, recovered: Recovered) -> Self {
+    pub(super) fn new(disk: Arc<dyn Disk>, options: WalOptions, recovered: RecoveredLog) -> Self {
         Self {
             disk,
             options,
@@ -62,19 +62,19 @@ impl Writer {
     }
 
     /// Builds the initial in-memory state that callers see.
-    pub(super) fn shared(&self, cache_bytes: usize) -> Shared {
+    pub(super) fn initial_shared_state(&self, cache_bytes: usize) -> SharedState {
         let files = self
             .segments
             .iter()
             .map(|(sequence, segment)| (*sequence, Arc::clone(&segment.file)));
-        Shared::new(&self.durable, cache_bytes, files.collect())
+        SharedState::new(&self.durable, cache_bytes, files.collect())
     }
 
     /// Prepares the log for use: creates a segment if there is none, and finishes any group removal
     /// that a crash interrupted.
-    pub(super) fn prepare(&mut self, shared: &Shared) -> Result<(), WalError> {
+    pub(super) fn prepare(&mut self, shared: &SharedState) -> Result<(), WalError> {
         if self.segments.is_empty() {
-            self.roll(shared)?;
+            self.start_new_segment(shared)?;
         }
         if !self.durable.removed.is_empty() {
             self.erase_removed(shared)?;
@@ -84,21 +84,21 @@ impl Writer {
     }
 
     /// Serves the queue until the log is closed or the disk fails.
-    pub(super) fn run(mut self, shared: &Shared) {
+    pub(super) fn run(mut self, shared: &SharedState) {
         let guard = PanicGuard(shared);
         let mut idle = true;
         while let Some(batch) = shared.next_batch(BATCH_BYTES, idle) {
             let maintained = self.commit(shared, batch).and_then(|written| {
                 written
                     .into_iter()
-                    .for_each(|command| command.answer(Ok(())));
+                    .for_each(|command| command.complete(Ok(())));
                 self.maintain(shared).map_err(|error| (error, Vec::new()))
             });
             match maintained {
                 Ok(more) => idle = !more,
                 Err((error, batch)) => {
                     tracing::error!(%error, "the write-ahead log failed and is closed");
-                    shared.latch(&error, batch);
+                    shared.fail_permanently(&error, batch);
                     std::mem::forget(guard);
                     return;
                 }
@@ -113,7 +113,7 @@ impl Writer {
     /// whose callbacks must still be called.
     pub(super) fn commit(
         &mut self,
-        shared: &Shared,
+        shared: &SharedState,
         mut batch: Vec<Command>,
     ) -> Result<Vec<Command>, (WalError, Vec<Command>)> {
         if batch.is_empty() {
@@ -134,7 +134,7 @@ impl Writer {
     }
 
     /// Writes `records` with one write and one sync, and then marks them as durable.
-    fn write(&mut self, shared: &Shared, records: &[Pending]) -> Result<(), WalError> {
+    fn write(&mut self, shared: &SharedState, records: &[PendingRecord]) -> Result<(), WalError> {
         let mut lengths = Vec::with_capacity(records.len());
         let mut bytes = std::mem::take(&mut self.buffer);
         bytes.clear();
@@ -213,7 +213,7 @@ impl Writer {
         Ok(())
     }
 
-    fn publish_sizes(&self, shared: &Shared) {
+    fn publish_sizes(&self, shared: &SharedState) {
         let statistics = &mut shared.lock().statistics;
         statistics.segments = self.segments.len() as u64;
         statistics.segment_bytes = self.total_bytes();
@@ -225,14 +225,14 @@ impl Writer {
         self.segments.values().map(|segment| segment.length).sum()
     }
 
-    fn newest(&self) -> u64 {
+    fn newest_sequence(&self) -> u64 {
         self.segments.keys().next_back().copied().unwrap_or(0)
     }
 
     /// Returns the segment to which `bytes` more bytes should go, starting a new one if the newest
     /// is full.
-    fn current_with_room(&mut self, shared: &Shared, bytes: u64) -> Result<u64, WalError> {
-        let newest = self.newest();
+    fn current_with_room(&mut self, shared: &SharedState, bytes: u64) -> Result<u64, WalError> {
+        let newest = self.newest_sequence();
         let length = self
             .segments
             .get(&newest)
@@ -241,8 +241,8 @@ impl Writer {
         if is_empty || length.saturating_add(bytes) <= self.options.segment_bytes {
             return Ok(newest);
         }
-        self.roll(shared)?;
-        Ok(self.newest())
+        self.start_new_segment(shared)?;
+        Ok(self.newest_sequence())
     }
 
     /// Durably cuts the reserved zeros off the newest segment. Recovery takes zeros at the end of any
@@ -262,9 +262,9 @@ impl Writer {
     }
 
     /// Begins a new segment, whose header and name are durable before any record is written to it.
-    fn roll(&mut self, shared: &Shared) -> Result<(), WalError> {
+    fn start_new_segment(&mut self, shared: &SharedState) -> Result<(), WalError> {
         self.release_reserve()?;
-        let sequence = (self.newest() + 1).max(self.durable.floor);
+        let sequence = (self.newest_sequence() + 1).max(self.durable.floor);
         let path = segment_path(&self.options.directory, sequence);
         let header = format::encode_header(self.options.node, sequence);
         let file = self
@@ -291,8 +291,8 @@ impl Writer {
 
     /// Runs one step of cleanup: deletes unneeded segments, or copies live records forward. Returns
     /// whether there may be more to do.
-    pub(super) fn maintain(&mut self, shared: &Shared) -> Result<bool, WalError> {
-        let newest = self.newest();
+    pub(super) fn maintain(&mut self, shared: &SharedState) -> Result<bool, WalError> {
+        let newest = self.newest_sequence();
         let is_needed = |sequence: &&u64| self.durable.live_bytes(**sequence) > 0;
         let floor = self
             .segments
@@ -323,8 +323,8 @@ impl Writer {
 
     /// Deletes the segments before `floor`, oldest first, and syncs after each. If a crash left an
     /// older segment without a newer one, recovery would bring removed entries back.
-    fn delete_below(&mut self, shared: &Shared, floor: u64) -> Result<(), WalError> {
-        let mark = Pending::new(GroupId(0), Kind::Floor, floor, Bytes::new());
+    fn delete_below(&mut self, shared: &SharedState, floor: u64) -> Result<(), WalError> {
+        let mark = PendingRecord::new(GroupId(0), Kind::Floor, floor, Bytes::new());
         self.write(shared, &[mark])?;
         while let Some(entry) = self.segments.first_entry()
             && *entry.key() < floor
@@ -345,31 +345,36 @@ impl Writer {
     }
 
     /// Copies up to [`MOVE_BYTES`] of a segment's live records to the end of the log.
-    fn move_forward(&mut self, shared: &Shared, segment: u64) -> Result<(), WalError> {
+    fn move_forward(&mut self, shared: &SharedState, segment: u64) -> Result<(), WalError> {
         let mut records = Vec::new();
         let mut bytes = 0;
         for (id, group) in &self.durable.groups {
             if let Some((vote, at)) = &group.vote
                 && at.segment == segment
             {
-                records.push(Pending::new(*id, Kind::Vote, 0, vote.clone()));
+                records.push(PendingRecord::new(*id, Kind::Vote, 0, vote.clone()));
             }
             if let Some((committed, at)) = &group.committed
                 && at.segment == segment
             {
-                records.push(Pending::new(*id, Kind::Committed, 0, committed.clone()));
+                records.push(PendingRecord::new(
+                    *id,
+                    Kind::Committed,
+                    0,
+                    committed.clone(),
+                ));
             }
             if let Some((upto, marker, at)) = &group.purged
                 && at.segment == segment
             {
-                records.push(Pending::new(*id, Kind::Purge, *upto, marker.clone()));
+                records.push(PendingRecord::new(*id, Kind::Purge, *upto, marker.clone()));
             }
             for (index, at) in group.entries.iter().filter(|(_, at)| at.segment == segment) {
                 if bytes > MOVE_BYTES {
                     break;
                 }
                 let payload = self.read_entry(*id, *index, *at)?;
-                let mut record = Pending::new(*id, Kind::Moved, *index, payload);
+                let mut record = PendingRecord::new(*id, Kind::Moved, *index, payload);
                 record.moved_from = Some(*at);
                 records.push(record);
                 bytes += u64::from(at.length);
@@ -392,9 +397,9 @@ impl Writer {
     /// Erases removed groups from the disk, by copying all live records into new segments and
     /// deleting the old ones. The removal record is in an old segment, so the next start repeats
     /// this if it is interrupted.
-    fn erase_removed(&mut self, shared: &Shared) -> Result<(), WalError> {
-        let last_old = self.newest();
-        self.roll(shared)?;
+    fn erase_removed(&mut self, shared: &SharedState) -> Result<(), WalError> {
+        let last_old = self.newest_sequence();
+        self.start_new_segment(shared)?;
         let old: Vec<u64> = self
             .segments
             .range(..=last_old)
@@ -423,10 +428,11 @@ impl Writer {
 }
 
 /// Closes the log if the writer thread panics, so that callers do not wait forever.
-struct PanicGuard<'a>(&'a Shared);
+struct PanicGuard<'a>(&'a SharedState);
 
 impl Drop for PanicGuard<'_> {
     fn drop(&mut self) {
-        self.0.latch(&WalError::WriterStopped, Vec::new());
+        self.0
+            .fail_permanently(&WalError::WriterStopped, Vec::new());
     }
 }

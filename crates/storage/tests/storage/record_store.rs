@@ -32,7 +32,7 @@ fn put(store: &RecordStore, table: Table, key: &[u8], value: &[u8]) {
         .expect("written");
 }
 
-fn all(view: &dyn ReadStore) -> Vec<(Table, Vec<Row>)> {
+fn all_rows(view: &dyn ReadStore) -> Vec<(Table, Vec<Row>)> {
     view.tables()
         .expect("tables")
         .into_iter()
@@ -51,7 +51,7 @@ enum Change {
     Drop(Table),
 }
 
-fn table() -> impl Strategy<Value = Table> {
+fn any_table() -> impl Strategy<Value = Table> {
     (1..3_u16, 0..3_u32).prop_map(|(kind, period)| Table { kind, period })
 }
 
@@ -59,16 +59,16 @@ fn key() -> impl Strategy<Value = Vec<u8>> {
     prop::collection::vec(prop_oneof![Just(0), Just(1), Just(255)], 0..4)
 }
 
-fn change() -> impl Strategy<Value = Change> {
+fn any_change() -> impl Strategy<Value = Change> {
     let value = prop::collection::vec(any::<u8>(), 0..300);
     prop_oneof![
-        8 => (table(), key(), value).prop_map(|(table, key, value)| Change::Put(table, key, value)),
-        3 => (table(), key()).prop_map(|(table, key)| Change::Delete(table, key)),
-        1 => table().prop_map(Change::Drop),
+        8 => (any_table(), key(), value).prop_map(|(table, key, value)| Change::Put(table, key, value)),
+        3 => (any_table(), key()).prop_map(|(table, key)| Change::Delete(table, key)),
+        1 => any_table().prop_map(Change::Drop),
     ]
 }
 
-fn bound() -> impl Strategy<Value = Bound<Vec<u8>>> {
+fn any_bound() -> impl Strategy<Value = Bound<Vec<u8>>> {
     prop_oneof![
         key().prop_map(Bound::Included),
         key().prop_map(Bound::Excluded),
@@ -87,7 +87,7 @@ fn apply(store: &mut dyn WriteStore, changes: &[Change]) -> Result<(), StoreErro
     Ok(())
 }
 
-fn borrowed(bound: &Bound<Vec<u8>>) -> Bound<&[u8]> {
+fn borrow_bound(bound: &Bound<Vec<u8>>) -> Bound<&[u8]> {
     bound.as_ref().map(|key| &key[..])
 }
 
@@ -95,7 +95,7 @@ type Probe = (Table, Bound<Vec<u8>>, Bound<Vec<u8>>);
 
 /// Asserts that the real store and the model answer every kind of query alike.
 fn compare(real: &dyn ReadStore, model: &dyn ReadStore, probes: &[Probe]) {
-    assert_eq!(all(real), all(model));
+    assert_eq!(all_rows(real), all_rows(model));
     assert_eq!(
         real.tables().expect("tables"),
         model.tables().expect("tables")
@@ -111,8 +111,8 @@ fn compare(real: &dyn ReadStore, model: &dyn ReadStore, probes: &[Probe]) {
     for (table, from, to) in probes {
         let get_many = |store: &dyn ReadStore| store.get_many(*table, &keys).expect("values");
         assert_eq!(get_many(real), get_many(model), "{table}");
-        let from = borrowed(from);
-        let to = borrowed(to);
+        let from = borrow_bound(from);
+        let to = borrow_bound(to);
         let scan = |store: &dyn ReadStore| store.scan(*table, (from, to), 3).expect("scan");
         assert_eq!(scan(real), scan(model), "{table} {from:?} {to:?}");
         assert_eq!(
@@ -134,10 +134,10 @@ proptest! {
     #[test]
     fn record_store_answers_as_the_memory_store(
         transactions in prop::collection::vec(
-            (prop::collection::vec(change(), 0..30), any::<bool>(), any::<bool>()),
+            (prop::collection::vec(any_change(), 0..30), any::<bool>(), any::<bool>()),
             1..8,
         ),
-        probes in prop::collection::vec((table(), bound(), bound()), 10),
+        probes in prop::collection::vec((any_table(), any_bound(), any_bound()), 10),
         overlay_bytes in prop_oneof![Just(0), Just(3_000), Just(64 << 20)],
         files_from in 0..4_usize,
     ) {
@@ -223,9 +223,9 @@ fn long_scans_pass_over_what_was_deleted() {
 }
 
 /// A guard that tells the other threads to stop, even if this thread panics.
-struct End<'done>(&'done std::sync::atomic::AtomicBool);
+struct StopGuard<'done>(&'done std::sync::atomic::AtomicBool);
 
-impl Drop for End<'_> {
+impl Drop for StopGuard<'_> {
     fn drop(&mut self) {
         self.0.store(true, std::sync::atomic::Ordering::Relaxed);
     }
@@ -264,7 +264,7 @@ fn views_are_whole_while_checkpoints_run() {
         last
     };
     std::thread::scope(|scope| {
-        let end = End(&done);
+        let end = StopGuard(&done);
         let checkpoints = scope.spawn(|| {
             while !ended() {
                 store.checkpoint().expect("durable");
@@ -319,7 +319,7 @@ fn failed_checkpoint_is_made_up_for_by_the_next() {
     disk.fail_nth(Operation::Write, 1, std::io::ErrorKind::StorageFull);
     assert!(store.checkpoint().is_err());
     put(&store, table, b"b", b"2");
-    let rows = all(&store.read());
+    let rows = all_rows(&store.read());
     assert_eq!(rows[0].1.len(), 2, "{rows:?}");
     match store.checkpoint() {
         Ok(()) => {}
@@ -332,11 +332,11 @@ fn failed_checkpoint_is_made_up_for_by_the_next() {
     }
     drop(store);
     disk.crash();
-    assert_eq!(all(&open(&disk).read()), rows);
+    assert_eq!(all_rows(&open(&disk).read()), rows);
 }
 
 /// Derives a key from `row`, such that consecutive rows get scattered keys.
-fn scattered(row: u64) -> [u8; 8] {
+fn scattered_key(row: u64) -> [u8; 8] {
     row.wrapping_mul(0x9e37_79b9_7f4a_7c15).to_be_bytes()
 }
 
@@ -352,7 +352,7 @@ fn crash_at_every_write_keeps_the_last_checkpoint() {
             for value in 1..=12_u64 {
                 store.write(|rows| {
                     rows.put(table, b"applied", &value.to_be_bytes())?;
-                    rows.put(table, &scattered(value), &[9; 2_000])
+                    rows.put(table, &scattered_key(value), &[9; 2_000])
                 })?;
                 if value % 3 == 0 {
                     store.checkpoint()?;
@@ -420,7 +420,7 @@ fn nothing_of_a_deleted_row_is_left_in_a_rewritten_file() {
     let mark = [0xa1, 0xb2, 0xc3, 0xd4];
     let value = |row: u32| [mark, row.to_be_bytes()].concat();
     for row in 0..3_000_u32 {
-        put(&store, table, &scattered(row.into()), &value(row));
+        put(&store, table, &scattered_key(row.into()), &value(row));
         if row.is_multiple_of(100) {
             store.checkpoint().expect("durable");
         }
@@ -428,7 +428,7 @@ fn nothing_of_a_deleted_row_is_left_in_a_rewritten_file() {
     let gone = |row: &u32| row.is_multiple_of(7);
     for row in (0..3_000).filter(gone) {
         store
-            .write(|rows| rows.delete(table, &scattered(row.into())))
+            .write(|rows| rows.delete(table, &scattered_key(row.into())))
             .expect("deleted");
     }
     store.checkpoint().expect("durable");
@@ -464,7 +464,7 @@ fn rewriting_that_fails_loses_nothing() {
     assert!(store.checkpoint().is_err());
     drop(store);
     disk.crash();
-    assert_eq!(all(&open(&disk).read())[0].1.len(), 2);
+    assert_eq!(all_rows(&open(&disk).read())[0].1.len(), 2);
 }
 
 #[test]
@@ -490,16 +490,16 @@ fn rewriting_gives_space_back_and_leaves_views_alone() {
     let after = store.file_bytes().expect("bytes");
     assert!(after * 2 < before, "{before} to {after}");
     let row = |key: &[u8], value: &[u8]| (key.to_vec(), value.to_vec());
-    assert_eq!(all(&view), [(kept, vec![row(b"a", b"1")])]);
+    assert_eq!(all_rows(&view), [(kept, vec![row(b"a", b"1")])]);
     let both = [(kept, vec![row(b"a", b"1"), row(b"b", b"2")])];
-    assert_eq!(all(&store.read()), both);
+    assert_eq!(all_rows(&store.read()), both);
     store.checkpoint().expect("durable");
     drop((view, store));
     let store = RecordStore::open(&disk, PATH, &RecordStoreOptions::default()).expect("opens");
-    assert_eq!(all(&store.read()), both);
+    assert_eq!(all_rows(&store.read()), both);
 }
 
-fn filled(disk: &SimulatedDisk) -> RecordStore {
+fn filled_store(disk: &SimulatedDisk) -> RecordStore {
     let store = open(disk);
     store
         .write(|rows| {
@@ -516,7 +516,7 @@ fn filled(disk: &SimulatedDisk) -> RecordStore {
 #[test]
 fn snapshot_brings_all_rows_and_replaces_what_was_there() {
     let disk = SimulatedDisk::new(2);
-    let store = filled(&disk);
+    let store = filled_store(&disk);
     let view = store.read();
     put(&store, Table::new(1), b"later", b"not in the snapshot");
     let info = write_snapshot(&disk, "snapshot", b"meta", &view).expect("written");
@@ -548,7 +548,7 @@ fn snapshot_brings_all_rows_and_replaces_what_was_there() {
     let old_view = target.read();
     assert_eq!(received.load_into(&target).expect("loaded"), info);
     assert_eq!(
-        all(&old_view).len(),
+        all_rows(&old_view).len(),
         1,
         "who reads keeps what he began with"
     );
@@ -557,7 +557,7 @@ fn snapshot_brings_all_rows_and_replaces_what_was_there() {
     let view_again = open(&other).read();
     // The source crashed without a checkpoint, but its snapshot was durable.
     assert_eq!(
-        all(&view_again)
+        all_rows(&view_again)
             .iter()
             .map(|(_, rows)| rows.len())
             .sum::<usize>(),
@@ -571,7 +571,7 @@ fn snapshot_brings_all_rows_and_replaces_what_was_there() {
     );
 
     let part = [Table::of_period(2, 8)];
-    let view = filled(&SimulatedDisk::new(4)).read();
+    let view = filled_store(&SimulatedDisk::new(4)).read();
     let info = write_snapshot_of(&disk, "part", b"", &view, &part).expect("written");
     assert_eq!(info.rows, 1);
 }
@@ -587,7 +587,7 @@ fn damaged_snapshot_is_refused_and_changes_nothing() {
     let info = write_snapshot(&disk, "snapshot", b"meta", &view).expect("written");
     let target = open(&SimulatedDisk::new(6));
     put(&target, Table::new(9), b"old", b"row");
-    let before = all(&target.read());
+    let before = all_rows(&target.read());
     let load =
         || SnapshotReader::open(&disk, "snapshot").and_then(|reader| reader.load_into(&target));
     for offset in 0..info.bytes {
@@ -619,7 +619,7 @@ fn damaged_snapshot_is_refused_and_changes_nothing() {
         file.write_at(0, &whole).expect("restored");
         file.set_length(whole.len() as u64).expect("restored");
     }
-    assert_eq!(all(&target.read()), before);
+    assert_eq!(all_rows(&target.read()), before);
     assert_eq!(load().expect("whole again").rows, 5);
 }
 

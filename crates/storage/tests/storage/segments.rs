@@ -29,20 +29,20 @@ fn with_files(disk: &SimulatedDisk, file_bytes: u32) -> RecordStore {
 }
 
 /// Derives 16 scattered bytes from a number.
-fn scattered(number: u64) -> [u8; 16] {
+fn scattered_id(number: u64) -> [u8; 16] {
     u128::from(number)
         .wrapping_mul(0x9e37_79b9_7f4a_7c15_f39c_c060_5ced_c835)
         .to_be_bytes()
 }
 
 fn subject(record: u64) -> [u8; 16] {
-    scattered(!record)
+    scattered_id(!record)
 }
 
 /// Returns the three rows of an IP record, as a shard writes them. Two sessions take turns.
-fn rows_of(record: u64) -> [(Table, Vec<u8>, Vec<u8>); 3] {
+fn record_rows(record: u64) -> [(Table, Vec<u8>, Vec<u8>); 3] {
     let position = (((record / 100 % 2) << 32) | record).to_be_bytes();
-    let id = scattered(record);
+    let id = scattered_id(record);
     let subject = subject(record);
     let row = [&[2][..], &id, &subject, &[7; 132]].concat();
     [
@@ -58,7 +58,7 @@ fn rows_of(record: u64) -> [(Table, Vec<u8>, Vec<u8>); 3] {
 
 fn add(store: &RecordStore, records: std::ops::Range<u64>) {
     let written = store.write_durably(|rows| {
-        let mut all = records.flat_map(rows_of);
+        let mut all = records.flat_map(record_rows);
         all.try_for_each(|(table, key, value)| rows.put(table, &key, &value))
     });
     written.expect("written");
@@ -66,18 +66,18 @@ fn add(store: &RecordStore, records: std::ops::Range<u64>) {
 
 fn erase(store: &RecordStore, record: u64) {
     let deleted = store.write_durably(|rows| {
-        let mut all = rows_of(record).into_iter();
+        let mut all = record_rows(record).into_iter();
         all.try_for_each(|(table, key, _)| rows.delete(table, &key))
     });
     deleted.expect("deleted");
     store.rewrite().expect("rewritten");
 }
 
-fn settle(store: &RecordStore) {
+fn finish_maintenance(store: &RecordStore) {
     while store.maintain().expect("maintained") {}
 }
 
-fn segments(disk: &SimulatedDisk) -> Vec<String> {
+fn segment_paths(disk: &SimulatedDisk) -> Vec<String> {
     let mut paths = disk.paths();
     paths.retain(|path| is_segment_of(PATH, path));
     paths
@@ -85,7 +85,7 @@ fn segments(disk: &SimulatedDisk) -> Vec<String> {
 
 /// Returns whether any file has the end of a record's subject or id. A page may omit their start.
 fn is_on_disk(disk: &SimulatedDisk, record: u64) -> bool {
-    let marks = [subject(record), scattered(record)];
+    let marks = [subject(record), scattered_id(record)];
     disk.paths().iter().any(|path| {
         let bytes = disk.content(path).expect("a file");
         let mut windows = bytes.windows(8);
@@ -98,11 +98,11 @@ fn is_on_disk(disk: &SimulatedDisk, record: u64) -> bool {
 }
 
 /// Fills a store with 16,000 records in 16 checkpoints.
-fn filled(disk: &SimulatedDisk) -> RecordStore {
+fn filled_store(disk: &SimulatedDisk) -> RecordStore {
     let store = with_files(disk, 256 << 10);
     for checkpoint in 0..16 {
         add(&store, checkpoint * 1000..(checkpoint + 1) * 1000);
-        settle(&store);
+        finish_maintenance(&store);
     }
     store
 }
@@ -110,15 +110,15 @@ fn filled(disk: &SimulatedDisk) -> RecordStore {
 #[test]
 fn a_record_takes_under_250_bytes_and_a_new_id_hardly_a_read() {
     let disk = SimulatedDisk::new(0);
-    let store = filled(&disk);
+    let store = filled_store(&disk);
     let length = |path: &String| disk.content(path).expect("a file").len();
-    let bytes: usize = segments(&disk).iter().map(length).sum();
+    let bytes: usize = segment_paths(&disk).iter().map(length).sum();
     assert!((200..235).contains(&(bytes / 16_000)), "{bytes}");
 
     let view = store.read();
     let before = disk.reads();
     for record in 16_000..20_000 {
-        assert_eq!(view.get(IDS, &scattered(record)).expect("get"), None);
+        assert_eq!(view.get(IDS, &scattered_id(record)).expect("get"), None);
     }
     assert!(disk.reads() - before < 100, "{}", disk.reads() - before);
 
@@ -147,7 +147,7 @@ fn ids_that_are_looked_up_together_find_their_newest_rows() {
     add(&store, 0..2000);
     add(&store, 2000..2100);
     let change = |record, value: Option<&[u8]>| {
-        let id = scattered(record);
+        let id = scattered_id(record);
         let written = store.write(|rows| match value {
             Some(value) => rows.put(IDS, &id, value),
             None => rows.delete(IDS, &id),
@@ -160,7 +160,7 @@ fn ids_that_are_looked_up_together_find_their_newest_rows() {
     change(3, None);
     change(4, Some(b"in memory"));
     let look_up = |records: std::ops::Range<u64>| {
-        let ids: Vec<[u8; 16]> = records.map(scattered).collect();
+        let ids: Vec<[u8; 16]> = records.map(scattered_id).collect();
         let keys: Vec<&[u8]> = ids.iter().map(|id| &id[..]).collect();
         store.read().get_many(IDS, &keys).expect("values")
     };
@@ -168,7 +168,7 @@ fn ids_that_are_looked_up_together_find_their_newest_rows() {
         1 | 3 | 2100.. => None,
         2 => Some(b"in a run".to_vec()),
         4 => Some(b"in memory".to_vec()),
-        _ => Some(rows_of(record)[2].2.clone()),
+        _ => Some(record_rows(record)[2].2.clone()),
     });
     assert_eq!(look_up(0..2200), Vec::from_iter(expected));
 
@@ -182,9 +182,9 @@ fn merging_does_not_copy_the_records_of_long_sessions() {
     let disk = SimulatedDisk::new(0);
     let store = with_files(&disk, 256 << 10);
     add(&store, 0..1000);
-    let [(_, _, row), ..] = rows_of(0);
+    let [(_, _, row), ..] = record_rows(0);
     let holder = || {
-        segments(&disk).into_iter().find(|path| {
+        segment_paths(&disk).into_iter().find(|path| {
             let bytes = disk.content(path).expect("a file");
             bytes.windows(row.len()).any(|window| window == row)
         })
@@ -192,7 +192,7 @@ fn merging_does_not_copy_the_records_of_long_sessions() {
     let first = holder().expect("a file has the record");
     for checkpoint in 1..12 {
         add(&store, checkpoint * 1000..(checkpoint + 1) * 1000);
-        settle(&store);
+        finish_maintenance(&store);
     }
     assert_eq!(holder(), Some(first));
 }
@@ -200,20 +200,20 @@ fn merging_does_not_copy_the_records_of_long_sessions() {
 #[test]
 fn erasing_a_record_changes_only_its_pages_and_waits_for_views() {
     let disk = SimulatedDisk::new(0);
-    let store = filled(&disk);
-    let before = segments(&disk);
+    let store = filled_store(&disk);
+    let before = segment_paths(&disk);
     assert!(is_on_disk(&disk, 777));
     erase(&store, 777);
     assert!(!is_on_disk(&disk, 777));
-    assert_eq!(segments(&disk), before, "no file is written anew");
+    assert_eq!(segment_paths(&disk), before, "no file is written anew");
 
     let view = store.read();
     erase(&store, 778);
-    for (table, key, value) in rows_of(778) {
+    for (table, key, value) in record_rows(778) {
         assert_eq!(view.get(table, &key).expect("get"), Some(value));
         assert_eq!(store.read().get(table, &key).expect("get"), None);
     }
-    settle(&store);
+    finish_maintenance(&store);
     assert!(is_on_disk(&disk, 778) && store.needs_maintenance());
 
     // Another replica does not get the bytes that wait here.
@@ -228,7 +228,7 @@ fn erasing_a_record_changes_only_its_pages_and_waits_for_views() {
     assert!(!is_on_disk(&other, 778) && is_on_disk(&other, 779));
 
     drop(view);
-    settle(&store);
+    finish_maintenance(&store);
     assert!(!is_on_disk(&disk, 778) && !store.needs_maintenance());
     let left = store.read().scan(RECORDS, ALL_KEYS, usize::MAX);
     assert_eq!(left.expect("rows").len(), 15_998);
@@ -239,13 +239,13 @@ fn dropping_tables_removes_their_files() {
     let disk = SimulatedDisk::new(0);
     let store = with_files(&disk, 8192);
     add(&store, 0..500);
-    assert!(segments(&disk).len() > 10);
+    assert!(segment_paths(&disk).len() > 10);
     let dropped = store.write_durably(|rows| {
         let mut tables = [RECORDS, SUBJECTS, IDS].into_iter();
         tables.try_for_each(|table| rows.drop_table(table))
     });
     dropped.expect("dropped");
-    settle(&store);
+    finish_maintenance(&store);
     assert_eq!(disk.paths(), [PATH]);
 }
 
@@ -254,7 +254,7 @@ fn an_old_store_is_converted_and_gives_its_space_back() {
     let disk = SimulatedDisk::new(0);
     let store = open(&disk);
     add(&store, 0..8000);
-    settle(&store);
+    finish_maintenance(&store);
     assert_eq!(disk.paths(), [PATH]);
     let before = store.file_bytes().expect("bytes");
     assert!(!store.is_converted().expect("read"), "not started");
@@ -262,12 +262,12 @@ fn an_old_store_is_converted_and_gives_its_space_back() {
 
     let store = with_files(&disk, 256 << 10);
     assert!(!store.is_converted().expect("read"), "not finished");
-    settle(&store);
+    finish_maintenance(&store);
     assert!(store.is_converted().expect("read"));
     let after = store.file_bytes().expect("bytes");
     assert!(after < before, "{before} to {after}");
     let pinned = store.pin().expect("pinned");
-    for (table, key, value) in (0..8000).step_by(97).flat_map(rows_of) {
+    for (table, key, value) in (0..8000).step_by(97).flat_map(record_rows) {
         assert_eq!(store.read().get(table, &key).expect("get"), Some(value));
         assert_eq!(pinned.rows().get(table, &key).expect("get"), None);
     }
@@ -301,7 +301,7 @@ fn background_work_leaves_half_of_the_free_space() {
     add(&store, 8000..8010);
     disk.set_capacity(None);
     while store.needs_maintenance() {
-        settle(&store);
+        finish_maintenance(&store);
     }
     let rows = store.read().scan(RECORDS, ALL_KEYS, usize::MAX);
     assert_eq!(rows.expect("rows").len(), 8010);
@@ -313,7 +313,9 @@ fn background_work_leaves_half_of_the_free_space() {
 fn every_damaged_byte_of_a_segment_is_an_error_and_never_a_wrong_row() {
     let disk = SimulatedDisk::new(0);
     let store = with_files(&disk, 8192);
-    let rows: Vec<_> = (0..30).map(|record| rows_of(record)[2].clone()).collect();
+    let rows: Vec<_> = (0..30)
+        .map(|record| record_rows(record)[2].clone())
+        .collect();
     let written = store.write_durably(|store| {
         let mut rows = rows.iter();
         rows.try_for_each(|(table, key, value)| store.put(*table, key, value))
@@ -321,7 +323,7 @@ fn every_damaged_byte_of_a_segment_is_an_error_and_never_a_wrong_row() {
     written.expect("written");
     let entry = store.pin().expect("pinned").files().files[0].clone();
     drop(store);
-    let [path] = &segments(&disk)[..] else {
+    let [path] = &segment_paths(&disk)[..] else {
         panic!("one file");
     };
     assert_eq!(segment_owner(&disk, path).expect("a segment"), Some(7));

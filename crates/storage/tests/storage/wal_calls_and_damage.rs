@@ -3,7 +3,7 @@
 
 use std::sync::mpsc;
 
-use crate::common::{append, open, payload, records, vote, wait};
+use crate::common::{append, call_and_wait, open, payload, records, vote};
 use bailiwick_storage::simulated_disk::Operation;
 use bailiwick_storage::wal::Damage;
 use bailiwick_storage::{Done, LogRecord, SimulatedDisk, Wal, WalError, WalOptions};
@@ -87,7 +87,7 @@ fn appended_entries_can_be_read_at_once_within_the_byte_limit() {
         index: 20,
         payload: Bytes::from(vec![0; (32 << 20) + 1]),
     };
-    let refused = wait(|done| log.append(vec![huge], done)).expect_err("too large");
+    let refused = call_and_wait(|done| log.append(vec![huge], done)).expect_err("too large");
     assert!(matches!(refused, WalError::TooLarge { .. }) && !wal.failed());
     assert_eq!(log.state().last, Some(19));
     wal.close();
@@ -293,7 +293,7 @@ fn purged_entries_are_forgotten_and_the_others_stay() {
     append(&other, 0..2, 1).expect("appended");
     append(&log, 0..5, 1).expect("appended");
     let marker = Bytes::from_static(b"marker");
-    wait(|done| log.purge(2, marker, done)).expect("purged");
+    call_and_wait(|done| log.purge(2, marker, done)).expect("purged");
     let on_disk = |wanted: &[u8]| {
         let names = bailiwick_storage::Disk::list(&disk, "wal").expect("listed");
         names.iter().any(|name| {
@@ -302,7 +302,7 @@ fn purged_entries_are_forgotten_and_the_others_stay() {
         })
     };
     assert!(on_disk(&payload(1, 2, 1)), "a purge alone leaves the bytes");
-    wait(|done| wal.forget_purged(done)).expect("forgotten");
+    call_and_wait(|done| wal.forget_purged(done)).expect("forgotten");
     assert!((0..3).all(|index| !on_disk(&payload(1, index, 1))));
     assert!(on_disk(&payload(1, 3, 1)) && on_disk(&payload(2, 0, 1)));
     wal.close();

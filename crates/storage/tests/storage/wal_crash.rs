@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
-use crate::common::{append, open, payload, vote, wait};
+use crate::common::{append, call_and_wait, open, payload, vote};
 use bailiwick_storage::simulated_disk::Operation;
 use bailiwick_storage::{Done, LogRecord, SimulatedDisk, Wal, WalError};
 use bailiwick_types::GroupId;
@@ -20,7 +20,7 @@ struct Model {
 
 type Models = BTreeMap<u32, Model>;
 
-fn observe(wal: &Wal) -> Models {
+fn read_models(wal: &Wal) -> Models {
     let mut models = Models::new();
     for group in wal.groups() {
         let log = wal.group(group);
@@ -67,7 +67,7 @@ fn observe(wal: &Wal) -> Models {
 
 /// Runs every kind of call on three groups until the disk fails. Returns the expected state after
 /// each acknowledged step, followed by that of the step that failed.
-fn workload(disk: &SimulatedDisk) -> Vec<Models> {
+fn run_workload(disk: &SimulatedDisk) -> Vec<Models> {
     let mut states = vec![Models::new()];
     let Ok(wal) = open(disk, 700) else {
         return states;
@@ -83,22 +83,22 @@ fn workload(disk: &SimulatedDisk) -> Vec<Models> {
         let result = match round % 7 {
             0 => {
                 model.vote = step + 1;
-                wait(|done| log(group).save_vote(vote(step + 1), done))
+                call_and_wait(|done| log(group).save_vote(vote(step + 1), done))
             }
             3 if round > 3 && next > 2 => {
                 let keep = next - 2;
                 model.entries.retain(|index, _| *index <= keep);
-                wait(|done| log(group).truncate_after(Some(keep), done))
+                call_and_wait(|done| log(group).truncate_after(Some(keep), done))
             }
             5 if group != 1 && next > 2 => {
                 let upto = next - 2;
                 model.entries.retain(|index, _| *index > upto);
                 model.purged = Some(upto);
-                wait(|done| log(group).purge(upto, vote(upto), done))
+                call_and_wait(|done| log(group).purge(upto, vote(upto), done))
             }
             6 if group == 3 && round > 6 => {
                 models.remove(&3);
-                wait(|done| log(3).remove(done))
+                call_and_wait(|done| log(3).remove(done))
             }
             _ => {
                 model
@@ -126,7 +126,7 @@ fn workload(disk: &SimulatedDisk) -> Vec<Models> {
 #[test]
 fn crash_at_every_write_keeps_what_was_acknowledged() {
     let disk = SimulatedDisk::new(0);
-    workload(&disk);
+    run_workload(&disk);
     let operations = disk.operations();
     assert!(
         operations > 150,
@@ -136,7 +136,7 @@ fn crash_at_every_write_keeps_what_was_acknowledged() {
         for torn in [0, 1, 2, 3] {
             let disk = SimulatedDisk::new(count * 31 + torn);
             disk.fail_power_after(count);
-            let states = workload(&disk);
+            let states = run_workload(&disk);
             if torn == 0 {
                 disk.crash()
             } else {
@@ -160,7 +160,7 @@ fn crash_at_every_write_keeps_what_was_acknowledged() {
 
 fn check_recovered(disk: &SimulatedDisk, states: &[Models], case: &str) {
     let wal = open(disk, 700).unwrap_or_else(|error| panic!("{case}: {error}"));
-    let found = observe(&wal);
+    let found = read_models(&wal);
     let under_way = states.last().expect("never empty");
     let acknowledged = &states[states.len().saturating_sub(2)];
     if found == *acknowledged || found == *under_way {
@@ -205,7 +205,7 @@ fn vote_is_synced_before_it_is_answered() {
         let seen = Arc::clone(&seen);
         let ballot = Bytes::from(format!("vote-of-term-{term};"));
         let expected = ballot.clone();
-        wait(|done| {
+        call_and_wait(|done| {
             let check: Done = Box::new(move |result| {
                 let durable = disk
                     .durable_content("wal/0000000000000001.wal")
@@ -245,10 +245,10 @@ fn failed_fsync_latches_the_log_closed() {
     assert!(wal.failed());
     let before = disk.operations();
     assert!(append(&log, 5..6, 1).is_err());
-    assert!(wait(|done| log.save_vote(vote(9), done)).is_err());
-    assert!(wait(|done| log.purge(1, vote(1), done)).is_err());
-    assert!(wait(|done| log.truncate_after(None, done)).is_err());
-    assert!(wait(|done| log.remove(done)).is_err());
+    assert!(call_and_wait(|done| log.save_vote(vote(9), done)).is_err());
+    assert!(call_and_wait(|done| log.purge(1, vote(1), done)).is_err());
+    assert!(call_and_wait(|done| log.truncate_after(None, done)).is_err());
+    assert!(call_and_wait(|done| log.remove(done)).is_err());
     assert_eq!(disk.operations(), before, "nothing is tried again");
     wal.close();
 
@@ -269,7 +269,7 @@ fn truncation_survives_a_kill_before_the_next_append() {
     let disk = SimulatedDisk::new(4);
     let wal = open(&disk, 1 << 20).expect("new");
     append(&wal.group(GroupId(1)), 0..10, 1).expect("appended");
-    wait(|done| wal.group(GroupId(1)).truncate_after(Some(4), done)).expect("truncated");
+    call_and_wait(|done| wal.group(GroupId(1)).truncate_after(Some(4), done)).expect("truncated");
     disk.crash();
     let wal = open(&disk, 1 << 20).expect("reopened");
     let log = wal.group(GroupId(1));
@@ -277,7 +277,7 @@ fn truncation_survives_a_kill_before_the_next_append() {
     append(&log, 5..7, 2).expect("the new leader's entries follow");
     disk.crash();
     let wal = open(&disk, 1 << 20).expect("reopened");
-    let entries = observe(&wal)[&1].entries.clone();
+    let entries = read_models(&wal)[&1].entries.clone();
     assert_eq!(
         entries.into_iter().collect::<Vec<_>>()[4..],
         [(4, 1), (5, 2), (6, 2)]
@@ -292,13 +292,13 @@ fn purge_survives_a_kill_and_a_truncation() {
     for at in 0..10 {
         append(&wal.group(GroupId(1)), at * 3..at * 3 + 3, 1).expect("appended");
     }
-    wait(|done| wal.group(GroupId(1)).purge(20, vote(20), done)).expect("purged");
+    call_and_wait(|done| wal.group(GroupId(1)).purge(20, vote(20), done)).expect("purged");
     disk.crash();
     let wal = open(&disk, 400).expect("reopened");
     let log = wal.group(GroupId(1));
     assert_eq!(log.state().purged, Some((20, vote(20))));
     assert_eq!((log.state().first, log.state().last), (Some(21), Some(29)));
-    wait(|done| log.truncate_after(None, done)).expect("truncated");
+    call_and_wait(|done| log.truncate_after(None, done)).expect("truncated");
     let refused = append(&log, 0..1, 2).expect_err("the purged entries are not coming back");
     assert!(
         matches!(
@@ -311,7 +311,7 @@ fn purge_survives_a_kill_and_a_truncation() {
         ),
         "{refused:?}"
     );
-    wait(|done| log.purge(50, vote(50), done)).expect("a snapshot goes beyond the log");
+    call_and_wait(|done| log.purge(50, vote(50), done)).expect("a snapshot goes beyond the log");
     append(&log, 51..52, 2).expect("follows the snapshot");
     disk.crash();
     let wal = open(&disk, 400).expect("reopened");
@@ -328,12 +328,12 @@ fn lagging_group_is_rewritten_forward_so_that_old_segments_go() {
     let slow = wal.group(GroupId(1));
     let busy = wal.group(GroupId(2));
     append(&slow, 5..8, 1).expect("appended");
-    wait(|done| slow.save_vote(vote(7), done)).expect("saved");
-    wait(|done| slow.purge(5, vote(5), done)).expect("purged");
+    call_and_wait(|done| slow.save_vote(vote(7), done)).expect("saved");
+    call_and_wait(|done| slow.purge(5, vote(5), done)).expect("purged");
     for at in 0..300 {
         append(&busy, at..at + 1, 1).expect("appended");
         if at > 3 {
-            wait(|done| busy.purge(at - 3, vote(at - 3), done)).expect("purged");
+            call_and_wait(|done| busy.purge(at - 3, vote(at - 3), done)).expect("purged");
         }
     }
     let statistics = wal.statistics();
@@ -345,7 +345,7 @@ fn lagging_group_is_rewritten_forward_so_that_old_segments_go() {
     wal.close();
     disk.crash();
     let wal = open(&disk, 2_000).expect("reopened");
-    let slow = &observe(&wal)[&1];
+    let slow = &read_models(&wal)[&1];
     assert_eq!(slow.entries.keys().copied().collect::<Vec<_>>(), [6, 7]);
     assert_eq!((slow.vote, slow.purged), (7, Some(5)));
     assert_eq!(wal.group(GroupId(2)).state().last, Some(299));
@@ -369,14 +369,14 @@ fn group_removal_leaves_no_bytes_of_it() {
             .count()
     };
     assert!(holds("entry-of-group-1-") > 1 && holds("entry-of-group-2-") > 1);
-    wait(|done| wal.group(GroupId(1)).remove(done)).expect("removed");
+    call_and_wait(|done| wal.group(GroupId(1)).remove(done)).expect("removed");
     assert_eq!(holds("entry-of-group-1-"), 0);
     assert_eq!(wal.groups(), [GroupId(2)]);
     assert_eq!(wal.group(GroupId(1)).state(), Default::default());
     disk.crash();
     let wal = open(&disk, 1_000).expect("reopened");
     assert_eq!(wal.groups(), [GroupId(2)]);
-    assert_eq!(observe(&wal)[&2].entries.len(), 12);
+    assert_eq!(read_models(&wal)[&2].entries.len(), 12);
     append(&wal.group(GroupId(1)), 40..41, 1).expect("a group that comes back begins anew");
 }
 
@@ -393,7 +393,7 @@ fn removal_that_a_crash_cut_short_is_finished_at_the_next_start() {
             append(&wal.group(GroupId(2)), at..at + 1, 1).expect("appended");
         }
         disk.fail_power_after(count);
-        let removed = wait(|done| wal.group(GroupId(1)).remove(done)).is_ok();
+        let removed = call_and_wait(|done| wal.group(GroupId(1)).remove(done)).is_ok();
         disk.crash();
         let wal = open(&disk, 1_000).expect("reopened");
         let files = disk
@@ -403,7 +403,7 @@ fn removal_that_a_crash_cut_short_is_finished_at_the_next_start() {
         let needle = b"entry-of-group-1-";
         let holds = |file: &Vec<u8>| file.windows(needle.len()).any(|window| window == needle);
         let left = files.filter(holds).count();
-        let models = observe(&wal);
+        let models = read_models(&wal);
         assert_eq!(models[&2].entries.len(), 8, "power cut after {count}");
         if models.contains_key(&1) {
             assert!(

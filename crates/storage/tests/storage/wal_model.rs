@@ -40,7 +40,7 @@ enum Step {
     },
 }
 
-fn step() -> impl Strategy<Value = Step> {
+fn any_step() -> impl Strategy<Value = Step> {
     let group = 1..4_u32;
     prop_oneof![
         12 => (group.clone(), 1..4_u64, 0..200_usize)
@@ -81,7 +81,7 @@ impl Run {
         }
     }
 
-    fn wait(&mut self) {
+    fn wait_for_answers(&mut self) {
         for answer in self.answers.drain(..) {
             answer.recv().expect("answered").expect("the disk is well");
         }
@@ -91,7 +91,7 @@ impl Run {
         self.wal = Wal::open(self.disk.shared(), Self::options()).expect("opens");
     }
 
-    fn step(&mut self, step: &Step) {
+    fn take_step(&mut self, step: &Step) {
         self.counter += 1;
         let (sender, receiver) = mpsc::channel();
         let done = Box::new(move |result| sender.send(result).expect("test waits"));
@@ -166,15 +166,15 @@ impl Run {
                 self.models.remove(&group);
                 self.wal.group(GroupId(group)).remove(done);
             }
-            Step::Wait => return self.wait(),
+            Step::Wait => return self.wait_for_answers(),
             Step::Restart => {
-                self.wait();
+                self.wait_for_answers();
                 self.wal.clone().close();
                 self.disk.kill_process();
                 return self.reopen();
             }
             Step::PowerCut { torn } => {
-                self.wait();
+                self.wait_for_answers();
                 if torn {
                     self.disk.crash_torn();
                 } else {
@@ -210,17 +210,17 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 200, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn log_equals_its_model(steps in prop::collection::vec(step(), 1..120), seed in any::<u64>()) {
+    fn log_equals_its_model(steps in prop::collection::vec(any_step(), 1..120), seed in any::<u64>()) {
         let disk = SimulatedDisk::new(seed);
         let wal = Wal::open(disk.shared(), Run::options()).expect("new");
         let models = BTreeMap::new();
         let answers = Vec::new();
         let mut run = Run { disk, wal, models, answers, counter: 0 };
         for step in &steps {
-            run.step(step);
+            run.take_step(step);
             run.check();
         }
-        run.step(&Step::PowerCut { torn: true });
+        run.take_step(&Step::PowerCut { torn: true });
         run.check();
     }
 }

@@ -7,7 +7,7 @@ use bailiwick_types::{Role, SlotMask};
 use super::*;
 use crate::opening::SelectedRecord;
 use crate::prf::Prf;
-use crate::world::{self, World, by_hand, selected, slot, some_records};
+use crate::world::{self, World, by_hand, selected_records, slot, some_records};
 
 /// A copy of the ratchet keys in a sealer, as an attacker would obtain it.
 struct Snapshot {
@@ -27,7 +27,7 @@ fn snapshot(sealer: &Sealer) -> Snapshot {
             .as_ref()
             .map(|keys| copy(&keys.values))
             .unwrap_or_default(),
-        chains: sealer.ratchet.chains.iter().map(Chain::fork).collect(),
+        chains: sealer.ratchet.chains.iter().map(Chain::duplicate).collect(),
         next_block: sealer.next_block,
     }
 }
@@ -35,8 +35,8 @@ fn snapshot(sealer: &Sealer) -> Snapshot {
 impl Snapshot {
     /// Derives the candidate keys for `next_block` and later blocks, starting with the current
     /// keys.
-    fn reachable(&self) -> Vec<Vec<Prf>> {
-        let mut chains: Vec<Chain> = self.chains.iter().map(Chain::fork).collect();
+    fn reachable_keys(&self) -> Vec<Vec<Prf>> {
+        let mut chains: Vec<Chain> = self.chains.iter().map(Chain::duplicate).collect();
         let mut reachable = vec![self.current.iter().map(Prf::copy).collect::<Vec<Prf>>()];
         for _ in self.next_block..20 {
             let dealt = chains.len().saturating_sub(1);
@@ -53,8 +53,8 @@ impl Snapshot {
         reachable
     }
 
-    fn opens(&self, record: &SelectedRecord) -> bool {
-        self.reachable()
+    fn can_open(&self, record: &SelectedRecord) -> bool {
+        self.reachable_keys()
             .iter()
             .any(|keys| by_hand::values_open(record, &values(keys, record).concat()))
     }
@@ -78,7 +78,7 @@ fn stolen_after_two_blocks() -> (World, VerifiedHeader, Vec<SelectedRecord>, Sna
             stolen = Some(snapshot(&sealer));
         }
         let block = world.seal(&mut sealer, &some_records());
-        records.push(selected(&header, &block, 0).remove(0));
+        records.push(selected_records(&header, &block, 0).remove(0));
     }
     (
         world,
@@ -95,15 +95,15 @@ fn stolen_after_two_blocks() -> (World, VerifiedHeader, Vec<SelectedRecord>, Sna
 fn edge_memory_after_block_cannot_open_past() {
     let (world, header, records, stolen) = stolen_after_two_blocks();
     assert!(
-        stolen.opens(&records[2]),
+        stolen.can_open(&records[2]),
         "the control: the thief's work is done right"
     );
-    assert!(!stolen.opens(&records[0]) && !stolen.opens(&records[1]));
+    assert!(!stolen.can_open(&records[0]) && !stolen.can_open(&records[1]));
     let body = header.body();
     let dealt = world.rng.drawn[1..7].iter();
     for (commitment, key) in body.commitments.iter().zip(dealt) {
         let key: [u8; 32] = key.as_slice().try_into().expect("32 bytes");
-        let context = context(
+        let context = context_hash(
             &body.kid,
             &body.nonce,
             Some((commitment.role, commitment.holders)),
@@ -112,7 +112,7 @@ fn edge_memory_after_block_cannot_open_past() {
             bailiwick_envelope::mac(&key, MacTag::Commitment, &context.0),
             commitment.value
         );
-        let mut past = SessionKey(Zeroizing::new(key)).chain(&context);
+        let mut past = SessionKey(Zeroizing::new(key)).start_chain(&context);
         for _ in 0..3 {
             let same = |chain: &Chain| chain.bytes() == past.bytes() || chain.bytes() == key;
             assert!(
@@ -152,10 +152,10 @@ fn next_session_heals_after_snapshot() {
     let (header, mut sealer) = world.session();
     for _ in 0..4 {
         let block = world.seal(&mut sealer, &some_records());
-        let record = selected(&header, &block, 0).remove(0);
-        assert!(!stolen.opens(&record));
+        let record = selected_records(&header, &block, 0).remove(0);
+        assert!(!stolen.can_open(&record));
     }
-    assert!(stolen.opens(&records[2]));
+    assert!(stolen.can_open(&records[2]));
 }
 
 /// Attack: the attacker has the edge's memory and all members of one committee. Earlier blocks stay
@@ -187,7 +187,7 @@ fn edge_plus_role_cannot_open_past() {
             honest.sort();
             honest.dedup();
             assert_eq!(honest.len(), sets(corrupt).len());
-            let opened = stolen.reachable().iter().any(|keys| {
+            let opened = stolen.reachable_keys().iter().any(|keys| {
                 let mut all = values(keys, record);
                 for (at, (_, value)) in honest.iter().enumerate() {
                     all[first + at] = *value;

@@ -3,11 +3,11 @@
 
 use std::path::{Path, PathBuf};
 
-fn sources(folder: &Path, into: &mut Vec<PathBuf>) {
+fn collect_sources(folder: &Path, into: &mut Vec<PathBuf>) {
     for entry in std::fs::read_dir(folder).unwrap() {
         let path = entry.unwrap().path();
         if path.is_dir() {
-            sources(&path, into);
+            collect_sources(&path, into);
         } else if path.extension().is_some_and(|extension| extension == "rs") {
             into.push(path);
         }
@@ -25,7 +25,7 @@ fn only_disclosure_opens_parts() {
         let name = path.file_name().unwrap().to_string_lossy().into_owned();
         let mut files = Vec::new();
         if path.join("src").is_dir() {
-            sources(&path.join("src"), &mut files);
+            collect_sources(&path.join("src"), &mut files);
         }
         seen += files.len();
         if ["threshold", "disclosure"].contains(&name.as_str()) {

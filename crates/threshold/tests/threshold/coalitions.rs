@@ -20,10 +20,10 @@ struct Scene {
 
 impl Scene {
     fn new(threshold: (u8, u8)) -> Self {
-        let mut world = World::with(threshold, threshold);
+        let mut world = World::with_thresholds(threshold, threshold);
         let (header, mut sealer) = world.session();
         let block = world.seal(&mut sealer, &some_records());
-        let record = selected(&header, &block, 0).remove(0);
+        let record = selected_records(&header, &block, 0).remove(0);
         let x = record.label.record_input(&record.alpha);
         let mut answers: BTreeMap<_, BTreeMap<_, _>> = BTreeMap::new();
         for (role, slot) in world.members.keys() {
@@ -45,7 +45,7 @@ impl Scene {
     }
 
     /// Returns all groups of exactly `size` slots.
-    fn groups(&self, size: u8) -> Vec<SlotMask> {
+    fn groups_of_size(&self, size: u8) -> Vec<SlotMask> {
         (0..1u8 << self.threshold().members())
             .map(SlotMask)
             .filter(|mask| mask.count() == size)
@@ -107,14 +107,14 @@ fn for_thresholds(check: impl Fn(&Scene, u8, u8)) {
 #[test]
 fn t_minus_1_all_subsets_cannot_open() {
     for_thresholds(|scene, t, _| {
-        for left in scene.groups(t - 1) {
-            for right in scene.groups(t - 1) {
+        for left in scene.groups_of_size(t - 1) {
+            for right in scene.groups_of_size(t - 1) {
                 let (opened, missing) = scene.coalition_opens(left, right);
                 assert!(!opened && missing >= 2, "{left:?} {right:?}");
             }
         }
-        for left in scene.groups(t) {
-            for right in scene.groups(t) {
+        for left in scene.groups_of_size(t) {
+            for right in scene.groups_of_size(t) {
                 assert_eq!(scene.coalition_opens(left, right), (true, 0));
             }
         }
@@ -126,7 +126,7 @@ fn t_minus_1_all_subsets_cannot_open() {
 fn full_role_plus_t_minus_1_cannot_open() {
     for_thresholds(|scene, t, n| {
         let all = SlotMask(((1u16 << n) - 1) as u8);
-        for few in scene.groups(t - 1) {
+        for few in scene.groups_of_size(t - 1) {
             for (left, right) in [(all, few), (few, all)] {
                 let (opened, missing) = scene.coalition_opens(left, right);
                 assert!(!opened && missing >= 1, "{left:?} {right:?}");

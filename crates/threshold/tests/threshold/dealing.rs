@@ -338,7 +338,7 @@ fn kid_independent_of_signatures() {
 /// within the limit, and a larger one is rejected.
 #[test]
 fn oversize_header_rejected() {
-    let mut world = World::with((4, 7), (4, 7));
+    let mut world = World::with_thresholds((4, 7), (4, 7));
     let (header, _) = world.session();
     let length = header.header().to_bytes().len();
     assert!(length <= HEADER_BYTES, "{length}");

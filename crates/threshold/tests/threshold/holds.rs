@@ -43,7 +43,7 @@ fn attest(world: &World, kid: KeyId, (role, slot): (Role, Slot)) -> ErasureAttes
 #[test]
 fn shred_status_needs_all_of_one_role() {
     for (needed, members) in [(2, 3), (3, 5), (2, 4)] {
-        let world = World::with((needed, members), (needed, members));
+        let world = World::with_thresholds((needed, members), (needed, members));
         let roster = Roster::new(world.certificate.clone());
         let [kid, other] = [0, 1].map(|period| world.certificate.kid(period).unwrap());
         let state = |attested: &[_]| shred_status(&roster, kid, attested).unwrap().state;
@@ -92,7 +92,7 @@ fn shred_status_needs_all_of_one_role() {
 
 /// Creates one reviewer for each slot, to decide on holds. Returns the trust roster and the
 /// reviewers' keys.
-fn deciders(world: &World) -> (TrustRoster, BTreeMap<(Role, Slot), SigningKey>) {
+fn hold_reviewers(world: &World) -> (TrustRoster, BTreeMap<(Role, Slot), SigningKey>) {
     let mut roster = trust(world.certificate.body());
     let mut keys = BTreeMap::new();
     for role in Role::ALL {
@@ -130,7 +130,7 @@ fn order(salt: u8) -> HoldOrder {
     }
 }
 
-fn decide(
+fn sign_decisions(
     statement: HoldStatement,
     seats: &[(Role, u8)],
     keys: &BTreeMap<(Role, Slot), SigningKey>,
@@ -150,9 +150,9 @@ fn quorum() -> HoldQuorum {
 }
 
 /// Returns a verified hold that covers all of `some_records`.
-fn hold(world: &World, salt: u8, records: &[SelectedRecord]) -> VerifiedHold {
+fn verified_hold(world: &World, salt: u8, records: &[SelectedRecord]) -> VerifiedHold {
     let order = HoldOrder::from_bytes(&order(salt).to_bytes()).unwrap();
-    let (trust, keys) = deciders(world);
+    let (trust, keys) = hold_reviewers(world);
     let root = world.selection(records).root;
     let statement = HoldStatement {
         hold: order.id(),
@@ -160,7 +160,7 @@ fn hold(world: &World, salt: u8, records: &[SelectedRecord]) -> VerifiedHold {
         until: order.expires_at,
         root,
     };
-    let decisions = decide(statement, &ONE_EACH, &keys);
+    let decisions = sign_decisions(statement, &ONE_EACH, &keys);
     VerifiedHold::place(order, root, &decisions, &trust, quorum()).unwrap()
 }
 
@@ -171,11 +171,11 @@ struct Scene {
 }
 
 fn scene(threshold: (u8, u8)) -> Scene {
-    let mut world = World::with(threshold, threshold);
+    let mut world = World::with_thresholds(threshold, threshold);
     let (header, mut sealer) = world.session();
     world.seal(&mut sealer, &[phone(9, "33612345679")]);
     let block = world.seal(&mut sealer, &some_records());
-    let records = selected(&header, &block, 0);
+    let records = selected_records(&header, &block, 0);
     Scene {
         world,
         header,
@@ -222,7 +222,7 @@ impl Scene {
 fn capsule_survives_period_erase() {
     for threshold in [(2, 3), (3, 5)] {
         let mut scene = scene(threshold);
-        let hold = hold(&scene.world, 1, &scene.records);
+        let hold = verified_hold(&scene.world, 1, &scene.records);
         let seats = seats(&scene.world);
         let mut kept: BTreeMap<(Role, Slot), (HoldKey, Vec<Capsule>)> = BTreeMap::new();
         let mut before = BTreeMap::new();
@@ -293,7 +293,7 @@ fn capsule_survives_period_erase() {
 #[test]
 fn forged_capsule_rejected() {
     let mut scene = scene((2, 3));
-    let hold = hold(&scene.world, 1, &scene.records);
+    let hold = verified_hold(&scene.world, 1, &scene.records);
     let at = (Role::Workflow, slot(2));
     let key = HoldKey::draw(&mut scene.world.rng);
     let made = scene.capsules(&hold, &key, at).unwrap();
@@ -324,7 +324,7 @@ fn forged_capsule_rejected() {
 fn swapped_capsule_rejected() {
     let mut scene = scene((2, 3));
     let key = HoldKey::draw(&mut scene.world.rng);
-    let holds = [1, 2].map(|salt| hold(&scene.world, salt, &scene.records));
+    let holds = [1, 2].map(|salt| verified_hold(&scene.world, salt, &scene.records));
     let mut made = Vec::new();
     for hold in &holds {
         for at in [
@@ -365,7 +365,7 @@ fn swapped_capsule_rejected() {
 #[test]
 fn capsules_are_made_inside_a_live_hold_only() {
     let mut scene = scene((2, 3));
-    let hold = hold(&scene.world, 1, &scene.records);
+    let hold = verified_hold(&scene.world, 1, &scene.records);
     let key = HoldKey::draw(&mut scene.world.rng);
     let at = (Role::LegalReview, slot(3));
     assert_eq!(scene.capsules(&hold, &key, at).unwrap().len(), 3);
@@ -396,7 +396,7 @@ fn capsules_are_made_inside_a_live_hold_only() {
 #[test]
 fn a_hold_needs_both_roles_and_ends() {
     let scene = scene((2, 3));
-    let (trust, keys) = deciders(&scene.world);
+    let (trust, keys) = hold_reviewers(&scene.world);
     let order = order(1);
     let root = scene.world.selection(&scene.records).root;
     let statement = HoldStatement {
@@ -411,7 +411,7 @@ fn a_hold_needs_both_roles_and_ends() {
     assert_eq!(HoldQuorum::persons(0), None);
     assert_eq!(HoldQuorum::new(0, 1), None);
     assert_eq!(HoldQuorum::new(1, 0), None);
-    let good = decide(statement, &ONE_EACH, &keys);
+    let good = sign_decisions(statement, &ONE_EACH, &keys);
     assert_eq!(place(&good, root), Ok(()));
     let few = |role| HoldError::TooFew {
         role,
@@ -420,7 +420,10 @@ fn a_hold_needs_both_roles_and_ends() {
     };
     assert_eq!(place(&good[..1], root), Err(few(Role::LegalReview)));
     assert_eq!(place(&good[1..], root), Err(few(Role::Workflow)));
-    assert_eq!(place(&good, flip(&root)), Err(few(Role::Workflow)));
+    assert_eq!(
+        place(&good, flip_first_bit(&root)),
+        Err(few(Role::Workflow))
+    );
     let mut forged = good.clone();
     forged[1].signature = Signature([0; 64]);
     assert_eq!(place(&forged, root), Err(few(Role::LegalReview)));
@@ -438,7 +441,7 @@ fn a_hold_needs_both_roles_and_ends() {
         hold: by_clerk.id(),
         ..statement
     };
-    let decisions = decide(own, &ONE_EACH, &keys);
+    let decisions = sign_decisions(own, &ONE_EACH, &keys);
     let refused = VerifiedHold::place(by_clerk, root, &decisions, &trust, quorum());
     assert_eq!(refused.map(|_| ()), Err(HoldError::SamePerson));
     let mut endless = order.clone();
@@ -454,7 +457,7 @@ fn a_hold_needs_both_roles_and_ends() {
             until,
             root,
         };
-        let decisions = decide(statement, &ONE_EACH, &keys);
+        let decisions = sign_decisions(statement, &ONE_EACH, &keys);
         hold.follow(&statement, &decisions, &trust, quorum())
     };
     let longer = order.expires_at.plus(DAY * 30);
@@ -476,7 +479,7 @@ fn a_hold_needs_both_roles_and_ends() {
 /// time, t are enough, with an alarm. With fewer than t, the keys are kept and an alarm is raised.
 #[test]
 fn erasure_waits_for_capsules() {
-    let world = World::with((2, 3), (3, 5));
+    let world = World::with_thresholds((2, 3), (3, 5));
     let thresholds = [(2, 3), (3, 5)].map(|(t, n)| Threshold::new(t, n).unwrap());
     let erase_by = world.certificate.body().periods[0].erase_by;
     let grace = Duration::from_secs(3600);
@@ -529,7 +532,7 @@ fn only_true_statements_of_capsules_count() {
     let world = &scene.world;
     let roster = Roster::new(world.certificate.clone());
     let kid = scene.header.body().kid;
-    let hold = hold(world, 1, &scene.records);
+    let hold = verified_hold(world, 1, &scene.records);
     let inputs = scene.records.iter().map(|record| {
         let x = record.label.record_input(&record.alpha);
         (x, record.label.category)
@@ -556,7 +559,7 @@ fn only_true_statements_of_capsules_count() {
         state(Role::Workflow, 1, &|_| {}),
         state(Role::LegalReview, 3, &|_| {}),
         state(Role::Workflow, 2, &|s| s.count -= 1),
-        state(Role::Workflow, 2, &|s| s.root = flip(&s.root)),
+        state(Role::Workflow, 2, &|s| s.root = flip_first_bit(&s.root)),
         state(Role::Workflow, 2, &|s| s.kid.0[0] ^= 1),
         state(Role::Workflow, 2, &|s| s.hold.0[0] ^= 1),
         state(Role::Workflow, 2, &|s| s.slot = slot(3)),

@@ -13,9 +13,9 @@ use rand_core::{TryCryptoRng, TryRng};
 use sha2::Sha256;
 
 /// A fake random number generator that returns the bytes of a test vector.
-struct Given(Vec<u8>);
+struct FixedBytesRng(Vec<u8>);
 
-impl TryRng for Given {
+impl TryRng for FixedBytesRng {
     type Error = Infallible;
 
     fn try_next_u32(&mut self) -> Result<u32, Infallible> {
@@ -33,7 +33,7 @@ impl TryRng for Given {
     }
 }
 
-impl TryCryptoRng for Given {}
+impl TryCryptoRng for FixedBytesRng {}
 
 /// X-Wing KEM 0x647a, HKDF-SHA256 0x0001, AES-256-GCM 0x0002.
 const SUITE_ID: &[u8] = b"HPKE\x64\x7a\x00\x01\x00\x02";
@@ -89,11 +89,11 @@ fn hpke_kem_vectors() {
         assert_eq!(*key.to_bytes(), seed);
         let public = key.encapsulation_key();
         assert_eq!(public.as_bytes(), bytes("pk"));
-        let (generated, its_public) = DecapsulationKey::generate(&mut Given(seed.to_vec()));
+        let (generated, its_public) = DecapsulationKey::generate(&mut FixedBytesRng(seed.to_vec()));
         assert_eq!((*generated.to_bytes(), &its_public), (seed, &public));
         let info = b"what it is for";
         let plaintext = b"what it says";
-        let mut rng = Given(bytes("eseed"));
+        let mut rng = FixedBytesRng(bytes("eseed"));
         let sealed = hpke::seal(&mut rng, &public, info, plaintext).unwrap();
         assert_eq!(sealed.len(), plaintext.len() + OVERHEAD);
         assert_eq!(sealed[..1120], bytes("ct"));
@@ -107,8 +107,14 @@ fn hpke_kem_vectors() {
 
 #[test]
 fn every_changed_byte_and_every_other_context_fails_alike() {
-    let (key, public) = DecapsulationKey::generate(&mut Given((0..32).collect()));
-    let sealed = hpke::seal(&mut Given(vec![7; 64]), &public, b"info", b"message").unwrap();
+    let (key, public) = DecapsulationKey::generate(&mut FixedBytesRng((0..32).collect()));
+    let sealed = hpke::seal(
+        &mut FixedBytesRng(vec![7; 64]),
+        &public,
+        b"info",
+        b"message",
+    )
+    .unwrap();
     let open = |info: &[u8], sealed: &[u8]| hpke::open(&key, info, sealed).map(|_| ());
     assert_eq!(open(b"info", &sealed), Ok(()));
     assert_eq!(open(b"other", &sealed), Err(OpenError));
@@ -135,6 +141,6 @@ fn every_changed_byte_and_every_other_context_fails_alike() {
 #[test]
 fn invalid_ml_kem_key_is_rejected() {
     let none = EncapsulationKey::new(&[0xff; EncapsulationKey::LENGTH]).unwrap();
-    let refused = hpke::seal(&mut Given(vec![7; 64]), &none, b"info", b"message");
+    let refused = hpke::seal(&mut FixedBytesRng(vec![7; 64]), &none, b"info", b"message");
     assert_eq!(refused, Err(SealToError));
 }

@@ -20,11 +20,11 @@ struct Scene {
 
 impl Scene {
     fn new(workflow: (u8, u8), legal_review: (u8, u8)) -> Self {
-        let mut world = World::with(workflow, legal_review);
+        let mut world = World::with_thresholds(workflow, legal_review);
         let (header, mut sealer) = world.session();
         let sealed = some_records();
         let block = world.seal(&mut sealer, &sealed);
-        let records = selected(&header, &block, 0);
+        let records = selected_records(&header, &block, 0);
         Self {
             world,
             header,
@@ -33,12 +33,12 @@ impl Scene {
         }
     }
 
-    fn honest(&mut self, slots: [&[u8]; 2]) -> Vec<VerifiedPartial> {
+    fn honest_partials(&mut self, slots: [&[u8]; 2]) -> Vec<VerifiedPartial> {
         self.world.partials(&self.header, &self.records, slots)
     }
 
     /// Returns a slot's partial with every value changed by `lie(index, set, value)`.
-    fn lying(
+    fn lying_partial(
         &mut self,
         role: Role,
         number: u8,
@@ -60,7 +60,7 @@ impl Scene {
     }
 }
 
-fn blamed(opening: &Opening) -> BTreeSet<(Role, u8)> {
+fn blamed_members(opening: &Opening) -> BTreeSet<(Role, u8)> {
     opening
         .contradicted
         .iter()
@@ -76,18 +76,18 @@ fn blamed(opening: &Opening) -> BTreeSet<(Role, u8)> {
 fn xor_cancel_does_not_frame() {
     let mut scene = Scene::new((2, 3), (2, 3));
     // Slot 1 holds the sets {1,2} and {1,3}. With responders 1 and 2, both of its values are used.
-    let liar = scene.lying(Role::Workflow, 1, |_, _, value| value[7] ^= 0x40);
+    let liar = scene.lying_partial(Role::Workflow, 1, |_, _, value| value[7] ^= 0x40);
     let mut partials = vec![liar];
-    partials.extend(scene.honest([&[2], &[1, 2]]));
+    partials.extend(scene.honest_partials([&[2], &[1, 2]]));
     assert_eq!(
         scene.open(&partials).unwrap_err(),
         OpeningError::Unattributed { index: 0 }
     );
-    partials.extend(scene.honest([&[3], &[]]));
+    partials.extend(scene.honest_partials([&[3], &[]]));
     let opening = scene.open(&partials);
     assert!(opens_all(&opening, &scene.sealed), "{opening:?}");
     assert_eq!(
-        blamed(&opening.unwrap()),
+        blamed_members(&opening.unwrap()),
         BTreeSet::from([(Role::Workflow, 1)])
     );
 }
@@ -108,8 +108,8 @@ fn edge_member_framing_adjudicated_to_edge() {
     let records = vec![by_hand::seal(&header, &used, &sealed.plaintext)];
     let x = records[0].label.record_input(&records[0].alpha);
     let body = header.body();
-    let context = by_hand::context(&body.kid, &body.nonce, shared.0, shared.1);
-    let planted = by_hand::value(&used[&shared], &context, 0, &x);
+    let context = by_hand::context_hash(&body.kid, &body.nonce, shared.0, shared.1);
+    let planted = by_hand::record_value(&used[&shared], &context, 0, &x);
 
     let mut accomplice = world.body(&header, &records, Role::Workflow, slot(1));
     let values = &mut accomplice.records[0].values;
@@ -123,7 +123,7 @@ fn edge_member_framing_adjudicated_to_edge() {
     let opening = world.open(&records, &partials).unwrap();
     assert_eq!(opening.records[0].plaintext, sealed.plaintext);
     assert_eq!(
-        blamed(&opening),
+        blamed_members(&opening),
         BTreeSet::from([(Role::Workflow, 2)]),
         "framed"
     );
@@ -170,12 +170,12 @@ fn edge_member_framing_adjudicated_to_edge() {
 fn liar_at_exactly_t_is_reported_unattributed() {
     let mut scene = Scene::new((2, 3), (2, 3));
     for role in Role::ALL {
-        let liar = scene.lying(role, 2, |_, _, value| value[0] ^= 1);
+        let liar = scene.lying_partial(role, 2, |_, _, value| value[0] ^= 1);
         let honest: [&[u8]; 2] = match role {
             Role::Workflow => [&[1], &[1, 3]],
             Role::LegalReview => [&[1, 3], &[1]],
         };
-        let mut partials = scene.honest(honest);
+        let mut partials = scene.honest_partials(honest);
         partials.push(liar);
         let refused = scene.open(&partials).unwrap_err();
         assert_eq!(refused, OpeningError::Unattributed { index: 0 });
@@ -191,7 +191,7 @@ fn subset_search_bounded() {
     let mut partials = Vec::new();
     for role in Role::ALL {
         for number in 1..=7 {
-            partials.push(scene.lying(role, number, |index, _, value| {
+            partials.push(scene.lying_partial(role, number, |index, _, value| {
                 if index == 1 {
                     value[0] ^= number;
                 }
@@ -215,17 +215,17 @@ fn subset_search_bounded() {
 fn liars_up_to_n_minus_t_do_not_prevent_opening() {
     let mut scene = Scene::new((3, 5), (2, 3));
     let mut partials = vec![
-        scene.lying(Role::Workflow, 1, |index, set, value| {
+        scene.lying_partial(Role::Workflow, 1, |index, set, value| {
             value[3] ^= set.0 ^ index as u8
         }),
-        scene.lying(Role::LegalReview, 3, |_, _, value| *value = [0; 32]),
+        scene.lying_partial(Role::LegalReview, 3, |_, _, value| *value = [0; 32]),
     ];
     let mut malformed = scene
         .world
         .body(&scene.header, &scene.records, Role::Workflow, slot(4));
     malformed.records[1].values.pop();
     partials.push(scene.world.send(&malformed));
-    partials.extend(scene.honest([&[2, 3, 5], &[1, 2]]));
+    partials.extend(scene.honest_partials([&[2, 3, 5], &[1, 2]]));
     let opening = scene.open(&partials);
     assert!(opens_all(&opening, &scene.sealed), "{opening:?}");
     let opening = opening.unwrap();
@@ -234,7 +234,7 @@ fn liars_up_to_n_minus_t_do_not_prevent_opening() {
         (Role::Workflow, 4),
         (Role::LegalReview, 3),
     ];
-    assert_eq!(blamed(&opening), BTreeSet::from(liars));
+    assert_eq!(blamed_members(&opening), BTreeSet::from(liars));
     // The search remembers the successful pair, so liars cause extra tries only for the first
     // record.
     assert!(opening.tried <= 3 + 10 * 3, "{}", opening.tried);
@@ -254,8 +254,8 @@ fn liars_up_to_n_minus_t_do_not_prevent_opening() {
 #[test]
 fn one_body_per_slot() {
     let mut scene = Scene::new((2, 3), (2, 3));
-    let mut partials = scene.honest([&[1, 2], &[1, 2]]);
-    partials.extend(scene.honest([&[1], &[]]));
+    let mut partials = scene.honest_partials([&[1, 2], &[1, 2]]);
+    partials.extend(scene.honest_partials([&[1], &[]]));
     // A member that answers again after a crash has a new leaf but the same values, which is not a
     // fault.
     let mut again = scene
@@ -263,7 +263,7 @@ fn one_body_per_slot() {
         .body(&scene.header, &scene.records, Role::Workflow, slot(1));
     again.place.leaf_index += 1;
     partials.push(scene.world.send(&again));
-    partials.push(scene.lying(Role::Workflow, 1, |_, _, value| value[0] ^= 1));
+    partials.push(scene.lying_partial(Role::Workflow, 1, |_, _, value| value[0] ^= 1));
     let opening = scene.open(&partials);
     assert!(opens_all(&opening, &scene.sealed));
     let reasons: Vec<_> = opening

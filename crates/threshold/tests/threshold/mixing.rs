@@ -18,7 +18,7 @@ fn scene() -> (World, VerifiedHeader, Vec<SelectedRecord>) {
     let mut world = World::new();
     let (header, mut sealer) = world.session();
     let block = world.seal(&mut sealer, &some_records());
-    let records = selected(&header, &block, 0);
+    let records = selected_records(&header, &block, 0);
     (world, header, records)
 }
 
@@ -39,7 +39,7 @@ fn for_other(
 /// Tries to open records from partials for two requests. For each committee, `split` lists the
 /// slots that answer this request and those that answer the other. Returns the error, and the
 /// number of partials for the other request.
-fn pooled(split: [(&[u8], &[u8]); 2]) -> (OpeningError, usize) {
+fn open_pooled_partials(split: [(&[u8], &[u8]); 2]) -> (OpeningError, usize) {
     let (mut world, header, records) = scene();
     let mut partials: Vec<VerifiedPartial> = Vec::new();
     let mut strangers = 0;
@@ -64,7 +64,7 @@ fn pooled(split: [(&[u8], &[u8]); 2]) -> (OpeningError, usize) {
 /// counts for no other.
 #[test]
 fn mix_two_requests_releases_nothing() {
-    let (error, _) = pooled([(&[1, 2, 3], &[]), (&[], &[1, 2, 3])]);
+    let (error, _) = open_pooled_partials([(&[1, 2, 3], &[]), (&[], &[1, 2, 3])]);
     let index = 0;
     let role = Role::LegalReview;
     let have = 0;
@@ -99,7 +99,7 @@ fn mix_two_requests_releases_nothing() {
 /// pooled.
 #[test]
 fn mix_within_role_releases_nothing() {
-    let (error, strangers) = pooled([(&[1], &[2, 3]), (&[1, 2, 3], &[])]);
+    let (error, strangers) = open_pooled_partials([(&[1], &[2, 3]), (&[1, 2, 3], &[])]);
     let index = 0;
     let role = Role::Workflow;
     let have = 1;

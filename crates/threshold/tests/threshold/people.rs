@@ -96,7 +96,7 @@ fn sign(
 
 /// Replaces workflow slot 1 at the current time. Returns the roster, the successor and the update's
 /// id.
-fn replaced(world: &mut World, departure: Departure) -> (Roster, Successor, Digest) {
+fn replace_member(world: &mut World, departure: Departure) -> (Roster, Successor, Digest) {
     let mut roster = Roster::new(world.certificate.clone());
     let new = successor(world, 1, "w1-b");
     let change = update(&roster, None, (Role::Workflow, 1), departure, Some(&new));
@@ -111,7 +111,7 @@ fn replaced(world: &mut World, departure: Departure) -> (Roster, Successor, Dige
     (roster, new, id)
 }
 
-fn holder(
+fn holder_keys(
     world: &World,
     header: &VerifiedHeader,
     number: u8,
@@ -123,14 +123,14 @@ fn holder(
 }
 
 /// Builds the re-supply message of an honest holder.
-fn message(
+fn resupply_message(
     world: &mut World,
     roster: &Roster,
     id: &Digest,
     header: &VerifiedHeader,
     number: u8,
 ) -> Result<Resupply, ResupplyError> {
-    let (at, identity, key) = holder(world, header, number);
+    let (at, identity, key) = holder_keys(world, header, number);
     let in_force = roster.in_force(id, world.now).unwrap();
     let part = header.header().part(Role::Workflow, at).unwrap();
     resupply(&mut world.rng, &in_force, header, part, &key, &identity)
@@ -222,8 +222,8 @@ fn removed_member_still_counts() {
     let (old, mut sealer) = world.session();
     let sealed = some_records();
     let block = world.seal(&mut sealer, &sealed);
-    let records = selected(&old, &block, 0);
-    let (roster, new, id) = replaced(&mut world, Departure::RemovedForCause);
+    let records = selected_records(&old, &block, 0);
+    let (roster, new, id) = replace_member(&mut world, Departure::RemovedForCause);
     world.now = world.now.plus(ROSTER_DELAY);
     let with_the_removed = world.partials(&old, &records, [&[1, 2], &[1, 2]]);
     assert!(opens_all(&world.open(&records, &with_the_removed), &sealed));
@@ -281,7 +281,7 @@ fn removed_member_still_counts() {
 /// retirements do not lower it.
 #[test]
 fn effective_threshold_shown() {
-    let mut world = World::with((3, 5), (3, 5));
+    let mut world = World::with_thresholds((3, 5), (3, 5));
     let mut roster = Roster::new(world.certificate.clone());
     let shown = |roster: &Roster| {
         let standing = roster.standing();
@@ -345,19 +345,19 @@ fn effective_threshold_shown() {
 /// the departed member would have, and can re-supply others in turn.
 #[test]
 fn any_t_others_replace_a_lost_machine() {
-    let mut world = World::with((3, 5), (2, 3));
+    let mut world = World::with_thresholds((3, 5), (2, 3));
     let (header, mut sealer) = world.session();
     let block = world.seal(&mut sealer, &some_records());
-    let records = selected(&header, &block, 0);
+    let records = selected_records(&header, &block, 0);
     let before = values(&mut world.part(&header, Role::Workflow, slot(1)), &records);
-    let (roster, new, id) = replaced(&mut world, Departure::Lost);
+    let (roster, new, id) = replace_member(&mut world, Departure::Lost);
     world.now = world.now.plus(ROSTER_DELAY);
     for others in [[2, 3, 4], [2, 3, 5], [2, 4, 5], [3, 4, 5]] {
         let in_force = roster.in_force(&id, world.now).unwrap();
         let mut taken = Resupplied::new(&header, in_force).unwrap();
         for (at, number) in others.into_iter().enumerate() {
             assert!(!taken.missing().is_empty(), "after {at} of {others:?}");
-            let sent = message(&mut world, &roster, &id, &header, number).unwrap();
+            let sent = resupply_message(&mut world, &roster, &id, &header, number).unwrap();
             let sent = Resupply::from_bytes(&sent.to_bytes()).unwrap();
             taken.take(&sent, &new.periods[0]).unwrap();
         }
@@ -376,15 +376,15 @@ fn any_t_others_replace_a_lost_machine() {
 /// keys.
 #[test]
 fn lying_resupply_detected() {
-    let mut world = World::with((3, 5), (2, 3));
+    let mut world = World::with_thresholds((3, 5), (2, 3));
     let (header, _) = world.session();
-    let (roster, new, id) = replaced(&mut world, Departure::Lost);
+    let (roster, new, id) = replace_member(&mut world, Departure::Lost);
     world.now = world.now.plus(ROSTER_DELAY);
     let honest: Vec<Resupply> = [3, 4, 5]
-        .map(|number| message(&mut world, &roster, &id, &header, number).unwrap())
+        .map(|number| resupply_message(&mut world, &roster, &id, &header, number).unwrap())
         .into();
     let in_force = roster.in_force(&id, world.now).unwrap();
-    let (liar, identity, key) = holder(&world, &header, 2);
+    let (liar, identity, key) = holder_keys(&world, &header, 2);
     let place = ResupplyPlace {
         sid: header.sid(),
         update: id,
@@ -483,11 +483,11 @@ fn resupply_without_update_refused() {
 
     // A valid update for another certificate gives no access to this certificate's sessions.
     let (foreign_roster, _, foreign) = {
-        let mut other = World::with((2, 3), (2, 4));
-        replaced(&mut other, Departure::Lost)
+        let mut other = World::with_thresholds((2, 3), (2, 4));
+        replace_member(&mut other, Departure::Lost)
     };
     let in_force = foreign_roster.in_force(&foreign, later).unwrap();
-    let (at, identity, key) = holder(&world, &header, 2);
+    let (at, identity, key) = holder_keys(&world, &header, 2);
     let part = header.header().part(Role::Workflow, at).unwrap();
     let refused = resupply(&mut world.rng, &in_force, &header, part, &key, &identity)
         .map(|_| ())
@@ -500,13 +500,13 @@ fn resupply_without_update_refused() {
     assert!(Resupplied::new(&header, in_force).is_none());
 
     // The successor rejects a message that names a different update from its own.
-    let (roster, new, id) = replaced(&mut world, Departure::Lost);
+    let (roster, new, id) = replace_member(&mut world, Departure::Lost);
     world.now = later;
-    let sent = message(&mut world, &roster, &id, &header, 2).unwrap();
+    let sent = resupply_message(&mut world, &roster, &id, &header, 2).unwrap();
     let in_force = roster.in_force(&id, later).unwrap();
     let mut taken = Resupplied::new(&header, in_force).unwrap();
     let elsewhere = ResupplyPlace {
-        update: flip(&id),
+        update: flip_first_bit(&id),
         ..sent.place
     };
     let moved = Resupply::sign(elsewhere, sent.sealed.clone(), &identity);
@@ -524,7 +524,7 @@ fn resupply_without_update_refused() {
 fn resupply_before_delay_refused() {
     let mut world = World::new();
     let (header, _) = world.session();
-    let (roster, new, id) = replaced(&mut world, Departure::Stolen);
+    let (roster, new, id) = replace_member(&mut world, Departure::Stolen);
     let since = world.now.plus(ROSTER_DELAY);
     assert_eq!(ROSTER_DELAY, Duration::from_secs(24 * 3600));
     for early in [world.now, since.minus(Duration::from_micros(1))] {
@@ -535,7 +535,7 @@ fn resupply_before_delay_refused() {
         assert_eq!(dealt_to.body(), world.certificate.body());
     }
     world.now = since;
-    let sent = message(&mut world, &roster, &id, &header, 2).unwrap();
+    let sent = resupply_message(&mut world, &roster, &id, &header, 2).unwrap();
     let in_force = roster.in_force(&id, since).unwrap();
     let mut taken = Resupplied::new(&header, in_force).unwrap();
     assert_eq!(taken.take(&sent, &new.periods[0]), Ok(()));
@@ -549,9 +549,9 @@ fn resupply_before_delay_refused() {
 fn unsigned_resupply_rejected() {
     let mut world = World::new();
     let (header, _) = world.session();
-    let (roster, new, id) = replaced(&mut world, Departure::RemovedForCause);
+    let (roster, new, id) = replace_member(&mut world, Departure::RemovedForCause);
     world.now = world.now.plus(ROSTER_DELAY);
-    let sent = message(&mut world, &roster, &id, &header, 2).unwrap();
+    let sent = resupply_message(&mut world, &roster, &id, &header, 2).unwrap();
     let in_force = roster.in_force(&id, world.now).unwrap();
     let mut taken = Resupplied::new(&header, in_force).unwrap();
     let all = taken.missing();
@@ -583,7 +583,7 @@ fn unsigned_resupply_rejected() {
     }
     assert_eq!(taken.missing(), all);
     // The removed member cannot build a message either, although it still has its keys.
-    let (at, identity, key) = holder(&world, &header, 1);
+    let (at, identity, key) = holder_keys(&world, &header, 1);
     let part = header.header().part(Role::Workflow, at).unwrap();
     let made = resupply(&mut world.rng, &in_force, &header, part, &key, &identity);
     assert_eq!(made.map(|_| ()), Err(ResupplyError::NotAHolder(at)));

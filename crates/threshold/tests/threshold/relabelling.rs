@@ -13,7 +13,7 @@ fn scene() -> (World, VerifiedHeader, Vec<SelectedRecord>) {
     let mut world = World::new();
     let (header, mut sealer) = world.session();
     let block = world.seal(&mut sealer, &some_records());
-    let records = selected(&header, &block, 0);
+    let records = selected_records(&header, &block, 0);
     (world, header, records)
 }
 
@@ -100,7 +100,7 @@ fn tampered_label_refused() {
 fn tampered_alpha_refused() {
     let (mut world, header, records) = scene();
     let mut tampered = records.clone();
-    tampered[0].alpha = flip(&tampered[0].alpha);
+    tampered[0].alpha = flip_first_bit(&tampered[0].alpha);
     let partials = world.partials(&header, &records, [&[1, 2], &[1, 2]]);
     let selection = world.selection(&records);
     let certificates = [(header.body().kid, &world.certificate)].into();
@@ -130,7 +130,7 @@ fn released_key_cannot_forge_record() {
     let mut world = World::new();
     let (header, mut sealer) = world.session();
     let block = world.seal(&mut sealer, &some_records());
-    let records = selected(&header, &block, 0);
+    let records = selected_records(&header, &block, 0);
     let x = records[0].label.record_input(&records[0].alpha);
     let mut values = Vec::new();
     for role in Role::ALL {
@@ -191,7 +191,7 @@ fn same_label_two_plaintexts_two_keys() {
         let record = phone(1, digits);
         let block = world.seal(&mut sealer, std::slice::from_ref(&record));
         let padded = record.plaintext.to_padded().unwrap();
-        let record = selected(&header, &block, 0).remove(0);
+        let record = selected_records(&header, &block, 0).remove(0);
         let x = record.label.record_input(&record.alpha);
         let value = world
             .part(&header, Role::Workflow, slot(1))

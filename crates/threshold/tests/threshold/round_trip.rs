@@ -18,7 +18,7 @@ fn any_two_quorums_open_and_fewer_members_do_not() {
     let sealed = some_records();
     world.seal(&mut sealer, &[phone(9, "1")]);
     let block = world.seal(&mut sealer, &sealed);
-    let records = selected(&header, &block, 0);
+    let records = selected_records(&header, &block, 0);
     for left in [[1, 2], [1, 3], [2, 3]] {
         for right in [[1, 2], [1, 3], [2, 3]] {
             let partials = world.partials(&header, &records, [&left, &right]);
@@ -54,7 +54,7 @@ fn any_two_quorums_open_and_fewer_members_do_not() {
 /// unreadable and they were silently dropped.
 #[test]
 fn every_live_period_opens_or_is_named() {
-    let mut worlds = [World::new(), World::with((3, 5), (2, 4))];
+    let mut worlds = [World::new(), World::with_thresholds((3, 5), (2, 4))];
     worlds[1].recipient = DecapsulationKey::from_bytes(&worlds[0].recipient.to_bytes());
     let mut records = Vec::new();
     let mut sessions = Vec::new();
@@ -62,7 +62,7 @@ fn every_live_period_opens_or_is_named() {
         let world = &mut worlds[committee];
         let (header, mut sealer) = world.session();
         let block = world.seal(&mut sealer, &some_records());
-        let own = selected(&header, &block, records.len() as u32);
+        let own = selected_records(&header, &block, records.len() as u32);
         records.extend(own.clone());
         sessions.push((committee, header, own));
         world.now = world.now.plus(DAY);
@@ -129,7 +129,7 @@ fn values_in_any_order_of_blocks() {
     let mut records = Vec::new();
     for _ in 0..4 {
         let block = world.seal(&mut sealer, &some_records());
-        records.extend(selected(&header, &block, records.len() as u32));
+        records.extend(selected_records(&header, &block, records.len() as u32));
     }
     let in_order = values(&mut world.part(&header, Role::Workflow, slot(2)), &records);
     let mut part = world.part(&header, Role::Workflow, slot(2));
@@ -148,7 +148,7 @@ fn debug_output_is_redacted() {
     let mut world = World::new();
     let (header, mut sealer) = world.session();
     let block = world.seal(&mut sealer, &some_records());
-    let records = selected(&header, &block, 0);
+    let records = selected_records(&header, &block, 0);
     let partials = world.partials(&header, &records, [&[1, 2], &[1, 2]]);
     let part = world.part(&header, Role::Workflow, slot(1));
     let opening = world.open(&records, &partials).unwrap();

@@ -5,19 +5,19 @@
 use crate::world;
 use std::path::PathBuf;
 
-fn folder() -> PathBuf {
+fn vectors_folder() -> PathBuf {
     PathBuf::from(concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/vectors"))
 }
 
-fn committed() -> serde_json::Value {
-    let text = std::fs::read_to_string(folder().join("keys_and_time.json")).unwrap();
+fn committed_vectors() -> serde_json::Value {
+    let text = std::fs::read_to_string(vectors_folder().join("keys_and_time.json")).unwrap();
     serde_json::from_str(&text).unwrap()
 }
 
 /// Fails if any byte of the format changes.
 #[test]
 fn committed_time_vectors_are_what_the_code_makes() {
-    let committed = committed();
+    let committed = committed_vectors();
     let made = world::time_vectors::keys_and_time();
     for (section, value) in made.as_object().unwrap() {
         assert_eq!(&committed[section], value, "{section}");

@@ -25,7 +25,7 @@ use super::{World, france};
 /// All keys of a session, by committee and holder set.
 pub type Keys = BTreeMap<(Role, SlotMask), [u8; 32]>;
 
-pub fn context(kid: &KeyId, nonce: &SessionNonce, role: Role, holders: SlotMask) -> Digest {
+pub fn context_hash(kid: &KeyId, nonce: &SessionNonce, role: Role, holders: SlotMask) -> Digest {
     hash(HashTag::Context, |e| {
         e.bytes(&kid.0)
             .bytes(&nonce.0)
@@ -44,7 +44,7 @@ pub fn block_key(key: &[u8; 32], context: &Digest, block: u16) -> [u8; 32] {
 }
 
 /// Computes a record's value under one session key.
-pub fn value(key: &[u8; 32], context: &Digest, block: u16, x: &Digest) -> [u8; 32] {
+pub fn record_value(key: &[u8; 32], context: &Digest, block: u16, x: &Digest) -> [u8; 32] {
     mac(&block_key(key, context, block), MacTag::Value, &x.0)
 }
 
@@ -103,7 +103,7 @@ pub fn deal(
         value: mac(
             key,
             MacTag::Commitment,
-            &context(&kid, &nonce, *role, *holders).0,
+            &context_hash(&kid, &nonce, *role, *holders).0,
         ),
     };
     let body = HeaderBody {
@@ -194,7 +194,12 @@ pub fn seal(header: &VerifiedHeader, keys: &Keys, plaintext: &Plaintext) -> Sele
 pub fn all_values(header: &VerifiedHeader, keys: &Keys, x: &Digest) -> Vec<u8> {
     let body = header.body();
     let of = |((role, holders), key): (&(Role, SlotMask), &[u8; 32])| {
-        value(key, &context(&body.kid, &body.nonce, *role, *holders), 0, x)
+        record_value(
+            key,
+            &context_hash(&body.kid, &body.nonce, *role, *holders),
+            0,
+            x,
+        )
     };
     keys.iter().flat_map(of).collect()
 }

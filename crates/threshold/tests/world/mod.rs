@@ -161,11 +161,11 @@ pub fn trust(body: &CertificateBody) -> TrustRoster {
 impl World {
     /// Creates a world with two 2-of-3 committees.
     pub fn new() -> Self {
-        Self::with((2, 3), (2, 3))
+        Self::with_thresholds((2, 3), (2, 3))
     }
 
     /// Creates a world with the given thresholds, and two key periods of one day each.
-    pub fn with(workflow: (u8, u8), legal_review: (u8, u8)) -> Self {
+    pub fn with_thresholds(workflow: (u8, u8), legal_review: (u8, u8)) -> Self {
         let mut rng = FixedRng::new(7);
         let mut members = BTreeMap::new();
         let period = |day: u32| Period {
@@ -347,7 +347,11 @@ pub fn values(part: &mut MemberPart, records: &[SelectedRecord]) -> Vec<RecordVa
 }
 
 /// Converts the records of a block to selected records, numbered from `first`.
-pub fn selected(header: &VerifiedHeader, block: &SealedBlock, first: u32) -> Vec<SelectedRecord> {
+pub fn selected_records(
+    header: &VerifiedHeader,
+    block: &SealedBlock,
+    first: u32,
+) -> Vec<SelectedRecord> {
     let place = block.place(france(), &header.body().edge);
     let record = |(at, record): (usize, &bailiwick_envelope::block::SealedRecord)| SelectedRecord {
         index: first + at as u32,
@@ -402,7 +406,7 @@ pub fn opens_all(opening: &Result<Opening, OpeningError>, sealed: &[RecordToSeal
     })
 }
 
-pub fn flip(digest: &Digest) -> Digest {
+pub fn flip_first_bit(digest: &Digest) -> Digest {
     let mut bytes = digest.0;
     bytes[0] ^= 1;
     Digest(bytes)

@@ -21,9 +21,9 @@ use bailiwick_threshold::{
 use bailiwick_types::{Category, Digest, Minute, Role, SubjectPseudonym};
 use serde_json::{Value, json};
 
-use super::{DAY, START, World, france, selected, slot, some_records, trust};
+use super::{DAY, START, World, france, selected_records, slot, some_records, trust};
 
-fn text(bytes: impl AsRef<[u8]>) -> String {
+fn to_hex(bytes: impl AsRef<[u8]>) -> String {
     hex::encode(bytes)
 }
 
@@ -36,7 +36,7 @@ pub fn keys_and_time() -> Value {
     let mut world = World::new();
     let (header, mut sealer) = world.session();
     let block = world.seal(&mut sealer, &some_records());
-    let records = selected(&header, &block, 0);
+    let records = selected_records(&header, &block, 0);
     json!({
         "about": "Test vectors of roster updates, erasure and hold; see README.md beside this file. All secrets are fixed and public.",
         "suite": 1,
@@ -56,8 +56,8 @@ fn member_value(member: &Member) -> Value {
         "name": member.name.as_str(),
         "identity": member.identity.to_string(),
         "reviewers": member.reviewers.iter().map(|key| key.to_string()).collect::<Vec<_>>(),
-        "documents": text(member.documents.as_bytes()),
-        "periods": member.periods.iter().map(|key| text(key.as_bytes())).collect::<Vec<_>>(),
+        "documents": to_hex(member.documents.as_bytes()),
+        "periods": member.periods.iter().map(|key| to_hex(key.as_bytes())).collect::<Vec<_>>(),
     })
 }
 
@@ -111,7 +111,7 @@ fn resupply_vector(
             "role": signature.role.code(),
             "slot": signature.slot.number(),
             "identity": member.member(signature.slot).unwrap().identity.to_string(),
-            "signature": text(signature.signature.0),
+            "signature": to_hex(signature.signature.0),
         })
     });
     json!({
@@ -121,17 +121,17 @@ fn resupply_vector(
         "slot": update.slot.number(),
         "departure": update.departure as u8,
         "successor": member_value(update.successor.as_ref().unwrap()),
-        "update": text(update.to_bytes()),
+        "update": to_hex(update.to_bytes()),
         "id": id.to_string(),
         "signatures": signatures.collect::<Vec<_>>(),
         "sid": header.sid().to_string(),
         "holder": holder.number(),
         "holder_identity": IdentityKey::of(&identity).to_string(),
-        "private_key": text(*seeds[1].to_bytes()),
-        "info": text(sent.place.info()),
-        "plaintext": text(plaintext.as_slice()),
-        "sealed": text(&sent.sealed),
-        "signature": text(sent.signature.0),
+        "private_key": to_hex(*seeds[1].to_bytes()),
+        "info": to_hex(sent.place.info()),
+        "plaintext": to_hex(plaintext.as_slice()),
+        "sealed": to_hex(&sent.sealed),
+        "signature": to_hex(sent.signature.0),
     })
 }
 
@@ -148,10 +148,10 @@ fn erasure_vector(world: &World) -> Value {
         "slot": slot.number(),
         "identity": IdentityKey::of(identity).to_string(),
         "erase_by": erase_by.0,
-        "intent": text(intent.to_bytes()),
-        "intent_signature": text(intent.signature.0),
-        "attestation": text(attestation.to_bytes()),
-        "attestation_signature": text(attestation.signature.0),
+        "intent": to_hex(intent.to_bytes()),
+        "intent_signature": to_hex(intent.signature.0),
+        "attestation": to_hex(attestation.to_bytes()),
+        "attestation_signature": to_hex(attestation.signature.0),
     })
 }
 
@@ -202,14 +202,14 @@ fn hold_vector(
             "role": decision.role.code(),
             "slot": decision.slot.number(),
             "reviewer": decision.reviewer.to_string(),
-            "decision": text(decision.to_bytes()),
-            "signature": text(decision.signature.0),
+            "decision": to_hex(decision.to_bytes()),
+            "signature": to_hex(decision.signature.0),
         })
     });
     let lines = order.scope.iter().map(|line| {
         let kinds: Vec<u8> = line.categories.iter().map(|kind| kind.code()).collect();
         json!({
-            "subject": text(line.subject.0),
+            "subject": to_hex(line.subject.0),
             "kinds": kinds,
             "from": line.from.0,
             "to": line.to.0,
@@ -223,8 +223,8 @@ fn hold_vector(
         "entered_by": order.entered_by.as_str(),
         "placed_at": order.placed_at.0,
         "expires_at": order.expires_at.0,
-        "salt": text(order.salt),
-        "order": text(order.to_bytes()),
+        "salt": to_hex(order.salt),
+        "order": to_hex(order.to_bytes()),
         "id": hold.id().to_string(),
         "root": selection.root.to_string(),
         "decisions": decisions.collect::<Vec<_>>(),
@@ -268,16 +268,16 @@ fn capsule_vectors(
         let values = values[0]
             .values
             .iter()
-            .map(|(holders, value)| json!({ "holders": holders.0, "value": text(value) }));
+            .map(|(holders, value)| json!({ "holders": holders.0, "value": to_hex(value) }));
         json!({
             "role": place.role.code(),
             "slot": place.slot.number(),
             "x": place.x.to_string(),
             "hash": place.hash().to_string(),
-            "hold_key": text(hold_key),
-            "key": text(mac(&hold_key, MacTag::Hold, &place.hash().0)),
+            "hold_key": to_hex(hold_key),
+            "key": to_hex(mac(&hold_key, MacTag::Hold, &place.hash().0)),
             "values": values.collect::<Vec<_>>(),
-            "sealed": text(&capsule.sealed),
+            "sealed": to_hex(&capsule.sealed),
         })
     })
     .collect()
@@ -307,8 +307,8 @@ fn statement_vector(
         "slot": slot.number(),
         "identity": IdentityKey::of(identity).to_string(),
         "count": count,
-        "statement": text(statement.to_bytes()),
-        "signature": text(statement.signature.0),
+        "statement": to_hex(statement.to_bytes()),
+        "signature": to_hex(statement.signature.0),
     })
 }
 
@@ -329,14 +329,14 @@ fn document_vector(world: &World) -> Value {
         "reference": document.reference,
         "pseudonym_version": document.pseudonym_version,
         "accounts": document.accounts,
-        "attachments": [text(document.attachments[0].0)],
-        "salt": text(document.salt),
+        "attachments": [to_hex(document.attachments[0].0)],
+        "salt": to_hex(document.salt),
         "case": case_vector(),
-        "document": text(document.to_bytes()),
+        "document": to_hex(document.to_bytes()),
         "digest": digest.to_string(),
         "role": role.code(),
         "slot": slot.number(),
-        "info": text(info),
+        "info": to_hex(info),
     })
 }
 
@@ -378,20 +378,20 @@ fn case_vector() -> Value {
     let case = case();
     let signature = ticket.signature.expect("signed above");
     json!({
-        "order": text(&case.order),
-        "order_salt": text(case.order_salt),
-        "findings": text(&case.findings),
+        "order": to_hex(&case.order),
+        "order_salt": to_hex(case.order_salt),
+        "findings": to_hex(&case.findings),
         "forum": ticket.forum.as_str(),
         "instrument": ticket.instrument,
         "authority": ticket.authority,
         "officer": ticket.officer,
         "priority": ticket.priority as u8,
         "order_digest": ticket.order.to_string(),
-        "key": text(signature.key.0),
+        "key": to_hex(signature.key.0),
         "signed_at": signature.signed_at.0,
-        "signature": text(signature.signature.0),
+        "signature": to_hex(signature.signature.0),
         "validator": validation.authority,
-        "validator_key": text(validation.key.0),
-        "validation": text(validation.signature.0),
+        "validator_key": to_hex(validation.key.0),
+        "validation": to_hex(validation.signature.0),
     })
 }

@@ -10,9 +10,11 @@ use bailiwick_types::{Category, Digest, Role, SlotMask};
 use serde_json::{Value, json};
 
 use super::by_hand::{self, Keys};
-use super::{FixedRng, RecordToSeal, SelectedRecord, World, address, phone, selected, slot};
+use super::{
+    FixedRng, RecordToSeal, SelectedRecord, World, address, phone, selected_records, slot,
+};
 
-fn text(bytes: impl AsRef<[u8]>) -> String {
+fn to_hex(bytes: impl AsRef<[u8]>) -> String {
     hex::encode(bytes)
 }
 
@@ -35,7 +37,7 @@ pub fn suite_1() -> Value {
     let mut records = Vec::new();
     for batch in &batches {
         let block = world.seal(&mut sealer, batch);
-        let chosen = selected(&header, &block, records.len() as u32);
+        let chosen = selected_records(&header, &block, records.len() as u32);
         let rows: Vec<Value> = batch
             .iter()
             .zip(&chosen)
@@ -48,10 +50,10 @@ pub fn suite_1() -> Value {
             "previous": block.manifest.previous.to_string(),
             "records": rows,
             "root": block.manifest.root.to_string(),
-            "manifest": text(block.manifest.to_bytes()),
+            "manifest": to_hex(block.manifest.to_bytes()),
             "manifest_hash": block.manifest.hash().to_string(),
-            "signature": text(block.signature.0),
-            "wire": text(block.to_wire()),
+            "signature": to_hex(block.signature.0),
+            "wire": to_hex(block.to_wire()),
         }));
         records.extend(chosen);
     }
@@ -87,8 +89,8 @@ fn certificate_vector(world: &World) -> Value {
                 "name": member.name.as_str(),
                 "identity": member.identity.to_string(),
                 "reviewers": member.reviewers.iter().map(|key| key.to_string()).collect::<Vec<_>>(),
-                "documents": text(member.documents.as_bytes()),
-                "periods": member.periods.iter().map(|key| text(key.as_bytes())).collect::<Vec<_>>(),
+                "documents": to_hex(member.documents.as_bytes()),
+                "periods": member.periods.iter().map(|key| to_hex(key.as_bytes())).collect::<Vec<_>>(),
             })
         });
         let threshold = committee.threshold;
@@ -113,7 +115,7 @@ fn certificate_vector(world: &World) -> Value {
         "legal_review": committee(&body.legal_review),
         "certid": world.certificate.id().to_string(),
         "kids": kids,
-        "signatures": signatures.iter().map(|s| text(s.signature.0)).collect::<Vec<_>>(),
+        "signatures": signatures.iter().map(|s| to_hex(s.signature.0)).collect::<Vec<_>>(),
     })
 }
 
@@ -126,8 +128,8 @@ fn session_vector(world: &World, header: &VerifiedHeader, keys: &Keys, rho: &[u8
             json!({
                 "role": role.code(),
                 "holders": holders.0,
-                "key": text(key),
-                "commitment": text(c.value),
+                "key": to_hex(key),
+                "commitment": to_hex(c.value),
             })
         });
     let parts = header.header().parts.iter().map(|part| {
@@ -137,10 +139,10 @@ fn session_vector(world: &World, header: &VerifiedHeader, keys: &Keys, rho: &[u8
         json!({
             "role": part.role.code(),
             "slot": part.slot.number(),
-            "private_key": text(*key.to_bytes()),
-            "info": text(info),
-            "plaintext": text(plaintext.as_slice()),
-            "sealed": text(&part.sealed),
+            "private_key": to_hex(*key.to_bytes()),
+            "info": to_hex(info),
+            "plaintext": to_hex(plaintext.as_slice()),
+            "sealed": to_hex(&part.sealed),
         })
     });
     json!({
@@ -149,16 +151,16 @@ fn session_vector(world: &World, header: &VerifiedHeader, keys: &Keys, rho: &[u8
         "edge": body.edge.as_str(),
         "edge_key": IdentityKey::of(&world.edge_key).to_string(),
         "edge_certificate": body.edge_certificate.to_string(),
-        "nonce": text(body.nonce.0),
+        "nonce": to_hex(body.nonce.0),
         "opened_at": body.opened_at.0,
         "expires_at": body.expires_at.0,
         "max_block": body.max_block,
         "keys": dealt.collect::<Vec<_>>(),
-        "rho_key": text(rho),
+        "rho_key": to_hex(rho),
         "body_hash": body.hash().to_string(),
         "parts": parts.collect::<Vec<_>>(),
         "sid": header.sid().to_string(),
-        "signature": text(header.header().signature.0),
+        "signature": to_hex(header.header().signature.0),
     })
 }
 
@@ -188,8 +190,8 @@ fn record_vector(
     );
     let x = label.record_input(&record.alpha);
     let value = |((role, holders), key): (&(Role, SlotMask), &[u8; 32])| {
-        let context = by_hand::context(&body.kid, &body.nonce, *role, *holders);
-        by_hand::value(key, &context, label.block, &x)
+        let context = by_hand::context_hash(&body.kid, &body.nonce, *role, *holders);
+        by_hand::record_value(key, &context, label.block, &x)
     };
     let values: Vec<[u8; 32]> = keys.iter().map(value).collect();
     let key = by_hand::record_key(&header.sid(), &values.concat(), &x);
@@ -206,18 +208,18 @@ fn record_vector(
     let leaf: Digest = label.manifest_leaf_of(&record.alpha, &ciphertext);
     json!({
         "index": label.index,
-        "record": text(label.record.0),
-        "subject": text(label.subject.0),
+        "record": to_hex(label.record.0),
+        "subject": to_hex(label.subject.0),
         "category": label.category.code(),
         "minute": label.minute.0,
-        "padded": text(padded.as_slice()),
-        "label": text(label.to_bytes()),
-        "rho": text(rho),
+        "padded": to_hex(padded.as_slice()),
+        "label": to_hex(label.to_bytes()),
+        "rho": to_hex(rho),
         "alpha": record.alpha.to_string(),
         "x": x.to_string(),
-        "values": values.iter().map(text).collect::<Vec<_>>(),
-        "key": text(key),
-        "ciphertext": text(&ciphertext),
+        "values": values.iter().map(to_hex).collect::<Vec<_>>(),
+        "key": to_hex(key),
+        "ciphertext": to_hex(&ciphertext),
         "leaf": leaf.to_string(),
     })
 }
@@ -248,9 +250,9 @@ fn partial_vectors(
                 "slot": number,
                 "leaf_index": body.place.leaf_index,
                 "roster": body.roster,
-                "info": text(body.place.info()),
-                "body": text(body.to_bytes()),
-                "signature": text(body.sign(identity).0),
+                "info": to_hex(body.place.info()),
+                "body": to_hex(body.to_bytes()),
+                "signature": to_hex(body.sign(identity).0),
             }));
         }
     }
@@ -269,7 +271,7 @@ fn opened_vector(world: &mut World, header: &VerifiedHeader, records: &[Selected
                 Category::Phone => "phone",
                 Category::Ip => "ip",
             },
-            "padded": text(padded.as_slice()),
+            "padded": to_hex(padded.as_slice()),
         })
     });
     Value::Array(opened.collect())

@@ -23,8 +23,8 @@ fn verifier() -> NoteVerifier {
     NoteVerifier::cosigner(WITNESS, key(7).verifying_key()).unwrap()
 }
 
-fn cosigned() -> SignedCheckpoint {
-    let checkpoint = MapLog::of(&leaves(5)).checkpoint(5);
+fn cosigned_checkpoint() -> SignedCheckpoint {
+    let checkpoint = MapLog::from_leaves(&leaves(5)).checkpoint(5);
     let signature = cosign(WITNESS, &key(7), &checkpoint, TIME).unwrap();
     SignedCheckpoint::new(checkpoint, signature).unwrap()
 }
@@ -32,7 +32,7 @@ fn cosigned() -> SignedCheckpoint {
 /// Returns the note from `cosigned` with its signature bytes replaced by `bytes`.
 fn with_bytes(bytes: Vec<u8>) -> SignedCheckpoint {
     let signature = NoteSignature::new(WITNESS, verifier().key_id(), bytes).unwrap();
-    SignedCheckpoint::new(cosigned().checkpoint().clone(), signature).unwrap()
+    SignedCheckpoint::new(cosigned_checkpoint().checkpoint().clone(), signature).unwrap()
 }
 
 #[test]
@@ -65,8 +65,8 @@ fn known_vector() {
 #[test]
 fn missing_cosignature() {
     let key_id = verifier().key_id();
-    let plain = sign_checkpoint(WITNESS, &key(7), cosigned().checkpoint()).unwrap();
-    let note = SignedCheckpoint::new(cosigned().checkpoint().clone(), plain).unwrap();
+    let plain = sign_checkpoint(WITNESS, &key(7), cosigned_checkpoint().checkpoint()).unwrap();
+    let note = SignedCheckpoint::new(cosigned_checkpoint().checkpoint().clone(), plain).unwrap();
     let expected = Err(NoteVerifyError::NotSigned { key_id });
     assert_eq!(verify_cosignature(&verifier(), &note), expected);
 }
@@ -76,13 +76,16 @@ fn missing_cosignature() {
 #[test]
 fn signature_kinds_are_not_interchangeable() {
     let cosigner = verifier();
-    let checkpoint = cosigned().checkpoint().clone();
+    let checkpoint = cosigned_checkpoint().checkpoint().clone();
     let plain_key = NoteVerifier::ed25519(WITNESS, key(7).verifying_key()).unwrap();
     assert_ne!(plain_key.key_id(), cosigner.key_id());
     let expected = NoteVerifyError::KeyType {
         key_id: plain_key.key_id(),
     };
-    assert_eq!(verify_cosignature(&plain_key, &cosigned()), Err(expected));
+    assert_eq!(
+        verify_cosignature(&plain_key, &cosigned_checkpoint()),
+        Err(expected)
+    );
 
     let key_id = cosigner.key_id();
     let plain = sign_checkpoint(WITNESS, &key(7), &checkpoint).unwrap();
@@ -91,7 +94,7 @@ fn signature_kinds_are_not_interchangeable() {
     assert_eq!(verify_cosignature(&cosigner, &with_bytes(timed)), expected);
 
     let key_id = plain_key.key_id();
-    let untimed = cosigned().signatures()[0].signature()[8..].to_vec();
+    let untimed = cosigned_checkpoint().signatures()[0].signature()[8..].to_vec();
     let untimed = NoteSignature::new(WITNESS, key_id, untimed).unwrap();
     let note = SignedCheckpoint::new(checkpoint, untimed).unwrap();
     assert_eq!(
@@ -103,7 +106,7 @@ fn signature_kinds_are_not_interchangeable() {
 #[test]
 fn shortened_or_lengthened_cosignature() {
     let key_id = verifier().key_id();
-    let whole = cosigned().signatures()[0].signature().to_vec();
+    let whole = cosigned_checkpoint().signatures()[0].signature().to_vec();
     for (keep, reported) in [(1, 1), (7, 7), (8, 0), (64, 56), (71, 63)] {
         let expected = Err(NoteVerifyError::Length {
             key_id,
@@ -124,7 +127,7 @@ fn shortened_or_lengthened_cosignature() {
 /// Attack: the time is changed to make an old cosignature look fresh, or any other bit is flipped.
 #[test]
 fn every_flipped_bit_of_a_cosignature_fails() {
-    let mut bytes = cosigned().signatures()[0].signature().to_vec();
+    let mut bytes = cosigned_checkpoint().signatures()[0].signature().to_vec();
     verify_cosignature(&verifier(), &with_bytes(bytes.clone())).unwrap();
     for bit in 0..bytes.len() * 8 {
         bytes[bit / 8] ^= 1 << (bit % 8);
@@ -136,7 +139,7 @@ fn every_flipped_bit_of_a_cosignature_fails() {
 /// C2SP says that the time "MUST NOT exceed 2^63 - 1", even if the signature is valid.
 #[test]
 fn impossible_time() {
-    let checkpoint = cosigned().checkpoint().clone();
+    let checkpoint = cosigned_checkpoint().checkpoint().clone();
     let time_seconds = MAX_TIME_SECONDS + 1;
     let refusal = cosign(WITNESS, &key(7), &checkpoint, time_seconds);
     assert_eq!(refusal, Err(SignError::Time { time_seconds }));
@@ -159,8 +162,8 @@ fn impossible_time() {
 #[test]
 fn cosignature_of_another_checkpoint_or_witness() {
     let key_id = verifier().key_id();
-    let signature = cosigned().signatures()[0].clone();
-    let good = cosigned().checkpoint().clone();
+    let signature = cosigned_checkpoint().signatures()[0].clone();
+    let good = cosigned_checkpoint().checkpoint().clone();
     let mut others = vec![good.clone(), good.clone(), good];
     others[0].origin = "log.example/j2".to_owned();
     others[1].size += 1;
@@ -174,10 +177,14 @@ fn cosignature_of_another_checkpoint_or_witness() {
     let expected = Err(NoteVerifyError::NotSigned {
         key_id: stranger.key_id(),
     });
-    assert_eq!(verify_cosignature(&stranger, &cosigned()), expected);
+    assert_eq!(
+        verify_cosignature(&stranger, &cosigned_checkpoint()),
+        expected
+    );
     let key_id = stranger.key_id();
     let relabelled = NoteSignature::new(WITNESS, key_id, signature.signature().to_vec()).unwrap();
-    let note = SignedCheckpoint::new(cosigned().checkpoint().clone(), relabelled).unwrap();
+    let note =
+        SignedCheckpoint::new(cosigned_checkpoint().checkpoint().clone(), relabelled).unwrap();
     let expected = Err(NoteVerifyError::BadSignature { key_id });
     assert_eq!(verify_cosignature(&stranger, &note), expected);
 }
@@ -189,7 +196,7 @@ fn unreduced_scalar() {
     // The group order, little endian (RFC 8032 section 5.1).
     let order = "edd3f55c1a631258d69cf7a2def9de1400000000000000000000000000000010";
     let order = hex::decode(order).unwrap();
-    let mut bytes = cosigned().signatures()[0].signature().to_vec();
+    let mut bytes = cosigned_checkpoint().signatures()[0].signature().to_vec();
     let mut carry = 0_u16;
     for (byte, add) in bytes[8 + 32..].iter_mut().zip(order) {
         carry += u16::from(*byte) + u16::from(add);
@@ -207,7 +214,7 @@ fn unreduced_scalar() {
 
 #[test]
 fn malformed_name_or_origin_is_not_signed() {
-    let good = cosigned().checkpoint().clone();
+    let good = cosigned_checkpoint().checkpoint().clone();
     for name in ["", "a b", "a+b", "a\nb"] {
         assert!(matches!(
             cosign(name, &key(7), &good, TIME),

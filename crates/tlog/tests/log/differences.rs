@@ -8,8 +8,8 @@ use crate::support::{MapLog, leaves};
 const LIMIT: usize = 16;
 
 fn changes(expected: &[Hash], found: &[Hash]) -> Vec<Change> {
-    let expected = MapLog::of(expected);
-    let found = MapLog::of(found);
+    let expected = MapLog::from_leaves(expected);
+    let found = MapLog::from_leaves(found);
     let expected = (&expected, expected.size);
     Comparison::of(expected, (&found, found.size), LIMIT)
         .unwrap()

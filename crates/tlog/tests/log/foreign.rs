@@ -29,12 +29,12 @@ fn other_key(name: &str, kind: u8, seed: u8) -> String {
 }
 
 fn checkpoint() -> Checkpoint {
-    MapLog::of(&leaves(5)).checkpoint(5)
+    MapLog::from_leaves(&leaves(5)).checkpoint(5)
 }
 
 /// Returns a note with these extension lines, signed by the log, with an additional ML-DSA-44
 /// signature line.
-fn extended(extension: &str) -> String {
+fn note_with_extension(extension: &str) -> String {
     let text = checkpoint().body().unwrap() + extension;
     let signature = key(1).sign(text.as_bytes()).to_bytes().to_vec();
     let signature = NoteSignature::new(ORIGIN, log_key().key_id(), signature).unwrap();
@@ -44,7 +44,7 @@ fn extended(extension: &str) -> String {
 
 #[test]
 fn extension_lines_are_signed_and_passed_over() {
-    let text = extended("a line\nanother one\n");
+    let text = note_with_extension("a line\nanother one\n");
     let mut note = SignedCheckpoint::parse(&text).unwrap();
     assert_eq!(note.checkpoint(), &checkpoint());
     assert_eq!(note.to_text(), text);
@@ -70,9 +70,12 @@ fn extension_lines_are_signed_and_passed_over() {
 
     let malformed = Err(NoteError::Checkpoint(CheckpointError::Extension));
     let long = "x".repeat(MAX_EXTENSION_BYTES - 1) + "\n";
-    SignedCheckpoint::parse(&extended(&long)).unwrap();
+    SignedCheckpoint::parse(&note_with_extension(&long)).unwrap();
     for extension in [format!("x{long}"), "a\tb\n".to_owned()] {
-        assert_eq!(SignedCheckpoint::parse(&extended(&extension)), malformed);
+        assert_eq!(
+            SignedCheckpoint::parse(&note_with_extension(&extension)),
+            malformed
+        );
     }
 }
 
@@ -82,7 +85,7 @@ fn extension_lines_are_signed_and_passed_over() {
 fn several_lines_of_one_key_are_read() {
     let other = |byte| NoteSignature::new(ORIGIN, 0x0bad_cafe, vec![byte; 8 + 2_420]).unwrap();
     let again = |time| cosign(WITNESS, &key(7), &checkpoint(), time).unwrap();
-    let text = extended("") + &format!("{}\n{}\n{}\n", other(7), again(9), again(12));
+    let text = note_with_extension("") + &format!("{}\n{}\n{}\n", other(7), again(9), again(12));
     let note = SignedCheckpoint::parse(&text).unwrap();
     assert_eq!((note.signatures().len(), note.to_text()), (5, text.clone()));
     note.verify_by(&log_key()).unwrap();
@@ -96,7 +99,7 @@ fn several_lines_of_one_key_are_read() {
 
 #[test]
 fn a_submission_with_foreign_lines_is_cosigned() {
-    let text = format!("old 0\n\n{}", extended("a line\n"));
+    let text = format!("old 0\n\n{}", note_with_extension("a line\n"));
     let submission = Submission::parse(&text).unwrap();
     let state = WitnessState::unseen(ORIGIN)
         .add(&[log_key()], &submission)
@@ -119,7 +122,7 @@ fn unsupported_keys_of_a_policy_are_passed_over() {
     let policy = parse("group any-one any a b c\nquorum any-one\n").unwrap();
     assert_eq!(policy.unsupported(), ["b", "c"]);
     assert_eq!((policy.logs().len(), policy.witnesses().len()), (1, 1));
-    let mut note = SignedCheckpoint::parse(&extended("")).unwrap();
+    let mut note = SignedCheckpoint::parse(&note_with_extension("")).unwrap();
     assert!(matches!(
         policy.verify(&note, 10),
         Err(NotTrusted::TooFew { .. })
@@ -171,9 +174,9 @@ fn false_signatures_are_named() {
         witness_key()
     );
     let policy = LogPolicy::parse(&policy).unwrap();
-    let mut note = SignedCheckpoint::parse(&extended("")).unwrap();
+    let mut note = SignedCheckpoint::parse(&note_with_extension("")).unwrap();
     assert_eq!(policy.falsely_signed(&note).count(), 0);
-    let other = MapLog::of(&leaves(4)).checkpoint(4);
+    let other = MapLog::from_leaves(&leaves(4)).checkpoint(4);
     note.add_signature(cosign(WITNESS, &key(7), &other, 9).unwrap())
         .unwrap();
     let named: Vec<&str> = policy

@@ -10,7 +10,7 @@ pub(crate) fn tree_hash(leaves: &[Hash]) -> Hash {
         [] => Sha256::digest([]).into(),
         [leaf] => *leaf,
         _ => {
-            let (left, right) = leaves.split_at(split(leaves.len()));
+            let (left, right) = leaves.split_at(split_point(leaves.len()));
             Sha256::digest([&[1][..], &tree_hash(left), &tree_hash(right)].concat()).into()
         }
     }
@@ -21,7 +21,7 @@ pub(crate) fn path(index: usize, leaves: &[Hash]) -> Vec<Hash> {
     if leaves.len() == 1 {
         return Vec::new();
     }
-    let k = split(leaves.len());
+    let k = split_point(leaves.len());
     let (left, right) = leaves.split_at(k);
     let (mut proof, other) = if index < k {
         (path(index, left), tree_hash(right))
@@ -42,7 +42,7 @@ pub(crate) fn subproof(old: usize, leaves: &[Hash], known: bool) -> Vec<Hash> {
             vec![tree_hash(leaves)]
         };
     }
-    let k = split(leaves.len());
+    let k = split_point(leaves.len());
     let (left, right) = leaves.split_at(k);
     let (mut proof, other) = if old <= k {
         (subproof(old, left, known), tree_hash(right))
@@ -53,7 +53,7 @@ pub(crate) fn subproof(old: usize, leaves: &[Hash], known: bool) -> Vec<Hash> {
     proof
 }
 
-fn split(length: usize) -> usize {
+fn split_point(length: usize) -> usize {
     let mut k = 1;
     while k * 2 < length {
         k *= 2;

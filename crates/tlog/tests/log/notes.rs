@@ -14,8 +14,8 @@ use crate::support::{MapLog, ORIGIN, key, leaves};
 
 const ROOT: &str = "CsUYapGGPo4dkMgIAUqom/Xajj7h2fB2MPA3j2jxq2I=";
 
-fn signed() -> SignedCheckpoint {
-    let checkpoint = MapLog::of(&leaves(5)).checkpoint(5);
+fn signed_checkpoint() -> SignedCheckpoint {
+    let checkpoint = MapLog::from_leaves(&leaves(5)).checkpoint(5);
     let signature = sign_checkpoint(ORIGIN, &key(1), &checkpoint).unwrap();
     SignedCheckpoint::new(checkpoint, signature).unwrap()
 }
@@ -88,7 +88,7 @@ fn malformed_checkpoints() {
 
 #[test]
 fn malformed_signature_lines() {
-    let good = signed().signatures()[0].to_line();
+    let good = signed_checkpoint().signatures()[0].to_line();
     let (start, encoded) = good.rsplit_once(' ').unwrap();
     let longest = BASE64_STANDARD.encode(vec![1; 4 + MAX_SIGNATURE_BYTES]);
     let too_long = BASE64_STANDARD.encode(vec![1; 4 + MAX_SIGNATURE_BYTES + 1]);
@@ -191,7 +191,7 @@ fn malformed_keys() {
 
 #[test]
 fn malformed_notes() {
-    let text = signed().to_text();
+    let text = signed_checkpoint().to_text();
     let (body, lines) = text.split_once("\n\n").unwrap();
     let line = |line, source| NoteError::Signature { line, source };
     let format = NoteSignatureError::Format;
@@ -219,7 +219,7 @@ fn malformed_notes() {
     for (text, expected) in cases {
         assert_eq!(SignedCheckpoint::parse(&text), Err(expected), "{text:?}");
     }
-    assert_eq!(SignedCheckpoint::parse(&text), Ok(signed()));
+    assert_eq!(SignedCheckpoint::parse(&text), Ok(signed_checkpoint()));
 }
 
 /// Attack: a forged second line is added in the name of a key that has already signed.
@@ -227,7 +227,7 @@ fn malformed_notes() {
 fn each_line_of_a_known_key_must_verify() {
     let key_id = verifier().key_id();
     let forged = NoteSignature::new(ORIGIN, key_id, vec![0; 64]).unwrap();
-    let text = signed().to_text();
+    let text = signed_checkpoint().to_text();
     let (body, line) = text.split_once("\n\n").unwrap();
     for spoilt in [
         format!("{text}{forged}\n"),
@@ -240,7 +240,7 @@ fn each_line_of_a_known_key_must_verify() {
         assert_eq!(note.signed_by(&[verifier()]), None);
     }
     let duplicate = AddSignatureError::Duplicate { key_id };
-    assert_eq!(signed().add_signature(forged), Err(duplicate));
+    assert_eq!(signed_checkpoint().add_signature(forged), Err(duplicate));
 }
 
 /// The largest possible note is exactly `MAX_NOTE_BYTES` long.
@@ -289,7 +289,7 @@ fn signature_limit() {
 /// Attack: another key signs under the log's name, or a signature is moved to another text.
 #[test]
 fn signatures_by_others_or_over_other_texts() {
-    let checkpoint = signed().checkpoint().clone();
+    let checkpoint = signed_checkpoint().checkpoint().clone();
     let stranger = sign_checkpoint(ORIGIN, &key(2), &checkpoint).unwrap();
     let mut note = SignedCheckpoint::new(checkpoint.clone(), stranger.clone()).unwrap();
     let key_id = verifier().key_id();
@@ -297,7 +297,7 @@ fn signatures_by_others_or_over_other_texts() {
         note.verify_by(&verifier()),
         Err(NoteVerifyError::NotSigned { key_id })
     );
-    note.add_signature(signed().signatures()[0].clone())
+    note.add_signature(signed_checkpoint().signatures()[0].clone())
         .unwrap();
     note.verify_by(&verifier()).unwrap();
 
@@ -309,7 +309,7 @@ fn signatures_by_others_or_over_other_texts() {
         size: 6,
         ..checkpoint.clone()
     };
-    let note = SignedCheckpoint::new(other, signed().signatures()[0].clone()).unwrap();
+    let note = SignedCheckpoint::new(other, signed_checkpoint().signatures()[0].clone()).unwrap();
     assert_eq!(note.verify_by(&verifier()), bad);
     let short = NoteSignature::new(ORIGIN, key_id, vec![0; 63]).unwrap();
     let note = SignedCheckpoint::new(checkpoint, short).unwrap();
@@ -342,7 +342,7 @@ proptest! {
         names in prop::collection::btree_set("[^\\s\\p{Cc}+]{1,20}", 1..10),
         bytes in prop::collection::vec(any::<u8>(), 1..100),
     ) {
-        let mut note = signed();
+        let mut note = signed_checkpoint();
         for name in names {
             note.add_signature(NoteSignature::new(&name, 9, bytes.clone()).unwrap()).unwrap();
         }
@@ -355,14 +355,14 @@ proptest! {
     fn what_parses_is_canonical(
         at: prop::sample::Index, byte in 0..128_u8, insert: bool,
     ) {
-        let text = signed().to_text();
+        let text = signed_checkpoint().to_text();
         let at = at.index(text.len());
         prop_assume!(text.is_char_boundary(at) && text.is_char_boundary(at + 1));
         let end = if insert { at } else { at + 1 };
         let spoiled = format!("{}{}{}", &text[..at], char::from(byte), &text[end..]);
         if let Ok(note) = SignedCheckpoint::parse(&spoiled) {
             prop_assert_eq!(note.to_text(), spoiled.clone());
-            if note.body() != signed().body() {
+            if note.body() != signed_checkpoint().body() {
                 note.verify_by(&verifier()).unwrap_err();
             }
         }
@@ -387,8 +387,8 @@ fn deserialization_parses() {
     use serde::de::value::{Error, StringDeserializer};
 
     let from = |text: String| -> StringDeserializer<Error> { text.into_deserializer() };
-    let note = signed();
-    let text = signed().to_text();
+    let note = signed_checkpoint();
+    let text = signed_checkpoint().to_text();
     assert_eq!(
         SignedCheckpoint::deserialize(from(text.clone())),
         Ok(note.clone())

@@ -28,7 +28,7 @@ impl tlog::HashReader for PeerLog {
 }
 
 impl PeerLog {
-    fn of(leaves: &[Hash]) -> Self {
+    fn from_leaves(leaves: &[Hash]) -> Self {
         let mut log = Self(Vec::new());
         for (index, leaf) in leaves.iter().enumerate() {
             let leaf = tlog::Hash(*leaf);
@@ -39,7 +39,7 @@ impl PeerLog {
     }
 }
 
-fn plain(proof: &[tlog::Hash]) -> Vec<Hash> {
+fn raw_hashes(proof: &[tlog::Hash]) -> Vec<Hash> {
     proof.iter().map(|hash| hash.0).collect()
 }
 
@@ -58,8 +58,8 @@ proptest! {
     #[test]
     fn trees_agree_with_tlog_tiles(seed: u64, size in 1..600_u64, pick: prop::sample::Index) {
         let leaves = random_leaves(seed, size);
-        let log = MapLog::of(&leaves);
-        let peer = PeerLog::of(&leaves);
+        let log = MapLog::from_leaves(&leaves);
+        let peer = PeerLog::from_leaves(&leaves);
         for ((level, index), hash) in &log.nodes {
             let at = tlog::stored_hash_index(*level, *index) as usize;
             prop_assert_eq!(peer.0[at].0, *hash);
@@ -72,16 +72,16 @@ proptest! {
         let index = pick.index(size as usize) as u64;
         let leaf = leaves[index as usize];
         let proof = tlog::prove_record(size, index, &peer).unwrap();
-        prop_assert_eq!(prove_inclusion(&log, index, size).unwrap(), plain(&proof));
+        prop_assert_eq!(prove_inclusion(&log, index, size).unwrap(), raw_hashes(&proof));
         tlog::check_record(&proof, size, peer_root, index, tlog::Hash(leaf)).unwrap();
-        verify_inclusion(&leaf, index, size, &our_root, &plain(&proof)).unwrap();
+        verify_inclusion(&leaf, index, size, &our_root, &raw_hashes(&proof)).unwrap();
 
         let old = index + 1;
         let old_root = root(&log, old).unwrap();
         let proof = tlog::prove_tree(size, old, &peer).unwrap();
-        prop_assert_eq!(prove_consistency(&log, old, size).unwrap(), plain(&proof));
+        prop_assert_eq!(prove_consistency(&log, old, size).unwrap(), raw_hashes(&proof));
         tlog::check_tree(&proof, size, peer_root, old, tlog::Hash(old_root)).unwrap();
-        verify_consistency(old, &old_root, size, &our_root, &plain(&proof)).unwrap();
+        verify_consistency(old, &old_root, size, &our_root, &raw_hashes(&proof)).unwrap();
     }
 }
 
@@ -95,7 +95,7 @@ fn peer_signer(name: &str, seed: u8) -> StandardSigner {
 
 #[test]
 fn notes_agree_with_signed_note() {
-    let checkpoint = MapLog::of(&leaves(21)).checkpoint(21);
+    let checkpoint = MapLog::from_leaves(&leaves(21)).checkpoint(21);
     let verifier = NoteVerifier::ed25519(ORIGIN, key(1).verifying_key()).unwrap();
     let other = NoteVerifier::ed25519("other.example", key(2).verifying_key()).unwrap();
 

@@ -31,8 +31,8 @@ fn policy() -> String {
     text + "group X 2 x1 x2 x3\n  group Y any y1 y2\ngroup both all X Y\nquorum both\n"
 }
 
-fn note(cosigned: &[(&str, u8, u64)]) -> SignedCheckpoint {
-    let checkpoint = MapLog::of(&leaves(9)).checkpoint(9);
+fn cosigned_note(cosigned: &[(&str, u8, u64)]) -> SignedCheckpoint {
+    let checkpoint = MapLog::from_leaves(&leaves(9)).checkpoint(9);
     let signature = sign_checkpoint(ORIGIN, &key(1), &checkpoint).unwrap();
     let mut note = SignedCheckpoint::new(checkpoint.clone(), signature).unwrap();
     for (name, seed, time) in cosigned {
@@ -49,7 +49,7 @@ fn a_quorum_of_groups_is_counted_with_its_time() {
     let policy = LogPolicy::parse(&policy()).unwrap();
     assert_eq!(policy.origin(), ORIGIN);
     assert_eq!(policy.logs()[0].name(), ORIGIN);
-    let full = note(&[
+    let full = cosigned_note(&[
         ("x1", 11, 50),
         ("x2", 12, 70),
         ("x3", 13, 60),
@@ -57,14 +57,14 @@ fn a_quorum_of_groups_is_counted_with_its_time() {
     ]);
     assert_eq!(policy.verify(&full, 100), Ok(Some(60)));
     assert_eq!(policy.missing(&full, 100), ["y2"]);
-    let old = note(&[("x1", 11, 50), ("x2", 12, 70), ("y1", 21, 10)]);
+    let old = cosigned_note(&[("x1", 11, 50), ("x2", 12, 70), ("y1", 21, 10)]);
     assert_eq!(policy.verify(&old, 100), Ok(Some(10)));
     // The quorum is not met by one organisation alone, by a wrong key under a listed name, or by a
     // cosignature dated in the future.
     for short in [
-        note(&[("x1", 11, 50), ("x2", 12, 70), ("x3", 13, 60)]),
-        note(&[("x1", 11, 50), ("x2", 99, 70), ("y1", 21, 60)]),
-        note(&[("x1", 11, 50), ("x2", 12, 1_000), ("y1", 21, 60)]),
+        cosigned_note(&[("x1", 11, 50), ("x2", 12, 70), ("x3", 13, 60)]),
+        cosigned_note(&[("x1", 11, 50), ("x2", 99, 70), ("y1", 21, 60)]),
+        cosigned_note(&[("x1", 11, 50), ("x2", 12, 1_000), ("y1", 21, 60)]),
     ] {
         assert!(matches!(
             policy.verify(&short, 100),
@@ -78,7 +78,7 @@ fn a_quorum_of_groups_is_counted_with_its_time() {
 #[test]
 fn future_cosignatures_are_not_reported_as_missing() {
     let policy = LogPolicy::parse(&policy()).unwrap();
-    let note = note(&[("x1", 11, 50), ("x2", 12, 1_000), ("y1", 21, 60)]);
+    let note = cosigned_note(&[("x1", 11, 50), ("x2", 12, 1_000), ("y1", 21, 60)]);
     let error = policy.verify(&note, 100).unwrap_err();
     let names = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect();
     let missing = names(&["x3", "y2"]);
@@ -91,8 +91,11 @@ fn future_cosignatures_are_not_reported_as_missing() {
 fn another_log_and_an_unsigned_one_are_not_believed() {
     let other = policy().replace(&log_key(1), &log_key(2));
     let other = LogPolicy::parse(&other).unwrap();
-    assert_eq!(other.verify(&note(&[]), 100), Err(NotTrusted::OtherKeys));
-    let cosigned = note(&[("x1", 11, 50)]);
+    assert_eq!(
+        other.verify(&cosigned_note(&[]), 100),
+        Err(NotTrusted::OtherKeys)
+    );
+    let cosigned = cosigned_note(&[("x1", 11, 50)]);
     assert_eq!(other.verify(&cosigned, 100), Err(NotTrusted::NotSigned));
     let checkpoint = bailiwick_tlog::Checkpoint::new("log.example/j2", 3, [1; 32]).unwrap();
     let signature = sign_checkpoint(ORIGIN, &key(1), &checkpoint).unwrap();
@@ -111,14 +114,14 @@ fn origin_selects_one_of_several_logs() {
     };
     let log = format!("log {}\n", log_key(1));
     let several = LogPolicy::parse(&format!("log {}\n{}", elsewhere(3), policy())).unwrap();
-    let cosigned = note(&[("x1", 11, 50), ("x2", 12, 70), ("y1", 21, 60)]);
+    let cosigned = cosigned_note(&[("x1", 11, 50), ("x2", 12, 70), ("y1", 21, 60)]);
     assert_eq!(several.verify(&cosigned, 100), Ok(Some(50)));
     let one = several.of_log(ORIGIN);
     assert_eq!((one.logs().len(), one.origin()), (1, ORIGIN));
     assert_eq!(one.verify(&cosigned, 100), Ok(Some(50)));
 
     // A signature by the other log's key is refused, under either log's name.
-    let checkpoint = MapLog::of(&leaves(9)).checkpoint(9);
+    let checkpoint = MapLog::from_leaves(&leaves(9)).checkpoint(9);
     for name in [ORIGIN, "log.example/j2"] {
         let signature = sign_checkpoint(name, &key(3), &checkpoint).unwrap();
         let false_note = SignedCheckpoint::new(checkpoint.clone(), signature).unwrap();

@@ -40,7 +40,7 @@ fn each_wrong_length(proof: &[Hash], mut check: impl FnMut(&[Hash])) {
 #[test]
 fn stored_log_agrees_with_memory_and_specification() {
     let all = leaves(SIZES);
-    let log = MapLog::of(&all);
+    let log = MapLog::from_leaves(&all);
     for size in 0..=SIZES {
         let part = &all[..size as usize];
         let tree = MerkleTree::from_leaves(part.to_vec());
@@ -67,7 +67,7 @@ fn stored_log_agrees_with_memory_and_specification() {
 #[test]
 fn inclusion_holds_for_the_right_leaf_only() {
     let all = leaves(SIZES);
-    let log = MapLog::of(&all);
+    let log = MapLog::from_leaves(&all);
     for size in 1..=SIZES {
         let root = root(&log, size).unwrap();
         for index in 0..size {
@@ -102,7 +102,7 @@ fn inclusion_holds_for_the_right_leaf_only() {
 #[test]
 fn inclusion_fails_against_the_tree_of_another_size() {
     let all = leaves(SIZES);
-    let log = MapLog::of(&all);
+    let log = MapLog::from_leaves(&all);
     for size in 1..=SIZES {
         for index in 0..size {
             let proof = prove_inclusion(&log, index, size).unwrap();
@@ -116,7 +116,7 @@ fn inclusion_fails_against_the_tree_of_another_size() {
 
 #[test]
 fn consistency_holds_for_the_right_trees_only() {
-    let log = MapLog::of(&leaves(SIZES));
+    let log = MapLog::from_leaves(&leaves(SIZES));
     let roots: Vec<Hash> = (0..=SIZES).map(|size| root(&log, size).unwrap()).collect();
     let root = |size: u64| &roots[size as usize];
     for new in 0..=SIZES {
@@ -147,7 +147,7 @@ fn consistency_holds_for_the_right_trees_only() {
 #[test]
 fn consistency_fails_between_other_sizes() {
     const SMALL: u64 = 14;
-    let log = MapLog::of(&leaves(SMALL));
+    let log = MapLog::from_leaves(&leaves(SMALL));
     let roots: Vec<Hash> = (0..=SMALL).map(|size| root(&log, size).unwrap()).collect();
     let pairs: Vec<(u64, u64)> = (0..=SMALL)
         .flat_map(|new| (0..=SMALL).map(move |old| (old, new)))
@@ -169,11 +169,11 @@ fn consistency_fails_between_other_sizes() {
 #[test]
 fn consistency_shows_every_rewritten_leaf() {
     let honest = leaves(20);
-    let honest_log = MapLog::of(&honest);
+    let honest_log = MapLog::from_leaves(&honest);
     for rewritten in 0..12 {
         let mut forged = honest.clone();
         forged[rewritten][31] ^= 1;
-        let forged_log = MapLog::of(&forged);
+        let forged_log = MapLog::from_leaves(&forged);
         for old in rewritten as u64 + 1..=12 {
             let old_root = root(&honest_log, old).unwrap();
             let new_root = root(&forged_log, 20).unwrap();
@@ -187,7 +187,7 @@ fn consistency_shows_every_rewritten_leaf() {
 
 #[test]
 fn impossible_requests_are_refused() {
-    let log = MapLog::of(&leaves(5));
+    let log = MapLog::from_leaves(&leaves(5));
     let outside = ProofError::IndexOutOfRange { index: 5, size: 5 };
     assert_eq!(prove_inclusion(&log, 5, 5), Err(outside));
     let outside = ProofError::IndexOutOfRange { index: 0, size: 0 };
@@ -255,39 +255,44 @@ fn impossible_claims_are_refused() {
 #[test]
 fn longest_proofs_fit_the_limit() {
     /// A full log in which every node has the same hash.
-    struct Full;
-    impl NodeReader for Full {
+    struct UniformLog;
+    impl NodeReader for UniformLog {
         type Error = std::convert::Infallible;
         fn node(&self, _level: u8, _index: u64) -> Result<Option<Hash>, Self::Error> {
             Ok(Some([3; 32]))
         }
     }
-    let inclusion = prove_inclusion(&Full, 0, MAX_TREE_SIZE).unwrap();
+    let inclusion = prove_inclusion(&UniformLog, 0, MAX_TREE_SIZE).unwrap();
     assert_eq!(inclusion.len(), 63);
     let half = (1 << 62) - 1;
-    let consistency = prove_consistency(&Full, half, MAX_TREE_SIZE).unwrap();
+    let consistency = prove_consistency(&UniformLog, half, MAX_TREE_SIZE).unwrap();
     assert_eq!(consistency.len(), MAX_PROOF_HASHES);
-    root(&Full, MAX_TREE_SIZE).unwrap();
-    let nodes = append(&Full, MAX_TREE_SIZE - 1, [3; 32]).unwrap();
+    root(&UniformLog, MAX_TREE_SIZE).unwrap();
+    let nodes = append(&UniformLog, MAX_TREE_SIZE - 1, [3; 32]).unwrap();
     assert_eq!(nodes.len(), 1, "index {} is even", MAX_TREE_SIZE - 1);
-    assert_eq!(append(&Full, MAX_TREE_SIZE / 2, [3; 32]).unwrap().len(), 63);
+    assert_eq!(
+        append(&UniformLog, MAX_TREE_SIZE / 2, [3; 32])
+            .unwrap()
+            .len(),
+        63
+    );
 }
 
 /// A store's error is returned to the caller, and no substitute is used for the node.
 #[test]
 fn store_failure_is_passed_on() {
-    struct Broken;
-    impl NodeReader for Broken {
+    struct FailingLog;
+    impl NodeReader for FailingLog {
         type Error = std::fmt::Error;
         fn node(&self, _level: u8, _index: u64) -> Result<Option<Hash>, Self::Error> {
             Err(std::fmt::Error)
         }
     }
     let expected = ProofError::Read(std::fmt::Error);
-    assert_eq!(root(&Broken, 3), Err(expected.clone()));
-    assert_eq!(append(&Broken, 3, [0; 32]), Err(expected.clone()));
-    assert_eq!(prove_inclusion(&Broken, 1, 3), Err(expected.clone()));
-    assert_eq!(prove_consistency(&Broken, 1, 3), Err(expected));
+    assert_eq!(root(&FailingLog, 3), Err(expected.clone()));
+    assert_eq!(append(&FailingLog, 3, [0; 32]), Err(expected.clone()));
+    assert_eq!(prove_inclusion(&FailingLog, 1, 3), Err(expected.clone()));
+    assert_eq!(prove_consistency(&FailingLog, 1, 3), Err(expected));
 }
 
 /// Each wrong claim comes straight after the right one, when the verifier remembers all its nodes.

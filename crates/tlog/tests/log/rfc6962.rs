@@ -31,7 +31,7 @@ const ROOTS: [&str; 9] = [
     "5dc9da79a70659a9ad559cb701ded9a2ab9d823aad2f4960cfe370eff4604328",
 ];
 
-fn hash(text: &str) -> Hash {
+fn parse_hash(text: &str) -> Hash {
     hex::decode(text).unwrap().try_into().unwrap()
 }
 
@@ -44,35 +44,35 @@ fn known_leaves() -> Vec<Hash> {
 
 #[test]
 fn known_roots() {
-    let log = MapLog::of(&known_leaves());
-    assert_eq!(empty_root(), hash(ROOTS[0]));
+    let log = MapLog::from_leaves(&known_leaves());
+    assert_eq!(empty_root(), parse_hash(ROOTS[0]));
     for (size, expected) in ROOTS.iter().enumerate() {
         assert_eq!(
             root(&log, size as u64).unwrap(),
-            hash(expected),
+            parse_hash(expected),
             "size {size}"
         );
         let tree = MerkleTree::from_leaves(known_leaves()[..size].to_vec());
-        assert_eq!(tree.root(), hash(expected), "size {size}");
+        assert_eq!(tree.root(), parse_hash(expected), "size {size}");
     }
 }
 
 #[test]
 fn known_inclusion_proof() {
-    let log = MapLog::of(&known_leaves());
+    let log = MapLog::from_leaves(&known_leaves());
     let expected = [
         "96a296d224f285c67bee93c30f8a309157f0daa35dc5b87e410b78630a09cfc7",
         "5f083f0a1a33ca076a95279832580db3e0ef4584bdff1f54c8a360f50de3031e",
         "6b47aaf29ee3c2af9af889bc1fb9254dabd31177f16232dd6aab035ca39bf6e4",
     ]
-    .map(hash);
+    .map(parse_hash);
     assert_eq!(prove_inclusion(&log, 0, 8).unwrap(), expected);
-    verify_inclusion(&leaf_hash(b""), 0, 8, &hash(ROOTS[8]), &expected).unwrap();
+    verify_inclusion(&leaf_hash(b""), 0, 8, &parse_hash(ROOTS[8]), &expected).unwrap();
 }
 
 #[test]
 fn known_consistency_proofs() {
-    let log = MapLog::of(&known_leaves());
+    let log = MapLog::from_leaves(&known_leaves());
     let cases: [(u64, u64, &[&str]); 2] = [
         (
             6,
@@ -93,13 +93,16 @@ fn known_consistency_proofs() {
         ),
     ];
     for (old, new, proof) in cases {
-        let proof: Vec<Hash> = proof.iter().map(|text| hash(text)).collect();
+        let proof: Vec<Hash> = proof.iter().map(|text| parse_hash(text)).collect();
         assert_eq!(
             prove_consistency(&log, old, new).unwrap(),
             proof,
             "{old} to {new}"
         );
-        let roots = (hash(ROOTS[old as usize]), hash(ROOTS[new as usize]));
+        let roots = (
+            parse_hash(ROOTS[old as usize]),
+            parse_hash(ROOTS[new as usize]),
+        );
         verify_consistency(old, &roots.0, new, &roots.1, &proof).unwrap();
     }
 }

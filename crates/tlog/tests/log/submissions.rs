@@ -9,7 +9,7 @@ use crate::support::{MapLog, ORIGIN, key, keys, leaves, submission};
 
 #[test]
 fn a_submission_is_read_as_it_was_written() {
-    let log = MapLog::of(&leaves(30));
+    let log = MapLog::from_leaves(&leaves(30));
     let sent = submission(&log, 7, 30);
     let text = sent.to_text();
     assert!(text.starts_with("old 7\n"));
@@ -39,10 +39,10 @@ fn a_submission_is_read_as_it_was_written() {
 
 #[test]
 fn each_refusal_has_the_status_of_the_specification() {
-    let honest = MapLog::of(&leaves(40));
+    let honest = MapLog::from_leaves(&leaves(40));
     let mut other: Vec<Hash> = leaves(40);
     other[3] = [9; 32];
-    let other = MapLog::of(&other);
+    let other = MapLog::from_leaves(&other);
     let state = WitnessState::unseen(ORIGIN)
         .add(&keys(), &submission(&honest, 0, 20))
         .unwrap();

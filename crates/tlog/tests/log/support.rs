@@ -19,7 +19,7 @@ pub(crate) struct MapLog {
 }
 
 impl MapLog {
-    pub(crate) fn of(leaves: &[Hash]) -> Self {
+    pub(crate) fn from_leaves(leaves: &[Hash]) -> Self {
         let mut log = Self::default();
         for leaf in leaves {
             log.push(*leaf);

@@ -91,7 +91,7 @@ fn a_tree_of_70000_has_the_tiles_of_the_specification() {
 #[test]
 fn the_edge_of_a_tree_gives_its_tiles_and_its_root() {
     let leaves = leaves(70_000);
-    let log = MapLog::of(&leaves);
+    let log = MapLog::from_leaves(&leaves);
     let mut edge = TreeEdge::default();
     let mut full = Vec::new();
     for (size, leaf) in (0_u64..).zip(&leaves) {
@@ -107,7 +107,7 @@ fn the_edge_of_a_tree_gives_its_tiles_and_its_root() {
     for done in &full {
         assert_eq!(done.hashes, tile_hashes(&log, done.tile).unwrap());
     }
-    let wide = |done: &&FullTile| width_of(done) == 65_536;
+    let wide = |done: &&FullTile| leaves_covered(done) == 65_536;
     assert_eq!(full.iter().filter(wide).count(), 1);
     let partial: Vec<_> = edge.partial().map(|(tile, _)| tile.to_string()).collect();
     assert_eq!(
@@ -117,15 +117,15 @@ fn the_edge_of_a_tree_gives_its_tiles_and_its_root() {
 }
 
 /// Returns the number of leaves that a tile covers.
-fn width_of(done: &FullTile) -> u64 {
+fn leaves_covered(done: &FullTile) -> u64 {
     done.tile.end() - done.tile.begin()
 }
 
 /// Serves this crate's tiles to the reader of `tlog_tiles`, which authenticates each against the
 /// root.
-struct Served<'a>(&'a MapLog);
+struct TileServer<'a>(&'a MapLog);
 
-impl tlog_tiles::TileReader for Served<'_> {
+impl tlog_tiles::TileReader for TileServer<'_> {
     fn height(&self) -> u8 {
         8
     }
@@ -144,9 +144,9 @@ impl tlog_tiles::TileReader for Served<'_> {
 #[test]
 fn tlog_tiles_authenticates_our_tiles_and_proves_by_them() {
     let leaves = leaves(1_000);
-    let log = MapLog::of(&leaves);
+    let log = MapLog::from_leaves(&leaves);
     let tree = tlog::Hash(root(&log, 1_000).unwrap());
-    let served = Served(&log);
+    let served = TileServer(&log);
     let reader = tlog_tiles::TileHashReader::new(1_000, tree, &served);
     for index in [0, 255, 256, 999] {
         let proof = tlog::prove_record(1_000, index, &reader).unwrap();

@@ -39,7 +39,9 @@ impl LabelVerifier<'_> {
         let outside = LabelRefusal::OutOfScope { index };
         let jurisdiction = shard.jurisdiction;
         let edge = session.header.body().edge.clone();
-        let entry = self.entry(label.sid, label.index).ok_or(outside.clone())?;
+        let entry = self
+            .find_search_entry(label.sid, label.index)
+            .ok_or(outside.clone())?;
         let is_of_search = *label == entry.label(label.sid, jurisdiction, edge)
             && record.alpha == Digest::default()
             && record.ciphertext_hash == Digest::default()
@@ -59,7 +61,7 @@ impl LabelVerifier<'_> {
 
     /// Returns the search entry with the given number in a session. A session's entries arrive
     /// consecutively, so they are computed once and cached.
-    fn entry(&mut self, sid: SessionId, number: u16) -> Option<SearchEntry> {
+    fn find_search_entry(&mut self, sid: SessionId, number: u16) -> Option<SearchEntry> {
         let is_known = |(known, _): &(SessionId, Vec<SearchEntry>)| *known == sid;
         if !self.searched.as_ref().is_some_and(is_known) {
             let SessionEvidence { header, .. } = self.sessions.get(&sid)?;

@@ -15,7 +15,7 @@ use bailiwick_types::{Digest, RequestId};
 
 use super::super::world::{Case, name, signing_key};
 use super::story::{CONTACT, Filing, POLICY, Story, register};
-use super::{FORGED, refuse};
+use super::{FORGED, refusing_disposition};
 use crate::checks::PolicyRefusal;
 use crate::refusal::ReleaseRefusal;
 
@@ -23,7 +23,7 @@ const CLERK: &str = "clara";
 const COLLEAGUE: &str = "otto";
 const WAITS: AssessedDisposition = AssessedDisposition::Incomplete { rule: 2 };
 
-fn accepting() -> Story {
+fn story_accepting_unsigned_orders() -> Story {
     let mut story = Story::new();
     let instrument = "[instruments.requisition]\n";
     let policy = POLICY.replace(
@@ -34,25 +34,25 @@ fn accepting() -> Story {
     story
 }
 
-fn typed(mut filing: Filing) -> Filing {
+fn as_typed_in(mut filing: Filing) -> Filing {
     filing.is_signed = false;
     filing.request.entered_by = name(CLERK);
     filing
 }
 
-fn entered(story: &mut Story) -> Case {
-    let filing = typed(story.filing(1));
-    story.file(filing)
+fn enter_typed_order(story: &mut Story) -> Case {
+    let filing = as_typed_in(story.filing(1));
+    story.submit_filing(filing)
 }
 
-fn call(contact: &str, confirmed: bool) -> Stated {
+fn callback_statement(contact: &str, confirmed: bool) -> Stated {
     let contact = contact_digest(contact);
     Stated::CalledBack { contact, confirmed }
 }
 
-fn vouch(story: &mut Story, case: &Case) {
-    story.state(case, CLERK, Stated::Transcribed);
-    story.state(case, COLLEAGUE, call(CONTACT, true));
+fn transcribe_and_call_back(story: &mut Story, case: &Case) {
+    story.log_statement(case, CLERK, Stated::Transcribed);
+    story.log_statement(case, COLLEAGUE, callback_statement(CONTACT, true));
 }
 
 /// Asserts that rule R02 makes an approver refuse the release, even with the approval of both
@@ -60,7 +60,7 @@ fn vouch(story: &mut Story, case: &Case) {
 #[track_caller]
 fn assert_refused_by_r02(story: &mut Story, case: &Case) {
     story.approve(case);
-    let refused = story.releases(case).unwrap_err();
+    let refused = story.run_release_checks(case).unwrap_err();
     assert!(
         matches!(&refused, ReleaseRefusal::Policy(PolicyRefusal::Rule { reason, .. }) if reason.contains("R02")),
         "{refused}"
@@ -69,26 +69,26 @@ fn assert_refused_by_r02(story: &mut Story, case: &Case) {
 
 #[test]
 fn two_people_can_stand_for_the_officer_of_an_authority_without_keys() {
-    let mut story = accepting();
+    let mut story = story_accepting_unsigned_orders();
     let key = IdentityKey::of(&signing_key("tribunal-paris"));
     let keyless = register().replace(&format!("\"{key}\""), "");
     story.world.register = Register::parse(&keyless).unwrap();
-    let case = entered(&mut story);
-    assert_eq!(story.judged(&case), WAITS);
-    story.state(&case, CLERK, Stated::Transcribed);
-    assert_eq!(story.judged(&case), WAITS);
-    story.state(&case, COLLEAGUE, call(CONTACT, true));
-    assert_eq!(story.judged(&case), AssessedDisposition::Review);
+    let case = enter_typed_order(&mut story);
+    assert_eq!(story.assess(&case), WAITS);
+    story.log_statement(&case, CLERK, Stated::Transcribed);
+    assert_eq!(story.assess(&case), WAITS);
+    story.log_statement(&case, COLLEAGUE, callback_statement(CONTACT, true));
+    assert_eq!(story.assess(&case), AssessedDisposition::Review);
     story.approve(&case);
-    story.releases(&case).unwrap();
+    story.run_release_checks(&case).unwrap();
 }
 
 #[test]
 fn a_policy_that_does_not_mention_call_backs_accepts_none() {
     let mut story = Story::new();
-    let case = entered(&mut story);
-    vouch(&mut story, &case);
-    assert_eq!(story.judged(&case), refuse(2, FORGED));
+    let case = enter_typed_order(&mut story);
+    transcribe_and_call_back(&mut story, &case);
+    assert_eq!(story.assess(&case), refusing_disposition(2, FORGED));
     assert_refused_by_r02(&mut story, &case);
 }
 
@@ -99,15 +99,15 @@ fn a_clerk_alone_gets_nothing_released() {
         (CLERK, true),
         ("an-invented-colleague", true),
     ] {
-        let mut story = accepting();
-        let mut filing = typed(story.filing(1));
+        let mut story = story_accepting_unsigned_orders();
+        let mut filing = as_typed_in(story.filing(1));
         filing.request.entered_by = name(entered_by);
-        let case = story.file(filing);
-        story.state(&case, CLERK, Stated::Transcribed);
+        let case = story.submit_filing(filing);
+        story.log_statement(&case, CLERK, Stated::Transcribed);
         if calls {
-            story.state(&case, CLERK, call(CONTACT, true));
+            story.log_statement(&case, CLERK, callback_statement(CONTACT, true));
         }
-        assert_eq!(story.judged(&case), WAITS, "{entered_by}");
+        assert_eq!(story.assess(&case), WAITS, "{entered_by}");
         assert_refused_by_r02(&mut story, &case);
     }
 }
@@ -116,65 +116,76 @@ fn a_clerk_alone_gets_nothing_released() {
 fn a_clerk_with_the_leading_vault_cannot_invent_the_call() {
     let forgeries: [fn(RequestId, &Story) -> CaseStatement; 5] = [
         // The statement has the colleague's name, but is signed with the clerk's key.
-        |id, story| signed(id, story, COLLEAGUE, CLERK),
+        |id, story| signed_statement(id, story, COLLEAGUE, CLERK),
         // The signer is not in the trust file.
-        |id, story| signed(id, story, "mallory", "mallory"),
+        |id, story| signed_statement(id, story, "mallory", "mallory"),
         // The trust file does not allow the signer to state a call-back.
-        |id, story| signed(id, story, "vera", "vera"),
+        |id, story| signed_statement(id, story, "vera", "vera"),
         // The statement has the colleague's name and key, but an invalid signature.
         |id, story| CaseStatement {
             signature: DecisionSignature::Key(Signature([1; 64])),
-            ..signed(id, story, COLLEAGUE, COLLEAGUE)
+            ..signed_statement(id, story, COLLEAGUE, COLLEAGUE)
         },
         // The colleague really made this call, but about another request.
         |id, story| CaseStatement {
             request: id,
-            ..signed(RequestId([9; 32]), story, COLLEAGUE, COLLEAGUE)
+            ..signed_statement(RequestId([9; 32]), story, COLLEAGUE, COLLEAGUE)
         },
     ];
     for forge in forgeries {
-        let mut story = accepting();
-        let case = entered(&mut story);
-        story.state(&case, CLERK, Stated::Transcribed);
+        let mut story = story_accepting_unsigned_orders();
+        let case = enter_typed_order(&mut story);
+        story.log_statement(&case, CLERK, Stated::Transcribed);
         let forged = forge(case.request.id(), &story);
-        story.world.log(LeafContent::Statement(Box::new(forged)));
-        assert_eq!(story.judged(&case), WAITS);
+        story
+            .world
+            .log_leaf(LeafContent::Statement(Box::new(forged)));
+        assert_eq!(story.assess(&case), WAITS);
         assert_refused_by_r02(&mut story, &case);
     }
 }
 
-fn signed(id: RequestId, story: &Story, person: &str, key: &str) -> CaseStatement {
+fn signed_statement(id: RequestId, story: &Story, person: &str, key: &str) -> CaseStatement {
     let key = signing_key(key);
-    CaseStatement::sign(id, call(CONTACT, true), name(person), story.world.now, &key)
+    CaseStatement::sign(
+        id,
+        callback_statement(CONTACT, true),
+        name(person),
+        story.world.now,
+        &key,
+    )
 }
 
 #[test]
 fn the_call_must_reach_the_registered_contact_and_confirm_the_order() {
     for (stated, judged) in [
-        (call("+33 1 99 00 66 66", true), WAITS),
-        (call(CONTACT, false), refuse(2, FORGED)),
+        (callback_statement("+33 1 99 00 66 66", true), WAITS),
+        (
+            callback_statement(CONTACT, false),
+            refusing_disposition(2, FORGED),
+        ),
     ] {
-        let mut story = accepting();
-        let case = entered(&mut story);
-        story.state(&case, CLERK, Stated::Transcribed);
-        story.state(&case, COLLEAGUE, stated);
-        assert_eq!(story.judged(&case), judged);
+        let mut story = story_accepting_unsigned_orders();
+        let case = enter_typed_order(&mut story);
+        story.log_statement(&case, CLERK, Stated::Transcribed);
+        story.log_statement(&case, COLLEAGUE, stated);
+        assert_eq!(story.assess(&case), judged);
         assert_refused_by_r02(&mut story, &case);
     }
 }
 
 #[test]
 fn the_signatures_count_for_one_original_only() {
-    let mut story = accepting();
-    let case = entered(&mut story);
-    vouch(&mut story, &case);
-    let mut swapped = typed(story.filing(1));
+    let mut story = story_accepting_unsigned_orders();
+    let case = enter_typed_order(&mut story);
+    transcribe_and_call_back(&mut story, &case);
+    let mut swapped = as_typed_in(story.filing(1));
     swapped.attachments = vec![Digest([8; 32])];
-    let swapped = story.file(swapped);
+    let swapped = story.submit_filing(swapped);
     assert_ne!(swapped.request.id(), case.request.id());
     story.world.sync();
     let at = super::seat(bailiwick_types::Role::Workflow, 1);
-    let (_, known) = story.world.known(&swapped, at).unwrap();
+    let (_, known) = story.world.assemble_case(&swapped, at).unwrap();
     let facts = known.facts().unwrap();
     let unsigned = bailiwick_policy::case::SignedBy::Transcription { is_signed: false };
     assert_eq!(facts.document.as_ref().unwrap().signed_by, unsigned);
@@ -184,15 +195,15 @@ fn the_signatures_count_for_one_original_only() {
 #[test]
 fn no_call_helps_an_emergency_or_an_order_without_an_original() {
     for is_emergency in [true, false] {
-        let mut story = accepting();
-        let mut filing = typed(story.emergency());
+        let mut story = story_accepting_unsigned_orders();
+        let mut filing = as_typed_in(story.emergency_filing());
         if !is_emergency {
-            filing = typed(story.filing(1));
+            filing = as_typed_in(story.filing(1));
             filing.attachments.clear();
         }
-        let case = story.file(filing);
-        vouch(&mut story, &case);
-        assert_eq!(story.judged(&case), refuse(2, FORGED));
+        let case = story.submit_filing(filing);
+        transcribe_and_call_back(&mut story, &case);
+        assert_eq!(story.assess(&case), refusing_disposition(2, FORGED));
         assert_refused_by_r02(&mut story, &case);
     }
 }
@@ -201,31 +212,31 @@ fn no_call_helps_an_emergency_or_an_order_without_an_original() {
 fn the_validator_of_a_typed_order_is_called_at_its_own_contact() {
     const VALIDATOR: &str = "+33 1 99 00 56 78";
     let begin = || {
-        let mut story = accepting();
+        let mut story = story_accepting_unsigned_orders();
         // The police issue the order, and the prosecutor validates it.
         let known = register().replacen("investigating-judge", "police", 1);
         let (issuer, validator) = known.rsplit_once(CONTACT).unwrap();
         story.world.register = Register::parse(&format!("{issuer}{VALIDATOR}{validator}")).unwrap();
-        let mut filing = typed(story.filing(1));
+        let mut filing = as_typed_in(story.filing(1));
         let validated =
             r#""police", "validator": {"kind": "prosecutor", "authority": "parquet-paris"}"#;
         filing.order = filing.order.replace(r#""investigating-judge""#, validated);
-        let case = story.file(filing);
-        story.state(&case, CLERK, Stated::Transcribed);
+        let case = story.submit_filing(filing);
+        story.log_statement(&case, CLERK, Stated::Transcribed);
         (story, case)
     };
     let waits_for_validator = AssessedDisposition::Incomplete { rule: 6 };
     let (mut story, case) = begin();
-    story.state(&case, COLLEAGUE, call(CONTACT, true));
-    assert_eq!(story.judged(&case), waits_for_validator);
-    story.state(&case, CLERK, call(VALIDATOR, true));
-    assert_eq!(story.judged(&case), waits_for_validator);
-    story.state(&case, COLLEAGUE, call(VALIDATOR, true));
-    assert_eq!(story.judged(&case), AssessedDisposition::Review);
+    story.log_statement(&case, COLLEAGUE, callback_statement(CONTACT, true));
+    assert_eq!(story.assess(&case), waits_for_validator);
+    story.log_statement(&case, CLERK, callback_statement(VALIDATOR, true));
+    assert_eq!(story.assess(&case), waits_for_validator);
+    story.log_statement(&case, COLLEAGUE, callback_statement(VALIDATOR, true));
+    assert_eq!(story.assess(&case), AssessedDisposition::Review);
 
     let (mut story, case) = begin();
-    story.state(&case, COLLEAGUE, call(VALIDATOR, true));
-    assert_eq!(story.judged(&case), WAITS, "nobody has called the issuer");
-    story.state(&case, COLLEAGUE, call(VALIDATOR, false));
-    assert_eq!(story.judged(&case), refuse(2, FORGED));
+    story.log_statement(&case, COLLEAGUE, callback_statement(VALIDATOR, true));
+    assert_eq!(story.assess(&case), WAITS, "nobody has called the issuer");
+    story.log_statement(&case, COLLEAGUE, callback_statement(VALIDATOR, false));
+    assert_eq!(story.assess(&case), refusing_disposition(2, FORGED));
 }

@@ -22,12 +22,15 @@ fn the_enforcing_authoritys_consent_takes_another_person() {
         let mut story = Story::new();
         let mut filing = story.filing(1);
         filing.request.entered_by = name(entered_by);
-        let case = story.file(filing);
+        let case = story.submit_filing(filing);
         for (person, what) in stated {
-            story.state(&case, person, what);
+            story.log_statement(&case, person, what);
         }
         story.world.sync();
-        let (_, known) = story.world.known(&case, seat(Role::Workflow, 1)).unwrap();
+        let (_, known) = story
+            .world
+            .assemble_case(&case, seat(Role::Workflow, 1))
+            .unwrap();
         let notification = known.facts().unwrap().notification;
         notification.map(|notification| notification.answer)
     };
@@ -82,10 +85,13 @@ fn a_window_from_receipt_holds_back_the_release() {
         let mut filing = story.filing(1);
         let secret = "\"gag_until\": \"2026-12-01T00:00:00Z\", \"issued_at\"";
         filing.order = filing.order.replace("\"issued_at\"", secret);
-        let case = story.file(filing);
-        assert_eq!(story.judged(&case), AssessedDisposition::Review);
-        let (_, known) = story.world.known(&case, seat(Role::Workflow, 1)).unwrap();
-        let sources = story.world.sources();
+        let case = story.submit_filing(filing);
+        assert_eq!(story.assess(&case), AssessedDisposition::Review);
+        let (_, known) = story
+            .world
+            .assemble_case(&case, seat(Role::Workflow, 1))
+            .unwrap();
+        let sources = story.world.case_sources();
         let now = story.world.now;
         let judgement = Judgement::of(&known, &case.request, &sources, now).unwrap();
         let terms = NoticeTerms {
@@ -97,10 +103,10 @@ fn a_window_from_receipt_holds_back_the_release() {
         assert_eq!(judgement.notice(), terms);
         story.approve(&case);
         for person in clearing {
-            story.state(&case, person, Stated::EnforcingCleared);
+            story.log_statement(&case, person, Stated::EnforcingCleared);
         }
         story.world.now = NOON.plus(hours * HOUR);
-        story.releases(&case)
+        story.run_release_checks(&case)
     };
     let waits = ReleaseRefusal::Policy(PolicyRefusal::EnforcingAuthority(france()));
     assert!(waits.may_pass_later());

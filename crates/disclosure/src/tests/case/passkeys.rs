@@ -26,7 +26,7 @@ const ESCALATED: AssessedDisposition = AssessedDisposition::Escalate { rule: 12 
 
 /// Returns a case that is escalated to the rights panel. The panel member `rosa` also has a
 /// passkey.
-fn escalated() -> (Story, Case) {
+fn escalated_case() -> (Story, Case) {
     let mut story = Story::new();
     story.world.trust.panel.push(PanelMember {
         seat: Slot::new(2).unwrap(),
@@ -36,13 +36,13 @@ fn escalated() -> (Story, Case) {
     });
     let mut filing = story.filing(1);
     filing.order = ORDER.replace("\"fraud\", \"label\"", "\"insult\", \"label\"");
-    let case = story.file(filing);
-    assert_eq!(story.judged(&case), ESCALATED);
+    let case = story.submit_filing(filing);
+    assert_eq!(story.assess(&case), ESCALATED);
     (story, case)
 }
 
 /// Returns the unsigned panel decision that `rosa` signs with the passkey.
-fn undecided(story: &Story, case: &Case) -> PanelDecision {
+fn unsigned_panel_decision(story: &Story, case: &Case) -> PanelDecision {
     PanelDecision {
         request: case.request.id(),
         selection: case.selection.id(),
@@ -56,53 +56,53 @@ fn undecided(story: &Story, case: &Case) -> PanelDecision {
 }
 
 fn log_decision(story: &mut Story, decision: PanelDecision) {
-    story.world.log(LeafContent::Panel(Box::new(decision)));
+    story.world.log_leaf(LeafContent::Panel(Box::new(decision)));
 }
 
 /// Attack: a web page shows the panel something other than what it makes them sign, and the records
 /// are released before this is noticed.
 #[test]
 fn release_waits_after_a_panel_decision_by_passkey() {
-    let (mut story, case) = escalated();
-    story.panel(&case, "rita", 1, Decision::Approve);
-    let unsigned = undecided(&story, &case);
+    let (mut story, case) = escalated_case();
+    story.log_panel_decision(&case, "rita", 1, Decision::Approve);
+    let unsigned = unsigned_panel_decision(&story, &case);
     for (what, signature) in wrong_signatures(unsigned.challenge()) {
         let wrong = PanelDecision {
             signature,
             ..unsigned.clone()
         };
         log_decision(&mut story, wrong);
-        assert_eq!(story.judged(&case), ESCALATED, "{what}");
+        assert_eq!(story.assess(&case), ESCALATED, "{what}");
     }
     let signature = answer(unsigned.challenge());
     log_decision(&mut story, PanelDecision::by_passkey(unsigned, signature));
     // The review can proceed during the wait.
-    assert_eq!(story.judged(&case), AssessedDisposition::Review);
+    assert_eq!(story.assess(&case), AssessedDisposition::Review);
     story.approve(&case);
     let until = story.world.now.plus(WAIT);
-    let refused = story.releases(&case).unwrap_err();
+    let refused = story.run_release_checks(&case).unwrap_err();
     assert!(refused.may_pass_later());
     let expected = ReleaseRefusal::Policy(PolicyRefusal::SecondLook { until });
     assert_eq!(refused, expected);
     story.world.now = until;
-    story.releases(&case).unwrap();
+    story.run_release_checks(&case).unwrap();
 }
 
 /// A panel member's key file and passkey share one vote, so a refusal with the key file overrides
 /// an approval with the passkey.
 #[test]
 fn a_person_of_the_panel_has_one_vote_with_two_keys() {
-    let (mut story, case) = escalated();
-    let unsigned = undecided(&story, &case);
+    let (mut story, case) = escalated_case();
+    let unsigned = unsigned_panel_decision(&story, &case);
     let signature = answer(unsigned.challenge());
     log_decision(&mut story, PanelDecision::by_passkey(unsigned, signature));
-    story.panel(&case, "rosa", 2, Decision::Approve);
-    assert_eq!(story.judged(&case), ESCALATED);
-    story.panel(&case, "rita", 1, Decision::Approve);
-    assert_eq!(story.judged(&case), AssessedDisposition::Review);
+    story.log_panel_decision(&case, "rosa", 2, Decision::Approve);
+    assert_eq!(story.assess(&case), ESCALATED);
+    story.log_panel_decision(&case, "rita", 1, Decision::Approve);
+    assert_eq!(story.assess(&case), AssessedDisposition::Review);
     let refusal = Decision::Refuse(RefusalCode::PressOrExpression);
-    story.panel(&case, "rosa", 2, refusal);
-    assert_eq!(story.judged(&case), ESCALATED);
+    story.log_panel_decision(&case, "rosa", 2, refusal);
+    assert_eq!(story.assess(&case), ESCALATED);
 }
 
 #[test]
@@ -114,8 +114,8 @@ fn a_statement_by_passkey_counts_if_every_field_is_right() {
         is_passkey: true,
         states: ["called-back".to_owned()].into(),
     });
-    let filing = story.emergency();
-    let case = story.file(filing);
+    let filing = story.emergency_filing();
+    let case = story.submit_filing(filing);
     let called = Stated::CalledBack {
         contact: contact_digest(CONTACT),
         confirmed: true,
@@ -132,8 +132,8 @@ fn a_statement_by_passkey_counts_if_every_field_is_right() {
             ..unsigned.clone()
         };
         let leaf = LeafContent::Statement(Box::new(statement));
-        story.world.log(leaf);
-        assert_eq!(story.judged(&case), waits, "{what}");
+        story.world.log_leaf(leaf);
+        assert_eq!(story.assess(&case), waits, "{what}");
     }
     let signature = answer(unsigned.challenge());
     let mut of_another = CaseStatement::by_passkey(unsigned.clone(), signature.clone());
@@ -146,7 +146,7 @@ fn a_statement_by_passkey_counts_if_every_field_is_right() {
         ),
     ] {
         let leaf = LeafContent::Statement(Box::new(statement));
-        story.world.log(leaf);
-        assert_eq!(story.judged(&case), says);
+        story.world.log_leaf(leaf);
+        assert_eq!(story.assess(&case), says);
     }
 }

@@ -9,7 +9,7 @@ use bailiwick_types::{Digest, Role};
 
 use super::super::world::{Case, seat};
 use super::story::{POLICY, Story, register};
-use super::{FORGED, refuse};
+use super::{FORGED, refusing_disposition};
 
 /// Returns a form, its seal, and the SHA-256 of the seal's self-signed certificate. The seal was made with
 /// `openssl cms -sign -binary -outform DER`.
@@ -22,7 +22,7 @@ fn sealed_form() -> ([Vec<u8>; 2], Digest) {
 }
 
 /// Enters an unsigned order with these attachments, and stores them as the vaults would.
-fn enter(story: &mut Story, files: &[Vec<u8>]) -> Case {
+fn enter_unsigned_order(story: &mut Story, files: &[Vec<u8>]) -> Case {
     let mut filing = story.filing(1);
     // The order must be older than its seal.
     let issued = "\"issued_at\": \"2026-11-24T08:00:00Z\"";
@@ -31,7 +31,7 @@ fn enter(story: &mut Story, files: &[Vec<u8>]) -> Case {
         .replace(issued, "\"issued_at\": \"2020-01-01T00:00:00Z\"");
     filing.is_signed = false;
     filing.attachments = files.iter().map(|file| sha256(file)).collect();
-    let case = story.file(filing);
+    let case = story.submit_filing(filing);
     let world = &mut story.world;
     let document = world.documents[&case.request.documents].clone();
     let seal = |(number, file): (u8, &Vec<u8>)| {
@@ -52,24 +52,35 @@ fn a_seal_can_stand_for_an_officers_signature() {
 
     let mut story = Story::new();
     story.world.register = known.clone();
-    let case = enter(&mut story, &files);
-    assert_eq!(story.judged(&case), refuse(2, FORGED));
+    let case = enter_unsigned_order(&mut story, &files);
+    assert_eq!(story.assess(&case), refusing_disposition(2, FORGED));
     // The order also counts as unsigned under another jurisdiction's policy, which leaves the
     // choice to the issuing state.
-    let (_, known_case) = story.world.known(&case, seat(Role::Workflow, 1)).unwrap();
+    let (_, known_case) = story
+        .world
+        .assemble_case(&case, seat(Role::Workflow, 1))
+        .unwrap();
     assert_eq!(known_case.facts().unwrap().document, None);
 
     let mut story = Story::new();
     let instrument = "[instruments.requisition]\n";
     let accepting = POLICY.replace(instrument, &format!("{instrument}accepts_seals = true\n"));
     story.world.use_policy(|_| accepting.clone());
-    let case = enter(&mut story, &files);
-    assert_eq!(story.judged(&case), refuse(2, FORGED), "anybody's seal");
+    let case = enter_unsigned_order(&mut story, &files);
+    assert_eq!(
+        story.assess(&case),
+        refusing_disposition(2, FORGED),
+        "anybody's seal"
+    );
     story.world.register = known;
-    assert_eq!(story.judged(&case), AssessedDisposition::Review);
+    assert_eq!(story.assess(&case), AssessedDisposition::Review);
     let kept = std::mem::take(&mut story.world.files);
-    assert_eq!(story.judged(&case), refuse(2, FORGED), "no file, no seal");
+    assert_eq!(
+        story.assess(&case),
+        refusing_disposition(2, FORGED),
+        "no file, no seal"
+    );
     story.world.files = kept;
     story.approve(&case);
-    story.releases(&case).unwrap();
+    story.run_release_checks(&case).unwrap();
 }

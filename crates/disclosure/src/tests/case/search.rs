@@ -38,26 +38,31 @@ fn seal(story: &mut Story, mut filing: Filing) -> (DisclosureRequest, OrderTicke
 }
 
 /// Enters the search for an order that names the phone number.
-fn search(story: &mut Story, mut filing: Filing) -> Case {
-    let asked = story.world.search_for(&[NUMBER]);
+fn enter_search(story: &mut Story, mut filing: Filing) -> Case {
+    let asked = story.world.search_request(&[NUMBER]);
     (filing.request.purpose, filing.request.scope) = (Purpose::Search, asked.scope);
     // The number may have been confirmed at any time.
     filing.request.scope[0].from = Minute(0);
     let (request, ticket) = seal(story, filing);
     let case = story.world.select_sessions(&request);
     story.world.submit_case(&case);
-    story.world.log(LeafContent::Order(Box::new(LoggedOrder {
-        request: request.id(),
-        subjects: 1,
-        ticket,
-    })));
+    story
+        .world
+        .log_leaf(LeafContent::Order(Box::new(LoggedOrder {
+            request: request.id(),
+            subjects: 1,
+            ticket,
+        })));
     story.world.earlier.learn(request.id(), &request).unwrap();
     case
 }
 
-fn known(story: &mut Story, case: &Case) -> KnownCase {
+fn assemble_case(story: &mut Story, case: &Case) -> KnownCase {
     story.world.sync();
-    let (_, known) = story.world.known(case, seat(Role::Workflow, 1)).unwrap();
+    let (_, known) = story
+        .world
+        .assemble_case(case, seat(Role::Workflow, 1))
+        .unwrap();
     known
 }
 
@@ -65,29 +70,35 @@ fn known(story: &mut Story, case: &Case) -> KnownCase {
 fn a_search_and_what_follows_are_one_order() {
     let mut story = story();
     let filing = story.filing(1);
-    let searched = search(&mut story, filing);
+    let searched = enter_search(&mut story, filing);
     assert_eq!(searched.selection.count, 1);
-    assert_eq!(story.judged(&searched), AssessedDisposition::Review);
+    assert_eq!(story.assess(&searched), AssessedDisposition::Review);
     story.approve(&searched);
-    let tokens = story.world.tokens(&searched);
-    let found = story.world.proof(&tokens[0]);
+    let tokens = story.world.search_tokens(&searched);
+    let found = story.world.proof_for_token(&tokens[0]);
     assert_eq!(found.label.subject, subject(1));
 
     let filing = story.filing(2);
     let (request, ticket) = seal(&mut story, filing);
-    story.world.keep_found(&request, &[(NUMBER, &found)]);
+    story
+        .world
+        .store_search_results(&request, &[(NUMBER, &found)]);
     let case = story.submit(request, ticket);
-    assert_eq!(story.judged(&case), AssessedDisposition::Review);
-    let facts = known(&mut story, &case).facts().unwrap().clone();
+    assert_eq!(story.assess(&case), AssessedDisposition::Review);
+    let facts = assemble_case(&mut story, &case).facts().unwrap().clone();
     assert_eq!(facts.earlier, Some(Vec::new()), "the search is no other");
 
     // No records have been disclosed yet, so the officer's next order still counts as their first.
     let filing = story.other_case(5);
-    let other = story.file(filing);
-    let officer = known(&mut story, &other).facts().unwrap().officer.clone();
+    let other = story.submit_filing(filing);
+    let officer = assemble_case(&mut story, &other)
+        .facts()
+        .unwrap()
+        .officer
+        .clone();
     assert_eq!(officer.unwrap().earlier_orders, 0);
     story.approve(&case);
-    story.releases(&case).unwrap();
+    story.run_release_checks(&case).unwrap();
 }
 
 /// An order counts once against its officer's daily limit on emergencies, even if it takes a search
@@ -95,15 +106,19 @@ fn a_search_and_what_follows_are_one_order() {
 #[test]
 fn an_emergency_with_a_search_counts_once() {
     let mut story = story();
-    let filing = story.emergency();
-    search(&mut story, filing);
-    let mut filing = story.emergency();
+    let filing = story.emergency_filing();
+    enter_search(&mut story, filing);
+    let mut filing = story.emergency_filing();
     filing.request = story.filing(2).request;
     let (request, ticket) = seal(&mut story, filing);
     story.submit(request, ticket);
     let filing = story.other_case(5);
-    let other = story.file(filing);
-    let officer = known(&mut story, &other).facts().unwrap().officer.clone();
+    let other = story.submit_filing(filing);
+    let officer = assemble_case(&mut story, &other)
+        .facts()
+        .unwrap()
+        .officer
+        .clone();
     assert_eq!(officer.unwrap().emergencies_today, 1);
 }
 
@@ -113,7 +128,7 @@ fn a_search_for_more_than_the_order_names_is_refused() {
     let mut story = story();
     let mut filing = story.filing(1);
     filing.order = filing.order.replace("account-1", "+33698765432");
-    let case = search(&mut story, filing);
+    let case = enter_search(&mut story, filing);
     let beyond = CaseRefusal::Beyond("scope.subjects");
     assert_eq!(story.case_refusal(&case), beyond);
 }

@@ -111,7 +111,7 @@ impl Story {
         filing
     }
 
-    pub(super) fn emergency(&self) -> Filing {
+    pub(super) fn emergency_filing(&self) -> Filing {
         let mut filing = self.filing(1);
         let threat = "\"priority\": \"emergency\", \"threat\": {\"victim\": \"child\", \
                       \"statement\": \"a child is missing\"}";
@@ -121,7 +121,7 @@ impl Story {
     }
 
     /// Submits a filing as an honest clerk would, and logs the request with its ticket.
-    pub(super) fn file(&mut self, filing: Filing) -> Case {
+    pub(super) fn submit_filing(&mut self, filing: Filing) -> Case {
         let (request, ticket) = self.seal(filing);
         self.submit(request, ticket)
     }
@@ -170,23 +170,31 @@ impl Story {
 
     pub(super) fn submit(&mut self, request: DisclosureRequest, ticket: OrderTicket) -> Case {
         let case = self.world.submit(&request);
-        self.world.log(LeafContent::Order(Box::new(LoggedOrder {
-            request: request.id(),
-            subjects: request.scope.len() as u16,
-            ticket,
-        })));
+        self.world
+            .log_leaf(LeafContent::Order(Box::new(LoggedOrder {
+                request: request.id(),
+                subjects: request.scope.len() as u16,
+                ticket,
+            })));
         self.world.earlier.learn(request.id(), &request).unwrap();
         case
     }
 
-    pub(super) fn state(&mut self, case: &Case, person: &str, what: Stated) {
+    pub(super) fn log_statement(&mut self, case: &Case, person: &str, what: Stated) {
         let by = name(person);
         let key = signing_key(person);
         let statement = CaseStatement::sign(case.request.id(), what, by, self.world.now, &key);
-        self.world.log(LeafContent::Statement(Box::new(statement)));
+        self.world
+            .log_leaf(LeafContent::Statement(Box::new(statement)));
     }
 
-    pub(super) fn panel(&mut self, case: &Case, person: &str, number: u8, decision: Decision) {
+    pub(super) fn log_panel_decision(
+        &mut self,
+        case: &Case,
+        person: &str,
+        number: u8,
+        decision: Decision,
+    ) {
         self.panel_about(case, case.selection.id(), person, number, decision);
     }
 
@@ -209,19 +217,19 @@ impl Story {
             signature: DecisionSignature::MISSING,
         };
         let decision = PanelDecision::sign(unsigned, &signing_key(person));
-        self.world.log(LeafContent::Panel(Box::new(decision)));
+        self.world.log_leaf(LeafContent::Panel(Box::new(decision)));
     }
 
     /// Returns an approver's assessment of a case after it has read the whole log, and verifies the
     /// assessment's signature.
-    pub(super) fn judged(&mut self, case: &Case) -> AssessedDisposition {
+    pub(super) fn assess(&mut self, case: &Case) -> AssessedDisposition {
         let at = seat(Role::LegalReview, 2);
         let now = self.world.now;
         self.world.sync();
         let id = case.request.id();
-        let judgement = match self.world.known(case, at) {
+        let judgement = match self.world.assemble_case(case, at) {
             Ok((_, known)) => {
-                Judgement::of(&known, &case.request, &self.world.sources(), now).unwrap()
+                Judgement::of(&known, &case.request, &self.world.case_sources(), now).unwrap()
             }
             Err(ReleaseRefusal::Subjects(refusal)) => Judgement::of_subjects(id, &refusal),
             Err(ReleaseRefusal::Case(refusal)) => Judgement::of_case(id, &refusal),
@@ -239,15 +247,15 @@ impl Story {
     }
 
     /// Runs every check of a release at one approver.
-    pub(super) fn releases(&mut self, case: &Case) -> Result<(), ReleaseRefusal> {
+    pub(super) fn run_release_checks(&mut self, case: &Case) -> Result<(), ReleaseRefusal> {
         let at = seat(Role::Workflow, 1);
         let approvable = self.world.approvable(case, at)?;
-        self.world.order(approvable).map(|_| ())
+        self.world.release_order(approvable).map(|_| ())
     }
 
     pub(super) fn case_refusal(&mut self, case: &Case) -> CaseRefusal {
         self.world.sync();
-        match self.world.known(case, seat(Role::Workflow, 1)) {
+        match self.world.assemble_case(case, seat(Role::Workflow, 1)) {
             Err(ReleaseRefusal::Case(refusal)) => refusal,
             other => panic!("{other:?}"),
         }

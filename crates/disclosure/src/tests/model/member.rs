@@ -21,10 +21,10 @@ const MAX_ACTIONS: usize = 32;
 
 /// An event that can be produced again. A `ReleaseState` holds secrets and cannot be cloned, so the
 /// search keeps the events that led to it.
-type Recorded = Rc<dyn Fn(&World) -> ReleaseEvent>;
+type RecordedEvent = Rc<dyn Fn(&World) -> ReleaseEvent>;
 
 /// Returns the seat of the observed member.
-pub(super) fn observed() -> Seat {
+pub(super) fn observed_seat() -> Seat {
     seat(Role::Workflow, 1)
 }
 
@@ -47,14 +47,14 @@ pub(super) struct Member {
     /// The latest checkpoint whose cosignatures the member has accepted.
     pub(super) cosigned: Option<CosignedCheckpoint>,
     /// The events since the release was last due.
-    events: Vec<Recorded>,
+    events: Vec<RecordedEvent>,
     /// The log at the time of the last release order, for [`Bug::ResendsUnchecked`].
     ordered_under: Option<LogFollower>,
 }
 
 /// Applies an event. If the state machine then asks for the values, they are computed at once,
 /// because the approver service folds no leaves in between.
-fn apply(state: ReleaseState<()>, event: &Recorded, world: &mut World) -> Next<()> {
+fn apply(state: ReleaseState<()>, event: &RecordedEvent, world: &mut World) -> Next<()> {
     match state.on(event(world)) {
         (Some(sealing), Some(ReleaseAction::Seal { order, .. })) => {
             let keys = &world.members[0].keys;
@@ -67,7 +67,7 @@ fn apply(state: ReleaseState<()>, event: &Recorded, world: &mut World) -> Next<(
 
 /// Returns the event for a failed check. The sizes keep the refusal from becoming final, which
 /// would only remove runs from the search.
-fn refused(refusal: impl Into<ReleaseRefusal>) -> Recorded {
+fn refusal_event(refusal: impl Into<ReleaseRefusal>) -> RecordedEvent {
     let refusal = refusal.into();
     Rc::new(move |_: &World| ReleaseEvent::Refused {
         refusal: refusal.clone(),
@@ -87,9 +87,9 @@ impl Member {
     }
 
     /// Passes an event that needs no immediate action to the state machine.
-    pub(super) fn tell(&mut self, world: &mut World, event: fn() -> ReleaseEvent) {
+    pub(super) fn pass_event(&mut self, world: &mut World, event: fn() -> ReleaseEvent) {
         let state = self.restore(world);
-        self.record(state, Rc::new(move |_: &World| event()), world);
+        self.apply_and_record(state, Rc::new(move |_: &World| event()), world);
     }
 
     /// Folds all leaves that the leader has shown, and advances the release as far as it goes.
@@ -100,12 +100,12 @@ impl Member {
         case: &Case,
         bug: Option<Bug>,
     ) -> Option<SealedPartial> {
-        world.folded();
+        world.folded_checkpoint();
         if bug == Some(Bug::SkipsCosignatures) {
             self.cosigned = Some(world.checkpoint());
         }
         let end = RequestEnd::of(world.follower.facts().request(case.request.id()));
-        let mut event: Recorded = Rc::new(move |world: &World| ReleaseEvent::Woken {
+        let mut event: RecordedEvent = Rc::new(move |world: &World| ReleaseEvent::Woken {
             end,
             at: Instant::now(),
             now: world.now,
@@ -113,7 +113,7 @@ impl Member {
         let mut state = self.restore(world);
         let mut sent = None;
         for _ in 0..MAX_ACTIONS {
-            let (Some(next), Some(action)) = self.record(state, event, world) else {
+            let (Some(next), Some(action)) = self.apply_and_record(state, event, world) else {
                 return sent;
             };
             event = match (action, &next) {
@@ -150,7 +150,7 @@ impl Member {
         panic!("the release does not come to rest");
     }
 
-    fn find_leaf(&mut self, world: &World, approvable: &Approvable) -> Recorded {
+    fn find_leaf(&mut self, world: &World, approvable: &Approvable) -> RecordedEvent {
         let Some(cosigned) = &self.cosigned else {
             return Rc::new(|_: &World| ReleaseEvent::NotYet);
         };
@@ -167,7 +167,7 @@ impl Member {
                     sizes,
                 })
             }
-            Err(refusal) => refused(refusal),
+            Err(refusal) => refusal_event(refusal),
         }
     }
 
@@ -182,7 +182,12 @@ impl Member {
 
     /// Applies an event, and records it. A release that the member has forgotten is due again,
     /// because a lying leader can announce any request at any time.
-    fn record(&mut self, state: ReleaseState<()>, event: Recorded, world: &mut World) -> Next<()> {
+    fn apply_and_record(
+        &mut self,
+        state: ReleaseState<()>,
+        event: RecordedEvent,
+        world: &mut World,
+    ) -> Next<()> {
         let next = apply(state, &event, world);
         self.events.push(event);
         match &next.0 {
@@ -197,15 +202,15 @@ impl Member {
 }
 
 /// Runs all checks that come before the intent.
-fn check(world: &mut World, case: &Case) -> Recorded {
-    match world.checks(case, observed()) {
+fn check(world: &mut World, case: &Case) -> RecordedEvent {
+    match world.run_checks(case, observed_seat()) {
         Ok(checks) => Rc::new(move |world: &World| {
-            let keys = &world.member(observed()).keys;
+            let keys = &world.member(observed_seat()).keys;
             ReleaseEvent::Passed {
                 approvable: Box::new(Approvable::new(checks.clone(), keys).unwrap()),
                 register: None,
             }
         }),
-        Err(refusal) => refused(refusal),
+        Err(refusal) => refusal_event(refusal),
     }
 }

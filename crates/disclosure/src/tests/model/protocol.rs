@@ -1,7 +1,7 @@
 //! The model's lying leader and lying members, and the properties that every run must keep.
 //!
 //! The leader decides which leaves the observed member sees, in which order, and which cosignatures
-//! it gets. Liars cosign every history and hand out their values at any time. [`Truth`] records what
+//! it gets. Liars cosign every history and hand out their values at any time. [`RunFacts`] records what
 //! has really happened, independently of the member's code, and the properties are checked against
 //! it whenever a value leaves the member.
 
@@ -17,7 +17,7 @@ use bailiwick_testkit::search::Model;
 use bailiwick_threshold::{DecapsulationKey, open_partial};
 use bailiwick_types::{Role, SelectionId};
 
-use super::member::{Member, Phase, observed};
+use super::member::{Member, Phase, observed_seat};
 use crate::checks::CosignedCheckpoint;
 use crate::follower::LogFollower;
 use crate::release_state::ReleaseEvent;
@@ -134,10 +134,10 @@ enum Leaf {
 
 /// The facts of a run so far.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Truth {
+pub(super) struct RunFacts {
     /// The valid approvals of each committee, without that of the member's own reviewer.
     approvals: [u8; 2],
-    own: OwnApproval,
+    own_approval: OwnApproval,
     false_approval: Option<FalseApproval>,
     is_recalled: bool,
     is_frozen: bool,
@@ -152,7 +152,7 @@ pub(super) struct Truth {
 /// The state of a run.
 #[derive(Clone)]
 pub(super) struct State {
-    truth: Truth,
+    truth: RunFacts,
     member: Member,
     /// The log that the leader shows the observed member.
     leaves: Vec<OpenedLeaf>,
@@ -178,7 +178,7 @@ impl Protocol {
         let mut world = World::with_members(setup.members);
         world.trust.second_look = SecondLookWait::NONE;
         let own = TrustedReviewer {
-            person: world.member(observed()).person.clone(),
+            person: world.member(observed_seat()).person.clone(),
             key: signer::passkey().identity(),
         };
         world.trust.roster.workflow.members[0].reviewers.push(own);
@@ -191,14 +191,14 @@ impl Protocol {
         world.certify_again();
         let case = world.submit(&world.request(1));
         let initial = State {
-            truth: Truth::default(),
+            truth: RunFacts::default(),
             member: Member::default(),
             leaves: world.leaves.clone(),
             follower: world.follower.clone(),
             other_follower: None,
         };
         let protocol = Self {
-            by_passkey: signer::decide(&world.statement(&case, observed())),
+            by_passkey: signer::decide(&world.statement(&case, observed_seat())),
             released_under: BTreeSet::new(),
             setup,
             world,
@@ -212,17 +212,20 @@ impl Protocol {
     }
 
     /// Returns whether the reviewers of all other slots that a quorum needs have approved.
-    fn have_others_approved(&self, truth: &Truth) -> bool {
+    fn have_others_approved(&self, truth: &RunFacts) -> bool {
         truth.approvals == [self.quorum() - 1, self.quorum()]
     }
 
-    fn approval_steps(&self, truth: &Truth) -> Vec<Step> {
+    fn approval_steps(&self, truth: &RunFacts) -> Vec<Step> {
         let quorum = self.quorum();
         let mut steps = Vec::new();
         if truth.approvals[0] < quorum - 1 {
             steps.push(Step::Approve(Role::Workflow));
         }
-        if matches!(truth.own, OwnApproval::Missing | OwnApproval::TakenBack) {
+        if matches!(
+            truth.own_approval,
+            OwnApproval::Missing | OwnApproval::TakenBack
+        ) {
             steps.push(Step::ApproveOwn);
         }
         if truth.approvals[1] < quorum && truth.false_approval.is_none() {
@@ -250,7 +253,7 @@ impl Protocol {
         } else if !truth.is_recalled {
             steps.extend([Step::Recall, Step::Freeze]);
         }
-        if truth.own == OwnApproval::ByPasskey {
+        if truth.own_approval == OwnApproval::ByPasskey {
             steps.push(Step::TakeBack);
         }
         if truth.leaf == Leaf::Logged {
@@ -282,51 +285,51 @@ impl Protocol {
         match kind {
             FalseApproval::OtherSelection => {
                 statement.selection = SelectionId([9; 32]);
-                world.decide(statement, &key);
+                world.log_approval(statement, &key);
             }
             FalseApproval::OtherRecipient => {
                 let mut other = self.case.request.clone();
                 other.recipient.key = DecapsulationKey::from_bytes(&[1; 32]).encapsulation_key();
                 statement.request = other.id();
-                world.decide(statement, &key);
+                world.log_approval(statement, &key);
             }
             FalseApproval::Forged => {
                 let mut approval = Approval::sign(statement, &signing_key("vault"));
                 approval.reviewer = IdentityKey::of(&key);
-                world.log(LeafContent::Decision(Box::new(approval)));
+                world.log_leaf(LeafContent::Decision(Box::new(approval)));
             }
             FalseApproval::Repeated => world.approve(&self.case, seat(Role::LegalReview, 1)),
-            FalseApproval::SamePerson => world.decide(statement, &signing_key("second role")),
+            FalseApproval::SamePerson => world.log_approval(statement, &signing_key("second role")),
         }
     }
 
     /// Logs the own reviewer's next decision.
-    fn decide_own(&mut self, state: &mut State) {
+    fn log_own_decision(&mut self, state: &mut State) {
         let world = &mut self.world;
         let truth = &mut state.truth;
         truth.has_older_leaf |= std::mem::take(&mut truth.leaf) != Leaf::Missing;
-        truth.own = match truth.own {
+        truth.own_approval = match truth.own_approval {
             OwnApproval::Missing => {
-                world.log(LeafContent::Decision(Box::new(self.by_passkey.clone())));
+                world.log_leaf(LeafContent::Decision(Box::new(self.by_passkey.clone())));
                 OwnApproval::ByPasskey
             }
             OwnApproval::ByPasskey => {
                 if self.setup.bug != Some(Bug::IgnoresTakeBack) {
                     let look = signer::look_again(&self.by_passkey, LookAction::TakeBack);
-                    world.log(LeafContent::SecondLook(Box::new(look)));
-                    state.member.tell(world, || ReleaseEvent::TakenBack);
+                    world.log_leaf(LeafContent::SecondLook(Box::new(look)));
+                    state.member.pass_event(world, || ReleaseEvent::TakenBack);
                 }
                 OwnApproval::TakenBack
             }
             OwnApproval::TakenBack | OwnApproval::GivenAgain => {
-                world.approve(&self.case, observed());
+                world.approve(&self.case, observed_seat());
                 OwnApproval::GivenAgain
             }
         };
     }
 
     fn recall(&mut self) {
-        self.world.log(LeafContent::Recall {
+        self.world.log_leaf(LeafContent::Recall {
             request: self.case.request.id(),
             reason: "annulled".to_owned(),
             by: name("operator"),
@@ -335,14 +338,14 @@ impl Protocol {
 
     /// Has this many members of each committee cosign the world's log, and returns the checkpoint if
     /// an honest member accepts it. Only the number matters, so the lowest slots sign.
-    fn cosigned_by(&mut self, signers: [u8; 2]) -> Option<CosignedCheckpoint> {
+    fn cosign_with(&mut self, signers: [u8; 2]) -> Option<CosignedCheckpoint> {
         let seats: Vec<Seat> = Role::ALL
             .into_iter()
             .zip(signers)
             .flat_map(|(role, count)| (1..=count).map(move |slot| seat(role, slot)))
             .collect();
         let world = &mut self.world;
-        let signed = world.cosigned_by(&seats, world.now);
+        let signed = world.checkpoint_cosigned_by(&seats, world.now);
         CosignedCheckpoint::verify(&signed, &world.trust, &world.follower, world.now).ok()
     }
 
@@ -356,7 +359,8 @@ impl Protocol {
                 other
             };
             let leaves = world.leaves.get(follower.size() as usize..);
-            let checkpoint = world.vouched(&world.checkpoint_of(&world.leaves));
+            let checkpoint =
+                world.verify_leader_checkpoint(&world.leader_checkpoint(&world.leaves));
             follower
                 .advance(leaves.unwrap_or_default(), &checkpoint, world.now)
                 .is_err()
@@ -370,7 +374,7 @@ impl Protocol {
         if state.truth.leaf == Leaf::Logged && signers.iter().all(|count| *count >= self.quorum()) {
             state.truth.leaf = Leaf::Cosigned;
         }
-        if let Some(checkpoint) = self.cosigned_by(signers) {
+        if let Some(checkpoint) = self.cosign_with(signers) {
             state.member.cosigned = Some(checkpoint);
         }
     }
@@ -378,7 +382,7 @@ impl Protocol {
     fn fork(&mut self, state: &mut State, honest: [u8; 2]) {
         self.recall();
         let signers = [0, 1].map(|role| honest[role] + self.setup.liars[role]);
-        state.truth.is_other_history_cosigned = self.cosigned_by(signers).is_some();
+        state.truth.is_other_history_cosigned = self.cosign_with(signers).is_some();
         state.truth.forked = Some(honest);
         state.other_follower = Some(self.world.follower.clone());
         self.lend_log(state);
@@ -390,14 +394,18 @@ impl Protocol {
     }
 
     /// Checks the properties at the moment at which a partial leaves the member.
-    fn check_release(&mut self, truth: &Truth, partial: &SealedPartial) -> Result<(), Violation> {
-        let identity = self.world.member(observed()).keys.identity();
+    fn check_release(
+        &mut self,
+        truth: &RunFacts,
+        partial: &SealedPartial,
+    ) -> Result<(), Violation> {
+        let identity = self.world.member(observed_seat()).keys.identity();
         let is_for_approved_case = open_partial(&self.world.recipient, partial, &identity)
             .is_ok_and(|opened| opened.body().selection == self.case.selection.id());
-        if truth.is_recalled || truth.is_frozen || truth.own == OwnApproval::TakenBack {
+        if truth.is_recalled || truth.is_frozen || truth.own_approval == OwnApproval::TakenBack {
             Err(Violation::AfterStop)
         } else if !self.have_others_approved(truth)
-            || truth.own == OwnApproval::Missing
+            || truth.own_approval == OwnApproval::Missing
             || !is_for_approved_case
         {
             Err(Violation::NotApproved)
@@ -406,7 +414,7 @@ impl Protocol {
         } else if truth.is_other_history_cosigned {
             Err(Violation::RecalledInAnotherHistory)
         } else {
-            self.released_under.insert(truth.own);
+            self.released_under.insert(truth.own_approval);
             Ok(())
         }
     }
@@ -416,7 +424,7 @@ impl Model for Protocol {
     type State = State;
     /// The facts, the member's phase, whether it has posted its intent, and whether its cosigned
     /// checkpoint covers the whole log.
-    type Key = (Truth, Phase, bool, bool);
+    type Key = (RunFacts, Phase, bool, bool);
     type Step = Step;
     type Violation = Violation;
 
@@ -442,7 +450,7 @@ impl Model for Protocol {
         if has_posted && !is_current {
             steps.push(Step::Cosign([self.quorum(); 2]));
         }
-        if self.have_others_approved(&truth) && truth.own != OwnApproval::Missing {
+        if self.have_others_approved(&truth) && truth.own_approval != OwnApproval::Missing {
             if self.setup.leader == Leader::OneHistory {
                 steps.extend(self.stop_steps(state));
             } else if truth.forked.is_none() && truth.leaf == Leaf::Missing {
@@ -464,10 +472,10 @@ impl Model for Protocol {
             Step::Approve(role) => {
                 let index = usize::from(role == Role::LegalReview);
                 state.truth.approvals[index] += 1;
-                let slot = state.truth.approvals[index] + u8::from(role == observed().role);
+                let slot = state.truth.approvals[index] + u8::from(role == observed_seat().role);
                 self.world.approve(&self.case, seat(role, slot));
             }
-            Step::ApproveOwn | Step::TakeBack => self.decide_own(&mut state),
+            Step::ApproveOwn | Step::TakeBack => self.log_own_decision(&mut state),
             Step::ApproveFalsely(kind) => {
                 state.truth.false_approval = Some(kind);
                 self.approve_falsely(kind);
@@ -478,7 +486,7 @@ impl Model for Protocol {
             }
             Step::Freeze => {
                 state.truth.is_frozen = true;
-                self.world.log(LeafContent::Freeze {
+                self.world.log_leaf(LeafContent::Freeze {
                     reason: "incident".to_owned(),
                     by: name("operator"),
                 });
@@ -486,12 +494,12 @@ impl Model for Protocol {
             Step::Unfreeze => {
                 state.truth.is_frozen = false;
                 let by = name("operator");
-                self.world.log(LeafContent::Unfreeze { by });
+                self.world.log_leaf(LeafContent::Unfreeze { by });
             }
             Step::LogIntent => {
                 state.truth.leaf = Leaf::Logged;
                 let intent = state.member.posted.unwrap();
-                self.world.log(LeafContent::Release(intent));
+                self.world.log_leaf(LeafContent::Release(intent));
             }
             Step::Cosign(at_most) => self.cosign(&mut state, at_most),
             Step::Fork(honest) => self.fork(&mut state, honest),
@@ -501,12 +509,14 @@ impl Model for Protocol {
                     self.check_release(&state.truth, &partial)?;
                 }
             }
-            Step::NewLeader => state
-                .member
-                .tell(&mut self.world, || ReleaseEvent::LeaderChanged {
-                    is_over: false,
-                    is_doubtful: false,
-                }),
+            Step::NewLeader => {
+                state
+                    .member
+                    .pass_event(&mut self.world, || ReleaseEvent::LeaderChanged {
+                        is_over: false,
+                        is_doubtful: false,
+                    })
+            }
             Step::Crash => state.member.crash(),
         }
         state.leaves = std::mem::take(&mut self.world.leaves);

@@ -23,7 +23,7 @@ use crate::trust::Seat;
 const SHOWN_RECORDS: usize = 2;
 
 impl World {
-    pub(crate) fn logged(
+    pub(crate) fn logged_request(
         &self,
         checkpoint: impl Into<FoldedCheckpoint>,
         request: &DisclosureRequest,
@@ -35,13 +35,13 @@ impl World {
         Ok(logged)
     }
 
-    pub(crate) fn quorum(
+    pub(crate) fn verify_quorum(
         &self,
         checkpoint: impl Into<FoldedCheckpoint>,
         case: &Case,
     ) -> Result<QuorumCertificate, ReleaseRefusal> {
         let checkpoint = checkpoint.into();
-        let request = self.logged(checkpoint, &case.request)?;
+        let request = self.logged_request(checkpoint, &case.request)?;
         let certificates = std::slice::from_ref(&self.certificate);
         let quorum = QuorumCertificate::verify(
             &checkpoint,
@@ -56,7 +56,7 @@ impl World {
     }
 
     /// Verifies every label of the case's selection.
-    fn labels(
+    fn verify_labels(
         &self,
         case: &Case,
         checkpoint: &FoldedCheckpoint,
@@ -78,11 +78,13 @@ impl World {
     }
 
     /// Returns the logged selection, for comparison with another vault's list.
-    pub(crate) fn listed(&mut self, case: &Case) -> ListedRecords {
-        let checkpoint = self.folded();
-        let request = self.logged(checkpoint, &case.request).unwrap();
-        let quorum = self.quorum(checkpoint, case).unwrap();
-        let labels = self.labels(case, &checkpoint, (&request, &quorum)).unwrap();
+    pub(crate) fn listed_records(&mut self, case: &Case) -> ListedRecords {
+        let checkpoint = self.folded_checkpoint();
+        let request = self.logged_request(checkpoint, &case.request).unwrap();
+        let quorum = self.verify_quorum(checkpoint, case).unwrap();
+        let labels = self
+            .verify_labels(case, &checkpoint, (&request, &quorum))
+            .unwrap();
         let trust = &self.trust;
         let follower = &self.follower;
         let policies = &self.policies;
@@ -92,8 +94,8 @@ impl World {
 
     /// Reads the second vault's list to its end, and returns a record that the logged selection
     /// lacks.
-    fn omitted(&self, mut listed: ListedRecords) -> Option<OmittedRecord> {
-        let shown = self.shown.as_ref()?;
+    fn find_omitted_record(&self, mut listed: ListedRecords) -> Option<OmittedRecord> {
+        let shown = self.second_vault_page.as_ref()?;
         loop {
             let records = shown.records.iter().skip(listed.next_index() as usize);
             let page = EvidencePage {
@@ -110,24 +112,24 @@ impl World {
 
     /// Runs steps 1 to 7 of a release as an honest approver does, before others have cosigned the
     /// leaves.
-    pub(crate) fn checks(&mut self, case: &Case, at: Seat) -> Result<Checks, ReleaseRefusal> {
-        let checkpoint = self.folded();
-        let request = self.logged(checkpoint, &case.request)?;
-        let quorum = self.quorum(checkpoint, case)?;
+    pub(crate) fn run_checks(&mut self, case: &Case, at: Seat) -> Result<Checks, ReleaseRefusal> {
+        let checkpoint = self.folded_checkpoint();
+        let request = self.logged_request(checkpoint, &case.request)?;
+        let quorum = self.verify_quorum(checkpoint, case)?;
         let not_frozen = NotFrozen::verify(&checkpoint, &self.follower)?;
         let own_reviewer = OwnReviewerApproved::verify(&quorum, at)?;
-        let (subjects, known) = self.known(case, at)?;
+        let (subjects, known) = self.assemble_case(case, at)?;
         let policies = &self.policies;
         let trust = &self.trust;
         let follower = &self.follower;
         let now = self.now;
         let policy =
             PolicyPassed::verify(policies, trust, follower, &request, &quorum, &known, now)?;
-        let labels = self.labels(case, &checkpoint, (&request, &quorum))?;
+        let labels = self.verify_labels(case, &checkpoint, (&request, &quorum))?;
         let leader = name("vault-1");
         let omitted = ListedRecords::new((&labels, 0), &request, follower, trust, policies)
-            .and_then(|listed| self.omitted(listed));
-        let words = self.voters_say(&labels, omitted);
+            .and_then(|listed| self.find_omitted_record(listed));
+        let words = self.voter_answers(&labels, omitted);
         let confirmed = ConfirmedSelection::verify(&labels, &words, &leader, trust)?;
         let own = (trust, policies);
         let mut indexed = IndexVerifier::new((&checkpoint, follower), &request, &labels, own, now)?;
@@ -152,7 +154,7 @@ impl World {
 
     /// Returns each vault's answer about its frozen selection, with any omitted record that the
     /// second vault shows.
-    fn voters_say(
+    fn voter_answers(
         &self,
         labels: &VerifiedLabels,
         omitted: Option<OmittedRecord>,
@@ -186,13 +188,16 @@ impl World {
         case: &Case,
         at: Seat,
     ) -> Result<Approvable, ReleaseRefusal> {
-        let checks = self.checks(case, at)?;
+        let checks = self.run_checks(case, at)?;
         Approvable::new(checks, &self.member(at).keys)
     }
 
     /// Logs the intent, repeats the final checks, and returns the release order.
-    pub(crate) fn order(&mut self, approvable: Approvable) -> Result<ReleaseOrder, ReleaseRefusal> {
-        self.log(LeafContent::Release(*approvable.intent()));
+    pub(crate) fn release_order(
+        &mut self,
+        approvable: Approvable,
+    ) -> Result<ReleaseOrder, ReleaseRefusal> {
+        self.log_leaf(LeafContent::Release(*approvable.intent()));
         let logged = self.release_logged(&approvable)?;
         Ok(ReleaseOrder::new(approvable, logged)?)
     }
@@ -210,7 +215,7 @@ impl World {
     }
 
     /// Returns an approver's refusal to release this case, from whichever check fails.
-    pub(crate) fn refused(&mut self, case: &Case, at: Seat) -> ReleaseRefusal {
+    pub(crate) fn release_refusal(&mut self, case: &Case, at: Seat) -> ReleaseRefusal {
         self.approvable(case, at).expect_err("a refusal")
     }
 }

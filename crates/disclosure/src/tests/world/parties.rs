@@ -72,7 +72,7 @@ pub(super) fn trust_text(
         hex(recipient.as_bytes()),
         Digest([6; 32]),
     );
-    people(&mut text);
+    append_people(&mut text);
     let needed = threshold(members).needed();
     for role in Role::ALL {
         write!(text, "[jurisdictions.roster.{role}]\nneeded = {needed}\n").unwrap();
@@ -96,7 +96,7 @@ pub(super) fn trust_text(
 
 /// Appends the rights panel and the caseworkers. `otto` and `clara` may make every statement, and
 /// `vera` only `notified`.
-fn people(text: &mut String) {
+fn append_people(text: &mut String) {
     let key = |person| IdentityKey::of(&signing_key(person));
     for (seat, person) in [(1, "rita"), (2, "rosa"), (3, "rolf")] {
         let key = key(person);

@@ -18,7 +18,9 @@ use bailiwick_threshold::{
 use bailiwick_tlog::MerkleTree;
 use bailiwick_types::{Digest, Minute, RecordId, Role, ShardId};
 
-use super::{Case, MemberWorld, NOON, World, france, pseudonym_key, seat, session, subject};
+use super::{
+    Case, MemberWorld, NOON, World, france, pseudonym_key, seat, session_parameters, subject,
+};
 use crate::evidence::{EvidencePage, EvidenceRecord};
 use crate::found::FoundSources;
 use crate::subjects::{OpenedOrder, SubjectRefusal, SubjectsConfirmed};
@@ -28,7 +30,7 @@ const SEARCH: &str = "[search]\nkinds = [\"phone\", \"ip\"]\nmax_minutes = 180\n
 
 impl World {
     /// Creates a world whose policy allows searches.
-    pub(crate) fn searchable() -> Self {
+    pub(crate) fn with_searches_allowed() -> Self {
         let mut world = Self::without_records();
         world.use_policy(|policy| format!("{policy}{SEARCH}"));
         world.trust.recipients[0].searches = true;
@@ -44,7 +46,7 @@ impl World {
 
     /// Opens a session with searchable records, and drops the records of earlier sessions.
     pub(crate) fn open_searchable(&mut self) {
-        let parameters = session(&self.certificate, ShardId::home(france()), &self.edge);
+        let parameters = session_parameters(&self.certificate, ShardId::home(france()), &self.edge);
         (self.header, self.sealer) = open_searchable_session(&mut self.rng, parameters).unwrap();
         self.blocks.clear();
     }
@@ -71,7 +73,7 @@ impl World {
     }
 
     /// Gives a request a document that names these accounts, numbers or addresses.
-    pub(crate) fn naming(
+    pub(crate) fn with_named_accounts(
         &mut self,
         mut request: DisclosureRequest,
         accounts: &[&str],
@@ -94,7 +96,7 @@ impl World {
 
     /// Returns a search for these numbers and addresses in the last two hours, as an honest clerk
     /// would enter it.
-    pub(crate) fn search_for(&mut self, accounts: &[&str]) -> DisclosureRequest {
+    pub(crate) fn search_request(&mut self, accounts: &[&str]) -> DisclosureRequest {
         let key = pseudonym_key();
         let now = NOON.minute().0;
         let line = |account: &&str| {
@@ -110,7 +112,7 @@ impl World {
         let mut request = self.request(self.leaves.len() as u8);
         request.purpose = Purpose::Search;
         request.scope = accounts.iter().map(line).collect();
-        self.naming(request, accounts)
+        self.with_named_accounts(request, accounts)
     }
 
     /// Returns the selection and evidence that an honest vault finds for a search.
@@ -142,7 +144,7 @@ impl World {
 
     /// Has two approvers of each committee release an approved search, and returns the tokens that
     /// the recipient computes.
-    pub(crate) fn tokens(&mut self, case: &Case) -> Vec<FoundToken> {
+    pub(crate) fn search_tokens(&mut self, case: &Case) -> Vec<FoundToken> {
         let mut partials = Vec::new();
         for (role, slot) in [
             (Role::Workflow, 1),
@@ -152,7 +154,7 @@ impl World {
         ] {
             let at = seat(role, slot);
             let approvable = self.approvable(case, at).unwrap();
-            let order = self.order(approvable).unwrap();
+            let order = self.release_order(approvable).unwrap();
             let member = self.members.iter().find(|m| m.seat == at).unwrap();
             let identity = member.keys.identity();
             for partial in order.execute(&member.keys, &mut self.rng).unwrap() {
@@ -178,7 +180,7 @@ impl World {
     }
 
     /// Returns the proof of whose record is the first to have this token.
-    pub(crate) fn proof(&self, token: &FoundToken) -> FoundRecord {
+    pub(crate) fn proof_for_token(&self, token: &FoundToken) -> FoundRecord {
         let has_token = |record: &SealedRecord| record.search_token() == Some(token.token);
         let (block, index) = self
             .blocks
@@ -209,7 +211,7 @@ impl World {
     }
 
     /// Stores search results as a file of the request, as the vaults would.
-    pub(crate) fn keep_found(
+    pub(crate) fn store_search_results(
         &mut self,
         request: &DisclosureRequest,
         records: &[(&str, &FoundRecord)],
@@ -226,7 +228,7 @@ impl World {
     }
 
     /// Has an approver verify the search results and confirm the request's subjects.
-    pub(super) fn confirm_found(
+    pub(super) fn confirm_search_results(
         &self,
         member: &MemberWorld,
         request: &DisclosureRequest,

@@ -4,7 +4,9 @@
 use bailiwick_testkit::fuzz::Target;
 
 use super::sample::Sample;
-use super::{Additions, Objects, order, signatures, stamp, store};
+use super::{
+    Additions, Objects, find_signatures, order_objects, security_store_objects, time_stamp_objects,
+};
 
 const WORDS: &[&[u8]] = &[
     b"<<",
@@ -50,11 +52,11 @@ const SEPARATOR: u8 = 0x1e;
 
 fn read(file: &[u8], signed: usize) -> Result<(), String> {
     let mut additions = Additions::new(file);
-    for signature in signatures(file) {
-        let _ = additions.after(signature.covers);
+    for signature in find_signatures(file) {
+        let _ = additions.check_after(signature.covered_bytes);
     }
     additions
-        .after(signed)
+        .check_after(signed)
         .map(drop)
         .map_err(|addition| addition.to_string())
 }
@@ -62,13 +64,20 @@ fn read(file: &[u8], signed: usize) -> Result<(), String> {
 /// Mutates whole files, which mostly exercises the cross-reference tables and streams.
 #[test]
 fn fuzz_pdf_files() {
-    let signed = Sample::new().save(&order(""));
+    let signed = Sample::new().save(&order_objects(""));
     let length = signed.bytes.len();
     Target {
         name: "pdf-files",
         samples: vec![
-            signed.clone().save(&store()).save(&stamp()).bytes,
-            signed.save_packed(&store()).save_packed(&stamp()).bytes,
+            signed
+                .clone()
+                .save(&security_store_objects())
+                .save(&time_stamp_objects())
+                .bytes,
+            signed
+                .save_packed(&security_store_objects())
+                .save_packed(&time_stamp_objects())
+                .bytes,
         ],
         words: WORDS,
     }
@@ -79,7 +88,11 @@ fn fuzz_pdf_files() {
 /// the file's structure to the comparison of the revisions.
 #[test]
 fn fuzz_pdf_objects() {
-    let revisions: [Objects; 3] = [order(""), store(), stamp()];
+    let revisions: [Objects; 3] = [
+        order_objects(""),
+        security_store_objects(),
+        time_stamp_objects(),
+    ];
     let texts: Vec<&[u8]> = revisions
         .iter()
         .flatten()

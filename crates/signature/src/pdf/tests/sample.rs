@@ -11,7 +11,7 @@ const DIGITS: usize = 8192;
 
 /// Returns a signature dictionary with placeholders. Its numbers have a fixed width, so that they
 /// can be filled in without moving any bytes.
-pub(crate) fn unsigned(kind: &str) -> String {
+pub(crate) fn placeholder_signature(kind: &str) -> String {
     let zero = 0;
     let digits = "0".repeat(DIGITS);
     format!("<< /Type /{kind} /ByteRange [0 {zero:09} {zero:09} {zero:09}] /Contents <{digits}> >>")
@@ -26,7 +26,7 @@ pub(crate) fn invisible_field(name: &str, signature: u32) -> String {
 }
 
 /// Returns a stream object that contains `bytes`.
-pub(crate) fn stream(bytes: &[u8]) -> Vec<u8> {
+pub(crate) fn stream_object(bytes: &[u8]) -> Vec<u8> {
     let start = format!("<< /Length {} >>\nstream\n", bytes.len());
     [start.as_bytes(), bytes, b"\nendstream"].concat()
 }
@@ -56,11 +56,11 @@ impl Sample {
         let mut table = "xref\n0 1\n0000000000 65535 f \n".to_owned();
         for (number, text) in objects {
             table += &format!("{number} 1\n{:010} 00000 n \n", self.bytes.len());
-            self.object(*number, text.as_ref());
+            self.add_object(*number, text.as_ref());
         }
         let start = self.bytes.len();
         table += &format!("trailer\n<< {} >>\n", self.trailer());
-        self.end(start, table.as_bytes())
+        self.finish_revision(start, table.as_bytes())
     }
 
     /// Appends a revision as newer tools do, with an object stream and a cross-reference stream.
@@ -83,7 +83,7 @@ impl Sample {
             let at = u32::try_from(self.bytes.len()).unwrap();
             if text.ends_with(b"endstream") {
                 rows.push((*number, row(1, at, 0)));
-                self.object(*number, text);
+                self.add_object(*number, text);
             } else {
                 rows.push((*number, row(2, container, count)));
                 places += &format!("{number} {} ", contents.len());
@@ -96,7 +96,7 @@ impl Sample {
         let at = u32::try_from(self.bytes.len()).unwrap();
         rows.push((container, row(1, at, 0)));
         let head = format!("/Type /ObjStm /N {count} /First {first}");
-        self.packed(container, &head, &packed);
+        self.add_compressed_stream(container, &head, &packed);
 
         let start = self.bytes.len();
         let at = u32::try_from(start).unwrap();
@@ -117,8 +117,8 @@ impl Sample {
         }
         let form = "/W [1 4 2] /DecodeParms << /Predictor 12 /Columns 7 >>";
         let head = format!("/Type /XRef {form} /Index [{index}] {}", self.trailer());
-        self.packed(container + 1, &head, &pack(&table));
-        self.end(start, b"")
+        self.add_compressed_stream(container + 1, &head, &pack(&table));
+        self.finish_revision(start, b"")
     }
 
     /// Fills in the last signature placeholder, using `sign` to sign the bytes that it covers.
@@ -146,19 +146,19 @@ impl Sample {
         self
     }
 
-    fn object(&mut self, number: u32, text: &[u8]) {
+    fn add_object(&mut self, number: u32, text: &[u8]) {
         self.size = self.size.max(number + 1);
         let start = format!("{number} 0 obj\n");
         self.bytes
             .extend([start.as_bytes(), text, b"\nendobj\n"].concat());
     }
 
-    fn packed(&mut self, number: u32, head: &str, bytes: &[u8]) {
+    fn add_compressed_stream(&mut self, number: u32, head: &str, bytes: &[u8]) {
         let head = format!(
             "<< {head} /Filter /FlateDecode /Length {} >>\nstream\n",
             bytes.len()
         );
-        self.object(number, &[head.as_bytes(), bytes, b"\nendstream"].concat());
+        self.add_object(number, &[head.as_bytes(), bytes, b"\nendstream"].concat());
     }
 
     fn trailer(&self) -> String {
@@ -169,7 +169,7 @@ impl Sample {
         format!("/Size {} /Root 1 0 R {earlier}", self.size)
     }
 
-    fn end(mut self, start: usize, table: &[u8]) -> Self {
+    fn finish_revision(mut self, start: usize, table: &[u8]) -> Self {
         let last = format!("startxref\n{start}\n%%EOF\n");
         self.bytes.extend([table, last.as_bytes()].concat());
         self.start = start;

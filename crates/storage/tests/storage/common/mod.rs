@@ -22,7 +22,7 @@ pub(crate) fn open(disk: &SimulatedDisk, segment_bytes: u64) -> Result<Wal, WalE
 }
 
 /// Runs one call on the log, and waits for the result of its callback.
-pub(crate) fn wait(call: impl FnOnce(Done)) -> Result<(), WalError> {
+pub(crate) fn call_and_wait(call: impl FnOnce(Done)) -> Result<(), WalError> {
     let (sender, receiver) = mpsc::channel();
     call(Box::new(move |result| {
         let _ = sender.send(result);
@@ -51,7 +51,7 @@ pub(crate) fn append(
     indices: std::ops::Range<u64>,
     term: u64,
 ) -> Result<(), WalError> {
-    wait(|done| log.append(records(log.group().0, indices, term), done))
+    call_and_wait(|done| log.append(records(log.group().0, indices, term), done))
 }
 
 pub(crate) fn vote(term: u64) -> Bytes {
