@@ -17,6 +17,7 @@
 
 pub mod config;
 mod console;
+mod deprecated;
 mod follow;
 mod keys;
 #[cfg(all(test, feature = "tools"))]
@@ -64,7 +65,7 @@ use metrics::ApproverMetrics;
 
 pub use follow::log_store::read_followed;
 pub(crate) use keys::keystore::Keystore;
-pub use orders::order_read::{OrderRead, PolicyRead, RuleRead};
+pub use orders::order_read::{CheckedOrder, PolicyResult, RuleResult};
 pub use orders::own_copy::{find_order, read_order};
 pub use own_trust::trust_obstacles;
 pub use release::dispute::{read_disputed_header, reveal_disputed_key};
@@ -74,7 +75,7 @@ pub use succession::rosters::{offer_keys, sign_update};
 
 /// A sealed partial that is about to be sent to the vaults, which keep it for the recipient.
 #[derive(Clone, Debug)]
-pub struct Outgoing {
+pub struct OutgoingPartial {
     /// The partial.
     pub sealed: SealedPartial,
     /// The selection that the partial is for.
@@ -84,7 +85,7 @@ pub struct Outgoing {
 }
 
 /// A hook that replaces a sealed partial before it is sent.
-pub type Tamper = Arc<dyn Fn(Outgoing) -> SealedPartial + Send + Sync>;
+pub type Tamper = Arc<dyn Fn(OutgoingPartial) -> SealedPartial + Send + Sync>;
 
 /// Options for starting an approver that are not in its configuration file.
 #[derive(Clone, Default)]
@@ -354,3 +355,19 @@ impl Health for Approver {
             .collect()
     }
 }
+
+#[doc(hidden)]
+#[deprecated(note = "use `OutgoingPartial`")]
+pub type Outgoing = OutgoingPartial;
+
+#[doc(hidden)]
+#[deprecated(note = "use `CheckedOrder`")]
+pub type OrderRead = CheckedOrder;
+
+#[doc(hidden)]
+#[deprecated(note = "use `PolicyResult`")]
+pub type PolicyRead = PolicyResult;
+
+#[doc(hidden)]
+#[deprecated(note = "use `RuleResult`")]
+pub type RuleRead = RuleResult;

@@ -18,6 +18,7 @@ mod bundle;
 mod card;
 mod code;
 pub mod configuration;
+mod deprecated;
 mod error;
 mod facts;
 mod membership;
@@ -36,10 +37,22 @@ pub use card::{Card, EncryptionKey, Kind, Passkey};
 pub use code::Code;
 pub use error::CeremonyError;
 pub use organisation::{
-    CERTIFICATE_DAYS, LIST_DAYS, Organisation, OrganisationKeys, OwnFiles, Proposal, Published,
+    CERTIFICATE_DAYS, LIST_DAYS, Organisation, OrganisationKeys, OwnFiles, Proposal, Publication,
     State,
 };
 pub use renewal::Renewal;
-pub use roster::{Departed, Member, Roster, Rosters, Served};
+pub use roster::{DepartedMember, Member, Roster, Rosters, ServedJurisdiction};
 pub use signed::{DOCUMENT_BYTES, Document};
 pub use trust::DEFAULT_SETTINGS;
+
+#[doc(hidden)]
+#[deprecated(note = "use `Publication`")]
+pub type Published = Publication;
+
+#[doc(hidden)]
+#[deprecated(note = "use `DepartedMember`")]
+pub type Departed = DepartedMember;
+
+#[doc(hidden)]
+#[deprecated(note = "use `ServedJurisdiction`")]
+pub type Served = ServedJurisdiction;

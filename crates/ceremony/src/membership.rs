@@ -10,7 +10,7 @@ use rand_core::CryptoRng;
 use crate::card::{Card, Kind, Passkey};
 use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::organisation::Organisation;
-use crate::roster::{Departed, Member, Roster, Served};
+use crate::roster::{DepartedMember, Member, Roster, ServedJurisdiction};
 
 impl Organisation {
     /// Admits cards whose codes were compared with their owners, and issues their certificates. A
@@ -113,7 +113,7 @@ impl Organisation {
     /// of partitions, or would replace the policy without raising its version.
     pub fn serve(
         &mut self,
-        served: Served,
+        served: ServedJurisdiction,
         pseudonym_key: Option<&[u8; 32]>,
         rng: &mut impl CryptoRng,
     ) -> Result<(), CeremonyError> {
@@ -200,7 +200,7 @@ impl Organisation {
             let roster = &mut self.state.roster;
             roster.members.retain(|one| one.card.name != card.name);
             roster.passkeys.retain(|one| one.person != card.name);
-            roster.departed.push(Departed {
+            roster.departed.push(DepartedMember {
                 kind: card.kind,
                 name: card.name,
                 identity: card.identity,

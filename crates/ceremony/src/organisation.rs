@@ -94,7 +94,7 @@ pub struct OwnFiles {
 
 /// The result of [`Organisation::publish`].
 #[derive(Clone, Debug)]
-pub struct Published {
+pub struct Publication {
     /// The roster's file, for the other organisation.
     pub roster: String,
     /// The bundle for the organisation's machines. There is none until the other organisation's
@@ -294,7 +294,7 @@ impl Organisation {
         own: &OwnFiles,
         now: Timestamp,
         rng: &mut impl CryptoRng,
-    ) -> Result<Published, CeremonyError> {
+    ) -> Result<Publication, CeremonyError> {
         self.state.issued.retain(|one| now <= one.not_after);
         let half = now.plus(days(CERTIFICATE_DAYS / 2));
         let due: Vec<Card> = (self.roster().members.iter())
@@ -322,7 +322,7 @@ impl Organisation {
         let bundle = (self.peer().zip(keys.as_ref()))
             .map(|(peer, keys)| self.build_bundle(peer, keys, own, rng))
             .transpose()?;
-        Ok(Published {
+        Ok(Publication {
             roster: Document::Roster.sign(self.roster(), &self.keys.signing)?,
             bundle,
         })

@@ -56,7 +56,7 @@ pub struct Roster {
     pub clerks: Vec<Name>,
     /// The jurisdictions, in the order in which they were added.
     #[serde(default)]
-    pub jurisdictions: Vec<Served>,
+    pub jurisdictions: Vec<ServedJurisdiction>,
     /// The hosts and people, in the order in which they were admitted.
     #[serde(default)]
     pub members: Vec<Member>,
@@ -68,7 +68,7 @@ pub struct Roster {
     pub former: Vec<FormerMember>,
     /// All members that have left.
     #[serde(default)]
-    pub departed: Vec<Departed>,
+    pub departed: Vec<DepartedMember>,
 }
 
 /// A host or person that an organisation has admitted.
@@ -88,7 +88,7 @@ pub struct Member {
 /// A member that has left. Its card cannot be admitted again.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Departed {
+pub struct DepartedMember {
     /// The member's role.
     pub kind: Kind,
     /// The member's id.
@@ -102,7 +102,7 @@ pub struct Departed {
 /// A jurisdiction that the cluster serves.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Served {
+pub struct ServedJurisdiction {
     /// The jurisdiction's code.
     pub code: Jurisdiction,
     /// The regions whose vaults may store its records.
@@ -115,7 +115,7 @@ pub struct Served {
     pub policy: String,
 }
 
-impl Served {
+impl ServedJurisdiction {
     /// Parses the jurisdiction's policy.
     ///
     /// # Errors
@@ -236,7 +236,7 @@ impl Roster {
         }
         let vaults = self.vaults();
         for served in &self.jurisdictions {
-            let Served { code, replicas, .. } = served;
+            let ServedJurisdiction { code, replicas, .. } = served;
             let count = vaults
                 .iter()
                 .filter(|vault| served.regions.contains(&vault.region))
@@ -349,7 +349,7 @@ impl Roster {
                 "{name} has the number of another {kind}"
             );
         }
-        for Departed { name, identity, .. } in &self.departed {
+        for DepartedMember { name, identity, .. } in &self.departed {
             require!(
                 !keys.contains(identity),
                 "the key of {name} was removed earlier, and cannot be admitted again"
@@ -387,7 +387,7 @@ impl Roster {
     }
 
     /// Iterates over the edges that have left, but whose records can still be opened.
-    pub(crate) fn retired_edges(&self) -> impl Iterator<Item = &Departed> {
+    pub(crate) fn retired_edges(&self) -> impl Iterator<Item = &DepartedMember> {
         self.departed
             .iter()
             .filter(|one| one.kind == Kind::Edge && !one.departure.lowers_the_threshold())

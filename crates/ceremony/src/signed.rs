@@ -46,7 +46,7 @@ impl Document {
     }
 
     /// Returns the kind of document that a text says it is.
-    pub fn of(text: &str) -> Option<Self> {
+    pub fn detect(text: &str) -> Option<Self> {
         let text = text.trim_start_matches('\u{feff}').trim_start();
         Self::ALL
             .into_iter()
@@ -89,7 +89,7 @@ impl Document {
         if text.len() > DOCUMENT_BYTES {
             return Err(malformed(format!("it has over {DOCUMENT_BYTES} bytes")));
         }
-        match Self::of(text) {
+        match Self::detect(text) {
             Some(found) if found == self => {}
             Some(found) => return Err(malformed(format!("it is a {found}"))),
             None => return Err(malformed(format!("expected `{}`", self.heading()))),

@@ -52,8 +52,8 @@ fn reviewer_card(id: &str, approver: &str) -> Card {
     }
 }
 
-fn served_jurisdiction(code: &str) -> Served {
-    Served {
+fn served_jurisdiction(code: &str) -> ServedJurisdiction {
+    ServedJurisdiction {
         code: code.parse().unwrap(),
         regions: vec![name("eu")],
         replicas: 3,
@@ -126,7 +126,7 @@ impl TestOrganisation {
         (self.organisation.remove(&name(id), departure, now())).unwrap();
     }
 
-    fn publish(&mut self) -> Result<Published, CeremonyError> {
+    fn publish(&mut self) -> Result<Publication, CeremonyError> {
         self.organisation
             .publish(&self.own_files, now(), &mut self.rng)
     }

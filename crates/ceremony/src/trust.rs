@@ -8,7 +8,7 @@ use serde_json::{Map, Value, json};
 use crate::card::Kind;
 use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::organisation::OwnFiles;
-use crate::roster::{Member, Roster, Rosters, Served};
+use crate::roster::{Member, Roster, Rosters, ServedJurisdiction};
 
 /// The settings with which a new organisation starts.
 pub const DEFAULT_SETTINGS: &str = "\
@@ -77,7 +77,10 @@ fn is_jurisdiction(key: &str) -> bool {
         .is_ok_and(|code| code.as_str() == key)
 }
 
-fn jurisdiction_section(rosters: Rosters<'_>, served: &Served) -> Result<Value, CeremonyError> {
+fn jurisdiction_section(
+    rosters: Rosters<'_>,
+    served: &ServedJurisdiction,
+) -> Result<Value, CeremonyError> {
     let Rosters { provider, counsel } = rosters;
     let code = served.code;
     let policy = served.parsed_policy()?;

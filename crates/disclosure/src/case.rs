@@ -75,7 +75,7 @@ impl<'a> CaseSources<'a> {
         request: &DisclosureRequest,
         order: &Order,
     ) -> Option<(&'a Law, &'a CategoryTerms)> {
-        let policy = self.policies.of(request.forum)?;
+        let policy = self.policies.get(request.forum)?;
         let law = policy.law()?;
         let category = DataCategory::of_request(request, Some(order), policy.identify_minutes());
         let terms = law.instruments.get(&order.instrument)?.terms(category)?;
@@ -404,7 +404,7 @@ impl CaseAssembly<'_> {
                 // or a call-back may replace the officer's signature. If it accepts neither, the
                 // order must also count as unsigned under the policy of the jurisdiction that keeps
                 // the records.
-                let law = self.sources.policies.of(order.forum)?.law()?;
+                let law = self.sources.policies.get(order.forum)?.law()?;
                 let instrument = law.instruments.get(&order.instrument)?;
                 let can_be_compared = !document.attachments.is_empty();
                 let by_call = instrument.accepts_call_backs && can_be_compared;
@@ -704,7 +704,7 @@ impl CaseAssembly<'_> {
         if let Some(until) = order.gag_until {
             return Some(NoticeFact::Gagged { until });
         }
-        let policy = self.sources.policies.of(order.forum)?;
+        let policy = self.sources.policies.get(order.forum)?;
         Some(match policy.law()?.informs(&order.instrument) {
             Party::Provider => NoticeFact::ProviderInforms,
             Party::IssuingAuthority => NoticeFact::AuthorityInforms,

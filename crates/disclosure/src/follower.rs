@@ -317,7 +317,7 @@ impl LogFollower {
     /// Sets the member's identity key, by which the follower recognises the member's own erasure
     /// leaves.
     #[must_use]
-    pub fn of_member(mut self, member: IdentityKey) -> Self {
+    pub fn with_member(mut self, member: IdentityKey) -> Self {
         self.key_lifecycle = self.key_lifecycle.resume_at(Some(member), self.size);
         self
     }
@@ -572,7 +572,7 @@ impl LogFollower {
     /// Returns the size of the smallest remembered tree that contains leaf `index`. If only the
     /// newest tree does, this returns the one before it, because replicas learn of the latest
     /// commit a moment later. Returns 0 if no tree is remembered.
-    pub fn settled_after(&self, index: u64) -> u64 {
+    pub fn smallest_size_containing(&self, index: u64) -> u64 {
         let first = self.roots.partition_point(|(size, _)| *size <= index);
         let settled = self.roots.len().saturating_sub(2);
         self.roots
@@ -624,7 +624,7 @@ impl LogFollower {
     /// Returns a summary of the logged state on which the policy's rules are evaluated for a
     /// request. The evaluation is valid `until` the request's next deadline.
     pub(crate) fn case_basis(&self, request: RequestId, until: Option<Timestamp>) -> CaseBasis {
-        let looks = self.second_looks.of(request).len();
+        let looks = self.second_looks.for_request(request).len();
         self.order_history.case_basis(request, looks, until)
     }
 
@@ -643,7 +643,7 @@ impl LogFollower {
     ///
     /// # Errors
     /// Returns the error from `write`. The state then cannot be used to cosign.
-    pub fn persisted<E>(
+    pub fn persist_with<E>(
         self,
         write: impl FnOnce(&Self) -> Result<(), E>,
     ) -> Result<PersistedFollower, E> {

@@ -1,6 +1,6 @@
 //! A member's private keys, and the few operations allowed with them. `MemberKeys` never hands a
 //! key out. Period keys open session parts only inside this crate's own operations, such as an
-//! acknowledgement, which reveals only yes or no, and an [`crate::Approvable`] release, whose parts
+//! acknowledgement, which reveals only yes or no, and an [`crate::ApprovableRelease`] release, whose parts
 //! only [`crate::ReleaseOrder::execute`] uses.
 
 pub mod capsules;
@@ -82,7 +82,7 @@ impl DraftKeys {
     }
 
     /// Returns whether a certificate's entry has exactly these keys.
-    pub fn are_of(&self, member: &Member) -> bool {
+    pub fn matches_member(&self, member: &Member) -> bool {
         member.documents == self.public.0 && member.periods == self.public.1
     }
 }
@@ -197,12 +197,12 @@ impl MemberKeys {
     }
 
     /// Returns whether the member holds a period's private key.
-    pub fn holds(&self, jurisdiction: Jurisdiction, kid: KeyId) -> bool {
+    pub fn has_period_key(&self, jurisdiction: Jurisdiction, kid: KeyId) -> bool {
         self.periods.contains_key(&(jurisdiction, kid))
     }
 
     /// Iterates over the periods whose keys the member holds for a jurisdiction.
-    pub fn held(&self, jurisdiction: Jurisdiction) -> impl Iterator<Item = KeyId> {
+    pub fn held_periods(&self, jurisdiction: Jurisdiction) -> impl Iterator<Item = KeyId> {
         self.periods
             .keys()
             .filter(move |(of, _)| *of == jurisdiction)
@@ -302,7 +302,9 @@ impl MemberKeys {
             check_usable(role, member)?;
         }
         let entry = body.committee(seat.role).member(seat.slot);
-        if !entry.is_some_and(|entry| keys.are_of(entry) && entry.identity == self.identity()) {
+        if !entry
+            .is_some_and(|entry| keys.matches_member(entry) && entry.identity == self.identity())
+        {
             return Err(KeysError::OtherEntry);
         }
         Ok(MemberSignature {
@@ -325,7 +327,7 @@ impl MemberKeys {
         let (seat, _) = self.own_entry(trust)?;
         let body = certificate.body();
         let entry = body.committee(seat.role).member(seat.slot);
-        if !entry.is_some_and(|entry| keys.are_of(entry)) {
+        if !entry.is_some_and(|entry| keys.matches_member(entry)) {
             return Err(KeysError::OtherEntry);
         }
         for (period, key) in keys.periods.into_iter().enumerate() {

@@ -7,7 +7,7 @@
 //! therefore knows about inclusion, recalls, freezes and consistency without trusting a vault.
 //!
 //! Each check of section 8 is a function in [`checks`] that returns a proof value with private
-//! fields. [`Approvable`] consumes all of these values and yields the release leaf, which must be
+//! fields. [`ApprovableRelease`] consumes all of these values and yields the release leaf, which must be
 //! logged first. Together with [`checks::ReleaseLogged`] it becomes a [`ReleaseOrder`], and
 //! [`ReleaseOrder::execute`] is the only function that makes partials. Code that skips a check does
 //! not compile.
@@ -33,6 +33,8 @@ pub mod follower;
 pub mod keys;
 pub mod release;
 pub mod trust;
+
+mod deprecated;
 
 #[cfg(test)]
 mod tests;
@@ -68,7 +70,7 @@ pub use order_history::{CaseHistory, OrderHistory};
 pub use partitions::PartitionFacts;
 pub use refusal::ReleaseRefusal;
 pub use release::{
-    Approvable, Checks, MismatchError, PredecessorSession, ReleaseError, ReleaseOrder,
+    ApprovableRelease, Checks, MismatchError, PredecessorSession, ReleaseError, ReleaseOrder,
     StoredMaterial,
 };
 pub use release_state::{
@@ -85,3 +87,23 @@ pub use trust::{
 };
 pub use voucher::{ForkEvidence, VouchedCheckpoint};
 pub use witnesses::OutsideWitnesses;
+
+#[doc(hidden)]
+#[deprecated(note = "use `SecondLookEffect`")]
+pub type Reconsidered = SecondLookEffect;
+
+#[doc(hidden)]
+#[deprecated(note = "use `ApprovableRelease`")]
+pub type Approvable = ApprovableRelease;
+
+#[doc(hidden)]
+#[deprecated(note = "use `DestroyedSecret`")]
+pub type Destroyed = DestroyedSecret;
+
+#[doc(hidden)]
+#[deprecated(note = "use `SearchResultSources`")]
+pub type FoundSources<'a> = SearchResultSources<'a>;
+
+#[doc(hidden)]
+#[deprecated(note = "use `SearchResultRefusal`")]
+pub type FoundRefusal = SearchResultRefusal;

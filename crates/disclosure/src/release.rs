@@ -81,7 +81,7 @@ pub struct MismatchError {
 
 /// A release that has passed all checks before its leaf, for one request and this member.
 #[derive(Debug)]
-pub struct Approvable {
+pub struct ApprovableRelease {
     checks: Checks,
     seat: Seat,
     intent: ReleaseIntent,
@@ -89,7 +89,7 @@ pub struct Approvable {
     /// The approver's parts of the sessions' keys, decrypted before the intent was signed.
     /// [`ReleaseOrder::execute`] consumes them.
     sources: ShareSources,
-    /// The first partial, if [`Approvable::begin_partial`] has prepared it.
+    /// The first partial, if [`ApprovableRelease::begin_partial`] has prepared it.
     prepared_partial: Option<Box<PreparedPartial>>,
 }
 
@@ -114,14 +114,14 @@ pub struct PredecessorSession {
     pub shard: ShardId,
 }
 
-impl Approvable {
-    /// Calls [`Self::with`] without stored material, for a member that was dealt every session
+impl ApprovableRelease {
+    /// Calls [`Self::with_stored_material`] without stored material, for a member that was dealt every session
     /// itself and still has the keys.
     ///
     /// # Errors
-    /// Returns the same errors as [`Self::with`].
+    /// Returns the same errors as [`Self::with_stored_material`].
     pub fn new(checks: Checks, keys: &MemberKeys) -> Result<Self, ReleaseRefusal> {
-        Self::with(checks, StoredMaterial::default(), keys)
+        Self::with_stored_material(checks, StoredMaterial::default(), keys)
     }
 
     /// Consumes the checks, opens the member's part of every session (step 8), and signs the intent
@@ -134,9 +134,9 @@ impl Approvable {
     ///
     /// # Security
     /// The opened parts stay in memory until the release is carried out or dropped, and are zeroed
-    /// then. Before destroying a period's keys, the caller must drop every `Approvable`, so that no
+    /// then. Before destroying a period's keys, the caller must drop every `ApprovableRelease`, so that no
     /// key material outlives an attested erasure.
-    pub fn with(
+    pub fn with_stored_material(
         checks: Checks,
         kept: StoredMaterial,
         keys: &MemberKeys,
@@ -212,7 +212,7 @@ impl Approvable {
         let jurisdiction = self.checks.checkpoint.reference().jurisdiction;
         let sources = std::mem::take(&mut self.sources);
         let is_held = |(kid, source): &(KeyId, ShareSource)| match source {
-            ShareSource::Part(_) => keys.holds(jurisdiction, *kid),
+            ShareSource::Part(_) => keys.has_period_key(jurisdiction, *kid),
             ShareSource::Capsules(_) => true,
         };
         if sources.values().all(is_held) {
@@ -328,7 +328,7 @@ fn check_together(checks: &Checks) -> Result<(), MismatchError> {
 /// A release that is logged and may be carried out once.
 #[derive(Debug)]
 pub struct ReleaseOrder {
-    approvable: Approvable,
+    approvable: ApprovableRelease,
     logged: ReleaseLogged,
 }
 
@@ -366,7 +366,10 @@ impl ReleaseOrder {
     ///
     /// # Errors
     /// [`MismatchError`] when the leaf is of another request.
-    pub fn new(approvable: Approvable, logged: ReleaseLogged) -> Result<Self, MismatchError> {
+    pub fn new(
+        approvable: ApprovableRelease,
+        logged: ReleaseLogged,
+    ) -> Result<Self, MismatchError> {
         if logged.request() != approvable.request().id() {
             let check = "release leaf";
             return Err(MismatchError { check });
@@ -378,7 +381,7 @@ impl ReleaseOrder {
     /// 10). Each key period's values are split into chunks of at most 1,024 records, and each chunk
     /// is signed and sealed to the request's recipient.
     ///
-    /// All parts are opened before any value is computed. The parts from `Approvable::with` are
+    /// All parts are opened before any value is computed. The parts from `ApprovableRelease::with_stored_material` are
     /// reused, unless one of their keys has been destroyed since.
     ///
     /// # Errors
@@ -480,7 +483,7 @@ impl Checks {
     /// re-supplied before anything can be released.
     ///
     /// Sessions of a period whose key the member lacks are not included, because no part could be
-    /// opened. [`Approvable::with`] refuses those unless there are capsules.
+    /// opened. [`ApprovableRelease::with_stored_material`] refuses those unless there are capsules.
     pub fn dealt_to_another(&self, keys: &MemberKeys) -> Vec<PredecessorSession> {
         let seat = self.own_reviewer.seat();
         let own = Some(keys.identity());
@@ -497,7 +500,7 @@ impl Checks {
         let certificates = self.quorum.certificates();
         let dealt = self.labels.sessions().iter().filter(|(_, session)| {
             let certificate = certificates.get(&session.certificate);
-            certificate.is_some_and(is_successor) && keys.holds(jurisdiction, session.kid)
+            certificate.is_some_and(is_successor) && keys.has_period_key(jurisdiction, session.kid)
         });
         let before = |(sid, session): (&SessionId, &SessionEvidence)| PredecessorSession {
             sid: *sid,
@@ -646,3 +649,7 @@ impl<'a> Chunks<'a> {
         Ok(self.sealed)
     }
 }
+
+#[doc(hidden)]
+#[deprecated(note = "use `ApprovableRelease`")]
+pub type Approvable = ApprovableRelease;

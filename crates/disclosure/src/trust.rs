@@ -458,7 +458,7 @@ impl PolicyCopies {
     }
 
     /// Returns the approver's copy of a jurisdiction's policy, if it has one.
-    pub fn of(&self, jurisdiction: Jurisdiction) -> Option<&Policy> {
+    pub fn get(&self, jurisdiction: Jurisdiction) -> Option<&Policy> {
         self.policies.get(&jurisdiction)
     }
 }

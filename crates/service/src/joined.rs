@@ -66,7 +66,7 @@ pub struct NodeFile {
 
 /// A member's folder.
 #[derive(Clone, Debug)]
-pub struct Joined {
+pub struct MemberFolder {
     /// The folder's absolute path.
     pub folder: PathBuf,
     /// The content of its `node.toml`.
@@ -75,7 +75,7 @@ pub struct Joined {
     pub offered: PathBuf,
 }
 
-impl Joined {
+impl MemberFolder {
     /// Opens a member's folder.
     ///
     /// # Errors
@@ -97,7 +97,7 @@ impl Joined {
     ///
     /// # Errors
     /// Fails if the file cannot be read, or the bundle is not in a member's folder.
-    pub fn of_config(path: &Path) -> anyhow::Result<Option<Self>> {
+    pub fn from_config(path: &Path) -> anyhow::Result<Option<Self>> {
         let base = path.parent().unwrap_or(Path::new("."));
         Ok(Self::from_bundle_key(&read_document(path)?, base)?.map(|(joined, _)| joined))
     }
@@ -176,7 +176,7 @@ impl Joined {
     /// Installs the bundle in the member's folder if it is new, and returns it in that case.
     ///
     /// # Errors
-    /// Fails as [`Joined::install`] does. The accepted bundle then stays in force.
+    /// Fails as [`MemberFolder::install`] does. The accepted bundle then stays in force.
     pub fn refresh(&self) -> anyhow::Result<Option<Bundle>> {
         if !self.offered.exists() {
             return Ok(None);
@@ -250,7 +250,7 @@ pub fn paths(folder: &Path, state: &Path, kind: Kind) -> Paths {
 /// # Errors
 /// Fails if the member has no usable bundle.
 pub fn complete(text: &str, base: &Path) -> anyhow::Result<String> {
-    let Some((joined, own)) = Joined::from_bundle_key(text, base)? else {
+    let Some((joined, own)) = MemberFolder::from_bundle_key(text, base)? else {
         return Ok(text.to_owned());
     };
     let refused = joined.refresh().err();
@@ -310,6 +310,10 @@ fn write_bundle(root: &OpenFolder, unpacked: &[UnpackedFile], text: &str) -> std
     }
     Ok(())
 }
+
+#[doc(hidden)]
+#[deprecated(note = "use `MemberFolder`")]
+pub type Joined = MemberFolder;
 
 #[cfg(test)]
 mod tests {

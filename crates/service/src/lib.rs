@@ -21,6 +21,7 @@
 pub mod access;
 pub mod config;
 pub mod current;
+mod deprecated;
 pub mod failure;
 mod host;
 pub mod http;

@@ -16,6 +16,7 @@
 mod algorithm;
 mod ber;
 mod container;
+mod deprecated;
 mod message;
 mod path;
 mod pdf;

@@ -137,7 +137,7 @@ fn a_seal_that_is_trusted_itself_vouches_for_nobody_else() {
     let signature = court.sign(ORDER, "");
     let verified = verify(ORDER, Some(&signature), &trusted, now()).unwrap();
     // A signer can be trusted by the SHA-256 hash of its certificate alone.
-    let known = TrustedCertificates::of_signers([verified[0].certificate].into());
+    let known = TrustedCertificates::from_signers([verified[0].certificate].into());
     let files: [&[u8]; 3] = [b"a letter", &signature, ORDER];
     let found = find_signed(&files, &known, now());
     assert_eq!(found, Some((2, verified[0].clone())));
@@ -234,7 +234,7 @@ fn a_seal_counts_until_it_is_revoked() {
 
     let list = court.revocation_list(Some(hours_from_now(1)));
     let fingerprint = verify(ORDER, Some(&signature), &trusted, now()).unwrap()[0].certificate;
-    let known = TrustedCertificates::of_signers([fingerprint].into());
+    let known = TrustedCertificates::from_signers([fingerprint].into());
     for mut trusted in [trusted, court.trusted_certificates("seal"), known] {
         trusted.add_revocation_list(&list).unwrap();
         let early = revocation(&trusted, 0).unwrap_err();

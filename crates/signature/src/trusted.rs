@@ -68,7 +68,7 @@ pub(crate) fn fingerprint(certificate: &[u8]) -> Digest {
 impl TrustedCertificates {
     /// Creates a set that trusts exactly the signers whose certificates have these SHA-256 hashes.
     /// They are not trusted as issuers.
-    pub fn of_signers(signers: BTreeSet<Digest>) -> Self {
+    pub fn from_signers(signers: BTreeSet<Digest>) -> Self {
         Self {
             signers,
             ..Self::default()

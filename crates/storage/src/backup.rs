@@ -198,7 +198,7 @@ impl BackupFile {
             length: self.snapshot_bytes,
         };
         let name = self.path.display().to_string();
-        Ok(SnapshotReader::of_file(Box::new(part), &name)?)
+        Ok(SnapshotReader::from_file(Box::new(part), &name)?)
     }
 }
 

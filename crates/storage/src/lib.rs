@@ -18,6 +18,7 @@ mod planted;
 
 pub mod backup;
 mod chunks;
+mod deprecated;
 pub mod disk;
 mod filter;
 mod key;
@@ -45,6 +46,14 @@ pub use snapshot::{
     write_snapshot_of,
 };
 pub use wal::{
-    Done, GroupLog, GroupState, LogRecord, LogWriter, SYNC_LATENCY_BOUNDS_US, SegmentContents, Wal,
-    WalError, WalOptions, WalStatistics, Written, inspect_entries,
+    Completion, GroupLog, GroupState, LogRecord, LogWriter, SYNC_LATENCY_BOUNDS_US,
+    SegmentContents, Wal, WalError, WalOptions, WalStatistics, WrittenBatch, inspect_entries,
 };
+
+#[doc(hidden)]
+#[deprecated(note = "use `Completion`")]
+pub type Done = Completion;
+
+#[doc(hidden)]
+#[deprecated(note = "use `WrittenBatch`")]
+pub type Written = WrittenBatch;

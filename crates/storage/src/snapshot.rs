@@ -284,7 +284,7 @@ impl SnapshotReader {
     /// that this version reads, [`SnapshotError::Io`] when the disk fails.
     pub fn open(disk: &dyn Disk, path: &str) -> Result<Self, SnapshotError> {
         let file = disk.open(path).map_err(io_error("opening", path))?;
-        Self::of_file(file, path)
+        Self::from_file(file, path)
     }
 
     /// Works like [`SnapshotReader::open`] on a file that is already open. `path` is used in
@@ -292,7 +292,7 @@ impl SnapshotReader {
     ///
     /// # Errors
     /// As [`SnapshotReader::open`].
-    pub fn of_file(file: Box<dyn DiskFile>, path: &str) -> Result<Self, SnapshotError> {
+    pub fn from_file(file: Box<dyn DiskFile>, path: &str) -> Result<Self, SnapshotError> {
         let length = file.length().map_err(io_error("reading", path))?;
         let mut reader = Self {
             file,

@@ -37,7 +37,7 @@ pub use error::{Damage, WalError};
 pub use format::MAXIMUM_PAYLOAD_BYTES;
 pub use inspect::{SegmentContents, inspect_entries};
 pub use statistics::{SYNC_LATENCY_BOUNDS_US, WalStatistics};
-pub use stepwise::{LogWriter, Written};
+pub use stepwise::{LogWriter, WrittenBatch};
 
 /// A group id that no real group has. Removing a group rewrites the write-ahead log, so removing
 /// this one erases purged entries from disk and nothing else.
@@ -46,7 +46,7 @@ const NO_GROUP: GroupId = GroupId(u32::MAX);
 /// A callback that is called once, when a write is durable or has failed. It runs on the log's
 /// thread, or on the caller's if the call is refused. It must not block, because all of the node's
 /// writes wait for it.
-pub type Done = Box<dyn FnOnce(Result<(), WalError>) + Send>;
+pub type Completion = Box<dyn FnOnce(Result<(), WalError>) + Send>;
 
 /// The location and size limits of a write-ahead log.
 #[derive(Clone, Debug)]
@@ -194,7 +194,7 @@ impl Wal {
 
     /// Erases all groups' purged entries from the disk. Like removing a group, this copies all live
     /// records, and other calls wait for it.
-    pub fn forget_purged(&self, done: Done) {
+    pub fn forget_purged(&self, done: Completion) {
         self.group(NO_GROUP).remove(done);
     }
 
@@ -246,13 +246,13 @@ impl GroupLog {
     ///
     /// `done` gets [`WalError::NotConsecutive`] or [`WalError::TooLarge`] if nothing was appended.
     /// After a disk error, it is unknown which entries are on disk.
-    pub fn append(&self, records: Vec<LogRecord>, done: Done) {
+    pub fn append(&self, records: Vec<LogRecord>, done: Completion) {
         let group = self.group;
         self.submit(done, |state| state.append(group, records));
     }
 
     /// Saves the group's vote.
-    pub fn save_vote(&self, vote: Bytes, done: Done) {
+    pub fn save_vote(&self, vote: Bytes, done: Completion) {
         let group = self.group;
         self.submit(done, |state| {
             check_length(group, vote.len())?;
@@ -273,7 +273,7 @@ impl GroupLog {
     }
 
     /// Removes the entries after index `last`, or all entries if `last` is `None`.
-    pub fn truncate_after(&self, last: Option<u64>, done: Done) {
+    pub fn truncate_after(&self, last: Option<u64>, done: Completion) {
         let group = self.group;
         let from = last.map_or(0, |last| last.saturating_add(1));
         self.submit(done, |state| {
@@ -291,7 +291,7 @@ impl GroupLog {
     /// the next one must have index `upto + 1`. [`GroupLog::state`] returns `marker` from then on.
     /// A purge below an earlier one changes nothing. The caller must not leave a gap between `upto`
     /// and the first remaining entry.
-    pub fn purge(&self, upto: u64, marker: Bytes, done: Done) {
+    pub fn purge(&self, upto: u64, marker: Bytes, done: Completion) {
         let group = self.group;
         self.submit(done, |state| {
             check_length(group, marker.len())?;
@@ -312,7 +312,7 @@ impl GroupLog {
     /// Removes all of the group's data, because it is leaving this node. When `done` is called, no
     /// segment contains a byte of it. This copies all other groups' live records, and other calls
     /// wait for it.
-    pub fn remove(&self, done: Done) {
+    pub fn remove(&self, done: Completion) {
         let group = self.group;
         self.submit(done, |state| {
             state.groups.remove(&group);
@@ -407,7 +407,7 @@ impl GroupLog {
 
     fn submit(
         &self,
-        done: Done,
+        done: Completion,
         change: impl FnOnce(&mut State) -> Result<Vec<PendingRecord>, WalError>,
     ) {
         self.owner.shared.submit(self.group, done, change);
@@ -534,3 +534,11 @@ fn read_entry(
     }
     Ok(Bytes::from(bytes).slice(format::RECORD_HEADER_BYTES..))
 }
+
+#[doc(hidden)]
+#[deprecated(note = "use `Completion`")]
+pub type Done = Completion;
+
+#[doc(hidden)]
+#[deprecated(note = "use `WrittenBatch`")]
+pub type Written = WrittenBatch;

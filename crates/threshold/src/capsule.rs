@@ -39,7 +39,7 @@ impl HoldKey {
     pub const LENGTH: usize = 32;
 
     /// Generates a random key.
-    pub fn draw(rng: &mut impl CryptoRng) -> Self {
+    pub fn generate(rng: &mut impl CryptoRng) -> Self {
         let mut key = Zeroizing::new([0; 32]);
         rng.fill_bytes(key.as_mut());
         Self(key)

@@ -66,7 +66,7 @@ pub fn open_file(document: &OrderDocument, file: &SealedFile) -> Result<Vec<u8>,
 ///
 /// # Errors
 /// [`OpenFileError`].
-pub fn open_found(
+pub fn open_search_results(
     document: &OrderDocument,
     file: &SealedFile,
 ) -> Result<FoundAccounts, OpenFileError> {
@@ -76,6 +76,15 @@ pub fn open_found(
     let info = SealedFile::info(&document.digest(), file.number);
     let opened = hpke::open(&key(document), &info, &file.sealed)?;
     Ok(FoundAccounts::from_bytes(&opened)?)
+}
+
+#[doc(hidden)]
+#[deprecated(note = "use `open_search_results`")]
+pub fn open_found(
+    document: &OrderDocument,
+    file: &SealedFile,
+) -> Result<FoundAccounts, OpenFileError> {
+    open_search_results(document, file)
 }
 
 #[cfg(test)]

@@ -18,6 +18,7 @@ pub mod resupply;
 pub mod search;
 pub mod session;
 
+mod deprecated;
 mod keys;
 mod merkle;
 mod prf;
@@ -26,7 +27,7 @@ mod subsets;
 mod xwing;
 
 pub use capsule::{CapsuleError, HoldKey, open_capsule, seal_capsules};
-pub use files::{OpenFileError, open_file, open_found, seal_file};
+pub use files::{OpenFileError, open_file, open_search_results, seal_file};
 pub use hpke::{DecapsulationKey, OpenError, SealToError};
 pub use member::{MemberPart, PartError, acknowledge, confirm_values, open_part, open_sealed_part};
 pub use opening::{
@@ -41,7 +42,7 @@ pub use partial::{
 };
 pub use prf::Prf;
 pub use pseudonym::{Identifier, PseudonymKey, named_pseudonym, pseudonym};
-pub use resupply::{Resupplied, ResupplyError, ResupplyRefusal, resupply};
+pub use resupply::{ResuppliedKeys, ResupplyError, ResupplyRefusal, resupply};
 pub use search::{FoundToken, SearchedSession, find_tokens};
 pub use session::{
     RecordToSeal, SealError, Sealer, SessionError, SessionParameters, open_searchable_session,
@@ -51,6 +52,14 @@ pub use session::{
 // The shared test fixture refers to this crate by its external name.
 #[cfg(test)]
 extern crate self as bailiwick_threshold;
+#[doc(hidden)]
+#[deprecated(note = "use `ResuppliedKeys`")]
+pub type Resupplied<'a> = ResuppliedKeys<'a>;
+
+#[doc(hidden)]
+#[allow(deprecated, reason = "earlier releases offered this path")]
+pub use files::open_found;
+
 #[cfg(test)]
 #[path = "../tests/world/mod.rs"]
 mod world;

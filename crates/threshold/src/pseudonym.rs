@@ -67,7 +67,7 @@ pub enum Identifier {
 
 impl Identifier {
     /// Returns the identifier by which a search would find a record with this plaintext.
-    pub fn of(plaintext: &Plaintext) -> Self {
+    pub fn from_plaintext(plaintext: &Plaintext) -> Self {
         match plaintext {
             Plaintext::Phone(phone) => Self::Phone(phone.digits.clone()),
             Plaintext::Ip(ip) => Self::Ip(ip.address.to_canonical()),
@@ -76,7 +76,7 @@ impl Identifier {
 
     /// Parses a subject of an order as a phone number or an IP address. Returns `None` for an
     /// account id.
-    pub fn named(text: &str) -> Option<Self> {
+    pub fn parse(text: &str) -> Option<Self> {
         match number_or_address(text)? {
             (Category::Phone, number) => Some(Self::Phone(number.trim_start_matches('+').into())),
             (Category::Ip, address) => address.parse().ok().map(Self::Ip),
@@ -151,19 +151,19 @@ mod tests {
         assert_eq!(plain.pseudonym(&key), mapped.pseudonym(&key));
         assert_ne!(plain.pseudonym(&key), phone.pseudonym(&key));
         assert_eq!(format!("{phone:?}"), "Identifier(phone, redacted)");
-        assert_eq!(Identifier::named("+33 6 12 34 56 78"), Some(phone));
+        assert_eq!(Identifier::parse("+33 6 12 34 56 78"), Some(phone));
         assert_eq!(
-            Identifier::named("::ffff:203.0.113.7").map(|one| one.pseudonym(&key)),
+            Identifier::parse("::ffff:203.0.113.7").map(|one| one.pseudonym(&key)),
             Some(plain.pseudonym(&key))
         );
-        assert_eq!(Identifier::named("33612345678"), None);
+        assert_eq!(Identifier::parse("33612345678"), None);
     }
 
     #[test]
     fn a_marked_number_names_an_account_and_needs_no_search() {
         let key = PseudonymKey::new(1, [1; 32]);
         let name = "account(+33612345678)";
-        assert_eq!(Identifier::named(name), None);
+        assert_eq!(Identifier::parse(name), None);
         assert_eq!(named_pseudonym(&key, name), pseudonym(&key, "+33612345678"));
         assert_eq!(named_pseudonym(&key, "alice"), pseudonym(&key, "alice"));
     }

@@ -123,14 +123,14 @@ pub enum ResupplyRefusal {
 }
 
 /// The keys of one session that a successor has received so far. They are zeroed on drop.
-pub struct Resupplied<'a> {
+pub struct ResuppliedKeys<'a> {
     header: &'a VerifiedHeader,
     update: UpdateInForce<'a>,
     threshold: Threshold,
     keys: BTreeMap<SlotMask, SessionKey>,
 }
 
-impl<'a> Resupplied<'a> {
+impl<'a> ResuppliedKeys<'a> {
     /// Starts to collect a session's keys. Returns `None` if the session and the roster update
     /// belong to different certificates.
     pub fn new(header: &'a VerifiedHeader, update: UpdateInForce<'a>) -> Option<Self> {
@@ -158,7 +158,7 @@ impl<'a> Resupplied<'a> {
     /// # Errors
     /// Returns [`ResupplyRefusal`], which names the holder if it is at fault. Keys from earlier
     /// messages are kept.
-    pub fn take(
+    pub fn add_message(
         &mut self,
         message: &Resupply,
         key: &DecapsulationKey,
@@ -247,3 +247,7 @@ impl<'a> Resupplied<'a> {
         Ok(SealedPart { role, slot, sealed })
     }
 }
+
+#[doc(hidden)]
+#[deprecated(note = "use `ResuppliedKeys`")]
+pub type Resupplied<'a> = ResuppliedKeys<'a>;

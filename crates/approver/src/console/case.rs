@@ -30,7 +30,7 @@ use super::second_look::{own_decision, second_look_effect};
 use super::{Console, CustodyData};
 use crate::orders::own_copy::own_copy;
 use crate::orders::reading::OrderEvaluator;
-use crate::{OrderRead, PolicyRead, RuleRead};
+use crate::{CheckedOrder, PolicyResult, RuleResult};
 
 /// The maximum number of pages of labels to read for one view of a case. They hold 102,400 records.
 const LABEL_PAGES: u32 = 100;
@@ -76,7 +76,7 @@ impl Console {
         trust: &'a JurisdictionTrust,
         custody: &'a CustodyData,
         request: RequestId,
-    ) -> BoxFuture<'a, anyhow::Result<OrderRead>> {
+    ) -> BoxFuture<'a, anyhow::Result<CheckedOrder>> {
         Box::pin(async move {
             let approver = &self.approver;
             let code = trust.jurisdiction();
@@ -275,7 +275,7 @@ fn objection_details(view: &RequestView, trust: &JurisdictionTrust) -> Vec<Objec
     view.decisions.iter().filter_map(objection).collect()
 }
 
-fn order_sheet(read: OrderRead) -> OrderSheet {
+fn order_sheet(read: CheckedOrder) -> OrderSheet {
     OrderSheet {
         accounts: read.accounts,
         files: read.files,
@@ -285,8 +285,8 @@ fn order_sheet(read: OrderRead) -> OrderSheet {
     }
 }
 
-fn policy_sheet(read: PolicyRead) -> PolicySheet {
-    let rule = |read: RuleRead| RuleSheet {
+fn policy_sheet(read: PolicyResult) -> PolicySheet {
+    let rule = |read: RuleResult| RuleSheet {
         rule: read.rule.to_owned(),
         demand: read.demand.to_owned(),
         outcome: read.outcome.to_owned(),

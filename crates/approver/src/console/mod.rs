@@ -143,7 +143,7 @@ impl Console {
         Ok(Self {
             cluster,
             custodies,
-            people: TrustedPeople::of_source(approver.source.clone()),
+            people: TrustedPeople::from_source(approver.source.clone()),
             access_log: AccessLog::new(config.data.join(ACCESS_LOG)),
             certified: Mutex::default(),
             approver,

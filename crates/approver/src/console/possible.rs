@@ -7,7 +7,7 @@ use std::sync::PoisonError;
 use bailiwick_api::console::Possible;
 use bailiwick_api::order::{Awaited, CaseView};
 use bailiwick_api::request::{RequestState, RequestView};
-use bailiwick_disclosure::{JurisdictionTrust, Reconsidered, Seat};
+use bailiwick_disclosure::{JurisdictionTrust, Seat, SecondLookEffect};
 use bailiwick_envelope::IdentityKey;
 use bailiwick_types::{CertificateId, Jurisdiction, Name, Slot};
 
@@ -32,7 +32,7 @@ impl Console {
         trust: &JurisdictionTrust,
         view: &RequestView,
         person: &Name,
-        reconsidered: &Reconsidered,
+        reconsidered: &SecondLookEffect,
     ) -> Possible {
         let passkey = self.passkey_status(trust, view, person);
         let seat = self.seat();
@@ -99,7 +99,7 @@ pub(super) fn possible_decisions(
     view: &RequestView,
     (trust, seat): (&JurisdictionTrust, Seat),
     (person, passkey): (&Name, PasskeyStatus),
-    reconsidered: &Reconsidered,
+    reconsidered: &SecondLookEffect,
 ) -> Possible {
     let has_decided = |slot: Slot| {
         view.decisions

@@ -170,7 +170,7 @@ async fn review_queue(console: Call<Console>, part: QueuePart) -> Result<QueueRe
         let forum = console
             .custodies
             .get(&entry.jurisdiction)
-            .and_then(|custody| custody.policies.of(entry.forum));
+            .and_then(|custody| custody.policies.get(entry.forum));
         categorise(entry, forum);
     }
     Ok(queue)

@@ -10,7 +10,7 @@ use bailiwick_api::desk::{OfRequest, RequestDetail, SignedObject};
 use bailiwick_api::request::{LookAgain, RequestView};
 use bailiwick_casework::review::views;
 use bailiwick_client::intake::read_request;
-use bailiwick_disclosure::second_looks::{LoggedLook, Reconsidered};
+use bailiwick_disclosure::second_looks::{LoggedLook, SecondLookEffect};
 use bailiwick_disclosure::{JurisdictionTrust, LogFollower, Seat};
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::approval::{Approval, Decision};
@@ -29,14 +29,14 @@ pub(super) fn second_look_effect(
     log: Option<&LogFollower>,
     trust: &JurisdictionTrust,
     request: RequestId,
-) -> Reconsidered {
+) -> SecondLookEffect {
     let Some((log, history)) = log.and_then(|log| Some((log, log.facts().request(request)?)))
     else {
-        return Reconsidered::default();
+        return SecondLookEffect::default();
     };
-    let looks: &[LoggedLook] = log.second_looks().of(request);
+    let looks: &[LoggedLook] = log.second_looks().for_request(request);
     let roster = trust.roster();
-    Reconsidered::of((history, looks), trust, |at, key| {
+    SecondLookEffect::verify((history, looks), trust, |at, key| {
         roster.reviewer(at.role, at.slot, key)
     })
 }

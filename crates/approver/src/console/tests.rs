@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use bailiwick_api::order::Awaited;
 use bailiwick_api::request::{RequestState, RequestView};
-use bailiwick_disclosure::{JurisdictionTrust, Reconsidered, Seat, TrustFile};
+use bailiwick_disclosure::{JurisdictionTrust, Seat, SecondLookEffect, TrustFile};
 use bailiwick_envelope::approval::{Approval, ApprovalStatement, Decision, RefusalCode};
 use bailiwick_envelope::passkey::{Assertion, Credential, PasskeyKey};
 use bailiwick_envelope::{IdentityKey, Signature, SigningKey};
@@ -129,7 +129,7 @@ fn only_decisions_of_own_reviewers_are_forwarded() {
 fn page_offers_only_possible_decisions() {
     let trust = trust();
     let anna = name("anna");
-    let looks = Reconsidered::default();
+    let looks = SecondLookEffect::default();
     let now = |view: &RequestView, passkey| {
         possible_decisions(view, (&trust, seat(1)), (&anna, passkey), &looks)
     };

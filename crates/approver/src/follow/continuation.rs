@@ -27,7 +27,7 @@ pub(crate) fn load_followed_log(
     let of = trust.jurisdiction();
     let persisted = PersistedFollower::load(|| {
         let follower = keystore.load_follower(of, trust.origin())?;
-        Ok::<_, KeystoreError>(follower.of_member(member))
+        Ok::<_, KeystoreError>(follower.with_member(member))
     })?;
     let follower = persisted.follower();
     let began = follower.size() > 0 || follower.is_restarted() || trust.continuation().is_none();

@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use bailiwick_api::evidence::{CompareReplica, OwnReplica};
 use bailiwick_disclosure::checks::CommitteesCheckpoint;
-use bailiwick_disclosure::{Destroyed, ForkEvidence, VouchedCheckpoint};
+use bailiwick_disclosure::{DestroyedSecret, ForkEvidence, VouchedCheckpoint};
 use bailiwick_service::clock;
 use bailiwick_tlog::SignedCheckpoint;
 use bailiwick_types::{Name, RequestId};
@@ -32,7 +32,7 @@ impl JurisdictionFollower {
     /// Saves the evidence of a fork, raises the alarm, and waits for an operator.
     pub(crate) async fn handle_fork(&mut self, evidence: ForkEvidence, stop: &CancellationToken) {
         // The checks made so far may rest on the forked branch of the log.
-        self.drop_opened_parts(Destroyed::Log);
+        self.drop_opened_parts(DestroyedSecret::Log);
         let jurisdiction = self.shard.jurisdiction;
         let offered = evidence.offered.to_text();
         let folded = evidence.folded.as_ref();
@@ -88,7 +88,7 @@ impl JurisdictionFollower {
         let anew = self.log.follower().restarted();
         self.log = run_blocking_in_background(move || {
             let keystore = &approver.keystore;
-            anew.persisted(|follower| keystore.save_reset_follower(jurisdiction, follower))
+            anew.persist_with(|follower| keystore.save_reset_follower(jurisdiction, follower))
         })
         .await??;
         tracing::warn!(
@@ -164,7 +164,9 @@ impl JurisdictionFollower {
             .facts()
             .request(request)
             .and_then(|history| history.selections().last())
-            .map_or(0, |(_, place)| follower.settled_after(place.index))
+            .map_or(0, |(_, place)| {
+                follower.smallest_size_containing(place.index)
+            })
     }
 
     /// Raises an alarm for each voter whose signed checkpoint has a different root than the

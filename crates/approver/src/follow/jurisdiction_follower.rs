@@ -518,7 +518,7 @@ impl JurisdictionFollower {
         let signed = SignedCheckpoint::parse(note).map_err(|_| LinkError::Malformed)?;
         let advanced = VouchedCheckpoint::verify(signed, &self.trust, link.node_name())
             .and_then(|vouched| self.log.follower().advance(&leaves, &vouched, clock::now()))
-            .map_err(|error| match ForkEvidence::of(&error) {
+            .map_err(|error| match ForkEvidence::from_error(&error) {
                 Some(evidence) => FollowerError::Fork(Box::new(evidence)),
                 None => FollowerError::Follow(Box::new(error)),
             })?;
@@ -528,7 +528,7 @@ impl JurisdictionFollower {
         let keystore = &self.approver.keystore;
         let jurisdiction = self.shard.jurisdiction;
         self.log = run_blocking_in_place(|| {
-            advanced.persisted(|follower| keystore.persist_step(jurisdiction, follower, &leaves))
+            advanced.persist_with(|follower| keystore.persist_step(jurisdiction, follower, &leaves))
         })??;
         self.note_taken_back(&leaves);
         self.earlier.forget_ended(self.log.follower());

@@ -346,7 +346,7 @@ fn own_erase_intent_is_recognised_in_steps() {
     log.push(OpenedLeaf::new(Timestamp(2), intent, &[7; 32], 2));
     let store = member.start();
     let blank = LogFollower::new(ORIGIN);
-    let follower = fold_and_store_step(&store, &blank.of_member(IdentityKey::of(&key)), &log, 2);
+    let follower = fold_and_store_step(&store, &blank.with_member(IdentityKey::of(&key)), &log, 2);
     fold_and_store_step(&store, &follower, &log, 3);
     assert!(!read(&member.steps_path()).is_empty());
     let found = member.load_follower().expect("whole");
@@ -413,7 +413,7 @@ fn earlier_forms_are_read_and_earlier_builds_refuse_this_one() {
     let paris: Name = "tribunal-paris".parse().expect("a name");
     let order_history: OrderHistory =
         from_serialised(&(cases, BTreeMap::from([(paris, Digest([3; 32]))])));
-    let mut life = KeyLifecycle::of(IdentityKey::of(&SigningKey::from_bytes(&[1; 32])));
+    let mut life = KeyLifecycle::for_member(IdentityKey::of(&SigningKey::from_bytes(&[1; 32])));
     life.fold(&log[5]);
     let stated: BTreeMap<KeyId, Vec<CapsuleStatement>> = BTreeMap::new();
     let own = BTreeSet::from([(KeyId([5; 32]), HoldId([2; 32]))]);

@@ -92,7 +92,7 @@ impl JurisdictionFollower {
         let Ok(keys) = self.approver.keys.try_lock() else {
             return Ok(());
         };
-        let held = kid.is_none_or(|kid| keys.holds(jurisdiction, kid));
+        let held = kid.is_none_or(|kid| keys.has_period_key(jurisdiction, kid));
         drop(keys);
         let before = self.keys_held.replace(held);
         if before == Some(held) {
@@ -199,7 +199,7 @@ impl JurisdictionFollower {
             .body()
             .committee(self.seat.role)
             .member(self.seat.slot);
-        let is_own = |keys: &DraftKeys| own.is_some_and(|own| keys.are_of(own));
+        let is_own = |keys: &DraftKeys| own.is_some_and(|own| keys.matches_member(own));
         let mut draft = keystore.draft_keys_for_certificate(jurisdiction, id)?;
         if draft.is_none() {
             draft = keystore.read_draft_keys(jurisdiction, OfferPurpose::BySuccessor(id))?;

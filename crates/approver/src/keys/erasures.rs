@@ -15,7 +15,8 @@ use bailiwick_api::cluster::Accepted;
 use bailiwick_api::erasure::{ConfirmClosing, ErasurePage, ReadErasures, RecordErasure};
 use bailiwick_disclosure::checks::{ClosingRefusal, CommitteesCheckpoint, ConfirmedClosing};
 use bailiwick_disclosure::{
-    Destroyed, ErasureAction, ErasureError, KeyLifecycle, MemberKeys, OwnErasures, UnverifiedKeys,
+    DestroyedSecret, ErasureAction, ErasureError, KeyLifecycle, MemberKeys, OwnErasures,
+    UnverifiedKeys,
 };
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::certificate::VerifiedCertificate;
@@ -138,7 +139,7 @@ impl Approver {
         certificate: &VerifiedCertificate,
         (life, attested): (&KeyLifecycle, &OwnErasures),
     ) -> Result<(), KeystoreError> {
-        let is_erased = |kid: &KeyId| life.erased(*kid).is_some() || attested.contains(kid);
+        let is_erased = |kid: &KeyId| life.erased_at(*kid).is_some() || attested.contains(kid);
         let erased = (0..certificate.body().periods.len())
             .filter_map(|period| certificate.kid(period))
             .filter(is_erased);
@@ -155,7 +156,7 @@ impl JurisdictionFollower {
     pub(super) fn retention(&self) -> Result<Option<Retention>, ErasureError> {
         Ok(self
             .policies
-            .of(self.shard.jurisdiction)
+            .get(self.shard.jurisdiction)
             .and_then(|policy| policy.statement().terms.retention)
             .map(|terms| Retention::of_terms(&terms))
             .transpose()?)
@@ -239,7 +240,7 @@ impl JurisdictionFollower {
                 .into_iter()
                 .flat_map(|period| period.attested)
                 .collect();
-            own.append(OwnErasures::of(member, &shown));
+            own.append(OwnErasures::from_attestations(member, &shown));
             match page.next {
                 Some(next) if next > after => after = next,
                 _ => return Ok(own),
@@ -273,7 +274,7 @@ impl JurisdictionFollower {
         self.report_thresholds();
         let follower = self.log.follower();
         let frozen = follower.facts().freeze().is_some();
-        let due: Vec<PeriodClosed> = follower.key_lifecycle().due().cloned().collect();
+        let due: Vec<PeriodClosed> = follower.key_lifecycle().due_periods().cloned().collect();
         if !frozen {
             self.erase_document_keys().await?;
         }
@@ -301,7 +302,7 @@ impl JurisdictionFollower {
         let keys = self.approver.keys.lock().await;
         let held = due
             .iter()
-            .filter(|closed| keys.holds(self.shard.jurisdiction, closed.kid))
+            .filter(|closed| keys.has_period_key(self.shard.jurisdiction, closed.kid))
             .count();
         drop(keys);
         let keys_due = &self.approver.metrics.keys_due;
@@ -399,11 +400,11 @@ impl JurisdictionFollower {
                     now < period.erase_by
                         && certificate
                             .kid(number)
-                            .is_some_and(|kid| keys.holds(jurisdiction, kid))
+                            .is_some_and(|kid| keys.has_period_key(jurisdiction, kid))
                 })
         });
         let mut lowest = BTreeMap::new();
-        for standing in readable.map(|certificate| self.trust.standing(certificate)) {
+        for standing in readable.map(|certificate| self.trust.effective_thresholds(certificate)) {
             for of_role in standing.roles {
                 let effective = lowest.entry(of_role.role).or_insert(of_role.effective);
                 *effective = of_role.effective.min(*effective);
@@ -439,8 +440,8 @@ impl JurisdictionFollower {
         let grace = DAY * u32::from(approver.config.grace_days);
         let life = follower.key_lifecycle();
         let when = (grace, follower.log_time());
-        let decision = life.decide(certificate, closed, when);
-        let is_begun = life.erased(kid).is_some();
+        let decision = life.decide_erasure(certificate, closed, when);
+        let is_begun = life.erased_at(kid).is_some();
         let due = (certificate, closed);
         if let Some(decision) = decision.filter(|decision| !decision.erases() && !is_begun) {
             if self.erasure_progress.reported.insert(kid, decision) != Some(decision) {
@@ -481,7 +482,7 @@ impl JurisdictionFollower {
             let life = self.log.follower().key_lifecycle();
             match keys.next_erasure(certificate, &confirmed, life, &self.trust, when)? {
                 ErasureAction::Destroy => {
-                    self.drop_opened_parts(Destroyed::Period(kid));
+                    self.drop_opened_parts(DestroyedSecret::Period(kid));
                     approver.destroy_period_key(&mut keys, jurisdiction, kid)?;
                     tracing::info!(shard = %self.shard, period = %kid, "destroyed the period's private key");
                     if thin {

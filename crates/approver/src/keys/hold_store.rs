@@ -124,7 +124,7 @@ impl Keystore {
         if let Some(known) = self.hold_key(of, hold)? {
             return Ok(known);
         }
-        let key = HoldKey::draw(&mut bailiwick_random::rng());
+        let key = HoldKey::generate(&mut bailiwick_random::rng());
         self.keep_hold_key(of, hold, &key)?;
         Ok(key)
     }

@@ -8,7 +8,7 @@ use std::time::Duration;
 use bailiwick_api::evidence::{Evidence, PAGE_RECORDS, ReadHeld};
 use bailiwick_disclosure::checks::{CommitteesCheckpoint, CosignedCheckpoint, VerifiedLabels};
 use bailiwick_disclosure::{
-    Destroyed, EvidencePage, HeldRecords, HeldRefusal, KeptCapsules, KeysError, LoggedHold,
+    DestroyedSecret, EvidencePage, HeldRecords, HeldRefusal, KeptCapsules, KeysError, LoggedHold,
 };
 use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::closing::{HeldInPeriod, PeriodClosed};
@@ -113,15 +113,16 @@ impl JurisdictionFollower {
         let life = self.log.follower().key_lifecycle();
         let keystore = &self.approver.keystore;
         let place = (held.hold, kid);
-        life.keeps(kid, held) && keystore.has_capsules(self.shard.jurisdiction, place)
+        life.keeps_capsules(kid, held) && keystore.has_capsules(self.shard.jurisdiction, place)
     }
 
     /// Returns whether the disk lacks capsules that this approver has stated it keeps for an active
     /// hold. They can be made again as long as the period's keys exist.
     pub(super) fn lacks_capsules(&self, closed: &PeriodClosed) -> bool {
         let life = self.log.follower().key_lifecycle();
-        self.active_holds(closed)
-            .any(|held| life.keeps(closed.kid, held) && !self.has_capsules(closed.kid, held))
+        self.active_holds(closed).any(|held| {
+            life.keeps_capsules(closed.kid, held) && !self.has_capsules(closed.kid, held)
+        })
     }
 
     /// Returns the holds that the log lists for a due key period and that are still active.
@@ -129,7 +130,7 @@ impl JurisdictionFollower {
         let follower = self.log.follower();
         let life = follower.key_lifecycle();
         let now = follower.log_time();
-        let stands = move |held: &&HeldInPeriod| life.stands(held.hold, now);
+        let stands = move |held: &&HeldInPeriod| life.is_hold_active(held.hold, now);
         closed.holds.iter().filter(stands)
     }
 
@@ -201,7 +202,7 @@ impl JurisdictionFollower {
         let jurisdiction = shard.jurisdiction;
         let quorum = self
             .policies
-            .of(jurisdiction)
+            .get(jurisdiction)
             .and_then(|policy| policy.statement().terms.preservation)
             .and_then(|terms| HoldQuorum::persons(terms.quorum))
             .ok_or(CapsulesError::NoTerms)?;
@@ -225,7 +226,7 @@ impl JurisdictionFollower {
                 .find(|made| made.kid == kid)
                 .ok_or(HeldRefusal::Keys(KeysError::NoKey(kid)))?;
             let place = (held.hold, kid);
-            let kept = made.kept(&keys, |capsules| {
+            let kept = made.store_and_attest(&keys, |capsules| {
                 keystore.keep_capsules(jurisdiction, place, capsules)
             });
             Ok::<_, CapsulesError>(kept?)
@@ -266,7 +267,7 @@ impl JurisdictionFollower {
     /// Destroys capsules both on disk and in memory. A release that waits for its leaf has the
     /// capsules and the hold's key in memory, and a completed release has the shares from them.
     fn destroy_capsules(&mut self, place: (HoldId, KeyId)) -> Result<(), KeystoreError> {
-        self.drop_opened_parts(Destroyed::Capsules(place));
+        self.drop_opened_parts(DestroyedSecret::Capsules(place));
         self.approver
             .keystore
             .destroy_capsules(self.shard.jurisdiction, place)
@@ -284,7 +285,7 @@ impl JurisdictionFollower {
         let life = self.log.follower().key_lifecycle();
         let mut kids = labels.periods();
         let keys = self.approver.keys.lock().await;
-        kids.retain(|kid| !keys.holds(jurisdiction, *kid));
+        kids.retain(|kid| !keys.has_period_key(jurisdiction, *kid));
         drop(keys);
         let mut kept = KeptCapsules::default();
         for kid in kids {
@@ -292,7 +293,7 @@ impl JurisdictionFollower {
                 .closing(kid)
                 .into_iter()
                 .flat_map(|(_, closed)| &closed.holds)
-                .filter(|held| life.stands(held.hold, now));
+                .filter(|held| life.is_hold_active(held.hold, now));
             for held in standing {
                 let capsules = keystore.read_capsules(jurisdiction, (held.hold, kid))?;
                 let key = keystore.hold_key(jurisdiction, held.hold)?;

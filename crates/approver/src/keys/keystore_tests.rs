@@ -69,7 +69,7 @@ pub(crate) fn held_periods(store: &Keystore) -> Result<Vec<usize>, KeystoreError
     let mut keys = MemberKeys::new("w1".parse().expect("a name"), identity);
     store.load(france(), &mut keys)?;
     let id = certificate().body.id();
-    let holds = |period: &usize| keys.holds(france(), kid(&id, *period as u16));
+    let holds = |period: &usize| keys.has_period_key(france(), kid(&id, *period as u16));
     Ok((0..2).filter(holds).collect())
 }
 
@@ -261,7 +261,7 @@ fn a_plain_folder_is_wrapped_and_audited() {
     let states = |now: u64| {
         let audit = keys_at_rest::audit(&data, Timestamp(now)).expect("looked at");
         assert!(audit.drafts.is_empty());
-        let state = |rest: &keys_at_rest::PeriodRest| (rest.state, rest.overdue);
+        let state = |rest: &keys_at_rest::PeriodKeyStatus| (rest.state, rest.overdue);
         audit.periods.iter().map(state).collect::<Vec<_>>()
     };
     assert_eq!(states(1), [(KeyState::Plain, false); 2]);

@@ -96,10 +96,10 @@ impl JurisdictionFollower {
             Ok((_, case)) => self.judge_case(&found.request, &case),
             Err(StepError::Refused(ReleaseRefusal::Case(CaseRefusal::NotLogged))) => None,
             Err(StepError::Refused(ReleaseRefusal::Subjects(refusal))) => {
-                Some(Judgement::of_subjects(request, &refusal))
+                Some(Judgement::from_subject_refusal(request, &refusal))
             }
             Err(StepError::Refused(ReleaseRefusal::Case(refusal))) => {
-                Some(Judgement::of_case(request, &refusal))
+                Some(Judgement::from_case_refusal(request, &refusal))
             }
             Err(StepError::Follower(error)) => return Err(error),
             Err(StepError::Refused(_) | StepError::Behind) => None,
@@ -223,7 +223,7 @@ impl JurisdictionFollower {
 
     fn judge_case(&self, request: &DisclosureRequest, case: &KnownCase) -> Option<Judgement> {
         let register = self.register();
-        match Judgement::of(case, request, &self.case_sources(&register), clock::now()) {
+        match Judgement::evaluate(case, request, &self.case_sources(&register), clock::now()) {
             Ok(judgement) => Some(judgement),
             Err(PolicyRefusal::NoCopy(of)) => {
                 tracing::warn!(shard = %self.shard, %of, "this member has no copy of the policy");
@@ -279,7 +279,7 @@ impl JurisdictionFollower {
         };
         self.read_earlier(link, unread).await?;
         // Cache this request, so that it counts towards today's budget without being fetched again.
-        self.earlier.note(request);
+        self.earlier.add(request);
         // People edit the register while the approver runs, so it is read afresh for each order. A
         // request without an order does not need it.
         let register = if subjects.has_order() {
@@ -358,7 +358,7 @@ impl JurisdictionFollower {
         for earlier in unread {
             match self.read_request(link, earlier).await {
                 Ok(view) => {
-                    if let Err(error) = self.earlier.learn(earlier, &view.request) {
+                    if let Err(error) = self.earlier.add_fetched(earlier, &view.request) {
                         tracing::error!(shard = %self.shard, %error, "alarm: the vaults withhold an earlier request");
                     }
                 }

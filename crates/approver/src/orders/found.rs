@@ -4,7 +4,7 @@
 
 use bailiwick_api::order::{OrderForMember, SealedFile};
 use bailiwick_disclosure::{
-    FoundSources, JurisdictionTrust, LogFollower, OpenedOrder, PolicyCopies, SubjectRefusal,
+    JurisdictionTrust, LogFollower, OpenedOrder, PolicyCopies, SearchResultSources, SubjectRefusal,
     SubjectsConfirmed,
 };
 use bailiwick_envelope::certificate::VerifiedCertificate;
@@ -46,7 +46,7 @@ impl Approver {
         let request = &order.request;
         let sealed = &order.sealed;
         let found = OpenedOrder::open(&keys, trust, pseudonyms, request, sealed)
-            .and_then(|opened| Ok((opened.found(files)?, opened)));
+            .and_then(|opened| Ok((opened.open_search_results(files)?, opened)));
         let (found, opened) = match found {
             Ok(found) => found,
             Err(refusal) => return Ok(Err(refusal)),
@@ -56,7 +56,7 @@ impl Approver {
             (body.shard, body.kid, record.header.id())
         });
         let supplied = self.keystore.supplied_parts(sessions)?;
-        let sources = FoundSources {
+        let sources = SearchResultSources {
             keys: &keys,
             trust,
             pseudonyms,
@@ -66,6 +66,8 @@ impl Approver {
             supplied: &supplied,
             now: clock::now(),
         };
-        Ok(SubjectsConfirmed::verify_found(opened, &found, &sources))
+        Ok(SubjectsConfirmed::verify_search_results(
+            opened, &found, &sources,
+        ))
     }
 }

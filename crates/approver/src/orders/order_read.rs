@@ -9,7 +9,7 @@ use serde::Serialize;
 /// # Security
 /// It names people and what they are accused of. `Debug` is redacted.
 #[derive(Clone, Serialize)]
-pub struct OrderRead {
+pub struct CheckedOrder {
     /// The request.
     pub request: RequestId,
     /// The custody jurisdiction.
@@ -38,25 +38,25 @@ pub struct OrderRead {
     pub refusal: Option<String>,
     /// The findings under the custody jurisdiction's policy, followed by those under the forum's
     /// policy if the forum is another state.
-    pub policies: Vec<PolicyRead>,
+    pub policies: Vec<PolicyResult>,
 }
 
-bailiwick_types::debug_as!(OrderRead as read: "OrderRead({:?}, redacted)", read.request);
+bailiwick_types::debug_as!(CheckedOrder as read: "OrderRead({:?}, redacted)", read.request);
 
 /// The result of checking a request against one policy.
 #[derive(Clone, Debug, Serialize)]
-pub struct PolicyRead {
+pub struct PolicyResult {
     /// The jurisdiction whose policy was applied.
     pub jurisdiction: Jurisdiction,
     /// The overall outcome, such as `review`, `escalate (R12)` or `refuse overbroad (R16)`.
     pub follows: String,
     /// The result of each of the policy's rules, in order.
-    pub rules: Vec<RuleRead>,
+    pub rules: Vec<RuleResult>,
 }
 
 /// The result of checking a request against one rule of a policy.
 #[derive(Clone, Debug, Serialize)]
-pub struct RuleRead {
+pub struct RuleResult {
     /// The rule, such as `R12`.
     pub rule: &'static str,
     /// A description of the rule's requirement.
@@ -71,7 +71,7 @@ pub struct RuleRead {
     pub evidence: String,
 }
 
-impl RuleRead {
+impl RuleResult {
     fn from_finding(rule: RuleId, finding: &Finding) -> Self {
         let (code, reason) = match &finding.outcome {
             Outcome::Pass | Outcome::NotApplicable => (None, None),
@@ -89,7 +89,7 @@ impl RuleRead {
     }
 }
 
-impl PolicyRead {
+impl PolicyResult {
     pub(super) fn from_evaluation((jurisdiction, evaluation): &(Jurisdiction, Evaluation)) -> Self {
         Self {
             jurisdiction: *jurisdiction,
@@ -97,7 +97,7 @@ impl PolicyRead {
             rules: evaluation
                 .findings()
                 .iter()
-                .map(|(rule, finding)| RuleRead::from_finding(*rule, finding))
+                .map(|(rule, finding)| RuleResult::from_finding(*rule, finding))
                 .collect(),
         }
     }

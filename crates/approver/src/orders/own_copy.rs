@@ -19,7 +19,7 @@ use bailiwick_transport::Operation;
 use bailiwick_types::{Jurisdiction, RequestId, ShardId};
 use futures::future::BoxFuture;
 
-use super::order_read::OrderRead;
+use super::order_read::CheckedOrder;
 use super::reading::{OrderEvaluator, order_file};
 use crate::config::ApproverConfig;
 use crate::keys::keystore::Keystore;
@@ -67,7 +67,7 @@ pub fn read_order(
     config: &ApproverConfig,
     request: RequestId,
     of: Option<Jurisdiction>,
-) -> BoxFuture<'_, anyhow::Result<OrderRead>> {
+) -> BoxFuture<'_, anyhow::Result<CheckedOrder>> {
     Box::pin(async move {
         hide_memory().context("cannot keep secrets out of core dumps")?;
         let files = MemberFiles::open(config)?;
@@ -153,7 +153,7 @@ impl<'a> MemberFiles<'a> {
         cluster: &Cluster,
         code: Jurisdiction,
         found: &OrderForMember,
-    ) -> anyhow::Result<OrderRead> {
+    ) -> anyhow::Result<CheckedOrder> {
         let trust = self
             .trust
             .jurisdiction(code)

@@ -26,7 +26,7 @@ use bailiwick_transport::Operation;
 use bailiwick_types::{Jurisdiction, RequestId, SelectionId, ShardId};
 use futures::future::join_all;
 
-use super::order_read::{OrderRead, PolicyRead};
+use super::order_read::{CheckedOrder, PolicyResult};
 use crate::config::ApproverConfig;
 use crate::read_register;
 
@@ -73,7 +73,7 @@ impl OrderEvaluator<'_> {
         (seat, document): (Seat, &OrderDocument),
         subjects: Option<&SubjectsConfirmed>,
         request: &DisclosureRequest,
-    ) -> anyhow::Result<OrderRead> {
+    ) -> anyhow::Result<CheckedOrder> {
         let frozen = self
             .follower
             .facts()
@@ -98,7 +98,7 @@ impl OrderEvaluator<'_> {
                         None,
                         evaluations
                             .iter()
-                            .map(PolicyRead::from_evaluation)
+                            .map(PolicyResult::from_evaluation)
                             .collect(),
                     ),
                     Err(refusal) => (Some(refusal.to_string()), Vec::new()),
@@ -118,7 +118,7 @@ impl OrderEvaluator<'_> {
                 .with_context(|| format!("cannot open file {}", file.number + 1))?;
             Ok((usize::from(file.number), opened))
         };
-        Ok(OrderRead {
+        Ok(CheckedOrder {
             request: request.id(),
             jurisdiction: self.trust.jurisdiction(),
             role: seat.role,
@@ -186,7 +186,7 @@ impl OrderEvaluator<'_> {
                 match asked {
                     Ok(view) => self
                         .lock_earlier_requests()
-                        .learn(*earlier, &view.request)?,
+                        .add_fetched(*earlier, &view.request)?,
                     Err(CallFailure::Refused(Refusal::NotFound(_))) => {
                         self.lock_earlier_requests()
                             .note_missing(self.follower, *earlier);

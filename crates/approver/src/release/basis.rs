@@ -103,7 +103,7 @@ impl JurisdictionFollower {
         if last.place.index < due.checked_ahead {
             return None;
         }
-        let checkpoint = FoldedCheckpoint::of(&self.log, &self.trust).ok()?;
+        let checkpoint = FoldedCheckpoint::from_persisted(&self.log, &self.trust).ok()?;
         let approved = self.own_approval(follower, request, checkpoint.size())?;
         self.is_being_cosigned().then_some(ReleaseBasis {
             checkpoint,

@@ -160,7 +160,7 @@ impl JurisdictionFollower {
         // The newest certificate names the reviewers who may decide on phone numbers in use.
         self.fetch_logged_certificates(link).await?;
         // Cache the request, so that it is not fetched again once it has lapsed.
-        self.earlier.note(&inputs.order.request);
+        self.earlier.add(&inputs.order.request);
         let now = clock::now();
         let follower = self.log.follower();
         let bytes = inputs.order.request.to_bytes();
@@ -202,7 +202,7 @@ impl JurisdictionFollower {
         // leader but are not counted in any budget yet.
         let posted = self.releases.values().filter_map(Release::approvable);
         policy
-            .check_beside(posted, (&self.trust, follower), &quorum, now)
+            .check_budget_with_posted(posted, (&self.trust, follower), &quorum, now)
             .map_err(refusal_error)?;
         due.note_room();
         let touched =
@@ -300,7 +300,7 @@ impl JurisdictionFollower {
     ) -> Result<VerifiedLabels, StepError> {
         let trust = self.trust.clone();
         let now = clock::now();
-        let dated = (now, self.log.follower().key_lifecycle().kept(now));
+        let dated = (now, self.log.follower().key_lifecycle().kept_periods(now));
         let mut verifier =
             LabelVerifier::new(request, quorum, touched, &trust, dated).map_err(refusal_error)?;
         for partition in touched.partitions() {
@@ -326,7 +326,9 @@ impl JurisdictionFollower {
                         read_evidence(link, &read).await?
                     }
                 };
-                verifier.page(&evidence_page(page)).map_err(refusal_error)?;
+                verifier
+                    .verify_page(&evidence_page(page))
+                    .map_err(refusal_error)?;
             }
         }
         verifier.finish().map_err(refusal_error)

@@ -8,7 +8,7 @@ use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::evidence::PutPartial;
 use bailiwick_disclosure::checks::{CommitteesCheckpoint, ReleaseLogged};
-use bailiwick_disclosure::{Approvable, Outbox, ReleaseEvent, ReleaseOrder};
+use bailiwick_disclosure::{ApprovableRelease, Outbox, ReleaseEvent, ReleaseOrder};
 use bailiwick_envelope::release::{ReleaseIntent, SealedPartial};
 use bailiwick_service::clock;
 use bailiwick_transport::Operation;
@@ -20,7 +20,7 @@ use crate::follow::connections::{Link, LinkError};
 use crate::follow::jurisdiction_follower::{
     FollowerError, JurisdictionFollower, run_blocking_in_place,
 };
-use crate::{Outgoing, register_digest};
+use crate::{OutgoingPartial, register_digest};
 
 impl JurisdictionFollower {
     /// Returns whether the first `size` leaves include this approver's release of the request.
@@ -41,7 +41,7 @@ impl JurisdictionFollower {
     pub(super) fn find_leaf(
         &mut self,
         link: &Link,
-        approvable: &Approvable,
+        approvable: &ApprovableRelease,
     ) -> Result<ReleaseEvent, FollowerError> {
         let request = approvable.request().id();
         // Look for the leaf first, which is cheaper than verifying the cosignatures.
@@ -155,7 +155,7 @@ impl JurisdictionFollower {
     fn partial_to_send(&self, intent: &ReleaseIntent, sealed: SealedPartial) -> SealedPartial {
         match &self.approver.options.tamper {
             None => sealed,
-            Some(tamper) => tamper(Outgoing {
+            Some(tamper) => tamper(OutgoingPartial {
                 sealed,
                 selection: intent.selection,
                 count: intent.count,

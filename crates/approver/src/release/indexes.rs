@@ -51,7 +51,7 @@ impl JurisdictionFollower {
             let page: Result<IndexPage, LinkError> =
                 link.call(Operation::ReadPeriodIndex, &read).await;
             let compared = match page {
-                Ok(page) => verifier.page(&page.shown),
+                Ok(page) => verifier.verify_page(&page.shown),
                 Err(LinkError::Refused(refusal @ Refusal::Rejected { .. })) => {
                     let since = *due.fetched.unindexed_since.get_or_insert_with(Instant::now);
                     if since.elapsed() < SHOWING {

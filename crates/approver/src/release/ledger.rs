@@ -63,9 +63,9 @@ impl LedgerFile {
         let mut ledger = Ledger::new(origin, seat);
         let entries = parse_ledger(&text[..whole]).with_context(|| path.display().to_string())?;
         for entry in &entries {
-            if ledger.is_of(entry) {
+            if ledger.owns_entry(entry) {
                 ledger
-                    .take(entry)
+                    .add_entry(entry)
                     .with_context(|| path.display().to_string())?;
             }
         }
@@ -99,7 +99,9 @@ impl LedgerFile {
 
     fn append(&self, request: RequestId, parts: u32, keys: &MemberKeys) -> io::Result<()> {
         let mut written = self.written.lock().unwrap_or_else(PoisonError::into_inner);
-        let next = written.ledger.next(request, parts, keys, clock::now());
+        let next = written
+            .ledger
+            .next_entry(request, parts, keys, clock::now());
         let Some(entry) = next else { return Ok(()) };
         let known = self.path.exists();
         let mut file = OpenOptions::new()
@@ -125,7 +127,7 @@ impl LedgerFile {
         if !known {
             files::sync_parent(&self.path)?;
         }
-        written.ledger.take(&entry).map_err(io::Error::other)?;
+        written.ledger.add_entry(&entry).map_err(io::Error::other)?;
         written.end += line.len() as u64;
         Ok(())
     }

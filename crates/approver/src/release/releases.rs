@@ -11,8 +11,8 @@ use bailiwick_api::Refusal;
 use bailiwick_api::evidence::{AppendRelease, MemberAnswer, MemberAnswered};
 use bailiwick_disclosure::second_looks::next_to_count;
 use bailiwick_disclosure::{
-    Approvable, Destroyed, DueRelease, ReleaseAction, ReleaseEvent, ReleaseNews, ReleaseRefusal,
-    ReleaseState, RequestEnd,
+    ApprovableRelease, DestroyedSecret, DueRelease, ReleaseAction, ReleaseEvent, ReleaseNews,
+    ReleaseRefusal, ReleaseState, RequestEnd,
 };
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_service::clock;
@@ -74,7 +74,7 @@ impl JurisdictionFollower {
     /// action.
     fn pass_release_event(&mut self, request: RequestId, event: ReleaseEvent) {
         if let Some(release) = self.releases.remove(&request)
-            && let (Some(release), _) = release.on(event)
+            && let (Some(release), _) = release.apply_event(event)
         {
             self.releases.insert(request, release);
         }
@@ -109,11 +109,11 @@ impl JurisdictionFollower {
     /// Drops the secrets in memory that must not outlive keys or capsules about to be destroyed:
     /// decrypted session parts, and the shares derived from them. The affected releases are checked
     /// again.
-    pub(crate) fn drop_opened_parts(&mut self, destroyed: Destroyed) {
+    pub(crate) fn drop_opened_parts(&mut self, destroyed: DestroyedSecret) {
         self.releases = std::mem::take(&mut self.releases)
             .into_iter()
             .filter_map(|(request, release)| {
-                let (release, _) = release.on(ReleaseEvent::Destroyed(destroyed));
+                let (release, _) = release.apply_event(ReleaseEvent::Destroyed(destroyed));
                 Some((request, release?))
             })
             .collect();
@@ -130,7 +130,7 @@ impl JurisdictionFollower {
         self.releases = std::mem::take(&mut self.releases)
             .into_iter()
             .filter_map(|(request, release)| {
-                let end = RequestEnd::of(follower.facts().request(request));
+                let end = RequestEnd::from_history(follower.facts().request(request));
                 // Each leader announces the pending requests again. A request that an earlier
                 // leader announced, but that the log does not show as approved, may be invented and
                 // would occupy the queue forever. The exception is a log that is being folded again
@@ -142,7 +142,7 @@ impl JurisdictionFollower {
                     is_over: end.is_some() || self.earlier.has_lapsed(request, follower, now),
                     is_doubtful,
                 };
-                Some((request, release.on(event).0?))
+                Some((request, release.apply_event(event).0?))
             })
             .collect();
         // Queue this approver's logged releases whose partials are no longer in memory, because the
@@ -210,11 +210,11 @@ impl JurisdictionFollower {
             return Ok(());
         };
         let woken = ReleaseEvent::Woken {
-            end: RequestEnd::of(self.log.follower().facts().request(request)),
+            end: RequestEnd::from_history(self.log.follower().facts().request(request)),
             at: Instant::now().into_std(),
             now: clock::now(),
         };
-        let (mut release, mut action) = release.on(woken);
+        let (mut release, mut action) = release.apply_event(woken);
         let mut result = Ok(());
         while let Some(next) = action.take() {
             let event = match self
@@ -229,7 +229,7 @@ impl JurisdictionFollower {
                 }
             };
             if let Some(before) = release.take() {
-                (release, action) = before.on(event);
+                (release, action) = before.apply_event(event);
             }
         }
         self.releases
@@ -371,7 +371,7 @@ impl JurisdictionFollower {
     /// Posts the release leaf, which must be logged before any share is sent. It does not wait for
     /// the answer, because the leaf arrives through the log, which the approver must keep
     /// cosigning. Posting the same intent again gives the same leaf.
-    fn post_intent(&mut self, link: &Link, approvable: &Approvable) {
+    fn post_intent(&mut self, link: &Link, approvable: &ApprovableRelease) {
         let link = link.clone_without_stream();
         let request = approvable.request().id();
         let message = AppendRelease {

@@ -8,7 +8,7 @@
 use std::collections::BTreeMap;
 use std::num::NonZero;
 
-use bailiwick_disclosure::resupply::{Collected, OldSession, OldSessionError};
+use bailiwick_disclosure::resupply::{CollectedPart, OldSession, OldSessionError};
 use bailiwick_disclosure::{JurisdictionTrust, MemberKeys};
 use bailiwick_envelope::header::{SealedPart, SessionHeader};
 use bailiwick_envelope::resupply::Resupply;
@@ -23,7 +23,7 @@ pub(super) struct CollectedSession {
     /// The session's id.
     pub(crate) sid: SessionId,
     /// The successor's part, or the reason why it could not be collected.
-    pub(super) collected: Result<Collected, OldSessionError>,
+    pub(super) collected: Result<CollectedPart, OldSessionError>,
 }
 
 /// Builds, for each old session, the message by which this approver re-supplies a successor, or the

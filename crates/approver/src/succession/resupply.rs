@@ -14,7 +14,7 @@ use bailiwick_api::Refusal;
 use bailiwick_api::resupply::{
     Resupplied, ResupplyCall, ResupplyStep, ResupplyTask, SessionPage, Wanted,
 };
-use bailiwick_disclosure::resupply::Collected;
+use bailiwick_disclosure::resupply::CollectedPart;
 use bailiwick_disclosure::{JurisdictionTrust, Seat, SeenUpdates};
 use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::resupply::Resupply;
@@ -317,7 +317,13 @@ impl Resupplier {
         kid: KeyId,
     ) -> Result<bool, FollowerError> {
         let jurisdiction = self.shard.jurisdiction;
-        if !self.approver.keys.lock().await.holds(jurisdiction, kid) {
+        if !self
+            .approver
+            .keys
+            .lock()
+            .await
+            .has_period_key(jurisdiction, kid)
+        {
             return Ok(true);
         }
         let this = self.clone();
@@ -440,7 +446,7 @@ impl Resupplier {
         let sid = session.sid;
         let number = session.number;
         let part = match session.collected {
-            Ok(Collected { part, refused }) => {
+            Ok(CollectedPart { part, refused }) => {
                 if let Some(refusal) = refused.first() {
                     tracing::error!(%shard, %sid, %refusal, "alarm: refusing the keys that another member sent for a session");
                 }

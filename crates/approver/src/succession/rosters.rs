@@ -14,7 +14,7 @@ use std::sync::Arc;
 
 use anyhow::Context;
 use bailiwick_disclosure::{
-    Approvable, Checks, DraftKeys, KeptCapsules, MemberKeys, StoredMaterial, TrustFile,
+    ApprovableRelease, Checks, DraftKeys, KeptCapsules, MemberKeys, StoredMaterial, TrustFile,
 };
 use bailiwick_envelope::certificate::{KeyCertificate, VerifiedCertificate};
 use bailiwick_envelope::offer::{KeyOffer, ProposedUpdate};
@@ -143,14 +143,19 @@ impl JurisdictionFollower {
     /// Publishes the changed rosters to the re-supply tasks, and starts such a task for every
     /// partition that has none.
     pub(crate) async fn start_resupply(&mut self, link: &Link) -> Result<(), FollowerError> {
-        let changed = self.log.follower().key_lifecycle().changed().collect();
+        let changed = self
+            .log
+            .follower()
+            .key_lifecycle()
+            .certificates_with_updates()
+            .collect();
         self.fetch_unknown(link, changed).await?;
         let follower = self.log.follower();
         let life = follower.key_lifecycle();
         let now = follower.log_time();
         let mark = Some((life.updates_at(now), self.certificates.len()));
         if self.unverified_keys.is_some()
-            || life.changed().next().is_none()
+            || life.certificates_with_updates().next().is_none()
             || self.announced == mark
         {
             return Ok(());
@@ -169,7 +174,7 @@ impl JurisdictionFollower {
             self.seen_updates = seen.clone();
         }
         let rosters = life
-            .changed()
+            .certificates_with_updates()
             .filter_map(|id| self.certificates.get(&id))
             .filter(|certificate| {
                 certificate
@@ -211,7 +216,7 @@ impl Approver {
         &self,
         checks: Checks,
         capsules: KeptCapsules,
-    ) -> Result<Option<Approvable>, StepError> {
+    ) -> Result<Option<ApprovableRelease>, StepError> {
         let dealt = checks.dealt_to_another(&self.keys.blocking_lock());
         let sessions = dealt
             .iter()
@@ -227,7 +232,8 @@ impl Approver {
         }
         let keys = self.keys.blocking_lock();
         let kept = StoredMaterial { parts, capsules };
-        let approvable = Approvable::with(checks, kept, &keys).map_err(refusal_error)?;
+        let approvable =
+            ApprovableRelease::with_stored_material(checks, kept, &keys).map_err(refusal_error)?;
         Ok(Some(approvable))
     }
 }

@@ -37,7 +37,7 @@ bailiwick_types::worded_enum! {
 
 /// The state of one key period's private key on this disk.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct PeriodRest {
+pub struct PeriodKeyStatus {
     /// The jurisdiction.
     pub jurisdiction: Jurisdiction,
     /// The certificate.
@@ -58,7 +58,7 @@ pub struct PeriodRest {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct KeyAudit {
     /// Every period of every certificate, sorted by jurisdiction and time.
-    pub periods: Vec<PeriodRest>,
+    pub periods: Vec<PeriodKeyStatus>,
     /// The seed files of drafts that have not become certificates yet.
     pub drafts: Vec<PathBuf>,
 }
@@ -92,7 +92,7 @@ pub fn audit(data: &Path, now: Timestamp) -> Result<KeyAudit, KeystoreError> {
             }
         }
     }
-    let order = |rest: &PeriodRest| (rest.jurisdiction, rest.not_before, rest.kid);
+    let order = |rest: &PeriodKeyStatus| (rest.jurisdiction, rest.not_before, rest.kid);
     found.periods.sort_by_key(order);
     found.drafts.sort();
     Ok(found)
@@ -104,7 +104,7 @@ fn period_key_states(
     certificate: &KeyCertificate,
     path: &Path,
     now: Timestamp,
-) -> Vec<PeriodRest> {
+) -> Vec<PeriodKeyStatus> {
     let id = certificate.body.id();
     // The seeds are read only to see which are erased, and are zeroed afterwards.
     let seeds = std::fs::read(path.with_extension("keys")).map(Zeroizing::new);
@@ -123,7 +123,7 @@ fn period_key_states(
         let kid = kid(&id, at);
         let state = plain(at).unwrap_or_else(|| folder.state(Digest(kid.0)));
         let there = matches!(state, KeyState::Plain | KeyState::Wrapped);
-        PeriodRest {
+        PeriodKeyStatus {
             jurisdiction,
             certificate: id,
             kid,
@@ -210,7 +210,7 @@ pub fn wrap(
 ///
 /// # Errors
 /// [`KeystoreError`]. The caller must then assume that the key still exists.
-pub fn destroy(data: &Path, rest: &PeriodRest) -> Result<(), KeystoreError> {
+pub fn destroy(data: &Path, rest: &PeriodKeyStatus) -> Result<(), KeystoreError> {
     Keystore::open(data, None)?.destroy_period_key(rest.jurisdiction, rest.kid)
 }
 
@@ -233,3 +233,7 @@ pub(crate) fn read_certificate(path: &Path) -> Result<KeyCertificate, KeystoreEr
     let bytes = std::fs::read(path).map_err(io_error_for(path))?;
     KeyCertificate::from_bytes(&bytes).map_err(|_| damaged_file_error(path, "no certificate"))
 }
+
+#[doc(hidden)]
+#[deprecated(note = "use `PeriodKeyStatus`")]
+pub type PeriodRest = PeriodKeyStatus;

@@ -66,7 +66,7 @@ pub enum MasterSource {
 
 impl MasterSource {
     /// Returns a sentence that tells the operator what this source protects against.
-    pub fn protects(&self) -> &'static str {
+    pub fn describe_protection(&self) -> &'static str {
         match self {
             Self::PassphraseFile(_) => {
                 "a stolen disk or backup is useless without the passphrase, unless the passphrase \

@@ -85,7 +85,7 @@ impl Judgement {
     /// # Errors
     /// Returns [`PolicyRefusal`] if the approver lacks a copy of either policy, or the case belongs
     /// to another request.
-    pub fn of(
+    pub fn evaluate(
         case: &KnownCase,
         request: &DisclosureRequest,
         sources: &CaseSources<'_>,
@@ -138,12 +138,12 @@ impl Judgement {
     }
 
     /// Creates the refusal of a request whose subjects do not match its order.
-    pub fn of_subjects(request: RequestId, refusal: &SubjectRefusal) -> Self {
+    pub fn from_subject_refusal(request: RequestId, refusal: &SubjectRefusal) -> Self {
         Self::refused(request, refusal.code())
     }
 
     /// Creates the refusal of a request whose order does not match the request or its ticket.
-    pub fn of_case(request: RequestId, refusal: &CaseRefusal) -> Self {
+    pub fn from_case_refusal(request: RequestId, refusal: &CaseRefusal) -> Self {
         Self::refused(request, refusal.code())
     }
 
@@ -261,7 +261,7 @@ fn review_quorum(request: &DisclosureRequest, sources: &CaseSources<'_>) -> Revi
     let asked = |role| {
         let most = [request.jurisdiction, request.forum]
             .into_iter()
-            .filter_map(|of| sources.policies.of(of))
+            .filter_map(|of| sources.policies.get(of))
             .map(|policy| policy.quorum().of(role))
             .max();
         most.filter(|most| *most > 2).unwrap_or(0)

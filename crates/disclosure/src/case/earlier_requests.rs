@@ -94,14 +94,14 @@ impl EarlierRequests {
     ///
     /// # Errors
     /// Returns [`OtherRequestError`] if `request` does not have the id `asked`.
-    pub fn learn(
+    pub fn add_fetched(
         &mut self,
         asked: RequestId,
         request: &DisclosureRequest,
     ) -> Result<(), OtherRequestError> {
         let shown = request.id();
         if shown == asked {
-            self.note(request)
+            self.add(request)
         } else {
             return Err(OtherRequestError { asked, shown });
         }
@@ -109,7 +109,7 @@ impl EarlierRequests {
     }
 
     /// Stores a request that the approver already has.
-    pub fn note(&mut self, request: &DisclosureRequest) {
+    pub fn add(&mut self, request: &DisclosureRequest) {
         let earlier = EarlierRequest {
             forum: request.forum,
             authority: request.authority.clone(),

@@ -34,7 +34,7 @@ use crate::subjects::OpenedOrder;
 use crate::trust::{JurisdictionTrust, PolicyCopies};
 
 /// The approver's own data, against which it verifies the results of a search.
-pub struct FoundSources<'a> {
+pub struct SearchResultSources<'a> {
     /// The approver's private keys.
     pub keys: &'a MemberKeys,
     /// The approver's trust file.
@@ -57,7 +57,7 @@ pub struct FoundSources<'a> {
 /// The reason that the results of a search are not accepted. The message names no person, number or
 /// address.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum FoundRefusal {
+pub enum SearchResultRefusal {
     /// The approver's copy of the policy does not allow a search by this kind of identifier, so the
     /// order must name the account.
     #[error("{0}")]
@@ -97,7 +97,7 @@ pub enum FoundRefusal {
     OtherIdentifier,
 }
 
-impl FoundRefusal {
+impl SearchResultRefusal {
     /// Returns the refusal code that is reported to the authority.
     pub fn code(&self) -> RefusalCode {
         match self {
@@ -124,18 +124,18 @@ pub(crate) type FoundSubjects = BTreeMap<String, BTreeSet<SubjectPseudonym>>;
 pub(crate) fn find_subjects(
     opened: &OpenedOrder<'_>,
     found: &FoundAccounts,
-    sources: &FoundSources<'_>,
-) -> Result<FoundSubjects, FoundRefusal> {
+    sources: &SearchResultSources<'_>,
+) -> Result<FoundSubjects, SearchResultRefusal> {
     let accounts = &opened.document().accounts;
-    for identifier in accounts.iter().filter_map(|one| Identifier::named(one)) {
+    for identifier in accounts.iter().filter_map(|one| Identifier::parse(one)) {
         sources.check_allowed(identifier.category())?;
     }
     let window = order_time_window(opened)?;
     let mut subjects = FoundSubjects::new();
     for (text, record) in &found.records {
-        let identifier = Identifier::named(text)
+        let identifier = Identifier::parse(text)
             .filter(|_| accounts.contains(text))
-            .ok_or(FoundRefusal::NotNamed)?;
+            .ok_or(SearchResultRefusal::NotNamed)?;
         let subject = sources.verify_record_subject(opened, &identifier, record, window)?;
         subjects.entry(text.clone()).or_default().insert(subject);
     }
@@ -144,7 +144,7 @@ pub(crate) fn find_subjects(
 
 /// Returns the order's time window. For a request without an order, returns the span of the
 /// request's scope.
-fn order_time_window(opened: &OpenedOrder<'_>) -> Result<(Minute, Minute), FoundRefusal> {
+fn order_time_window(opened: &OpenedOrder<'_>) -> Result<(Minute, Minute), SearchResultRefusal> {
     if let Some(case) = &opened.document().case {
         let order = Order::parse(&String::from_utf8_lossy(&case.order))?;
         return Ok(order.scope.minutes());
@@ -155,13 +155,15 @@ fn order_time_window(opened: &OpenedOrder<'_>) -> Result<(Minute, Minute), Found
     Ok(from.zip(to).unwrap_or((Minute(0), Minute(0))))
 }
 
-impl FoundSources<'_> {
-    fn check_allowed(&self, kind: Category) -> Result<(), FoundRefusal> {
-        let policy = self.policies.of(self.trust.jurisdiction());
+impl SearchResultSources<'_> {
+    fn check_allowed(&self, kind: Category) -> Result<(), SearchResultRefusal> {
+        let policy = self.policies.get(self.trust.jurisdiction());
         if policy.is_some_and(|policy| policy.allows_search(kind)) {
             return Ok(());
         }
-        Err(FoundRefusal::Account(AccountError::of_identifier(kind)))
+        Err(SearchResultRefusal::Account(AccountError::of_identifier(
+            kind,
+        )))
     }
 
     /// Verifies that a record has the given number or address, and returns the record's subject.
@@ -171,31 +173,31 @@ impl FoundSources<'_> {
         identifier: &Identifier,
         record: &FoundRecord,
         (from, to): (Minute, Minute),
-    ) -> Result<SubjectPseudonym, FoundRefusal> {
+    ) -> Result<SubjectPseudonym, SearchResultRefusal> {
         let label = &record.label;
         let body = &record.header.body;
         let sid = record.header.id();
         let edge = self
             .trust
             .edge(&body.edge)
-            .ok_or_else(|| FoundRefusal::UnknownEdge(body.edge.clone()))?;
+            .ok_or_else(|| SearchResultRefusal::UnknownEdge(body.edge.clone()))?;
         let certificate = self
             .certificate_for_period(&body.kid)
-            .ok_or(FoundRefusal::Certificate(sid))?;
+            .ok_or(SearchResultRefusal::Certificate(sid))?;
         let header = record.verify(certificate.body(), edge)?;
         let jurisdiction = self.trust.jurisdiction();
         let kind = identifier.category();
         let expected = (jurisdiction, kind, self.pseudonyms.version);
         if (label.jurisdiction, label.category, label.pseudonym_version) != expected {
-            return Err(FoundRefusal::Elsewhere);
+            return Err(SearchResultRefusal::Elsewhere);
         }
         // A number belongs to its user until another user confirms it, so any confirmation before
         // the window's end counts.
         let is_seen = kind == Category::Phone || from <= label.minute;
         if !is_seen || label.minute >= to {
-            return Err(FoundRefusal::OutsideWindow);
+            return Err(SearchResultRefusal::OutsideWindow);
         }
-        let no_part = FoundRefusal::NoPart(sid);
+        let no_part = SearchResultRefusal::NoPart(sid);
         let seat = opened.seat();
         let key = self
             .keys
@@ -224,7 +226,7 @@ impl FoundSources<'_> {
                 Err(_) => return Err(no_part),
             }
         }
-        Err(FoundRefusal::OtherIdentifier)
+        Err(SearchResultRefusal::OtherIdentifier)
     }
 
     /// Returns a key period's certificate, if the trust file accepts it and it is in the audit log.
@@ -245,7 +247,20 @@ impl FoundSources<'_> {
         let erase_by = certificate
             .period_of(kid)
             .map(|period| certificate.body().periods[period].erase_by);
-        let is_kept = || self.follower.key_lifecycle().kept(self.now).contains(kid);
+        let is_kept = || {
+            self.follower
+                .key_lifecycle()
+                .kept_periods(self.now)
+                .contains(kid)
+        };
         erase_by.is_none_or(|erase_by| erase_by <= self.now && !is_kept())
     }
 }
+
+#[doc(hidden)]
+#[deprecated(note = "use `SearchResultSources`")]
+pub type FoundSources<'a> = SearchResultSources<'a>;
+
+#[doc(hidden)]
+#[deprecated(note = "use `SearchResultRefusal`")]
+pub type FoundRefusal = SearchResultRefusal;

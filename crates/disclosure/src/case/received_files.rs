@@ -30,7 +30,7 @@ impl ReceivedFiles {
         received_at: Timestamp,
     ) -> Option<(u8, VerifiedSignature)> {
         let files: Vec<&[u8]> = self.0.iter().map(|(_, file)| file.as_slice()).collect();
-        let trusted = TrustedCertificates::of_signers(authority.seals.clone());
+        let trusted = TrustedCertificates::from_signers(authority.seals.clone());
         let (place, signature) = find_signed(&files, &trusted, received_at)?;
         Some((self.0[place].0 + 1, signature))
     }

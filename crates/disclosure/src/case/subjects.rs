@@ -18,10 +18,10 @@ use bailiwick_envelope::order::{OrderDocument, SealedDocument, SealedFile};
 use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
 use bailiwick_envelope::{Canonical, DecodeError};
 use bailiwick_policy::Order;
-use bailiwick_threshold::{Identifier, PseudonymKey, named_pseudonym, open_found};
+use bailiwick_threshold::{Identifier, PseudonymKey, named_pseudonym, open_search_results};
 use bailiwick_types::{Category, Digest, RequestId, SubjectPseudonym, Timestamp};
 
-use crate::found::{FoundRefusal, FoundSources, FoundSubjects, find_subjects};
+use crate::found::{FoundSubjects, SearchResultRefusal, SearchResultSources, find_subjects};
 use crate::keys::{KeysError, MemberKeys};
 use crate::trust::{JurisdictionTrust, Seat};
 
@@ -37,7 +37,7 @@ pub struct OpenedOrder<'a> {
 
 /// Proof that a request asks for exactly the accounts in the order that this approver decrypted, or
 /// for exactly the people found by the order's numbers and addresses. Only
-/// [`SubjectsConfirmed::verify`] and [`SubjectsConfirmed::verify_found`] create this type.
+/// [`SubjectsConfirmed::verify`] and [`SubjectsConfirmed::verify_search_results`] create this type.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SubjectsConfirmed {
     request: RequestId,
@@ -105,7 +105,7 @@ pub enum SubjectRefusal {
     NotFound,
     /// The request's search results failed verification.
     #[error(transparent)]
-    Found(#[from] FoundRefusal),
+    Found(#[from] SearchResultRefusal),
 }
 
 impl SubjectRefusal {
@@ -207,11 +207,14 @@ impl<'a> OpenedOrder<'a> {
     ///
     /// # Errors
     /// Returns [`SubjectRefusal`] if the file with the results cannot be decrypted or is malformed.
-    pub fn found(&self, files: &[SealedFile]) -> Result<FoundAccounts, SubjectRefusal> {
+    pub fn open_search_results(
+        &self,
+        files: &[SealedFile],
+    ) -> Result<FoundAccounts, SubjectRefusal> {
         let Some(file) = files.iter().find(|file| file.number == FOUND_FILE) else {
             return Ok(FoundAccounts::default());
         };
-        Ok(open_found(&self.document, file).map_err(FoundRefusal::from)?)
+        Ok(open_search_results(&self.document, file).map_err(SearchResultRefusal::from)?)
     }
 
     /// Compares the request's subjects with those of the document.
@@ -242,7 +245,7 @@ impl<'a> OpenedOrder<'a> {
     ) -> Result<BTreeSet<SubjectPseudonym>, SubjectRefusal> {
         let mut named: BTreeSet<SubjectPseudonym> = BTreeSet::new();
         for account in &self.document.accounts {
-            if Identifier::named(account).is_some() {
+            if Identifier::parse(account).is_some() {
                 named.extend(found.get(account).ok_or(SubjectRefusal::NotFound)?);
             } else {
                 named.insert(named_pseudonym(pseudonyms, account));
@@ -261,7 +264,7 @@ impl<'a> OpenedOrder<'a> {
         let asked: BTreeSet<_> = self.request.scope.iter().map(|line| line.subject).collect();
         let mut named: BTreeMap<SubjectPseudonym, Category> = BTreeMap::new();
         for account in &self.document.accounts {
-            let identifier = Identifier::named(account).ok_or(SubjectRefusal::SearchedAccount)?;
+            let identifier = Identifier::parse(account).ok_or(SubjectRefusal::SearchedAccount)?;
             for form in identifier.forms() {
                 let subject = form.pseudonym(pseudonyms);
                 if form == identifier || asked.contains(&subject) {
@@ -308,10 +311,10 @@ impl SubjectsConfirmed {
     ///
     /// # Security
     /// `found` is not trusted. See [`crate::found`] for how it is verified.
-    pub fn verify_found(
+    pub fn verify_search_results(
         opened: OpenedOrder<'_>,
         found: &FoundAccounts,
-        sources: &FoundSources<'_>,
+        sources: &SearchResultSources<'_>,
     ) -> Result<Self, SubjectRefusal> {
         let subjects = find_subjects(&opened, found, sources)?;
         Ok(Self {

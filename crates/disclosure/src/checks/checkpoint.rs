@@ -26,7 +26,7 @@ pub struct CheckpointReference {
 
 /// A state of the audit log that this approver has read and saved, and that one voting vault from
 /// its trust file has signed. That is enough to check a request and log the intent to release, but
-/// not to compute shares. It comes only from [`FoldedCheckpoint::of`], or from a
+/// not to compute shares. It comes only from [`FoldedCheckpoint::from_persisted`], or from a
 /// [`CosignedCheckpoint`], which is stronger.
 #[derive(Clone, Copy, Debug)]
 pub struct FoldedCheckpoint {
@@ -106,7 +106,7 @@ impl FoldedCheckpoint {
     /// Returns [`CheckpointRefusal::OtherOrigin`] for another log. Returns
     /// [`CheckpointRefusal::NotFolded`] while the log is being folded again and has not reached the
     /// tree that both committees cosigned. The member does not cosign in that time either.
-    pub fn of(
+    pub fn from_persisted(
         persisted: &PersistedFollower,
         trust: &JurisdictionTrust,
     ) -> Result<Self, CheckpointRefusal> {
@@ -208,8 +208,8 @@ impl CosignedCheckpoint {
         let committees = CommitteesCheckpoint::verify(signed, trust, follower, now)?;
         let asked = trust.cosignatures();
         for role in Role::ALL {
-            if asked.of(role) > 0 {
-                count_role(signed, trust, (role, asked.of(role)), now)?;
+            if asked.required_from(role) > 0 {
+                count_role(signed, trust, (role, asked.required_from(role)), now)?;
             }
         }
         let has_cosigned = |key: &NoteVerifier| {
@@ -254,7 +254,7 @@ impl CosignedCheckpoint {
                 .iter()
                 .filter(|cosigner| cosigner.seat.role == role && is_named(&cosigner.verifier))
                 .count();
-            named >= cosignatures_needed(trust, role).max(trust.cosignatures().of(role))
+            named >= cosignatures_needed(trust, role).max(trust.cosignatures().required_from(role))
         };
         check_recomputed_root(signed, trust, follower).is_ok()
             && Role::ALL.into_iter().all(has_quorum)

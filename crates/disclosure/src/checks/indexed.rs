@@ -122,7 +122,7 @@ impl IndexVerifier {
             .unwrap_or(frozen.index);
 
         let retention = policies
-            .of(trust.jurisdiction())
+            .get(trust.jurisdiction())
             .and_then(|policy| policy.statement().terms.retention);
         // The leader deletes records by log time.
         let now = now.max(follower.log_time());
@@ -188,7 +188,7 @@ impl IndexVerifier {
     ///
     /// # Errors
     /// [`IndexRefusal`] names the first key period that fails.
-    pub fn page(&mut self, page: &[ShownSubject]) -> Result<(), IndexRefusal> {
+    pub fn verify_page(&mut self, page: &[ShownSubject]) -> Result<(), IndexRefusal> {
         let open: Vec<_> = self.open().take(page.len().max(1)).collect();
         if let (Some((_, index, _)), []) = (open.first(), page) {
             return Err(IndexRefusal::NotShown(index.kid));

@@ -355,7 +355,7 @@ impl<'a> LabelVerifier<'a> {
     ///
     /// # Errors
     /// [`LabelRefusal`] names the first record, block or session that fails.
-    pub fn page(&mut self, page: &EvidencePage) -> Result<(), LabelRefusal> {
+    pub fn verify_page(&mut self, page: &EvidencePage) -> Result<(), LabelRefusal> {
         if self.parts.is_empty() {
             let part = self.partitions.home_part(self.quorum.selection());
             self.begin(0, part.ok_or(LabelRefusal::Partition(0))?)?;

@@ -14,7 +14,7 @@ use crate::checks::policy::{
 use crate::checks::request::{RequestRefusal, check_alive};
 use crate::facts::{LoggedRelease, utc_day};
 use crate::follower::LogFollower;
-use crate::release::Approvable;
+use crate::release::ApprovableRelease;
 use crate::trust::JurisdictionTrust;
 
 /// Proof that the request, its selection, its approvals and then the member's own release are under
@@ -82,7 +82,7 @@ impl ReleaseLogged {
     /// # Errors
     /// [`ReleaseLoggedRefusal`] names the first check that fails.
     pub fn verify(
-        approvable: &Approvable,
+        approvable: &ApprovableRelease,
         checkpoint: &CosignedCheckpoint,
         follower: &LogFollower,
         trust: &JurisdictionTrust,
@@ -148,7 +148,7 @@ impl ReleaseLogged {
         if day != budget_day(follower, now) {
             check_budget_of_day(trust, follower, quorum, spending, day)?;
         }
-        let kept = follower.key_lifecycle().kept(now);
+        let kept = follower.key_lifecycle().kept_periods(now);
         if approvable.labels().is_overdue(&kept, now) {
             return Err(ReleaseLoggedRefusal::EraseBy);
         }

@@ -125,7 +125,7 @@ impl ListedRecords {
             .records()
             .iter()
             .filter(|record| record.position.partition == partition);
-        let policy = policies.of(trust.jurisdiction());
+        let policy = policies.get(trust.jurisdiction());
         Some(Self {
             request: request.clone(),
             trust: trust.clone(),

@@ -19,7 +19,7 @@ use crate::earlier_requests::Asker;
 use crate::facts::utc_day;
 use crate::follower::LogFollower;
 use crate::order_history::CaseBasis;
-use crate::release::Approvable;
+use crate::release::ApprovableRelease;
 use crate::second_looks::open_until;
 use crate::trust::{JurisdictionTrust, PolicyCopies, Seat};
 
@@ -211,9 +211,9 @@ impl PolicyPassed {
     ///
     /// # Errors
     /// [`PolicyRefusal`] names the budget.
-    pub fn check_beside<'a>(
+    pub fn check_budget_with_posted<'a>(
         &self,
-        posted: impl Iterator<Item = &'a Approvable>,
+        posted: impl Iterator<Item = &'a ApprovableRelease>,
         (trust, follower): (&JurisdictionTrust, &LogFollower),
         quorum: &QuorumCertificate,
         now: Timestamp,
@@ -299,7 +299,7 @@ fn check_quorums(
             .filter(|one| one.seat.role == role)
             .count();
         for of in [request.jurisdiction, request.forum] {
-            let copy = policies.of(of).ok_or(PolicyRefusal::NoCopy(of))?;
+            let copy = policies.get(of).ok_or(PolicyRefusal::NoCopy(of))?;
             let needed = usize::from(copy.quorum().of(role));
             if counted < needed {
                 return Err(PolicyRefusal::TooFew {
@@ -337,7 +337,7 @@ fn check_second_look(
 pub(crate) fn panel_quorum(policies: &PolicyCopies, request: &DisclosureRequest) -> u8 {
     [request.jurisdiction, request.forum]
         .into_iter()
-        .filter_map(|of| policies.of(of))
+        .filter_map(|of| policies.get(of))
         .filter_map(|copy| copy.quorum().rights_panel)
         .max()
         .unwrap_or(0)
@@ -374,7 +374,7 @@ pub(crate) fn policy_pins(
     request: &DisclosureRequest,
 ) -> Result<PolicyPins, PolicyRefusal> {
     let digest = |of: Jurisdiction| {
-        let copy = policies.of(of).ok_or(PolicyRefusal::NoCopy(of))?;
+        let copy = policies.get(of).ok_or(PolicyRefusal::NoCopy(of))?;
         Ok(copy.digest())
     };
     Ok(PolicyPins {
@@ -392,7 +392,7 @@ pub(crate) fn evaluate_both(
     let forum = facts.request.forum;
     let mut evaluations = Vec::with_capacity(2);
     for of in std::iter::once(custody).chain((forum != custody).then_some(forum)) {
-        let copy = policies.of(of).ok_or(PolicyRefusal::NoCopy(of))?;
+        let copy = policies.get(of).ok_or(PolicyRefusal::NoCopy(of))?;
         evaluations.push((of, evaluate(copy, facts)));
     }
     Ok(evaluations)

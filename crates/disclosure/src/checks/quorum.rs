@@ -26,7 +26,7 @@ use crate::checks::checkpoint::{CheckpointReference, FoldedCheckpoint};
 use crate::checks::request::LoggedRequest;
 use crate::facts::{LoggedDecision, RequestHistory};
 use crate::follower::LogFollower;
-use crate::second_looks::{LoggedLook, Reconsidered};
+use crate::second_looks::{LoggedLook, SecondLookEffect};
 use crate::trust::{JurisdictionTrust, Seat};
 
 /// An approval that counts towards the quorum.
@@ -187,7 +187,7 @@ impl QuorumCertificate {
             size,
             now,
         };
-        let looks = follower.second_looks().of(request.id());
+        let looks = follower.second_looks().for_request(request.id());
         let (decisions, objections, next) = ballot.count_decisions(history, looks)?;
         let complete_at = ballot
             .size_at_quorum(&decisions)
@@ -330,7 +330,7 @@ impl Ballot<'_> {
     ) -> Result<DecisionCount, QuorumRefusal> {
         let logged = (history, looks);
         let reconsidered =
-            Reconsidered::of(logged, self.trust, |seat, key| self.key_owner(seat, key));
+            SecondLookEffect::verify(logged, self.trust, |seat, key| self.key_owner(seat, key));
         let mut counted: BTreeMap<Seat, CountedDecision> = BTreeMap::new();
         let mut refused: BTreeSet<Seat> = BTreeSet::new();
         let mut next: Option<Timestamp> = None;

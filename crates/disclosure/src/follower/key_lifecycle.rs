@@ -71,7 +71,7 @@ pub struct KeyLifecycle {
 type HoldHistory = (HoldOrder, Vec<SignedHoldDecision>);
 
 /// The periods that are past their erasure time but are kept for a logged hold or request, so that
-/// their records may still be released. Only [`KeyLifecycle::kept`] creates a non-empty value.
+/// their records may still be released. Only [`KeyLifecycle::kept_periods`] creates a non-empty value.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct KeptPeriods(BTreeSet<KeyId>);
 
@@ -113,7 +113,7 @@ impl Eq for KeyLifecycle {}
 
 impl KeyLifecycle {
     /// Creates the empty state for a member.
-    pub fn of(member: IdentityKey) -> Self {
+    pub fn for_member(member: IdentityKey) -> Self {
         Self {
             member: Some(member),
             ..Self::default()
@@ -279,7 +279,7 @@ impl KeyLifecycle {
 
     /// Returns the log time at which the member announced or attested that it erases a period, if
     /// it did.
-    pub fn erased(&self, kid: KeyId) -> Option<Timestamp> {
+    pub fn erased_at(&self, kid: KeyId) -> Option<Timestamp> {
         self.own.get(&kid).copied()
     }
 
@@ -303,7 +303,7 @@ impl KeyLifecycle {
 
     /// Iterates over the periods whose keys are due and whose erasure the member has not attested,
     /// with the holds and requests that need them.
-    pub fn due(&self) -> impl Iterator<Item = &PeriodClosed> {
+    pub fn due_periods(&self) -> impl Iterator<Item = &PeriodClosed> {
         let closed = self.closed.values().map(|(_, closed)| closed);
         closed.filter(|closed| !self.attested.contains(&closed.kid))
     }
@@ -317,15 +317,15 @@ impl KeyLifecycle {
     /// Returns the periods that may still be released after their erasure time. These are the
     /// periods whose keys the member keeps for an active hold or an open request and has not begun
     /// to erase, and those for which it keeps capsules for an active hold.
-    pub fn kept(&self, now: Timestamp) -> KeptPeriods {
+    pub fn kept_periods(&self, now: Timestamp) -> KeptPeriods {
         let needed = |closed: &PeriodClosed| {
             let mut standing = closed.holds.iter().filter(|held| {
                 // An id that belongs to no known hold is that of an open request that needs the
                 // period's keys. When that request ends, the vaults log a new list of what still
                 // needs them.
-                !self.holds.contains_key(&held.hold) || self.stands(held.hold, now)
+                !self.holds.contains_key(&held.hold) || self.is_hold_active(held.hold, now)
             });
-            match self.erased(closed.kid) {
+            match self.erased_at(closed.kid) {
                 None => closed.others > 0 || standing.next().is_some(),
                 Some(_) => {
                     standing.any(|held| self.capsules.has_own_capsules(closed.kid, held.hold))
@@ -343,12 +343,12 @@ impl KeyLifecycle {
     }
 
     /// Returns whether a hold is active at `now`, according to its latest leaf.
-    pub fn stands(&self, hold: HoldId, now: Timestamp) -> bool {
-        self.until(hold).is_some_and(|until| now < until)
+    pub fn is_hold_active(&self, hold: HoldId, now: Timestamp) -> bool {
+        self.hold_ends_at(hold).is_some_and(|until| now < until)
     }
 
     /// Returns the time at which a hold stops protecting records, or `None` if it protects none.
-    pub fn until(&self, hold: HoldId) -> Option<Timestamp> {
+    pub fn hold_ends_at(&self, hold: HoldId) -> Option<Timestamp> {
         self.until.get(&hold).copied()
     }
 
@@ -368,7 +368,7 @@ impl KeyLifecycle {
 
     /// Returns whether the log has the member's own statement that it keeps capsules for exactly
     /// these records.
-    pub fn keeps(&self, kid: KeyId, held: &HeldInPeriod) -> bool {
+    pub fn keeps_capsules(&self, kid: KeyId, held: &HeldInPeriod) -> bool {
         let own = |statement: &CapsuleStatement| {
             let member = self.member.as_ref();
             member.is_some_and(|member| statement.verify(member).is_ok())
@@ -378,7 +378,7 @@ impl KeyLifecycle {
 
     /// Decides whether a closed period's holds allow erasing its keys at log time `now`. Returns
     /// `None` if the period does not belong to `certificate`.
-    pub fn decide(
+    pub fn decide_erasure(
         &self,
         certificate: &VerifiedCertificate,
         closed: &PeriodClosed,
@@ -472,7 +472,7 @@ impl KeyLifecycle {
     }
 
     /// Iterates over the certificates that have a logged roster update.
-    pub fn changed(&self) -> impl Iterator<Item = CertificateId> {
+    pub fn certificates_with_updates(&self) -> impl Iterator<Item = CertificateId> {
         self.updates.keys().copied()
     }
 

@@ -46,7 +46,7 @@ impl SecondLooks {
     }
 
     /// Returns the second looks at a request's decisions, in log order.
-    pub fn of(&self, request: RequestId) -> &[LoggedLook] {
+    pub fn for_request(&self, request: RequestId) -> &[LoggedLook] {
         self.0
             .get(&request)
             .map(|looks| looks.as_slice())
@@ -54,9 +54,9 @@ impl SecondLooks {
     }
 
     /// Returns whether a logged second look takes this decision back. It does not check who signed
-    /// that look; [`Reconsidered`] does.
+    /// that look; [`SecondLookEffect`] does.
     pub fn is_taken_back(&self, decision: &Approval) -> bool {
-        self.of(decision.statement.request)
+        self.for_request(decision.statement.request)
             .iter()
             .any(|logged| logged.look.takes_back() && logged.look.is_about(decision))
     }
@@ -125,7 +125,7 @@ fn needs_waiting_period(decision: &Approval) -> bool {
 
 /// The verified effect of the second looks at one request's decisions.
 #[derive(Clone, Debug, Default)]
-pub struct Reconsidered {
+pub struct SecondLookEffect {
     /// The people who have taken back a decision by passkey, each with whether it was an approval.
     taken_back: BTreeSet<(Name, bool)>,
     /// The leaf indices of approvals that were confirmed.
@@ -133,10 +133,10 @@ pub struct Reconsidered {
     wait: SecondLookWait,
 }
 
-impl Reconsidered {
+impl SecondLookEffect {
     /// Verifies the logged second looks. One counts only if it is signed by the person who made the
     /// decision. `person` maps a seat and a reviewer's key to that person.
-    pub fn of<'a>(
+    pub fn verify<'a>(
         (history, looks): (&RequestHistory, &[LoggedLook]),
         trust: &JurisdictionTrust,
         person: impl Fn(Seat, &IdentityKey) -> Option<&'a Name>,
@@ -200,3 +200,7 @@ impl Reconsidered {
         })
     }
 }
+
+#[doc(hidden)]
+#[deprecated(note = "use `SecondLookEffect`")]
+pub type Reconsidered = SecondLookEffect;

@@ -97,7 +97,7 @@ impl MemberKeys {
         let closed = confirmed.closed();
         let kid = confirmed.closed().kid;
         if life.has_announced(kid) {
-            return if self.holds(trust.jurisdiction(), kid) {
+            return if self.has_period_key(trust.jurisdiction(), kid) {
                 Ok(ErasureAction::Destroy)
             } else {
                 self.attest_erased(kid, trust).map(ErasureAction::Attest)
@@ -105,11 +105,11 @@ impl MemberKeys {
         }
         let intent = self.erase_intent(certificate, kid, trust)?;
         let decision = life
-            .decide(certificate, closed, when)
+            .decide_erasure(certificate, closed, when)
             .ok_or(ErasureError::NoPeriod(kid))?;
         // Keys whose intent was logged in a predecessor of this log are already gone, regardless of
         // holds placed since.
-        if decision.erases() || life.erased(kid).is_some() {
+        if decision.erases() || life.erased_at(kid).is_some() {
             Ok(ErasureAction::Announce(intent))
         } else {
             Ok(ErasureAction::Wait(decision))
@@ -181,7 +181,7 @@ impl MemberKeys {
         trust: &JurisdictionTrust,
     ) -> Result<ErasureAttestation, ErasureError> {
         let seat = self.seat(trust)?;
-        if self.holds(trust.jurisdiction(), kid) {
+        if self.has_period_key(trust.jurisdiction(), kid) {
             return Err(ErasureError::StillHeld(kid));
         }
         let key = self.signing_key();
@@ -198,7 +198,7 @@ pub struct OwnErasures(BTreeSet<KeyId>);
 impl OwnErasures {
     /// Collects the attestations signed by `member` from those that a vault has sent, and ignores
     /// the rest.
-    pub fn of(member: &IdentityKey, shown: &[ErasureAttestation]) -> Self {
+    pub fn from_attestations(member: &IdentityKey, shown: &[ErasureAttestation]) -> Self {
         let own = shown.iter().filter(|shown| shown.verify(member).is_ok());
         Self(own.map(|own| own.kid).collect())
     }
@@ -259,8 +259,8 @@ impl UnverifiedKeys {
         let jurisdiction = checkpoint.reference().jurisdiction;
         // A key that is due but not listed as erased may be waiting for a hold's capsules.
         // `next_erasure` decides about it once the keys are in use.
-        let held = self.0.held(jurisdiction);
-        let is_erased = |kid: &KeyId| life.erased(*kid).is_some() || attested.contains(kid);
+        let held = self.0.held_periods(jurisdiction);
+        let is_erased = |kid: &KeyId| life.erased_at(*kid).is_some() || attested.contains(kid);
         let again: Vec<KeyId> = held.filter(is_erased).collect();
         for kid in &again {
             destroy(*kid)?;

@@ -163,7 +163,7 @@ impl LoggedHold {
                 }
             }
         }
-        if let Some(until) = life.until(id) {
+        if let Some(until) = life.hold_ends_at(id) {
             hold.last_until(until);
         }
         if hold.order().jurisdiction != trust.jurisdiction() || !hold.is_live(now) {
@@ -394,7 +394,7 @@ impl PeriodCapsules {
     ///
     /// # Errors
     /// Returns the error from `write`. No statement is signed then.
-    pub fn kept<E>(
+    pub fn store_and_attest<E>(
         self,
         keys: &MemberKeys,
         write: impl FnOnce(&[Capsule]) -> Result<(), E>,

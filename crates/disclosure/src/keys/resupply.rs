@@ -6,7 +6,7 @@
 use bailiwick_envelope::header::{HeaderError, SealedPart, SessionHeader, VerifiedHeader};
 use bailiwick_envelope::resupply::Resupply;
 use bailiwick_envelope::roster::UpdateInForce;
-use bailiwick_threshold::{Resupplied, ResupplyError, ResupplyRefusal, resupply};
+use bailiwick_threshold::{ResuppliedKeys, ResupplyError, ResupplyRefusal, resupply};
 use bailiwick_types::{Name, SessionId, SlotMask};
 use rand_core::CryptoRng;
 
@@ -46,7 +46,7 @@ pub struct OldSession<'a> {
 
 /// The result of processing the holders' messages for one session.
 #[derive(Debug)]
-pub struct Collected {
+pub struct CollectedPart {
     /// The successor's part of the session, encrypted to its own key for the period. If keys are
     /// still missing, the error identifies each one by the set of slots that have it.
     pub part: Result<SealedPart, Vec<SlotMask>>,
@@ -133,19 +133,23 @@ impl MemberKeys {
         session: &OldSession<'_>,
         messages: &[&Resupply],
         trust: &JurisdictionTrust,
-    ) -> Result<Collected, OldSessionError> {
+    ) -> Result<CollectedPart, OldSessionError> {
         let kid = session.header.body().kid;
         let key = self
             .period_key(trust.jurisdiction(), kid)
             .ok_or(KeysError::NoKey(kid))?;
-        let mut supplied = Resupplied::new(&session.header, session.update)
+        let mut supplied = ResuppliedKeys::new(&session.header, session.update)
             .ok_or(OldSessionError::OtherCertificate)?;
         let refused = messages
             .iter()
-            .map(|message| supplied.take(message, key))
+            .map(|message| supplied.add_message(message, key))
             .filter_map(Result::err)
             .collect();
         let part = supplied.into_part(rng);
-        Ok(Collected { part, refused })
+        Ok(CollectedPart { part, refused })
     }
 }
+
+#[doc(hidden)]
+#[deprecated(note = "use `CollectedPart`")]
+pub type Collected = CollectedPart;

@@ -114,7 +114,7 @@ impl Ledger {
 
     /// Returns whether an entry belongs to this ledger's log. A log that continues under a new
     /// origin has a new ledger.
-    pub fn is_of(&self, entry: &IssuedParts) -> bool {
+    pub fn owns_entry(&self, entry: &IssuedParts) -> bool {
         entry.origin == self.origin
     }
 
@@ -122,9 +122,9 @@ impl Ledger {
     ///
     /// # Errors
     /// Returns [`LedgerError`] if the entry does not follow the earlier ones.
-    pub fn take(&mut self, entry: &IssuedParts) -> Result<(), LedgerError> {
+    pub fn add_entry(&mut self, entry: &IssuedParts) -> Result<(), LedgerError> {
         let found = entry.number;
-        if !self.is_of(entry) || entry.seat != self.seat {
+        if !self.owns_entry(entry) || entry.seat != self.seat {
             return Err(LedgerError::Other(found));
         }
         let expected = self.issued.len() as u64 + 1;
@@ -142,7 +142,7 @@ impl Ledger {
 
     /// Builds the entry that must be durable before a request's parts are sent. Returns `None` if
     /// the request already has one, which means that its parts are being sent again.
-    pub fn next(
+    pub fn next_entry(
         &self,
         request: RequestId,
         parts: u32,
@@ -188,7 +188,7 @@ impl Ledger {
     ///
     /// # Errors
     /// Returns [`LedgerError`] for the first invalid entry.
-    pub fn audited(
+    pub fn verify_handed_over(
         entries: &[IssuedParts],
         trust: &JurisdictionTrust,
     ) -> Result<Option<HandedLedger>, LedgerError> {
@@ -208,7 +208,7 @@ impl Ledger {
             if entry.verify(&member).is_err() {
                 return Err(LedgerError::NotSigned(entry.number));
             }
-            ledger.take(entry)?;
+            ledger.add_entry(entry)?;
         }
         Ok(Some(HandedLedger { member, ledger }))
     }

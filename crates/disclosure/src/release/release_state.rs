@@ -1,5 +1,5 @@
 //! The state machine of one release at one member. A request has a state from the first sign of its
-//! approval until its partials can no longer be needed. [`ReleaseState::on`] is the only
+//! approval until its partials can no longer be needed. [`ReleaseState::apply_event`] is the only
 //! transition: it takes an event, and returns the next state and an action for the driver.
 //!
 //! ```text
@@ -23,7 +23,7 @@ use crate::checks::{ReleaseLogged, ReleaseLoggedRefusal};
 use crate::facts::RequestHistory;
 use crate::follower::LogFollower;
 use crate::refusal::ReleaseRefusal;
-use crate::release::{Approvable, ReleaseOrder};
+use crate::release::{ApprovableRelease, ReleaseOrder};
 use crate::sealed::SealedRelease;
 
 /// After this many failed reads, a request waits for the next leader, because a damaged row stays
@@ -87,7 +87,7 @@ struct ReportedDelays {
 #[derive(Debug)]
 pub struct IntendedRelease {
     /// The release that passed all checks.
-    pub approvable: Box<Approvable>,
+    pub approvable: Box<ApprovableRelease>,
     /// The digest of the member's register of authorities at the time of the checks. If the
     /// register changes, the release may no longer be allowed.
     pub register: Option<Digest>,
@@ -186,7 +186,7 @@ pub enum ReleaseEvent {
     /// All checks passed.
     Passed {
         /// The proof that all checks passed.
-        approvable: Box<Approvable>,
+        approvable: Box<ApprovableRelease>,
         /// See [`IntendedRelease::register`].
         register: Option<Digest>,
     },
@@ -213,7 +213,7 @@ pub enum ReleaseEvent {
         refused_at: Option<Instant>,
     },
     /// Keys or capsules are about to be destroyed.
-    Destroyed(Destroyed),
+    Destroyed(DestroyedSecret),
     /// A reviewer's decision was taken back. If the request is still approved, it is released again
     /// from the start.
     TakenBack,
@@ -224,7 +224,7 @@ pub enum ReleaseEvent {
 /// The secrets that are about to be destroyed. No opened part, and no value derived from one, may
 /// outlive them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Destroyed {
+pub enum DestroyedSecret {
     /// A period's keys.
     Period(KeyId),
     /// A hold's capsules of a period's records.
@@ -275,11 +275,11 @@ pub enum ReleaseNews {
 
 /// The next state and the driver's next action. If there is no state, the driver forgets the
 /// request.
-pub type Next<Fetched> = (Option<ReleaseState<Fetched>>, Option<ReleaseAction>);
+pub type Transition<Fetched> = (Option<ReleaseState<Fetched>>, Option<ReleaseAction>);
 
 impl RequestEnd {
     /// Returns how a request ended according to its history, if it has ended.
-    pub fn of(history: Option<&RequestHistory>) -> Option<Self> {
+    pub fn from_history(history: Option<&RequestHistory>) -> Option<Self> {
         match history? {
             history if history.delivery().is_some() => Some(Self::Acknowledged),
             history if history.recall().is_some() => Some(Self::Recalled),
@@ -297,7 +297,7 @@ impl<Fetched: Default> Default for ReleaseState<Fetched> {
 
 impl<Fetched: Default> ReleaseState<Fetched> {
     /// Applies an event, and returns the next state and action.
-    pub fn on(self, event: ReleaseEvent) -> Next<Fetched> {
+    pub fn apply_event(self, event: ReleaseEvent) -> Transition<Fetched> {
         match self {
             Self::Foreseen(fetched) => match event {
                 ReleaseEvent::Approved => {
@@ -348,7 +348,7 @@ impl<Fetched: Default> ReleaseState<Fetched> {
     }
 
     /// Returns the checked release while its intent is being logged.
-    pub fn approvable(&self) -> Option<&Approvable> {
+    pub fn approvable(&self) -> Option<&ApprovableRelease> {
         match self {
             Self::Intended(intended) => Some(&intended.approvable),
             _ => None,
@@ -390,7 +390,7 @@ impl<Fetched: Default> ReleaseState<Fetched> {
 }
 
 impl<Fetched: Default> DueRelease<Fetched> {
-    fn apply_event(mut self, event: ReleaseEvent) -> Next<Fetched> {
+    fn apply_event(mut self, event: ReleaseEvent) -> Transition<Fetched> {
         let action = match event {
             ReleaseEvent::Woken {
                 end: Some(RequestEnd::Acknowledged),
@@ -456,7 +456,7 @@ impl<Fetched: Default> DueRelease<Fetched> {
         refusal: ReleaseRefusal,
         sizes: LogSizes,
         is_released: bool,
-    ) -> Next<Fetched> {
+    ) -> Transition<Fetched> {
         let is_final = self.refused_early.is_final(&refusal, sizes);
         self.follow_refusal(refusal, is_final, is_released)
     }
@@ -468,7 +468,7 @@ impl<Fetched: Default> DueRelease<Fetched> {
         refusal: ReleaseRefusal,
         is_final: bool,
         is_released: bool,
-    ) -> Next<Fetched> {
+    ) -> Transition<Fetched> {
         let was_over_budget = self.reported_delays.is_over_budget;
         self.reported_delays.is_over_budget = refusal.is_over_budget();
         if !is_final {
@@ -528,7 +528,7 @@ impl ProvisionalRefusal {
         said: ReportedDelays,
         refusal: ReleaseRefusal,
         sizes: LogSizes,
-    ) -> Next<Fetched> {
+    ) -> Transition<Fetched> {
         let is_final = self.is_final(&refusal, sizes);
         self.restart_checks(said)
             .follow_refusal(refusal, is_final, false)
@@ -545,7 +545,7 @@ impl ProvisionalRefusal {
 }
 
 impl IntendedRelease {
-    fn apply_event<Fetched: Default>(mut self, event: ReleaseEvent) -> Next<Fetched> {
+    fn apply_event<Fetched: Default>(mut self, event: ReleaseEvent) -> Transition<Fetched> {
         let said = ReportedDelays {
             is_over_budget: self.is_over_budget,
             ..ReportedDelays::default()
@@ -603,7 +603,7 @@ impl IntendedRelease {
 }
 
 impl SealingRelease {
-    fn apply_event<Fetched: Default>(self, event: ReleaseEvent) -> Next<Fetched> {
+    fn apply_event<Fetched: Default>(self, event: ReleaseEvent) -> Transition<Fetched> {
         match event {
             ReleaseEvent::Sealed(sealed) => {
                 let outbox = Outbox {
@@ -649,7 +649,7 @@ impl Outbox {
         self.sealed.partials(follower, now)
     }
 
-    fn apply_event<Fetched: Default>(mut self, event: ReleaseEvent) -> Next<Fetched> {
+    fn apply_event<Fetched: Default>(mut self, event: ReleaseEvent) -> Transition<Fetched> {
         let action = match event {
             ReleaseEvent::Woken { end: Some(_), .. } => return (None, None),
             ReleaseEvent::Woken { at, .. } => {
@@ -689,7 +689,10 @@ impl Outbox {
 
     /// Handles an event after delivery. The partials are kept for the next leader until the request
     /// ends or they expire.
-    fn apply_event_after_delivery<Fetched: Default>(self, event: ReleaseEvent) -> Next<Fetched> {
+    fn apply_event_after_delivery<Fetched: Default>(
+        self,
+        event: ReleaseEvent,
+    ) -> Transition<Fetched> {
         let state = match event {
             ReleaseEvent::Woken { end, now, .. } if end.is_some() || self.sealed.is_over(now) => {
                 return (None, None);
@@ -705,7 +708,7 @@ impl Outbox {
 
     /// Starts sending all partials again. A new leader has none of them, and a leader whose clock
     /// was ahead has discarded them as expired.
-    fn resend_all<Fetched>(self, is_over: bool) -> Next<Fetched> {
+    fn resend_all<Fetched>(self, is_over: bool) -> Transition<Fetched> {
         let all = Self {
             taken: 0,
             refused_at: None,
@@ -715,11 +718,19 @@ impl Outbox {
         ((!is_over).then_some(ReleaseState::Sealed(all)), None)
     }
 
-    fn depends_on(&self, what: Destroyed) -> bool {
+    fn depends_on(&self, what: DestroyedSecret) -> bool {
         match what {
-            Destroyed::Period(kid) => self.sealed.rests_on(kid),
-            Destroyed::Capsules(place) => self.sealed.rests_on_capsules(place),
-            Destroyed::Log => false,
+            DestroyedSecret::Period(kid) => self.sealed.uses_period_key(kid),
+            DestroyedSecret::Capsules(place) => self.sealed.uses_capsules(place),
+            DestroyedSecret::Log => false,
         }
     }
 }
+
+#[doc(hidden)]
+#[deprecated(note = "use `DestroyedSecret`")]
+pub type Destroyed = DestroyedSecret;
+
+#[doc(hidden)]
+#[deprecated(note = "use `Transition`")]
+pub type Next<Fetched> = Transition<Fetched>;

@@ -81,17 +81,20 @@ impl SealedRelease {
             let index = freeze.place.index;
             return Err(FrozenRefusal::Frozen { index }.into());
         }
-        let is_destroyed = under.opened.iter().any(|kid| life.erased(*kid).is_some());
+        let is_destroyed = under
+            .opened
+            .iter()
+            .any(|kid| life.erased_at(*kid).is_some());
         let has_ended = under
             .capsules
             .iter()
             .map(|(hold, _)| *hold)
-            .any(|hold| !life.stands(hold, now));
+            .any(|hold| !life.is_hold_active(hold, now));
         let is_current = !self.is_old(now) && under.policy.is_current(follower, now);
         if is_destroyed || has_ended || !is_current {
             return Err(ReleaseLoggedRefusal::Outdated);
         }
-        let kept = life.kept(now);
+        let kept = life.kept_periods(now);
         let is_overdue = |(kid, end): (&KeyId, &Timestamp)| *end <= now && !kept.contains(kid);
         if under.ends.iter().any(is_overdue) {
             Err(ReleaseLoggedRefusal::EraseBy)
@@ -121,12 +124,12 @@ impl SealedRelease {
     }
 
     /// Returns whether a period's keys were used to make the partials.
-    pub fn rests_on(&self, kid: KeyId) -> bool {
+    pub fn uses_period_key(&self, kid: KeyId) -> bool {
         self.premises.opened.contains(&kid)
     }
 
     /// Returns whether a hold's capsules for a period were used to make the partials.
-    pub fn rests_on_capsules(&self, place: (HoldId, KeyId)) -> bool {
+    pub fn uses_capsules(&self, place: (HoldId, KeyId)) -> bool {
         self.premises.capsules.contains(&place)
     }
 }

@@ -57,9 +57,9 @@ fn ledger_entries(world: &World, seat: Seat, issued: &[(RequestId, u32)]) -> Vec
     let mut ledger = Ledger::new(ORIGIN, seat);
     let enter = |(request, parts): &(RequestId, u32)| {
         let entry = ledger
-            .next(*request, *parts, &member(world, seat).keys, NOON)
+            .next_entry(*request, *parts, &member(world, seat).keys, NOON)
             .unwrap();
-        ledger.take(&entry).unwrap();
+        ledger.add_entry(&entry).unwrap();
         entry
     };
     issued.iter().map(enter).collect()
@@ -76,7 +76,9 @@ fn reconcile_ledgers(world: &World, ledgers: &[(Seat, &[(RequestId, u32)])]) -> 
             },
             issued => {
                 let entries = ledger_entries(world, *seat, issued);
-                Ledger::audited(&entries, &world.trust).unwrap().unwrap()
+                Ledger::verify_handed_over(&entries, &world.trust)
+                    .unwrap()
+                    .unwrap()
             }
         })
         .collect();
@@ -326,7 +328,8 @@ fn incomplete_or_foreign_ledger_is_refused() {
     let issued = [1, 2, 3].map(|number| (RequestId([number; 32]), u32::from(number)));
     let honest = ledger_entries(&world, one, &issued);
     let audited = |entries: &[IssuedParts]| {
-        Ledger::audited(entries, &world.trust).map(|ledger| ledger.map(|l| l.ledger.total()))
+        Ledger::verify_handed_over(entries, &world.trust)
+            .map(|ledger| ledger.map(|l| l.ledger.total()))
     };
     assert_eq!(audited(&honest), Ok(Some(6)));
     assert_eq!(audited(&[]), Ok(None));
@@ -349,7 +352,12 @@ fn incomplete_or_foreign_ledger_is_refused() {
         );
     }
     // A request that is released again gets no second entry, because the same shares are resent.
-    let ledger = Ledger::audited(&honest, &world.trust).unwrap().unwrap();
+    let ledger = Ledger::verify_handed_over(&honest, &world.trust)
+        .unwrap()
+        .unwrap();
     let keys = &member(&world, one).keys;
-    assert_eq!(ledger.ledger.next(RequestId([1; 32]), 1, keys, NOON), None);
+    assert_eq!(
+        ledger.ledger.next_entry(RequestId([1; 32]), 1, keys, NOON),
+        None
+    );
 }

@@ -164,7 +164,7 @@ fn a_mistaken_request_does_not_end_its_orders_secrecy() {
         let secrecy = OpenedOrder::open(keys, trust, &pseudonym_key(), request, &sealed)
             .unwrap()
             .secret_until();
-        let judgement = Judgement::of_case(request.id(), &refusal).with_secrecy(secrecy);
+        let judgement = Judgement::from_case_refusal(request.id(), &refusal).with_secrecy(secrecy);
         assert_eq!(judgement.notice().secret_until, expected);
     }
 }
@@ -301,7 +301,7 @@ fn emergencies_that_share_a_part_count_separately() {
         let common = request(2 * number, 0);
         let own = request(2 * number + 1, number.into());
         for entered in [common, own] {
-            earlier.note(&entered);
+            earlier.add(&entered);
             orders.push((Digest([number; 32]), entered.id()));
         }
     }
@@ -502,7 +502,7 @@ fn order_shopping_is_seen() {
     // A vault sends a different request in place of the one that would reveal the order shopping.
     let asked = first.request.id();
     let shown = second.request.id();
-    let lie = story.world.earlier.learn(asked, &second.request);
+    let lie = story.world.earlier.add_fetched(asked, &second.request);
     assert_eq!(lie.unwrap_err().shown, shown);
     assert_eq!(story.assess(&second), unread);
     let place = story
@@ -515,12 +515,20 @@ fn order_shopping_is_seen() {
         .unwrap();
     let follower = &story.world.follower;
     assert_eq!(story.world.earlier.unread(follower, place), [asked]);
-    story.world.earlier.learn(asked, &first.request).unwrap();
+    story
+        .world
+        .earlier
+        .add_fetched(asked, &first.request)
+        .unwrap();
     assert_eq!(story.assess(&second), AssessedDisposition::Review);
 
     // The same authority asks again with the same case and scope.
     let filing = story.filing(3);
-    story.world.earlier.learn(shown, &second.request).unwrap();
+    story
+        .world
+        .earlier
+        .add_fetched(shown, &second.request)
+        .unwrap();
     let again = story.submit_filing(filing);
     assert_eq!(
         story.assess(&again),
@@ -583,7 +591,7 @@ fn a_forgotten_request_stops_no_later_order() {
     assert!(earlier.unread(&story.world.follower, place).is_empty());
     assert_eq!(before(&earlier, &story.world), Some(0));
     // If a vault still has the request and sends it, the request counts.
-    earlier.learn(id, &first.request).unwrap();
+    earlier.add_fetched(id, &first.request).unwrap();
     assert_eq!(before(&earlier, &story.world), Some(1));
 }
 
@@ -614,7 +622,7 @@ fn later_generation_of_a_refused_request_is_a_second_attempt() {
             .logged()
             .unwrap();
         let mut earlier = EarlierRequests::default();
-        earlier.note(&first.request);
+        earlier.add(&first.request);
         let answered: Vec<bool> = earlier
             .related_earlier_requests(follower, place, &again)
             .unwrap()
@@ -637,7 +645,7 @@ fn a_signed_order_is_no_duplicate_of_its_unsigned_version() {
         typed.reference = "2026-1".to_owned();
         let typed = story.world.with_document(typed);
         let unsigned = story.world.submit(&typed);
-        story.world.earlier.note(&typed);
+        story.world.earlier.add(&typed);
         story.approve(&unsigned);
         assert!(
             story.run_release_checks(&unsigned).is_err(),
@@ -684,7 +692,7 @@ fn a_request_of_another_forum_is_no_earlier_version() {
         elsewhere.forum = "DE".parse().unwrap();
         let elsewhere = story.world.with_document(elsewhere);
         story.world.submit(&elsewhere);
-        story.world.earlier.note(&elsewhere);
+        story.world.earlier.add(&elsewhere);
         let mut filing = story.filing(2);
         filing.request.generation = generation;
         let signed = story.submit_filing(filing);

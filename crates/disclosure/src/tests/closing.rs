@@ -38,7 +38,7 @@ fn period_closing(kid: KeyId, held: &[[u8; 32]]) -> PeriodClosed {
 }
 
 fn key_lifecycle(world: &World, at: Seat) -> KeyLifecycle {
-    let mut life = KeyLifecycle::of(world.member(at).keys.identity());
+    let mut life = KeyLifecycle::for_member(world.member(at).keys.identity());
     for leaf in &world.leaves {
         life.fold(leaf);
     }
@@ -141,7 +141,7 @@ fn held_records_are_released_after_their_keys_are_due() {
     let approvable = world.approvable(&case, at).unwrap();
     world.release_order(approvable).unwrap();
     let known = key_lifecycle(&world, at);
-    assert!(known.kept(world.now).contains(&kid));
+    assert!(known.kept_periods(world.now).contains(&kid));
 
     let approvable = world.approvable(&case, at).unwrap();
     world.log_leaf(LeafContent::PeriodClosed(period_closing(kid, &[])));
@@ -160,7 +160,7 @@ fn held_records_are_released_after_their_keys_are_due() {
     world.log_leaf(LeafContent::EraseIntent(intent.unwrap()));
     let known = key_lifecycle(&world, at);
     assert!(
-        !known.kept(world.now).contains(&kid),
+        !known.kept_periods(world.now).contains(&kid),
         "said to be destroyed"
     );
 }
@@ -175,7 +175,9 @@ fn periods_are_due_after_many_years() {
     let mut life = key_lifecycle(&world, at);
     let mut fold = |content: LeafContent| {
         life.fold(&OpenedLeaf::new(NOON, content, &[3; 32], 0));
-        life.due().map(|closed| closed.kid).collect::<Vec<_>>()
+        life.due_periods()
+            .map(|closed| closed.kid)
+            .collect::<Vec<_>>()
     };
     let most = (LIVE_CERTIFICATES * CERTIFICATE_PERIODS) as u64;
     let others = (0..most).map(|number| {

@@ -174,7 +174,7 @@ fn forgotten_answered_request_is_still_a_duplicate() {
             .is_none(),
         "unread"
     );
-    earlier.learn(id, &answered.request).unwrap();
+    earlier.add_fetched(id, &answered.request).unwrap();
     let before = earlier
         .related_earlier_requests(follower, place, &again)
         .unwrap();
@@ -197,7 +197,7 @@ fn content_of_an_ended_request_is_forgotten() {
     let old = [&answered.request, &unanswered];
     let mut earlier = EarlierRequests::default();
     for request in old {
-        earlier.note(request);
+        earlier.add(request);
     }
     // `has_lapsed` is false for an unknown request, so it shows whether these are still known.
     let are_known = |earlier: &EarlierRequests, world: &World| {
@@ -219,7 +219,7 @@ fn content_of_an_ended_request_is_forgotten() {
     let id = answered.request.id();
     let place = follower.facts().request(next).unwrap().logged().unwrap();
     assert_eq!(earlier.unread(follower, place), [id]);
-    earlier.learn(id, &answered.request).unwrap();
+    earlier.add_fetched(id, &answered.request).unwrap();
     earlier.forget_ended(follower);
     assert!(earlier.unread(follower, place).is_empty());
 }

@@ -27,7 +27,7 @@ use crate::release::ReleaseError;
 const HOUR: Duration = Duration::from_secs(3600);
 
 fn key_lifecycle(world: &World, leaves: &[OpenedLeaf]) -> KeyLifecycle {
-    let mut life = KeyLifecycle::of(world.member(seat(Role::Workflow, 1)).keys.identity());
+    let mut life = KeyLifecycle::for_member(world.member(seat(Role::Workflow, 1)).keys.identity());
     for leaf in leaves {
         let read = bailiwick_envelope::Canonical::to_bytes(leaf);
         let read: OpenedLeaf = bailiwick_envelope::Canonical::from_bytes(&read).unwrap();
@@ -57,7 +57,7 @@ fn erasure_decisions(
         .iter()
         .enumerate()
         .map(period)
-        .filter(|(kid, ..)| keys.holds(body.jurisdiction, *kid))
+        .filter(|(kid, ..)| keys.has_period_key(body.jurisdiction, *kid))
         .collect()
 }
 
@@ -109,7 +109,7 @@ fn restored_keystore_reerases() {
             Err(ErasureError::NoPeriod(kid))
         })
         .unwrap();
-    assert!(keys.holds(france(), kid) && again.is_empty());
+    assert!(keys.has_period_key(france(), kid) && again.is_empty());
 
     // Log the intent, destroy the key, and log the attestation.
     let trust = world.trust.clone();
@@ -154,7 +154,7 @@ fn restored_keystore_reerases() {
         })
         .unwrap();
     assert_eq!((again, destroyed.into_inner()), (vec![kid], vec![kid]));
-    assert!(!keys.holds(france(), kid));
+    assert!(!keys.has_period_key(france(), kid));
     let answer = keys.acknowledge(&header(&world), &world.certificate, &trust);
     assert_eq!(answer, Err(KeysError::NoKey(kid)));
     let released = order.execute(&keys, &mut world.rng).map(|_| ());
@@ -172,17 +172,17 @@ fn a_new_log_brings_no_erased_key_back() {
     let keys = &world.member(at).keys;
     let backup = keys.period_key(france(), kid).unwrap().to_bytes();
     let shown = ErasureAttestation::sign(kid, at.role, at.slot, keys.signing_key());
-    let attested = OwnErasures::of(&keys.identity(), &[shown]);
+    let attested = OwnErasures::from_attestations(&keys.identity(), &[shown]);
     let checkpoint = world.checkpoint();
     let life = key_lifecycle(&world, &world.leaves);
-    assert_eq!(life.erased(kid), None);
+    assert_eq!(life.erased_at(kid), None);
     let (keys, again) = restore_keys(&backup, kid)
         .serve(&(&checkpoint).into(), &life, &attested, |_| {
             Ok::<(), ErasureError>(())
         })
         .unwrap();
     assert_eq!(again, [kid]);
-    assert!(!keys.holds(france(), kid));
+    assert!(!keys.has_period_key(france(), kid));
 }
 
 /// Attack: a vault or another approver logs false erasures, so that an honest approver destroys its
@@ -212,8 +212,8 @@ fn erasure_signed_by_another_key_is_ignored() {
     }
     let checkpoint = world.checkpoint();
     let life = key_lifecycle(&world, &world.leaves);
-    assert_eq!(life.erased(kid), None);
-    let attested = OwnErasures::of(
+    assert_eq!(life.erased_at(kid), None);
+    let attested = OwnErasures::from_attestations(
         &world.member(at).keys.identity(),
         &[&stranger, &colleague].map(|key| ErasureAttestation::sign(kid, at.role, at.slot, key)),
     );
@@ -222,7 +222,7 @@ fn erasure_signed_by_another_key_is_ignored() {
             Ok::<(), ErasureError>(())
         })
         .unwrap();
-    assert!(again.is_empty() && keys.holds(france(), kid));
+    assert!(again.is_empty() && keys.has_period_key(france(), kid));
     let (roster, refused) = life.roster(&world.certificate);
     assert!(refused.is_empty());
     let attested = life.attestations(kid);
@@ -274,7 +274,7 @@ fn certify(
 fn no_key_outlives_retention_plus_period() {
     let mut world = World::without_records();
     for member in &mut world.members {
-        let held: Vec<KeyId> = member.keys.held(france()).collect();
+        let held: Vec<KeyId> = member.keys.held_periods(france()).collect();
         for kid in held {
             member.keys.erase(france(), kid);
         }
@@ -310,7 +310,7 @@ fn no_key_outlives_retention_plus_period() {
             attested += 1;
         }
         for (at, period) in body.periods.iter().enumerate() {
-            let held = keys.holds(france(), certificate.kid(at).unwrap());
+            let held = keys.has_period_key(france(), certificate.kid(at).unwrap());
             let oldest = period
                 .not_before
                 .plus(retention.maximum() + retention.period());
@@ -319,7 +319,7 @@ fn no_key_outlives_retention_plus_period() {
             assert!(held || time >= duty, "period {at} is gone in hour {hour}");
         }
     }
-    assert_eq!((attested, keys.held(france()).count()), (40, 0));
+    assert_eq!((attested, keys.held_periods(france()).count()), (40, 0));
 }
 
 /// Asserts that no approver signs periods whose keys outlive the retention or are destroyed too

@@ -13,7 +13,7 @@ use bailiwick_types::{Digest, Role, ShardId};
 
 use super::world::{Case, NOON, World, name, seat, subject};
 use crate::checks::PolicyRefusal;
-use crate::found::FoundRefusal;
+use crate::found::SearchResultRefusal;
 use crate::refusal::ReleaseRefusal;
 use crate::subjects::SubjectRefusal;
 
@@ -125,14 +125,21 @@ fn a_proof_of_something_else_is_refused() {
         }
     };
     // The record of another number is refused, with its own values or with this number's.
-    assert_eq!(refused(&other), FoundRefusal::OtherIdentifier);
+    assert_eq!(refused(&other), SearchResultRefusal::OtherIdentifier);
     let mut mixed = other.clone();
     mixed.values.clone_from(&own.values);
-    assert_eq!(refused(&mixed), FoundRefusal::Record(FoundError::Values));
+    assert_eq!(
+        refused(&mixed),
+        SearchResultRefusal::Record(FoundError::Values)
+    );
     // This number's token is appended to another person's record, or this number's record is
     // relabelled as another person's.
-    let not_written =
-        |refusal: FoundRefusal| matches!(refusal, FoundRefusal::Record(FoundError::NotWritten(_)));
+    let not_written = |refusal: SearchResultRefusal| {
+        matches!(
+            refusal,
+            SearchResultRefusal::Record(FoundError::NotWritten(_))
+        )
+    };
     let sealed = own.ciphertext.len() - TOKEN_BYTES;
     mixed.ciphertext.truncate(sealed);
     mixed.ciphertext.extend(&own.ciphertext[sealed..]);
@@ -144,17 +151,29 @@ fn a_proof_of_something_else_is_refused() {
     for at in 0..own.values.len() {
         let mut changed = own.clone();
         changed.values[at].2[31] ^= 1;
-        assert_eq!(refused(&changed), FoundRefusal::Record(FoundError::Values));
+        assert_eq!(
+            refused(&changed),
+            SearchResultRefusal::Record(FoundError::Values)
+        );
         changed.values.remove(at);
-        assert_eq!(refused(&changed), FoundRefusal::Record(FoundError::Values));
+        assert_eq!(
+            refused(&changed),
+            SearchResultRefusal::Record(FoundError::Values)
+        );
     }
     // The record's edge is not in the trust file.
     let mut unknown = own.clone();
     unknown.header.body.edge = name("edge-9");
-    assert_eq!(refused(&unknown), FoundRefusal::UnknownEdge(name("edge-9")));
+    assert_eq!(
+        refused(&unknown),
+        SearchResultRefusal::UnknownEdge(name("edge-9"))
+    );
     let mut unknown = own.clone();
     unknown.header.body.kid.0[0] ^= 1;
-    assert!(matches!(refused(&unknown), FoundRefusal::Certificate(_)));
+    assert!(matches!(
+        refused(&unknown),
+        SearchResultRefusal::Certificate(_)
+    ));
 }
 
 /// Attack: the search values of one session are presented with a record of another session.
@@ -172,7 +191,7 @@ fn a_proof_of_another_session_is_refused() {
     let mut header = second.clone();
     header.header = first.header.clone();
     for (record, expected) in [(values, FoundError::Values), (header, FoundError::Apart)] {
-        let expected = SubjectRefusal::Found(FoundRefusal::Record(expected));
+        let expected = SubjectRefusal::Found(SearchResultRefusal::Record(expected));
         assert_eq!(
             refusal_with_results(&mut world, &case, &[(NUMBER, &record)]),
             expected
@@ -221,21 +240,21 @@ fn dishonest_edge_cannot_forge_a_search_result() {
     let own = search_for_proof(&mut world, NUMBER);
     let case = submit_request(&mut world, &[NUMBER]);
     type Change = fn(&mut FoundRecord);
-    let change: [(Change, FoundRefusal); 3] = [
+    let change: [(Change, SearchResultRefusal); 3] = [
         (
             |record| record.values.iter_mut().for_each(|one| one.2[0] ^= 1),
-            FoundRefusal::OtherIdentifier,
+            SearchResultRefusal::OtherIdentifier,
         ),
         (
             |record| record.label.pseudonym_version = 2,
-            FoundRefusal::Elsewhere,
+            SearchResultRefusal::Elsewhere,
         ),
         (
             |record| {
                 record.header.body.shard = ShardId::home("DE".parse().unwrap());
                 record.label.jurisdiction = "DE".parse().unwrap();
             },
-            FoundRefusal::Elsewhere,
+            SearchResultRefusal::Elsewhere,
         ),
     ];
     for (change, expected) in change {
@@ -265,11 +284,11 @@ fn a_proof_is_not_replayed_for_another_order() {
     let replayed = subject_refusal(&mut world, &other);
     assert!(matches!(
         replayed,
-        SubjectRefusal::Found(FoundRefusal::File(OpenFileError::Sealed(_)))
+        SubjectRefusal::Found(SearchResultRefusal::File(OpenFileError::Sealed(_)))
     ));
     for (text, expected) in [
-        (NUMBER, FoundRefusal::NotNamed),
-        (OTHER, FoundRefusal::OtherIdentifier),
+        (NUMBER, SearchResultRefusal::NotNamed),
+        (OTHER, SearchResultRefusal::OtherIdentifier),
     ] {
         assert_eq!(
             refusal_with_results(&mut world, &other, &[(text, &own)]),
@@ -280,7 +299,7 @@ fn a_proof_is_not_replayed_for_another_order() {
     let address = submit_request(&mut world, &[ADDRESS]);
     assert_eq!(
         refusal_with_results(&mut world, &address, &[(ADDRESS, &own)]),
-        SubjectRefusal::Found(FoundRefusal::Elsewhere)
+        SubjectRefusal::Found(SearchResultRefusal::Elsewhere)
     );
 }
 
@@ -305,7 +324,7 @@ fn user_outside_the_window_is_refused() {
             assert!(world.assemble_case(&case, seat(Role::Workflow, 1)).is_ok());
             continue;
         }
-        let outside = SubjectRefusal::Found(FoundRefusal::OutsideWindow);
+        let outside = SubjectRefusal::Found(SearchResultRefusal::OutsideWindow);
         assert_eq!(
             subject_refusal(&mut world, &case),
             outside,
@@ -402,7 +421,7 @@ fn without_its_part_or_a_policy_a_member_confirms_nobody() {
     let found = search_for_proof(&mut world, NUMBER);
     let case = submit_request(&mut world, &[NUMBER]);
     world.store_search_results(&case.request, &[(NUMBER, &found)]);
-    let no_part = SubjectRefusal::Found(FoundRefusal::NoPart(found.header.id()));
+    let no_part = SubjectRefusal::Found(SearchResultRefusal::NoPart(found.header.id()));
     assert_eq!(no_part.code(), RefusalCode::InsufficientInformation);
     let now = std::mem::replace(&mut world.now, world.certificate.body().periods[0].erase_by);
     assert_eq!(subject_refusal(&mut world, &case), no_part);
@@ -415,7 +434,7 @@ fn without_its_part_or_a_policy_a_member_confirms_nobody() {
 
     world.use_policy(|policy| format!("{policy}# nobody\n"));
     let refusal = subject_refusal(&mut world, &case);
-    let expected = FoundRefusal::Account(AccountError::Number);
+    let expected = SearchResultRefusal::Account(AccountError::Number);
     assert_eq!(refusal, SubjectRefusal::Found(expected));
     assert_eq!(refusal.code(), RefusalCode::ServiceNotCovered);
 }
@@ -440,7 +459,7 @@ fn a_number_is_found_under_its_other_form() {
 
     let neighbour = "+541123456788";
     let case = submit_request(&mut world, &[neighbour]);
-    let other = SubjectRefusal::Found(FoundRefusal::OtherIdentifier);
+    let other = SubjectRefusal::Found(SearchResultRefusal::OtherIdentifier);
     assert_eq!(
         refusal_with_results(&mut world, &case, &[(neighbour, &found)]),
         other

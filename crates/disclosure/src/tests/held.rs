@@ -24,12 +24,12 @@ use crate::capsules::KeptCapsules;
 use crate::checks::ReleaseLoggedRefusal;
 use crate::held::{HeldRecords, HeldRefusal, LoggedHold};
 use crate::key_lifecycle::KeyLifecycle;
-use crate::release::{Approvable, ReleaseError, StoredMaterial};
+use crate::release::{ApprovableRelease, ReleaseError, StoredMaterial};
 
 const DAY: Duration = Duration::from_secs(86_400);
 
 fn key_lifecycle(world: &World) -> KeyLifecycle {
-    let mut life = KeyLifecycle::of(world.members[0].keys.identity());
+    let mut life = KeyLifecycle::for_member(world.members[0].keys.identity());
     for leaf in &world.leaves {
         life.fold(leaf);
     }
@@ -141,7 +141,7 @@ fn members_keep_capsules_and_the_period_may_end() {
     let mut statements = Vec::new();
     let dealt = BTreeMap::new();
     for at in [1, 2, 3].map(|slot| seat(Role::Workflow, slot)) {
-        let key = HoldKey::draw(&mut world.rng);
+        let key = HoldKey::generate(&mut world.rng);
         let keys = &world.member(at).keys;
         let mut made = keys
             .make_capsules(&logged, &held, &world.trust, &key, &dealt, world.now)
@@ -154,7 +154,11 @@ fn members_keep_capsules_and_the_period_may_end() {
             assert_eq!((place.hold, place.role, place.slot), (id, at.role, at.slot));
             assert!(open_capsule(&key, &place, capsule, threshold, 0).is_ok());
         }
-        statements.push(of_period.kept(keys, |_| Ok::<(), ()>(())).unwrap());
+        statements.push(
+            of_period
+                .store_and_attest(keys, |_| Ok::<(), ()>(()))
+                .unwrap(),
+        );
     }
     let roster = Roster::new(world.certificate.clone());
     let about = (3, root(&case));
@@ -181,7 +185,13 @@ fn members_keep_capsules_and_the_period_may_end() {
     let keys = &world.members[0].keys;
     let key = HoldKey::from_bytes(&[1; 32]);
     let made = keys.make_capsules(&logged, &held, &world.trust, &key, &dealt, world.now);
-    assert_eq!(made.unwrap().pop().unwrap().kept(keys, |_| Err(7)), Err(7));
+    assert_eq!(
+        made.unwrap()
+            .pop()
+            .unwrap()
+            .store_and_attest(keys, |_| Err(7)),
+        Err(7)
+    );
 }
 
 /// A successor makes capsules of records that were sealed before it joined, from re-supplied parts.
@@ -340,7 +350,9 @@ fn held_records_are_released_without_keys() {
             .pop()
             .unwrap();
         let capsules = made.capsules.clone();
-        let statement = made.kept(&member.keys, |_| Ok::<(), ()>(())).unwrap();
+        let statement = made
+            .store_and_attest(&member.keys, |_| Ok::<(), ()>(()))
+            .unwrap();
         kept.push((member.seat, capsules, statement));
     }
     world.now = world.certificate.body().periods[0].erase_by.plus(DAY);
@@ -353,7 +365,7 @@ fn held_records_are_released_without_keys() {
     world.log_leaf(LeafContent::PeriodClosed(closed.clone()));
     let erases = |world: &World| {
         let when = (DAY * 5, world.now);
-        let decision = key_lifecycle(world).decide(&world.certificate, &closed, when);
+        let decision = key_lifecycle(world).decide_erasure(&world.certificate, &closed, when);
         decision.unwrap().erases()
     };
     assert!(!erases(&world), "nobody keeps capsules yet");
@@ -376,7 +388,8 @@ fn held_records_are_released_without_keys() {
         let parts = BTreeMap::new();
         let kept = StoredMaterial { parts, capsules };
         let checks = world.run_checks(&case, at).unwrap();
-        let approvable = Approvable::with(checks, kept, &world.member(at).keys).unwrap();
+        let approvable =
+            ApprovableRelease::with_stored_material(checks, kept, &world.member(at).keys).unwrap();
         let order = world.release_order(approvable).unwrap();
         let member = world.members.iter().find(|member| member.seat == at);
         order.execute(&member.unwrap().keys, &mut world.rng)
@@ -400,7 +413,7 @@ fn shares_from_capsules_are_not_sent_after_the_hold_ends() {
     let at = seat(Role::Workflow, 1);
     let kid = world.certificate.kid(0).unwrap();
     let identity = world.member(at).keys.identity();
-    world.follower = world.follower.clone().of_member(identity);
+    world.follower = world.follower.clone().with_member(identity);
     let mut made = BTreeMap::new();
     for salt in [2, 3] {
         let order = HoldOrder {
@@ -439,7 +452,7 @@ fn shares_from_capsules_are_not_sent_after_the_hold_ends() {
     for (id, made) in made {
         capsules.add(id, HoldKey::from_bytes(&[1; 32]), made.capsules.clone());
         let keys = &world.member(at).keys;
-        let statement = made.kept(keys, |_| Ok::<(), ()>(())).unwrap();
+        let statement = made.store_and_attest(keys, |_| Ok::<(), ()>(())).unwrap();
         world.log_leaf(LeafContent::Capsules(statement));
     }
     let key = world.member(at).keys.signing_key();
@@ -455,7 +468,8 @@ fn shares_from_capsules_are_not_sent_after_the_hold_ends() {
     let parts = BTreeMap::new();
     let kept = StoredMaterial { parts, capsules };
     let checks = world.run_checks(&case, at).unwrap();
-    let approvable = Approvable::with(checks, kept, &world.member(at).keys).unwrap();
+    let approvable =
+        ApprovableRelease::with_stored_material(checks, kept, &world.member(at).keys).unwrap();
     let order = world.release_order(approvable).unwrap();
     let member = world.members.iter().find(|member| member.seat == at);
     let sealed = order
@@ -463,7 +477,7 @@ fn shares_from_capsules_are_not_sent_after_the_hold_ends() {
         .unwrap();
     let used: Vec<bool> = holds
         .iter()
-        .map(|id| sealed.rests_on_capsules((*id, kid)))
+        .map(|id| sealed.uses_capsules((*id, kid)))
         .collect();
     assert_eq!(used, [true, false], "the first that has a record's capsule");
     let sent = |world: &World| {
@@ -477,7 +491,7 @@ fn shares_from_capsules_are_not_sent_after_the_hold_ends() {
         world
             .follower
             .key_lifecycle()
-            .kept(world.now)
+            .kept_periods(world.now)
             .contains(&kid)
     );
     assert_eq!(sent(&world), Err(ReleaseLoggedRefusal::Outdated));
@@ -548,7 +562,7 @@ fn the_number_in_force_gets_a_capsule_but_no_earlier_address() {
         let held = HeldRecords::verify(&logged, &world.trust, certificates, closed, &case.pages);
         assert_eq!(held.as_ref().err(), refusal.as_ref());
         if let Ok(held) = held {
-            let key = HoldKey::draw(&mut world.rng);
+            let key = HoldKey::generate(&mut world.rng);
             let keys = &world.member(seat(Role::Workflow, 1)).keys;
             let made = keys.make_capsules(
                 &logged,

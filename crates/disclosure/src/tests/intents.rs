@@ -13,11 +13,11 @@ use crate::checks::{
     CheckpointRefusal, CosignedCheckpoint, FoldedCheckpoint, ReleaseLogged, ReleaseLoggedRefusal,
 };
 use crate::refusal::ReleaseRefusal;
-use crate::release::{Approvable, ReleaseOrder};
+use crate::release::{ApprovableRelease, ReleaseOrder};
 
 fn verify_logged_release(
     world: &World,
-    approvable: &Approvable,
+    approvable: &ApprovableRelease,
     checkpoint: &CosignedCheckpoint,
 ) -> Result<ReleaseLogged, ReleaseLoggedRefusal> {
     let follower = &world.follower;
@@ -121,10 +121,10 @@ fn nothing_is_checked_while_a_log_is_folded_anew() {
     let mut persisted = persist(world.follower.clone());
     persisted.agree(&(&agreed).into());
     let anew = persist(persisted.follower().restarted());
-    let refused = FoldedCheckpoint::of(&anew, &world.trust).unwrap_err();
+    let refused = FoldedCheckpoint::from_persisted(&anew, &world.trust).unwrap_err();
     let size = agreed.size();
     let folded = 0;
     assert_eq!(refused, CheckpointRefusal::NotFolded { size, folded });
-    let whole = FoldedCheckpoint::of(&persisted, &world.trust).unwrap();
+    let whole = FoldedCheckpoint::from_persisted(&persisted, &world.trust).unwrap();
     assert_eq!(whole.reference(), agreed.reference());
 }

@@ -71,7 +71,7 @@ fn a_closed_lasting_period_is_destroyed_a_day_after_its_end_at_the_earliest() {
     let end = certificate.body().not_after;
     let life = world.follower.key_lifecycle();
     let erases = |now| {
-        life.decide(&certificate, &closed, (DAY, now))
+        life.decide_erasure(&certificate, &closed, (DAY, now))
             .unwrap()
             .erases()
     };

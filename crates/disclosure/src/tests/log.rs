@@ -421,13 +421,13 @@ fn only_a_persisted_state_cosigns() {
     let mut world = World::new();
     world.approved_case();
     world.sync();
-    let failed = world.follower.clone().persisted(|_| Err("disk full"));
+    let failed = world.follower.clone().persist_with(|_| Err("disk full"));
     assert_eq!(failed, Err("disk full"));
     let mut disk = Vec::new();
     let persisted = world
         .follower
         .clone()
-        .persisted(|state| {
+        .persist_with(|state| {
             disk = bailiwick_types::codec::encode(state)?;
             Ok::<(), bailiwick_types::codec::CodecError>(())
         })

@@ -19,7 +19,7 @@ use crate::checks::{
 };
 use crate::earlier_requests::EarlierRequests;
 use crate::refusal::ReleaseRefusal;
-use crate::release::{Approvable, MismatchError, ReleaseError, ReleaseOrder};
+use crate::release::{ApprovableRelease, MismatchError, ReleaseError, ReleaseOrder};
 
 const W1: (Role, u8) = (Role::Workflow, 1);
 /// The time from `NOON` until midnight.
@@ -135,7 +135,7 @@ fn a_partial_is_begun_before_there_are_values() {
     let case = world.approved_case();
     let at = seat(W1.0, W1.1);
     let mut approvable = world.approvable(&case, at).unwrap();
-    let begin = |approvable: &mut Approvable, world: &mut World| {
+    let begin = |approvable: &mut ApprovableRelease, world: &mut World| {
         approvable.begin_partial(&world.follower, &mut world.rng)
     };
     assert!(!begin(&mut approvable, &mut world), "there is no leaf");
@@ -365,14 +365,14 @@ fn checks_of_two_requests_do_not_go_together() {
         ..a
     };
     let member = &world.members[keys(&world)].keys;
-    let error = crate::Approvable::new(mixed, member).unwrap_err();
+    let error = crate::ApprovableRelease::new(mixed, member).unwrap_err();
     assert_eq!(error, mismatch_refusal("quorum"));
     let mixed = crate::Checks {
         policy: world.run_checks(&first, at).unwrap().policy,
         ..world.run_checks(&second, at).unwrap()
     };
     let member = &world.members[keys(&world)].keys;
-    let error = crate::Approvable::new(mixed, member).unwrap_err();
+    let error = crate::ApprovableRelease::new(mixed, member).unwrap_err();
     assert_eq!(error, mismatch_refusal("policy"));
 }
 
@@ -383,7 +383,7 @@ fn another_members_keys_do_not_fit() {
     let case = world.approved_case();
     let checks = world.run_checks(&case, seat(W1.0, W1.1)).unwrap();
     let other = &world.member(seat(Role::LegalReview, 1)).keys;
-    let error = crate::Approvable::new(checks, other).unwrap_err();
+    let error = crate::ApprovableRelease::new(checks, other).unwrap_err();
     assert_eq!(error, mismatch_refusal("own reviewer"));
 }
 
@@ -458,7 +458,8 @@ fn release_posted_just_after_midnight_counts_on_both_days() {
     let beside = |now| {
         let posted = std::iter::once(&posted);
         let own = (&world.trust, &world.follower);
-        late.policy().check_beside(posted, own, late.quorum(), now)
+        late.policy()
+            .check_budget_with_posted(posted, own, late.quorum(), now)
     };
     let full = PolicyRefusal::DayBudget {
         used: 6,
@@ -486,7 +487,7 @@ fn a_full_day_delays_an_order_and_stops_no_other() {
         let own = (&world.trust, &world.follower);
         let posted = std::iter::once(other);
         late.policy()
-            .check_beside(posted, own, late.quorum(), world.now)
+            .check_budget_with_posted(posted, own, late.quorum(), world.now)
     };
     let full = PolicyRefusal::DayBudget {
         used: 3,
@@ -546,7 +547,7 @@ fn authority_budget_counts_requests_without_orders() {
         world.earlier.unread_releases(follower, at, request)
     };
     assert_eq!(unread(&world, &second), [first.request.id()]);
-    world.earlier.note(&first.request);
+    world.earlier.add(&first.request);
     assert_eq!(world.release_refusal(&second, at), refused);
     let mut other = second.request.clone();
     other.authority = name("parquet-paris");

@@ -14,7 +14,7 @@ use crate::checks::{
 };
 use crate::refusal::ReleaseRefusal;
 use crate::release_state::{
-    Destroyed, LogSizes, ReleaseAction, ReleaseEvent, ReleaseNews, ReleaseState, RequestEnd,
+    DestroyedSecret, LogSizes, ReleaseAction, ReleaseEvent, ReleaseNews, ReleaseState, RequestEnd,
     SEND_AGAIN, SealingRelease,
 };
 use crate::trust::Seat;
@@ -91,7 +91,7 @@ impl Story {
     }
 
     fn intended_state(&mut self) -> State {
-        let (state, action) = expect_kept(State::default().on(self.passed_event()));
+        let (state, action) = expect_kept(State::default().apply_event(self.passed_event()));
         assert!(matches!(action, Some(ReleaseAction::PostIntent)));
         state
     }
@@ -110,7 +110,7 @@ impl Story {
     fn sealed_state(&mut self) -> State {
         let intended = self.intended_state();
         let logged = self.log_intent(&intended);
-        let (state, action) = expect_kept(intended.on(logged));
+        let (state, action) = expect_kept(intended.apply_event(logged));
         let Some(ReleaseAction::Seal { order, count: 3 }) = action else {
             panic!("{action:?}");
         };
@@ -118,7 +118,8 @@ impl Story {
         let keys = &member.unwrap().keys;
         let rng = &mut self.world.rng;
         let sealed = order.seal(keys, rng, self.world.now).unwrap();
-        let (state, action) = expect_kept(state.on(ReleaseEvent::Sealed(Box::new(sealed))));
+        let (state, action) =
+            expect_kept(state.apply_event(ReleaseEvent::Sealed(Box::new(sealed))));
         assert!(matches!(action, Some(ReleaseAction::Send)));
         state
     }
@@ -128,7 +129,7 @@ impl Story {
             taken: 1,
             refused_at: None,
         };
-        let (state, action) = expect_kept(self.sealed_state().on(sent));
+        let (state, action) = expect_kept(self.sealed_state().apply_event(sent));
         assert!(matches!(state, State::Delivered(_)) && action.is_none());
         state
     }
@@ -153,21 +154,21 @@ fn a_release_goes_from_its_approval_to_the_leaders_spool() {
     let mut story = Story::new();
     let fetched = Arc::new(());
     let foreseen = State::Foreseen(Some(fetched.clone()));
-    let (due, action) = expect_kept(foreseen.on(ReleaseEvent::Approved));
+    let (due, action) = expect_kept(foreseen.apply_event(ReleaseEvent::Approved));
     assert!(action.is_none());
-    let (due, action) = expect_kept(due.on(wake_event(None)));
+    let (due, action) = expect_kept(due.apply_event(wake_event(None)));
     assert!(matches!(action, Some(ReleaseAction::Check)));
-    let (due, action) = expect_kept(due.on(ReleaseEvent::NotYet));
+    let (due, action) = expect_kept(due.apply_event(ReleaseEvent::NotYet));
     assert!(action.is_none());
     assert_eq!(Arc::strong_count(&fetched), 2, "it is not fetched twice");
-    let (intended, _) = expect_kept(due.on(story.passed_event()));
+    let (intended, _) = expect_kept(due.apply_event(story.passed_event()));
     assert_eq!(Arc::strong_count(&fetched), 1, "nobody needs it any more");
-    let (intended, action) = expect_kept(intended.on(ReleaseEvent::IntentPosted));
+    let (intended, action) = expect_kept(intended.apply_event(ReleaseEvent::IntentPosted));
     assert!(matches!(action, Some(ReleaseAction::FindLeaf)));
-    let (intended, action) = expect_kept(intended.on(ReleaseEvent::NotYet));
+    let (intended, action) = expect_kept(intended.apply_event(ReleaseEvent::NotYet));
     assert!(action.is_none());
     let logged = story.log_intent(&intended);
-    let (sealing, action) = expect_kept(intended.on(logged));
+    let (sealing, action) = expect_kept(intended.apply_event(logged));
     assert!(matches!(&sealing, State::Sealing(one) if one.register == REGISTER));
     assert!(matches!(action, Some(ReleaseAction::Seal { .. })));
     let State::Sealed(outbox) = Story::new().sealed_state() else {
@@ -198,7 +199,7 @@ fn changed_register_stops_sending_until_checked_again() {
 /// a cosigned checkpoint.
 #[test]
 fn failure_on_uncosigned_leaves_is_not_a_refusal() {
-    let (state, action) = expect_kept(State::default().on(ReleaseEvent::RefusedAhead));
+    let (state, action) = expect_kept(State::default().apply_event(ReleaseEvent::RefusedAhead));
     assert!(matches!(state, State::Due(_)));
     assert!(matches!(action, Some(ReleaseAction::Check)));
 }
@@ -219,13 +220,13 @@ fn a_refusal_waits_until_all_that_it_rests_on_is_cosigned() {
         // The log has grown meanwhile, but that does not postpone the refusal.
         (11, sizes(14, 12), true),
     ] {
-        let (next, action) = expect_kept(state.on(refusal_event(recalled(index), sizes)));
+        let (next, action) = expect_kept(state.apply_event(refusal_event(recalled(index), sizes)));
         assert_eq!(matches!(next, State::Refused), is_final, "{sizes:?}");
         assert_eq!(matches!(action, Some(ReleaseAction::Refuse(_))), is_final);
         state = next;
     }
     // The refusal is not reported a second time.
-    let (state, action) = expect_kept(state.on(wake_event(None)));
+    let (state, action) = expect_kept(state.apply_event(wake_event(None)));
     assert!(matches!(state, State::Refused) && action.is_none());
 }
 
@@ -236,7 +237,7 @@ fn a_late_refusal_is_final_too() {
     let recalled = || ReleaseLoggedRefusal::from(RequestRefusal::Recalled { index: 9 });
     let sealing = State::Sealing(SealingRelease::default());
     for state in [story.intended_state(), sealing] {
-        let (state, action) = expect_kept(state.on(refusal_event(recalled(), SIZES)));
+        let (state, action) = expect_kept(state.apply_event(refusal_event(recalled(), SIZES)));
         assert!(matches!(state, State::Refused));
         assert!(matches!(action, Some(ReleaseAction::Refuse(_))));
     }
@@ -250,15 +251,15 @@ fn a_late_refusal_is_not_put_off_for_ever() {
         let mut state = State::default();
         for (folded, is_final) in [(12, false), (13, false), (14, true)] {
             let mut story = Story::new();
-            (state, _) = expect_kept(state.on(story.passed_event()));
+            (state, _) = expect_kept(state.apply_event(story.passed_event()));
             if is_sealing {
                 let logged = story.log_intent(&state);
-                (state, _) = expect_kept(state.on(logged));
+                (state, _) = expect_kept(state.apply_event(logged));
             }
             let cosigned = folded - 2;
             let other = ReleaseLoggedRefusal::OtherRelease { index: 9 };
             let (next, action) =
-                expect_kept(state.on(refusal_event(other, LogSizes { folded, cosigned })));
+                expect_kept(state.apply_event(refusal_event(other, LogSizes { folded, cosigned })));
             assert_eq!(matches!(next, State::Refused), is_final, "{folded}");
             assert_eq!(matches!(action, Some(ReleaseAction::Refuse(_))), is_final);
             state = next;
@@ -274,7 +275,7 @@ fn failure_after_sending_logs_no_refusal() {
         sizes: SIZES,
         is_released: true,
     };
-    let (state, action) = expect_kept(State::default().on(refused));
+    let (state, action) = expect_kept(State::default().apply_event(refused));
     assert!(matches!(state, State::Refused));
     let said = matches!(
         action,
@@ -291,22 +292,23 @@ fn a_release_that_waits_for_room_in_the_budget_says_so_once() {
         matches!(action, Some(ReleaseAction::Say(ReleaseNews::OverBudget(_))))
     };
     let late = || ReleaseLoggedRefusal::Budget(over_budget());
-    let (state, first) = expect_kept(State::default().on(refusal_event(over_budget(), SIZES)));
-    let (mut state, second) = expect_kept(state.on(refusal_event(over_budget(), SIZES)));
+    let (state, first) =
+        expect_kept(State::default().apply_event(refusal_event(over_budget(), SIZES)));
+    let (mut state, second) = expect_kept(state.apply_event(refusal_event(over_budget(), SIZES)));
     assert!(says(&first) && !says(&second) && state.is_over_budget());
     if let State::Due(due) = &mut state {
         due.note_room();
     }
-    let (_, again) = expect_kept(state.on(refusal_event(over_budget(), SIZES)));
+    let (_, again) = expect_kept(state.apply_event(refusal_event(over_budget(), SIZES)));
     assert!(says(&again));
 
     let intended = Story::new().intended_state();
     assert!(!intended.is_over_budget());
-    let (intended, first) = expect_kept(intended.on(refusal_event(late(), SIZES)));
-    let (intended, second) = expect_kept(intended.on(refusal_event(late(), SIZES)));
+    let (intended, first) = expect_kept(intended.apply_event(refusal_event(late(), SIZES)));
+    let (intended, second) = expect_kept(intended.apply_event(refusal_event(late(), SIZES)));
     assert!(says(&first) && !says(&second) && intended.is_over_budget());
     assert!(matches!(intended, State::Intended(_)), "its leaf stands");
-    let (due, _) = expect_kept(intended.on(ReleaseEvent::IntentRefused));
+    let (due, _) = expect_kept(intended.apply_event(ReleaseEvent::IntentRefused));
     assert!(due.is_over_budget(), "it was said");
 }
 
@@ -314,17 +316,17 @@ fn a_release_that_waits_for_room_in_the_budget_says_so_once() {
 /// leader changes.
 #[test]
 fn other_delays_are_reported_once() {
-    let (state, action) = expect_kept(State::default().on(ReleaseEvent::Unsupplied));
+    let (state, action) = expect_kept(State::default().apply_event(ReleaseEvent::Unsupplied));
     let said = matches!(action, Some(ReleaseAction::Say(ReleaseNews::Unsupplied)));
     assert!(said);
-    let (mut state, action) = expect_kept(state.on(ReleaseEvent::Unsupplied));
+    let (mut state, action) = expect_kept(state.apply_event(ReleaseEvent::Unsupplied));
     assert!(state.is_unsupplied() && action.is_none());
     for is_new in [true, false] {
         let State::Due(due) = &mut state else {
             panic!("it waits");
         };
         assert_eq!(due.note_dispute(), is_new);
-        state = expect_kept(state.on(NEW_LEADER)).0;
+        state = expect_kept(state.apply_event(NEW_LEADER)).0;
     }
     assert!(state.is_unsupplied());
 }
@@ -334,14 +336,14 @@ fn other_delays_are_reported_once() {
 #[test]
 fn unreadable_request_is_retried_and_then_dropped() {
     let unreadable = |is_unknown| ReleaseEvent::Unreadable { is_unknown };
-    let (state, action) = expect_kept(State::default().on(ReleaseEvent::Unanswered));
+    let (state, action) = expect_kept(State::default().apply_event(ReleaseEvent::Unanswered));
     assert!(matches!(action, Some(ReleaseAction::WakeSoon)));
-    let (state, action) = expect_kept(state.on(unreadable(false)));
+    let (state, action) = expect_kept(state.apply_event(unreadable(false)));
     assert!(matches!(action, Some(ReleaseAction::WakeSoon)));
-    let (state, _) = expect_kept(state.on(unreadable(false)));
-    assert!(matches!(state.on(unreadable(false)), (None, None)));
+    let (state, _) = expect_kept(state.apply_event(unreadable(false)));
+    assert!(matches!(state.apply_event(unreadable(false)), (None, None)));
     assert!(matches!(
-        State::default().on(unreadable(true)),
+        State::default().apply_event(unreadable(true)),
         (None, None)
     ));
 }
@@ -355,9 +357,13 @@ fn outdated_checks_are_made_again() {
     let other = ReleaseLoggedRefusal::OtherHistory { size: 4 };
     let held_back = ReleaseEvent::HeldBack(outdated().into());
     for next in [
-        story.intended_state().on(refusal_event(outdated(), SIZES)),
-        story.intended_state().on(refusal_event(other, SIZES)),
-        story.sealed_state().on(held_back),
+        story
+            .intended_state()
+            .apply_event(refusal_event(outdated(), SIZES)),
+        story
+            .intended_state()
+            .apply_event(refusal_event(other, SIZES)),
+        story.sealed_state().apply_event(held_back),
     ] {
         let (state, action) = expect_kept(next);
         assert!(matches!(state, State::Due(_)));
@@ -365,10 +371,14 @@ fn outdated_checks_are_made_again() {
     }
     // An unusable checkpoint, or an intent that the leader refuses, does not make the release fail.
     let stale = CheckpointRefusal::OtherOrigin;
-    let (state, action) = expect_kept(story.intended_state().on(refusal_event(stale, SIZES)));
+    let (state, action) = expect_kept(
+        story
+            .intended_state()
+            .apply_event(refusal_event(stale, SIZES)),
+    );
     assert!(matches!(state, State::Intended(_)) && action.is_none());
     for event in [ReleaseEvent::IntentRefused, ReleaseEvent::Interrupted] {
-        let (state, action) = expect_kept(story.intended_state().on(event));
+        let (state, action) = expect_kept(story.intended_state().apply_event(event));
         assert!(matches!(state, State::Due(_)) && action.is_none());
     }
 }
@@ -381,11 +391,11 @@ fn freeze_delays_and_recall_withholds_partials() {
     let (state, action) = expect_kept(
         story
             .sealed_state()
-            .on(ReleaseEvent::HeldBack(frozen.into())),
+            .apply_event(ReleaseEvent::HeldBack(frozen.into())),
     );
     assert!(matches!(state, State::Sealed(_)) && action.is_none());
     let recalled = ReleaseLoggedRefusal::from(RequestRefusal::Recalled { index: 9 });
-    let (state, action) = state.on(ReleaseEvent::HeldBack(recalled.into()));
+    let (state, action) = state.apply_event(ReleaseEvent::HeldBack(recalled.into()));
     assert!(state.is_none());
     let said = matches!(action, Some(ReleaseAction::Say(ReleaseNews::Withheld(_))));
     assert!(said);
@@ -399,14 +409,14 @@ fn log_is_checked_before_each_partial() {
         taken: 0,
         refused_at: None,
     };
-    let (state, action) = expect_kept(Story::new().sealed_state().on(sent));
+    let (state, action) = expect_kept(Story::new().sealed_state().apply_event(sent));
     assert!(state.is_under_way() && action.is_none());
-    let (state, action) = expect_kept(state.on(wake_event(None)));
+    let (state, action) = expect_kept(state.apply_event(wake_event(None)));
     assert!(matches!(action, Some(ReleaseAction::Send)));
     let frozen = ReleaseLoggedRefusal::from(FrozenRefusal::Frozen { index: 9 });
-    let (state, action) = expect_kept(state.on(ReleaseEvent::HeldBack(frozen.into())));
+    let (state, action) = expect_kept(state.apply_event(ReleaseEvent::HeldBack(frozen.into())));
     assert!(!state.is_under_way() && action.is_none());
-    let (state, _) = state.on(wake_event(Some(RequestEnd::Recalled)));
+    let (state, _) = state.apply_event(wake_event(Some(RequestEnd::Recalled)));
     assert!(state.is_none());
 }
 
@@ -423,11 +433,11 @@ fn a_partial_that_was_not_taken_is_sent_again() {
         taken: 0,
         refused_at: Some(at),
     };
-    let (state, action) = expect_kept(Story::new().sealed_state().on(sent));
+    let (state, action) = expect_kept(Story::new().sealed_state().apply_event(sent));
     assert!(state.is_refused_by_leader() && action.is_none());
-    let (state, action) = expect_kept(state.on(wake(Duration::ZERO)));
+    let (state, action) = expect_kept(state.apply_event(wake(Duration::ZERO)));
     assert!(action.is_none());
-    let (_, action) = expect_kept(state.on(wake(SEND_AGAIN)));
+    let (_, action) = expect_kept(state.apply_event(wake(SEND_AGAIN)));
     assert!(matches!(action, Some(ReleaseAction::Send)));
 }
 
@@ -443,7 +453,7 @@ fn a_new_leader_gets_everything_again() {
         (story.sealed_state(), true),
         (story.delivered_state(), true),
     ] {
-        let (state, action) = expect_kept(state.on(NEW_LEADER));
+        let (state, action) = expect_kept(state.apply_event(NEW_LEADER));
         assert!(action.is_none());
         match state {
             State::Sealed(outbox) => assert!(is_sealed && outbox.taken == 0),
@@ -455,7 +465,10 @@ fn a_new_leader_gets_everything_again() {
         is_over: false,
         is_doubtful: true,
     };
-    assert!(matches!(State::default().on(doubtful), (None, None)));
+    assert!(matches!(
+        State::default().apply_event(doubtful),
+        (None, None)
+    ));
 }
 
 /// No decrypted session part and no share outlives the key or capsules that it came from.
@@ -465,15 +478,19 @@ fn state_derived_from_a_destroyed_key_is_dropped() {
     let kid = story.world.certificate.kid(0).unwrap();
     let other = KeyId([9; 32]);
     for (what, goes) in [
-        (Destroyed::Period(kid), true),
-        (Destroyed::Period(other), false),
-        (Destroyed::Capsules((HoldId([9; 32]), kid)), false),
-        (Destroyed::Log, false),
+        (DestroyedSecret::Period(kid), true),
+        (DestroyedSecret::Period(other), false),
+        (DestroyedSecret::Capsules((HoldId([9; 32]), kid)), false),
+        (DestroyedSecret::Log, false),
     ] {
-        let (state, _) = expect_kept(story.intended_state().on(ReleaseEvent::Destroyed(what)));
+        let (state, _) = expect_kept(
+            story
+                .intended_state()
+                .apply_event(ReleaseEvent::Destroyed(what)),
+        );
         assert!(matches!(state, State::Due(_)), "its parts are open");
         for state in [story.sealed_state(), story.delivered_state()] {
-            let (state, action) = expect_kept(state.on(ReleaseEvent::Destroyed(what)));
+            let (state, action) = expect_kept(state.apply_event(ReleaseEvent::Destroyed(what)));
             assert_eq!(matches!(state, State::Due(_)), goes, "{what:?}");
             assert!(action.is_none());
         }
@@ -487,9 +504,9 @@ fn partials_that_the_leader_lost_are_sent_again() {
     let delivered = Story::new().delivered_state();
     assert!(!delivered.is_over(NOON));
     assert!(delivered.is_over(NOON.plus(SPOOL_LIFETIME + Duration::from_secs(1))));
-    let (state, action) = expect_kept(delivered.on(ReleaseEvent::Approved));
+    let (state, action) = expect_kept(delivered.apply_event(ReleaseEvent::Approved));
     assert!(matches!(&state, State::Sealed(outbox) if outbox.taken == 0) && action.is_none());
-    let (_, action) = expect_kept(state.on(wake_event(None)));
+    let (_, action) = expect_kept(state.apply_event(wake_event(None)));
     assert!(matches!(action, Some(ReleaseAction::Send)));
 }
 
@@ -505,7 +522,7 @@ fn after_a_decision_is_taken_back_all_is_checked_anew() {
         story.delivered_state(),
         State::Refused,
     ] {
-        let (state, action) = expect_kept(state.on(ReleaseEvent::TakenBack));
+        let (state, action) = expect_kept(state.apply_event(ReleaseEvent::TakenBack));
         assert!(matches!(state, State::Due(_)) && action.is_none());
     }
 }
@@ -520,13 +537,16 @@ fn nothing_of_an_ended_request_stays() {
     };
     for state in story.all_lasting_states() {
         let name = format!("{state:?}");
-        assert!(matches!(state.on(over()), (None, None)), "{name}");
+        assert!(matches!(state.apply_event(over()), (None, None)), "{name}");
     }
     let fetched = Arc::new(());
     let state = State::Foreseen(Some(fetched.clone()));
-    let (due, _) = expect_kept(state.on(ReleaseEvent::Approved));
+    let (due, _) = expect_kept(state.apply_event(ReleaseEvent::Approved));
     let acknowledged = Some(RequestEnd::Acknowledged);
-    assert!(matches!(due.on(wake_event(acknowledged)), (None, None)));
+    assert!(matches!(
+        due.apply_event(wake_event(acknowledged)),
+        (None, None)
+    ));
     assert_eq!(Arc::strong_count(&fetched), 1);
     for end in [RequestEnd::Recalled, RequestEnd::Acknowledged] {
         for state in [
@@ -534,7 +554,10 @@ fn nothing_of_an_ended_request_stays() {
             story.delivered_state(),
             State::Foreseen(None),
         ] {
-            assert!(matches!(state.on(wake_event(Some(end))), (None, None)));
+            assert!(matches!(
+                state.apply_event(wake_event(Some(end))),
+                (None, None)
+            ));
         }
     }
     // Partials are dropped once they are older than any vault would keep them.
@@ -543,7 +566,10 @@ fn nothing_of_an_ended_request_stays() {
         at: Instant::now(),
         now: NOON.plus(SPOOL_LIFETIME + Duration::from_secs(1)),
     };
-    assert!(matches!(story.delivered_state().on(late), (None, None)));
+    assert!(matches!(
+        story.delivered_state().apply_event(late),
+        (None, None)
+    ));
 }
 
 /// A recalled request that is still to be checked goes through the checks, so that the refusal is
@@ -552,10 +578,10 @@ fn nothing_of_an_ended_request_stays() {
 fn a_recall_is_answered_by_the_checks() {
     let mut story = Story::new();
     let recalled = || wake_event(Some(RequestEnd::Recalled));
-    let (_, action) = expect_kept(State::default().on(recalled()));
+    let (_, action) = expect_kept(State::default().apply_event(recalled()));
     assert!(matches!(action, Some(ReleaseAction::Check)));
-    let (_, action) = expect_kept(story.intended_state().on(recalled()));
+    let (_, action) = expect_kept(story.intended_state().apply_event(recalled()));
     assert!(matches!(action, Some(ReleaseAction::FindLeaf)));
-    let (_, action) = expect_kept(State::Refused.on(recalled()));
+    let (_, action) = expect_kept(State::Refused.apply_event(recalled()));
     assert!(action.is_none());
 }

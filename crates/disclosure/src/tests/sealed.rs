@@ -30,7 +30,7 @@ impl Story {
         let mut world = World::new();
         let at = seat(Role::Workflow, 1);
         let identity = world.member(at).keys.identity();
-        world.follower = world.follower.clone().of_member(identity);
+        world.follower = world.follower.clone().with_member(identity);
         let mut request = world.request(1);
         request.not_after = NOON.plus(10 * DAY);
         let case = world.submit(&request);
@@ -102,7 +102,7 @@ fn outdated_partials_are_checked_again_before_resending() {
     let at = story.seat;
     let key = story.world.member(at).keys.signing_key();
     let erased = EraseIntent::sign(kid, at.role, at.slot, NOON, key);
-    assert!(story.sealed.rests_on(kid));
+    assert!(story.sealed.uses_period_key(kid));
     let suspended = AuthorityChange {
         authority: name("tribunal-paris"),
         digest: Digest([1; 32]),

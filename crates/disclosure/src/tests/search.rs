@@ -263,7 +263,7 @@ fn has_no_block(refusal: &ReleaseRefusal) -> bool {
 fn search_is_refused_unless_the_policy_allows_it() {
     let refusal = refusal_after_change(|world, case| {
         world.use_policy(|policy| format!("{policy}# nobody\n"));
-        let digest = world.policies.of(case.request.forum).unwrap().digest();
+        let digest = world.policies.get(case.request.forum).unwrap().digest();
         (case.request.forum_policy, case.request.custody_policy) = (digest, digest);
         *case = world.select_sessions(&case.request);
     });
@@ -296,7 +296,7 @@ fn a_search_counts_as_an_order_and_not_as_records() {
     let case = world.select_sessions(&request);
     assert_eq!(case.selection.count, 3);
     let case = submit_and_approve(&mut world, case);
-    world.earlier.note(&case.request);
+    world.earlier.add(&case.request);
     assert_eq!(world.search_tokens(&case).len(), 3);
     let ordinary = world.submit(&world.request(2));
     assert_eq!(ordinary.selection.count, 2);

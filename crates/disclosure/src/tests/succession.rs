@@ -20,7 +20,7 @@ use crate::checks::QuorumRefusal;
 use crate::key_lifecycle::KeyLifecycle;
 use crate::keys::{DraftKeys, MemberKeys};
 use crate::refusal::ReleaseRefusal;
-use crate::release::{Approvable, ReleaseError, StoredMaterial};
+use crate::release::{ApprovableRelease, ReleaseError, StoredMaterial};
 use crate::resupply::OldSession;
 use crate::succession::{SeenUpdates, SuccessionRefusal};
 use crate::trust::{JurisdictionTrust, Seat};
@@ -195,7 +195,7 @@ fn a_reviewer_leaves_a_member_that_stays() {
     world.trust.former = vec![entry];
     let certificate = world.trust.verify_certificate(signed).unwrap();
     assert!(certificate.is_current());
-    let standing = world.trust.standing(&certificate);
+    let standing = world.trust.effective_thresholds(&certificate);
     assert!(!standing.new_sessions_must_stop(), "{standing:?}");
     let roster = &world.trust.roster;
     let former = &world.trust.former;
@@ -326,7 +326,7 @@ fn a_successor_releases_old_records_with_what_it_was_given() {
         parts,
         ..StoredMaterial::default()
     };
-    let approvable = Approvable::with(checks, kept, keys).unwrap();
+    let approvable = ApprovableRelease::with_stored_material(checks, kept, keys).unwrap();
     let order = world.release_order(approvable).unwrap();
     let mut rng = StdRng::seed_from_u64(10);
     let sealed = order.execute(&world.member(at).keys, &mut rng).unwrap();

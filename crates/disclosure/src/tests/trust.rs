@@ -228,7 +228,7 @@ fn a_recipient_receives_no_searches_by_default() {
 #[test]
 fn policy_copies_are_pinned() {
     let mut world = World::without_records();
-    let policy = world.policies.of(france()).unwrap().clone();
+    let policy = world.policies.get(france()).unwrap().clone();
     world.trust.policies[0].digest.0[0] ^= 1;
     let error = PolicyCopies::new(&world.trust, vec![policy.clone()]).unwrap_err();
     assert!(matches!(error, PolicyCopyError::Digest { .. }));

@@ -141,7 +141,7 @@ fn a_fork_leaves_evidence_that_others_can_verify() {
     let error = folded
         .advance(&[], &world.verify_leader_checkpoint(&fork), NOON)
         .unwrap_err();
-    let evidence = ForkEvidence::of(&error).unwrap();
+    let evidence = ForkEvidence::from_error(&error).unwrap();
     assert_eq!(
         (&evidence.offered, evidence.folded.as_ref()),
         (&fork, Some(&honest))
@@ -179,7 +179,7 @@ fn a_shorter_log_that_never_was_is_a_fork() {
         .advance(&[], &world.verify_leader_checkpoint(&short), NOON)
         .unwrap_err();
     assert!(matches!(behind, FollowError::Smaller { .. }));
-    assert_eq!(ForkEvidence::of(&behind), None);
+    assert_eq!(ForkEvidence::from_error(&behind), None);
     world.leaves.truncate(1);
     let certificate = bailiwick_types::CertificateId([9; 32]);
     world.log_leaf(LeafContent::Certificate { certificate });
@@ -188,7 +188,7 @@ fn a_shorter_log_that_never_was_is_a_fork() {
     let fork = folded
         .advance(&[], &world.verify_leader_checkpoint(&never), NOON)
         .unwrap_err();
-    assert!(ForkEvidence::of(&fork).is_some());
+    assert!(ForkEvidence::from_error(&fork).is_some());
 }
 
 /// Returns the leaves with one more appended.
@@ -230,7 +230,7 @@ fn two_members_shown_different_histories_release_nothing_and_come_back() {
     }
     let shown = world.verify_leader_checkpoint(&notes[1]);
     let error = followers[0].advance(&[], &shown, NOON).unwrap_err();
-    let evidence = ForkEvidence::of(&error).unwrap();
+    let evidence = ForkEvidence::from_error(&error).unwrap();
     let folded = evidence.folded.unwrap();
     let one = folded.checkpoint();
     let other = evidence.offered.checkpoint();
@@ -242,7 +242,7 @@ fn two_members_shown_different_histories_release_nothing_and_come_back() {
         let size = follower.size() as usize;
         let vouched = world.verify_leader_checkpoint(&honest);
         let error = follower.advance(&world.leaves[size..], &vouched, NOON);
-        let mut evidence = ForkEvidence::of(&error.unwrap_err()).unwrap();
+        let mut evidence = ForkEvidence::from_error(&error.unwrap_err()).unwrap();
         // The two checkpoints have different sizes. Another vault's checkpoint at one of those
         // sizes proves the fork to third parties.
         evidence.add(honest.clone());

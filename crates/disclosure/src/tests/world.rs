@@ -289,7 +289,7 @@ impl World {
 
     /// Returns a request for all of subject 1's records of the last two hours.
     pub(crate) fn request(&self, salt: u8) -> DisclosureRequest {
-        let digest = self.policies.of(france()).unwrap().digest();
+        let digest = self.policies.get(france()).unwrap().digest();
         self.with_document(DisclosureRequest {
             jurisdiction: france(),
             forum: france(),
@@ -563,7 +563,7 @@ impl World {
     /// Makes the follower read all logged leaves, without any cosignature.
     pub(crate) fn folded_checkpoint(&mut self) -> FoldedCheckpoint {
         self.checkpoint_cosigned_by(&[], self.now);
-        FoldedCheckpoint::of(&persist(self.follower.clone()), &self.trust).unwrap()
+        FoldedCheckpoint::from_persisted(&persist(self.follower.clone()), &self.trust).unwrap()
     }
 
     pub(crate) fn checkpoint(&mut self) -> CosignedCheckpoint {
@@ -573,7 +573,7 @@ impl World {
 }
 
 pub(crate) fn persist(follower: LogFollower) -> PersistedFollower {
-    follower.persisted(|_| Ok::<(), Infallible>(())).unwrap()
+    follower.persist_with(|_| Ok::<(), Infallible>(())).unwrap()
 }
 
 /// Returns the document that a clerk enters when the policy requires no order. It has only the

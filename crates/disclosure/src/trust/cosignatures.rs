@@ -26,7 +26,7 @@ pub struct Cosignatures {
 
 impl Cosignatures {
     /// Returns the number of cosignatures required from a committee, or 0 if the default applies.
-    pub fn of(self, role: Role) -> usize {
+    pub fn required_from(self, role: Role) -> usize {
         usize::from(match role {
             Role::Workflow => self.workflow,
             Role::LegalReview => self.legal_review,

@@ -37,7 +37,7 @@ impl JurisdictionTrust {
     }
 
     /// Returns the effective thresholds of a certificate, given the approvers that have left.
-    pub fn standing(&self, certificate: &VerifiedCertificate) -> EffectiveThresholds {
+    pub fn effective_thresholds(&self, certificate: &VerifiedCertificate) -> EffectiveThresholds {
         standing(certificate, &self.roster, &self.former)
     }
 }

@@ -87,8 +87,9 @@ impl JurisdictionTrust {
             return Err(bad("continues.origin", "a log cannot continue itself"));
         }
         check_roster(jurisdiction, &form.roster)?;
-        let too_many =
-            |role: Role| form.cosignatures.of(role) > form.roster.committee(role).members.len();
+        let too_many = |role: Role| {
+            form.cosignatures.required_from(role) > form.roster.committee(role).members.len()
+        };
         if Role::ALL.into_iter().any(too_many) {
             return Err(bad("cosignatures", "more than the committee's members"));
         }

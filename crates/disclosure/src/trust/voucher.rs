@@ -74,7 +74,7 @@ pub struct ForkEvidence {
 
 impl ForkEvidence {
     /// Extracts the evidence from an error, if the error is a fork.
-    pub fn of(error: &FollowError) -> Option<Self> {
+    pub fn from_error(error: &FollowError) -> Option<Self> {
         let FollowError::Fork {
             offered,
             remembered,

@@ -1,5 +1,5 @@
-use bailiwick_disclosure::Approvable;
+use bailiwick_disclosure::ApprovableRelease;
 
 fn main() {
-    let _ = Approvable { checks: todo!(), seat: todo!(), intent: todo!(), stored_material: todo!(), sources: todo!(), prepared_partial: todo!() }; //~ E0451 //~ is private
+    let _ = ApprovableRelease { checks: todo!(), seat: todo!(), intent: todo!(), stored_material: todo!(), sources: todo!(), prepared_partial: todo!() }; //~ E0451 //~ is private
 }

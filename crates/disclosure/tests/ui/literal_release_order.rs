@@ -1,7 +1,7 @@
-use bailiwick_disclosure::{Approvable, ReleaseOrder};
+use bailiwick_disclosure::{ApprovableRelease, ReleaseOrder};
 
 /// Without the release leaf.
-fn skip_the_leaf(approvable: Approvable) {
+fn skip_the_leaf(approvable: ApprovableRelease) {
     let _ = ReleaseOrder { approvable, logged: todo!() }; //~ E0451
 }
 

@@ -1,9 +1,9 @@
 use bailiwick_disclosure::checks::{FoldedCheckpoint, ReleaseLogged};
-use bailiwick_disclosure::{Approvable, JurisdictionTrust, LogFollower};
+use bailiwick_disclosure::{ApprovableRelease, JurisdictionTrust, LogFollower};
 use bailiwick_types::Timestamp;
 
 fn release_not_cosigned(
-    approvable: &Approvable,
+    approvable: &ApprovableRelease,
     folded: &FoldedCheckpoint,
     follower: &LogFollower,
     trust: &JurisdictionTrust,

@@ -1,6 +1,6 @@
-use bailiwick_disclosure::{Approvable, ReleaseOrder};
+use bailiwick_disclosure::{ApprovableRelease, ReleaseOrder};
 
-fn skip_the_leaf(approvable: Approvable) {
+fn skip_the_leaf(approvable: ApprovableRelease) {
     let _ = ReleaseOrder::new(approvable); //~ E0061
 }
 

@@ -1,5 +1,5 @@
 use bailiwick_disclosure::checks::*;
-use bailiwick_disclosure::{Approvable, Checks, MemberKeys, SubjectsConfirmed};
+use bailiwick_disclosure::{ApprovableRelease, Checks, MemberKeys, SubjectsConfirmed};
 
 fn skip_request(
     keys: &MemberKeys,
@@ -22,7 +22,7 @@ fn skip_request(
         selection,
         labels,
     };
-    let _ = Approvable::new(checks, keys);
+    let _ = ApprovableRelease::new(checks, keys);
 }
 
 fn main() {}

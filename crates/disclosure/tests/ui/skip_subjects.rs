@@ -1,5 +1,5 @@
 use bailiwick_disclosure::checks::*;
-use bailiwick_disclosure::{Approvable, Checks, MemberKeys};
+use bailiwick_disclosure::{ApprovableRelease, Checks, MemberKeys};
 
 fn skip_subjects(
     keys: &MemberKeys,
@@ -22,7 +22,7 @@ fn skip_subjects(
         selection,
         labels,
     };
-    let _ = Approvable::new(checks, keys);
+    let _ = ApprovableRelease::new(checks, keys);
 }
 
 fn main() {}

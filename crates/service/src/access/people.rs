@@ -133,12 +133,12 @@ impl TrustedPeople {
     /// Follows the trust file at `path`, which need not be signed. The file is not read yet.
     pub fn new(path: PathBuf) -> Self {
         // Only a signed file is compared with a copy in a data folder.
-        Self::of_source(TrustSource::open(&path, Path::new(""), None))
+        Self::from_source(TrustSource::open(&path, Path::new(""), None))
     }
 
     /// Follows a service's trust file. If the file must be signed, a forged, changed or older one is
     /// ignored.
-    pub fn of_source(source: Arc<TrustSource>) -> Self {
+    pub fn from_source(source: Arc<TrustSource>) -> Self {
         Self {
             source,
             parsed: Mutex::default(),

@@ -109,7 +109,7 @@ pub struct Distribution {
 impl Distribution {
     /// Creates a histogram from each bucket's count and upper bound in microseconds. A bound of
     /// `u64::MAX` means infinity.
-    pub fn of_micros(total_us: u64, bounds_us: &[u64], counts: &[u64]) -> Self {
+    pub fn from_micros(total_us: u64, bounds_us: &[u64], counts: &[u64]) -> Self {
         let bound = |us: &u64| match *us {
             u64::MAX => f64::INFINITY,
             us => us as f64 / 1e6,
@@ -213,7 +213,7 @@ mod tests {
 
     impl Collector for Times {
         fn encode(&self, encoder: DescriptorEncoder<'_>) -> Result<(), Error> {
-            let counted = Distribution::of_micros(3_000_000, &[500, u64::MAX], &[1, 2]);
+            let counted = Distribution::from_micros(3_000_000, &[500, u64::MAX], &[1, 2]);
             let mut exposition = Exposition(encoder);
             let france: Jurisdiction = "FR".parse().expect("a code");
             let labels = OfJurisdiction::from(france);

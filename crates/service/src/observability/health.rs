@@ -54,7 +54,7 @@ bailiwick_types::worded_enum! {
 /// A service's current health state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Standing {
+pub enum HealthState {
     /// The service is working. For a vault, this means that it leads at least one group.
     Active,
     /// The service is a vault that leads no group.
@@ -100,10 +100,10 @@ pub trait Health: Send + Sync + 'static {
     }
 
     /// Returns the service's health state, given the reasons that it is not ready.
-    fn standing(&self, missing: &[String]) -> Standing {
+    fn standing(&self, missing: &[String]) -> HealthState {
         match missing {
-            [] => Standing::Active,
-            _ => Standing::NotReady,
+            [] => HealthState::Active,
+            _ => HealthState::NotReady,
         }
     }
 
@@ -129,7 +129,7 @@ pub struct HealthReport {
     /// The address on which the service listens, if it does.
     pub listen: Option<String>,
     /// The service's health state.
-    pub standing: Standing,
+    pub standing: HealthState,
     /// Whether the service's cluster has been initialised, as far as the service knows.
     pub initialized: bool,
     /// Whether the service is a vault that leads no group.
@@ -165,8 +165,8 @@ impl HealthReport {
             name: service.name().clone(),
             listen: service.listen().map(str::to_owned),
             standing,
-            initialized: standing != Standing::Uninitialised,
-            standby: standing == Standing::Standby,
+            initialized: standing != HealthState::Uninitialised,
+            standby: standing == HealthState::Standby,
             missing,
             degraded,
             version: env!("CARGO_PKG_VERSION").to_owned(),
@@ -209,13 +209,13 @@ fn deserialize_flag<'de, D: Deserializer<'de>>(deserializer: D) -> Result<bool, 
 impl StatusOverrides {
     /// Returns the status code for a health state, or `None` if the caller asked for a code outside
     /// 200 to 599.
-    fn status_for(&self, standing: Standing) -> Option<StatusCode> {
+    fn status_for(&self, standing: HealthState) -> Option<StatusCode> {
         let (asked, usual) = match standing {
-            Standing::Active => (self.activecode, 200),
-            Standing::Standby if self.standbyok => (self.activecode, 200),
-            Standing::Standby => (self.standbycode, 429),
-            Standing::Uninitialised => (self.uninitcode, 501),
-            Standing::NotReady => (self.sealedcode, 503),
+            HealthState::Active => (self.activecode, 200),
+            HealthState::Standby if self.standbyok => (self.activecode, 200),
+            HealthState::Standby => (self.standbycode, 429),
+            HealthState::Uninitialised => (self.uninitcode, 501),
+            HealthState::NotReady => (self.sealedcode, 503),
         };
         let code = asked.unwrap_or(usual);
         let final_answer = (200..=599).contains(&code);
@@ -314,21 +314,25 @@ async fn serve_metrics(State(listener): State<Arc<Listener>>) -> Result<Response
     Ok(([(CONTENT_TYPE, form)], text).into_response())
 }
 
+#[doc(hidden)]
+#[deprecated(note = "use `HealthState`")]
+pub type Standing = HealthState;
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn status_code(codes: &StatusOverrides, standing: Standing) -> Option<u16> {
+    fn status_code(codes: &StatusOverrides, standing: HealthState) -> Option<u16> {
         codes.status_for(standing).map(|code| code.as_u16())
     }
 
     #[test]
     fn the_codes_are_those_that_people_know() {
         let codes = StatusOverrides::default();
-        assert_eq!(status_code(&codes, Standing::Active), Some(200));
-        assert_eq!(status_code(&codes, Standing::Standby), Some(429));
-        assert_eq!(status_code(&codes, Standing::Uninitialised), Some(501));
-        assert_eq!(status_code(&codes, Standing::NotReady), Some(503));
+        assert_eq!(status_code(&codes, HealthState::Active), Some(200));
+        assert_eq!(status_code(&codes, HealthState::Standby), Some(429));
+        assert_eq!(status_code(&codes, HealthState::Uninitialised), Some(501));
+        assert_eq!(status_code(&codes, HealthState::NotReady), Some(503));
     }
 
     #[test]
@@ -336,7 +340,7 @@ mod tests {
         let asked = |query: &str| {
             let uri = format!("/v1/sys/health{query}").parse().expect("a URI");
             Query::<StatusOverrides>::try_from_uri(&uri)
-                .map(|Query(codes)| status_code(&codes, Standing::Standby))
+                .map(|Query(codes)| status_code(&codes, HealthState::Standby))
         };
         for query in [
             "?standbyok",
@@ -371,10 +375,10 @@ mod tests {
             uninitcode: Some(100),
             ..StatusOverrides::default()
         };
-        assert_eq!(status_code(&codes, Standing::Standby), Some(204));
-        assert_eq!(status_code(&codes, Standing::NotReady), Some(599));
+        assert_eq!(status_code(&codes, HealthState::Standby), Some(204));
+        assert_eq!(status_code(&codes, HealthState::NotReady), Some(599));
         assert_eq!(
-            status_code(&codes, Standing::Uninitialised),
+            status_code(&codes, HealthState::Uninitialised),
             None,
             "no final answer"
         );

@@ -39,7 +39,7 @@ impl Host {
 
 fn has_access(source: &Arc<TrustSource>, clerk: &str) -> bool {
     let clerk: Name = clerk.parse().expect("a name");
-    TrustedPeople::of_source(source.clone())
+    TrustedPeople::from_source(source.clone())
         .now()
         .is_ok_and(|people| people.has(&clerk, Post::Clerk, None))
 }

@@ -17,7 +17,7 @@ use super::durable::{DurableRecords, Location};
 use super::error::WalError;
 use super::format::{Kind, RECORD_HEADER_BYTES};
 use super::statistics::WalStatistics;
-use super::{Done, GroupState};
+use super::{Completion, GroupState};
 use crate::disk::DiskFile;
 
 /// The maximum number of bytes queued for the writer: 64 batches of 4 MiB. Above it, callers block.
@@ -53,7 +53,7 @@ impl PendingRecord {
 #[derive(Default)]
 pub(super) struct Command {
     pub(super) records: Vec<PendingRecord>,
-    pub(super) on_done: Option<Done>,
+    pub(super) on_done: Option<Completion>,
 }
 
 impl Command {
@@ -222,7 +222,7 @@ impl SharedState {
     pub(super) fn submit(
         &self,
         group: GroupId,
-        done: Done,
+        done: Completion,
         change: impl FnOnce(&mut State) -> Result<Vec<PendingRecord>, WalError>,
     ) {
         let mut state = self.lock();

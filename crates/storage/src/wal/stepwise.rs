@@ -17,9 +17,9 @@ pub struct LogWriter {
 }
 
 /// Calls whose records are on disk, but whose callbacks have not run yet.
-pub struct Written(Vec<Command>);
+pub struct WrittenBatch(Vec<Command>);
 
-impl Written {
+impl WrittenBatch {
     /// Returns whether the batch contained no calls.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
@@ -45,10 +45,10 @@ impl LogWriter {
 
     /// Writes and syncs one batch of queued records. Returns `None` once the log is closed or its
     /// disk has failed.
-    pub fn write(&mut self) -> Option<Written> {
+    pub fn write(&mut self) -> Option<WrittenBatch> {
         let batch = self.shared.next_batch(BATCH_BYTES, false)?;
         match self.writer.commit(&self.shared, batch) {
-            Ok(written) => Some(Written(written)),
+            Ok(written) => Some(WrittenBatch(written)),
             Err((error, batch)) => {
                 self.shared.fail_permanently(&error, batch);
                 None

@@ -6,7 +6,7 @@ use std::sync::mpsc;
 use crate::common::{append, call_and_wait, open, payload, records, vote};
 use bailiwick_storage::simulated_disk::Operation;
 use bailiwick_storage::wal::Damage;
-use bailiwick_storage::{Done, LogRecord, SimulatedDisk, Wal, WalError, WalOptions};
+use bailiwick_storage::{Completion, LogRecord, SimulatedDisk, Wal, WalError, WalOptions};
 use bailiwick_types::{GroupId, NodeId};
 use bytes::Bytes;
 
@@ -39,14 +39,14 @@ fn many_callers_share_one_sync() {
     let (sender, receiver) = mpsc::channel();
     // The first callback holds the writer until all others have queued.
     let (release, held) = mpsc::channel::<()>();
-    let first: Done = Box::new(move |_| held.recv().expect("released"));
+    let first: Completion = Box::new(move |_| held.recv().expect("released"));
     wal.group(GroupId(100)).append(records(100, 0..1, 1), first);
     while wal.statistics().syncs == 0 {
         std::thread::yield_now();
     }
     for group in 0..50 {
         let sender = sender.clone();
-        let done: Done = Box::new(move |result| sender.send(result).expect("test waits"));
+        let done: Completion = Box::new(move |result| sender.send(result).expect("test waits"));
         wal.group(GroupId(group))
             .append(records(group, 0..1, 1), done);
     }

@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex};
 
 use crate::common::{append, call_and_wait, open, payload, vote};
 use bailiwick_storage::simulated_disk::Operation;
-use bailiwick_storage::{Done, LogRecord, SimulatedDisk, Wal, WalError};
+use bailiwick_storage::{Completion, LogRecord, SimulatedDisk, Wal, WalError};
 use bailiwick_types::GroupId;
 use bytes::Bytes;
 
@@ -206,7 +206,7 @@ fn vote_is_synced_before_it_is_answered() {
         let ballot = Bytes::from(format!("vote-of-term-{term};"));
         let expected = ballot.clone();
         call_and_wait(|done| {
-            let check: Done = Box::new(move |result| {
+            let check: Completion = Box::new(move |result| {
                 let durable = disk
                     .durable_content("wal/0000000000000001.wal")
                     .unwrap_or_default();

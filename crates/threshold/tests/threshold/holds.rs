@@ -227,7 +227,7 @@ fn capsule_survives_period_erase() {
         let mut kept: BTreeMap<(Role, Slot), (HoldKey, Vec<Capsule>)> = BTreeMap::new();
         let mut before = BTreeMap::new();
         for at in &seats {
-            let key = HoldKey::draw(&mut scene.world.rng);
+            let key = HoldKey::generate(&mut scene.world.rng);
             let capsules = scene.capsules(&hold, &key, *at).unwrap();
             let part = &mut scene.world.part(&scene.header, at.0, at.1);
             before.insert(*at, values(part, &scene.records));
@@ -295,7 +295,7 @@ fn forged_capsule_rejected() {
     let mut scene = scene((2, 3));
     let hold = verified_hold(&scene.world, 1, &scene.records);
     let at = (Role::Workflow, slot(2));
-    let key = HoldKey::draw(&mut scene.world.rng);
+    let key = HoldKey::generate(&mut scene.world.rng);
     let made = scene.capsules(&hold, &key, at).unwrap();
     let open = |capsule: &Capsule, key: &HoldKey| {
         let place = made[0].place;
@@ -323,7 +323,7 @@ fn forged_capsule_rejected() {
 #[test]
 fn swapped_capsule_rejected() {
     let mut scene = scene((2, 3));
-    let key = HoldKey::draw(&mut scene.world.rng);
+    let key = HoldKey::generate(&mut scene.world.rng);
     let holds = [1, 2].map(|salt| verified_hold(&scene.world, salt, &scene.records));
     let mut made = Vec::new();
     for hold in &holds {
@@ -366,7 +366,7 @@ fn swapped_capsule_rejected() {
 fn capsules_are_made_inside_a_live_hold_only() {
     let mut scene = scene((2, 3));
     let hold = verified_hold(&scene.world, 1, &scene.records);
-    let key = HoldKey::draw(&mut scene.world.rng);
+    let key = HoldKey::generate(&mut scene.world.rng);
     let at = (Role::LegalReview, slot(3));
     assert_eq!(scene.capsules(&hold, &key, at).unwrap().len(), 3);
     let changes: [fn(&mut Label); 5] = [

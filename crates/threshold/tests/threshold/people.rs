@@ -16,7 +16,7 @@ use bailiwick_envelope::roster::{
 };
 use bailiwick_envelope::{Canonical, Encoder, IdentityKey, SigningKey};
 use bailiwick_threshold::{
-    DecapsulationKey, Resupplied, ResupplyError, ResupplyRefusal, SessionParameters, hpke,
+    DecapsulationKey, ResuppliedKeys, ResupplyError, ResupplyRefusal, SessionParameters, hpke,
     open_part, open_sealed_part, open_session, resupply,
 };
 use bailiwick_types::{Digest, Role, Slot, SlotMask};
@@ -354,12 +354,12 @@ fn any_t_others_replace_a_lost_machine() {
     world.now = world.now.plus(ROSTER_DELAY);
     for others in [[2, 3, 4], [2, 3, 5], [2, 4, 5], [3, 4, 5]] {
         let in_force = roster.in_force(&id, world.now).unwrap();
-        let mut taken = Resupplied::new(&header, in_force).unwrap();
+        let mut taken = ResuppliedKeys::new(&header, in_force).unwrap();
         for (at, number) in others.into_iter().enumerate() {
             assert!(!taken.missing().is_empty(), "after {at} of {others:?}");
             let sent = resupply_message(&mut world, &roster, &id, &header, number).unwrap();
             let sent = Resupply::from_bytes(&sent.to_bytes()).unwrap();
-            taken.take(&sent, &new.periods[0]).unwrap();
+            taken.add_message(&sent, &new.periods[0]).unwrap();
         }
         let part = taken.into_part(&mut world.rng).unwrap();
         let certificate = roster.seated_at(world.now);
@@ -422,13 +422,13 @@ fn lying_resupply_detected() {
         let sealed = hpke::seal(&mut world.rng, to, &place.info(), plaintext.as_bytes()).unwrap();
         Resupply::sign(place, sealed, &identity)
     };
-    let mut taken = Resupplied::new(&header, in_force).unwrap();
+    let mut taken = ResuppliedKeys::new(&header, in_force).unwrap();
     let all = taken.missing();
     let mut keys: Vec<_> = shared.iter().map(|set| (*set, truth(set))).collect();
     let lies = shared.len();
     for lie in 0..lies {
         keys[lie].1[31] ^= 1;
-        let refused = taken.take(&say(&keys), &new.periods[0]).unwrap_err();
+        let refused = taken.add_message(&say(&keys), &new.periods[0]).unwrap_err();
         let holder = liar;
         let holders = shared[lie];
         assert_eq!(
@@ -438,20 +438,22 @@ fn lying_resupply_detected() {
         keys[lie].1[31] ^= 1;
     }
     keys.swap(0, 1);
-    let refused = taken.take(&say(&keys), &new.periods[0]).unwrap_err();
+    let refused = taken.add_message(&say(&keys), &new.periods[0]).unwrap_err();
     assert_eq!(refused, ResupplyRefusal::Sets(liar));
-    let refused = taken.take(&say(&keys[..2]), &new.periods[0]).unwrap_err();
+    let refused = taken
+        .add_message(&say(&keys[..2]), &new.periods[0])
+        .unwrap_err();
     assert_eq!(refused, ResupplyRefusal::Sets(liar));
     assert_eq!(taken.missing(), all, "nothing of the lies was taken");
     for sent in &honest {
-        taken.take(sent, &new.periods[0]).unwrap();
+        taken.add_message(sent, &new.periods[0]).unwrap();
     }
     assert!(taken.missing().is_empty());
     assert!(taken.into_part(&mut FixedRng::new(4)).is_ok());
     // As a control, the same message with the correct keys is accepted.
     keys.swap(0, 1);
-    let mut again = Resupplied::new(&header, in_force).unwrap();
-    assert_eq!(again.take(&say(&keys), &new.periods[0]), Ok(()));
+    let mut again = ResuppliedKeys::new(&header, in_force).unwrap();
+    assert_eq!(again.add_message(&say(&keys), &new.periods[0]), Ok(()));
 }
 
 /// Attack: a holder is asked for its old keys without a roster update, with an update that too few
@@ -497,24 +499,24 @@ fn resupply_without_update_refused() {
         ResupplyError::OtherCertificate,
     ];
     assert!(expected.contains(&refused), "{refused:?}");
-    assert!(Resupplied::new(&header, in_force).is_none());
+    assert!(ResuppliedKeys::new(&header, in_force).is_none());
 
     // The successor rejects a message that names a different update from its own.
     let (roster, new, id) = replace_member(&mut world, Departure::Lost);
     world.now = later;
     let sent = resupply_message(&mut world, &roster, &id, &header, 2).unwrap();
     let in_force = roster.in_force(&id, later).unwrap();
-    let mut taken = Resupplied::new(&header, in_force).unwrap();
+    let mut taken = ResuppliedKeys::new(&header, in_force).unwrap();
     let elsewhere = ResupplyPlace {
         update: flip_first_bit(&id),
         ..sent.place
     };
     let moved = Resupply::sign(elsewhere, sent.sealed.clone(), &identity);
     assert_eq!(
-        taken.take(&moved, &new.periods[0]),
+        taken.add_message(&moved, &new.periods[0]),
         Err(ResupplyRefusal::OtherPlace)
     );
-    assert_eq!(taken.take(&sent, &new.periods[0]), Ok(()));
+    assert_eq!(taken.add_message(&sent, &new.periods[0]), Ok(()));
 }
 
 /// Attack: t members of each committee are coerced for an hour. An update must be in the audit log
@@ -537,10 +539,10 @@ fn resupply_before_delay_refused() {
     world.now = since;
     let sent = resupply_message(&mut world, &roster, &id, &header, 2).unwrap();
     let in_force = roster.in_force(&id, since).unwrap();
-    let mut taken = Resupplied::new(&header, in_force).unwrap();
-    assert_eq!(taken.take(&sent, &new.periods[0]), Ok(()));
+    let mut taken = ResuppliedKeys::new(&header, in_force).unwrap();
+    assert_eq!(taken.add_message(&sent, &new.periods[0]), Ok(()));
     // The successor's key for the next period cannot open this session's message.
-    assert!(taken.take(&sent, &new.periods[1]).is_err());
+    assert!(taken.add_message(&sent, &new.periods[1]).is_err());
 }
 
 /// Attack: a re-supply message is forged by a vault, by one member in another's name, by the
@@ -553,7 +555,7 @@ fn unsigned_resupply_rejected() {
     world.now = world.now.plus(ROSTER_DELAY);
     let sent = resupply_message(&mut world, &roster, &id, &header, 2).unwrap();
     let in_force = roster.in_force(&id, world.now).unwrap();
-    let mut taken = Resupplied::new(&header, in_force).unwrap();
+    let mut taken = ResuppliedKeys::new(&header, in_force).unwrap();
     let all = taken.missing();
     let legal = world.members[&(Role::LegalReview, slot(2))]
         .identity
@@ -562,7 +564,7 @@ fn unsigned_resupply_rejected() {
     let removed = world.members[&(Role::Workflow, slot(1))].identity.clone();
     for liar in [&legal, &third, &removed, &new.identity] {
         let forged = Resupply::sign(sent.place, sent.sealed.clone(), liar);
-        let refused = taken.take(&forged, &new.periods[0]).unwrap_err();
+        let refused = taken.add_message(&forged, &new.periods[0]).unwrap_err();
         assert!(
             matches!(refused, ResupplyRefusal::Signature { .. }),
             "{refused:?}"
@@ -570,7 +572,7 @@ fn unsigned_resupply_rejected() {
     }
     let mut changed = sent.clone();
     changed.sealed[1130] ^= 1;
-    let refused = taken.take(&changed, &new.periods[0]).unwrap_err();
+    let refused = taken.add_message(&changed, &new.periods[0]).unwrap_err();
     assert!(matches!(refused, ResupplyRefusal::Signature { .. }));
     for (number, key) in [(1, &removed), (1, &new.identity), (7, &third)] {
         let place = ResupplyPlace {
@@ -578,7 +580,7 @@ fn unsigned_resupply_rejected() {
             ..sent.place
         };
         let forged = Resupply::sign(place, sent.sealed.clone(), key);
-        let refused = taken.take(&forged, &new.periods[0]).unwrap_err();
+        let refused = taken.add_message(&forged, &new.periods[0]).unwrap_err();
         assert_eq!(refused, ResupplyRefusal::NotAHolder(slot(number)));
     }
     assert_eq!(taken.missing(), all);
@@ -587,5 +589,5 @@ fn unsigned_resupply_rejected() {
     let part = header.header().part(Role::Workflow, at).unwrap();
     let made = resupply(&mut world.rng, &in_force, &header, part, &key, &identity);
     assert_eq!(made.map(|_| ()), Err(ResupplyError::NotAHolder(at)));
-    assert_eq!(taken.take(&sent, &new.periods[0]), Ok(()));
+    assert_eq!(taken.add_message(&sent, &new.periods[0]), Ok(()));
 }

@@ -93,7 +93,7 @@ fn a_window_from_receipt_holds_back_the_release() {
             .unwrap();
         let sources = story.world.case_sources();
         let now = story.world.now;
-        let judgement = Judgement::of(&known, &case.request, &sources, now).unwrap();
+        let judgement = Judgement::evaluate(&known, &case.request, &sources, now).unwrap();
         let terms = NoticeTerms {
             notified_with_order: true,
             confirmations: 2,

@@ -53,7 +53,11 @@ fn enter_search(story: &mut Story, mut filing: Filing) -> Case {
             subjects: 1,
             ticket,
         })));
-    story.world.earlier.learn(request.id(), &request).unwrap();
+    story
+        .world
+        .earlier
+        .add_fetched(request.id(), &request)
+        .unwrap();
     case
 }
 

@@ -176,7 +176,10 @@ impl Story {
                 subjects: request.scope.len() as u16,
                 ticket,
             })));
-        self.world.earlier.learn(request.id(), &request).unwrap();
+        self.world
+            .earlier
+            .add_fetched(request.id(), &request)
+            .unwrap();
         case
     }
 
@@ -229,10 +232,10 @@ impl Story {
         let id = case.request.id();
         let judgement = match self.world.assemble_case(case, at) {
             Ok((_, known)) => {
-                Judgement::of(&known, &case.request, &self.world.case_sources(), now).unwrap()
+                Judgement::evaluate(&known, &case.request, &self.world.case_sources(), now).unwrap()
             }
-            Err(ReleaseRefusal::Subjects(refusal)) => Judgement::of_subjects(id, &refusal),
-            Err(ReleaseRefusal::Case(refusal)) => Judgement::of_case(id, &refusal),
+            Err(ReleaseRefusal::Subjects(refusal)) => Judgement::from_subject_refusal(id, &refusal),
+            Err(ReleaseRefusal::Case(refusal)) => Judgement::from_case_refusal(id, &refusal),
             Err(other) => panic!("{other}"),
         };
         let keys = &self.world.member(at).keys;

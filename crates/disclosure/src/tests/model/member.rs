@@ -11,8 +11,10 @@ use super::protocol::Bug;
 use crate::checks::{CosignedCheckpoint, ReleaseLogged};
 use crate::follower::LogFollower;
 use crate::refusal::ReleaseRefusal;
-use crate::release::Approvable;
-use crate::release_state::{LogSizes, Next, ReleaseAction, ReleaseEvent, ReleaseState, RequestEnd};
+use crate::release::ApprovableRelease;
+use crate::release_state::{
+    LogSizes, ReleaseAction, ReleaseEvent, ReleaseState, RequestEnd, Transition,
+};
 use crate::tests::world::{Case, World, seat};
 use crate::trust::Seat;
 
@@ -54,12 +56,12 @@ pub(super) struct Member {
 
 /// Applies an event. If the state machine then asks for the values, they are computed at once,
 /// because the approver service folds no leaves in between.
-fn apply(state: ReleaseState<()>, event: &RecordedEvent, world: &mut World) -> Next<()> {
-    match state.on(event(world)) {
+fn apply(state: ReleaseState<()>, event: &RecordedEvent, world: &mut World) -> Transition<()> {
+    match state.apply_event(event(world)) {
         (Some(sealing), Some(ReleaseAction::Seal { order, .. })) => {
             let keys = &world.members[0].keys;
             let sealed = order.seal(keys, &mut world.rng, world.now).unwrap();
-            sealing.on(ReleaseEvent::Sealed(Box::new(sealed)))
+            sealing.apply_event(ReleaseEvent::Sealed(Box::new(sealed)))
         }
         next => next,
     }
@@ -104,7 +106,7 @@ impl Member {
         if bug == Some(Bug::SkipsCosignatures) {
             self.cosigned = Some(world.checkpoint());
         }
-        let end = RequestEnd::of(world.follower.facts().request(case.request.id()));
+        let end = RequestEnd::from_history(world.follower.facts().request(case.request.id()));
         let mut event: RecordedEvent = Rc::new(move |world: &World| ReleaseEvent::Woken {
             end,
             at: Instant::now(),
@@ -150,7 +152,7 @@ impl Member {
         panic!("the release does not come to rest");
     }
 
-    fn find_leaf(&mut self, world: &World, approvable: &Approvable) -> RecordedEvent {
+    fn find_leaf(&mut self, world: &World, approvable: &ApprovableRelease) -> RecordedEvent {
         let Some(cosigned) = &self.cosigned else {
             return Rc::new(|_: &World| ReleaseEvent::NotYet);
         };
@@ -187,7 +189,7 @@ impl Member {
         state: ReleaseState<()>,
         event: RecordedEvent,
         world: &mut World,
-    ) -> Next<()> {
+    ) -> Transition<()> {
         let next = apply(state, &event, world);
         self.events.push(event);
         match &next.0 {
@@ -207,7 +209,7 @@ fn check(world: &mut World, case: &Case) -> RecordedEvent {
         Ok(checks) => Rc::new(move |world: &World| {
             let keys = &world.member(observed_seat()).keys;
             ReleaseEvent::Passed {
-                approvable: Box::new(Approvable::new(checks.clone(), keys).unwrap()),
+                approvable: Box::new(ApprovableRelease::new(checks.clone(), keys).unwrap()),
                 register: None,
             }
         }),

@@ -16,7 +16,7 @@ use crate::checks::{
 };
 use crate::evidence::EvidencePage;
 use crate::refusal::ReleaseRefusal;
-use crate::release::{Approvable, Checks, ReleaseOrder};
+use crate::release::{ApprovableRelease, Checks, ReleaseOrder};
 use crate::trust::Seat;
 
 /// The number of records that a vault shows in each page.
@@ -66,12 +66,12 @@ impl World {
         let follower = &self.follower;
         let now = self.now;
         let touched = TouchedPartitions::verify(checkpoint, follower, request)?;
-        let dated = (now, follower.key_lifecycle().kept(now));
+        let dated = (now, follower.key_lifecycle().kept_periods(now));
         let mut verifier = LabelVerifier::new(request, quorum, &touched, trust, dated)?;
         for page in &case.pages {
             match &case.part {
                 Some((partition, part)) => verifier.part_page(*partition, part, page)?,
-                None => verifier.page(page)?,
+                None => verifier.verify_page(page)?,
             }
         }
         Ok(verifier.finish()?)
@@ -134,7 +134,7 @@ impl World {
         let own = (trust, policies);
         let mut indexed = IndexVerifier::new((&checkpoint, follower), &request, &labels, own, now)?;
         while !indexed.next_subjects().is_empty() {
-            indexed.page(&self.indexed)?;
+            indexed.verify_page(&self.indexed)?;
         }
         let compared = (&confirmed, &indexed.finish()?);
         let selection =
@@ -187,15 +187,15 @@ impl World {
         &mut self,
         case: &Case,
         at: Seat,
-    ) -> Result<Approvable, ReleaseRefusal> {
+    ) -> Result<ApprovableRelease, ReleaseRefusal> {
         let checks = self.run_checks(case, at)?;
-        Approvable::new(checks, &self.member(at).keys)
+        ApprovableRelease::new(checks, &self.member(at).keys)
     }
 
     /// Logs the intent, repeats the final checks, and returns the release order.
     pub(crate) fn release_order(
         &mut self,
-        approvable: Approvable,
+        approvable: ApprovableRelease,
     ) -> Result<ReleaseOrder, ReleaseRefusal> {
         self.log_leaf(LeafContent::Release(*approvable.intent()));
         let logged = self.release_logged(&approvable)?;
@@ -204,7 +204,7 @@ impl World {
 
     pub(crate) fn release_logged(
         &mut self,
-        approvable: &Approvable,
+        approvable: &ApprovableRelease,
     ) -> Result<ReleaseLogged, ReleaseRefusal> {
         let later = self.checkpoint();
         let follower = &self.follower;

@@ -22,7 +22,7 @@ use super::{
     Case, MemberWorld, NOON, World, france, pseudonym_key, seat, session_parameters, subject,
 };
 use crate::evidence::{EvidencePage, EvidenceRecord};
-use crate::found::FoundSources;
+use crate::found::SearchResultSources;
 use crate::subjects::{OpenedOrder, SubjectRefusal, SubjectsConfirmed};
 use crate::trust::OrderBudget;
 
@@ -57,7 +57,7 @@ impl World {
         let of_block = 16 * self.blocks.len() as u8;
         let to_seal = |(at, (of, text, minute)): (u8, &(u8, &str, u32))| {
             let plaintext = plaintext(text, Minute(*minute));
-            let identifier = Identifier::of(&plaintext).pseudonym(&key);
+            let identifier = Identifier::from_plaintext(&plaintext).pseudonym(&key);
             let record = RecordToSeal {
                 record: RecordId([of_block + at; 16]),
                 subject: subject(*of),
@@ -100,7 +100,7 @@ impl World {
         let key = pseudonym_key();
         let now = NOON.minute().0;
         let line = |account: &&str| {
-            let one = Identifier::named(account).unwrap();
+            let one = Identifier::parse(account).unwrap();
             ScopeLine {
                 subject: one.pseudonym(&key),
                 categories: vec![one.category()],
@@ -237,8 +237,8 @@ impl World {
         let keys = &member.keys;
         let pseudonyms = pseudonym_key();
         let opened = OpenedOrder::open(keys, &self.trust, &pseudonyms, request, sealed)?;
-        let found = opened.found(&self.files)?;
-        let sources = FoundSources {
+        let found = opened.open_search_results(&self.files)?;
+        let sources = SearchResultSources {
             keys,
             trust: &self.trust,
             pseudonyms: &pseudonyms,
@@ -248,7 +248,7 @@ impl World {
             supplied: &BTreeMap::new(),
             now: self.now,
         };
-        SubjectsConfirmed::verify_found(opened, &found, &sources)
+        SubjectsConfirmed::verify_search_results(opened, &found, &sources)
     }
 }
 

@@ -3,7 +3,9 @@
 
 use std::sync::mpsc;
 
-use bailiwick_storage::{Done, GroupLog, LogRecord, SimulatedDisk, Wal, WalError, WalOptions};
+use bailiwick_storage::{
+    Completion, GroupLog, LogRecord, SimulatedDisk, Wal, WalError, WalOptions,
+};
 use bailiwick_types::NodeId;
 use bytes::Bytes;
 
@@ -22,7 +24,7 @@ pub(crate) fn open(disk: &SimulatedDisk, segment_bytes: u64) -> Result<Wal, WalE
 }
 
 /// Runs one call on the log, and waits for the result of its callback.
-pub(crate) fn call_and_wait(call: impl FnOnce(Done)) -> Result<(), WalError> {
+pub(crate) fn call_and_wait(call: impl FnOnce(Completion)) -> Result<(), WalError> {
     let (sender, receiver) = mpsc::channel();
     call(Box::new(move |result| {
         let _ = sender.send(result);
