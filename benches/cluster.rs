@@ -42,8 +42,8 @@ const BLOCKS: usize = 5;
 const VAULTS: f64 = 3.0;
 
 fn main() -> ExitCode {
-    if let Some(code) = serve_if_asked() {
-        return code;
+    if let Some(exit_code) = serve_if_asked() {
+        return exit_code;
     }
     match measure() {
         Ok(()) => ExitCode::SUCCESS,
@@ -66,10 +66,10 @@ fn measure() -> anyhow::Result<()> {
     let (put, cost) = measure_presealed_blocks(&mut criterion, &runtime, &cluster)?;
     measure_sealing_and_storing(&mut criterion, &runtime, &cluster)?;
     drop(cluster);
-    let asked = while_members_ask(&runtime, &start()?)?;
+    let measurement = while_members_ask(&runtime, &start()?)?;
     criterion.final_summary();
     put.print();
-    asked.print();
+    measurement.print();
     print_indexed(cost)
 }
 
@@ -92,10 +92,10 @@ struct Rounds {
 }
 
 impl Rounds {
-    fn new(what: String, blocks: usize) -> Self {
+    fn new(title: String, blocks: usize) -> Self {
         let records = blocks * BATCH;
         Self {
-            title: what,
+            title,
             records,
             durations: Vec::new(),
             failed: None,
@@ -110,8 +110,8 @@ impl Rounds {
         mut round: impl FnMut() -> anyhow::Result<Duration>,
     ) {
         group.throughput(Throughput::Elements(self.records as u64));
-        let what = self.title.clone();
-        group.bench_function(what, |bencher| {
+        let title = self.title.clone();
+        group.bench_function(title, |bencher| {
             bencher.iter_custom(|count| (0..count).map(|_| self.run_round(&mut round)).sum());
         });
     }
@@ -204,8 +204,8 @@ fn print_indexed(cost: f64) -> anyhow::Result<()> {
         blocks.index(&store);
         Reading::take().since(&before, "client", INDEXED as usize * BATCH)
     };
-    let taken: Vec<f64> = (0..3).map(of_a_store).collect();
-    let index = VAULTS * median(&taken).context("no store")?;
+    let durations: Vec<f64> = (0..3).map(of_a_store).collect();
+    let index = VAULTS * median(&durations).context("no store")?;
     println!(
         "goal: ingest with the index, of the rate without: {:.3}, at least 0.90 is wanted (a record costs the vaults {cost:.1} \
          us of processor, and its index {index:.1})",
@@ -223,20 +223,20 @@ fn print_indexed(cost: f64) -> anyhow::Result<()> {
 fn while_members_ask(runtime: &Runtime, cluster: &BenchCluster) -> anyhow::Result<Goal> {
     const ASKING: usize = 8;
     let member = cluster.as_service("workflow-1")?;
-    let asked = CompareReplica {
+    let query = CompareReplica {
         shard: shard(),
         request: Some(RequestId([9; 32])),
         size: 0,
     };
     // Check that the query succeeds. Otherwise the benchmark would measure nothing.
-    let call = member.call(Some(shard()), Operation::CompareReplica, &asked);
+    let call = member.call(Some(shard()), Operation::CompareReplica, &query);
     let _: OwnReplica = runtime.block_on(call)?;
     let client = cluster.as_edge()?;
     let identity = cluster.sealing_identity()?;
     let mut lanes = runtime.block_on(Lanes::open(&client, &identity, 4))?;
     let records = 4 * BLOCKS * BATCH;
-    let mut without = Vec::new();
-    let mut with = Vec::new();
+    let mut baseline = Vec::new();
+    let mut with_feature = Vec::new();
     for round in 0..40 {
         let is_asked = matches!(round % 4, 1 | 2);
         let blocks = lanes.seal_ahead(BLOCKS)?;
@@ -246,7 +246,7 @@ fn while_members_ask(runtime: &Runtime, cluster: &BenchCluster) -> anyhow::Resul
             runtime.spawn(async move {
                 loop {
                     let _: Result<OwnReplica, _> = member
-                        .call(Some(shard()), Operation::CompareReplica, &asked)
+                        .call(Some(shard()), Operation::CompareReplica, &query)
                         .await;
                 }
             })
@@ -255,14 +255,16 @@ fn while_members_ask(runtime: &Runtime, cluster: &BenchCluster) -> anyhow::Resul
         let took = runtime.block_on(lanes.put(blocks))?;
         askers.iter().for_each(tokio::task::JoinHandle::abort);
         if is_asked {
-            with.push(took)
+            with_feature.push(took)
         } else {
-            without.push(records as f64 / took.as_secs_f64())
+            baseline.push(records as f64 / took.as_secs_f64())
         }
     }
-    let least = 0.9 * median(&without).context("no round")?;
+    let least = 0.9 * median(&baseline).context("no round")?;
     let mut goal = Goal::new("put while members ask voters what they froze", least);
-    with.into_iter().for_each(|took| goal.note(records, took));
+    with_feature
+        .into_iter()
+        .for_each(|took| goal.note(records, took));
     Ok(goal)
 }
 
@@ -282,13 +284,13 @@ fn measure_sealing_and_storing(
     rounds.run(&mut group, || {
         let jobs: Vec<_> = (0..LANES * BLOCKS).map(|_| to_seal(BATCH, now())).collect();
         runtime.block_on(async {
-            let begun = Instant::now();
+            let started_at = Instant::now();
             let put = jobs.into_iter().map(|job| sealing.put(job, 1));
             for results in futures::future::try_join_all(put).await? {
                 let stored = results.iter().all(|result| *result == Sealed::Stored);
                 ensure!(stored, "a record is not stored");
             }
-            Ok(begun.elapsed())
+            Ok(started_at.elapsed())
         })
     });
     rounds.finish(None)?;

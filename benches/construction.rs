@@ -56,11 +56,11 @@ fn seal(criterion: &mut Criterion, world: &mut World, committee: &str, goal: &mu
                 if sealer.is_exhausted(NOW) {
                     (_, sealer) = world.open_session();
                 }
-                let begun = Instant::now();
+                let started_at = Instant::now();
                 let block = sealer
                     .seal(&records, 1, NOW)
                     .expect("the session has blocks left");
-                took += begun.elapsed();
+                took += started_at.elapsed();
                 drop(block);
             }
             if committee.starts_with("2-of-3") {

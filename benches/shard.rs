@@ -77,10 +77,10 @@ fn measure_applying(criterion: &mut Criterion, folder: &Path) {
                 });
                 // Data that is still only in memory has yet to be written to the file, so count
                 // that too.
-                let begun = Instant::now();
+                let started_at = Instant::now();
                 store.checkpoint().expect("the disk is well");
                 while store.maintain().expect("the disk is well") {}
-                writing + begun.elapsed()
+                writing + started_at.elapsed()
             });
         });
     }
@@ -103,7 +103,7 @@ fn measure_authentication(folder: &Path) {
     let mut ratios = Vec::new();
     let mut writing = 0.0;
     for _ in 0..TURNS {
-        let [without, with] = stores.each_mut().map(|(blocks, store)| {
+        let [baseline, with_feature] = stores.each_mut().map(|(blocks, store)| {
             let took = blocks.time(BLOCKS, 1, |_, commands| {
                 store
                     .write(|tables| apply(tables, &commands[0]))
@@ -111,12 +111,12 @@ fn measure_authentication(folder: &Path) {
             });
             took.as_secs_f64()
         });
-        ratios.push(without / with);
-        writing += with;
+        ratios.push(baseline / with_feature);
+        writing += with_feature;
     }
-    let kept = median(&ratios).expect("there are rounds");
+    let median_ratio = median(&ratios).expect("there are rounds");
     println!(
-        "rate of applying blocks that the log authenticates, of the rate without: median {kept:.3} of {TURNS} turns"
+        "rate of applying blocks that the log authenticates, of the rate without: median {median_ratio:.3} of {TURNS} turns"
     );
     let [_, (blocks, store)] = &mut stores;
     let indexing = blocks.index(store).as_secs_f64();
@@ -149,9 +149,9 @@ fn measure_log_appends(criterion: &mut Criterion, folder: &Path) {
         let mut index = 0;
         group.bench_function(name, |bencher| {
             bencher.iter_custom(|rounds| {
-                let begun = Instant::now();
+                let started_at = Instant::now();
                 append(&wal, &payload, &mut index, rounds, under_way);
-                begun.elapsed()
+                started_at.elapsed()
             });
         });
     }

@@ -61,14 +61,14 @@ async fn measure(count: usize) -> anyhow::Result<()> {
 /// Measures every page.
 async fn measure_pages(layout: &Layout) -> anyhow::Result<()> {
     let anna = Visitor::sign_in(layout, REVIEWER).await?;
-    let mila = Visitor::sign_in(layout, CLERK).await?;
+    let clerk = Visitor::sign_in(layout, CLERK).await?;
     // This adds an order that its officer has signed. The orders of the other open cases are
     // unsigned.
     anna.call("POST /order", FORM, "").await?;
     let start = anna.call("GET /", FORM, "").await?.body;
     let signed = text_between(&start, &format!("/{REVIEWER}/cases/"), "\"")?;
     let file = anna.call("POST /file", FORM, "").await?.body;
-    let order = mila.drop_file(&file).await?;
+    let order = clerk.drop_file(&file).await?;
     let list = format!("GET /{REVIEWER}?show=all");
     let list = anna.call(&list, FORM, "").await?.body;
     let after = text_between(&list, "after=", "\"").unwrap_or_default();
@@ -95,7 +95,7 @@ async fn measure_pages(layout: &Layout) -> anyhow::Result<()> {
         ("answers to take", "/packages".to_owned()),
     ] {
         let line = format!("GET /{CLERK}{path}");
-        mila.time_page(name, &line, "").await?;
+        clerk.time_page(name, &line, "").await?;
     }
     Ok(())
 }
@@ -155,16 +155,16 @@ impl Visitor {
 
     /// Requests a page repeatedly, and prints the median and the longest response time.
     async fn time_page(&self, name: &str, line: &str, form: &str) -> anyhow::Result<()> {
-        let mut taken = Vec::new();
+        let mut durations = Vec::new();
         for _ in 0..SAMPLES_PER_PAGE {
-            let begun = Instant::now();
+            let started_at = Instant::now();
             let page = self.call(line, FORM, form).await?;
-            taken.push(begun.elapsed());
+            durations.push(started_at.elapsed());
             ensure!(page.body.contains("</html>"), "{name}: {}", page.head);
         }
-        taken.sort();
-        let median = taken[SAMPLES_PER_PAGE / 2];
-        let longest = taken[SAMPLES_PER_PAGE - 1];
+        durations.sort();
+        let median = durations[SAMPLES_PER_PAGE / 2];
+        let longest = durations[SAMPLES_PER_PAGE - 1];
         let missed = if median > GOAL { " MISSED" } else { "" };
         println!("  {name}: {median:.1?}, at most {longest:.1?}{missed}");
         Ok(())

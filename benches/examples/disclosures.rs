@@ -69,16 +69,16 @@ async fn measure(count: usize) -> anyhow::Result<()> {
     for number in 0..WARM {
         people.disclose(&format!("warm-{number}")).await?;
     }
-    let mut whole = Vec::new();
+    let mut total_times = Vec::new();
     let mut last = Vec::new();
     let before = Reading::take();
     for number in 0..count {
         let (from_request, from_approval) = people.disclose(&format!("case-{number}")).await?;
-        whole.push(from_request);
+        total_times.push(from_request);
         last.push(from_approval);
     }
     println!("{count} disclosures of one subject's 2 records, both quorums approving at once:");
-    print_percentiles("request to plaintext", &mut whole, (25.0, 35.0));
+    print_percentiles("request to plaintext", &mut total_times, (25.0, 35.0));
     print_percentiles("last approval to plaintext", &mut last, (15.0, 25.0));
     Reading::take().print_since(&before, "request to acknowledgement", (count, "disclosure"));
     println!(
@@ -98,30 +98,30 @@ fn median_verification_time() -> Duration {
     let key = SigningKey::from_bytes(&[1; 32]);
     let public = key.verifying_key();
     let signature = key.sign(&[2; 32]);
-    let mut taken: Vec<Duration> = (0..1000)
+    let mut durations: Vec<Duration> = (0..1000)
         .map(|_| {
-            let begun = Instant::now();
+            let started_at = Instant::now();
             public
                 .verify_strict(&[2; 32], &signature)
                 .expect("its own signature");
-            begun.elapsed()
+            started_at.elapsed()
         })
         .collect();
-    taken.sort();
-    taken[taken.len() / 2]
+    durations.sort();
+    durations[durations.len() / 2]
 }
 
 /// Prints the median and the 95th percentile in milliseconds, next to their goals.
-fn print_percentiles(what: &str, taken: &mut [Duration], (median, p95): (f64, f64)) {
-    taken.sort();
+fn print_percentiles(label: &str, durations: &mut [Duration], (median, p95): (f64, f64)) {
+    durations.sort();
     let at = |share: f64| {
-        let index = (taken.len() as f64 * share) as usize;
-        taken
-            .get(index.min(taken.len() - 1))
-            .map_or(0.0, |taken| taken.as_secs_f64() * 1000.0)
+        let index = (durations.len() as f64 * share) as usize;
+        durations
+            .get(index.min(durations.len() - 1))
+            .map_or(0.0, |duration| duration.as_secs_f64() * 1000.0)
     };
     println!(
-        "{what}: p50 {:.1} ms (at most {median} ms are wanted), p95 {:.1} ms (at most {p95} ms)",
+        "{label}: p50 {:.1} ms (at most {median} ms are wanted), p95 {:.1} ms (at most {p95} ms)",
         at(0.5),
         at(0.95)
     );
@@ -170,7 +170,7 @@ impl Participants {
             ..self.order.clone()
         };
         let (request, document) = make(profile, &order, home()).map_err(failed)?;
-        let begun = Instant::now();
+        let started_at = Instant::now();
         let sealed = seal_to_members(&self.certificate, &document)?;
         let view = Intake::new(cluster.clone())
             .submit(request, None, sealed)
@@ -197,6 +197,9 @@ impl Participants {
             disclosure.opening
         );
         self.recipient.acknowledge(&disclosure).await?;
-        Ok((opened - begun, opened.saturating_duration_since(approved)))
+        Ok((
+            opened - started_at,
+            opened.saturating_duration_since(approved),
+        ))
     }
 }

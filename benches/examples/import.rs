@@ -78,27 +78,27 @@ async fn measure(rounds: usize) -> anyhow::Result<()> {
     };
     importer.import(small / 10).await?;
     tokio::time::sleep(SETTLE).await;
-    let mut few = Vec::new();
-    let mut many = Vec::new();
+    let mut small_rates = Vec::new();
+    let mut large_rates = Vec::new();
     let mut peak = 0;
     for _ in 0..rounds {
-        for (rows, taken) in [(small, &mut few), (10 * small, &mut many)] {
+        for (rows, durations) in [(small, &mut small_rates), (10 * small, &mut large_rates)] {
             let (took, megabytes) = importer.import(rows).await?;
             println!("{rows} rows: {:.1} s, {megabytes} MB", took.as_secs_f64());
-            taken.push(took.as_secs_f64());
+            durations.push(took.as_secs_f64());
             peak = peak.max(megabytes);
             tokio::time::sleep(REST).await;
         }
     }
     stage.end();
-    let (few, many) = median(&few)
-        .zip(median(&many))
+    let (small_rates, large_rates) = median(&small_rates)
+        .zip(median(&large_rates))
         .context("nothing was measured")?;
     println!(
-        "{} rows take {many:.1} s and {small} take {few:.1} s (medians of {rounds}): {:.1} times as long, at most {MAX_TIME_RATIO} are \
+        "{} rows take {large_rates:.1} s and {small} take {small_rates:.1} s (medians of {rounds}): {:.1} times as long, at most {MAX_TIME_RATIO} are \
          wanted; the importer takes {peak} MB, at most {MEGABYTES} are wanted",
         10 * small,
-        many / few,
+        large_rates / small_rates,
     );
     Ok(())
 }
@@ -128,7 +128,7 @@ impl Importer {
         let file = self.folder.join("rows.csv");
         let log = self.folder.join("import.log");
         write_rows(&file, rows).context("write the rows")?;
-        let begun = Instant::now();
+        let started_at = Instant::now();
         let process = Command::new(&self.binary)
             .arg("--profile")
             .arg(&self.profile)
@@ -144,7 +144,7 @@ impl Importer {
             if let Some(status) = process.0.try_wait()? {
                 break status;
             }
-            let took = begun.elapsed().as_secs();
+            let took = started_at.elapsed().as_secs();
             ensure!(
                 Instant::now() < self.until,
                 "{rows} rows are not imported after {took} s, and the time for all is over"
@@ -152,9 +152,9 @@ impl Importer {
             megabytes = megabytes.max(peak_megabytes(process.0.id()));
             tokio::time::sleep(POLL_INTERVAL).await;
         };
-        let took = begun.elapsed();
-        let said = std::fs::read_to_string(&log).unwrap_or_default();
-        ensure!(status.success(), "the import failed: {said}");
+        let took = started_at.elapsed();
+        let log_text = std::fs::read_to_string(&log).unwrap_or_default();
+        ensure!(status.success(), "the import failed: {log_text}");
         Ok((took, megabytes))
     }
 }
@@ -180,12 +180,12 @@ fn write_rows(path: &Path, rows: usize) -> anyhow::Result<()> {
         "account,residence,phone,confirmed_at,address,port,seen_at"
     )?;
     let now = now();
-    let code = JURISDICTIONS[0].0;
+    let jurisdiction = JURISDICTIONS[0].0;
     for row in 0..rows {
         let account = rng.random_range(0..ACCOUNTS);
         let ago = rng.random_range(0..TIME_SPAN.as_micros() as u64);
         let at = Timestamp(now.0.saturating_sub(ago));
-        write!(file, "user-{account},{code},")?;
+        write!(file, "user-{account},{jurisdiction},")?;
         if row % 4 == 0 {
             writeln!(file, "+336{:08},{at},,,", 10_000_000 + account)?;
         } else {

@@ -43,8 +43,8 @@ impl NodeReader for Nodes<'_> {
     type Error = StoreError;
 
     fn node(&self, level: u8, index: u64) -> Result<Option<Hash>, StoreError> {
-        let found = self.0.get(NODES, &node_key(level, index))?;
-        Ok(found.and_then(|hash| hash.try_into().ok()))
+        let node = self.0.get(NODES, &node_key(level, index))?;
+        Ok(node.and_then(|hash| hash.try_into().ok()))
     }
 }
 
@@ -62,9 +62,9 @@ fn leaf(index: u64) -> OpenedLeaf {
     OpenedLeaf::new(logged_at, LeafContent::Block { manifest }, &manifest.0, 0)
 }
 
-fn print_rate(what: &str, leaves: u64, took: Duration) {
+fn print_rate(label: &str, leaves: u64, took: Duration) {
     let rate = leaves as f64 / took.as_secs_f64();
-    println!("{what}: {:.1} s, {rate:.0} leaves/s", took.as_secs_f64());
+    println!("{label}: {:.1} s, {rate:.0} leaves/s", took.as_secs_f64());
 }
 
 fn main() -> anyhow::Result<()> {
@@ -84,7 +84,7 @@ fn main() -> anyhow::Result<()> {
 fn measure_store(folder: &Path, leaves: u64) -> anyhow::Result<()> {
     let disk: Arc<dyn Disk> = Arc::new(OsDisk::new(folder.to_owned()));
     let store = RecordStore::open(&disk, "log.redb", &RecordStoreOptions::default())?;
-    let begun = Instant::now();
+    let started_at = Instant::now();
     for first in (0..leaves).step_by(TRANSACTION as usize) {
         store.write(|tables| {
             for index in first..leaves.min(first + TRANSACTION) {
@@ -103,7 +103,7 @@ fn measure_store(folder: &Path, leaves: u64) -> anyhow::Result<()> {
     print_rate(
         "append to the store, until durable",
         leaves,
-        begun.elapsed(),
+        started_at.elapsed(),
     );
     let bytes = store.file_bytes()?;
     println!("store: {} bytes a leaf", bytes / leaves);
@@ -116,14 +116,14 @@ fn measure_store(folder: &Path, leaves: u64) -> anyhow::Result<()> {
         let size = rand::random_range(1..leaves);
         prove_consistency(&Nodes(&view), size, leaves).map(|proof| proof.len())
     })?;
-    for (what, mut times) in [("inclusion", inclusion), ("consistency", consistency)] {
+    for (label, mut times) in [("inclusion", inclusion), ("consistency", consistency)] {
         times.sort();
         let at = |part: usize| times[PROOFS * part / 1000].as_secs_f64() * 1000.0;
         let median = at(500);
         let high = at(990);
-        let most = at(999);
+        let p999 = at(999);
         println!(
-            "{what} proof: median {median:.3} ms, 99 % {high:.3} ms, 99.9 % {most:.3} ms (goal 1 ms)"
+            "{label} proof: median {median:.3} ms, 99 % {high:.3} ms, 99.9 % {p999:.3} ms (goal 1 ms)"
         );
     }
     drop::<StoreView>(view);
@@ -134,20 +134,20 @@ fn measure_store(folder: &Path, leaves: u64) -> anyhow::Result<()> {
 fn time_proofs<E: std::error::Error + Send + Sync + 'static>(
     prove: impl Fn() -> Result<usize, E>,
 ) -> anyhow::Result<Vec<Duration>> {
-    let one = |_| {
-        let begun = Instant::now();
+    let time_proof = |_| {
+        let started_at = Instant::now();
         let hashes = prove()?;
         ensure!(hashes > 0, "a proof");
-        Ok(begun.elapsed())
+        Ok(started_at.elapsed())
     };
-    (0..PROOFS).map(one).collect()
+    (0..PROOFS).map(time_proof).collect()
 }
 
 /// Measures publication: writing the log as files, mirroring them, and checking the mirror.
 async fn measure_publication(folder: &Path, leaves: u64) -> anyhow::Result<()> {
     let log = folder.join("log");
     let copy = folder.join("copy");
-    let begun = Instant::now();
+    let started_at = Instant::now();
     let published = LogFolder::new(&log);
     let mut tree = TreeEdge::default();
     let mut bundle: Vec<Vec<u8>> = Vec::new();
@@ -170,8 +170,8 @@ async fn measure_publication(folder: &Path, leaves: u64) -> anyhow::Result<()> {
     }
     let note = checkpoint(&tree, WITNESSES.len(), NOON)?;
     published.write("checkpoint", note.to_text().as_bytes())?;
-    print_rate("write as files", leaves, begun.elapsed());
-    let begun = Instant::now();
+    print_rate("write as files", leaves, started_at.elapsed());
+    let started_at = Instant::now();
     let source = Source::open(&log.display().to_string())?;
     let copied = LogFolder::new(&copy);
     let mirrored = mirror(&source, &copied, &policy()?, NOON).await?;
@@ -179,13 +179,13 @@ async fn measure_publication(folder: &Path, leaves: u64) -> anyhow::Result<()> {
         mirrored.checkpoint == note,
         "the mirror has come to the checkpoint"
     );
-    print_rate("mirror", leaves, begun.elapsed());
+    print_rate("mirror", leaves, started_at.elapsed());
     // A leaf takes 72 bytes plus its length prefix. Its hash takes 32 bytes, and every 256 hashes
     // add one more hash on the next level.
     println!("files: {:.1} bytes a leaf", 74.0 + 32.0 * 256.0 / 255.0);
-    let begun = Instant::now();
+    let started_at = Instant::now();
     let checked = check(&copied, &policy()?, NOON)?;
     ensure!(checked.findings.is_empty(), "{:?}", checked.findings);
-    print_rate("check without a network", leaves, begun.elapsed());
+    print_rate("check without a network", leaves, started_at.elapsed());
     Ok(())
 }

@@ -106,13 +106,13 @@ fn delete_all_records(store: &RecordStore) -> Result<u64, StoreError> {
 
 fn erase_account(store: &RecordStore) -> Result<u64, StoreError> {
     let erased = store.write_durably(|rows| {
-        let found = rows.scan_prefix(SUBJECTS, &scattered_id(!1), usize::MAX)?;
-        for (key, _) in &found {
+        let subject_rows = rows.scan_prefix(SUBJECTS, &scattered_id(!1), usize::MAX)?;
+        for (key, _) in &subject_rows {
             if let Some(row) = rows.get(RECORDS, &key[21..])? {
                 delete(rows, &key[21..], &row)?;
             }
         }
-        Ok(found.len() as u64)
+        Ok(subject_rows.len() as u64)
     })?;
     store.rewrite()?;
     Ok(erased)

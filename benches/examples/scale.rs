@@ -53,18 +53,20 @@ const BLOCKS: usize = 2;
 const PATIENCE: Duration = Duration::from_secs(600);
 
 fn main() -> ExitCode {
-    if let Some(code) = serve_if_asked() {
-        return code;
+    if let Some(exit_code) = serve_if_asked() {
+        return exit_code;
     }
-    let wanted = std::env::args()
+    let count = std::env::args()
         .nth(1)
         .and_then(|count| count.parse().ok())
         .unwrap_or(250);
-    let only_blocks = std::env::args().nth(2).is_some_and(|word| word == "blocks");
-    measured(measure(wanted, only_blocks))
+    let only_blocks = std::env::args()
+        .nth(2)
+        .is_some_and(|argument| argument == "blocks");
+    measured(measure(count, only_blocks))
 }
 
-async fn measure(wanted: usize, only_blocks: bool) -> anyhow::Result<()> {
+async fn measure(count: usize, only_blocks: bool) -> anyhow::Result<()> {
     let folder = tempfile::tempdir().context("make a folder")?;
     let port = (0..100)
         .map(|_| rand::random_range(10_000..30_000_u16))
@@ -79,15 +81,15 @@ async fn measure(wanted: usize, only_blocks: bool) -> anyhow::Result<()> {
     nodes.truncate(NODES);
     operator.initialise(nodes).await.context("initialise")?;
 
-    let codes = assigned(wanted);
-    let begun = Instant::now();
-    create_all(&operator, &codes).await?;
-    let answered = begun.elapsed();
-    all_serve(&operator, &codes).await?;
+    let jurisdictions = assigned(count);
+    let started_at = Instant::now();
+    create_all(&operator, &jurisdictions).await?;
+    let answered = started_at.elapsed();
+    all_serve(&operator, &jurisdictions).await?;
     println!(
         "{} jurisdictions on {NODES} nodes: created in {:.1} s (answered after {:.1} s), at most 60 s are wanted",
-        codes.len(),
-        begun.elapsed().as_secs_f64(),
+        jurisdictions.len(),
+        started_at.elapsed().as_secs_f64(),
         answered.as_secs_f64(),
     );
     let terms = if only_blocks {
@@ -100,7 +102,12 @@ async fn measure(wanted: usize, only_blocks: bool) -> anyhow::Result<()> {
         terms
     };
     let committee = Committee::new(&layout, &profile)?;
-    measure_block_rates(committee, &operator, &codes[..ACTIVE.min(codes.len())]).await?;
+    measure_block_rates(
+        committee,
+        &operator,
+        &jurisdictions[..ACTIVE.min(jurisdictions.len())],
+    )
+    .await?;
     let elections = self::terms(&operator).await?.saturating_sub(terms);
     println!("elections at rest and under load: {elections}, none is wanted");
     drop(fleet);
@@ -119,39 +126,48 @@ async fn start(layout: &Layout) -> anyhow::Result<Fleet> {
     Ok(fleet)
 }
 
-async fn create_all(operator: &Operator, codes: &[Jurisdiction]) -> anyhow::Result<()> {
-    let lane = |codes: Vec<Jurisdiction>| async move {
-        for code in codes {
+async fn create_all(operator: &Operator, jurisdictions: &[Jurisdiction]) -> anyhow::Result<()> {
+    let lane = |jurisdictions: Vec<Jurisdiction>| async move {
+        for jurisdiction in jurisdictions {
             let regions = vec![name(JURISDICTIONS[0].1)];
             operator
-                .create_jurisdiction(code, regions, 3, Digest([7; 32]))
+                .create_jurisdiction(jurisdiction, regions, 3, Digest([7; 32]))
                 .await
-                .with_context(|| format!("create {code}"))?;
+                .with_context(|| format!("create {jurisdiction}"))?;
         }
         anyhow::Ok(())
     };
-    let lanes = codes
-        .chunks(codes.len().div_ceil(LANES).max(1))
-        .map(|codes| lane(codes.to_vec()));
+    let lanes = jurisdictions
+        .chunks(jurisdictions.len().div_ceil(LANES).max(1))
+        .map(|jurisdictions| lane(jurisdictions.to_vec()));
     futures::future::try_join_all(lanes).await?;
     Ok(())
 }
 
 /// Waits until every jurisdiction has acknowledged a command.
-async fn all_serve(operator: &Operator, codes: &[Jurisdiction]) -> anyhow::Result<()> {
-    let begun = Instant::now();
-    for (number, code) in codes.iter().enumerate() {
-        while enrol(operator, *code, number).await.is_err() {
-            ensure!(begun.elapsed() < PATIENCE, "{code} does not serve");
+async fn all_serve(operator: &Operator, jurisdictions: &[Jurisdiction]) -> anyhow::Result<()> {
+    let started_at = Instant::now();
+    for (number, jurisdiction) in jurisdictions.iter().enumerate() {
+        while enrol(operator, *jurisdiction, number).await.is_err() {
+            ensure!(
+                started_at.elapsed() < PATIENCE,
+                "{jurisdiction} does not serve"
+            );
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
     }
     Ok(())
 }
 
-async fn enrol(operator: &Operator, code: Jurisdiction, number: usize) -> anyhow::Result<()> {
+async fn enrol(
+    operator: &Operator,
+    jurisdiction: Jurisdiction,
+    number: usize,
+) -> anyhow::Result<()> {
     let name = name(&format!("intake-{number}"));
-    Ok(operator.enrol(code, Enrolment::Intake { name }).await?)
+    Ok(operator
+        .enrol(jurisdiction, Enrolment::Intake { name })
+        .await?)
 }
 
 /// Returns the sum of the Raft terms of all groups. It grows by one with every election.
@@ -159,8 +175,8 @@ async fn sum_of_raft_terms(operator: &Operator) -> anyhow::Result<u64> {
     let mut terms = BTreeMap::new();
     for (_, status) in operator.status().await? {
         for group in status?.groups {
-            let known: &mut u64 = terms.entry(group.id).or_default();
-            *known = group.term.max(*known);
+            let highest_term: &mut u64 = terms.entry(group.id).or_default();
+            *highest_term = group.term.max(*highest_term);
         }
     }
     Ok(terms.values().sum())
@@ -197,8 +213,8 @@ async fn print_idle_usage() -> anyhow::Result<()> {
 }
 
 fn child_process_ids() -> anyhow::Result<Vec<u32>> {
-    let own = std::process::id();
-    let tasks = Path::new("/proc").join(own.to_string()).join("task");
+    let own_id = std::process::id();
+    let tasks = Path::new("/proc").join(own_id.to_string()).join("task");
     let mut children = Vec::new();
     for task in std::fs::read_dir(tasks)? {
         let text = std::fs::read_to_string(task?.path().join("children")).unwrap_or_default();
@@ -234,19 +250,19 @@ fn read_status_field(process: u32, field: &str) -> f64 {
 }
 
 /// Measures the records per second that reach a majority's disks, alternately for a single group
-/// and for all groups in `codes`, with the same number of blocks in flight. Each round picks a
+/// and for all groups in `jurisdictions`, with the same number of blocks in flight. Each round picks a
 /// different single group, so that its store is no larger than the others.
 async fn measure_block_rates(
     mut committee: Committee,
     operator: &Operator,
-    codes: &[Jurisdiction],
+    jurisdictions: &[Jurisdiction],
 ) -> anyhow::Result<()> {
     let mut certified = Vec::new();
-    for code in codes {
+    for jurisdiction in jurisdictions {
         let keys = committee
-            .certify(operator, *code)
+            .certify(operator, *jurisdiction)
             .await
-            .with_context(|| format!("certify {code}"))?;
+            .with_context(|| format!("certify {jurisdiction}"))?;
         certified.push(keys);
     }
     let mut all = Vec::new();
@@ -255,19 +271,19 @@ async fn measure_block_rates(
         all.push(committee.open(group).await?);
     }
     for group in certified.iter().cycle().take(ROUNDS) {
-        let mut alone = Vec::new();
+        let mut single_group = Vec::new();
         for _ in 0..all.len() {
-            alone.push(committee.open(group).await?);
+            single_group.push(committee.open(group).await?);
         }
-        let one = append(&mut alone).await?;
-        let many = append(&mut all).await?;
+        let single_group_rate = append(&mut single_group).await?;
+        let all_groups_rate = append(&mut all).await?;
         println!(
-            "sealed blocks of 1,000, {} under way: one group {one:.0} records/s, {} groups {many:.0}/s: {:.2}",
+            "sealed blocks of 1,000, {} under way: one group {single_group_rate:.0} records/s, {} groups {all_groups_rate:.0}/s: {:.2}",
             all.len(),
             all.len(),
-            many / one
+            all_groups_rate / single_group_rate
         );
-        ratios.push(many / one);
+        ratios.push(all_groups_rate / single_group_rate);
     }
     ratios.sort_by(f64::total_cmp);
     println!(
@@ -284,7 +300,7 @@ async fn append(lanes: &mut [Lane]) -> anyhow::Result<f64> {
         .iter_mut()
         .map(|lane| Ok((lane.edge(), lane.seal(BLOCKS)?)))
         .collect();
-    let begun = Instant::now();
+    let started_at = Instant::now();
     let lane = |(edge, blocks): (Cluster, Vec<AppendBlock>)| {
         tokio::spawn(async move {
             for block in blocks {
@@ -300,5 +316,5 @@ async fn append(lanes: &mut [Lane]) -> anyhow::Result<f64> {
         lane.await??;
     }
     let records = lanes.len() * BLOCKS * BATCH;
-    Ok(records as f64 / begun.elapsed().as_secs_f64())
+    Ok(records as f64 / started_at.elapsed().as_secs_f64())
 }

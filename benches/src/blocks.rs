@@ -76,9 +76,9 @@ impl Blocks {
         let mut took = Duration::ZERO;
         for _ in 0..rounds {
             let commands: Vec<_> = (0..at_once).map(|_| self.next_command()).collect();
-            let begun = Instant::now();
+            let started_at = Instant::now();
             take(&mut self.world, &commands);
-            took += begun.elapsed();
+            took += started_at.elapsed();
         }
         took
     }
@@ -86,14 +86,14 @@ impl Blocks {
     /// Indexes all records in `store` as if their key period had ended, and returns the time taken.
     pub fn index(&mut self, store: &RecordStore) -> Duration {
         let later = NOW.plus(Duration::from_secs(2 * 86_400));
-        let begun = Instant::now();
+        let started_at = Instant::now();
         loop {
             self.next += 1;
             let step = command(self.next, "vault-1", CommandBody::IndexPeriods);
             let outcome = store.write(|tables| apply_at(tables, later, &step));
             match outcome.expect("a period that is over can be indexed") {
                 Outcome::Swept { more: true, .. } => {}
-                _ => return begun.elapsed(),
+                _ => return started_at.elapsed(),
             }
         }
     }

@@ -136,8 +136,8 @@ impl BenchCluster {
             .map_err(|failure| anyhow::anyhow!("{failure}\n{}", log()))
     }
 
-    fn profile(&self, who: &str) -> anyhow::Result<Profile> {
-        let mut profile = Profile::load(&self.layout.profile(who))
+    fn profile(&self, person: &str) -> anyhow::Result<Profile> {
+        let mut profile = Profile::load(&self.layout.profile(person))
             .map_err(|failure| anyhow::anyhow!("{failure}"))?;
         profile.seeds.truncate(NODES);
         Ok(profile)
@@ -151,8 +151,8 @@ impl BenchCluster {
         let mut nodes = NodesFile::load(&self.layout.root().join("nodes.toml"))?.nodes;
         nodes.truncate(NODES);
         operator.initialise(nodes).await.context("initialise")?;
-        let (code, region, _) = JURISDICTIONS[0];
-        let policy = read_new_policy(&self.layout.policy(code), jurisdiction())?;
+        let (only_jurisdiction, region, _) = JURISDICTIONS[0];
+        let policy = read_new_policy(&self.layout.policy(only_jurisdiction), jurisdiction())?;
         operator
             .create_jurisdiction(jurisdiction(), vec![name(region)], 3, policy.digest())
             .await
@@ -311,7 +311,7 @@ impl Lanes {
     /// # Errors
     /// Fails if a block is refused, or contains a record that was already stored.
     pub async fn put(&self, lanes: Vec<Vec<AppendBlock>>) -> anyhow::Result<Duration> {
-        let begun = Instant::now();
+        let started_at = Instant::now();
         let lane = |blocks: Vec<AppendBlock>| {
             let cluster = self.cluster.clone();
             tokio::spawn(async move {
@@ -328,7 +328,7 @@ impl Lanes {
         for lane in lanes {
             lane.await??;
         }
-        Ok(begun.elapsed())
+        Ok(started_at.elapsed())
     }
 }
 

@@ -77,8 +77,8 @@ impl Committee {
         })
     }
 
-    /// Returns the trust file entry for `code`, which is a copy of the first jurisdiction's entry.
-    fn jurisdiction_trust(&self, code: Jurisdiction) -> anyhow::Result<JurisdictionTrust> {
+    /// Returns the trust file entry for `jurisdiction`, which is a copy of the first jurisdiction's entry.
+    fn jurisdiction_trust(&self, jurisdiction: Jurisdiction) -> anyhow::Result<JurisdictionTrust> {
         let first = JURISDICTIONS[0].0;
         let file: toml::Table = toml::from_str(&self.trust)?;
         let mut entry = file
@@ -90,11 +90,14 @@ impl Committee {
             .context("the first one")?
             .clone();
         let table = entry.as_table_mut().context("a table")?;
-        table.insert("jurisdiction".to_owned(), code.to_string().into());
+        table.insert("jurisdiction".to_owned(), jurisdiction.to_string().into());
         let jurisdictions = toml::Value::Array(vec![entry]);
         let file = toml::Table::from_iter([("jurisdictions".to_owned(), jurisdictions)]);
         let trust = TrustFile::parse(&toml::to_string(&file)?)?;
-        Ok(trust.jurisdiction(code).context("it is there")?.clone())
+        Ok(trust
+            .jurisdiction(jurisdiction)
+            .context("it is there")?
+            .clone())
     }
 
     /// Enrols the edge, and certifies keys for today and tomorrow.
@@ -104,20 +107,23 @@ impl Committee {
     pub async fn certify(
         &mut self,
         operator: &Operator,
-        code: Jurisdiction,
+        jurisdiction: Jurisdiction,
     ) -> anyhow::Result<Certified> {
-        let shard = ShardId::home(code);
-        let trust = self.jurisdiction_trust(code)?;
+        let shard = ShardId::home(jurisdiction);
+        let trust = self.jurisdiction_trust(jurisdiction)?;
         let key = IdentityKey::of(&self.edge_key);
         let edge = Enrolment::Edge {
             name: name(EDGE),
             key,
         };
-        operator.enrol(code, edge).await.context("enrol the edge")?;
-        let mut believed = self.profile.trust_of(JURISDICTIONS[0].0.parse()?)?;
-        believed.jurisdiction = code;
+        operator
+            .enrol(jurisdiction, edge)
+            .await
+            .context("enrol the edge")?;
+        let mut first_entry = self.profile.trust_of(JURISDICTIONS[0].0.parse()?)?;
+        first_entry.jurisdiction = jurisdiction;
         let today = Timestamp::from_seconds(now().seconds() / DAY * DAY);
-        let call = plan(&believed, today, 2, 30, command_key()?)?;
+        let call = plan(&first_entry, today, 2, 30, command_key()?)?;
         let periods = call.periods.len();
         let draft = operator.call_for_keys(call).await?;
         let mut drawn = Vec::new();
@@ -130,11 +136,11 @@ impl Committee {
                 .await?;
             drawn.push(fresh);
         }
-        let read = operator.certificates(code).await?;
+        let read = operator.certificates(jurisdiction).await?;
         let body = read
             .drafts
             .into_iter()
-            .find_map(|found| found.body)
+            .find_map(|draft| draft.body)
             .context("all have offered")?;
         for ((reach, keys), fresh) in self.members.iter().zip(&drawn) {
             let message = SignCertificate {
@@ -147,7 +153,7 @@ impl Committee {
                 .await?;
         }
         let certificate = operator
-            .certificates(code)
+            .certificates(jurisdiction)
             .await?
             .valid
             .into_iter()

@@ -17,9 +17,9 @@ pub struct Goal {
 
 impl Goal {
     /// Creates a goal in records per second.
-    pub fn new(what: &'static str, records_per_second: f64) -> Self {
+    pub fn new(title: &'static str, records_per_second: f64) -> Self {
         Self {
-            title: what,
+            title,
             records_per_second,
             rates: Vec::new(),
         }
@@ -34,12 +34,12 @@ impl Goal {
     /// samples are listed in order because a store gets slower as it fills.
     pub fn line(&self) -> String {
         let Self {
-            title: what,
+            title,
             records_per_second: goal,
             rates,
         } = self;
         let Some(median) = median(rates) else {
-            return format!("goal: {what}: not measured in this run");
+            return format!("goal: {title}: not measured in this run");
         };
         let verdict = if median >= *goal { "reached" } else { "MISSED" };
         let build = if cfg!(debug_assertions) {
@@ -49,7 +49,7 @@ impl Goal {
         };
         let samples: Vec<String> = rates.iter().map(|rate| format!("{rate:.0}")).collect();
         format!(
-            "goal: {what}: median {median:.0} records/s, goal {goal:.0}: {verdict}{build}; in order: {}",
+            "goal: {title}: median {median:.0} records/s, goal {goal:.0}: {verdict}{build}; in order: {}",
             samples.join(" "),
         )
     }

@@ -17,7 +17,7 @@ pub fn measured_with<Measurement: Future<Output = anyhow::Result<()>>>(
     let arguments: Vec<OsString> = std::env::args_os().collect();
     let count = match arguments.get(1) {
         None => usual,
-        Some(word) => match word.to_str().and_then(|word| word.parse().ok()) {
+        Some(argument) => match argument.to_str().and_then(|argument| argument.parse().ok()) {
             Some(count) => count,
             None => return bailiwick_cli::main_with(arguments),
         },

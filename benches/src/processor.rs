@@ -20,7 +20,7 @@ pub struct Reading(BTreeMap<String, f64>);
 impl Reading {
     /// Takes a reading now. It is empty on systems without `/proc`.
     pub fn take() -> Self {
-        let own = std::process::id();
+        let own_id = std::process::id();
         let mut kinds = BTreeMap::new();
         let entries = fs::read_dir("/proc").into_iter().flatten().flatten();
         for entry in entries {
@@ -37,9 +37,9 @@ impl Reading {
             else {
                 continue;
             };
-            if pid == own {
+            if pid == own_id {
                 *kinds.entry("client".to_owned()).or_default() += seconds;
-            } else if parent == own {
+            } else if parent == own_id {
                 *kinds.entry(process_kind(pid)).or_default() += seconds;
             }
         }
@@ -54,7 +54,7 @@ impl Reading {
     }
 
     /// Prints the processor time per item since `earlier`. `each` names the item, such as `record`.
-    pub fn print_since(&self, earlier: &Self, what: &str, (count, each): (usize, &str)) {
+    pub fn print_since(&self, earlier: &Self, label: &str, (count, each): (usize, &str)) {
         let by_kind: Vec<(&String, f64)> = self
             .0
             .keys()
@@ -69,7 +69,7 @@ impl Reading {
             .map(|(kind, micros)| format!("{kind} {micros:.1}"))
             .collect();
         println!(
-            "cost: {what}: {all:.1} us of processor a {each} ({})",
+            "cost: {label}: {all:.1} us of processor a {each} ({})",
             parts.join(", ")
         );
     }
@@ -104,7 +104,7 @@ fn read_process_times(pid: u32) -> Option<ProcessTimes> {
     let text = fs::read_to_string(format!("/proc/{pid}/stat")).ok()?;
     // The program's name is in parentheses and may contain any character.
     let fields: Vec<&str> = text.rsplit_once(')')?.1.split_ascii_whitespace().collect();
-    let ticks = |at: usize| fields.get(at)?.parse::<f64>().ok();
+    let ticks = |position: usize| fields.get(position)?.parse::<f64>().ok();
     Some(ProcessTimes {
         parent: fields.get(1)?.parse().ok()?,
         seconds: (ticks(11)? + ticks(12)?) / TICKS,
@@ -118,7 +118,7 @@ fn process_kind(pid: u32) -> String {
         .unwrap_or_default()
         .split(|byte| *byte == 0)
         .skip(1)
-        .find(|word| *word != SERVE.as_bytes())
+        .find(|argument| *argument != SERVE.as_bytes())
         .filter(|verb| !verb.is_empty())
         .map_or("others".to_owned(), |verb| {
             format!("{}s", String::from_utf8_lossy(verb))
@@ -132,8 +132,8 @@ mod tests {
     #[test]
     fn this_process_is_read() {
         let before = Reading::take();
-        let begun = std::time::Instant::now();
-        while begun.elapsed().as_millis() < 60 {
+        let started_at = std::time::Instant::now();
+        while started_at.elapsed().as_millis() < 60 {
             std::hint::spin_loop();
         }
         let after = Reading::take();

@@ -78,7 +78,7 @@ fn serve(verb: &str, path: &Path) -> Result<(), Failure> {
             config.seeds.truncate(NODES);
             config
                 .pseudonym_keys
-                .retain(|code, _| *code == jurisdiction());
+                .retain(|key_jurisdiction, _| *key_jurisdiction == jurisdiction());
             config.unknown = jurisdiction();
             block_on(async {
                 check_exit(

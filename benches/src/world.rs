@@ -97,13 +97,13 @@ fn certificate_plan(
 }
 
 /// Encodes a command. `number` makes its `CommandKey` unique.
-pub fn command(number: u64, by: &str, body: CommandBody) -> Vec<u8> {
+pub fn command(number: u64, caller: &str, body: CommandBody) -> Vec<u8> {
     let mut key = [0; 16];
     key[8..].copy_from_slice(&number.to_be_bytes());
     let command = Command {
         key: CommandKey(key),
         salt: [7; 32],
-        by: name(by),
+        by: name(caller),
         body,
     };
     command
@@ -153,8 +153,8 @@ impl World {
         let mut store = MemoryStore::default();
         let mut history = Vec::new();
         let edge_key = signing_key(&mut rng);
-        let mut by = |who: &str, body: CommandBody, store: &mut MemoryStore| {
-            let bytes = command(history.len() as u64, who, body);
+        let mut apply_as = |person: &str, body: CommandBody, store: &mut MemoryStore| {
+            let bytes = command(history.len() as u64, person, body);
             let outcome = apply(store, &bytes).expect("the world's own commands are taken");
             history.push(bytes);
             outcome
@@ -164,9 +164,9 @@ impl World {
             shard: ShardId::home(france()),
             origin: "bailiwick.example/FR".to_owned(),
         };
-        by("system", genesis, &mut store);
+        apply_as("system", genesis, &mut store);
         let key = IdentityKey::of(&edge_key);
-        by(
+        apply_as(
             "operator",
             CommandBody::EnrolEdge {
                 edge: name(EDGE),
@@ -174,7 +174,7 @@ impl World {
             },
             &mut store,
         );
-        let called = by(
+        let called = apply_as(
             "operator",
             CommandBody::CallForKeys(certificate_plan(threshold, &keys)),
             &mut store,
@@ -184,7 +184,7 @@ impl World {
         };
         for ((role, slot), member) in &keys {
             let offer = key_offer(draft, *role, *slot, member, &mut rng);
-            by("member", CommandBody::OfferKeys { offer }, &mut store);
+            apply_as("member", CommandBody::OfferKeys { offer }, &mut store);
         }
         let body = query::drafts(&store)
             .expect("memory does not fail")
@@ -199,7 +199,7 @@ impl World {
                 signature,
             };
             let certificate = body.id();
-            by(
+            apply_as(
                 "member",
                 CommandBody::SignCertificate {
                     certificate,
@@ -257,8 +257,8 @@ impl World {
     }
 
     /// Applies a command, and adds it to `history`.
-    pub fn take(&mut self, by: &str, body: CommandBody) -> Outcome {
-        let bytes = command(self.history.len() as u64, by, body);
+    pub fn take(&mut self, caller: &str, body: CommandBody) -> Outcome {
+        let bytes = command(self.history.len() as u64, caller, body);
         let outcome = apply(&mut self.store, &bytes).expect("the world's own commands are taken");
         self.history.push(bytes);
         outcome

@@ -54,8 +54,8 @@ pub(crate) async fn measure() -> anyhow::Result<()> {
         program,
         first: Minute(now().minute().0 - AGO - MINUTES),
     };
-    let what = format!("store {RECORDS} records of one account");
-    run_timed_step(&what, PATIENCE, busy.store_records()).await?;
+    let label = format!("store {RECORDS} records of one account");
+    run_timed_step(&label, PATIENCE, busy.store_records()).await?;
     run_timed_step("disclose all of them", PATIENCE, busy.disclose_all()).await?;
     let hold = run_timed_step("place a hold", PATIENCE, busy.place_hold()).await?;
     run_timed_step("index the day", PATIENCE, busy.next_day()).await?;
@@ -66,8 +66,8 @@ pub(crate) async fn measure() -> anyhow::Result<()> {
 }
 
 impl BusyAccount {
-    async fn run_command_as(&self, who: &str, verb: &[&str]) -> anyhow::Result<Value> {
-        done_as(&self.cluster, &self.program, who, verb).await
+    async fn run_command_as(&self, person: &str, verb: &[&str]) -> anyhow::Result<Value> {
+        done_as(&self.cluster, &self.program, person, verb).await
     }
 
     /// Stores the records in the order in which they were seen.
@@ -111,7 +111,7 @@ impl BusyAccount {
     /// id.
     async fn place_hold(&self) -> anyhow::Result<String> {
         let place = ["hold", "place", "--subject", ACCOUNT, "--case", "mod-4711"];
-        let why = [
+        let reason_arguments = [
             "--basis",
             "terms, section 4",
             "--jurisdiction",
@@ -119,7 +119,7 @@ impl BusyAccount {
             "--yes",
         ];
         let placed = self
-            .run_command_as(INTAKE, &[&place[..], &why].concat())
+            .run_command_as(INTAKE, &[&place[..], &reason_arguments].concat())
             .await?;
         let hold = placed["hold"].as_str().context("a hold")?.to_owned();
         let state = self.sign("anna", "agree", &hold).await?;

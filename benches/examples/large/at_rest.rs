@@ -64,14 +64,14 @@ pub(crate) async fn erase(
     ensure!(VAULTS.iter().all(has_id), "the record is not on disk");
     let erase = ["erase", "request", "--subject", account];
     let erase = [&erase[..], &["--jurisdiction", "FR", "--yes"]].concat();
-    let gone = async {
+    let erasure = async {
         let receipts = done_as(cluster, binary, INTAKE, &erase).await?;
         while VAULTS.iter().any(has_id) {
             tokio::time::sleep(SEARCH_PERIOD).await;
         }
         receipts[0]["erased"].as_u64().context("a receipt")
     };
-    run_timed_step("erase an account from the disks", ERASURE_DEADLINE, gone).await
+    run_timed_step("erase an account from the disks", ERASURE_DEADLINE, erasure).await
 }
 
 fn data_folder(cluster: &Running, vault: &str) -> PathBuf {

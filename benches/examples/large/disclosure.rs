@@ -52,8 +52,13 @@ pub(crate) async fn measure(records: u64) -> anyhow::Result<()> {
             login_record(number, scattered_id(first + number), owner, minute.start())
         };
         let stored = count * distance;
-        let what = format!("store {stored} records in blocks of {block}");
-        run_timed_step(&what, PATIENCE, fill_in_blocks(edge, stored, block, record)).await?;
+        let label = format!("store {stored} records in blocks of {block}");
+        run_timed_step(
+            &label,
+            PATIENCE,
+            fill_in_blocks(edge, stored, block, record),
+        )
+        .await?;
         first += stored;
     }
     tokio::time::sleep(SETTLING).await;
@@ -67,10 +72,10 @@ pub(crate) async fn measure(records: u64) -> anyhow::Result<()> {
             let request = orders.enter_order(minute, Minute(minute.0 + 1)).await?;
             orders.disclose(request.context("too many records")?).await
         };
-        let what = format!("disclose {count} records in blocks of {block}");
-        let disclosed = run_timed_step(&what, PATIENCE, disclose).await?;
+        let label = format!("disclose {count} records in blocks of {block}");
+        let disclosed = run_timed_step(&label, PATIENCE, disclose).await?;
         ensure!(disclosed == count, "only {disclosed} were disclosed");
-        Reading::take().print_since(&before, &what, (count as usize, "record"));
+        Reading::take().print_since(&before, &label, (count as usize, "record"));
     }
     Ok(())
 }

@@ -56,10 +56,10 @@ impl Inflow {
         if self.task.is_finished() {
             (&mut self.task).await??;
         }
-        let seen = *self.flow.borrow();
+        let statistics = *self.flow.borrow();
         self.flow
             .send_modify(|flow| flow.longest_pause = Duration::ZERO);
-        Ok(seen)
+        Ok(statistics)
     }
 }
 
@@ -74,7 +74,7 @@ async fn send_records(
         let batch = PutRecords {
             records: (0..BATCH).map(record).collect(),
         };
-        let begun = Instant::now();
+        let started_at = Instant::now();
         eventually("records to be taken", PATIENCE, || async {
             let reply = client.put(&batch).await?;
             let is_there =
@@ -85,7 +85,7 @@ async fn send_records(
         .await?;
         flow.send_modify(|flow| {
             flow.acknowledged += u64::from(BATCH);
-            flow.longest_pause = flow.longest_pause.max(begun.elapsed());
+            flow.longest_pause = flow.longest_pause.max(started_at.elapsed());
         });
         tokio::time::sleep(PERIOD).await;
     }

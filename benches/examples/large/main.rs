@@ -45,14 +45,14 @@ const DAY: Duration = Duration::from_secs(86_400);
 
 fn main() -> ExitCode {
     let arguments: Vec<OsString> = std::env::args_os().collect();
-    let word = |place: usize| arguments.get(place).and_then(|word| word.to_str());
+    let argument = |place: usize| arguments.get(place).and_then(|argument| argument.to_str());
     let records = |usual: u64| {
-        let records = word(2).map_or(Ok(usual), str::parse).ok();
+        let records = argument(2).map_or(Ok(usual), str::parse).ok();
         records
             .filter(|records| *records > 0)
             .context("how many records?")
     };
-    match word(1) {
+    match argument(1) {
         Some("account") => measured(account::measure()),
         Some("disclosure") => {
             measured(async { Box::pin(disclosure::measure(records(50_000)?)).await })
@@ -86,24 +86,24 @@ fn own_binary() -> anyhow::Result<String> {
 
 /// Runs one step with a timeout, and prints how long it took.
 async fn run_timed_step<T>(
-    what: &str,
-    within: Duration,
+    label: &str,
+    timeout: Duration,
     work: impl Future<Output = anyhow::Result<T>>,
 ) -> anyhow::Result<T> {
-    println!("{what} ..");
-    let begun = Instant::now();
-    let done = tokio::time::timeout(within, Box::pin(work))
+    println!("{label} ..");
+    let started_at = Instant::now();
+    let outcome = tokio::time::timeout(timeout, Box::pin(work))
         .await
-        .with_context(|| format!("{what}: more than {} s", within.as_secs()))?
-        .with_context(|| what.to_owned())?;
-    println!("{what}: {:.1} s", begun.elapsed().as_secs_f64());
-    Ok(done)
+        .with_context(|| format!("{label}: more than {} s", timeout.as_secs()))?
+        .with_context(|| label.to_owned())?;
+    println!("{label}: {:.1} s", started_at.elapsed().as_secs_f64());
+    Ok(outcome)
 }
 
 /// Returns the number of French records in the vault that serves metrics on the port `health`.
 async fn stored_record_count(health: u16) -> anyhow::Result<u64> {
     let (_, text) = get(health, "/metrics").await?;
     let french = [("jurisdiction", "FR")];
-    let known = Scrape::parse(&text)?.value("bailiwick_group_records", &french);
-    Ok(known.context("a replica of the French group")? as u64)
+    let records = Scrape::parse(&text)?.value("bailiwick_group_records", &french);
+    Ok(records.context("a replica of the French group")? as u64)
 }

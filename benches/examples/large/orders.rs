@@ -49,8 +49,8 @@ pub(crate) fn prepare_policy(root: &Path) -> anyhow::Result<()> {
             "min_days = 0\nmax_days = 30\n",
         );
     let digest = |text: &str| anyhow::Ok(Policy::parse(text)?.digest().to_string());
-    let own = std::fs::read_to_string(root.join("policies/FR.toml"))?;
-    let before = digest(&own)?;
+    let shipped_policy = std::fs::read_to_string(root.join("policies/FR.toml"))?;
+    let before = digest(&shipped_policy)?;
     let after = digest(&policy)?;
     for path in files(root)? {
         if path.ends_with("policies/FR.toml") {

@@ -129,10 +129,10 @@ impl Region {
         } else {
             None
         };
-        let within = REPLACE_TIMEOUT * if is_slow { SLOWER } else { 1 };
+        let timeout = REPLACE_TIMEOUT * if is_slow { SLOWER } else { 1 };
         let manner = if is_slow { ", ten times as slow," } else { "" };
-        let what = format!("{}{manner} takes the place of {lost}", new.name);
-        run_timed_step(&what, within, self.takes_part(&new, lost, within)).await?;
+        let label = format!("{}{manner} takes the place of {lost}", new.name);
+        run_timed_step(&label, timeout, self.takes_part(&new, lost, timeout)).await?;
         drop(slowed);
         let flow = self.inflow.take_statistics().await?;
         println!(
@@ -163,20 +163,20 @@ impl Region {
     }
 
     /// Runs `operator replace`, and waits until the new vault is a voter and has almost caught up.
-    async fn takes_part(&self, new: &Joiner, lost: &str, within: Duration) -> anyhow::Result<()> {
-        let seconds = within.as_secs().to_string();
+    async fn takes_part(&self, new: &Joiner, lost: &str, timeout: Duration) -> anyhow::Result<()> {
+        let seconds = timeout.as_secs().to_string();
         let replace = ["operator", "replace", lost, &new.name, "--yes"];
-        let with = ["--address", &new.address, "--wait-seconds", &seconds];
-        let replace = [&replace[..], &with].concat();
+        let options = ["--address", &new.address, "--wait-seconds", &seconds];
+        let replace = [&replace[..], &options].concat();
         let work = operated(&self.cluster, &self.binary, &replace);
         let replaced = with_progress(&new.data(), work).await?;
         ensure!(replaced["state"] == "replaced", "{replaced}");
-        eventually("the new vault to catch up", within, || async {
+        eventually("the new vault to catch up", timeout, || async {
             Ok(self.has_caught_up(new).await?.then_some(()))
         })
         .await?;
         // The vault has received the Raft log, but may still have to apply much of it.
-        eventually("the new vault to be ready", within, || async {
+        eventually("the new vault to be ready", timeout, || async {
             Ok(new.ready().await.ok())
         })
         .await
@@ -185,15 +185,15 @@ impl Region {
     async fn has_caught_up(&self, new: &Joiner) -> anyhow::Result<bool> {
         let peers = ["operator", "raft", "list-peers", "--jurisdiction", "FR"];
         let peers = operated(&self.cluster, &self.binary, &peers).await?;
-        let own = peers
+        let new_peer = peers
             .as_array()
             .context("a list")?
             .iter()
             .find(|peer| peer["name"] == new.name.as_str());
-        Ok(own.is_some_and(|own| {
-            let lacks = own["trailing"].as_u64();
-            own["role"] == "leader"
-                || own["role"] == "voter" && lacks.is_some_and(|lacks| lacks <= LAG)
+        Ok(new_peer.is_some_and(|new_peer| {
+            let lag = new_peer["trailing"].as_u64();
+            new_peer["role"] == "leader"
+                || new_peer["role"] == "voter" && lag.is_some_and(|lag| lag <= LAG)
         }))
     }
 
@@ -202,8 +202,11 @@ impl Region {
     async fn check_replica_complete(&mut self, new: &Joiner) -> anyhow::Result<()> {
         let acknowledged = self.records + self.inflow.take_statistics().await?.acknowledged;
         eventually("all records on the new vault", CATCH_UP_TIMEOUT, || async {
-            let known = stored_record_count(new.health()).await?;
-            ensure!(known >= acknowledged, "{known} of {acknowledged} are there");
+            let stored = stored_record_count(new.health()).await?;
+            ensure!(
+                stored >= acknowledged,
+                "{stored} of {acknowledged} are there"
+            );
             Ok(Some(()))
         })
         .await?;
@@ -231,13 +234,13 @@ fn replace_voter(trust: &mut Table, lost: &str, (new, key): (&str, &str)) -> any
 /// Runs `work`, and periodically prints the size of `folder` until it is done.
 async fn with_progress<T>(folder: &Path, work: impl Future<Output = T>) -> T {
     let mut work = Box::pin(work);
-    let begun = Instant::now();
+    let started_at = Instant::now();
     loop {
         tokio::select! {
             done = &mut work => return done,
             () = tokio::time::sleep(PROGRESS_INTERVAL) => {
                 let bytes = folder_bytes(folder);
-                let seconds = begun.elapsed().as_secs();
+                let seconds = started_at.elapsed().as_secs();
                 println!("  {} MB on its disk after {seconds} s", bytes / 1_000_000);
             }
         }

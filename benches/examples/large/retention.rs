@@ -42,8 +42,8 @@ pub(crate) async fn measure(records: u64) -> anyhow::Result<()> {
         login_record(number, scattered_id(number), subject, seen_at)
     };
     let edge = ActingEdge::of(&cluster, now()).await?;
-    let what = format!("store {records} records");
-    run_timed_step(&what, PATIENCE, fill(edge, records, record)).await?;
+    let label = format!("store {records} records");
+    run_timed_step(&label, PATIENCE, fill(edge, records, record)).await?;
     ensure!(now() < due, "the records were due before all were stored");
     tokio::time::sleep(due.since(now())).await;
     let leader = cluster
@@ -62,7 +62,8 @@ pub(crate) async fn measure(records: u64) -> anyhow::Result<()> {
             }
         }
     };
-    let (begun, before) = run_timed_step("wait for the first deletion", START_WITHIN, wait).await?;
+    let (started_at, before) =
+        run_timed_step("wait for the first deletion", START_WITHIN, wait).await?;
     let watch = async {
         let mut longest_pause = Duration::ZERO;
         loop {
@@ -77,7 +78,7 @@ pub(crate) async fn measure(records: u64) -> anyhow::Result<()> {
     let longest_pause = run_timed_step("delete them", PATIENCE, watch).await?;
     println!(
         "{:.0} records deleted a second; no new record waited longer than {:.2} s",
-        records as f64 / begun.elapsed().as_secs_f64(),
+        records as f64 / started_at.elapsed().as_secs_f64(),
         longest_pause.as_secs_f64(),
     );
     Reading::take().print_since(&before, "deletion", (records as usize, "record"));

@@ -45,10 +45,10 @@ impl Drop for SlowdownGuard {
 }
 
 fn run_and_rest(process: u32) -> anyhow::Result<()> {
-    let begun = Instant::now();
+    let started_at = Instant::now();
     signal("-CONT", process)?;
     thread::sleep(TURN);
     signal("-STOP", process)?;
-    thread::sleep(begun.elapsed() * (SLOWER - 1));
+    thread::sleep(started_at.elapsed() * (SLOWER - 1));
     Ok(())
 }

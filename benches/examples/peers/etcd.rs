@@ -147,8 +147,12 @@ impl System for Etcd {
             let leader = retry_until_ok(async || self.leader_address().await).await?;
             let tls = self.connector("h2")?;
             let clients = try_join_all((0..load.clients).map(|_| connect(&leader, &tls))).await?;
-            let sample =
-                run_clients_timed(clients.into_iter().map(|one| send(one, &leader, load))).await?;
+            let sample = run_clients_timed(
+                clients
+                    .into_iter()
+                    .map(|client| send(client, &leader, load)),
+            )
+            .await?;
             self.records += sample.stored;
             Ok(sample)
         })

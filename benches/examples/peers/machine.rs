@@ -46,7 +46,10 @@ pub(crate) fn describe_disk(folder: &Path) -> String {
 /// Returns the bytes that the files under `path` occupy. Files that vanish meanwhile count as empty.
 pub(crate) fn disk_bytes(path: &Path) -> u64 {
     match fs::read_dir(path) {
-        Ok(entries) => entries.flatten().map(|one| disk_bytes(&one.path())).sum(),
+        Ok(entries) => entries
+            .flatten()
+            .map(|entry| disk_bytes(&entry.path()))
+            .sum(),
         Err(_) => fs::metadata(path).map_or(0, |file| file.blocks() * 512),
     }
 }

@@ -66,8 +66,8 @@ enum Peer {
 }
 
 fn main() -> ExitCode {
-    if let Some(code) = serve_if_asked() {
-        return code;
+    if let Some(exit_code) = serve_if_asked() {
+        return exit_code;
     }
     match run(&Options::parse()) {
         Ok(()) => ExitCode::SUCCESS,

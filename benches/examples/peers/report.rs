@@ -7,7 +7,11 @@ use crate::jobs::{Comparison, Figures, Job, Row};
 use crate::machine;
 
 pub(crate) async fn print(comparison: &Comparison, folder: &Path) -> anyhow::Result<()> {
-    let names: Vec<String> = comparison.systems.iter().map(|one| one.name()).collect();
+    let names: Vec<String> = comparison
+        .systems
+        .iter()
+        .map(|system| system.name())
+        .collect();
     let rows = &comparison.rows;
     println!(
         "Processor: {}. Disk: {}.",
@@ -30,12 +34,12 @@ pub(crate) async fn print(comparison: &Comparison, folder: &Path) -> anyhow::Res
         let records = system.records();
         if records > 0 {
             let footprint = system.footprint().await?;
-            let each = |bytes: u64| with_thousands_separators(bytes as f64 / records as f64);
+            let per_record = |bytes: u64| with_thousands_separators(bytes as f64 / records as f64);
             print_line(&[
                 system.name(),
                 with_thousands_separators(records as f64),
-                each(footprint.data_bytes),
-                each(footprint.data_bytes + footprint.log_bytes),
+                per_record(footprint.data_bytes),
+                per_record(footprint.data_bytes + footprint.log_bytes),
             ]);
         }
     }

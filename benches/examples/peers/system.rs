@@ -76,13 +76,13 @@ pub(crate) trait System {
 pub(crate) async fn run_clients_timed(
     clients: impl Iterator<Item = impl Future<Output = anyhow::Result<u64>>>,
 ) -> anyhow::Result<Sample> {
-    let begun = Instant::now();
+    let started_at = Instant::now();
     // Unlike `try_join_all`, this polls only the clients that have an answer.
     let clients: futures::stream::FuturesUnordered<_> = clients.collect();
     let stored: Vec<u64> = futures::TryStreamExt::try_collect(clients).await?;
     Ok(Sample {
         stored: stored.iter().sum(),
-        duration: begun.elapsed(),
+        duration: started_at.elapsed(),
     })
 }
 
@@ -91,10 +91,10 @@ pub(crate) async fn retry_until_ok<T>(
     attempt: impl AsyncFn() -> anyhow::Result<T>,
 ) -> anyhow::Result<T> {
     let attempts = async {
-        let begun = Instant::now();
+        let started_at = Instant::now();
         loop {
             let result = attempt().await;
-            if result.is_ok() || begun.elapsed() > START_TIMEOUT {
+            if result.is_ok() || started_at.elapsed() > START_TIMEOUT {
                 return result;
             }
             tokio::time::sleep(Duration::from_millis(200)).await;

@@ -91,7 +91,10 @@ impl ApproverConfig {
             Some(MasterSource::Credential(_)) | None => None,
         };
         rebase(&base, secret);
-        rebase(&base, config.console.iter_mut().map(|it| &mut it.socket));
+        rebase(
+            &base,
+            config.console.iter_mut().map(|console| &mut console.socket),
+        );
         if config.seeds.is_empty() {
             let reason = "empty: name the vault nodes that the approver connects to";
             return Err(refuse(path, "seeds", reason));
@@ -105,7 +108,8 @@ impl ApproverConfig {
             return Err(refuse(path, "most_days", reason));
         }
         rebase(&base, config.pseudonym_keys.values_mut());
-        let has_key = |of: &Jurisdiction| config.pseudonym_keys.contains_key(of);
+        let has_key =
+            |jurisdiction: &Jurisdiction| config.pseudonym_keys.contains_key(jurisdiction);
         if !config.jurisdictions.iter().all(has_key) {
             let reason = "one of `jurisdictions` has no entry: without its pseudonym key, this \
                           approver cannot tell whom a request is about";

@@ -115,15 +115,15 @@ impl Scenario {
     ) -> Option<usize> {
         let folder = self.prepare_folder(is_wrapped);
         let killed = is_killed(self.test, folder.path(), at);
-        let found = (self.progress)(&open(folder.path()));
+        let progress = (self.progress)(&open(folder.path()));
         if killed {
             (self.work)(&open(folder.path()));
         }
-        let again = (self.progress)(&open(folder.path()));
-        assert_eq!(again, self.parts, "{at:?}, wrapped: {is_wrapped}");
+        let later_progress = (self.progress)(&open(folder.path()));
+        assert_eq!(later_progress, self.parts, "{at:?}, wrapped: {is_wrapped}");
         let files = file_lengths(folder.path());
         assert_eq!(files, *left, "{at:?}, wrapped: {is_wrapped}");
-        killed.then_some(found)
+        killed.then_some(progress)
     }
 }
 
@@ -153,15 +153,15 @@ fn is_killed(test: &str, folder: &Path, ((call, marks), step): ((&str, u32), u32
     if output.status.signal() == Some(SIGKILL) {
         return true;
     }
-    let said = [&output.stdout[..], &output.stderr[..]].concat();
-    let said = String::from_utf8_lossy(&said);
-    assert!(said.contains("1 passed"), "{said}");
+    let printed = [&output.stdout[..], &output.stderr[..]].concat();
+    let printed = String::from_utf8_lossy(&printed);
+    assert!(printed.contains("1 passed"), "{printed}");
     false
 }
 
 /// Returns the length of every file under a folder.
 fn file_lengths(folder: &Path) -> BTreeMap<PathBuf, u64> {
-    let mut found = BTreeMap::new();
+    let mut lengths = BTreeMap::new();
     let mut folders = vec![folder.to_owned()];
     while let Some(next) = folders.pop() {
         for entry in std::fs::read_dir(next).expect("a folder") {
@@ -172,11 +172,11 @@ fn file_lengths(folder: &Path) -> BTreeMap<PathBuf, u64> {
                 folders.push(path);
             } else {
                 let name = path.strip_prefix(folder).expect("it is below");
-                found.insert(name.to_owned(), metadata.len());
+                lengths.insert(name.to_owned(), metadata.len());
             }
         }
     }
-    found
+    lengths
 }
 
 const SEED: [u8; 32] = [7; 32];
@@ -207,7 +207,7 @@ fn stored_page_count(store: &Keystore, period: KeyId) -> usize {
         .iter()
         .map(|number| sample_supplied_part(*number).sid)
         .collect();
-    let found = store
+    let parts = store
         .find_supplied_parts(shard, period, &sessions)
         .expect("read");
     let last = store.open_parts(shard, period).expect("opens").last();
@@ -217,9 +217,9 @@ fn stored_page_count(store: &Keystore, period: KeyId) -> usize {
         .map(|number| sample_supplied_part(*number))
         .map(|part| (part.sid, part.part))
         .collect();
-    assert_eq!(found, whole);
-    assert_eq!(found.len() % 2, 0, "half a page");
-    found.len() / 2
+    assert_eq!(parts, whole);
+    assert_eq!(parts.len() % 2, 0, "half a page");
+    parts.len() / 2
 }
 
 /// After a crash, the first period's key is either intact or gone. The certificate's other keys are
@@ -245,7 +245,7 @@ fn a_key_is_there_or_destroyed() {
             assert!(parts.next().is_none(), "parts go with their key");
         },
         progress: |store| {
-            let gone = match held_periods(store).expect("loads").as_slice() {
+            let is_destroyed = match held_periods(store).expect("loads").as_slice() {
                 [0, 1] => false,
                 [1] => true,
                 other => panic!("keys of periods {other:?}"),
@@ -256,10 +256,10 @@ fn a_key_is_there_or_destroyed() {
             if store.wrapping.is_none() {
                 let name = format!("FR/{}.keys", certificate().body.id());
                 let seeds = std::fs::read(store.data.join(name)).expect("read");
-                let first = if gone { [0; 32] } else { SEED };
+                let first = if is_destroyed { [0; 32] } else { SEED };
                 assert_eq!(seeds, [SEED, first, SEED].concat());
             }
-            usize::from(gone)
+            usize::from(is_destroyed)
         },
         parts: 1,
     };
@@ -285,13 +285,13 @@ fn a_key_to_orders_is_there_or_destroyed() {
         },
         work: |store| {
             let until = certificate().body.not_after.plus(REQUEST_LIFETIME);
-            let mut gone = Vec::new();
+            let mut destroyed = Vec::new();
             store
-                .destroy_documents(france(), until, |id| gone.push(id))
+                .destroy_documents(france(), until, |id| destroyed.push(id))
                 .expect("destroyed");
             // The callback runs even if the key was already off the disk, because a process that
             // continued after a failure still has it in memory.
-            assert_eq!(gone, [certificate().body.id()]);
+            assert_eq!(destroyed, [certificate().body.id()]);
         },
         progress: |store| {
             assert_eq!(held_periods(store).expect("loads"), [0, 1]);
@@ -370,13 +370,13 @@ fn destroy_capsules(store: &Keystore, period: KeyId) {
 fn is_kept(store: &Keystore, period: KeyId) -> bool {
     held_periods(store).expect("loads");
     let key = store.hold_key(france(), HOLD).expect("a whole key or none");
-    let kept = store
+    let stored = store
         .read_capsules(france(), (HOLD, period))
         .expect("whole capsules or none");
-    let (Some(key), Some(kept)) = (key, kept) else {
+    let (Some(key), Some(stored)) = (key, stored) else {
         return false;
     };
-    assert_eq!(kept, capsules(period, &key));
+    assert_eq!(stored, capsules(period, &key));
     true
 }
 

@@ -213,7 +213,7 @@ fn pseudonym_keys(config: &ApproverConfig) -> anyhow::Result<BTreeMap<Jurisdicti
     config
         .pseudonym_keys
         .iter()
-        .map(|(code, path)| Ok((*code, files::read_pseudonym_key(path)?)))
+        .map(|(jurisdiction, path)| Ok((*jurisdiction, files::read_pseudonym_key(path)?)))
         .collect()
 }
 
@@ -223,7 +223,7 @@ fn empty_followed_logs(config: &ApproverConfig) -> FollowedLogs {
         .jurisdictions
         .iter()
         .filter(|_| config.console.is_some())
-        .map(|of| (*of, Arc::default()))
+        .map(|jurisdiction| (*jurisdiction, Arc::default()))
         .collect()
 }
 
@@ -272,17 +272,17 @@ impl Approver {
     }
 
     /// Returns the trust file's section for a jurisdiction.
-    fn jurisdiction_trust(&self, of: Jurisdiction) -> anyhow::Result<&JurisdictionTrust> {
+    fn jurisdiction_trust(&self, jurisdiction: Jurisdiction) -> anyhow::Result<&JurisdictionTrust> {
         self.trust_file
-            .jurisdiction(of)
-            .with_context(|| format!("the trust file has no jurisdiction {of}"))
+            .jurisdiction(jurisdiction)
+            .with_context(|| format!("the trust file has no jurisdiction {jurisdiction}"))
     }
 
     /// Publishes a copy of a followed log for the console's pages, so that they need not read the
     /// disk. The copy is cheap.
-    fn publish_followed_log(&self, of: Jurisdiction, log: &LogFollower) {
-        if let Some(shown) = self.followed.get(&of) {
-            shown.store(Some(Arc::new(log.clone())));
+    fn publish_followed_log(&self, jurisdiction: Jurisdiction, log: &LogFollower) {
+        if let Some(published) = self.followed.get(&jurisdiction) {
+            published.store(Some(Arc::new(log.clone())));
         }
     }
 }
@@ -343,8 +343,8 @@ impl Health for Approver {
             .config
             .jurisdictions
             .iter()
-            .filter(|code| self.jurisdiction_trust(**code).is_ok_and(|trust| trust.budget().orders.allows_none()))
-            .map(|code| format!("{code}: its trust file has no budget of orders, so it answers none: set `budget.orders`"));
+            .filter(|jurisdiction| self.jurisdiction_trust(**jurisdiction).is_ok_and(|trust| trust.budget().orders.allows_none()))
+            .map(|jurisdiction| format!("{jurisdiction}: its trust file has no budget of orders, so it answers none: set `budget.orders`"));
         self.source
             .fault()
             .iter()

@@ -68,88 +68,96 @@ const ASSESSED: [&str; 5] = [
 impl ApproverMetrics {
     /// Registers all metrics, with every jurisdiction marked as not connected.
     pub(super) fn register(registry: &mut Registry, jurisdictions: &[Jurisdiction]) -> Self {
-        let own = registry.sub_registry_with_prefix("bailiwick_approver");
+        let sub_registry = registry.sub_registry_with_prefix("bailiwick_approver");
         let metrics = Self {
             evidence: Mutex::default(),
             attending: registered(
-                own,
+                sub_registry,
                 "attending",
                 "1 while the stream to the jurisdiction's leader is open",
             ),
             forked: registered(
-                own,
+                sub_registry,
                 "forked",
                 "1 from when a fork of the jurisdiction's log is seen until an operator acts",
             ),
-            assessed: registered(own, "orders_assessed", "Orders assessed"),
+            assessed: registered(sub_registry, "orders_assessed", "Orders assessed"),
             effective: registered(
-                own,
+                sub_registry,
                 "effective_threshold",
                 "How many more members' keys open a committee's part of what was sealed, besides \
                  those of members removed for cause",
             ),
             keys_due: registered(
-                own,
+                sub_registry,
                 "keys_due",
                 "Private keys that are due for destruction but still there, because of a hold or \
                  because the destruction is under way",
             ),
             keyless: registered(
-                own,
+                sub_registry,
                 "keys_missing",
                 "1 while this member lacks the private key that sessions are sealed to",
             ),
             unsupplied: registered(
-                own,
+                sub_registry,
                 "releases_unsupplied",
                 "Approved requests that wait for sessions from before this member joined",
             ),
             over_budget: registered(
-                own,
+                sub_registry,
                 "releases_over_budget",
                 "Approved requests that exceed today's budget",
             ),
             followed: registered(
-                own,
+                sub_registry,
                 "followed_leaves",
                 "Leaves of the log that were verified and saved",
             ),
-            keys_erased: registered(own, "keys_erased", "Private keys of periods destroyed"),
+            keys_erased: registered(
+                sub_registry,
+                "keys_erased",
+                "Private keys of periods destroyed",
+            ),
             capsules_thin: registered(
-                own,
+                sub_registry,
                 "capsules_thin",
                 "Private keys destroyed while only just enough members keep capsules of held \
                  records",
             ),
             resupplied: registered(
-                own,
+                sub_registry,
                 "sessions_resupplied",
                 "Sessions from before this member joined, of which it has received its part",
             ),
-            cosigned: registered(own, "cosigned", "Checkpoints cosigned"),
+            cosigned: registered(sub_registry, "cosigned", "Checkpoints cosigned"),
             not_cosigned: registered(
-                own,
+                sub_registry,
                 "checkpoints_refused",
                 "Checkpoints that were refused because of a fork or an invalid checkpoint",
             ),
             contradicted: registered(
-                own,
+                sub_registry,
                 "voters_contradicted",
                 "How often a voter's records or log differed from the leader's",
             ),
-            acknowledged: registered(own, "sessions_acknowledged", "Sessions whose part opened"),
+            acknowledged: registered(
+                sub_registry,
+                "sessions_acknowledged",
+                "Sessions whose part opened",
+            ),
             complaints: registered(
-                own,
+                sub_registry,
                 "sessions_complained",
                 "Sessions whose part did not open",
             ),
             released_records: registered(
-                own,
+                sub_registry,
                 "records_released",
                 "Records whose values were released",
             ),
             refused: registered(
-                own,
+                sub_registry,
                 "releases_refused",
                 "Releases that this member's checks refused",
             ),

@@ -61,8 +61,8 @@ pub(super) fn check(
     keystore: &Keystore,
     trust: &TrustFile,
 ) -> anyhow::Result<()> {
-    let found = find_trust_problems(config, Some(keystore), trust, clock::now());
-    anyhow::ensure!(found.is_empty(), "{}", found.join("; "));
+    let problems = find_trust_problems(config, Some(keystore), trust, clock::now());
+    anyhow::ensure!(problems.is_empty(), "{}", problems.join("; "));
     Ok(())
 }
 
@@ -73,7 +73,7 @@ pub(super) fn check(
 pub(super) fn keep_policy_copies(config: &ApproverConfig, trust: &TrustFile) -> anyhow::Result<()> {
     let policies: Vec<(PathBuf, Digest)> = trust
         .jurisdictions()
-        .flat_map(|one| one.policies())
+        .flat_map(|section| section.policies())
         .map(|policy| (beside_trust(config, &policy.path), policy.digest))
         .collect();
     keep_policies(&config.data, &policies)
@@ -106,44 +106,44 @@ fn find_trust_problems(
     trust: &TrustFile,
     now: Timestamp,
 ) -> Vec<String> {
-    let certificates = |code: Jurisdiction| {
-        let has_some = config.data.join(code.as_str()).is_dir();
+    let certificates = |jurisdiction: Jurisdiction| {
+        let has_some = config.data.join(jurisdiction.as_str()).is_dir();
         // A damaged certificate is ignored here, and reported when the keys are loaded.
         keystore
             .filter(|_| has_some)
-            .map(|keystore| keystore.read_certificates(code))
+            .map(|keystore| keystore.read_certificates(jurisdiction))
             .and_then(Result::ok)
             .unwrap_or_default()
     };
-    let mut found = Vec::new();
-    for code in &config.jurisdictions {
-        let Some(own) = trust.jurisdiction(*code) else {
-            found.push(format!(
-                "it does not list {code}, which this approver serves"
+    let mut problems = Vec::new();
+    for jurisdiction in &config.jurisdictions {
+        let Some(section) = trust.jurisdiction(*jurisdiction) else {
+            problems.push(format!(
+                "it does not list {jurisdiction}, which this approver serves"
             ));
             continue;
         };
-        let roster = own.roster();
-        let former = own.former();
-        found.extend(
+        let roster = section.roster();
+        let former = section.former();
+        problems.extend(
             members_without_reviewers(roster, former)
                 .into_iter()
-                .map(|line| format!("{code}: {line}")),
+                .map(|line| format!("{jurisdiction}: {line}")),
         );
-        if let Err(error) = policy_copies(config, own) {
-            found.push(format!("{code}: {error:#}"));
+        if let Err(error) = policy_copies(config, section) {
+            problems.push(format!("{jurisdiction}: {error:#}"));
         }
-        for (_, certificate) in certificates(*code) {
+        for (_, certificate) in certificates(*jurisdiction) {
             let body = &certificate.body;
             let opens_until = body.periods.iter().map(|period| period.erase_by).max();
             let unknown = unknown_members(body, roster, former)
                 .into_iter()
                 .filter(|_| opens_until.is_some_and(|until| now < until));
-            found.extend(unknown.map(|stranger| format!("{code}: {stranger}")));
+            problems.extend(unknown.map(|stranger| format!("{jurisdiction}: {stranger}")));
         }
     }
     // Several certificates may report the same missing person.
-    found.sort();
-    found.dedup();
-    found
+    problems.sort();
+    problems.dedup();
+    problems
 }

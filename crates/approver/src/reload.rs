@@ -50,17 +50,17 @@ impl Followers {
             started: BTreeSet::new(),
             tasks: JoinSet::new(),
         };
-        for code in &approver.config.jurisdictions {
-            let follower = approver.new_follower(*code).await?;
-            followers.spawn(*code, Some(Box::new(follower)));
+        for jurisdiction in &approver.config.jurisdictions {
+            let follower = approver.new_follower(*jurisdiction).await?;
+            followers.spawn(*jurisdiction, Some(Box::new(follower)));
         }
         Ok(followers)
     }
 
-    fn spawn(&mut self, code: Jurisdiction, first: Option<Box<JurisdictionFollower>>) {
-        if self.started.insert(code) {
+    fn spawn(&mut self, jurisdiction: Jurisdiction, first: Option<Box<JurisdictionFollower>>) {
+        if self.started.insert(jurisdiction) {
             self.tasks.spawn(run_followers(
-                code,
+                jurisdiction,
                 first,
                 self.current.clone(),
                 self.stop.clone(),
@@ -97,10 +97,10 @@ impl Followers {
             console.set(routes);
         }
         self.current.replace(next.clone()).replaced.cancel();
-        for code in &next.config.jurisdictions {
-            if !self.started.contains(code) {
-                next.metrics.add(*code);
-                self.spawn(*code, None);
+        for jurisdiction in &next.config.jurisdictions {
+            if !self.started.contains(jurisdiction) {
+                next.metrics.add(*jurisdiction);
+                self.spawn(*jurisdiction, None);
             }
         }
         Ok(())
@@ -109,7 +109,7 @@ impl Followers {
 
 /// Runs one follower after the other for a jurisdiction, until `stop` is cancelled.
 async fn run_followers(
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     mut next: Option<Box<JurisdictionFollower>>,
     current: Arc<Current<Approver>>,
     stop: CancellationToken,
@@ -122,20 +122,23 @@ async fn run_followers(
             return;
         }
         let approver = current.get();
-        if !approver.config.jurisdictions.contains(&code) {
+        if !approver.config.jurisdictions.contains(&jurisdiction) {
             stop.run_until_cancelled(approver.replaced.cancelled())
                 .await;
             continue;
         }
         // Reading a long log and unwrapping keys must not hold up the other jurisdictions.
         let runtime = Handle::current();
-        let built =
-            spawn_blocking(move || runtime.block_on(approver.new_follower(code)).map(Box::new));
+        let built = spawn_blocking(move || {
+            runtime
+                .block_on(approver.new_follower(jurisdiction))
+                .map(Box::new)
+        });
         match built.await.unwrap_or_else(|error| Err(error.into())) {
             Ok(follower) => next = Some(follower),
             Err(error) => {
                 let error = format!("{error:#}");
-                tracing::error!(jurisdiction = %code, error, "alarm: cannot follow the log under the new trust file");
+                tracing::error!(jurisdiction = %jurisdiction, error, "alarm: cannot follow the log under the new trust file");
                 stop.run_until_cancelled(tokio::time::sleep(RETRY)).await;
             }
         }
@@ -155,9 +158,9 @@ impl Approver {
         let trust_file = TrustFile::parse(version.text())?;
         own_trust::check(&config, &self.keystore, &trust_file)?;
         let mut followed = empty_followed_logs(&config);
-        for (code, log) in &mut followed {
-            if let Some(known) = self.followed.get(code) {
-                *log = known.clone();
+        for (jurisdiction, log) in &mut followed {
+            if let Some(existing) = self.followed.get(jurisdiction) {
+                *log = existing.clone();
             }
         }
         let next = Self {
@@ -176,19 +179,19 @@ impl Approver {
             reasons: self.reasons.clone(),
             config,
         };
-        for code in &next.config.jurisdictions {
-            self.check_successor(&next, *code)
-                .with_context(|| code.to_string())?;
+        for jurisdiction in &next.config.jurisdictions {
+            self.check_successor(&next, *jurisdiction)
+                .with_context(|| jurisdiction.to_string())?;
         }
         Ok(next)
     }
 
     /// Finds the mistakes that would stop a follower, while the old follower still runs.
-    fn check_successor(&self, next: &Self, code: Jurisdiction) -> anyhow::Result<()> {
-        let trust = next.jurisdiction_trust(code)?;
+    fn check_successor(&self, next: &Self, jurisdiction: Jurisdiction) -> anyhow::Result<()> {
+        let trust = next.jurisdiction_trust(jurisdiction)?;
         next.checked_seat(&self.keys.blocking_lock(), trust)?;
         anyhow::ensure!(!trust.voters().is_empty(), "it lists no voters");
-        if let Ok(before) = self.jurisdiction_trust(code) {
+        if let Ok(before) = self.jurisdiction_trust(jurisdiction) {
             anyhow::ensure!(
                 before.origin() == trust.origin() || trust.continuation().is_some(),
                 "it changes `origin` without `continues`"

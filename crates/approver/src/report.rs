@@ -35,50 +35,59 @@ impl WaitReasons {
     }
 
     /// Records why the latest key certificate was refused. `None` means that it was signed.
-    pub(crate) fn note_keys(&self, code: Jurisdiction, refusal: Option<String>) {
-        self.lock().entry(code).or_default().keys = refusal;
+    pub(crate) fn note_keys(&self, jurisdiction: Jurisdiction, refusal: Option<String>) {
+        self.lock().entry(jurisdiction).or_default().keys = refusal;
     }
 
     /// Records why a request is waiting.
-    pub(crate) fn note_waiting(&self, code: Jurisdiction, request: RequestId, reason: String) {
+    pub(crate) fn note_waiting(
+        &self,
+        jurisdiction: Jurisdiction,
+        request: RequestId,
+        reason: String,
+    ) {
         self.lock()
-            .entry(code)
+            .entry(jurisdiction)
             .or_default()
             .requests
             .insert(request, reason);
     }
 
     /// Forgets the requests that no longer wait.
-    pub(crate) fn retain_waiting(&self, code: Jurisdiction, waits: impl Fn(&RequestId) -> bool) {
-        if let Some(held) = self.lock().get_mut(&code) {
-            held.requests.retain(|request, _| waits(request));
+    pub(crate) fn retain_waiting(
+        &self,
+        jurisdiction: Jurisdiction,
+        is_waiting: impl Fn(&RequestId) -> bool,
+    ) {
+        if let Some(waits) = self.lock().get_mut(&jurisdiction) {
+            waits.requests.retain(|request, _| is_waiting(request));
         }
     }
 }
 
 impl Reporting for Approver {
     fn jurisdictions(&self) -> Vec<JurisdictionReport> {
-        let held = self.reasons.lock();
+        let all_waits = self.reasons.lock();
         let mut room = WAITING_REPORTED;
         let mut reports = Vec::new();
         for trust in self
             .config
             .jurisdictions
             .iter()
-            .filter_map(|code| self.jurisdiction_trust(*code).ok())
+            .filter_map(|jurisdiction| self.jurisdiction_trust(*jurisdiction).ok())
         {
-            let code = trust.jurisdiction();
+            let jurisdiction = trust.jurisdiction();
             let mut report =
-                JurisdictionReport::new(code, trust_digest(trust.origin(), trust.roster()));
+                JurisdictionReport::new(jurisdiction, trust_digest(trust.origin(), trust.roster()));
             report.policies = trust
                 .policies()
                 .iter()
                 .map(|policy| policy.digest)
                 .collect();
             report.lacks_order_budget = trust.budget().orders.allows_none();
-            if let Some(held) = held.get(&code) {
-                report.refused_keys.clone_from(&held.keys);
-                report.waiting = held
+            if let Some(waits) = all_waits.get(&jurisdiction) {
+                report.refused_keys.clone_from(&waits.keys);
+                report.waiting = waits
                     .requests
                     .iter()
                     .take(room)

@@ -117,8 +117,8 @@ impl Bundle {
     /// Returns the revocation lists of both organisations. TLS needs a list for every authority, so
     /// there are none unless both organisations have one.
     pub fn revocations(&self) -> Option<String> {
-        let own = self.own.revocations.as_ref()?.trim_end();
-        Some(format!("{own}\n{}", self.peer.revocations.as_ref()?))
+        let own_list = self.own.revocations.as_ref()?.trim_end();
+        Some(format!("{own_list}\n{}", self.peer.revocations.as_ref()?))
     }
 
     /// Returns a member's files. The trust file comes last, because services reload when it changes.

@@ -217,11 +217,11 @@ impl Card {
     /// Names the field that is missing, superfluous or invalid.
     pub fn check(&self) -> Result<(), CeremonyError> {
         let Self { kind, name, .. } = self;
-        let is = |other: Kind| *kind == other;
+        let is_kind = |other: Kind| *kind == other;
         for (field, present, needed) in [
-            ("region", self.region.is_some(), is(Kind::Vault)),
+            ("region", self.region.is_some(), is_kind(Kind::Vault)),
             ("address", self.address.is_some(), kind.port().is_some()),
-            ("approver", self.approver.is_some(), is(Kind::Reviewer)),
+            ("approver", self.approver.is_some(), is_kind(Kind::Reviewer)),
             (
                 "encryption",
                 self.encryption.is_some(),
@@ -237,7 +237,10 @@ impl Card {
             ("searches", self.searches, Kind::Recipient),
             ("calls_desk", self.calls_desk, Kind::Backend),
         ] {
-            require!(is(owner) || !present, "only a {owner} can have `{field}`");
+            require!(
+                is_kind(owner) || !present,
+                "only a {owner} can have `{field}`"
+            );
         }
         require!(
             self.address.as_deref().is_none_or(is_address),

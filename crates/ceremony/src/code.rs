@@ -28,9 +28,9 @@ impl Code {
     }
 
     fn with_groups(digest: Digest, groups: usize) -> Self {
-        let bit = |at: usize| usize::from((digest.0[at / 8] >> (7 - at % 8)) & 1);
-        let character = |at: usize| {
-            let value = (0..5).fold(0, |value, offset| (value << 1) | bit(5 * at + offset));
+        let bit = |position: usize| usize::from((digest.0[position / 8] >> (7 - position % 8)) & 1);
+        let character = |position: usize| {
+            let value = (0..5).fold(0, |value, offset| (value << 1) | bit(5 * position + offset));
             char::from(ALPHABET[value])
         };
         let groups: Vec<String> = (0..groups)

@@ -50,7 +50,7 @@ impl Generator<'_> {
     /// Fails if a value cannot be written as TOML.
     pub fn configuration(self) -> Result<toml::Table, CeremonyError> {
         let card = &self.member.card;
-        let (port, own) = match card.kind {
+        let (port, role_settings) = match card.kind {
             Kind::Vault => (7421, self.vault_settings()),
             Kind::Approver => (7431, self.approver_settings()),
             Kind::Edge => (7401, self.edge_settings()),
@@ -63,7 +63,7 @@ impl Generator<'_> {
             "listen": card.address.as_deref().map(listen_address),
             "trust_signer": (card.kind != Kind::Vault).then_some(self.bundle.own.key),
         });
-        merge_into_table([self.common_settings(), service, own])
+        merge_into_table([self.common_settings(), service, role_settings])
     }
 
     /// Returns the member's profile for the command line.
@@ -73,7 +73,7 @@ impl Generator<'_> {
     pub fn profile(self) -> Result<toml::Table, CeremonyError> {
         let Member { card, slot, .. } = self.member;
         let key = path_text(&self.paths.identity_key);
-        let own = match card.kind {
+        let role_settings = match card.kind {
             Kind::Operator | Kind::Desk => json!({"signing_key": key}),
             Kind::Clerk => json!({"signing_key": key, "caseworker_key": key}),
             Kind::Recipient => json!({"recipient_key": path_text(&self.paths.encryption_key)}),
@@ -99,7 +99,7 @@ impl Generator<'_> {
             "policies": has_policies.then(|| self.unpacked_path("policies")),
             "register": self.register().filter(|_| writes_letters),
         });
-        merge_into_table([self.common_settings(), profile, own])
+        merge_into_table([self.common_settings(), profile, role_settings])
     }
 
     fn common_settings(self) -> Value {
@@ -109,10 +109,10 @@ impl Generator<'_> {
             .collect();
         let pseudonym_keys: BTreeMap<Jurisdiction, String> =
             (self.served_jurisdictions().into_iter())
-                .map(|code| {
+                .map(|jurisdiction| {
                     (
-                        code,
-                        self.unpacked_path(&format!("keys/pseudonym-{code}.key")),
+                        jurisdiction,
+                        self.unpacked_path(&format!("keys/pseudonym-{jurisdiction}.key")),
                     )
                 })
                 .collect();
@@ -187,13 +187,13 @@ impl Generator<'_> {
 
     fn desk_settings(self) -> Value {
         let provider = &self.bundle.own;
-        let callers: Vec<&Name> = (provider.members.iter().map(|one| &one.card))
+        let callers: Vec<&Name> = (provider.members.iter().map(|member| &member.card))
             .filter(|card| card.calls_desk || matches!(card.kind, Kind::Clerk | Kind::Panel))
             .map(|card| &card.name)
             .chain(&provider.clerks)
             .collect();
         let recipients: Vec<String> = (provider.all(Kind::Recipient))
-            .map(|one| self.unpacked_path(&format!("keys/{}.card.toml", one.card.name)))
+            .map(|member| self.unpacked_path(&format!("keys/{}.card.toml", member.card.name)))
             .collect();
         let is_first = provider.all(Kind::Desk).next() == Some(self.member);
         json!({
@@ -223,11 +223,11 @@ impl Generator<'_> {
 
 /// Applies a file's own keys to generated ones. An own key replaces the generated one whole, except
 /// that the keys of `[tls]` are replaced one by one.
-pub fn overlay(generated: &mut toml::Table, own: toml::Table) {
-    for (key, value) in own {
+pub fn overlay(generated: &mut toml::Table, overrides: toml::Table) {
+    for (key, value) in overrides {
         match (generated.get_mut(&key), value) {
-            (Some(toml::Value::Table(tls)), toml::Value::Table(own)) if key == "tls" => {
-                tls.extend(own);
+            (Some(toml::Value::Table(tls)), toml::Value::Table(own_tls)) if key == "tls" => {
+                tls.extend(own_tls);
             }
             (_, value) => {
                 generated.insert(key, value);

@@ -53,7 +53,11 @@ impl Roster {
             facts.push(new_fact("no list", text.to_owned(), &()));
         }
         facts.extend(self.jurisdictions.iter().map(|served| {
-            let regions: Vec<&str> = served.regions.iter().map(|one| one.as_str()).collect();
+            let regions: Vec<&str> = served
+                .regions
+                .iter()
+                .map(|region| region.as_str())
+                .collect();
             let text = format!(
                 "jurisdiction {} in {}, with policy {}",
                 served.code,
@@ -65,31 +69,36 @@ impl Roster {
         }));
         facts.extend(
             (self.members.iter())
-                .filter(|one| !matches!(one.card.kind, Kind::Backend | Kind::Auditor))
+                .filter(|member| !matches!(member.card.kind, Kind::Backend | Kind::Auditor))
                 .map(|member| self.member_fact(member)),
         );
         facts.extend(
             (self.clerks.iter())
                 .map(|name| new_fact("clerk", format!("console clerk {name}"), name)),
         );
-        facts.extend((self.passkeys.iter()).map(|one| new_fact("passkey", one.to_string(), one)));
-        facts.extend(self.former.iter().map(|one| {
-            let people: Vec<&str> = (one.reviewers.iter())
+        facts.extend(
+            (self.passkeys.iter()).map(|passkey| new_fact("passkey", passkey.to_string(), passkey)),
+        );
+        facts.extend(self.former.iter().map(|former| {
+            let people: Vec<&str> = (former.reviewers.iter())
                 .map(|reviewer| reviewer.person.as_str())
                 .collect();
-            let is_present = (self.members.iter()).any(|now| now.card.identity == one.identity);
+            let is_present = (self.members.iter()).any(|now| now.card.identity == former.identity);
             let text = if is_present {
-                format!("former reviewer {} of {}", people.join(", "), one.name)
+                format!("former reviewer {} of {}", people.join(", "), former.name)
             } else {
-                let departure = one.departure.as_str();
+                let departure = former.departure.as_str();
                 let people = people.join(", ");
-                format!("former approver {} ({departure}), with {people}", one.name)
+                format!(
+                    "former approver {} ({departure}), with {people}",
+                    former.name
+                )
             };
-            new_fact("former", text, one)
+            new_fact("former", text, former)
         }));
-        facts.extend(self.retired_edges().map(|one| {
-            let text = format!("retired edge {}, whose records still open", one.name);
-            new_fact("retired edge", text, one)
+        facts.extend(self.retired_edges().map(|edge| {
+            let text = format!("retired edge {}, whose records still open", edge.name);
+            new_fact("retired edge", text, edge)
         }));
         facts
     }
@@ -97,8 +106,8 @@ impl Roster {
     fn member_fact(&self, member: &Member) -> Fact {
         // Trust files go by a reviewer's slot, so show the approver that has this slot.
         let approver = (self.all(Kind::Approver))
-            .find(|one| member.card.kind == Kind::Reviewer && one.slot == member.slot)
-            .map(|one| one.card.name.clone());
+            .find(|other| member.card.kind == Kind::Reviewer && other.slot == member.slot)
+            .map(|member| member.card.name.clone());
         let card = Card {
             approver,
             request: String::new(),
@@ -120,9 +129,9 @@ impl Roster {
 
     /// Describes how this roster differs from an earlier one. Each line begins with `-` or `+`.
     pub fn changes_since(&self, earlier: Option<&Self>) -> Vec<String> {
-        let only_in = |sign: char, these: &[Fact], those: &[Fact]| -> Vec<String> {
-            let known: BTreeSet<Digest> = those.iter().map(|fact| fact.digest).collect();
-            (these.iter().filter(|fact| !known.contains(&fact.digest)))
+        let only_in = |sign: char, facts: &[Fact], other_facts: &[Fact]| -> Vec<String> {
+            let digests: BTreeSet<Digest> = other_facts.iter().map(|fact| fact.digest).collect();
+            (facts.iter().filter(|fact| !digests.contains(&fact.digest)))
                 .map(|fact| format!("{sign} {}", fact.text))
                 .collect()
         };
@@ -130,7 +139,8 @@ impl Roster {
         let after = self.facts();
         let changes = [only_in('-', &before, &after), only_in('+', &after, &before)].concat();
         // The order matters too. For example, objections are sealed to the first desk.
-        let is_same = (before.iter().map(|one| one.digest)).eq(after.iter().map(|one| one.digest));
+        let is_same =
+            (before.iter().map(|fact| fact.digest)).eq(after.iter().map(|fact| fact.digest));
         if changes.is_empty() && !is_same {
             return vec!["+ a new order of the same entries".to_owned()];
         }

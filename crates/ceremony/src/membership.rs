@@ -32,17 +32,18 @@ impl Organisation {
             if roster.has(&card) {
                 continue;
             }
-            if let Some(known) = roster.position_of_owner(&card) {
+            if let Some(position) = roster.position_of_owner(&card) {
                 self.issue_certificate(&card, now, rng)?;
-                self.state.roster.members[known].card = card;
+                self.state.roster.members[position].card = card;
                 continue;
             }
             let slot = match (&card.approver, card.kind) {
                 (Some(approver), _) => {
-                    let found = (roster.all(Kind::Approver)).find(|one| one.card.name == *approver);
+                    let member =
+                        (roster.all(Kind::Approver)).find(|member| member.card.name == *approver);
                     let unknown =
                         || invalid_input_error(format!("{card}: the roster has no such approver"));
-                    found.ok_or_else(unknown)?.slot
+                    member.ok_or_else(unknown)?.slot
                 }
                 (None, Kind::Approver | Kind::Panel) => Some(roster.free_slot(card.kind)?),
                 (None, _) => None,
@@ -117,7 +118,7 @@ impl Organisation {
         pseudonym_key: Option<&[u8; 32]>,
         rng: &mut impl CryptoRng,
     ) -> Result<(), CeremonyError> {
-        let code = served.code;
+        let jurisdiction = served.code;
         require!(
             self.roster().is_provider(),
             "only the organisation of the workflow committee adds jurisdictions"
@@ -125,28 +126,32 @@ impl Organisation {
         let mut keys = self.open_shared_keys()?.unwrap_or_default();
         let roster = &mut self.state.roster;
         let given = pseudonym_key.map(|key| keys.insert(key));
-        let digest = *(roster.pseudonym_keys.entry(code))
+        let digest = *(roster.pseudonym_keys.entry(jurisdiction))
             .or_insert_with(|| given.unwrap_or_else(|| keys.generate(rng)));
         require!(
             given.is_none_or(|given| given == digest),
-            "{code} already has another pseudonym key"
+            "{jurisdiction} already has another pseudonym key"
         );
         let version = served.parsed_policy()?.version();
         let is_in_use = self.peer().is_some();
         let roster = &mut self.state.roster;
-        match roster.jurisdictions.iter_mut().find(|one| one.code == code) {
-            Some(known) => {
-                let present = known.parsed_policy()?.version();
+        match roster
+            .jurisdictions
+            .iter_mut()
+            .find(|served| served.code == jurisdiction)
+        {
+            Some(existing) => {
+                let present = existing.parsed_policy()?.version();
                 require!(
-                    !is_in_use || known.policy == served.policy || version > present,
-                    "a new policy of {code} needs a version above {present}"
+                    !is_in_use || existing.policy == served.policy || version > present,
+                    "a new policy of {jurisdiction} needs a version above {present}"
                 );
-                let partitions = known.partitions;
+                let partitions = existing.partitions;
                 require!(
                     !is_in_use || served.partitions == partitions,
-                    "the number of partitions of {code} is {partitions}, and cannot be changed"
+                    "the number of partitions of {jurisdiction} is {partitions}, and cannot be changed"
                 );
-                *known = served;
+                *existing = served;
             }
             None => roster.jurisdictions.push(served),
         }
@@ -157,13 +162,13 @@ impl Organisation {
     ///
     /// # Errors
     /// Fails if the roster does not have the jurisdiction.
-    pub fn stop_serving(&mut self, code: Jurisdiction) -> Result<(), CeremonyError> {
+    pub fn stop_serving(&mut self, jurisdiction: Jurisdiction) -> Result<(), CeremonyError> {
         let served = &mut self.state.roster.jurisdictions;
         require!(
-            served.iter().any(|one| one.code == code),
-            "{code} is not in your roster"
+            served.iter().any(|one| one.code == jurisdiction),
+            "{jurisdiction} is not in your roster"
         );
-        served.retain(|one| one.code != code);
+        served.retain(|entry| entry.code != jurisdiction);
         Ok(())
     }
 
@@ -185,7 +190,7 @@ impl Organisation {
         let mut leaving = vec![member.clone()];
         if member.card.kind == Kind::Approver {
             let reviewers = (roster.approver_reviewers(&member))
-                .flat_map(|one| roster.reviewer_keys(one))
+                .flat_map(|member| roster.reviewer_keys(member))
                 .collect();
             if departure.lowers_the_threshold() {
                 leaving.extend(roster.approver_reviewers(&member).cloned());
@@ -198,8 +203,12 @@ impl Organisation {
         for Member { card, .. } in leaving {
             self.revoke(&card.name, now);
             let roster = &mut self.state.roster;
-            roster.members.retain(|one| one.card.name != card.name);
-            roster.passkeys.retain(|one| one.person != card.name);
+            roster
+                .members
+                .retain(|member| member.card.name != card.name);
+            roster
+                .passkeys
+                .retain(|passkey| passkey.person != card.name);
             roster.departed.push(DepartedMember {
                 kind: card.kind,
                 name: card.name,
@@ -226,18 +235,21 @@ impl Roster {
 
     /// Finds the member that has this card's name, role, keys and place.
     fn position_of_owner(&self, card: &Card) -> Option<usize> {
-        self.members.iter().position(|Member { card: known, .. }| {
-            (known.kind, &known.name, known.identity) == (card.kind, &card.name, card.identity)
-                && known.encryption == card.encryption
-                && known.region == card.region
-                && known.approver == card.approver
-        })
+        self.members
+            .iter()
+            .position(|Member { card: admitted, .. }| {
+                (admitted.kind, &admitted.name, admitted.identity)
+                    == (card.kind, &card.name, card.identity)
+                    && admitted.encryption == card.encryption
+                    && admitted.region == card.region
+                    && admitted.approver == card.approver
+            })
     }
 
     fn free_slot(&self, kind: Kind) -> Result<Slot, CeremonyError> {
         (1..=u8::MAX)
             .map_while(|number| Slot::new(number).ok())
-            .find(|slot| self.all(kind).all(|one| one.slot != Some(*slot)))
+            .find(|slot| self.all(kind).all(|member| member.slot != Some(*slot)))
             .ok_or_else(|| invalid_input_error(format!("all places for the role {kind} are taken")))
     }
 
@@ -245,7 +257,10 @@ impl Roster {
     fn reviewer_keys(&self, member: &Member) -> Vec<TrustedReviewer> {
         let person = &member.card.name;
         std::iter::once(member.card.identity)
-            .chain(self.passkeys_of(person).map(|one| one.passkey.identity()))
+            .chain(
+                self.passkeys_of(person)
+                    .map(|passkey| passkey.passkey.identity()),
+            )
             .map(|key| TrustedReviewer {
                 person: person.clone(),
                 key,
@@ -257,7 +272,7 @@ impl Roster {
     /// Does nothing for other roles.
     fn retire_reviewer_keys(&mut self, member: &Member, keys: Vec<TrustedReviewer>) {
         let approver = (self.all(Kind::Approver))
-            .find(|one| member.card.kind == Kind::Reviewer && one.slot == member.slot)
+            .find(|other| member.card.kind == Kind::Reviewer && other.slot == member.slot)
             .cloned();
         if let Some(approver) = approver.filter(|_| !keys.is_empty()) {
             // A reviewer holds no share of any key, so no departure of one lowers the threshold.
@@ -265,20 +280,25 @@ impl Roster {
         }
     }
 
-    fn add_former(&mut self, of: &Member, reviewers: Vec<TrustedReviewer>, departure: Departure) {
+    fn add_former(
+        &mut self,
+        approver: &Member,
+        reviewers: Vec<TrustedReviewer>,
+        departure: Departure,
+    ) {
         if reviewers.is_empty() {
             // The reviewers have left before. Their entries must now carry the approver's departure.
-            let is_own = |one: &&mut FormerMember| one.identity == of.card.identity;
+            let is_own = |former: &&mut FormerMember| former.identity == approver.card.identity;
             for earlier in self.former.iter_mut().filter(is_own) {
                 earlier.departure = departure;
             }
-        } else if let Some(slot) = of.slot {
+        } else if let Some(slot) = approver.slot {
             self.former.push(FormerMember {
                 role: self.committee,
                 slot,
-                name: of.card.name.clone(),
+                name: approver.card.name.clone(),
                 organisation: self.organisation.clone(),
-                identity: of.card.identity,
+                identity: approver.card.identity,
                 reviewers,
                 departure,
             });
@@ -292,7 +312,7 @@ impl Roster {
         departure: Departure,
     ) -> Result<(), CeremonyError> {
         let edge = (self.departed.iter_mut())
-            .rfind(|one| one.kind == Kind::Edge && one.name == *name)
+            .rfind(|departed| departed.kind == Kind::Edge && departed.name == *name)
             .filter(|_| departure.lowers_the_threshold());
         if let Some(edge) = edge {
             edge.departure = departure;
@@ -300,7 +320,7 @@ impl Roster {
         }
         require!(self.clerks.contains(name), "{name} is not in your roster");
         self.clerks.retain(|clerk| clerk != name);
-        self.passkeys.retain(|one| one.person != *name);
+        self.passkeys.retain(|passkey| passkey.person != *name);
         Ok(())
     }
 }

@@ -256,10 +256,10 @@ impl Organisation {
                     accepted: accepted.version,
                 });
             }
-            for (code, digest) in &accepted.pseudonym_keys {
+            for (jurisdiction, digest) in &accepted.pseudonym_keys {
                 require!(
-                    roster.pseudonym_keys.get(code) == Some(digest),
-                    "the roster changes the pseudonym key of {code}, so stored records would be lost"
+                    roster.pseudonym_keys.get(jurisdiction) == Some(digest),
+                    "the roster changes the pseudonym key of {jurisdiction}, so stored records would be lost"
                 );
             }
         }
@@ -291,23 +291,24 @@ impl Organisation {
     /// accepted, it also fails if this one is incomplete.
     pub fn publish(
         &mut self,
-        own: &OwnFiles,
+        own_files: &OwnFiles,
         now: Timestamp,
         rng: &mut impl CryptoRng,
     ) -> Result<Publication, CeremonyError> {
-        self.state.issued.retain(|one| now <= one.not_after);
+        self.state.issued.retain(|issued| now <= issued.not_after);
         let half = now.plus(days(CERTIFICATE_DAYS / 2));
         let due: Vec<Card> = (self.roster().members.iter())
             .map(|member| &member.card)
             .filter(|card| {
-                (self.current_certificate(&card.name)).is_none_or(|one| one.not_after < half)
+                (self.current_certificate(&card.name)).is_none_or(|issued| issued.not_after < half)
             })
             .cloned()
             .collect();
         for card in &due {
             self.issue_certificate(card, now, rng)?;
         }
-        self.state.roster.revocations = (self.revocation_list(now)?).or(own.revocations.clone());
+        self.state.roster.revocations =
+            (self.revocation_list(now)?).or(own_files.revocations.clone());
         self.state.roster.version += 1;
         self.roster().check()?;
         self.rosters().map(Rosters::check).transpose()?;
@@ -320,7 +321,7 @@ impl Organisation {
             self.state.roster.sealed_keys = Some(sealed);
         }
         let bundle = (self.peer().zip(keys.as_ref()))
-            .map(|(peer, keys)| self.build_bundle(peer, keys, own, rng))
+            .map(|(peer, keys)| self.build_bundle(peer, keys, own_files, rng))
             .transpose()?;
         Ok(Publication {
             roster: Document::Roster.sign(self.roster(), &self.keys.signing)?,
@@ -332,7 +333,7 @@ impl Organisation {
         &self,
         peer: &Roster,
         keys: &SharedKeys,
-        own: &OwnFiles,
+        own_files: &OwnFiles,
         rng: &mut impl CryptoRng,
     ) -> Result<Bundle, CeremonyError> {
         let rosters = Rosters::new(self.roster(), peer);
@@ -351,8 +352,8 @@ impl Organisation {
             }
         }
         Ok(Bundle {
-            trust: trust_file(rosters, own)?,
-            register: own.register.clone(),
+            trust: trust_file(rosters, own_files)?,
+            register: own_files.register.clone(),
             certificates,
             sealed_keys,
             own: self.roster().clone(),
@@ -367,10 +368,12 @@ impl Organisation {
     pub fn revocation_list(&mut self, now: Timestamp) -> Result<Option<String>, CeremonyError> {
         self.state.list_number += 1;
         let number = self.state.list_number;
-        let revoked =
-            (self.state.issued.iter()).filter_map(|one| Some((one.serial, one.revoked_at?)));
+        let revoked = (self.state.issued.iter())
+            .filter_map(|issued| Some((issued.serial, issued.revoked_at?)));
         (self.keys.authority.as_ref())
-            .map(|it| it.revocation_list(number, revoked, now..now.plus(days(LIST_DAYS))))
+            .map(|authority| {
+                authority.revocation_list(number, revoked, now..now.plus(days(LIST_DAYS)))
+            })
             .transpose()
     }
 
@@ -430,7 +433,7 @@ impl Organisation {
             .map(|member| &member.card.name)
             .filter(|name| {
                 self.current_certificate(name)
-                    .is_some_and(|one| one.not_after < time)
+                    .is_some_and(|issued| issued.not_after < time)
             })
             .collect()
     }
@@ -469,13 +472,19 @@ impl Organisation {
 
     /// Revokes all certificates of a member, because a thief may have kept an older one.
     pub fn revoke(&mut self, name: &Name, now: Timestamp) {
-        for issued in self.state.issued.iter_mut().filter(|one| one.name == *name) {
+        for issued in self
+            .state
+            .issued
+            .iter_mut()
+            .filter(|issued| issued.name == *name)
+        {
             issued.revoked_at.get_or_insert(now);
         }
     }
 
     fn current_certificate(&self, name: &Name) -> Option<&IssuedCertificate> {
-        (self.state.issued.iter()).rfind(|one| one.name == *name && one.revoked_at.is_none())
+        (self.state.issued.iter())
+            .rfind(|issued| issued.name == *name && issued.revoked_at.is_none())
     }
 
     /// Opens the shared keys. Returns `None` if the provider has not sent them yet.

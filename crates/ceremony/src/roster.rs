@@ -121,11 +121,15 @@ impl ServedJurisdiction {
     /// # Errors
     /// Fails if the policy is invalid, or belongs to another jurisdiction.
     pub fn parsed_policy(&self) -> Result<Policy, CeremonyError> {
-        let code = self.code;
-        let policy = Policy::parse(&self.policy)
-            .map_err(|error| invalid_input_error(format!("the policy of {code}: {error}")))?;
+        let jurisdiction = self.code;
+        let policy = Policy::parse(&self.policy).map_err(|error| {
+            invalid_input_error(format!("the policy of {jurisdiction}: {error}"))
+        })?;
         let owner = policy.jurisdiction();
-        require!(owner == code, "{code} has the policy of {owner}");
+        require!(
+            owner == jurisdiction,
+            "{jurisdiction} has the policy of {owner}"
+        );
         Ok(policy)
     }
 }
@@ -153,25 +157,28 @@ impl Roster {
 
     /// Returns the member with this id.
     pub fn member(&self, name: &Name) -> Option<&Member> {
-        self.members.iter().find(|one| one.card.name == *name)
+        self.members.iter().find(|member| member.card.name == *name)
     }
 
     /// Iterates over the members that have a role.
     pub fn all(&self, kind: Kind) -> impl Iterator<Item = &Member> {
-        self.members.iter().filter(move |one| one.card.kind == kind)
+        self.members
+            .iter()
+            .filter(move |member| member.card.kind == kind)
     }
 
     /// Iterates over the reviewers of an approver.
     pub(crate) fn approver_reviewers(&self, approver: &Member) -> impl Iterator<Item = &Member> {
         let slot = approver.slot;
-        self.all(Kind::Reviewer).filter(move |one| one.slot == slot)
+        self.all(Kind::Reviewer)
+            .filter(move |member| member.slot == slot)
     }
 
     /// Iterates over a person's passkeys.
     pub fn passkeys_of(&self, person: &Name) -> impl Iterator<Item = &Passkey> {
         self.passkeys
             .iter()
-            .filter(move |one| one.person == *person)
+            .filter(move |passkey| passkey.person == *person)
     }
 
     /// Returns the vaults.
@@ -220,9 +227,9 @@ impl Roster {
                 missing.push(format!("a reviewer for {}", approver.card.name));
             }
         }
-        let taken: BTreeSet<_> = self.all(Kind::Approver).map(|one| one.slot).collect();
+        let taken: BTreeSet<_> = self.all(Kind::Approver).map(|member| member.slot).collect();
         let has_gap = taken.iter().flatten().any(|slot| slot.number() > size);
-        if has_gap || (self.all(Kind::Reviewer)).any(|one| !taken.contains(&one.slot)) {
+        if has_gap || (self.all(Kind::Reviewer)).any(|member| !taken.contains(&member.slot)) {
             missing.push("a successor for the approver that left".to_owned());
         }
         if !self.is_provider() {
@@ -236,13 +243,19 @@ impl Roster {
         }
         let vaults = self.vaults();
         for served in &self.jurisdictions {
-            let ServedJurisdiction { code, replicas, .. } = served;
+            let ServedJurisdiction {
+                code: jurisdiction,
+                replicas,
+                ..
+            } = served;
             let count = vaults
                 .iter()
                 .filter(|vault| served.regions.contains(&vault.region))
                 .count();
             if count < usize::from(*replicas) {
-                missing.push(format!("{replicas} vaults for {code} (it has {count})"));
+                missing.push(format!(
+                    "{replicas} vaults for {jurisdiction} (it has {count})"
+                ));
             }
         }
         missing
@@ -279,13 +292,16 @@ impl Roster {
             check_lists(lists, &self.authority)?;
         }
         self.check_members()?;
-        let mut codes = BTreeSet::new();
+        let mut jurisdictions = BTreeSet::new();
         for served in &self.jurisdictions {
-            let code = served.code;
-            require!(codes.insert(code), "{code} is listed twice");
+            let jurisdiction = served.code;
             require!(
-                self.pseudonym_keys.contains_key(&code),
-                "{code} has no pseudonym key"
+                jurisdictions.insert(jurisdiction),
+                "{jurisdiction} is listed twice"
+            );
+            require!(
+                self.pseudonym_keys.contains_key(&jurisdiction),
+                "{jurisdiction} has no pseudonym key"
             );
             served.parsed_policy()?;
         }
@@ -306,8 +322,12 @@ impl Roster {
         if self.is_provider() {
             return Ok(());
         }
-        let present = (self.members.iter()).map(|one| (one.card.kind, &one.card.name));
-        for (kind, name) in present.chain(self.departed.iter().map(|one| (one.kind, &one.name))) {
+        let present = (self.members.iter()).map(|member| (member.card.kind, &member.card.name));
+        for (kind, name) in present.chain(
+            self.departed
+                .iter()
+                .map(|departed| (departed.kind, &departed.name)),
+        ) {
             require!(
                 matches!(kind, Kind::Approver | Kind::Reviewer),
                 "{organisation} runs the committee {committee}, so it cannot vouch for {kind} {name}"
@@ -373,37 +393,39 @@ impl Roster {
 
     /// Iterates over the ids in use. A retired edge keeps its id, because its records carry it.
     fn member_names(&self) -> impl Iterator<Item = &Name> {
-        (self.members.iter().map(|one| &one.card.name))
+        (self.members.iter().map(|member| &member.card.name))
             .chain(&self.clerks)
-            .chain(self.retired_edges().map(|one| &one.name))
+            .chain(self.retired_edges().map(|edge| &edge.name))
     }
 
     /// Iterates over the ids of former approvers and reviewers, which trust files still list.
     fn former_names(&self) -> impl Iterator<Item = &Name> {
-        self.former.iter().flat_map(|one| {
-            let people = one.reviewers.iter().map(|reviewer| &reviewer.person);
-            people.chain([&one.name])
+        self.former.iter().flat_map(|former| {
+            let people = former.reviewers.iter().map(|reviewer| &reviewer.person);
+            people.chain([&former.name])
         })
     }
 
     /// Iterates over the edges that have left, but whose records can still be opened.
     pub(crate) fn retired_edges(&self) -> impl Iterator<Item = &DepartedMember> {
-        self.departed
-            .iter()
-            .filter(|one| one.kind == Kind::Edge && !one.departure.lowers_the_threshold())
+        self.departed.iter().filter(|departed| {
+            departed.kind == Kind::Edge && !departed.departure.lowers_the_threshold()
+        })
     }
 
     /// Iterates over every key that the roster brings into a trust file, with its owner.
     fn keys_with_owners(&self) -> impl Iterator<Item = (IdentityKey, &Name)> {
-        let former = self.former.iter().flat_map(|one| {
-            (one.reviewers.iter())
+        let former = self.former.iter().flat_map(|former| {
+            (former.reviewers.iter())
                 .map(|reviewer| (reviewer.key, &reviewer.person))
-                .chain([(one.identity, &one.name)])
+                .chain([(former.identity, &former.name)])
         });
         (self.members.iter())
-            .map(|one| (one.card.identity, &one.card.name))
-            .chain((self.passkeys.iter()).map(|one| (one.passkey.identity(), &one.person)))
-            .chain(self.retired_edges().map(|one| (one.identity, &one.name)))
+            .map(|member| (member.card.identity, &member.card.name))
+            .chain(
+                (self.passkeys.iter()).map(|passkey| (passkey.passkey.identity(), &passkey.person)),
+            )
+            .chain(self.retired_edges().map(|edge| (edge.identity, &edge.name)))
             .chain(former)
             .chain([(self.key, &self.organisation)])
     }
@@ -420,11 +442,11 @@ pub struct Rosters<'a> {
 
 impl<'a> Rosters<'a> {
     /// Puts two rosters in order.
-    pub(crate) fn new(own: &'a Roster, peer: &'a Roster) -> Self {
-        let (provider, counsel) = if own.is_provider() {
-            (own, peer)
+    pub(crate) fn new(own_roster: &'a Roster, peer: &'a Roster) -> Self {
+        let (provider, counsel) = if own_roster.is_provider() {
+            (own_roster, peer)
         } else {
-            (peer, own)
+            (peer, own_roster)
         };
         Self { provider, counsel }
     }

@@ -90,8 +90,8 @@ impl Document {
             return Err(malformed(format!("it has over {DOCUMENT_BYTES} bytes")));
         }
         match Self::detect(text) {
-            Some(found) if found == self => {}
-            Some(found) => return Err(malformed(format!("it is a {found}"))),
+            Some(kind) if kind == self => {}
+            Some(kind) => return Err(malformed(format!("it is a {kind}"))),
             None => return Err(malformed(format!("expected `{}`", self.heading()))),
         }
         let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");

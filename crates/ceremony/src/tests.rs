@@ -52,13 +52,13 @@ fn reviewer_card(id: &str, approver: &str) -> Card {
     }
 }
 
-fn served_jurisdiction(code: &str) -> ServedJurisdiction {
+fn served_jurisdiction(jurisdiction: &str) -> ServedJurisdiction {
     ServedJurisdiction {
-        code: code.parse().unwrap(),
+        code: jurisdiction.parse().unwrap(),
         regions: vec![name("eu")],
         replicas: 3,
         partitions: 1,
-        policy: POLICY.replace("\"FR\"", &format!("\"{code}\"")),
+        policy: POLICY.replace("\"FR\"", &format!("\"{jurisdiction}\"")),
     }
 }
 
@@ -76,13 +76,13 @@ impl TestOrganisation {
         let domain = name("example.org");
         let organisation =
             Organisation::create(name(title), committee, domain, None, now(), &mut rng).unwrap();
-        let own = OwnFiles {
+        let own_files = OwnFiles {
             settings: DEFAULT_SETTINGS.to_owned(),
             ..OwnFiles::default()
         };
         let mut side = Self {
             organisation,
-            own_files: own,
+            own_files,
             rng,
         };
         for number in 1..=4 {
@@ -174,8 +174,8 @@ fn unpack(bundle: &Bundle, id: &str) -> Result<Vec<UnpackedFile>, CeremonyError>
 
 fn unpacked_file(bundle: &Bundle, id: &str, path: &str) -> Option<String> {
     let files = unpack(bundle, id).unwrap();
-    let found = files.iter().find(|file| file.path == path)?;
-    Some(found.content.as_str().to_owned())
+    let file = files.iter().find(|file| file.path == path)?;
+    Some(file.content.as_str().to_owned())
 }
 
 #[test]
@@ -290,9 +290,9 @@ fn a_roster_that_is_played_back_is_refused() {
         ["+ reviewer gus for legal-1"]
     );
     counsel.remove("gus", Departure::RemovedForCause);
-    let without = counsel.publish_roster();
+    let earlier_roster = counsel.publish_roster();
     assert_eq!(
-        provider.accept(&without).changes,
+        provider.accept(&earlier_roster).changes,
         [
             "- reviewer gus for legal-1",
             "+ former reviewer gus of legal-1"
@@ -302,7 +302,7 @@ fn a_roster_that_is_played_back_is_refused() {
         provider.refusal_message(&with_gus),
         "the roster has version 2, but version 3 was already accepted"
     );
-    assert!(provider.accept(&without).changes.is_empty());
+    assert!(provider.accept(&earlier_roster).changes.is_empty());
 
     // His old card cannot be played back either.
     counsel.admit(vec![reviewer_card("gus", "legal-1")]);
@@ -315,68 +315,69 @@ fn a_roster_cannot_claim_the_other_organisations_roles_or_names() {
     let (provider, mut counsel) = set_up_both_organisations();
     counsel.admit(vec![reviewer_card("gus", "legal-1")]);
     counsel.remove("gus", Departure::Retired);
-    let own = provider.organisation.roster();
-    let copied = |id: &str| own.member(&name(id)).unwrap().clone();
+    let own_roster = provider.organisation.roster();
+    let copied = |id: &str| own_roster.member(&name(id)).unwrap().clone();
     let rename = |roster: &mut Roster, to: &str| roster.members[1].card.name = name(to);
     let mut olgas_key = counsel.organisation.roster().members.clone();
     olgas_key[1].card.identity = copied("olga").card.identity;
     for (roster, reason) in [
         (
-            counsel.forge_roster(|it| {
-                it.committee = Role::Workflow;
-                it.former.clear();
+            counsel.forge_roster(|roster| {
+                roster.committee = Role::Workflow;
+                roster.former.clear();
             }),
             "both rosters claim the committee workflow",
         ),
         (
-            counsel.forge_roster(|it| it.members.push(copied("vault-1"))),
+            counsel.forge_roster(|roster| roster.members.push(copied("vault-1"))),
             "cannot vouch for vault vault-1",
         ),
         (
-            counsel.forge_roster(|it| it.members.push(copied("olga"))),
+            counsel.forge_roster(|roster| roster.members.push(copied("olga"))),
             "cannot vouch for operator olga",
         ),
         (
-            counsel.forge_roster(|it| it.jurisdictions.push(served_jurisdiction("US"))),
+            counsel.forge_roster(|roster| roster.jurisdictions.push(served_jurisdiction("US"))),
             "cannot add jurisdictions",
         ),
         (
-            counsel.forge_roster(|it| rename(it, "workflow-1-person")),
+            counsel.forge_roster(|roster| rename(roster, "workflow-1-person")),
             "both rosters have the name workflow-1-person",
         ),
         (
-            counsel.forge_roster(|it| it.former[0].reviewers[0].person = name("olga")),
+            counsel.forge_roster(|roster| roster.former[0].reviewers[0].person = name("olga")),
             "both rosters have the name olga",
         ),
         (
-            counsel.forge_roster(|it| it.members = olgas_key),
+            counsel.forge_roster(|roster| roster.members = olgas_key),
             "and olga have the same key",
         ),
         (
-            counsel.forge_roster(|it| {
-                it.organisation = name("provider");
-                it.former.clear();
+            counsel.forge_roster(|roster| {
+                roster.organisation = name("provider");
+                roster.former.clear();
             }),
             "both organisations are named provider",
         ),
         (
-            counsel.forge_roster(|it| it.trust_domain = name("other.example")),
+            counsel.forge_roster(|roster| roster.trust_domain = name("other.example")),
             "different trust domains",
         ),
         (
-            counsel.forge_roster(|it| it.revocations.clone_from(&own.revocations)),
+            counsel.forge_roster(|roster| roster.revocations.clone_from(&own_roster.revocations)),
             "a revocation list is not signed",
         ),
         (
-            counsel.forge_roster(|it| it.needed = Some(1)),
+            counsel.forge_roster(|roster| roster.needed = Some(1)),
             "a quorum from 2 to 3",
         ),
     ] {
         let refused = provider.refusal_message(&roster);
         assert!(refused.contains(reason), "{refused}");
     }
-    let rekeyed = provider.forge_roster(|it| {
-        it.pseudonym_keys
+    let rekeyed = provider.forge_roster(|roster| {
+        roster
+            .pseudonym_keys
             .insert(served_jurisdiction("FR").code, sha256(b"other"));
     });
     let refused = counsel.refusal_message(&rekeyed);
@@ -389,11 +390,11 @@ fn dropping_the_list_or_changing_the_order_needs_an_acceptance() {
     let digest = provider.organisation.rosters().unwrap().digest();
     for (roster, change) in [
         (
-            counsel.forge_roster(|it| it.revocations = None),
+            counsel.forge_roster(|roster| roster.revocations = None),
             "+ no revocation list, so neither organisation can revoke a certificate",
         ),
         (
-            counsel.forge_roster(|it| it.members.swap(0, 1)),
+            counsel.forge_roster(|roster| roster.members.swap(0, 1)),
             "+ a new order of the same entries",
         ),
     ] {
@@ -419,15 +420,15 @@ fn a_roster_cannot_hide_a_list_or_an_authority_from_its_checks() {
     let padded = "#\n".repeat(1 << 19) + own_list;
     for (roster, reason) in [
         (
-            counsel.forge_roster(|it| it.revocations = Some(list)),
+            counsel.forge_roster(|roster| roster.revocations = Some(list)),
             "no others",
         ),
         (
-            counsel.forge_roster(|it| it.authority = authority),
+            counsel.forge_roster(|roster| roster.authority = authority),
             "no others",
         ),
         (
-            counsel.forge_roster(|it| it.revocations = Some(padded)),
+            counsel.forge_roster(|roster| roster.revocations = Some(padded)),
             "more than 1048576 bytes",
         ),
     ] {
@@ -435,7 +436,7 @@ fn a_roster_cannot_hide_a_list_or_an_authority_from_its_checks() {
         assert!(refused.contains(reason), "{refused}");
     }
     let commented = format!("# Our list\n{own_list}").replace('\n', "\r\n");
-    let roster = counsel.forge_roster(|it| it.revocations = Some(commented));
+    let roster = counsel.forge_roster(|roster| roster.revocations = Some(commented));
     assert!(provider.organisation.examine(&roster).is_ok());
 }
 
@@ -450,11 +451,11 @@ fn removal_revokes_every_certificate_and_keeps_old_records_readable() {
     let later = now().plus(Duration::from_secs(200 * 86_400));
     let TestOrganisation {
         organisation,
-        own_files: own,
+        own_files,
         rng,
     } = &mut provider;
     let renewed = organisation
-        .publish(own, later, rng)
+        .publish(own_files, later, rng)
         .unwrap()
         .bundle
         .unwrap();
@@ -575,10 +576,10 @@ fn an_own_issuer_gets_no_certificates_and_no_key_is_published() {
         unpacked_file(&bundle, "legal-1", "tls/certificate.pem"),
         None
     );
-    let believed = unpacked_file(
+    let trusted_authority = unpacked_file(
         &provider.publish_bundle(),
         "vault-1",
         "tls/legal-review.pem",
     );
-    assert_eq!(believed.as_deref(), Some(issuer.certificate()));
+    assert_eq!(trusted_authority.as_deref(), Some(issuer.certificate()));
 }

@@ -44,15 +44,18 @@ const OWN_KEYS: [&str; 9] = [
 ];
 
 /// Returns the text of the trust file. Its paths are those of an unpacked bundle.
-pub(crate) fn trust_file(rosters: Rosters<'_>, own: &OwnFiles) -> Result<String, CeremonyError> {
-    let settings: Map<String, Value> = toml::from_str(&own.settings).map_err(|error| {
-        let reason = describe_toml_error(&own.settings, &error);
+pub(crate) fn trust_file(
+    rosters: Rosters<'_>,
+    own_files: &OwnFiles,
+) -> Result<String, CeremonyError> {
+    let settings: Map<String, Value> = toml::from_str(&own_files.settings).map_err(|error| {
+        let reason = describe_toml_error(&own_files.settings, &error);
         invalid_input_error(format!("settings: {reason}"))
     })?;
     let mut tables = Vec::new();
     for served in &rosters.provider.jurisdictions {
         let mut table = jurisdiction_section(rosters, served)?;
-        if own.register.is_some() {
+        if own_files.register.is_some() {
             table["register"] = json!("register.toml");
         }
         let general = (settings.iter()).filter(|(key, _)| !is_jurisdiction(key));
@@ -74,7 +77,7 @@ pub(crate) fn trust_file(rosters: Rosters<'_>, own: &OwnFiles) -> Result<String,
 
 fn is_jurisdiction(key: &str) -> bool {
     key.parse::<Jurisdiction>()
-        .is_ok_and(|code| code.as_str() == key)
+        .is_ok_and(|jurisdiction| jurisdiction.as_str() == key)
 }
 
 fn jurisdiction_section(
@@ -82,14 +85,15 @@ fn jurisdiction_section(
     served: &ServedJurisdiction,
 ) -> Result<Value, CeremonyError> {
     let Rosters { provider, counsel } = rosters;
-    let code = served.code;
+    let jurisdiction = served.code;
     let policy = served.parsed_policy()?;
-    let named = |one: &Member| json!({"name": one.card.name, "key": one.card.identity});
+    let name_and_key =
+        |member: &Member| json!({"name": member.card.name, "key": member.card.identity});
     let is_placed = |vault: &&Member| {
         served
             .regions
             .iter()
-            .any(|it| vault.card.region.as_ref() == Some(it))
+            .any(|region| vault.card.region.as_ref() == Some(region))
     };
     let retired = (provider.retired_edges())
         .map(|edge| json!({"name": edge.name, "key": edge.identity, "retired": true}));
@@ -99,29 +103,33 @@ fn jurisdiction_section(
             provider
                 .all(Kind::Vault)
                 .filter(is_placed)
-                .map(named)
+                .map(name_and_key)
                 .collect(),
         ),
         (
             "edges",
-            provider.all(Kind::Edge).map(named).chain(retired).collect(),
+            provider
+                .all(Kind::Edge)
+                .map(name_and_key)
+                .chain(retired)
+                .collect(),
         ),
         (
             "intakes",
             (provider.all(Kind::Desk).chain(provider.all(Kind::Clerk)))
-                .map(named)
+                .map(name_and_key)
                 .collect(),
         ),
         (
             "operators",
             (provider.all(Kind::Operator))
-                .flat_map(|one| person_entries(provider, one))
+                .flat_map(|member| person_entries(provider, member))
                 .collect(),
         ),
         (
             "recipients",
             (provider.all(Kind::Recipient))
-                .filter_map(|one| recipient_entry(one, &policy))
+                .filter_map(|member| recipient_entry(member, &policy))
                 .collect(),
         ),
         ("panel", panel_entries(provider)),
@@ -136,17 +144,17 @@ fn jurisdiction_section(
         (
             "former",
             (provider.former.iter().chain(&counsel.former))
-                .map(|one| json!(one))
+                .map(|former| json!(former))
                 .collect(),
         ),
     ];
     let mut table = json!({
-        "jurisdiction": code,
-        "origin": format!("{}/{code}", provider.trust_domain),
+        "jurisdiction": jurisdiction,
+        "origin": format!("{}/{jurisdiction}", provider.trust_domain),
         "roster": {"workflow": committee_section(provider), "legal-review": committee_section(counsel)},
         "policies": [{
-            "jurisdiction": code,
-            "path": format!("policies/{code}.toml"),
+            "jurisdiction": jurisdiction,
+            "path": format!("policies/{jurisdiction}.toml"),
             "digest": policy.digest(),
         }],
     });
@@ -168,12 +176,12 @@ fn jurisdiction_section(
 
 fn committee_section(roster: &Roster) -> Value {
     let mut approvers: Vec<&Member> = roster.all(Kind::Approver).collect();
-    approvers.sort_by_key(|one| one.slot);
+    approvers.sort_by_key(|member| member.slot);
     let members: Vec<Value> = approvers
         .into_iter()
         .map(|approver| {
             let reviewers: Vec<Value> = (roster.approver_reviewers(approver))
-                .flat_map(|one| person_entries(roster, one))
+                .flat_map(|member| person_entries(roster, member))
                 .collect();
             json!({
                 "slot": approver.slot,
@@ -191,7 +199,7 @@ fn committee_section(roster: &Roster) -> Value {
 fn person_entries(roster: &Roster, member: &Member) -> Vec<Value> {
     let person = &member.card.name;
     std::iter::once(json!({"person": person, "key": member.card.identity}))
-        .chain(roster.passkeys_of(person).map(|one| json!(one)))
+        .chain(roster.passkeys_of(person).map(|passkey| json!(passkey)))
         .collect()
 }
 
@@ -211,13 +219,13 @@ fn panel_entries(provider: &Roster) -> Vec<Value> {
 fn caseworker_entries(rosters: Rosters<'_>) -> Vec<Value> {
     let Rosters { provider, counsel } = rosters;
     (provider.members.iter().chain(&counsel.members))
-        .filter(|one| one.card.caseworker)
-        .map(|one| json!({"person": one.card.name, "key": one.card.identity}))
-        .chain((provider.all(Kind::Clerk)).flat_map(|one| person_entries(provider, one)))
+        .filter(|member| member.card.caseworker)
+        .map(|member| json!({"person": member.card.name, "key": member.card.identity}))
+        .chain((provider.all(Kind::Clerk)).flat_map(|member| person_entries(provider, member)))
         .chain(
             (provider.clerks.iter())
                 .flat_map(|clerk| provider.passkeys_of(clerk))
-                .map(|one| json!(one)),
+                .map(|passkey| json!(passkey)),
         )
         .map(|mut entry| {
             entry["states"] = json!(Stated::KNOWN_WORDS);
@@ -228,11 +236,15 @@ fn caseworker_entries(rosters: Rosters<'_>) -> Vec<Value> {
 
 fn recipient_entry(member: &Member, policy: &Policy) -> Option<Value> {
     let card = &member.card;
-    let known = &policy.reach().authorities;
+    let reachable = &policy.reach().authorities;
     let authorities: Vec<&Name> = if card.authorities.is_empty() {
-        known.iter().collect()
+        reachable.iter().collect()
     } else {
-        (card.authorities.iter().filter(|one| known.contains(*one))).collect()
+        (card
+            .authorities
+            .iter()
+            .filter(|authority| reachable.contains(*authority)))
+        .collect()
     };
     let key = hex::encode(card.encryption.as_ref()?.0.as_bytes());
     Some(json!({

@@ -311,22 +311,29 @@ fn check_scope(
     accounts: &[String],
     logged_at: Timestamp,
 ) -> Result<(), CaseRefusal> {
-    let asked = &order.scope;
-    let (earliest, _) = asked.window_at(logged_at.minus(CURRENT_NUMBER_SLACK));
+    let order_scope = &order.scope;
+    let (earliest, _) = order_scope.window_at(logged_at.minus(CURRENT_NUMBER_SLACK));
     let from = earliest.minute();
-    let (_, to) = asked.minutes();
+    let (_, to) = order_scope.minutes();
     let is_search = request.purpose == Purpose::Search;
     let mut lines = request.scope.iter();
-    let kinds = |categories: &[Category]| categories.iter().all(|kind| asked.kinds.contains(kind));
+    let kinds = |categories: &[Category]| {
+        categories
+            .iter()
+            .all(|kind| order_scope.kinds.contains(kind))
+    };
     // A search for a phone number covers all stored records, whatever the order's window.
     let is_bounded = |line: &ScopeLine| !is_search || line.categories != [Category::Phone];
-    let field = if !accounts.iter().all(|one| asked.subjects.contains(one)) {
+    let field = if !accounts
+        .iter()
+        .all(|account| order_scope.subjects.contains(account))
+    {
         "scope.subjects"
     } else if !is_search && lines.clone().any(|line| !kinds(&line.categories)) {
         "scope.kinds"
     } else if lines.any(|line| is_bounded(line) && (line.from < from || line.to > to)) {
         "scope.window"
-    } else if request.purpose == Purpose::History && asked.purpose != Purpose::History {
+    } else if request.purpose == Purpose::History && order_scope.purpose != Purpose::History {
         "scope.purpose"
     } else {
         return Ok(());
@@ -436,7 +443,7 @@ impl CaseAssembly<'_> {
         OrderEvidence {
             signed_by: SignedBy::Officer(signed.key),
             signed_at: signed.signed_at,
-            validity: officer.map_or(unpinned, |known| (known.valid_from, known.valid_until)),
+            validity: officer.map_or(unpinned, |pinned| (pinned.valid_from, pinned.valid_until)),
             validated_by: self.validating_authority(order),
         }
     }
@@ -487,8 +494,8 @@ impl CaseAssembly<'_> {
 
     /// Returns the register entry of the validating authority that an unsigned order names.
     fn validator_to_call(&self, order: &Order) -> Option<&AuthorityEntry> {
-        let named = order.validator.as_ref()?;
-        let entry = self.sources.register.authority(&named.authority)?;
+        let validator_name = order.validator.as_ref()?;
+        let entry = self.sources.register.authority(&validator_name.authority)?;
         self.case.ticket.signature.is_none().then_some(entry)
     }
 
@@ -511,8 +518,8 @@ impl CaseAssembly<'_> {
     /// Returns the validating authority that the order names, and the number of the file that it
     /// signed or sealed. Returns `None` if there is no such file.
     fn sealing_validator(&self, order: &Order, files: &ReceivedFiles) -> Option<(Validator, u8)> {
-        let named = order.validator.as_ref()?;
-        let entry = self.sources.register.authority(&named.authority)?;
+        let validator_name = order.validator.as_ref()?;
+        let entry = self.sources.register.authority(&validator_name.authority)?;
         let (file, _) = files.find_file_signed_by(entry, self.place.logged_at)?;
         let validator = Validator {
             kind: entry.kind,
@@ -558,7 +565,7 @@ impl CaseAssembly<'_> {
     fn officer_fact(&self, order: &Order, entry: &OfficerEntry) -> OfficerFact {
         let follower = self.sources.follower;
         let earlier = self.sources.earlier;
-        let own = |ticket: &OrderTicket| {
+        let is_own_ticket = |ticket: &OrderTicket| {
             ticket.authority == order.authority && ticket.officer == order.officer
         };
         let mut earlier_orders = 0;
@@ -566,7 +573,7 @@ impl CaseAssembly<'_> {
         for (logged, place) in follower.order_history().orders_of(&entry.key) {
             if place.index >= self.place.index
                 || logged.ticket.order == self.case.ticket.order
-                || !own(&logged.ticket)
+                || !is_own_ticket(&logged.ticket)
             {
                 continue;
             }
@@ -604,13 +611,13 @@ impl CaseAssembly<'_> {
     /// by a person whom the approver's trust file allows to make them.
     fn valid_statements(&self) -> impl DoubleEndedIterator<Item = (&CaseStatement, LeafPlace)> {
         let trust = self.sources.trust;
-        let known = |statement: &CaseStatement| {
+        let is_valid = |statement: &CaseStatement| {
             trust.may_state(statement) && statement.verify_in(trust.origin()).is_ok()
         };
         self.logged
             .statements()
             .iter()
-            .filter(move |(statement, _)| known(statement))
+            .filter(move |(statement, _)| is_valid(statement))
             .map(|(statement, place)| (statement, *place))
     }
 
@@ -664,24 +671,24 @@ impl CaseAssembly<'_> {
             .sources
             .law_and_terms(self.request, order)
             .and_then(|(_, terms)| terms.notify);
-        let first = |what: Stated| {
+        let first = |kind: Stated| {
             self.valid_statements()
-                .find(|(statement, _)| statement.what == what)
+                .find(|(statement, _)| statement.what == kind)
         };
         let notified = first(Stated::Notified);
-        let begun = match notify.map(|notify| notify.by) {
+        let start = match notify.map(|notify| notify.by) {
             Some(Party::IssuingAuthority) => Some(self.place),
             Some(Party::Provider) | None => notified.map(|(_, place)| place),
         };
         let objected = first(Stated::EnforcingObjected);
         let is_own = |by: &Name| {
-            let has_notified = notified.is_some_and(|(known, _)| known.by == *by);
+            let has_notified = notified.is_some_and(|(statement, _)| statement.by == *by);
             *by == self.request.entered_by || has_notified
         };
         let clearing: BTreeSet<&Name> = self
             .valid_statements()
             .filter(|(statement, _)| statement.what == Stated::EnforcingCleared)
-            .filter(|(_, place)| begun.is_some_and(|begun| begun.index < place.index))
+            .filter(|(_, place)| start.is_some_and(|start| start.index < place.index))
             .map(|(statement, _)| &statement.by)
             .filter(|by| !is_own(by))
             .collect();
@@ -691,9 +698,9 @@ impl CaseAssembly<'_> {
             None if clearing.len() >= usize::from(confirmations) => EnforcingAnswer::Cleared,
             None => EnforcingAnswer::None,
         };
-        let begun = begun.or(objected.map(|(_, place)| place))?;
+        let start = start.or(objected.map(|(_, place)| place))?;
         Some(NotificationFact {
-            notified_at: begun.logged_at,
+            notified_at: start.logged_at,
             answer,
         })
     }
@@ -737,9 +744,10 @@ impl CaseAssembly<'_> {
         };
         let validators = self.case.validation.iter().chain(later).filter_map(valid);
         let terms = self.sources.law_and_terms(self.request, order);
-        validators.min_by_key(|one| {
-            let is_named = order.validator.as_ref() == Some(one);
-            let may_validate = terms.is_some_and(|(_, terms)| terms.issuers.contains(&one.kind));
+        validators.min_by_key(|validator| {
+            let is_named = order.validator.as_ref() == Some(validator);
+            let may_validate =
+                terms.is_some_and(|(_, terms)| terms.issuers.contains(&validator.kind));
             (!is_named, !may_validate)
         })
     }
@@ -759,8 +767,9 @@ impl CaseAssembly<'_> {
     /// selection. A member who has also refused it is left out.
     fn clearing_panel_members(&self) -> Vec<Name> {
         let trust = self.sources.trust;
-        let seated = |one: &PanelDecision| {
-            let is_theirs = |known: &&PanelMember| (known.seat, known.key) == (one.seat, one.key);
+        let seated = |decision: &PanelDecision| {
+            let is_theirs =
+                |member: &&PanelMember| (member.seat, member.key) == (decision.seat, decision.key);
             trust.panel().iter().find(is_theirs)
         };
         let mut lets_go_on: BTreeMap<&Name, bool> = BTreeMap::new();

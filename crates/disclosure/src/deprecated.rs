@@ -64,10 +64,10 @@ impl EarlierRequests {
     #[deprecated(note = "use `add_fetched`")]
     pub fn learn(
         &mut self,
-        asked: RequestId,
+        asked_id: RequestId,
         request: &DisclosureRequest,
     ) -> Result<(), OtherRequestError> {
-        self.add_fetched(asked, request)
+        self.add_fetched(asked_id, request)
     }
 
     #[doc(hidden)]
@@ -90,10 +90,10 @@ impl SubjectsConfirmed {
     #[deprecated(note = "use `verify_search_results`")]
     pub fn verify_found(
         opened: OpenedOrder<'_>,
-        found: &FoundAccounts,
+        search_results: &FoundAccounts,
         sources: &SearchResultSources<'_>,
     ) -> Result<Self, SubjectRefusal> {
-        Self::verify_search_results(opened, found, sources)
+        Self::verify_search_results(opened, search_results, sources)
     }
 }
 
@@ -267,8 +267,8 @@ impl MemberKeys {
 impl OwnErasures {
     #[doc(hidden)]
     #[deprecated(note = "use `from_attestations`")]
-    pub fn of(member: &IdentityKey, shown: &[ErasureAttestation]) -> Self {
-        Self::from_attestations(member, shown)
+    pub fn of(member: &IdentityKey, attestations: &[ErasureAttestation]) -> Self {
+        Self::from_attestations(member, attestations)
     }
 }
 
@@ -289,10 +289,10 @@ impl ApprovableRelease {
     #[deprecated(note = "use `with_stored_material`")]
     pub fn with(
         checks: Checks,
-        kept: StoredMaterial,
+        material: StoredMaterial,
         keys: &MemberKeys,
     ) -> Result<Self, ReleaseRefusal> {
-        Self::with_stored_material(checks, kept, keys)
+        Self::with_stored_material(checks, material, keys)
     }
 }
 

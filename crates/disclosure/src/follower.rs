@@ -392,7 +392,10 @@ impl LogFollower {
         }
         let folded = self.size;
         let size = offered.size;
-        if self.root_at(size).is_some_and(|own| own != offered.root) {
+        if self
+            .root_at(size)
+            .is_some_and(|own_root| own_root != offered.root)
+        {
             return Err(self.fork_error(checkpoint));
         }
         let needed = size.checked_sub(folded).ok_or(FollowError::Smaller {
@@ -446,8 +449,8 @@ impl LogFollower {
             LeafContent::Genesis { origin } => Some(origin),
             _ => None,
         };
-        let named = genesis.is_some_and(|origin| *origin == self.origin);
-        if (index == 0) != genesis.is_some() || (index == 0 && !named) {
+        let names_this_log = genesis.is_some_and(|origin| *origin == self.origin);
+        if (index == 0) != genesis.is_some() || (index == 0 && !names_this_log) {
             return Err(FollowError::Genesis { index });
         }
         if leaf.logged_at < self.time {
@@ -496,11 +499,11 @@ impl LogFollower {
         let orders = &self.order_history;
         // If this audit log continues an earlier one, only the order's ticket remains of some of
         // the earlier log's requests.
-        let nothing = RequestHistory::default();
+        let empty_history = RequestHistory::default();
         let ordered = orders
             .requests()
             .filter(|id| facts.request(**id).is_none())
-            .map(|id| (id, &nothing));
+            .map(|id| (id, &empty_history));
         let ended: Vec<(RequestId, bool)> = facts
             .requests()
             .chain(ordered)

@@ -205,7 +205,7 @@ impl MemberKeys {
     pub fn held_periods(&self, jurisdiction: Jurisdiction) -> impl Iterator<Item = KeyId> {
         self.periods
             .keys()
-            .filter(move |(of, _)| *of == jurisdiction)
+            .filter(move |(key_jurisdiction, _)| *key_jurisdiction == jurisdiction)
             .map(|(_, kid)| *kid)
     }
 
@@ -240,8 +240,10 @@ impl MemberKeys {
 
     /// Drops the keys of all other jurisdictions from memory.
     pub(crate) fn keep_only(&mut self, jurisdiction: Jurisdiction) {
-        self.periods.retain(|(of, _), _| *of == jurisdiction);
-        self.documents.retain(|(of, _), _| *of == jurisdiction);
+        self.periods
+            .retain(|(key_jurisdiction, _), _| *key_jurisdiction == jurisdiction);
+        self.documents
+            .retain(|(key_jurisdiction, _), _| *key_jurisdiction == jurisdiction);
     }
 
     /// Signs an offer of new keys for a draft, with the name and reviewers from the member's trust
@@ -255,13 +257,17 @@ impl MemberKeys {
         trust: &JurisdictionTrust,
         keys: &DraftKeys,
     ) -> Result<KeyOffer, KeysError> {
-        let (seat, own) = self.own_entry(trust)?;
+        let (seat, own_entry) = self.own_entry(trust)?;
         let member = Member {
             slot: seat.slot,
-            organisation: own.organisation.clone(),
-            name: own.name.clone(),
-            identity: own.identity,
-            reviewers: own.reviewers.iter().map(|reviewer| reviewer.key).collect(),
+            organisation: own_entry.organisation.clone(),
+            name: own_entry.name.clone(),
+            identity: own_entry.identity,
+            reviewers: own_entry
+                .reviewers
+                .iter()
+                .map(|reviewer| reviewer.key)
+                .collect(),
             documents: keys.public.0.clone(),
             periods: keys.public.1.clone(),
         };
@@ -292,10 +298,14 @@ impl MemberKeys {
         for role in Role::ALL {
             let offered = body.committee(role);
             trust.check_committee(role, offered)?;
-            let own = trust.roster().committee(role).needed;
+            let own_threshold = trust.roster().committee(role).needed;
             let got = offered.threshold.needed();
-            if got != own {
-                return Err(KeysError::Threshold { role, own, got });
+            if got != own_threshold {
+                return Err(KeysError::Threshold {
+                    role,
+                    own: own_threshold,
+                    got,
+                });
             }
         }
         for (role, member) in body.members() {

@@ -138,7 +138,7 @@ impl ApprovableRelease {
     /// key material outlives an attested erasure.
     pub fn with_stored_material(
         checks: Checks,
-        kept: StoredMaterial,
+        material: StoredMaterial,
         keys: &MemberKeys,
     ) -> Result<Self, ReleaseRefusal> {
         check_together(&checks)?;
@@ -152,7 +152,7 @@ impl ApprovableRelease {
             let check = "own reviewer";
             return Err(MismatchError { check }.into());
         }
-        let sources = checks.open_parts(seat, &kept, keys)?;
+        let sources = checks.open_parts(seat, &material, keys)?;
         let unsigned = ReleaseIntent {
             request: checks.request.id(),
             selection: checks.selection.id(),
@@ -167,7 +167,7 @@ impl ApprovableRelease {
             checks,
             seat,
             intent,
-            stored_material: kept,
+            stored_material: material,
             sources,
             prepared_partial: None,
         })
@@ -181,8 +181,8 @@ impl ApprovableRelease {
             .facts()
             .request(self.checks.request.id())
             .and_then(|history| {
-                let mut own = history.releases_of(self.seat);
-                own.find(|release| release.intent == self.intent)
+                let mut own_releases = history.releases_of(self.seat);
+                own_releases.find(|release| release.intent == self.intent)
             });
         let kid = self.sources.values().map(|(kid, _)| *kid).min();
         let (None, Some(leaf), Some(kid)) = (&self.prepared_partial, leaf, kid) else {
@@ -281,7 +281,7 @@ fn check_together(checks: &Checks) -> Result<(), MismatchError> {
     let reference = checks.checkpoint.reference();
     let request = checks.request.id();
     let selection = checks.selection.id();
-    let together = [
+    let consistency_checks = [
         ("request", checks.request.checkpoint() == reference),
         (
             "quorum",
@@ -319,7 +319,7 @@ fn check_together(checks: &Checks) -> Result<(), MismatchError> {
                     .all(|id| checks.quorum.certificates().contains_key(&id)),
         ),
     ];
-    match together.into_iter().find(|(_, holds)| !holds) {
+    match consistency_checks.into_iter().find(|(_, holds)| !holds) {
         Some((check, _)) => Err(MismatchError { check }),
         None => Ok(()),
     }
@@ -395,8 +395,8 @@ impl ReleaseOrder {
         rng: &mut impl CryptoRng,
     ) -> Result<Vec<SealedPartial>, ReleaseError> {
         let mut sources = self.approvable.take_sources(keys)?;
-        let begun = self.approvable.prepared_partial.take();
-        let mut chunks = Chunks::new(&self, begun, keys);
+        let prepared = self.approvable.prepared_partial.take();
+        let mut chunks = Chunks::new(&self, prepared, keys);
         let labels = self.approvable.labels();
         let records: Vec<_> = (0u32..).zip(labels.records()).collect();
         let of_block =
@@ -486,7 +486,7 @@ impl Checks {
     /// opened. [`ApprovableRelease::with_stored_material`] refuses those unless there are capsules.
     pub fn dealt_to_another(&self, keys: &MemberKeys) -> Vec<PredecessorSession> {
         let seat = self.own_reviewer.seat();
-        let own = Some(keys.identity());
+        let own_identity = Some(keys.identity());
         let jurisdiction = self.checkpoint.reference().jurisdiction;
         let identity = |body: &CertificateBody| {
             let member = body.committee(seat.role).member(seat.slot);
@@ -495,7 +495,8 @@ impl Checks {
         // A member that is not in the slot at all must not wait for re-supply. It fails with a
         // mismatch instead.
         let is_successor = |certificate: &VerifiedCertificate| {
-            identity(certificate.body()) == own && identity(&certificate.certificate().body) != own
+            identity(certificate.body()) == own_identity
+                && identity(&certificate.certificate().body) != own_identity
         };
         let certificates = self.quorum.certificates();
         let dealt = self.labels.sessions().iter().filter(|(_, session)| {
@@ -515,7 +516,7 @@ impl Checks {
     fn open_parts(
         &self,
         seat: Seat,
-        kept: &StoredMaterial,
+        material: &StoredMaterial,
         keys: &MemberKeys,
     ) -> Result<ShareSources, ReleaseError> {
         let jurisdiction = self.checkpoint.reference().jurisdiction;
@@ -535,14 +536,14 @@ impl Checks {
             let Some(key) = keys.period_key(jurisdiction, *kid) else {
                 let mut records = self.labels.records().iter();
                 let in_session = |record: &&VerifiedRecord| record.position.sid == *sid;
-                if records.any(|r| in_session(&r) && kept.capsules.find(*kid, r.x).is_none()) {
+                if records.any(|r| in_session(&r) && material.capsules.find(*kid, r.x).is_none()) {
                     return Err(ReleaseError::NoKey(*kid));
                 }
                 let threshold = certificate.body().committee(seat.role).threshold;
                 parts.insert(*sid, (*kid, ShareSource::Capsules(threshold)));
                 continue;
             };
-            let part = match kept.parts.get(sid) {
+            let part = match material.parts.get(sid) {
                 Some(supplied) => {
                     let is_own = (supplied.role, supplied.slot) == (seat.role, seat.slot);
                     let supplied = is_own.then_some(supplied).ok_or(ReleaseError::Part(*sid))?;
@@ -571,12 +572,12 @@ struct Chunks<'a> {
 impl<'a> Chunks<'a> {
     fn new(
         order: &'a ReleaseOrder,
-        begun: Option<Box<PreparedPartial>>,
+        prepared: Option<Box<PreparedPartial>>,
         keys: &'a MemberKeys,
     ) -> Self {
         Self {
             order,
-            prepared_partial: begun,
+            prepared_partial: prepared,
             keys,
             open: BTreeMap::new(),
             sealed: Vec::new(),
@@ -624,11 +625,11 @@ impl<'a> Chunks<'a> {
         };
         *chunk += 1;
         let recipient = &approvable.request().request().recipient.key;
-        let begun = self
+        let prepared = self
             .prepared_partial
-            .take_if(|begun| begun.place() == body.place);
-        let partial = match begun {
-            Some(begun) => *begun,
+            .take_if(|prepared| prepared.place() == body.place);
+        let partial = match prepared {
+            Some(prepared) => *prepared,
             None => PreparedPartial::new(rng, recipient, body.place)?,
         };
         let sealed = partial.seal_partial(&body, self.keys.signing_key())?;

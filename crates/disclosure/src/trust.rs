@@ -346,9 +346,9 @@ impl JurisdictionTrust {
     /// of statement.
     pub fn may_state(&self, statement: &CaseStatement) -> bool {
         let signer = (&statement.by, &statement.key);
-        self.caseworkers
-            .iter()
-            .any(|one| (&one.person, &one.key) == signer && one.may_state(&statement.what))
+        self.caseworkers.iter().any(|caseworker| {
+            (&caseworker.person, &caseworker.key) == signer && caseworker.may_state(&statement.what)
+        })
     }
 
     /// Returns the approver's limits on the records and orders that it releases.
@@ -382,23 +382,23 @@ impl JurisdictionTrust {
     /// # Errors
     /// [`CertificateError`] names the slot that differs.
     pub fn check_committee(&self, role: Role, offered: &Committee) -> Result<(), CertificateError> {
-        let own = self.roster.committee(role);
-        if offered.threshold.needed() < own.needed {
+        let own_committee = self.roster.committee(role);
+        if offered.threshold.needed() < own_committee.needed {
             return Err(CertificateError::BelowTrustedThreshold { role });
         }
-        if offered.members.len() != own.members.len() {
+        if offered.members.len() != own_committee.members.len() {
             return Err(CertificateError::NotTrusted { role, slot: None });
         }
         for member in &offered.members {
             let slot = Some(member.slot);
-            let known = own.member(member.slot).is_some_and(|known| {
-                let reviewer = |key: &IdentityKey| known.reviewers.iter().any(|r| r.key == *key);
-                known.identity == member.identity
-                    && known.name == member.name
-                    && known.organisation == member.organisation
+            let is_own_member = own_committee.member(member.slot).is_some_and(|trusted| {
+                let reviewer = |key: &IdentityKey| trusted.reviewers.iter().any(|r| r.key == *key);
+                trusted.identity == member.identity
+                    && trusted.name == member.name
+                    && trusted.organisation == member.organisation
                     && member.reviewers.iter().all(reviewer)
             });
-            if !known {
+            if !is_own_member {
                 return Err(CertificateError::NotTrusted { role, slot });
             }
         }

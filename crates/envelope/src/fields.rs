@@ -395,7 +395,7 @@ impl Field for Option<bool> {
     fn take(decoder: &mut Decoder<'_>, name: &'static str) -> Result<Self, DecodeError> {
         match decoder.u8(name)? {
             0 => Ok(None),
-            known @ (1 | 2) => Ok(Some(known == 2)),
+            answer @ (1 | 2) => Ok(Some(answer == 2)),
             _ => Err(DecodeError::value(name, "neither 0, 1 nor 2")),
         }
     }

@@ -46,7 +46,7 @@ pub fn name(code: Jurisdiction) -> &'static str {
     NAMES
         .split(';')
         .filter_map(|entry| entry.split_once(' '))
-        .find(|(known, _)| *known == code.as_str())
+        .find(|(listed_code, _)| *listed_code == code.as_str())
         .map_or("unknown", |(_, name)| name)
 }
 
@@ -57,12 +57,19 @@ mod tests {
     #[test]
     fn every_code_has_a_name_of_its_own() {
         let letters = || (b'A'..=b'Z').map(char::from);
-        let codes: Vec<Jurisdiction> = letters()
+        let jurisdictions: Vec<Jurisdiction> = letters()
             .flat_map(|first| letters().map(move |second| format!("{first}{second}")))
-            .filter_map(|code| code.parse().ok())
+            .filter_map(|jurisdiction| jurisdiction.parse().ok())
             .collect();
-        let names: std::collections::BTreeSet<_> = codes.iter().map(|code| name(*code)).collect();
-        assert!(codes.len() == 249 && names.len() == 249, "{}", names.len());
+        let names: std::collections::BTreeSet<_> = jurisdictions
+            .iter()
+            .map(|jurisdiction| name(*jurisdiction))
+            .collect();
+        assert!(
+            jurisdictions.len() == 249 && names.len() == 249,
+            "{}",
+            names.len()
+        );
         assert!(!names.contains("unknown"));
         assert!(names.iter().all(|name| !name.contains(',')));
     }

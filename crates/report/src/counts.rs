@@ -283,7 +283,9 @@ impl Counts {
             .and_then(|totals| totals.cases.as_ref());
         let agrees = |cases: &BTreeMap<CaseClass, ClassCounts>| {
             let is_same = |(class, counts): (&CaseClass, &ClassCounts)| {
-                cases.get(class).is_some_and(|of| of.has_same_cases(counts))
+                cases
+                    .get(class)
+                    .is_some_and(|class_counts| class_counts.has_same_cases(counts))
             };
             cases.len() == self.classes.len() && self.classes.iter().all(is_same)
         };
@@ -306,7 +308,7 @@ impl Counts {
         let classes = self
             .classes
             .iter()
-            .filter(|(of, _)| of.forum == forum && of.is_of_authority());
+            .filter(|(class, _)| class.forum == forum && class.is_of_authority());
         for (_, counts) in classes {
             users.extend(counts.users.as_ref()?);
         }

@@ -126,15 +126,15 @@ pub fn check_all_disclosures(
     is_search: impl Fn(&RequestId) -> bool,
 ) -> Result<(), DisclosuresError> {
     let mut uncounted = BTreeMap::new();
-    for (request, mut shown) in steps_by_request(log, is_reviewers) {
-        shown.releases.retain(|release| is_signed(release.intent));
+    for (request, mut steps) in steps_by_request(log, is_reviewers) {
+        steps.releases.retain(|release| is_signed(release.intent));
         let is_in_quarter = |release: &MemberRelease<'_>| quarter.contains(&release.leaf);
-        if is_search(&request) || !shown.releases.iter().any(is_in_quarter) {
+        if is_search(&request) || !steps.releases.iter().any(is_in_quarter) {
             continue;
         }
         let mut quorum = Vec::new();
         for role in Role::ALL {
-            let of_role = shown
+            let of_role = steps
                 .involved
                 .needed(|certificate| needed(certificate, role))
                 .map_err(|certificate| DisclosuresError::UnknownCertificate {
@@ -144,7 +144,7 @@ pub fn check_all_disclosures(
                 .unwrap_or(u8::MAX);
             quorum.push((role, of_role));
         }
-        if let Some(last) = shown
+        if let Some(last) = steps
             .release_completing_quorum(&quorum)
             .filter(|last| is_in_quarter(last))
             && !is_counted(&log[last.leaf as usize + 1..], last.intent.count)
@@ -170,7 +170,7 @@ fn steps_by_request(
 ) -> BTreeMap<RequestId, LoggedSteps<'_>> {
     let mut requests: BTreeMap<RequestId, LoggedSteps<'_>> = BTreeMap::new();
     let mut is_counting = false;
-    for (at, leaf) in (0..).zip(log) {
+    for (index, leaf) in (0..).zip(log) {
         match &leaf.content {
             LeafContent::ReportPeriod(_) => is_counting = true,
             LeafContent::Request { request } if is_counting => {
@@ -178,24 +178,24 @@ fn steps_by_request(
             }
             LeafContent::Decision(approval) => {
                 let statement = &approval.statement;
-                if let Some(shown) = requests.get_mut(&statement.request) {
-                    shown.involved.take(statement);
+                if let Some(steps) = requests.get_mut(&statement.request) {
+                    steps.involved.take(statement);
                 }
             }
             LeafContent::Release(intent) => {
-                if let Some(shown) = requests.get_mut(&intent.request) {
-                    shown.releases.push(MemberRelease {
-                        leaf: at,
-                        round: shown.taken_back.len(),
+                if let Some(steps) = requests.get_mut(&intent.request) {
+                    steps.releases.push(MemberRelease {
+                        leaf: index,
+                        round: steps.taken_back.len(),
                         intent,
                     });
                 }
             }
             LeafContent::SecondLook(look) if look.takes_back() && is_reviewers(look) => {
-                if let Some(shown) = requests.get_mut(&look.statement.request)
-                    && !shown.taken_back.contains(&&look.statement)
+                if let Some(steps) = requests.get_mut(&look.statement.request)
+                    && !steps.taken_back.contains(&&look.statement)
                 {
-                    shown.taken_back.push(&look.statement);
+                    steps.taken_back.push(&look.statement);
                 }
             }
             _ => {}

@@ -43,14 +43,14 @@ pub(crate) fn escape_html(text: &str) -> String {
 /// Draws one bar divided into coloured segments, with a legend below it. At least one segment
 /// should be above zero.
 pub(crate) fn render_share_bar(shares: &[Share]) -> String {
-    let whole: u64 = shares.iter().map(|share| share.count).sum();
+    let total: u64 = shares.iter().map(|share| share.count).sum();
     let mut bar = String::new();
     let mut legend = String::new();
     let mut before = 0;
     for share in shares.iter().filter(|share| share.count > 0) {
-        let from = LENGTH * before / whole;
+        let from = LENGTH * before / total;
         before += share.count;
-        let width = LENGTH * before / whole - from;
+        let width = LENGTH * before / total - from;
         let colour = share.colour;
         let count = share.count;
         let label = escape_html(share.label);
@@ -69,20 +69,20 @@ pub(crate) fn render_share_bar(shares: &[Share]) -> String {
 
 /// Draws a bar chart, scaled so that the longest bar fills the width.
 pub(crate) fn render_bar_chart(title: &str, bars: &[Bar]) -> String {
-    let most = bars.iter().map(|bar| bar.count).max().unwrap_or(0).max(1);
-    let length = |count: u64| LENGTH * count / most;
+    let largest = bars.iter().map(|bar| bar.count).max().unwrap_or(0).max(1);
+    let length = |count: u64| LENGTH * count / largest;
     let mut table = format!(
         "<table class=\"bars\">\n<caption>{}</caption>\n",
         escape_html(title)
     );
     for bar in bars {
-        let whole = length(bar.count).max(SHORTEST * u64::from(bar.count > 0));
+        let bar_length = length(bar.count).max(SHORTEST * u64::from(bar.count > 0));
         let _ = writeln!(
             table,
-            "<tr><th scope=\"row\">{}</th><td><svg {DRAWING}><rect class=\"pale\" width=\"{whole}\" height=\"1\"/>\
+            "<tr><th scope=\"row\">{}</th><td><svg {DRAWING}><rect class=\"pale\" width=\"{bar_length}\" height=\"1\"/>\
              <rect class=\"full\" width=\"{}\" height=\"1\"/></svg></td><td>{}</td></tr>",
             escape_html(&bar.label),
-            length(bar.part).min(whole),
+            length(bar.part).min(bar_length),
             escape_html(&bar.caption),
         );
     }

@@ -44,11 +44,11 @@ const RIGHT: u64 = 150;
 const STEP: u64 = 30;
 
 /// Renders the start of a page, up to its heading.
-pub(crate) fn render_head(period: Quarter, when: &str) -> String {
+pub(crate) fn render_head(period: Quarter, period_text: &str) -> String {
     format!(
         "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
          <meta name=\"viewport\" content=\"width=device-width\">\n<title>Transparency report {period}</title>\n\
-         <style>{STYLE}</style>\n</head>\n<body>\n<p class=\"soft\">Transparency report, {when}</p>\n"
+         <style>{STYLE}</style>\n</head>\n<body>\n<p class=\"soft\">Transparency report, {period_text}</p>\n"
     )
 }
 
@@ -61,15 +61,15 @@ fn begin(title: &str, height: u64) -> String {
 
 /// Draws one bar divided into coloured segments, with a legend below it.
 pub(crate) fn render_share_bar(title: &str, shares: &[Share]) -> String {
-    let whole: u64 = shares.iter().map(|share| share.count).sum();
+    let total: u64 = shares.iter().map(|share| share.count).sum();
     let shares: Vec<&Share> = shares.iter().filter(|share| share.count > 0).collect();
     let mut svg = begin(title, 46 + 24 * shares.len() as u64);
     let mut before = 0;
-    for (at, share) in shares.iter().enumerate() {
-        let from = WIDTH * before / whole;
+    for (index, share) in shares.iter().enumerate() {
+        let from = WIDTH * before / total;
         before += share.count;
-        let width = WIDTH * before / whole - from;
-        let y = 58 + 24 * at as u64;
+        let width = WIDTH * before / total - from;
+        let y = 58 + 24 * index as u64;
         let label = escape_html(share.label);
         let colour = share.colour;
         let _ = writeln!(
@@ -87,17 +87,17 @@ pub(crate) fn render_share_bar(title: &str, shares: &[Share]) -> String {
 
 /// Draws a bar chart, scaled so that the longest bar fills the width.
 pub(crate) fn render_bar_chart(title: &str, bars: &[Bar]) -> String {
-    let most = bars.iter().map(|bar| bar.count).max().unwrap_or(0).max(1);
+    let largest = bars.iter().map(|bar| bar.count).max().unwrap_or(0).max(1);
     let mut svg = begin(title, STEP * bars.len() as u64);
-    let length = |count: u64| (WIDTH - LEFT - RIGHT) * count / most;
-    for (at, bar) in bars.iter().enumerate() {
-        let y = STEP * at as u64;
+    let length = |count: u64| (WIDTH - LEFT - RIGHT) * count / largest;
+    for (index, bar) in bars.iter().enumerate() {
+        let y = STEP * index as u64;
         // Keep every count above zero visible, however small it is.
-        let whole = length(bar.count).max(2 * u64::from(bar.count > 0));
+        let bar_length = length(bar.count).max(2 * u64::from(bar.count > 0));
         let _ = writeln!(
             svg,
             "<text class=\"label\" x=\"{}\" y=\"{}\">{}</text>\
-             <rect class=\"pale\" x=\"{LEFT}\" y=\"{}\" width=\"{whole}\" height=\"20\"/>\
+             <rect class=\"pale\" x=\"{LEFT}\" y=\"{}\" width=\"{bar_length}\" height=\"20\"/>\
              <rect class=\"full\" x=\"{LEFT}\" y=\"{}\" width=\"{}\" height=\"20\"/>\
              <text x=\"{}\" y=\"{}\">{}</text>",
             LEFT - 12,
@@ -105,8 +105,8 @@ pub(crate) fn render_bar_chart(title: &str, bars: &[Bar]) -> String {
             escape_html(&bar.label),
             y + 4,
             y + 4,
-            length(bar.part).min(whole),
-            LEFT + whole + 8,
+            length(bar.part).min(bar_length),
+            LEFT + bar_length + 8,
             y + 19,
             escape_html(&bar.caption),
         );

@@ -195,11 +195,11 @@ impl Openings {
             .leaves
             .iter()
             .position(|half| half.tuple().is_some_and(begins_totals));
-        for (at, half) in self.leaves.iter_mut().enumerate() {
+        for (index, half) in self.leaves.iter_mut().enumerate() {
             let ReportHalf::Opened(salt, tuple) = &half.report else {
                 continue;
             };
-            let is_summed = totals.is_some_and(|begin| at < begin);
+            let is_summed = totals.is_some_and(|begin| index < begin);
             let hidden = match &tuple.counted {
                 Counted::Period(_) => false,
                 _ if is_summed => true,
@@ -258,7 +258,7 @@ impl Openings {
     /// [`OpeningsError::OtherLog`].
     pub fn verify(&self, size: u64, root: &Digest) -> Result<(), OpeningsError> {
         match self.compute_root(size, self.heading.proof.len()) {
-            Some(found) if found == *root => Ok(()),
+            Some(computed) if computed == *root => Ok(()),
             _ => Err(self.other_log()),
         }
     }

@@ -112,14 +112,14 @@ impl PageDesign {
     }
 
     /// Renders everything before the heading.
-    fn render_head(self, period: Quarter, when: &str) -> String {
+    fn render_head(self, period: Quarter, period_text: &str) -> String {
         match self {
-            Self::Earlier => earlier::render_head(period, when),
+            Self::Earlier => earlier::render_head(period, period_text),
             Self::Present => format!(
                 "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
                  <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n\
                  <title>Transparency report {period}</title>\n<style>\n{STYLE}</style>\n</head>\n<body>\n\
-                 <header class=\"bar\"><span class=\"home\">Bailiwick</span> <span>Transparency report, {when}</span></header>\n\
+                 <header class=\"bar\"><span class=\"home\">Bailiwick</span> <span>Transparency report, {period_text}</span></header>\n\
                  <main>\n"
             ),
         }
@@ -170,12 +170,12 @@ pub(crate) fn render_page(tables: &Tables, look: PageDesign) -> String {
     }
     let users = affected_users(tables);
     let period = tables.period;
-    let when = format!(
+    let period_text = format!(
         "{} {}",
         MONTHS[(period.of_year() - 1) as usize],
         period.year()
     );
-    let mut html = look.render_head(period, &when);
+    let mut html = look.render_head(period, &period_text);
     html.push_str("<h1>Who asked about our users, and what they got</h1>\n");
     if !tables.closed {
         let uncounted = match users {
@@ -188,11 +188,11 @@ pub(crate) fn render_page(tables: &Tables, look: PageDesign) -> String {
              change.{uncounted}</p>",
         );
     }
-    let asking = countries
+    let requesting = countries
         .values()
-        .filter(|of| of.asked.count > 0 || of.asked.is_least)
+        .filter(|figures| figures.asked.count > 0 || figures.asked.is_least)
         .count();
-    render_summary(&mut html, &all, users, asking);
+    render_summary(&mut html, &all, users, requesting);
     render_outcomes(&mut html, &all, look);
     render_requesting_countries(&mut html, &countries, look);
     render_refusal_reasons(&mut html, tables, look);
@@ -232,10 +232,10 @@ fn has_instrument(tables: &Tables, row: &[Cell], instrument: &str) -> bool {
     tables.main.cell(row, "instrument").to_string() == instrument
 }
 
-fn count_with_noun(sum: Sum, one: &str, many: &str) -> String {
+fn count_with_noun(sum: Sum, singular: &str, plural: &str) -> String {
     match (sum.count, sum.is_least) {
-        (1, false) => format!("1 {one}"),
-        _ => format!("{sum} {many}"),
+        (1, false) => format!("1 {singular}"),
+        _ => format!("{sum} {plural}"),
     }
 }
 
@@ -255,12 +255,12 @@ fn render_summary(html: &mut String, all: &Figures, users: Option<Sum>, countrie
     let answered = match (all.answered.count, all.answered.is_least) {
         (0, false) => "We handed over nothing.".to_owned(),
         _ => {
-            let whose = users.map_or_else(
+            let affected = users.map_or_else(
                 || "some users".to_owned(),
                 |users| count_with_noun(users, "user", "users"),
             );
             let answered = count_with_noun(all.answered, "was", "were");
-            format!("{answered} answered, with the phone number or IP addresses of {whose}.")
+            format!("{answered} answered, with the phone number or IP addresses of {affected}.")
         }
     };
     let users = users.map_or_else(|| "–".to_owned(), |users| users.to_string());
@@ -297,50 +297,53 @@ fn render_requesting_countries(
     countries: &BTreeMap<String, Figures>,
     look: PageDesign,
 ) {
-    let mut asked: Vec<_> = countries
+    let mut requesting: Vec<_> = countries
         .iter()
-        .filter(|(_, of)| of.asked.count > 0)
+        .filter(|(_, figures)| figures.asked.count > 0)
         .collect();
-    if asked.is_empty() {
+    if requesting.is_empty() {
         return;
     }
-    asked.sort_by_key(|(code, of)| (std::cmp::Reverse(of.asked.count), (*code).clone()));
-    let bar = |label: String, of: &Figures| Bar {
+    requesting
+        .sort_by_key(|(code, figures)| (std::cmp::Reverse(figures.asked.count), (*code).clone()));
+    let bar = |label: String, figures: &Figures| Bar {
         label,
-        count: of.asked.count,
-        part: of.answered.count,
-        caption: format!("{} asked, {} answered", of.asked, of.answered),
+        count: figures.asked.count,
+        part: figures.answered.count,
+        caption: format!("{} asked, {} answered", figures.asked, figures.answered),
     };
-    let mut shown: Vec<Bar> = asked
+    let mut bars: Vec<Bar> = requesting
         .iter()
         .take(BARS)
-        .map(|(code, of)| bar(country_name(code), of))
+        .map(|(code, figures)| bar(country_name(code), figures))
         .collect();
-    if asked.len() > BARS {
+    if requesting.len() > BARS {
         let mut others = Figures::default();
-        for (_, of) in &asked[BARS..] {
-            others.asked = others.asked.plus(of.asked);
-            others.answered = others.answered.plus(of.answered);
+        for (_, figures) in &requesting[BARS..] {
+            others.asked = others.asked.plus(figures.asked);
+            others.answered = others.answered.plus(figures.answered);
         }
-        shown.push(bar(format!("{} others", asked.len() - BARS), &others));
+        bars.push(bar(format!("{} others", requesting.len() - BARS), &others));
     }
     html.push_str("<h2>Who asked</h2>\n");
     html.push_str(
-        &look.render_bar_chart("Requests by country; the darker part was answered", &shown),
+        &look.render_bar_chart("Requests by country; the darker part was answered", &bars),
     );
 }
 
 fn country_name(code: &str) -> String {
-    code.parse()
-        .map_or_else(|_| code.to_owned(), |code| name(code).to_owned())
+    code.parse().map_or_else(
+        |_| code.to_owned(),
+        |jurisdiction| name(jurisdiction).to_owned(),
+    )
 }
 
 fn render_refusal_reasons(html: &mut String, tables: &Tables, look: PageDesign) {
     let mut reasons: BTreeMap<String, Sum> = BTreeMap::new();
-    let asked = tables.main.rows.iter().filter(|row| {
+    let request_rows = tables.main.rows.iter().filter(|row| {
         !has_instrument(tables, row, DRILL) && !has_instrument(tables, row, SUBJECT_ACCESS)
     });
-    for row in asked {
+    for row in request_rows {
         let codes = tables.main.cell(row, "refused_by_code").to_string();
         for (code, count) in codes.split(' ').filter_map(|pair| pair.split_once(':')) {
             reasons
@@ -360,9 +363,9 @@ fn render_refusal_reasons(html: &mut String, tables: &Tables, look: PageDesign) 
         part: 0,
         caption: sum.to_string(),
     };
-    let shown: Vec<Bar> = reasons.into_iter().map(bar).collect();
+    let bars: Vec<Bar> = reasons.into_iter().map(bar).collect();
     html.push_str("<h2>Why we refused</h2>\n");
-    html.push_str(&look.render_bar_chart("Refusals by reason", &shown));
+    html.push_str(&look.render_bar_chart("Refusals by reason", &bars));
 }
 
 /// Replaces the earlier wording on a published page with the present one, so that the page still
@@ -414,7 +417,7 @@ fn every_country(html: &mut String, tables: &Tables, countries: &BTreeMap<String
             (cell("country").to_string(), cell("affected_users"))
         })
         .collect();
-    for (code, of) in countries {
+    for (code, figures) in countries {
         let country = country_name(code);
         let users = users
             .get(&country)
@@ -423,10 +426,10 @@ fn every_country(html: &mut String, tables: &Tables, countries: &BTreeMap<String
             html,
             "<tr><td>{}</td><td>{}</td><td>{}</td><td>{}</td><td>{}</td><td>{}</td></tr>",
             escape_html(&country),
-            of.asked,
-            of.answered,
-            of.refused,
-            of.open,
+            figures.asked,
+            figures.answered,
+            figures.refused,
+            figures.open,
             escape_html(&users),
         );
     }

@@ -46,9 +46,9 @@ impl Cell {
             Some(Self::Tenths(whole.checked_mul(10)? + tenth))
         };
         let count = || text.parse().ok().map(Self::Count);
-        let known = count().or_else(|| text.split_once('.').and_then(tenths));
-        match known.filter(|known| known.to_string() == text) {
-            Some(known) => known,
+        let parsed = count().or_else(|| text.split_once('.').and_then(tenths));
+        match parsed.filter(|parsed| parsed.to_string() == text) {
+            Some(parsed) => parsed,
             None if text.is_empty() => Self::Nothing,
             None => Self::text(text),
         }
@@ -164,8 +164,8 @@ mod tests {
             band: 10,
             suppress_below: 5,
         };
-        let shown = [0, 1, 4, 5, 9, 10, 27].map(|count| rule.show(count).to_string());
-        assert_eq!(shown, ["0", "<5", "<5", "1-9", "1-9", "10-19", "20-29"]);
+        let cells = [0, 1, 4, 5, 9, 10, 27].map(|count| rule.show(count).to_string());
+        assert_eq!(cells, ["0", "<5", "<5", "1-9", "1-9", "10-19", "20-29"]);
         assert_eq!(DisplayRule::default().show(3), Cell::Count(3));
         assert!(rule.hides() && !DisplayRule::default().hides());
     }

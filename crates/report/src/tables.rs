@@ -161,8 +161,8 @@ fn shown_period(period: Quarter, closed: bool) -> String {
 /// requests.
 fn with_zeros(counts: &Counts) -> BTreeMap<CaseClass, ClassCounts> {
     let mut classes = counts.classes.clone();
-    let own = |class: &CaseClass| class.forum == counts.jurisdiction;
-    if !classes.keys().any(own) {
+    let is_domestic = |class: &CaseClass| class.forum == counts.jurisdiction;
+    if !classes.keys().any(is_domestic) {
         let class = CaseClass {
             forum: counts.jurisdiction,
             instrument: None,
@@ -205,7 +205,7 @@ fn build_row(
 fn numeric_cells(counts: &ClassCounts, rule: DisplayRule) -> Vec<Cell> {
     use CaseEvent as Event;
     let count = |event| rule.show(counts.of(event));
-    let said = |count: Option<u64>| count.map_or(Cell::Nothing, |count| rule.show(count));
+    let to_cell = |count: Option<u64>| count.map_or(Cell::Nothing, |count| rule.show(count));
     let full = counts.of(Event::Disclosed) - counts.of(Event::DisclosedPartial);
     // With few cases, their durations could identify them.
     let time = |minutes: &BTreeMap<u32, u64>, share| {
@@ -235,9 +235,9 @@ fn numeric_cells(counts: &ClassCounts, rule: DisplayRule) -> Vec<Cell> {
         count(Event::EscalatedRefused),
         count(Event::PreservationReceived),
         rule.show(counts.open.preserved.into()),
-        said(counts.users_sum),
-        said(counts.users.as_ref().map(|users| users.len() as u64)),
-        said(counts.records),
+        to_cell(counts.users_sum),
+        to_cell(counts.users.as_ref().map(|users| users.len() as u64)),
+        to_cell(counts.records),
         time(&counts.believed_after, 50),
         time(&counts.decided_after, 50),
         time(&counts.decided_after, 95),
@@ -250,9 +250,9 @@ fn numeric_cells(counts: &ClassCounts, rule: DisplayRule) -> Vec<Cell> {
 
 /// Formats the refusals as in `authenticity:1 overbroad:2`, in the order of the codes.
 fn refusal_codes_cell(counts: &ClassCounts, rule: DisplayRule) -> Cell {
-    let shown =
+    let format_pair =
         |(code, count): (&RefusalCode, &u64)| format!("{}:{}", code.as_str(), rule.show(*count));
-    let codes: Vec<String> = counts.refusals.iter().map(shown).collect();
+    let codes: Vec<String> = counts.refusals.iter().map(format_pair).collect();
     Cell::Text(codes.join(" "))
 }
 
@@ -261,11 +261,11 @@ fn percentile_cell(minutes: &BTreeMap<u32, u64>, share: u64) -> Cell {
     let cases: u64 = minutes.values().sum();
     let rank = (cases * share).div_ceil(100).max(1);
     let mut reached = 0;
-    let found = minutes.iter().find(|(_, cases)| {
+    let bucket = minutes.iter().find(|(_, cases)| {
         reached += **cases;
         reached >= rank
     });
-    match found {
+    match bucket {
         Some((minutes, _)) => Cell::Tenths(u64::from(*minutes) / 6),
         None => Cell::Nothing,
     }
@@ -284,12 +284,15 @@ fn short_table(period: &str, parts: &[Part], rules: &Rules) -> Table {
             }
         }
     }
-    let row = |(code, fulfilled): (Jurisdiction, u64)| {
-        let rule = rules.get(&code).copied().unwrap_or_default();
+    let row = |(jurisdiction, fulfilled): (Jurisdiction, u64)| {
+        let rule = rules.get(&jurisdiction).copied().unwrap_or_default();
         // Sum the jurisdictions' counts. Users cannot be matched across logs.
-        let users: Option<u64> = parts.iter().map(|part| part.counts.users_of(code)).sum();
+        let users: Option<u64> = parts
+            .iter()
+            .map(|part| part.counts.users_of(jurisdiction))
+            .sum();
         vec![
-            Cell::text(name(code)),
+            Cell::text(name(jurisdiction)),
             Cell::text(period),
             rule.show(fulfilled),
             users.map_or(Cell::Nothing, |users| rule.show(users)),

@@ -48,7 +48,7 @@ pub fn check_totals<'a>(
 ) -> Result<(), TotalsError> {
     let mut classes: BTreeMap<&CaseClass, (u32, Disclosed)> = BTreeMap::new();
     let mut countries: BTreeMap<Jurisdiction, u64> = BTreeMap::new();
-    let mut said = BTreeMap::new();
+    let mut stated_users = BTreeMap::new();
     let mut is_over = false;
     for leaf in quarter {
         match &leaf.content {
@@ -75,7 +75,7 @@ pub fn check_totals<'a>(
                     }
                 }
                 QuarterTotal::Country { forum, users } => {
-                    said.insert(*forum, u64::from(*users));
+                    stated_users.insert(*forum, u64::from(*users));
                 }
             },
             _ => {}
@@ -84,12 +84,16 @@ pub fn check_totals<'a>(
     if !is_over {
         return Ok(());
     }
-    for forum in said.keys().chain(countries.keys()).copied() {
+    for forum in stated_users.keys().chain(countries.keys()).copied() {
         let most = countries.get(&forum).copied().unwrap_or(0);
-        let said = said.get(&forum).copied().unwrap_or(0);
-        let is_possible = said == most || (u64::from(CROWD)..most).contains(&said);
+        let stated_users = stated_users.get(&forum).copied().unwrap_or(0);
+        let is_possible = stated_users == most || (u64::from(CROWD)..most).contains(&stated_users);
         if !is_possible {
-            return Err(TotalsError::Country { forum, said, most });
+            return Err(TotalsError::Country {
+                forum,
+                said: stated_users,
+                most,
+            });
         }
     }
     Ok(())

@@ -83,53 +83,70 @@ pub fn check(files: &Files, parts: &[Part]) -> Result<Checked, Box<Difference>> 
         let text = files.get(name).map(String::as_str);
         text.ok_or_else(|| whole_file_difference(name, "no such file", "a file"))
     };
-    let stated: ReportHeader = serde_json::from_str(file("report.json")?)
+    let header: ReportHeader = serde_json::from_str(file("report.json")?)
         .map_err(|_| whole_file_difference("report.json", "no report", "a report"))?;
     let counted = parts.first().map(|part| part.counts.period);
-    if counted != Some(stated.period) {
+    if counted != Some(header.period) {
         let counted = counted.map_or_else(String::new, |period| period.to_string());
         return Err(whole_file_difference(
             "report.json",
-            &stated.period.to_string(),
+            &header.period.to_string(),
             &counted,
         ));
     }
     let mut seen = BTreeSet::new();
     let once = "each jurisdiction's of that quarter once";
     for counts in parts.iter().map(|part| &part.counts) {
-        let code = counts.jurisdiction;
-        if counts.period != stated.period {
-            let other = format!("{code}'s of {}", counts.period);
+        let jurisdiction = counts.jurisdiction;
+        if counts.period != header.period {
+            let other = format!("{jurisdiction}'s of {}", counts.period);
             return Err(whole_file_difference("openings", &other, once));
         }
-        if !seen.insert(code) {
+        if !seen.insert(jurisdiction) {
             return Err(whole_file_difference(
                 "openings",
-                &format!("{code}'s twice"),
+                &format!("{jurisdiction}'s twice"),
                 once,
             ));
         }
     }
-    let hides = stated.shown.values().any(|rule| rule.hides());
+    let hides = header.shown.values().any(|rule| rule.hides());
     if !hides && parts.iter().any(|part| part.counts.withheld > 0) {
         let none = "none, where exact numbers are shown";
         return Err(whole_file_difference("openings", "withheld leaves", none));
     }
-    let mut tables = Tables::of(stated.period, parts, &stated.shown);
+    let mut tables = Tables::of(header.period, parts, &header.shown);
     let mut rows = Vec::new();
     let mut countries = Vec::new();
     if parts.iter().any(|part| part.counts.withheld > 0) {
-        let hides = |code: &Jurisdiction| stated.shown.get(code).is_some_and(|rule| rule.hides());
-        let forums: BTreeSet<Jurisdiction> = stated.shown.keys().copied().filter(hides).collect();
-        let codes: BTreeSet<String> = forums.iter().map(Jurisdiction::to_string).collect();
-        let names: BTreeSet<String> = forums.iter().map(|code| name(*code).to_owned()).collect();
-        rows = adopt_withheld_rows(&mut tables.main, file("report.csv")?, (2, KEYS), &codes);
+        let hides = |jurisdiction: &Jurisdiction| {
+            header
+                .shown
+                .get(jurisdiction)
+                .is_some_and(|rule| rule.hides())
+        };
+        let forums: BTreeSet<Jurisdiction> = header.shown.keys().copied().filter(hides).collect();
+        let forum_codes: BTreeSet<String> = forums.iter().map(Jurisdiction::to_string).collect();
+        let names: BTreeSet<String> = forums
+            .iter()
+            .map(|jurisdiction| name(*jurisdiction).to_owned())
+            .collect();
+        rows = adopt_withheld_rows(
+            &mut tables.main,
+            file("report.csv")?,
+            (2, KEYS),
+            &forum_codes,
+        );
         countries = adopt_withheld_rows(&mut tables.short, file("short.csv")?, (0, 2), &names);
     }
     compare_table("report.csv", file("report.csv")?, &tables.main, KEYS)?;
     compare_table("short.csv", file("short.csv")?, &tables.short, 2)?;
-    let made = tables.files();
-    compare_lines("report.json", file("report.json")?, &made["report.json"])?;
+    let computed_files = tables.files();
+    compare_lines(
+        "report.json",
+        file("report.json")?,
+        &computed_files["report.json"],
+    )?;
     let published = page::with_present_wording(file("index.html")?);
     let page = page::render_page(&tables, PageDesign::detect(&published));
     compare_lines("index.html", &published, &page)?;
@@ -139,9 +156,9 @@ pub fn check(files: &Files, parts: &[Part]) -> Result<Checked, Box<Difference>> 
         .iter()
         .filter(|part| part.counts.withheld > 0)
         .map(|part| {
-            let code = part.counts.jurisdiction;
+            let jurisdiction = part.counts.jurisdiction;
             let leaves = part.counts.withheld;
-            format!("{code}: {leaves} closed leaves")
+            format!("{jurisdiction}: {leaves} closed leaves")
         })
         .collect();
     Ok(Checked {
@@ -212,17 +229,22 @@ fn compare_table(
     let stated_rows = rows(stated);
     let counted_rows = rows(&counted);
     let key = |row: &[String]| row[..keys.min(row.len())].join(" ");
-    for (at, counted) in counted_rows.iter().enumerate() {
+    for (index, counted) in counted_rows.iter().enumerate() {
         let none = Vec::new();
-        let stated = stated_rows.get(at).unwrap_or(&none);
+        let stated = stated_rows.get(index).unwrap_or(&none);
         if key(stated) != key(counted) || stated.len() != counted.len() {
             let stated = stated.join(" ");
             let counted = counted.join(" ");
-            return Err(row_difference(file, format!("row {at}"), &stated, &counted));
+            return Err(row_difference(
+                file,
+                format!("row {index}"),
+                &stated,
+                &counted,
+            ));
         }
         let mut cells = stated.iter().zip(counted).enumerate();
         if let Some((column, (stated, counted))) = cells.find(|(_, (s, c))| s != c) {
-            let mut difference = row_difference(file, key(&counted_rows[at]), stated, counted);
+            let mut difference = row_difference(file, key(&counted_rows[index]), stated, counted);
             difference.column = table.columns.get(column).map(|name| (*name).to_owned());
             return Err(difference);
         }
@@ -240,30 +262,34 @@ fn compare_lines(file: &str, stated: &str, counted: &str) -> Result<(), Box<Diff
     let mut stated = stated.split('\n');
     let mut counted = counted.split('\n');
     for number in 1.. {
-        let said = stated.next();
-        let made = counted.next();
-        if said.is_none() && made.is_none() {
+        let stated_line = stated.next();
+        let computed_line = counted.next();
+        if stated_line.is_none() && computed_line.is_none() {
             break;
         }
-        if said == made {
+        if stated_line == computed_line {
             continue;
         }
-        let said = said.unwrap_or_default();
-        let made = made.unwrap_or_default();
+        let stated_line = stated_line.unwrap_or_default();
+        let computed_line = computed_line.unwrap_or_default();
         let row = format!("line {number}");
         let mut difference = row_difference(
             file,
             row,
-            &truncate_for_message(said),
-            &truncate_for_message(made),
+            &truncate_for_message(stated_line),
+            &truncate_for_message(computed_line),
         );
-        if let (Some(said), Some(made)) = (parse_json_object(said), parse_json_object(made))
-            && let Some((column, value)) = made
-                .iter()
-                .find(|(name, value)| said.get(*name) != Some(value))
+        if let (Some(stated_line), Some(computed_line)) = (
+            parse_json_object(stated_line),
+            parse_json_object(computed_line),
+        ) && let Some((column, value)) = computed_line
+            .iter()
+            .find(|(name, value)| stated_line.get(*name) != Some(value))
         {
             difference.column = Some(column.clone());
-            difference.stated = said.get(column).map_or_else(String::new, Value::to_string);
+            difference.stated = stated_line
+                .get(column)
+                .map_or_else(String::new, Value::to_string);
             difference.counted = value.to_string();
         }
         return Err(difference);

@@ -105,15 +105,17 @@ impl MemberFolder {
     /// Returns the folder that a file's key `bundle` names, and the file's other keys.
     fn from_bundle_key(text: &str, base: &Path) -> anyhow::Result<Option<(Self, toml::Table)>> {
         // The file's own parser reports any syntax error.
-        let mut own: toml::Table = text.parse().unwrap_or_default();
-        let Some(named) = own.remove(BUNDLE_KEY) else {
+        let mut own_keys: toml::Table = text.parse().unwrap_or_default();
+        let Some(bundle_path) = own_keys.remove(BUNDLE_KEY) else {
             return Ok(None);
         };
-        let named = named.as_str().context("expected the path of a file")?;
-        let offered = std::path::absolute(base.join(named))?;
+        let bundle_path = bundle_path
+            .as_str()
+            .context("expected the path of a file")?;
+        let offered = std::path::absolute(base.join(bundle_path))?;
         let folder = offered.parent().context("expected the path of a file")?;
         let joined = Self::open(folder)?;
-        Ok(Some((Self { offered, ..joined }, own)))
+        Ok(Some((Self { offered, ..joined }, own_keys)))
     }
 
     /// Returns the folder that the service may write to.
@@ -207,12 +209,12 @@ impl MemberFolder {
                     // Load the bundle's certificate and revocation lists now, and not in 30 seconds.
                     let _ = kill_process(getpid(), Signal::HUP);
                 }
-                let found = refreshed.err().map(|error| format!("{error:#}"));
+                let new_fault = refreshed.err().map(|error| format!("{error:#}"));
                 let before = bundle_fault();
-                found.clone_into(&mut FAULT.lock().unwrap_or_else(PoisonError::into_inner));
-                if let Some(found) = found {
-                    if before.as_ref() != Some(&found) {
-                        tracing::error!("{found}");
+                new_fault.clone_into(&mut FAULT.lock().unwrap_or_else(PoisonError::into_inner));
+                if let Some(fault) = new_fault {
+                    if before.as_ref() != Some(&fault) {
+                        tracing::error!("{fault}");
                     }
                     std::thread::sleep(RETRY_PAUSE);
                 }
@@ -250,12 +252,13 @@ pub fn paths(folder: &Path, state: &Path, kind: Kind) -> Paths {
 /// # Errors
 /// Fails if the member has no usable bundle.
 pub fn complete(text: &str, base: &Path) -> anyhow::Result<String> {
-    let Some((joined, own)) = MemberFolder::from_bundle_key(text, base)? else {
+    let Some((joined, own_keys)) = MemberFolder::from_bundle_key(text, base)? else {
         return Ok(text.to_owned());
     };
     let refused = joined.refresh().err();
     // Wait for any installation in progress, so that the result is not older than the trust file.
-    let _lock = File::open(joined.paths().unpacked).and_then(|it| it.lock_shared().map(|()| it));
+    let _lock = File::open(joined.paths().unpacked)
+        .and_then(|folder| folder.lock_shared().map(|()| folder));
     let bundle = (joined.accepted()).map_err(|error| refused.unwrap_or(error))?;
     let generator = Generator {
         bundle: &bundle,
@@ -263,7 +266,7 @@ pub fn complete(text: &str, base: &Path) -> anyhow::Result<String> {
         paths: &joined.paths(),
     };
     let mut generated = generator.configuration()?;
-    overlay(&mut generated, own);
+    overlay(&mut generated, own_keys);
     Ok(toml::to_string(&generated)?)
 }
 

@@ -67,9 +67,9 @@ pub fn follow(tls: &Arc<TlsIdentity>, seeds: Vec<String>, stop: CancellationToke
 async fn take_turns(tls: Arc<TlsIdentity>, seeds: Vec<String>) {
     let mut changes = tls.changes();
     let mut paused: BTreeMap<String, Instant> = BTreeMap::new();
-    let mut asked = seeds.clone();
+    let mut servers = seeds.clone();
     for turn in 0_usize.. {
-        for (address, outcome) in publish(&tls, &asked).await {
+        for (address, outcome) in publish(&tls, &servers).await {
             let Err(error) = outcome else { continue };
             tracing::debug!(address, %error, "cannot exchange revocation lists");
             if matches!(error, ExchangeError::NotSupported) {
@@ -78,10 +78,10 @@ async fn take_turns(tls: Arc<TlsIdentity>, seeds: Vec<String>) {
         }
         let has_changed = timeout(EXCHANGE_PERIOD, changes.changed()).await.is_ok();
         paused.retain(|_, since| since.elapsed() < UNSUPPORTED_PAUSE);
-        asked.clone_from(&seeds);
-        asked.retain(|address| !paused.contains_key(address));
-        if !has_changed && !asked.is_empty() {
-            asked = vec![asked.swap_remove(turn % asked.len())];
+        servers.clone_from(&seeds);
+        servers.retain(|address| !paused.contains_key(address));
+        if !has_changed && !servers.is_empty() {
+            servers = vec![servers.swap_remove(turn % servers.len())];
         }
     }
 }
@@ -96,12 +96,13 @@ pub fn load_for_command(
     trust_domain: &Name,
     servers: &[String],
 ) -> Result<Arc<TlsIdentity>, TlsError> {
-    let Some(own) = &files.revocations else {
+    let Some(own_list) = &files.revocations else {
         return TlsIdentity::load(files.clone(), trust_domain.clone());
     };
-    let kept: PathBuf = own.with_added_extension("received");
-    let last_check = std::fs::metadata(&kept).and_then(|file| file.modified());
-    let tls = TlsIdentity::load_with_kept_lists(files.clone(), trust_domain.clone(), kept)?;
+    let received_list: PathBuf = own_list.with_added_extension("received");
+    let last_check = std::fs::metadata(&received_list).and_then(|file| file.modified());
+    let tls =
+        TlsIdentity::load_with_kept_lists(files.clone(), trust_domain.clone(), received_list)?;
     let now = clock::now();
     let is_current = |list: &RevocationList| {
         let age = match &last_check {

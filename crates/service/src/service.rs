@@ -144,8 +144,8 @@ pub fn load_trust(
 /// Returns an error if the text is invalid, or would prevent sealing.
 pub fn check_trust(text: &str, sealed: &[Jurisdiction]) -> anyhow::Result<TrustFile> {
     let trust = parse_trust(text)?;
-    let found = sealing_obstacles(&trust, sealed);
-    anyhow::ensure!(found.is_empty(), "{}", found.join("; "));
+    let problems = sealing_obstacles(&trust, sealed);
+    anyhow::ensure!(problems.is_empty(), "{}", problems.join("; "));
     Ok(trust)
 }
 
@@ -156,14 +156,14 @@ fn parse_trust(text: &str) -> anyhow::Result<TrustFile> {
 
 /// Returns the problems in a trust file that would prevent sealing for any of these jurisdictions.
 fn sealing_obstacles(trust: &TrustFile, sealed: &[Jurisdiction]) -> Vec<String> {
-    let of = |code: &Jurisdiction| match trust.jurisdiction(*code) {
+    let problems_in = |jurisdiction: &Jurisdiction| match trust.jurisdiction(*jurisdiction) {
         None => vec![format!(
-            "it does not list {code}, for which this service encrypts records"
+            "it does not list {jurisdiction}, for which this service encrypts records"
         )],
-        Some(own) => members_without_reviewers(&own.roster, &own.former)
+        Some(section) => members_without_reviewers(&section.roster, &section.former)
             .into_iter()
-            .map(|line| format!("{code}: {line}"))
+            .map(|line| format!("{jurisdiction}: {line}"))
             .collect(),
     };
-    sealed.iter().flat_map(of).collect()
+    sealed.iter().flat_map(problems_in).collect()
 }

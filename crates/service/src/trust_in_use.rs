@@ -44,8 +44,8 @@ pub(crate) fn save(data: &Path, text: &str) -> anyhow::Result<()> {
         .with_context(|| format!("cannot write {}", copy.display()))
 }
 
-pub(crate) fn describe_fault(path: &Path, found: &anyhow::Error, follows: &str) -> String {
-    format!("trust file {}: {found:#}; {follows}", path.display())
+pub(crate) fn describe_fault(path: &Path, fault: &anyhow::Error, follows: &str) -> String {
+    format!("trust file {}: {fault:#}; {follows}", path.display())
 }
 
 pub(crate) fn read(path: &Path) -> anyhow::Result<String> {
@@ -89,14 +89,14 @@ impl<T> TrustInUse<T> {
         let parse =
             |text: &str| parse(text).with_context(|| format!("cannot parse {}", path.display()));
         let parsed = text.and_then(|text| Ok((parse(&text)?, text)));
-        let (found, trust) = match parsed {
+        let (fault, trust) = match parsed {
             Ok((trust, text)) => match obstacles(&trust) {
                 none if none.is_empty() => {
                     save(data, &text)?;
                     tracing::info!(path = %path.display(), "trust file loaded");
                     return Ok(Self { trust, fault: None });
                 }
-                some => (anyhow::anyhow!(some.join("; ")), Some(trust)),
+                problems => (anyhow::anyhow!(problems.join("; ")), Some(trust)),
             },
             Err(error) => (error, None),
         };
@@ -107,9 +107,9 @@ impl<T> TrustInUse<T> {
         let (trust, follows) = match (before, trust) {
             (Some(before), _) => (before, KEEPS_PREVIOUS),
             (None, Some(trust)) => (trust, "there is no previous trust file to use instead"),
-            (None, None) => return Err(found),
+            (None, None) => return Err(fault),
         };
-        let fault = describe_fault(path, &found, follows);
+        let fault = describe_fault(path, &fault, follows);
         tracing::error!("{fault}");
         let fault = Some(fault);
         Ok(Self { trust, fault })
@@ -127,9 +127,9 @@ pub fn read_policy(path: &Path, data: &Path, pinned: Digest) -> anyhow::Result<P
         Policy::parse(&text).with_context(|| format!("cannot parse {}", path.display()))
     };
     let is_pinned = |policy: &Policy| policy.digest() == pinned;
-    let found = parse(path);
-    if found.as_ref().is_ok_and(is_pinned) {
-        return found;
+    let parsed = parse(path);
+    if parsed.as_ref().is_ok_and(is_pinned) {
+        return parsed;
     }
     match parse(&policy_copy(data, pinned)).ok().filter(is_pinned) {
         Some(before) => {
@@ -141,7 +141,7 @@ pub fn read_policy(path: &Path, data: &Path, pinned: Digest) -> anyhow::Result<P
             );
             Ok(before)
         }
-        None => found,
+        None => parsed,
     }
 }
 

@@ -100,14 +100,18 @@ impl TrustSource {
         if let Some(newest) = state.newest.as_ref().filter(|newest| *newest.text == *text) {
             return Ok(newest.text.clone());
         }
-        let found = verify(&text, signer)?;
+        let version = verify(&text, signer)?;
         match state.newest.as_ref().map(|newest| newest.number) {
-            Some(newest) if found < newest => Err(SignedTrustError::Older { found, newest }.into()),
-            Some(newest) if found == newest => Err(SignedTrustError::Reused(found).into()),
+            Some(newest) if version < newest => Err(SignedTrustError::Older {
+                found: version,
+                newest,
+            }
+            .into()),
+            Some(newest) if version == newest => Err(SignedTrustError::Reused(version).into()),
             _ => {
                 let text: Arc<str> = text.into();
                 state.newest = Some(Version {
-                    number: found,
+                    number: version,
                     text: text.clone(),
                 });
                 Ok(text)

@@ -70,22 +70,28 @@ fn is_only_armour(file: &[u8], decoded: &[u8]) -> bool {
         .trim_start_matches('\u{feff}')
         .split_ascii_whitespace()
         .collect();
-    let within = |label: &str| {
+    let between_markers = |label: &str| {
         text.strip_prefix(&format!("-----BEGIN{label}-----"))?
             .strip_suffix(&format!("-----END{label}-----"))
     };
-    let digits = within("PKCS7").or_else(|| within("CMS")).unwrap_or(&text);
+    let digits = between_markers("PKCS7")
+        .or_else(|| between_markers("CMS"))
+        .unwrap_or(&text);
     digits == BASE64_STANDARD.encode(decoded)
 }
 
 /// Names the format of a file that has, or may have, signatures that cannot be verified.
 pub(crate) fn unsupported_format(file: &[u8]) -> Option<&'static str> {
-    let has = |word: &[u8]| contains(file, word);
+    let file_contains = |word: &[u8]| contains(file, word);
     if file.starts_with(b"PK\x03\x04") {
         // The names of an archive's files are not compressed.
-        return if has(b"META-INF/documentsignatures.xml") || has(b"_xmlsignatures/") {
+        return if file_contains(b"META-INF/documentsignatures.xml")
+            || file_contains(b"_xmlsignatures/")
+        {
             Some("an office document with XML signatures")
-        } else if has(b"application/vnd.etsi.asic") || has(b"META-INF/signature") {
+        } else if file_contains(b"application/vnd.etsi.asic")
+            || file_contains(b"META-INF/signature")
+        {
             Some("an ASiC container")
         } else {
             Some("a ZIP archive")
@@ -94,11 +100,13 @@ pub(crate) fn unsupported_format(file: &[u8]) -> Option<&'static str> {
     if message::is_encrypted(&without_armour(file)) {
         return Some("an encrypted CMS message");
     }
-    let is_mail = has(b"pkcs7-signature") || has(b"pkcs7-mime") || has(b"pgp-signature");
+    let is_mail = file_contains(b"pkcs7-signature")
+        || file_contains(b"pkcs7-mime")
+        || file_contains(b"pgp-signature");
     if is_mail && !file.starts_with(b"%PDF") {
         return Some("a signed or encrypted e-mail");
     }
-    has(b"-----BEGIN PGP SIGN").then_some("an OpenPGP message")
+    file_contains(b"-----BEGIN PGP SIGN").then_some("an OpenPGP message")
 }
 
 /// Returns whether `word` occurs in `bytes`.

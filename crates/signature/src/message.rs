@@ -141,8 +141,8 @@ pub(crate) fn starts_like_signed_message(bytes: &[u8]) -> bool {
 fn sequence_encodings(all: Option<Element<'_>>) -> impl Iterator<Item = &[u8]> {
     all.into_iter()
         .flat_map(|all| all.children())
-        .filter(|one| one.tag == SEQUENCE)
-        .map(|one| one.encoding)
+        .filter(|element| element.tag == SEQUENCE)
+        .map(|element| element.encoding)
 }
 
 impl<'a> Signer<'a> {

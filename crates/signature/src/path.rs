@@ -52,12 +52,12 @@ impl<'a> Certificate<'a> {
 }
 
 /// Returns whether two DER names are equal, ignoring case, spaces and the types of their strings.
-pub(crate) fn is_same_name(one: &[u8], other: &[u8]) -> bool {
-    one == other
-        || Name::from_der(one)
+pub(crate) fn is_same_name(first: &[u8], other: &[u8]) -> bool {
+    first == other
+        || Name::from_der(first)
             .ok()
             .zip(Name::from_der(other).ok())
-            .is_some_and(|(one, other)| pkix_path::names_match(&one, &other))
+            .is_some_and(|(first, other)| pkix_path::names_match(&first, &other))
 }
 
 /// The state of looking for a chain from a signer's certificate to a trusted issuer.
@@ -102,7 +102,10 @@ impl<'a> PathSearch<'a> {
     /// for the signer, but they can revoke its certificate.
     pub(crate) fn add_issuers(&mut self, path: &mut Vec<&'a Certificate<'a>>) {
         let all = self.trusted.iter().chain(self.others);
-        while let Some(issuer) = all.clone().find(|one| self.can_extend_path(path, one)) {
+        while let Some(issuer) = all
+            .clone()
+            .find(|certificate| self.can_extend_path(path, certificate))
+        {
             path.push(issuer);
         }
     }
@@ -121,7 +124,11 @@ impl<'a> PathSearch<'a> {
             }
         }
         for issuer in self.others {
-            let is_anchor = || self.trusted.iter().any(|one| one.der == issuer.der);
+            let is_anchor = || {
+                self.trusted
+                    .iter()
+                    .any(|certificate| certificate.der == issuer.der)
+            };
             if !is_anchor() && self.can_extend_path(path, issuer) {
                 path.push(issuer);
                 if self.complete_path(path, at) {
@@ -141,7 +148,7 @@ impl<'a> PathSearch<'a> {
         let is_candidate = self.signatures_left > 0
             && path.len() < LENGTH
             && issuer.may_have_issued(last)
-            && path.iter().all(|one| one.der != issuer.der);
+            && path.iter().all(|certificate| certificate.der != issuer.der);
         if !is_candidate {
             return false;
         }
@@ -162,8 +169,8 @@ fn validate<'a>(
     at: Timestamp,
 ) -> Result<(), DistrustReason> {
     const MALFORMED: DistrustReason = DistrustReason::Path("is malformed");
-    let constrained = path.iter().copied().chain([anchor]).filter(|one| {
-        let mut extensions = one.read.extensions().iter();
+    let constrained = path.iter().copied().chain([anchor]).filter(|certificate| {
+        let mut extensions = certificate.read.extensions().iter();
         extensions.any(|extension| extension.oid.as_bytes() == NAME_CONSTRAINTS)
     });
     if constrained.count() > CONSTRAINED {
@@ -171,9 +178,13 @@ fn validate<'a>(
             "has too many levels of name constraints",
         ));
     }
-    let path: Option<Vec<_>> = path.iter().map(|one| for_library(one)).collect();
+    let path: Option<Vec<_>> = path
+        .iter()
+        .map(|certificate| for_library(certificate))
+        .collect();
     let path = path.ok_or(MALFORMED)?;
-    let anchor = for_library(anchor).and_then(|one| TrustAnchor::try_from(one).ok());
+    let anchor =
+        for_library(anchor).and_then(|certificate| TrustAnchor::try_from(certificate).ok());
     let policy = ValidationPolicy::new(at.seconds());
     let validated = pkix_path::validate_path(
         &path,
@@ -204,7 +215,7 @@ fn validate<'a>(
 fn for_library(certificate: &Certificate<'_>) -> Option<x509_cert::Certificate> {
     let mut read = x509_cert::Certificate::from_der(certificate.der).ok()?;
     if let Some(extensions) = &mut read.tbs_certificate.extensions {
-        extensions.retain(|one| one.extn_id.as_bytes() != QC_STATEMENTS);
+        extensions.retain(|extension| extension.extn_id.as_bytes() != QC_STATEMENTS);
     }
     Some(read)
 }

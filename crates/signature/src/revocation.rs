@@ -116,8 +116,8 @@ impl<'a> RevocationList<'a> {
         let extensions = extensions.and_then(|all| all.children().next_if_tagged(SEQUENCE));
         // A damaged entry would hide all those after it.
         let mut rest = entries.clone();
-        let is_whole = rest.all(|one| Entry::read(one).is_some()) && rest.0.is_empty();
-        let is_delta = Extension::parse_all(extensions).any(|one| one.name == DELTA);
+        let is_whole = rest.all(|element| Entry::read(element).is_some()) && rest.0.is_empty();
+        let is_delta = Extension::parse_all(extensions).any(|extension| extension.name == DELTA);
         (is_whole && parts.0.is_empty() && !is_delta).then_some(Self {
             der,
             issuer,
@@ -151,9 +151,9 @@ impl<'a> RevocationList<'a> {
     /// by `at`.
     fn would_list(&self, signer: &Certificate<'_>, at: Timestamp) -> bool {
         self.next_update.is_some_and(|next| at < next)
-            && Extension::parse_all(self.extensions).all(|one| match one.name {
-                SCOPE => is_in_scope(signer, one.value),
-                _ => !one.is_critical,
+            && Extension::parse_all(self.extensions).all(|extension| match extension.name {
+                SCOPE => is_in_scope(signer, extension.value),
+                _ => !extension.is_critical,
             })
     }
 }
@@ -165,7 +165,7 @@ fn is_in_scope(signer: &Certificate<'_>, scope: &[u8]) -> bool {
         return false;
     };
     let mut extensions = signer.read.extensions().iter();
-    let points = extensions.find(|one| one.oid.as_bytes() == DISTRIBUTION_POINTS);
+    let points = extensions.find(|extension| extension.oid.as_bytes() == DISTRIBUTION_POINTS);
     let is_own = |name: Element<'_>| {
         points.is_none_or(|points| {
             let mut windows = points.value.windows(name.encoding.len());
@@ -195,8 +195,8 @@ impl<'a> Entry<'a> {
         let serial = without_zeros(parts.next_if_tagged(INTEGER)?.value);
         let since = read_time(&mut parts)?;
         let issuer = Extension::parse_all(parts.next_if_tagged(SEQUENCE))
-            .filter(|one| one.name == ENTRY_ISSUER)
-            .filter_map(|one| Elements(one.value).next_if_tagged(SEQUENCE))
+            .filter(|extension| extension.name == ENTRY_ISSUER)
+            .filter_map(|extension| Elements(extension.value).next_if_tagged(SEQUENCE))
             .find_map(|names| names.children().find(|name| name.tag == CONTEXT_4))
             .map(|name| name.value);
         Some(Self {
@@ -216,8 +216,8 @@ struct Extension<'a> {
 
 impl<'a> Extension<'a> {
     fn parse_all(extensions: Option<Element<'a>>) -> impl Iterator<Item = Self> {
-        Elements(extensions.map_or(&[][..], |all| all.value)).filter_map(|one| {
-            let mut parts = one.children();
+        Elements(extensions.map_or(&[][..], |all| all.value)).filter_map(|element| {
+            let mut parts = element.children();
             Some(Self {
                 name: parts.next_if_tagged(OBJECT_IDENTIFIER)?.value,
                 is_critical: parts

@@ -80,7 +80,7 @@ impl Court {
         let revoked = from.map(|from| {
             let digits = from
                 .to_string()
-                .replace(|one: char| !one.is_ascii_digit(), "");
+                .replace(|character: char| !character.is_ascii_digit(), "");
             format!(
                 "R\t300101000000Z\t{}Z\t{serial}\tunknown\t/CN=Siegel\n",
                 &digits[2..]
@@ -119,8 +119,11 @@ fn trusted_issuer_identifies_the_signer() {
         };
         let changed = refused(b"<order>2026/4712</order>\n", &trusted, now());
         assert_eq!(changed, SignatureRefusal::OtherDocument);
-        let nobody = refused(ORDER, &TrustedCertificates::default(), now());
-        assert!(matches!(nobody, SignatureRefusal::Untrusted(_)), "{nobody}");
+        let refusal = refused(ORDER, &TrustedCertificates::default(), now());
+        assert!(
+            matches!(refusal, SignatureRefusal::Untrusted(_)),
+            "{refusal}"
+        );
         let in_a_month = now().plus(Duration::from_secs(30 * 86_400));
         let expired = refused(ORDER, &trusted, in_a_month);
         assert!(
@@ -137,27 +140,28 @@ fn a_seal_that_is_trusted_itself_vouches_for_nobody_else() {
     let signature = court.sign(ORDER, "");
     let verified = verify(ORDER, Some(&signature), &trusted, now()).unwrap();
     // A signer can be trusted by the SHA-256 hash of its certificate alone.
-    let known = TrustedCertificates::from_signers([verified[0].certificate].into());
+    let trusted_signers = TrustedCertificates::from_signers([verified[0].certificate].into());
     let files: [&[u8]; 3] = [b"a letter", &signature, ORDER];
-    let found = find_signed(&files, &known, now());
-    assert_eq!(found, Some((2, verified[0].clone())));
-    assert_eq!(find_signed(&files[..2], &known, now()), None);
+    let signatures = find_signed(&files, &trusted_signers, now());
+    assert_eq!(signatures, Some((2, verified[0].clone())));
+    assert_eq!(find_signed(&files[..2], &trusted_signers, now()), None);
 
     let forged = " -CA seal -CAkey seal.key -addext basicConstraints=CA:FALSE";
     court.certify("forged", EC, "/O=Landgericht/CN=Siegel", forged);
     for name in ["", ".key"] {
-        let [from, to] = ["forged", "seal"].map(|one| court.folder().join(format!("{one}{name}")));
+        let [from, to] =
+            ["forged", "seal"].map(|stem| court.folder().join(format!("{stem}{name}")));
         fs::rename(from, to).unwrap();
     }
     let signature = court.sign(ORDER, "");
     // An unknown signer is rejected before any hashing, because an attacker could send thousands of
     // signatures.
-    let stranger = verify(b"another order", Some(&signature), &known, now()).unwrap_err();
+    let stranger = verify(b"another order", Some(&signature), &trusted_signers, now()).unwrap_err();
     assert!(
         matches!(stranger, SignatureRefusal::Untrusted(_)),
         "{stranger}"
     );
-    for trusted in [trusted, known] {
+    for trusted in [trusted, trusted_signers] {
         let refused = verify(ORDER, Some(&signature), &trusted, now()).unwrap_err();
         assert!(
             matches!(refused, SignatureRefusal::Untrusted(_)),
@@ -216,7 +220,7 @@ fn a_seal_counts_until_it_is_revoked() {
     let signature = court.sign(ORDER, " -certfile issuer");
     let revocation = |trusted: &TrustedCertificates, hours| {
         let verified = verify(ORDER, Some(&signature), trusted, hours_from_now(hours));
-        verified.map(|found| found[0].revocation)
+        verified.map(|signatures| signatures[0].revocation)
     };
     let trusted = court.trusted_certificates("issuer");
     assert_eq!(revocation(&trusted, 0), Ok(Revocation::Unknown));
@@ -234,8 +238,8 @@ fn a_seal_counts_until_it_is_revoked() {
 
     let list = court.revocation_list(Some(hours_from_now(1)));
     let fingerprint = verify(ORDER, Some(&signature), &trusted, now()).unwrap()[0].certificate;
-    let known = TrustedCertificates::from_signers([fingerprint].into());
-    for mut trusted in [trusted, court.trusted_certificates("seal"), known] {
+    let trusted_signers = TrustedCertificates::from_signers([fingerprint].into());
+    for mut trusted in [trusted, court.trusted_certificates("seal"), trusted_signers] {
         trusted.add_revocation_list(&list).unwrap();
         let early = revocation(&trusted, 0).unwrap_err();
         assert!(
@@ -330,6 +334,6 @@ fn signatures_in_a_pdf_hold_when_others_follow() {
     assert_eq!(refused, Err(pages));
     let earlier = earlier_revisions(&turned.bytes, &trusted, now());
     assert_eq!((earlier.len(), earlier[0].bytes), (2, signed));
-    let nobody = TrustedCertificates::default();
-    assert_eq!(earlier_revisions(&turned.bytes, &nobody, now()), []);
+    let empty_trust = TrustedCertificates::default();
+    assert_eq!(earlier_revisions(&turned.bytes, &empty_trust, now()), []);
 }

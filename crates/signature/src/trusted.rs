@@ -95,7 +95,7 @@ impl TrustedCertificates {
         }
         if certificates
             .iter()
-            .all(|one| X509Certificate::from_der(one).is_ok())
+            .all(|certificate| X509Certificate::from_der(certificate).is_ok())
         {
             Ok(Self {
                 certificates,
@@ -123,8 +123,8 @@ impl TrustedCertificates {
             return Ok(());
         }
         let lists: Vec<Vec<u8>> = Pem::iter_from_buffer(file)
-            .filter(|block| !block.as_ref().is_ok_and(|one| one.label == "CERTIFICATE"))
-            .map(|block| block.map(|one| one.contents))
+            .filter(|block| !block.as_ref().is_ok_and(|pem| pem.label == "CERTIFICATE"))
+            .map(|block| block.map(|pem| pem.contents))
             .collect::<Result<_, _>>()
             .map_err(|_| TrustedError::NoList)?;
         if lists.is_empty()
@@ -159,13 +159,13 @@ impl TrustedCertificates {
         lists: &[&[u8]],
         at: Timestamp,
     ) -> Result<Revocation, DistrustReason> {
-        let is_known = self.iter().any(|one| one == certificate)
+        let is_known = self.iter().any(|candidate| candidate == certificate)
             || self.signers.contains(&fingerprint(certificate));
         let signer = Certificate::read(certificate).ok_or(DistrustReason::Unknown)?;
         let trusted: Vec<_> = self.iter().filter_map(Certificate::read).collect();
         let others: Vec<_> = others
             .iter()
-            .filter_map(|one| Certificate::read(one))
+            .filter_map(|certificate| Certificate::read(certificate))
             .collect();
         let mut search = PathSearch::new(&trusted, &others);
         let mut path = if !is_known {

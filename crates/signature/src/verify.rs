@@ -157,21 +157,22 @@ pub fn earlier_revisions(
 ) -> Vec<EarlierRevision> {
     let mut additions = Additions::new(document);
     let mut earlier = Vec::new();
-    for one in pdf::find_signatures(document) {
-        let Some(message) = Message::read(&one.message).filter(|read| !read.is_time_stamp) else {
+    for embedded in pdf::find_signatures(document) {
+        let Some(message) = Message::read(&embedded.message).filter(|read| !read.is_time_stamp)
+        else {
             continue;
         };
-        for signed in verify_signers(&message, one.signed, trusted)
+        for signed in verify_signers(&message, embedded.signed, trusted)
             .into_iter()
             .flatten()
         {
-            if let Err(addition) = additions.check_after(one.covered_bytes)
+            if let Err(addition) = additions.check_after(embedded.covered_bytes)
                 && let Ok(signature) =
                     signed.check_trust(&message, &ValidationData::default(), trusted, received_at)
             {
                 earlier.push(EarlierRevision {
                     signature,
-                    bytes: one.covered_bytes,
+                    bytes: embedded.covered_bytes,
                     addition,
                 });
             }
@@ -275,8 +276,8 @@ fn verify_pdf(
     if signatures.is_empty() && pdf::mentions_signature(document) {
         results.push(Err(SignatureRefusal::Malformed));
     }
-    for one in signatures {
-        let Some(message) = Message::read(&one.message) else {
+    for embedded in signatures {
+        let Some(message) = Message::read(&embedded.message) else {
             results.push(Err(SignatureRefusal::Malformed));
             continue;
         };
@@ -288,12 +289,14 @@ fn verify_pdf(
             results.push(Err(SignatureRefusal::Algorithm));
             continue;
         }
-        for signed in verify_signers(&message, one.signed, trusted) {
+        for signed in verify_signers(&message, embedded.signed, trusted) {
             // Parse the PDF only after the signature has matched, because parsing is expensive.
             results.push(signed.and_then(|signed| {
                 let proof = additions
-                    .check_after(one.covered_bytes)
-                    .map_err(|addition| SignatureRefusal::AddedTo(one.covered_bytes, addition))?;
+                    .check_after(embedded.covered_bytes)
+                    .map_err(|addition| {
+                        SignatureRefusal::AddedTo(embedded.covered_bytes, addition)
+                    })?;
                 signed.check_trust(&message, proof, trusted, received_at)
             }));
         }
@@ -362,7 +365,7 @@ fn verify_signers<'a>(
         .iter()
         .copied()
         .chain(trusted.iter())
-        .filter(|one| trusted.may_trust(one) && seen.insert(*one))
+        .filter(|certificate| trusted.may_trust(certificate) && seen.insert(*certificate))
         .filter_map(Certificate::read)
         .collect();
     if let (true, Some(stranger)) = (candidates.is_empty(), message.certificates.first()) {
@@ -401,20 +404,20 @@ fn find_signing_certificate<'a>(
     let hash = Hash::read(signer.hash).ok_or(SignatureRefusal::Algorithm)?;
     let scheme =
         Scheme::from_signer_algorithm(signer.algorithm, hash).ok_or(SignatureRefusal::Algorithm)?;
-    let stated = signer.attribute(MESSAGE_DIGEST);
+    let stated_hash = signer.attribute(MESSAGE_DIGEST);
     // Signed attributes are required. A signature directly over the document could be confused with
     // one over another message's attributes.
-    let (stated, signed) = stated
+    let (stated_hash, signed) = stated_hash
         .zip(signer.signed_bytes())
         .ok_or(SignatureRefusal::Malformed)?;
-    if stated.value != hash.digest(&document) {
+    if stated_hash.value != hash.digest(&document) {
         return Err(SignatureRefusal::OtherDocument);
     }
     let mut refusal = SignatureRefusal::NoCertificate;
-    let named = candidates
-        .iter()
-        .filter(|one| is_identified(signer, &one.read) && is_named(signer, one.der));
-    for certificate in named.take(TRIED) {
+    let matching = candidates.iter().filter(|certificate| {
+        is_identified(signer, &certificate.read) && is_named(signer, certificate.der)
+    });
+    for certificate in matching.take(TRIED) {
         match scheme.verify(certificate.key(), &signed, signer.signature) {
             Some(true) => return Ok(certificate.der),
             Some(false) => {}
@@ -430,13 +433,15 @@ fn is_identified(signer: &Signer<'_>, certificate: &X509Certificate<'_>) -> bool
         let serial = signer
             .certificate_id
             .children()
-            .find(|one| one.tag == INTEGER);
-        let own = without_zeros(certificate.raw_serial());
-        return serial.is_some_and(|serial| without_zeros(serial.value) == own);
+            .find(|element| element.tag == INTEGER);
+        let own_serial = without_zeros(certificate.raw_serial());
+        return serial.is_some_and(|serial| without_zeros(serial.value) == own_serial);
     }
     let mut extensions = certificate.extensions().iter();
-    extensions.all(|one| match one.parsed_extension() {
-        ParsedExtension::SubjectKeyIdentifier(own) => own.0 == signer.certificate_id.value,
+    extensions.all(|extension| match extension.parsed_extension() {
+        ParsedExtension::SubjectKeyIdentifier(identifier) => {
+            identifier.0 == signer.certificate_id.value
+        }
         _ => true,
     })
 }
@@ -444,23 +449,23 @@ fn is_identified(signer: &Signer<'_>, certificate: &X509Certificate<'_>) -> bool
 /// Returns whether the signer's `ESSCertIDv2` attribute (RFC 5035) matches this certificate.
 /// Returns `true` if there is no such attribute.
 fn is_named(signer: &Signer<'_>, certificate: &[u8]) -> bool {
-    let Some(named) = signer.attribute(SIGNING_CERTIFICATE) else {
+    let Some(attribute) = signer.attribute(SIGNING_CERTIFICATE) else {
         return true;
     };
-    let Some(mut first) = named
+    let Some(mut first) = attribute
         .children()
         .next_if_tagged(SEQUENCE)
         .and_then(|all| all.children().next_if_tagged(SEQUENCE))
-        .map(|one| one.children())
+        .map(|element| element.children())
     else {
         return false;
     };
     let hash = first
         .next_if_tagged(SEQUENCE)
         .map_or(Some(Hash::Sha256), Hash::read);
-    let stated = first.next_if_tagged(OCTET_STRING);
-    hash.zip(stated)
-        .is_some_and(|(hash, stated)| stated.value == hash.digest(&[certificate]))
+    let stated_hash = first.next_if_tagged(OCTET_STRING);
+    hash.zip(stated_hash)
+        .is_some_and(|(hash, stated_hash)| stated_hash.value == hash.digest(&[certificate]))
 }
 
 /// Extracts the signer's details from a certificate. Fails if the certificate is not meant for
@@ -479,7 +484,7 @@ fn describe_signer(
     let organization = subject
         .iter_organization()
         .next()
-        .and_then(|one| one.as_str().ok());
+        .and_then(|attribute| attribute.as_str().ok());
     let seconds = signer
         .attribute(SIGNING_TIME)
         .and_then(|time| ASN1Time::from_der(time.encoding).ok())

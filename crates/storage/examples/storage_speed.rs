@@ -46,7 +46,7 @@ fn main() {
 fn record_store(
     disk: &Arc<dyn Disk>,
     path: &str,
-    what: &str,
+    label: &str,
     row: impl Fn(&mut rand::rngs::ThreadRng, u64) -> (Vec<u8>, Vec<u8>),
 ) {
     let options = RecordStoreOptions {
@@ -83,7 +83,7 @@ fn record_store(
     let rewriting = start.elapsed().as_secs_f64();
     let rewritten = store.file_bytes().expect("bytes");
     println!(
-        "{what}: {:.0} rows/s, checkpoint {checkpoint:.2} s, file {} B/row, rewritten in {rewriting:.2} s {} B/row",
+        "{label}: {:.0} rows/s, checkpoint {checkpoint:.2} s, file {} B/row, rewritten in {rewriting:.2} s {} B/row",
         rows as f64 / seconds,
         bytes / rows,
         rewritten / rows,

@@ -143,9 +143,9 @@ impl BackupFile {
                 "the file was cut off, or is longer than its header says",
             ));
         }
-        let (stated, digest) = computed_and_stored_digests(&mut file, snapshot_bytes, hash)
+        let (stored_digest, digest) = computed_and_stored_digests(&mut file, snapshot_bytes, hash)
             .map_err(io_error_for(path))?;
-        if stated != digest {
+        if stored_digest != digest {
             return Err(damaged_file_error(path, "the digest does not match"));
         }
         Ok(Self {
@@ -228,11 +228,11 @@ fn read_preamble(file: &mut File, path: &Path) -> Result<(Vec<u8>, u64, Sha256),
     if &start[..8] != MAGIC {
         return Err(damaged_file_error(path, "not a backup file"));
     }
-    let found = u32_at(&start, 8);
-    if found != BACKUP_VERSION {
+    let version = u32_at(&start, 8);
+    if version != BACKUP_VERSION {
         return Err(BackupError::UnsupportedVersion {
             file: path.to_owned(),
-            found,
+            found: version,
         });
     }
     let header_bytes = u32_at(&start, 12) as usize;
@@ -266,9 +266,9 @@ fn computed_and_stored_digests(
         hash.update(&buffer[..now]);
         left -= now as u64;
     }
-    let mut stated = [0; DIGEST_BYTES];
-    file.read_exact(&mut stated)?;
-    Ok((stated, hash.finalize().into()))
+    let mut stored_digest = [0; DIGEST_BYTES];
+    file.read_exact(&mut stored_digest)?;
+    Ok((stored_digest, hash.finalize().into()))
 }
 
 /// A read-only byte range of a file. It is read-only because backups may be on media that cannot be

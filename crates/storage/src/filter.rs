@@ -175,19 +175,19 @@ mod tests {
 
     #[test]
     fn a_range_has_a_hash_only_if_all_its_keys_share_it() {
-        let own = [5; 16];
+        let prefix = [5; 16];
         let longer = [5; 20];
-        let next = prefix_end(&own).expect("not the last");
+        let next = prefix_end(&prefix).expect("not the last");
         let beyond = [&next[..], &[0]].concat();
-        let of =
+        let range_hash =
             |from: &[u8], to: Bound<&[u8]>| KeyHash::common_to_range((Bound::Included(from), to));
         let hash = Some(KeyHash::from_key(&longer));
-        assert!(of(&own, Bound::Included(&longer[..])) == hash);
-        assert!(of(&longer, Bound::Excluded(&next[..])) == hash);
-        assert!(of(&own, Bound::Included(&next[..])).is_none());
-        assert!(of(&own, Bound::Excluded(&beyond[..])).is_none());
-        assert!(of(&own, Bound::Unbounded).is_none());
-        assert!(of(&own[..15], Bound::Included(&own[..])).is_none());
+        assert!(range_hash(&prefix, Bound::Included(&longer[..])) == hash);
+        assert!(range_hash(&longer, Bound::Excluded(&next[..])) == hash);
+        assert!(range_hash(&prefix, Bound::Included(&next[..])).is_none());
+        assert!(range_hash(&prefix, Bound::Excluded(&beyond[..])).is_none());
+        assert!(range_hash(&prefix, Bound::Unbounded).is_none());
+        assert!(range_hash(&prefix[..15], Bound::Included(&prefix[..])).is_none());
     }
 
     #[test]

@@ -22,19 +22,19 @@ pub(crate) fn key_prefix_as_number(key: &[u8]) -> u64 {
 
 /// Compares two keys like their bytes.
 #[inline]
-pub(crate) fn compare(one: &[u8], other: &[u8]) -> Ordering {
-    key_prefix_as_number(one)
+pub(crate) fn compare(first: &[u8], other: &[u8]) -> Ordering {
+    key_prefix_as_number(first)
         .cmp(&key_prefix_as_number(other))
-        .then_with(|| one.cmp(other))
+        .then_with(|| first.cmp(other))
 }
 
 /// Returns the number of leading bytes that two keys have in common.
 #[inline]
-pub(crate) fn common_prefix_length(one: &[u8], other: &[u8]) -> usize {
-    match key_prefix_as_number(one) ^ key_prefix_as_number(other) {
-        0 => one.iter().zip(other).take_while(|(a, b)| a == b).count(),
+pub(crate) fn common_prefix_length(first: &[u8], other: &[u8]) -> usize {
+    match key_prefix_as_number(first) ^ key_prefix_as_number(other) {
+        0 => first.iter().zip(other).take_while(|(a, b)| a == b).count(),
         difference => (difference.leading_zeros() as usize / 8)
-            .min(one.len())
+            .min(first.len())
             .min(other.len()),
     }
 }

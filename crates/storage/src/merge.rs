@@ -49,23 +49,24 @@ impl<'rows> Merge<'rows> {
         self.sources[source].row().map(|(key, _)| key)
     }
 
-    /// Moves the source at `at` in `order` back to its place, or removes it if it has ended.
-    fn reposition_source(&mut self, mut at: usize) {
-        let source = self.order[at].1;
-        let Some(own) = self.key(source).map(key_prefix_as_number) else {
-            self.order.remove(at);
+    /// Moves the source at `position` in `order` back to its place, or removes it if it has ended.
+    fn reposition_source(&mut self, mut position: usize) {
+        let source = self.order[position].1;
+        let Some(key_head) = self.key(source).map(key_prefix_as_number) else {
+            self.order.remove(position);
             return;
         };
-        while let Some(&(other_head, other)) = self.order.get(at + 1) {
-            let is_behind = own > other_head
-                || (own == other_head && (self.key(source), source) > (self.key(other), other));
+        while let Some(&(other_head, other)) = self.order.get(position + 1) {
+            let is_behind = key_head > other_head
+                || (key_head == other_head
+                    && (self.key(source), source) > (self.key(other), other));
             if !is_behind {
                 break;
             }
-            self.order[at] = (other_head, other);
-            at += 1;
+            self.order[position] = (other_head, other);
+            position += 1;
         }
-        self.order[at] = (own, source);
+        self.order[position] = (key_head, source);
     }
 }
 
@@ -75,12 +76,12 @@ impl Source for Merge<'_> {
     }
 
     fn advance(&mut self) -> Result<(), StoreError> {
-        let Some(&(own, newest)) = self.order.first() else {
+        let Some(&(key_head, newest)) = self.order.first() else {
             return Ok(());
         };
         // Skip the older versions of the current row.
         while let Some(&(other_head, older)) = self.order.get(1)
-            && other_head == own
+            && other_head == key_head
             && self.key(older) == self.key(newest)
         {
             self.sources[older].advance()?;

@@ -129,14 +129,14 @@ impl Layer {
     /// be shorter than 4 GiB.
     pub(crate) fn push(&mut self, sequence: u64, table: Table, (key, value): RowVersion<'_>) {
         let writes = self.tables.entry(table).or_default();
-        let before = writes.history.last().map(|(_, standing)| *standing);
-        if !before.is_some_and(|standing| standing.exists) {
-            let standing = TableStatus {
+        let before = writes.history.last().map(|(_, status)| *status);
+        if !before.is_some_and(|status| status.exists) {
+            let status = TableStatus {
                 exists: true,
                 was_dropped: before.is_some(),
                 first_write: writes.writes.len() as u32,
             };
-            writes.history.push((sequence, standing));
+            writes.history.push((sequence, status));
         }
         if writes.starts.last().is_none_or(|(at, _)| *at != sequence) {
             writes.starts.push((sequence, writes.writes.len() as u32));
@@ -155,12 +155,12 @@ impl Layer {
 
     pub(crate) fn drop_table(&mut self, sequence: u64, table: Table) {
         let writes = self.tables.entry(table).or_default();
-        let standing = TableStatus {
+        let status = TableStatus {
             exists: false,
             was_dropped: true,
             first_write: writes.writes.len() as u32,
         };
-        writes.history.push((sequence, standing));
+        writes.history.push((sequence, status));
     }
 
     /// Undoes the last transaction, which has this sequence number.
@@ -179,7 +179,7 @@ impl Layer {
 impl TableWrites {
     fn status_at(&self, sequence: u64) -> Option<TableStatus> {
         let seen = self.history.iter().rfind(|(at, _)| *at <= sequence);
-        seen.map(|(_, standing)| *standing)
+        seen.map(|(_, status)| *status)
     }
 
     #[inline]
@@ -209,17 +209,17 @@ impl TableWrites {
         self.find(&self.updated_hash_index(), key, view)
     }
 
-    /// Looks up those of `keys` whose entry in `found` is still `None`.
+    /// Looks up those of `keys` whose entry in `results` is still `None`.
     pub(crate) fn get_many(
         &self,
         keys: &[&[u8]],
         view: (u64, TableStatus),
-        found: &mut [LookupResult],
+        results: &mut [LookupResult],
     ) {
         let indexes = self.updated_hash_index();
-        for (key, found) in keys.iter().zip(found) {
-            if found.is_none() {
-                *found = self.find(&indexes, key, view);
+        for (key, result) in keys.iter().zip(results) {
+            if result.is_none() {
+                *result = self.find(&indexes, key, view);
             }
         }
     }
@@ -239,10 +239,10 @@ impl TableWrites {
     #[inline]
     fn find(&self, indexes: &Indexes, key: &[u8], view: (u64, TableStatus)) -> LookupResult {
         let newest = *indexes.hashed.get(&KeyHash::with_seed(*SEED, key).0)?;
-        let found = self
+        let index = self
             .visible_writes((newest, &indexes.same_hash), view)
             .find(|at| self.row(*at).0 == key)?;
-        Some(self.row(found).1.map(<[u8]>::to_vec))
+        Some(self.row(index).1.map(<[u8]>::to_vec))
     }
 
     /// Returns the first `limit` changes that a view sees in a key range, which must not be empty.
@@ -270,18 +270,15 @@ impl TableWrites {
     }
 
     /// Iterates in key order over the last write of each key since the table was last dropped.
-    pub(crate) fn sorted_rows(
-        &self,
-        standing: TableStatus,
-    ) -> impl Iterator<Item = RowVersion<'_>> {
+    pub(crate) fn sorted_rows(&self, status: TableStatus) -> impl Iterator<Item = RowVersion<'_>> {
         let key = |at: u32| self.row(at).0;
-        let mut order: Vec<(u64, u32)> = (standing.first_write..self.writes.len() as u32)
+        let mut order: Vec<(u64, u32)> = (status.first_write..self.writes.len() as u32)
             .map(|at| (key_prefix_as_number(key(at)), at))
             .collect();
         order.sort_unstable_by_key(|(head, _)| *head);
-        for tied in order.chunk_by_mut(|one, next| one.0 == next.0) {
-            tied.sort_unstable_by(|one, other| {
-                key(one.1).cmp(key(other.1)).then(other.1.cmp(&one.1))
+        for tied in order.chunk_by_mut(|first, next| first.0 == next.0) {
+            tied.sort_unstable_by(|first, other| {
+                key(first.1).cmp(key(other.1)).then(other.1.cmp(&first.1))
             });
         }
         order.dedup_by(|older, newer| older.0 == newer.0 && key(older.1) == key(newer.1));

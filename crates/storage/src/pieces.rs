@@ -49,7 +49,7 @@ pub(crate) fn piece_numbers_by_table(
         numbers.entry(table).or_default().push(number);
     }
     for pieces in numbers.values_mut() {
-        pieces.sort_unstable_by(|one, other| other.cmp(one));
+        pieces.sort_unstable_by(|first, other| other.cmp(first));
     }
     Ok(numbers)
 }

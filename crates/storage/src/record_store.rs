@@ -223,30 +223,30 @@ impl Inner {
     ) -> Result<(), StoreError> {
         catalogue.count_checkpoint();
         let mut changes = lock_ignoring_poison(&self.changes);
-        for (table, writes, standing) in layer.touched_tables(u64::MAX) {
-            let mut noted = changes.as_mut().map(|all| all.entry(table).or_default());
-            if let Some(noted) = &mut noted {
-                noted.was_dropped |= standing.was_dropped;
+        for (table, writes, status) in layer.touched_tables(u64::MAX) {
+            let mut changed_keys = changes.as_mut().map(|all| all.entry(table).or_default());
+            if let Some(changed_keys) = &mut changed_keys {
+                changed_keys.was_dropped |= status.was_dropped;
             }
-            if standing.was_dropped {
+            if status.was_dropped {
                 redb.drop_table(table)?;
                 catalogue.set_runs(table, Vec::new());
             }
-            if !standing.exists {
+            if !status.exists {
                 continue;
             }
             let mut small = redb.open(table)?;
-            let mut rows = writes.sorted_rows(standing);
+            let mut rows = writes.sorted_rows(status);
             let Some(target) = self.segment_target(&before.catalogue, table) else {
                 for row in rows {
-                    if let Some(noted) = &mut noted {
-                        noted.keys.insert(row.0.to_vec());
+                    if let Some(changed_keys) = &mut changed_keys {
+                        changed_keys.keys.insert(row.0.to_vec());
                     }
                     small.apply(row)?;
                 }
                 continue;
             };
-            let has_older_rows = !standing.was_dropped
+            let has_older_rows = !status.was_dropped
                 && (!catalogue.runs(table).is_empty() || before.redb.has_rows(table)?);
             let mut writer = RunWriter::new(target, has_older_rows);
             rows.try_for_each(|row| writer.push(row))?;

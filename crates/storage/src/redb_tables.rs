@@ -72,14 +72,14 @@ impl RedbSnapshot {
 
     /// Returns a table's pieces that have rows.
     fn pieces(&self, table: Table) -> Result<&[ReadOnlyTable<Bytes, Bytes>], StoreError> {
-        let Some(known) = self.tables.get(&table) else {
+        let Some(pieces) = self.tables.get(&table) else {
             return Ok(&[]);
         };
-        if let Some(open) = known.open.get() {
+        if let Some(open) = pieces.open.get() {
             return Ok(open);
         }
         let mut open = Vec::new();
-        for number in &known.numbers {
+        for number in &pieces.numbers {
             let name = pieces::name(table, *number);
             let piece = self.transaction.open_table(table_definition(&name));
             let piece = piece.map_err(store_error)?;
@@ -87,7 +87,7 @@ impl RedbSnapshot {
                 open.push(piece);
             }
         }
-        Ok(known.open.get_or_init(|| open).as_slice())
+        Ok(pieces.open.get_or_init(|| open).as_slice())
     }
 
     pub(crate) fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {

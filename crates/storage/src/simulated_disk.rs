@@ -57,10 +57,10 @@ impl Content {
         let end = offset + length;
         std::iter::from_fn(move || {
             let page = at / PAGE_BYTES;
-            let within = at % PAGE_BYTES;
-            let bytes = (PAGE_BYTES - within).min(end - at);
+            let page_offset = at % PAGE_BYTES;
+            let bytes = (PAGE_BYTES - page_offset).min(end - at);
             at += bytes;
-            (bytes > 0).then_some((page, within, bytes))
+            (bytes > 0).then_some((page, page_offset, bytes))
         })
     }
 
@@ -72,9 +72,9 @@ impl Content {
     fn write(&mut self, offset: usize, bytes: &[u8]) {
         self.resize(self.length.max(offset + bytes.len()));
         let mut rest = bytes;
-        for (number, within, length) in Self::split_by_page(offset, bytes.len()) {
+        for (number, page_offset, length) in Self::split_by_page(offset, bytes.len()) {
             let (piece, after) = rest.split_at(length);
-            self.page_mut(number)[within..within + length].copy_from_slice(piece);
+            self.page_mut(number)[page_offset..page_offset + length].copy_from_slice(piece);
             rest = after;
         }
     }
@@ -83,9 +83,9 @@ impl Content {
         if length < self.length && !length.is_multiple_of(PAGE_BYTES) {
             // Zero the rest of the last page, so that old data does not reappear if the file grows.
             let number = length / PAGE_BYTES;
-            let within = length % PAGE_BYTES;
+            let page_offset = length % PAGE_BYTES;
             if self.pages[number].is_some() {
-                self.page_mut(number)[within..].fill(0);
+                self.page_mut(number)[page_offset..].fill(0);
             }
         }
         self.length = length;
@@ -98,10 +98,10 @@ impl Content {
             return None;
         }
         let mut rest = bytes;
-        for (number, within, length) in Self::split_by_page(offset, rest.len()) {
+        for (number, page_offset, length) in Self::split_by_page(offset, rest.len()) {
             let (piece, after) = rest.split_at_mut(length);
             match &self.pages[number] {
-                Some(page) => piece.copy_from_slice(&page[within..within + length]),
+                Some(page) => piece.copy_from_slice(&page[page_offset..page_offset + length]),
                 None => piece.fill(0),
             }
             rest = after;
@@ -414,19 +414,20 @@ impl State {
         self.names = self.durable_names.clone();
         for inode in self.inodes.values_mut() {
             if torn && !inode.pending.is_empty() {
-                let kept = self.random.next_below(inode.pending.len() as u64 + 1) as usize;
-                for change in &inode.pending[..kept] {
+                let surviving = self.random.next_below(inode.pending.len() as u64 + 1) as usize;
+                for change in &inode.pending[..surviving] {
                     change.apply(&mut inode.durable);
                 }
-                if let Some(change) = inode.pending.get(kept) {
+                if let Some(change) = inode.pending.get(surviving) {
                     change.apply_torn(&mut inode.durable, &mut self.random);
                 }
             }
             inode.pending.clear();
             inode.content = inode.durable.clone();
         }
-        let named: Vec<u64> = self.names.values().copied().collect();
-        self.inodes.retain(|number, _| named.contains(number));
+        let linked_inodes: Vec<u64> = self.names.values().copied().collect();
+        self.inodes
+            .retain(|number, _| linked_inodes.contains(number));
     }
 
     /// Makes the current state of one file name durable, whether it was created, replaced or
@@ -475,7 +476,7 @@ impl Disk for SimulatedDisk {
         if !state
             .directories
             .iter()
-            .any(|known| known == parent_directory(path))
+            .any(|existing| existing == parent_directory(path))
         {
             return Err(not_found_error(path));
         }
@@ -499,7 +500,11 @@ impl Disk for SimulatedDisk {
 
     fn list(&self, directory: &str) -> io::Result<Vec<String>> {
         let state = self.lock_if_powered()?;
-        if !state.directories.iter().any(|known| known == directory) {
+        if !state
+            .directories
+            .iter()
+            .any(|existing| existing == directory)
+        {
             return Err(not_found_error(directory));
         }
         let inside = state
@@ -560,14 +565,19 @@ impl Disk for SimulatedDisk {
 
     fn exists(&self, path: &str) -> io::Result<bool> {
         let state = self.lock_if_powered()?;
-        Ok(state.names.contains_key(path) || state.directories.iter().any(|known| known == path))
+        Ok(state.names.contains_key(path)
+            || state.directories.iter().any(|existing| existing == path))
     }
 
     fn create_directory(&self, path: &str) -> io::Result<()> {
         let mut state = self.lock_if_powered()?;
         let mut directory = path;
         while !directory.is_empty() {
-            if !state.directories.iter().any(|known| known == directory) {
+            if !state
+                .directories
+                .iter()
+                .any(|existing| existing == directory)
+            {
                 state.directories.push(directory.to_owned());
             }
             directory = parent_directory(directory);
@@ -599,12 +609,12 @@ impl SimulatedFile {
         if state.epoch != self.epoch {
             return Err(io::Error::other("handle from before the simulated crash"));
         }
-        let begun = operation.map_or(Ok(()), |operation| state.begin(operation));
+        let outcome = operation.map_or(Ok(()), |operation| state.begin(operation));
         let inode = state
             .inodes
             .get_mut(&self.inode)
             .ok_or_else(|| not_found_error("unlinked"))?;
-        if let Err(error) = begun {
+        if let Err(error) = outcome {
             if operation == Some(Operation::Sync) {
                 inode.pending.clear();
             }

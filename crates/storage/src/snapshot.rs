@@ -305,11 +305,11 @@ impl SnapshotReader {
         if &start[..8] != MAGIC {
             return Err(reader.damage_error(0, "not a snapshot"));
         }
-        let found = u32_at(&start, 8);
-        if found != SNAPSHOT_VERSION {
+        let version = u32_at(&start, 8);
+        if version != SNAPSHOT_VERSION {
             return Err(SnapshotError::UnsupportedVersion {
                 file: path.to_owned(),
-                found,
+                found: version,
             });
         }
         let metadata_bytes = u32_at(&start, 12) as usize;
@@ -445,29 +445,29 @@ impl SnapshotReader {
         Ok(rows)
     }
 
-    fn read_frame(&self, at: u64, position: u64) -> Result<(u8, Vec<u8>), SnapshotError> {
-        let header = self.read_bytes(at, FRAME_BYTES)?;
+    fn read_frame(&self, offset: u64, position: u64) -> Result<(u8, Vec<u8>), SnapshotError> {
+        let header = self.read_bytes(offset, FRAME_BYTES)?;
         let length = u32_at(&header, 1) as usize;
         if !matches!(header[0], CHUNK | TRAILER) || length > MAXIMUM_CHUNK_BYTES {
-            return Err(self.damage_error(at, "not a chunk"));
+            return Err(self.damage_error(offset, "not a chunk"));
         }
-        if at + (FRAME_BYTES + length) as u64 > self.length {
-            return Err(self.damage_error(at, "cut off"));
+        if offset + (FRAME_BYTES + length) as u64 > self.length {
+            return Err(self.damage_error(offset, "cut off"));
         }
-        let bytes = self.read_bytes(at + FRAME_BYTES as u64, length)?;
+        let bytes = self.read_bytes(offset + FRAME_BYTES as u64, length)?;
         if frame_checksum(position, header[0], &bytes) != u32_at(&header, 5) {
-            return Err(self.damage_error(at, "wrong chunk checksum"));
+            return Err(self.damage_error(offset, "wrong chunk checksum"));
         }
         Ok((header[0], bytes))
     }
 
-    fn read_bytes(&self, at: u64, length: usize) -> Result<Vec<u8>, SnapshotError> {
-        if at.saturating_add(length as u64) > self.length {
-            return Err(self.damage_error(at, "cut off"));
+    fn read_bytes(&self, offset: u64, length: usize) -> Result<Vec<u8>, SnapshotError> {
+        if offset.saturating_add(length as u64) > self.length {
+            return Err(self.damage_error(offset, "cut off"));
         }
         let mut bytes = vec![0; length];
         self.file
-            .read_at(at, &mut bytes)
+            .read_at(offset, &mut bytes)
             .map_err(io_error("reading", &self.path))?;
         Ok(bytes)
     }
@@ -483,13 +483,18 @@ impl SnapshotReader {
 
 type TakeRow<'a> = dyn FnMut(Table, &[u8], &[u8]) -> Result<(), StoreError> + 'a;
 
-pub(crate) fn u32_at(bytes: &[u8], at: usize) -> u32 {
-    let bytes = [bytes[at], bytes[at + 1], bytes[at + 2], bytes[at + 3]];
+pub(crate) fn u32_at(bytes: &[u8], offset: usize) -> u32 {
+    let bytes = [
+        bytes[offset],
+        bytes[offset + 1],
+        bytes[offset + 2],
+        bytes[offset + 3],
+    ];
     u32::from_le_bytes(bytes)
 }
 
-fn u64_at(bytes: &[u8], at: usize) -> u64 {
-    u64::from(u32_at(bytes, at)) | u64::from(u32_at(bytes, at + 4)) << 32
+fn u64_at(bytes: &[u8], offset: usize) -> u64 {
+    u64::from(u32_at(bytes, offset)) | u64::from(u32_at(bytes, offset + 4)) << 32
 }
 
 /// Writes an incoming snapshot to a temporary file. The file gets its final name only once it is

@@ -96,10 +96,10 @@ impl StoreView {
     ) -> Result<Sources<'view>, StoreError> {
         let mut sources: Sources<'view> = Vec::new();
         for layer in &self.layers {
-            let standing = read_layer(layer)
+            let status = read_layer(layer)
                 .table_writes(table, self.sequence)
-                .map(|(_, standing)| standing);
-            let Some(standing) = standing else {
+                .map(|(_, status)| status);
+            let Some(status) = status else {
                 continue;
             };
             sources.push(Box::new(LayerCursor::new(
@@ -107,7 +107,7 @@ impl StoreView {
                 (table, self.sequence),
                 keys,
             )));
-            if standing.was_dropped {
+            if status.was_dropped {
                 return Ok(sources);
             }
         }
@@ -118,8 +118,8 @@ impl StoreView {
 
     fn has_table(&self, table: Table) -> bool {
         for layer in &self.layers {
-            if let Some((_, standing)) = read_layer(layer).table_writes(table, self.sequence) {
-                return standing.exists;
+            if let Some((_, status)) = read_layer(layer).table_writes(table, self.sequence) {
+                return status.exists;
             }
         }
         self.base.redb.has_table(table)
@@ -141,12 +141,12 @@ impl ReadStore for StoreView {
     fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
         for layer in &self.layers {
             let layer = read_layer(layer);
-            let Some((writes, standing)) = layer.table_writes(table, self.sequence) else {
+            let Some((writes, status)) = layer.table_writes(table, self.sequence) else {
                 continue;
             };
-            match writes.get(key, (self.sequence, standing)) {
+            match writes.get(key, (self.sequence, status)) {
                 Some(value) => return Ok(value),
-                None if standing.was_dropped => return Ok(None),
+                None if status.was_dropped => return Ok(None),
                 None => {}
             }
         }
@@ -160,26 +160,27 @@ impl ReadStore for StoreView {
         if keys.len() < MIN_KEYS_TOGETHER {
             return keys.iter().map(|key| self.get(table, key)).collect();
         }
-        let values = |found: Vec<LookupResult>| found.into_iter().map(Option::flatten).collect();
-        let mut found: Vec<LookupResult> = keys.iter().map(|_| None).collect();
+        let values =
+            |results: Vec<LookupResult>| results.into_iter().map(Option::flatten).collect();
+        let mut results: Vec<LookupResult> = keys.iter().map(|_| None).collect();
         for layer in &self.layers {
             let layer = read_layer(layer);
-            if let Some((writes, standing)) = layer.table_writes(table, self.sequence) {
-                writes.get_many(keys, (self.sequence, standing), &mut found);
-                if standing.was_dropped {
-                    return Ok(values(found));
+            if let Some((writes, status)) = layer.table_writes(table, self.sequence) {
+                writes.get_many(keys, (self.sequence, status), &mut results);
+                if status.was_dropped {
+                    return Ok(values(results));
                 }
             }
         }
-        runs::get_many(self.base.catalogue.runs(table), keys, &mut found)?;
+        runs::get_many(self.base.catalogue.runs(table), keys, &mut results)?;
         if self.base.redb.has_rows(table)? {
-            for (key, found) in keys.iter().zip(&mut found) {
-                if found.is_none() {
-                    *found = Some(self.base.redb.get(table, key)?);
+            for (key, result) in keys.iter().zip(&mut results) {
+                if result.is_none() {
+                    *result = Some(self.base.redb.get(table, key)?);
                 }
             }
         }
-        Ok(values(found))
+        Ok(values(results))
     }
 
     fn scan(&self, table: Table, keys: KeyRange<'_>, limit: usize) -> Result<Vec<Row>, StoreError> {
@@ -356,8 +357,8 @@ impl<'view> LayerCursor<'view> {
             return;
         }
         let layer = read_layer(self.layer);
-        if let Some((writes, standing)) = layer.table_writes(self.table, self.sequence) {
-            let view = (self.sequence, standing);
+        if let Some((writes, status)) = layer.table_writes(self.table, self.sequence) {
+            let view = (self.sequence, status);
             self.batch = writes.visible_changes((from, self.to), rows, view).into();
         }
         if self.batch.len() == rows {

@@ -194,8 +194,8 @@ impl Wal {
 
     /// Erases all groups' purged entries from the disk. Like removing a group, this copies all live
     /// records, and other calls wait for it.
-    pub fn forget_purged(&self, done: Completion) {
-        self.group(NO_GROUP).remove(done);
+    pub fn forget_purged(&self, on_done: Completion) {
+        self.group(NO_GROUP).remove(on_done);
     }
 
     /// Returns the groups that have any data in the log, in ascending order.
@@ -244,17 +244,17 @@ impl GroupLog {
     /// except that a group without entries or a purge marker may start at any index. Blocks while
     /// more than 256 MiB are queued.
     ///
-    /// `done` gets [`WalError::NotConsecutive`] or [`WalError::TooLarge`] if nothing was appended.
+    /// `on_done` gets [`WalError::NotConsecutive`] or [`WalError::TooLarge`] if nothing was appended.
     /// After a disk error, it is unknown which entries are on disk.
-    pub fn append(&self, records: Vec<LogRecord>, done: Completion) {
+    pub fn append(&self, records: Vec<LogRecord>, on_done: Completion) {
         let group = self.group;
-        self.submit(done, |state| state.append(group, records));
+        self.submit(on_done, |state| state.append(group, records));
     }
 
     /// Saves the group's vote.
-    pub fn save_vote(&self, vote: Bytes, done: Completion) {
+    pub fn save_vote(&self, vote: Bytes, on_done: Completion) {
         let group = self.group;
-        self.submit(done, |state| {
+        self.submit(on_done, |state| {
             check_length(group, vote.len())?;
             state.groups.entry(group).or_default().vote = Some(vote.clone());
             Ok(vec![PendingRecord::new(group, Kind::Vote, 0, vote)])
@@ -273,10 +273,10 @@ impl GroupLog {
     }
 
     /// Removes the entries after index `last`, or all entries if `last` is `None`.
-    pub fn truncate_after(&self, last: Option<u64>, done: Completion) {
+    pub fn truncate_after(&self, last: Option<u64>, on_done: Completion) {
         let group = self.group;
         let from = last.map_or(0, |last| last.saturating_add(1));
-        self.submit(done, |state| {
+        self.submit(on_done, |state| {
             state.groups.entry(group).or_default().truncate_from(from);
             Ok(vec![PendingRecord::new(
                 group,
@@ -291,9 +291,9 @@ impl GroupLog {
     /// the next one must have index `upto + 1`. [`GroupLog::state`] returns `marker` from then on.
     /// A purge below an earlier one changes nothing. The caller must not leave a gap between `upto`
     /// and the first remaining entry.
-    pub fn purge(&self, upto: u64, marker: Bytes, done: Completion) {
+    pub fn purge(&self, upto: u64, marker: Bytes, on_done: Completion) {
         let group = self.group;
-        self.submit(done, |state| {
+        self.submit(on_done, |state| {
             check_length(group, marker.len())?;
             let log = state.groups.entry(group).or_default();
             if log
@@ -309,12 +309,12 @@ impl GroupLog {
         });
     }
 
-    /// Removes all of the group's data, because it is leaving this node. When `done` is called, no
+    /// Removes all of the group's data, because it is leaving this node. When `on_done` is called, no
     /// segment contains a byte of it. This copies all other groups' live records, and other calls
     /// wait for it.
-    pub fn remove(&self, done: Completion) {
+    pub fn remove(&self, on_done: Completion) {
         let group = self.group;
-        self.submit(done, |state| {
+        self.submit(on_done, |state| {
             state.groups.remove(&group);
             state.committed.remove(&group);
             Ok(vec![PendingRecord::new(
@@ -407,10 +407,10 @@ impl GroupLog {
 
     fn submit(
         &self,
-        done: Completion,
+        on_done: Completion,
         change: impl FnOnce(&mut State) -> Result<Vec<PendingRecord>, WalError>,
     ) {
-        self.owner.shared.submit(self.group, done, change);
+        self.owner.shared.submit(self.group, on_done, change);
     }
 }
 
@@ -432,15 +432,15 @@ impl State {
         for record in &records {
             check_length(group, record.payload.len())?;
             let expected = next.unwrap_or(record.index);
-            let found = record.index;
-            if found != expected || found == u64::MAX {
+            let index = record.index;
+            if index != expected || index == u64::MAX {
                 return Err(WalError::NotConsecutive {
                     group,
                     expected,
-                    found,
+                    found: index,
                 });
             }
-            next = Some(found + 1);
+            next = Some(index + 1);
         }
         let log = self.groups.entry(group).or_default();
         if let (true, Some(first)) = (log.slots.is_empty(), records.first()) {

@@ -69,8 +69,8 @@ impl Target {
         let mut inputs = 0;
         let mut accepted = 0_u64;
         let mut slowest = (Duration::ZERO, Vec::new());
-        let begun = Instant::now();
-        while duration.map_or(inputs < QUICK_INPUTS, |limit| begun.elapsed() < limit) {
+        let started_at = Instant::now();
+        while duration.map_or(inputs < QUICK_INPUTS, |limit| started_at.elapsed() < limit) {
             let input = mutator.next_input();
             let sent = Instant::now();
             let result = parser.parse(&input);
@@ -292,10 +292,10 @@ fn next_digits(input: &[u8], start: usize) -> Range<usize> {
     first..first + count(first, true)
 }
 
-/// Returns the line that contains the offset `at`, with its line break.
-fn line_at(input: &[u8], at: usize) -> Range<usize> {
+/// Returns the line that contains the offset `offset`, with its line break.
+fn line_at(input: &[u8], offset: usize) -> Range<usize> {
     let is_break = |byte: &u8| *byte == b'\n';
-    let start = input[..at].iter().rposition(is_break);
-    let end = input[at..].iter().position(is_break);
-    start.map_or(0, |start| start + 1)..end.map_or(input.len(), |end| at + end + 1)
+    let start = input[..offset].iter().rposition(is_break);
+    let end = input[offset..].iter().position(is_break);
+    start.map_or(0, |start| start + 1)..end.map_or(input.len(), |end| offset + end + 1)
 }

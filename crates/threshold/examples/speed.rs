@@ -61,8 +61,8 @@ fn cpu_nanoseconds() -> Option<u64> {
     text.split_ascii_whitespace().next()?.parse().ok()
 }
 
-fn print_timing(what: &str, micros: f64) {
-    println!("{what:<44} {micros:>8.2} us {:>10.0} /s", 1e6 / micros);
+fn print_timing(label: &str, micros: f64) {
+    println!("{label:<44} {micros:>8.2} us {:>10.0} /s", 1e6 / micros);
 }
 
 fn measure((needed, members): (u8, u8)) {

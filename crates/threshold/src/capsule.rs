@@ -104,10 +104,10 @@ pub fn seal_capsules(
     if !hold.is_live(now) {
         return Err(CapsuleError::Ended(hold.id()));
     }
-    for (at, (label, _)) in records.iter().enumerate() {
+    for (index, (label, _)) in records.iter().enumerate() {
         let of_session = label.sid == header.sid() && label.block < header.body().max_block;
         if !of_session || !hold.order().may_keep(label) {
-            return Err(CapsuleError::OutOfHold(at));
+            return Err(CapsuleError::OutOfHold(index));
         }
     }
     let mut opened = open_sealed_part(header, certificate, part, key)?;

@@ -55,7 +55,7 @@ pub fn open_file(document: &OrderDocument, file: &SealedFile) -> Result<Vec<u8>,
     let info = SealedFile::info(&document.digest(), file.number);
     let opened = hpke::open(&key(document), &info, &file.sealed)?;
     match document.attachments.get(usize::from(file.number)) {
-        Some(named) if *named == sha256(&opened) => Ok(opened.to_vec()),
+        Some(expected) if *expected == sha256(&opened) => Ok(opened.to_vec()),
         _ => Err(OpenFileError::Other),
     }
 }

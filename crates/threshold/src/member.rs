@@ -95,15 +95,15 @@ impl MemberPart {
         inputs.iter().map(values_of).collect()
     }
 
-    /// Returns whether `shown` contains this approver's own shares for a search input, for every
+    /// Returns whether `claimed` contains this approver's own shares for a search input, for every
     /// session key that it has. No share is revealed.
-    pub fn confirms(&self, input: &Digest, shown: &[(Role, SlotMask, [u8; 32])]) -> bool {
+    pub fn confirms(&self, input: &Digest, claimed: &[(Role, SlotMask, [u8; 32])]) -> bool {
         let mut equal = Choice::from(1);
         for (holders, key) in self.holders.iter().zip(&self.search) {
             let of_set = |(role, set, _): &&(Role, SlotMask, [u8; 32])| {
                 (*role, *set) == (self.role, *holders)
             };
-            let Some((_, _, value)) = shown.iter().find(of_set) else {
+            let Some((_, _, value)) = claimed.iter().find(of_set) else {
                 return false;
             };
             equal &= key.mac(MacTag::Value, &input.0).ct_eq(value);
@@ -231,14 +231,14 @@ pub(crate) fn open_held_keys(
     let sets = holder_sets_with(threshold, slot);
     let keys = decode_sets(&plaintext, &sets, SessionKey::new).ok_or(PartError)?;
     let mut hold = Choice::from(1);
-    let mut held = Vec::with_capacity(keys.len());
+    let mut held_keys = Vec::with_capacity(keys.len());
     for (set, key) in keys {
         let committed = header_commitment(body, role, set).ok_or(PartError)?;
         let context = context_hash(&body.kid, &body.nonce, Some((role, set)));
         hold &= key.commitment(&context).ct_eq(committed);
-        held.push((set, key, context));
+        held_keys.push((set, key, context));
     }
-    bool::from(hold).then_some(held).ok_or(PartError)
+    bool::from(hold).then_some(held_keys).ok_or(PartError)
 }
 
 /// Returns the session header's commitment `c` to the key that the approvers `holders` of one

@@ -250,10 +250,10 @@ impl<'a> MemberAnswers<'a> {
         // The indexes usually have no gaps, and then no search is needed.
         let offset = index.checked_sub(self.0.first()?.0)?;
         let at = match self.0.get(offset as usize) {
-            Some((found, _)) if *found == index => offset as usize,
+            Some((record_index, _)) if *record_index == index => offset as usize,
             _ => self
                 .0
-                .binary_search_by_key(&index, |(found, _)| *found)
+                .binary_search_by_key(&index, |(record_index, _)| *record_index)
                 .ok()?,
         };
         Some(self.0[at].1)
@@ -366,18 +366,18 @@ fn open_record(
         side.check_enough(index, role)?;
     }
     let first = last_good.get(&record.kid).copied();
-    let (found, tried) = search.run(&sides[0], &sides[1], first);
+    let (shares, tried) = search.run(&sides[0], &sides[1], first);
     opening.tried += tried;
-    let found = found.ok_or_else(|| {
+    let shares = shares.ok_or_else(|| {
         if sides.iter().all(CommitteeShares::all_answered) {
             OpeningError::EdgeFaultOrTooManyLiars { index }
         } else {
             OpeningError::Unattributed { index }
         }
     })?;
-    last_good.insert(record.kid, found.subsets);
-    note_contradictions(record, &responders, &sides, &found, opening);
-    let padded = &found.opened[RHO..];
+    last_good.insert(record.kid, shares.subsets);
+    note_contradictions(record, &responders, &sides, &shares, opening);
+    let padded = &shares.opened[RHO..];
     let plaintext = Plaintext::from_padded(record.label.category, padded)
         .map_err(|source| OpeningError::Plaintext { index, source })?;
     Ok(OpenedRecord {
@@ -407,12 +407,12 @@ fn note_contradictions(
     record: &SelectedRecord,
     responders: &Responders<'_>,
     sides: &[CommitteeShares<'_>; 2],
-    found: &WorkingShares,
+    shares: &WorkingShares,
     opening: &mut Opening,
 ) {
     for (side, responders) in responders.iter().enumerate() {
         for (slot, (values, signed)) in responders {
-            if sides[side].contradicts(values, *slot, &found.values[side]) {
+            if sides[side].contradicts(values, *slot, &shares.values[side]) {
                 opening.contradicted.push(Contradiction {
                     kid: record.kid,
                     role: Role::ALL[side],
@@ -457,10 +457,14 @@ mod tests {
             signature: Signature::MISSING,
         });
         let given = signed.body.records.iter();
-        let member = MemberAnswers(given.map(|one| (one.index, (one, &signed))).collect());
+        let member = MemberAnswers(
+            given
+                .map(|values| (values.index, (values, &signed)))
+                .collect(),
+        );
         for index in 0..25 {
-            let found = member.get(index).map(|(values, _)| values.index);
-            assert_eq!(found, indexes.contains(&index).then_some(index));
+            let found_index = member.get(index).map(|(values, _)| values.index);
+            assert_eq!(found_index, indexes.contains(&index).then_some(index));
         }
     }
 }

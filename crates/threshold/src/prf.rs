@@ -252,8 +252,8 @@ fn finish(state: &mut [u32; 8], block: &mut [u8; BLOCK], filled: usize, total: u
 #[inline]
 fn state_to_bytes(state: [u32; 8]) -> [u8; 32] {
     let mut bytes = [0; 32];
-    for (at, word) in state.iter().enumerate() {
-        bytes[4 * at..4 * at + 4].copy_from_slice(&word.to_be_bytes());
+    for (index, word) in state.iter().enumerate() {
+        bytes[4 * index..4 * index + 4].copy_from_slice(&word.to_be_bytes());
     }
     bytes
 }

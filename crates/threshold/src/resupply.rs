@@ -62,15 +62,15 @@ pub fn resupply(
     identity: &SigningKey,
 ) -> Result<Resupply, ResupplyError> {
     let holder = part.slot;
-    let own = update.holder(holder) == Some(IdentityKey::of(identity));
-    if part.role != update.role() || holder == update.slot() || !own {
+    let is_holder = update.holder(holder) == Some(IdentityKey::of(identity));
+    if part.role != update.role() || holder == update.slot() || !is_holder {
         return Err(ResupplyError::NotAHolder(holder));
     }
     let to = update
         .period_key(&header.body().kid)
         .ok_or(ResupplyError::OtherCertificate)?;
-    let held = open_held_keys(header, update.certificate(), part, key)?;
-    let shared = held
+    let held_keys = open_held_keys(header, update.certificate(), part, key)?;
+    let shared = held_keys
         .iter()
         .filter(|(set, _, _)| set.contains(update.slot()))
         .map(|(set, key, _)| (*set, &*key.0));

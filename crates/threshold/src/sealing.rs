@@ -79,8 +79,8 @@ impl LabelHashes {
         // category 4 + 1, subject 4 + 16, pseudonym version 4 + 2, record 4 + 16.
         let label = &mut self.buffer[HEAD..self.end];
         let end = label.len();
-        let mut put = |at: usize, bytes: &[u8]| {
-            label[at..at + bytes.len()].copy_from_slice(bytes);
+        let mut put = |position: usize, bytes: &[u8]| {
+            label[position..position + bytes.len()].copy_from_slice(bytes);
         };
         put(46, &index.to_be_bytes());
         put(end - 4, &fields.minute.0.to_be_bytes());
@@ -233,15 +233,15 @@ impl<'a> BlockSealer<'a> {
         });
         let lengths = ciphertexts.each_ref().map(Vec::len);
         let ciphertext_hashes = hash_each(&mut ciphertexts, |bytes, _| pad_in_place(bytes, 0));
-        for (at, mut ciphertext) in ciphertexts.into_iter().enumerate() {
-            ciphertext.truncate(lengths[at]);
-            let fields = &records[at].fields;
+        for (index, mut ciphertext) in ciphertexts.into_iter().enumerate() {
+            ciphertext.truncate(lengths[index]);
+            let fields = &records[index].fields;
             sealed.push(SealedRecord {
                 record: fields.record,
                 subject: fields.subject,
                 category: fields.category,
                 minute: fields.minute,
-                alpha: Digest(alphas[at]),
+                alpha: Digest(alphas[index]),
                 ciphertext,
             });
         }
@@ -260,8 +260,8 @@ fn hash_each<T, const N: usize>(
     input: impl Fn(&mut T, usize) -> &[Block],
 ) -> [[u8; 32]; N] {
     let mut messages: [&[Block]; N] = [&[]; N];
-    for (at, buffer) in buffers.iter_mut().enumerate() {
-        messages[at] = input(buffer, at);
+    for (index, buffer) in buffers.iter_mut().enumerate() {
+        messages[index] = input(buffer, index);
     }
     sha256_each(messages)
 }

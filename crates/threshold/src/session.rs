@@ -236,11 +236,11 @@ fn deal_parts(
     let mut parts = Vec::new();
     for (role, member) in certificate.body().members() {
         let slot = member.slot;
-        let own = dealt
+        let own_keys = dealt
             .iter()
             .filter(|key| key.role == role && key.holders.contains(slot))
             .map(|key| (key.holders, &*key.key.0));
-        let plaintext = encode_sets(own);
+        let plaintext = encode_sets(own_keys);
         let to = &member.periods[period];
         let sealed = hpke::seal(rng, to, &part_info(&body_hash, role, slot), &plaintext)
             .map_err(|SealToError| SessionError::MemberKey { role, slot })?;

@@ -35,8 +35,8 @@ impl<'a> CommitteeShares<'a> {
     ) -> Self {
         let sets = threshold.holder_sets();
         let whole = |(slot, values): &(Slot, &RecordValues)| {
-            let own = sets.iter().copied().filter(|set| set.contains(*slot));
-            values.values.iter().map(|(set, _)| *set).eq(own)
+            let own_sets = sets.iter().copied().filter(|set| set.contains(*slot));
+            values.values.iter().map(|(set, _)| *set).eq(own_sets)
         };
         let answers = answers.filter(whole).collect();
         Self {
@@ -68,13 +68,13 @@ impl<'a> CommitteeShares<'a> {
     /// Returns whether an approver's answer differs anywhere from the shares that opened the
     /// record.
     pub(crate) fn contradicts(&self, answer: &RecordValues, slot: Slot, good: &RoleValues) -> bool {
-        let own = self
+        let own_shares = self
             .sets
             .iter()
             .zip(good.as_chunks::<32>().0)
             .filter(|(set, _)| set.contains(slot));
         let given = answer.values.iter().map(|(set, value)| (set, value));
-        !own.eq(given)
+        !own_shares.eq(given)
     }
 
     /// Returns the distinct lists of shares that quorums of the answering approvers give, starting
@@ -97,7 +97,7 @@ impl<'a> CommitteeShares<'a> {
     /// Returns the distinct lists of shares that quorums of the answering approvers give. Each
     /// share comes with the set of approvers that can compute it.
     pub(crate) fn all_values(&self, role: Role) -> Vec<Vec<SearchValue>> {
-        let named = |(_, values): (SlotMask, RoleValues)| {
+        let to_values = |(_, values): (SlotMask, RoleValues)| {
             let values = values.as_chunks::<32>().0.iter().copied();
             self.sets
                 .iter()
@@ -108,7 +108,7 @@ impl<'a> CommitteeShares<'a> {
         };
         self.candidate_share_lists(None)
             .into_iter()
-            .map(named)
+            .map(to_values)
             .collect()
     }
 
@@ -171,12 +171,12 @@ impl Search<'_> {
                 values.extend_from_slice(right);
                 let key = kdf.key(&mut values, &record_info(&self.x));
                 if let Some(opened) = self.open_with(&key) {
-                    let found = WorkingShares {
+                    let shares = WorkingShares {
                         subsets: [*left_subset, *right_subset],
                         values: [std::mem::take(left), std::mem::take(right)],
                         opened,
                     };
-                    return (Some(found), tried);
+                    return (Some(shares), tried);
                 }
             }
         }
@@ -250,12 +250,12 @@ mod tests {
             field_elements(&sealed[64..])[0]
         }
 
-        /// Returns the change in the tag when the field element 1 is added to block `at` of a
+        /// Returns the change in the tag when the field element 1 is added to block `position` of a
         /// four-block ciphertext.
-        fn tag_change(&self, x: &Digest, at: usize) -> u128 {
-            let mut one = [0; 64];
-            one[16 * at] = 0x80;
-            self.authentication_tag(x, &[0; 64]) ^ self.authentication_tag(x, &one)
+        fn tag_change(&self, x: &Digest, position: usize) -> u128 {
+            let mut unit_block = [0; 64];
+            unit_block[16 * position] = 0x80;
+            self.authentication_tag(x, &[0; 64]) ^ self.authentication_tag(x, &unit_block)
         }
     }
 
@@ -267,8 +267,8 @@ mod tests {
         let mut world = World::new();
         let keys = by_hand::keys(&world);
         let header = by_hand::deal(&mut world, &keys, |_, _, _, key| key);
-        let shown = phone(1, "33611111111").plaintext;
-        let mut record = by_hand::seal(&header, &keys, &shown);
+        let plaintext = phone(1, "33611111111").plaintext;
+        let mut record = by_hand::seal(&header, &keys, &plaintext);
         let x = record.label.record_input(&record.alpha);
         let mut other_keys = keys.clone();
         other_keys.insert((Role::Workflow, SlotMask(0b011)), [0xee; 32]);
@@ -294,14 +294,15 @@ mod tests {
         );
         record.ciphertext = [&body[..], &tag.to_be_bytes()].concat();
         let opened = |cipher: &Cipher| by_hand::decrypt(&cipher.0, &x, &record.ciphertext);
-        let one = opened(&first).expect("opens");
+        let first_reading = opened(&first).expect("opens");
         let two = opened(&second).expect("opens too");
-        assert_ne!(one, two);
+        assert_ne!(first_reading, two);
 
         let search = Search { x, record: &record };
         assert!(search.open_with(&first.0).is_none() && search.open_with(&second.0).is_none());
         // If alpha commits to either plaintext, the other is rejected.
-        for (kept, refused, reading) in [(&first, &second, &one), (&second, &first, &two)] {
+        for (kept, refused, reading) in [(&first, &second, &first_reading), (&second, &first, &two)]
+        {
             let rho: [u8; 32] = reading[..32].try_into().expect("rho");
             let mut bound = record.clone();
             bound.alpha = bound.label.alpha(&rho, &reading[32..]);

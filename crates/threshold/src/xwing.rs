@@ -285,10 +285,10 @@ mod tests {
                 Ok(public.clone())
             );
 
-            let (made, encapsulated) =
+            let (sent_secret, encapsulated) =
                 XWing::encap_with_rng(&public, None, &mut rng).expect("encapsulates");
             let theirs = Library::decap(&their_key, None, &encapsulated).expect("decapsulates");
-            assert_eq!(secret(&made), secret(&theirs));
+            assert_eq!(secret(&sent_secret), secret(&theirs));
 
             let (_, encapsulated) =
                 Library::encap_with_rng(&their_public, None, &mut rng).expect("encapsulates");
@@ -296,9 +296,14 @@ mod tests {
                 let mut bytes = encapsulated.to_bytes();
                 bytes[7] ^= u8::from(changed);
                 let encapsulated = EncappedKey::from_bytes(&bytes).expect("as long as before");
-                let own = XWing::decap(&key, None, &encapsulated).expect("decapsulates");
+                let received_secret =
+                    XWing::decap(&key, None, &encapsulated).expect("decapsulates");
                 let theirs = Library::decap(&their_key, None, &encapsulated).expect("decapsulates");
-                assert_eq!(secret(&own), secret(&theirs), "changed: {changed}");
+                assert_eq!(
+                    secret(&received_secret),
+                    secret(&theirs),
+                    "changed: {changed}"
+                );
             }
         }
     }

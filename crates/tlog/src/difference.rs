@@ -147,16 +147,16 @@ fn classify_differences(differences: &[Difference]) -> Vec<Change> {
     let mut left = differences.to_vec();
     let mut changes = Vec::new();
     while !left.is_empty() {
-        let one = left.remove(0);
+        let first = left.remove(0);
         let other = left
             .iter()
-            .position(|other| other.found == one.expected && other.expected == one.found);
+            .position(|other| other.found == first.expected && other.expected == first.found);
         changes.push(match other {
             Some(at) => Change::Exchanged {
-                first: one.index,
+                first: first.index,
                 second: left.remove(at).index,
             },
-            None => Change::Edited { index: one.index },
+            None => Change::Edited { index: first.index },
         });
     }
     changes

@@ -32,12 +32,12 @@ impl ForkProof {
     /// to one history.
     #[must_use]
     pub fn holds(&self, one: &SignedCheckpoint, other: &SignedCheckpoint) -> bool {
-        let one = one.checkpoint();
+        let first = one.checkpoint();
         let other = other.checkpoint();
-        let (small, large) = if one.size <= other.size {
-            (one, other)
+        let (small, large) = if first.size <= other.size {
+            (first, other)
         } else {
-            (other, one)
+            (other, first)
         };
         let leads = verify_consistency(
             small.size,
@@ -46,7 +46,7 @@ impl ForkProof {
             &large.root,
             &self.proof,
         );
-        one.origin == other.origin && small.size > 0 && self.prefix != small.root && leads.is_ok()
+        first.origin == other.origin && small.size > 0 && self.prefix != small.root && leads.is_ok()
     }
 
     /// Formats the proof as lines of base64.

@@ -172,7 +172,7 @@ pub fn prove_consistency<R: NodeReader + ?Sized>(
     let mut begin = 0;
     let mut width = new_size;
     // Whether the current subtree is the whole old tree, whose root the verifier already has.
-    let mut known = true;
+    let mut is_complete_subtree = true;
     let mut proof = Vec::new();
     while old_size - begin != width {
         let left = split_point(width);
@@ -183,10 +183,10 @@ pub fn prove_consistency<R: NodeReader + ?Sized>(
             proof.push(range_root(reader, begin, left)?);
             begin += left;
             width -= left;
-            known = false;
+            is_complete_subtree = false;
         }
     }
-    if !known {
+    if !is_complete_subtree {
         proof.push(range_root(reader, begin, width)?);
     }
     proof.reverse();

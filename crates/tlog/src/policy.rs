@@ -174,9 +174,9 @@ fn quote_and_join(names: &[String]) -> String {
 }
 
 fn describe_missing_witnesses(missing: &[String], ahead: &[String]) -> String {
-    let listed = |what: &str, names: &[String]| match names {
+    let listed = |label: &str, names: &[String]| match names {
         [] => String::new(),
-        names => format!("; {what}: {}", names.join(", ")),
+        names => format!("; {label}: {}", names.join(", ")),
     };
     listed("missing", missing) + &listed("dated later than this machine's clock", ahead)
 }
@@ -365,13 +365,13 @@ impl LogPolicy {
             Member::Witness(at) => times[at],
             Member::Group(at) => {
                 let group = &self.groups[at];
-                let mut held: Vec<u64> = group
+                let mut cosigned_times: Vec<u64> = group
                     .members
                     .iter()
                     .filter_map(|member| self.witnessed_at(*member, times))
                     .collect();
-                held.sort_unstable_by(|a, b| b.cmp(a));
-                held.get(group.needed - 1).copied()
+                cosigned_times.sort_unstable_by(|a, b| b.cmp(a));
+                cosigned_times.get(group.needed - 1).copied()
             }
         }
     }
@@ -462,9 +462,16 @@ impl Parser {
     }
 
     fn find_member(&self, name: &str) -> Option<Member> {
-        let witness = self.witnesses.iter().position(|known| known.name == name);
-        let group = || self.groups.iter().position(|known| known.name == name);
-        let is_unsupported = || self.unsupported.iter().any(|known| known == name);
+        let witness = self
+            .witnesses
+            .iter()
+            .position(|witness| witness.name == name);
+        let group = || self.groups.iter().position(|group| group.name == name);
+        let is_unsupported = || {
+            self.unsupported
+                .iter()
+                .any(|unsupported| unsupported == name)
+        };
         witness
             .map(Member::Witness)
             .or_else(|| group().map(Member::Group))
@@ -472,11 +479,11 @@ impl Parser {
     }
 }
 
-/// Parses a key and adds it to `known`, rejecting duplicates. Returns `None` for a key of an
+/// Parses a key and adds it to `seen_keys`, rejecting duplicates. Returns `None` for a key of an
 /// unsupported kind.
 fn read_key(
     vkey: &str,
-    known: &mut BTreeSet<Vec<u8>>,
+    seen_keys: &mut BTreeSet<Vec<u8>>,
 ) -> Result<Option<NoteVerifier>, PolicyFault> {
     let verifier = match NoteVerifier::parse(vkey) {
         Err(NoteVerifierError::KeyType(_)) => None,
@@ -488,7 +495,7 @@ fn read_key(
     let key = BASE64_STANDARD
         .decode(encoded)
         .map_err(|_| NoteVerifierError::Format)?;
-    if known.insert(key.into_iter().skip(1).collect()) {
+    if seen_keys.insert(key.into_iter().skip(1).collect()) {
         Ok(verifier)
     } else {
         Err(PolicyFault::DuplicateKey)

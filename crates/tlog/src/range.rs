@@ -23,20 +23,20 @@ pub fn prove_range(leaves: &[Hash], first: usize, count: usize) -> Vec<Hash> {
 }
 
 /// Appends to `proof` the roots of the subtrees of `leaves` that lie entirely outside the range
-/// from `first` to `end`. `at` is the index of the first of `leaves`.
+/// from `first` to `end`. `position` is the index of the first of `leaves`.
 fn append_outside_roots(
     leaves: &[Hash],
-    at: usize,
+    position: usize,
     first: usize,
     end: usize,
     proof: &mut Vec<Hash>,
 ) {
-    if end <= at || at + leaves.len() <= first {
+    if end <= position || position + leaves.len() <= first {
         proof.push(subtree_root(leaves));
     } else if leaves.len() > 1 {
         let (left, right) = leaves.split_at(split_point(leaves.len() as u64) as usize);
-        append_outside_roots(left, at, first, end, proof);
-        append_outside_roots(right, at + left.len(), first, end, proof);
+        append_outside_roots(left, position, first, end, proof);
+        append_outside_roots(right, position + left.len(), first, end, proof);
     }
 }
 
@@ -85,20 +85,20 @@ struct Walk<'a> {
 }
 
 impl Walk<'_> {
-    /// Computes the hash of the subtree of `size` leaves from index `at`. Returns `None` if the
+    /// Computes the hash of the subtree of `size` leaves from index `position`. Returns `None` if the
     /// proof is too short.
-    fn subtree_hash(&mut self, at: u64, size: u64) -> Option<Hash> {
-        if self.end <= at || at + size <= self.first {
+    fn subtree_hash(&mut self, position: u64, size: u64) -> Option<Hash> {
+        if self.end <= position || position + size <= self.first {
             return self.proof.next().copied();
         }
         if size == 1 {
             return self.leaves.next().copied();
         }
         let left = split_point(size);
-        let hash = self.subtree_hash(at, left)?;
+        let hash = self.subtree_hash(position, left)?;
         Some(node_hash(
             &hash,
-            &self.subtree_hash(at + left, size - left)?,
+            &self.subtree_hash(position + left, size - left)?,
         ))
     }
 }
@@ -124,12 +124,12 @@ mod tests {
                 for count in 1..=size - first {
                     let proof = prove_range(&all, first, count);
                     let part = &all[first..first + count];
-                    let found = range_root(size as u64, first as u64, part, &proof);
-                    assert_eq!(found, Ok(root), "{first}, {count} of {size}");
+                    let computed = range_root(size as u64, first as u64, part, &proof);
+                    assert_eq!(computed, Ok(root), "{first}, {count} of {size}");
                     let mut other = part.to_vec();
                     other[count / 2] = leaf_hash(b"another");
-                    let found = range_root(size as u64, first as u64, &other, &proof);
-                    assert_ne!(found, Ok(root));
+                    let computed = range_root(size as u64, first as u64, &other, &proof);
+                    assert_ne!(computed, Ok(root));
                 }
             }
         }

@@ -409,11 +409,14 @@ pub fn bundle_entries(tile: Tile, bytes: &[u8]) -> Result<Vec<&[u8]>, BundleErro
     let needed = tile.width();
     let entries: Vec<&[u8]> = whole_entries(bytes).collect();
     let read: usize = entries.iter().map(|entry| 2 + entry.len()).sum();
-    let found = entries.len() as u64 + u64::from(read < bytes.len());
-    if read == bytes.len() && found == needed {
+    let count = entries.len() as u64 + u64::from(read < bytes.len());
+    if read == bytes.len() && count == needed {
         Ok(entries)
     } else {
-        Err(BundleError::Entries { found, needed })
+        Err(BundleError::Entries {
+            found: count,
+            needed,
+        })
     }
 }
 

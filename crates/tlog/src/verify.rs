@@ -99,14 +99,14 @@ impl InclusionVerifier {
     /// Returns the [`node_hash`] of two children. A remembered hash is used only if both are equal
     /// to those that it was computed from.
     fn parent_hash(&mut self, step: usize, children: [Hash; 2]) -> Hash {
-        if let Some((known, parent)) = self.steps.get(step)
-            && *known == children
+        if let Some((cached, parent)) = self.steps.get(step)
+            && *cached == children
         {
             return *parent;
         }
         let parent = node_hash(&children[0], &children[1]);
         match self.steps.get_mut(step) {
-            Some(known) => *known = (children, parent),
+            Some(cached) => *cached = (children, parent),
             None => self.steps.push((children, parent)),
         }
         parent

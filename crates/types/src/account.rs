@@ -175,7 +175,7 @@ fn written_as(text: &str) -> Result<Vec<String>, AccountError> {
     let mut accounts = vec![stored(text)?.into_owned()];
     for written in [plain(text), text] {
         let was_storable = written.len() <= ACCOUNT_BYTES && !written.contains(char::is_control);
-        if was_storable && !accounts.iter().any(|known| known == written) {
+        if was_storable && !accounts.iter().any(|account| account == written) {
             accounts.push(written.to_owned());
         }
     }

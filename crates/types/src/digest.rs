@@ -117,10 +117,10 @@ pub fn deserialize_array<'de, D: Deserializer<'de>, const N: usize>(
         #[inline]
         fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> Result<[u8; N], A::Error> {
             let mut bytes = [0; N];
-            for (at, byte) in bytes.iter_mut().enumerate() {
+            for (index, byte) in bytes.iter_mut().enumerate() {
                 *byte = items
                     .next_element()?
-                    .ok_or_else(|| A::Error::invalid_length(at, &self))?;
+                    .ok_or_else(|| A::Error::invalid_length(index, &self))?;
             }
             Ok(bytes)
         }

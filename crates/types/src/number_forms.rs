@@ -89,7 +89,7 @@ mod tests {
 
     #[test]
     fn each_form_leads_to_the_other() {
-        for [one, other] in [
+        for [first, other] in [
             ["541123456789", "5491123456789"],
             ["553188887777", "5531988887777"],
             ["553198887777", "5531998887777"],
@@ -103,8 +103,8 @@ mod tests {
             ["841201234567", "84701234567"],
             ["841241234567", "84841234567"],
         ] {
-            assert_eq!(other_form(one).as_deref(), Some(other));
-            assert_eq!(other_form(other).as_deref(), Some(one));
+            assert_eq!(other_form(first).as_deref(), Some(other));
+            assert_eq!(other_form(other).as_deref(), Some(first));
         }
     }
 

@@ -118,13 +118,13 @@ mod tests {
             ("2028-02-29T12:00:00Z", "2028-Q1"),
         ] {
             let at = Timestamp::parse_rfc3339(instant).expect("an instant");
-            let of = Quarter::of(at);
+            let containing = Quarter::of(at);
             assert_eq!(
-                (of.to_string().as_str(), quarter.parse()),
-                (quarter, Ok(of))
+                (containing.to_string().as_str(), quarter.parse()),
+                (quarter, Ok(containing))
             );
-            assert!(of.begin() <= at && at < of.end());
-            assert_eq!(Quarter::of(of.end()), of.next());
+            assert!(containing.begin() <= at && at < containing.end());
+            assert_eq!(Quarter::of(containing.end()), containing.next());
         }
     }
 

@@ -148,11 +148,11 @@ fn without_offset(text: &str) -> Option<String> {
 
 /// Returns two numbers of a date as month and day, or `None` if their order is ambiguous.
 fn month_and_day<'a>(first: &'a str, second: &'a str) -> Option<(&'a str, &'a str)> {
-    let [one, other] = [first, second].map(|number| number.parse::<u8>().ok());
-    match (one? > 12, other? > 12) {
+    let [leading, other] = [first, second].map(|number| number.parse::<u8>().ok());
+    match (leading? > 12, other? > 12) {
         (true, false) => Some((second, first)),
         (false, true) => Some((first, second)),
-        _ => (one == other).then_some((first, second)),
+        _ => (leading == other).then_some((first, second)),
     }
 }
 

@@ -36,22 +36,22 @@ use crate::{CheckedOrder, PolicyResult, RuleResult};
 const LABEL_PAGES: u32 = 100;
 const MINUTES_PER_DAY: u32 = 24 * 60;
 
-pub(super) async fn read(console: Call<Console>, asked: OfRequest) -> Result<CaseFile, Problem> {
-    let (trust, custody) = console.trust_and_custody(asked.jurisdiction)?;
-    let (order, about) = tokio::join!(
-        console.read_order(trust, custody, asked.request),
-        console.fetch_request_context(asked)
+pub(super) async fn read(console: Call<Console>, params: OfRequest) -> Result<CaseFile, Problem> {
+    let (trust, custody) = console.trust_and_custody(params.jurisdiction)?;
+    let (order, context) = tokio::join!(
+        console.read_order(trust, custody, params.request),
+        console.fetch_request_context(params)
     );
-    let (view, days, earlier) = about?;
+    let (view, days, earlier) = context?;
     let (order, order_fault) = match order {
         Ok(read) => (Some(order_sheet(read)), None),
         Err(error) => (None, Some(format!("{error:#}"))),
     };
     let secret_until = view.case.as_ref().and_then(CaseView::secret_until);
-    let log = console.followed_log(asked.jurisdiction);
+    let log = console.followed_log(params.jurisdiction);
     let log = log.as_deref();
     let person = &console.caller.id;
-    let reconsidered = second_look_effect(log, trust, asked.request);
+    let reconsidered = second_look_effect(log, trust, params.request);
     Ok(CaseFile {
         request: views::detail(&view),
         order,
@@ -79,18 +79,19 @@ impl Console {
     ) -> BoxFuture<'a, anyhow::Result<CheckedOrder>> {
         Box::pin(async move {
             let approver = &self.approver;
-            let code = trust.jurisdiction();
-            let found = own_copy(&self.cluster, code, request)
+            let jurisdiction = trust.jurisdiction();
+            let order_copy = own_copy(&self.cluster, jurisdiction, request)
                 .await?
                 .context("no vault has this member's copy of the order for this request")?;
             let pseudonyms = approver
                 .pseudonyms
-                .get(&code)
-                .with_context(|| format!("`pseudonym_keys` has no entry for {code}"))?;
-            let asked = &found.request;
-            let sealed = &found.sealed;
+                .get(&jurisdiction)
+                .with_context(|| format!("`pseudonym_keys` has no entry for {jurisdiction}"))?;
+            let disclosure_request = &order_copy.request;
+            let sealed = &order_copy.sealed;
             let keys = approver.keys.lock().await;
-            let opened = SubjectsConfirmed::verify(&keys, trust, pseudonyms, asked, sealed);
+            let opened =
+                SubjectsConfirmed::verify(&keys, trust, pseudonyms, disclosure_request, sealed);
             drop(keys);
             let opened = match opened {
                 Err(SubjectRefusal::Sealed(error)) => {
@@ -101,7 +102,7 @@ impl Console {
                 opened => opened,
             };
             let log = self
-                .followed_log(code)
+                .followed_log(jurisdiction)
                 .context("this approver does not follow the log yet; try again in a minute")?;
             let reader = OrderEvaluator {
                 config: &approver.config,
@@ -113,15 +114,19 @@ impl Console {
             };
             let opened = match opened {
                 Err(SubjectRefusal::NotFound) => {
-                    let files = reader.fetch_attachments(asked.id()).await?;
-                    let own = (trust, pseudonyms, &custody.policies, &*log);
-                    block_in_place(|| approver.confirm_search_results(&found, &files, own))?
+                    let files = reader.fetch_attachments(disclosure_request.id()).await?;
+                    let own_sources = (trust, pseudonyms, &custody.policies, &*log);
+                    block_in_place(|| {
+                        approver.confirm_search_results(&order_copy, &files, own_sources)
+                    })?
                 }
                 opened => opened,
             };
             let subjects = opened.context("the order and the request do not belong together")?;
             let opened = (subjects.seat(), subjects.document());
-            reader.read(opened, Some(&subjects), asked).await
+            reader
+                .read(opened, Some(&subjects), disclosure_request)
+                .await
         })
     }
 
@@ -129,9 +134,9 @@ impl Console {
     /// same subjects.
     async fn fetch_request_context(
         &self,
-        asked: OfRequest,
+        params: OfRequest,
     ) -> Result<(RequestView, Vec<FoundDay>, Vec<AskedElsewhere>), Problem> {
-        let view = read_request(&self.cluster, asked.jurisdiction, asked.request).await?;
+        let view = read_request(&self.cluster, params.jurisdiction, params.request).await?;
         let (days, related) = tokio::join!(
             self.found_days(&view),
             related_requests(&self.cluster, &view)
@@ -155,11 +160,11 @@ impl Console {
         let log = self.followed_log(view.request.jurisdiction);
         let count = view.selection.count;
         let mut days = BTreeMap::new();
-        let mut found = 0;
+        let mut selected_records = 0;
         let mut pages = 0;
         for (partition, size) in touched_partitions(view, log.as_deref()) {
             let mut from = 0;
-            while found < count && pages < LABEL_PAGES {
+            while selected_records < count && pages < LABEL_PAGES {
                 pages += 1;
                 let Ok(records) = self.fetch_record_page(view, (partition, size), from).await
                 else {
@@ -169,13 +174,13 @@ impl Console {
                     break;
                 }
                 let read = records.len() as u32;
-                (from, found) = (from + read, found + read);
+                (from, selected_records) = (from + read, selected_records + read);
                 for record in records {
                     note_day(&mut days, record.label.minute, record.label.category);
                 }
             }
         }
-        if found == count {
+        if selected_records == count {
             days.into_values().collect()
         } else {
             Vec::new()

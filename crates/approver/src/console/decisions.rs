@@ -21,26 +21,31 @@ use super::second_look::second_look_effect;
 
 pub(super) async fn prepare_decision(
     console: Call<Console>,
-    asked: OfRequest,
+    params: OfRequest,
     body: ToPrepare,
 ) -> Result<Prepared, Problem> {
-    let (trust, _) = console.trust_and_custody(asked.jurisdiction)?;
+    let (trust, _) = console.trust_and_custody(params.jurisdiction)?;
     let decision = parse_decision(&body.decision)?;
-    let view = read_request(&console.cluster, asked.jurisdiction, asked.request).await?;
-    let log = console.followed_log(asked.jurisdiction);
-    let reconsidered = second_look_effect(log.as_deref(), trust, asked.request);
+    let view = read_request(&console.cluster, params.jurisdiction, params.request).await?;
+    let log = console.followed_log(params.jurisdiction);
+    let reconsidered = second_look_effect(log.as_deref(), trust, params.request);
     let now = console.possible_decisions(trust, &view, &console.caller.id, &reconsidered);
     let is_possible = match decision {
         Decision::Approve => now.approve,
         Decision::Refuse(_) => now.refuse,
     };
     if !is_possible {
-        let code = now.obstacle.as_deref().unwrap_or("not-in-review");
+        let obstacle = now.obstacle.as_deref().unwrap_or("not-in-review");
         let reason = "this person cannot decide so about the request now";
-        return Err(Problem::new(StatusCode::CONFLICT, "decision", code, reason));
+        return Err(Problem::new(
+            StatusCode::CONFLICT,
+            "decision",
+            obstacle,
+            reason,
+        ));
     }
     let Seat { role, slot } = console.seat();
-    let request = asked.request;
+    let request = params.request;
     let at = clock::now();
     let statement = statement_of(request, &view, (role, slot), decision, body.checklist, at)
         .map_err(|error| {
@@ -64,15 +69,15 @@ fn parse_decision(word: &str) -> Result<Decision, Problem> {
 
 pub(super) async fn submit_decision(
     console: Call<Console>,
-    asked: OfRequest,
+    params: OfRequest,
     body: SignedObject,
 ) -> Result<RequestDetail, Problem> {
-    let (trust, _) = console.trust_and_custody(asked.jurisdiction)?;
+    let (trust, _) = console.trust_and_custody(params.jurisdiction)?;
     let approval: Approval = signed(&body)?;
-    let view = read_request(&console.cluster, asked.jurisdiction, asked.request).await?;
+    let view = read_request(&console.cluster, params.jurisdiction, params.request).await?;
     let own = (trust, console.seat());
     check(&approval, &view, own, &console.caller.id)?;
-    let shard = ShardId::home(asked.jurisdiction);
+    let shard = ShardId::home(params.jurisdiction);
     let message = Decide { shard, approval };
     let decided = console
         .cluster

@@ -13,27 +13,27 @@ use super::{Console, routes};
 
 pub(super) async fn search_cases(
     console: Call<Console>,
-    asked: CaseSearch,
+    params: CaseSearch,
 ) -> Result<CaseList, Problem> {
-    let search = Search::new(&asked)?;
+    let search = Search::new(&params)?;
     let places = console.reviewer_jurisdictions(&console.caller.id)?;
     let cluster = console.cluster.clone();
     let titles: BTreeMap<_, _> = routes::authority_titles(console, Nothing {})
         .await?
         .authorities
         .into_iter()
-        .map(|one| (one.authority, one.title))
+        .map(|entry| (entry.authority, entry.title))
         .collect();
     Ok(search.run(&cluster, &places, &titles).await)
 }
 
 pub(super) async fn read_history(
     console: Call<Console>,
-    of: OfRequest,
+    request_params: OfRequest,
 ) -> Result<CaseHistory, Problem> {
-    let (trust, _) = console.trust_and_custody(of.jurisdiction)?;
+    let (trust, _) = console.trust_and_custody(request_params.jurisdiction)?;
     let signers = Signers::new(trust.roster(), trust.panel());
-    let events = history::events(&console.cluster, of, &signers).await?;
+    let events = history::events(&console.cluster, request_params, &signers).await?;
     let mut history = CaseHistory::default();
     history.events = events;
     Ok(history)

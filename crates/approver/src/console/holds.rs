@@ -19,11 +19,13 @@ fn hold_case(console: &Call<Console>, view: &HoldView) -> HoldCase {
 }
 
 async fn fetch_hold_cases(console: &Call<Console>, listing: Listing) -> Result<HoldCases, Problem> {
-    let codes = console.reviewer_jurisdictions(&console.caller.id)?;
-    Ok(cases::list(&console.cluster, &codes, listing, |view| {
-        hold_case(console, view)
-    })
-    .await)
+    let jurisdictions = console.reviewer_jurisdictions(&console.caller.id)?;
+    Ok(
+        cases::list(&console.cluster, &jurisdictions, listing, |view| {
+            hold_case(console, view)
+        })
+        .await,
+    )
 }
 
 pub(super) async fn list_holds(console: Call<Console>, _: Nothing) -> Result<HoldCases, Problem> {
@@ -39,18 +41,18 @@ pub(super) async fn pending_work(console: Call<Console>, _: Nothing) -> Result<P
     Ok(pending)
 }
 
-pub(super) async fn read(console: Call<Console>, asked: OfHold) -> Result<HoldCase, Problem> {
-    console.trust_and_custody(asked.jurisdiction)?;
-    let view = cases::read(&console.cluster, asked.jurisdiction, asked.hold).await?;
+pub(super) async fn read(console: Call<Console>, params: OfHold) -> Result<HoldCase, Problem> {
+    console.trust_and_custody(params.jurisdiction)?;
+    let view = cases::read(&console.cluster, params.jurisdiction, params.hold).await?;
     Ok(hold_case(&console, &view))
 }
 
 pub(super) async fn submit_hold_decision(
     console: Call<Console>,
-    asked: OfHold,
+    params: OfHold,
     body: SignedObject,
 ) -> Result<HoldCase, Problem> {
-    let (trust, _) = console.trust_and_custody(asked.jurisdiction)?;
+    let (trust, _) = console.trust_and_custody(params.jurisdiction)?;
     let decision: SignedHoldDecision = signed(&body)?;
     let at = (decision.role, decision.slot);
     check_author(
@@ -59,9 +61,9 @@ pub(super) async fn submit_hold_decision(
         (trust, console.seat()),
         &console.caller.id,
     )?;
-    let is_same = decision.statement.hold == asked.hold;
+    let is_same = decision.statement.hold == params.hold;
     check_signature(is_same, "signed.hold", decision.verify_in(trust.origin()))?;
-    let shard = ShardId::home(asked.jurisdiction);
+    let shard = ShardId::home(params.jurisdiction);
     let message = DecideHoldByPasskey::new(shard, decision);
     let view: HoldView = console
         .cluster

@@ -100,7 +100,9 @@ impl Service for Console {
             return Err(forbidden("the trust file does not list this reviewer"));
         }
         let mut roles = vec![AccessRole::SignedIn];
-        if place.map_or(!places.is_empty(), |code| places.contains(&code)) {
+        if place.map_or(!places.is_empty(), |jurisdiction| {
+            places.contains(&jurisdiction)
+        }) {
             roles.push(AccessRole::Reviewer);
         }
         Ok(roles)
@@ -121,7 +123,7 @@ impl Console {
             .now()?
             .places(person, Post::Reviewer(role, slot))
             .into_iter()
-            .filter(|code| self.custodies.contains_key(code))
+            .filter(|jurisdiction| self.custodies.contains_key(jurisdiction))
             .collect())
     }
 
@@ -133,12 +135,12 @@ impl Console {
             deadline: DEADLINE,
         });
         let mut custodies = BTreeMap::new();
-        for code in &config.jurisdictions {
+        for jurisdiction in &config.jurisdictions {
             let custody = CustodyData {
-                policies: policy_copies(config, approver.jurisdiction_trust(*code)?)?,
+                policies: policy_copies(config, approver.jurisdiction_trust(*jurisdiction)?)?,
                 earlier: Mutex::default(),
             };
-            custodies.insert(*code, custody);
+            custodies.insert(*jurisdiction, custody);
         }
         Ok(Self {
             cluster,
@@ -154,12 +156,12 @@ impl Console {
     /// are checked.
     fn trust_and_custody(
         &self,
-        code: Jurisdiction,
+        jurisdiction: Jurisdiction,
     ) -> Result<(&JurisdictionTrust, &CustodyData), Problem> {
         self.approver
-            .jurisdiction_trust(code)
+            .jurisdiction_trust(jurisdiction)
             .ok()
-            .zip(self.custodies.get(&code))
+            .zip(self.custodies.get(&jurisdiction))
             .ok_or_else(|| {
                 let status = StatusCode::NOT_FOUND;
                 let reason = "this member does not serve it";
@@ -176,7 +178,7 @@ impl Console {
     }
 
     /// Returns the latest state of a jurisdiction's audit log that this approver has folded.
-    fn followed_log(&self, code: Jurisdiction) -> Option<Arc<LogFollower>> {
-        self.approver.followed.get(&code)?.load_full()
+    fn followed_log(&self, jurisdiction: Jurisdiction) -> Option<Arc<LogFollower>> {
+        self.approver.followed.get(&jurisdiction)?.load_full()
     }
 }

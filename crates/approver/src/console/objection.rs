@@ -16,21 +16,21 @@ const ANSWERS_BYTES: usize = 128 << 10;
 
 pub(super) async fn submit_objection(
     console: Call<Console>,
-    asked: OfRequest,
+    params: OfRequest,
     body: WrittenObjection,
 ) -> Result<Nothing, Problem> {
     if body.answers.len() > ANSWERS_BYTES {
         return Err(Problem::input("answers", "length", "more than 128 KiB"));
     }
-    let (trust, _) = console.trust_and_custody(asked.jurisdiction)?;
-    let view = read_request(&console.cluster, asked.jurisdiction, asked.request).await?;
+    let (trust, _) = console.trust_and_custody(params.jurisdiction)?;
+    let view = read_request(&console.cluster, params.jurisdiction, params.request).await?;
     let refusal = refusal_with(&view, &body.answers)
         .ok_or_else(|| send_error_to_problem(SendError::NotLogged))?;
     let at = (refusal.statement.role, refusal.statement.slot);
     let own = (trust, console.seat());
     check_author(at, &refusal.reviewer, own, &console.caller.id)?;
     // The reason is worth sending even if this approver cannot open the order at the moment.
-    let opened = console.fetch_order_document(trust, asked).await.ok();
+    let opened = console.fetch_order_document(trust, params).await.ok();
     let case = opened.as_ref().and_then(|(_, order)| order.case.as_ref());
     Objection::new(body.answers, case)
         .send(&console.cluster, &view, trust.panel_key())

@@ -13,10 +13,13 @@ use crate::orders::own_copy::own_copy;
 use crate::orders::reading::order_file;
 use bailiwick_service::http::{Call, Problem};
 
-pub(super) async fn read(console: Call<Console>, asked: OfOrderFile) -> Result<OrderFile, Problem> {
-    let (trust, _) = console.trust_and_custody(asked.jurisdiction)?;
+pub(super) async fn read(
+    console: Call<Console>,
+    params: OfOrderFile,
+) -> Result<OrderFile, Problem> {
+    let (trust, _) = console.trust_and_custody(params.jurisdiction)?;
     console
-        .fetch_order_file(trust, asked)
+        .fetch_order_file(trust, params)
         .await
         .map_err(|error| {
             let status = StatusCode::SERVICE_UNAVAILABLE;
@@ -29,35 +32,41 @@ impl Console {
     pub(super) async fn fetch_order_document(
         &self,
         trust: &JurisdictionTrust,
-        asked: OfRequest,
+        params: OfRequest,
     ) -> anyhow::Result<(DisclosureRequest, OrderDocument)> {
-        let code = asked.jurisdiction;
-        let found = own_copy(&self.cluster, code, asked.request)
+        let jurisdiction = params.jurisdiction;
+        let order_copy = own_copy(&self.cluster, jurisdiction, params.request)
             .await?
             .context("no vault has this member's copy of the order for this request")?;
         let pseudonyms = self
             .approver
             .pseudonyms
-            .get(&code)
-            .with_context(|| format!("`pseudonym_keys` has no entry for {code}"))?;
+            .get(&jurisdiction)
+            .with_context(|| format!("`pseudonym_keys` has no entry for {jurisdiction}"))?;
         let keys = self.approver.keys.lock().await;
-        let opened = OpenedOrder::open(&keys, trust, pseudonyms, &found.request, &found.sealed)
-            .context("this member's keys cannot open the order")?;
-        Ok((found.request.clone(), opened.document().clone()))
+        let opened = OpenedOrder::open(
+            &keys,
+            trust,
+            pseudonyms,
+            &order_copy.request,
+            &order_copy.sealed,
+        )
+        .context("this member's keys cannot open the order")?;
+        Ok((order_copy.request.clone(), opened.document().clone()))
     }
 
     async fn fetch_order_file(
         &self,
         trust: &JurisdictionTrust,
-        asked: OfOrderFile,
+        params: OfOrderFile,
     ) -> anyhow::Result<OrderFile> {
-        let of = OfRequest {
-            jurisdiction: asked.jurisdiction,
-            request: asked.request,
+        let request_params = OfRequest {
+            jurisdiction: params.jurisdiction,
+            request: params.request,
         };
-        let (request, document) = self.fetch_order_document(trust, of).await?;
+        let (request, document) = self.fetch_order_document(trust, request_params).await?;
         let count = document.attachments.len();
-        let contents = match u8::try_from(asked.file) {
+        let contents = match u8::try_from(params.file) {
             Ok(number) if usize::from(number) < count => {
                 order_file(&self.cluster, &request, &document, number).await?
             }

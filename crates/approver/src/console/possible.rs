@@ -46,14 +46,14 @@ impl Console {
         person: &Name,
     ) -> PasskeyStatus {
         let seat = self.seat();
-        let known = &self.approver.trust_file;
+        let trust_file = &self.approver.trust_file;
         let passkeys: Vec<&IdentityKey> = trust
             .roster()
             .committee(seat.role)
             .member(seat.slot)
             .into_iter()
-            .flat_map(|own| &own.reviewers)
-            .filter(|reviewer| reviewer.person == *person && known.is_passkey(&reviewer.key))
+            .flat_map(|own_member| &own_member.reviewers)
+            .filter(|reviewer| reviewer.person == *person && trust_file.is_passkey(&reviewer.key))
             .map(|reviewer| &reviewer.key)
             .collect();
         if passkeys.is_empty() {
@@ -62,7 +62,7 @@ impl Console {
         let is_named = |key: &IdentityKey| {
             view.rosters
                 .iter()
-                .all(|one| self.is_certified(trust.jurisdiction(), one.certificate, key))
+                .all(|roster| self.is_certified(trust.jurisdiction(), roster.certificate, key))
         };
         if passkeys.into_iter().any(is_named) {
             PasskeyStatus::Enrolled
@@ -75,20 +75,25 @@ impl Console {
     /// Returns `true`, leaving the check to the vaults, in three cases: the certificate is not
     /// stored here, it is for a lasting key period, or it names this approver's predecessor in the
     /// slot.
-    fn is_certified(&self, of: Jurisdiction, id: CertificateId, key: &IdentityKey) -> bool {
+    fn is_certified(
+        &self,
+        jurisdiction: Jurisdiction,
+        id: CertificateId,
+        key: &IdentityKey,
+    ) -> bool {
         let mut certified = self
             .certified
             .lock()
             .unwrap_or_else(PoisonError::into_inner);
         if !certified.contains_key(&id)
-            && let Ok(Some(certificate)) = self.approver.keystore.read_certificate(of, id)
+            && let Ok(Some(certificate)) = self.approver.keystore.read_certificate(jurisdiction, id)
             && !certificate.body.is_lasting()
         {
             let seat = self.seat();
             let name = &self.approver.config.name;
-            let own = certificate.body.committee(seat.role).member(seat.slot);
-            if let Some(own) = own.filter(|own| own.name == *name) {
-                certified.insert(id, own.reviewers.clone());
+            let own_member = certificate.body.committee(seat.role).member(seat.slot);
+            if let Some(own_member) = own_member.filter(|own_member| own_member.name == *name) {
+                certified.insert(id, own_member.reviewers.clone());
             }
         }
         certified.get(&id).is_none_or(|keys| keys.contains(key))
@@ -105,7 +110,7 @@ pub(super) fn possible_decisions(
         view.decisions
             .iter()
             .map(|approval| &approval.statement)
-            .any(|one| (one.role, one.slot) == (seat.role, slot))
+            .any(|statement| (statement.role, statement.slot) == (seat.role, slot))
     };
     let is_open = view.state == RequestState::InReview;
     // An approver releases only if its own reviewer has approved, so an approval is still useful
@@ -125,7 +130,7 @@ pub(super) fn possible_decisions(
             PasskeyStatus::Enrolled => None,
         }
     };
-    let needed = view.awaited.iter().find_map(|one| match one {
+    let needed = view.awaited.iter().find_map(|awaited| match awaited {
         Awaited::Approvals(role, more) if *role == seat.role => Some(*more),
         _ => None,
     });
@@ -134,7 +139,7 @@ pub(super) fn possible_decisions(
         .committee(seat.role)
         .members
         .iter()
-        .filter(|one| one.slot != seat.slot && !has_decided(one.slot));
+        .filter(|member| member.slot != seat.slot && !has_decided(member.slot));
     // A decision that was taken back cannot be signed again with a passkey.
     let approve = obstacle.is_none() && !reconsidered.is_taken_back(person, true);
     let refuse = obstacle.is_none() && is_open && !reconsidered.is_taken_back(person, false);

@@ -121,8 +121,11 @@ async fn seat_detail(console: Call<Console>, _asked: Nothing) -> Result<SeatDeta
     let mut reviewers = Vec::new();
     for jurisdiction in &config.jurisdictions {
         let (trust, _) = console.trust_and_custody(*jurisdiction)?;
-        let own = trust.roster().committee(seat.role).member(seat.slot);
-        for reviewer in own.into_iter().flat_map(|own| &own.reviewers) {
+        let own_member = trust.roster().committee(seat.role).member(seat.slot);
+        for reviewer in own_member
+            .into_iter()
+            .flat_map(|own_member| &own_member.reviewers)
+        {
             reviewers.push(SeatReviewer {
                 jurisdiction: *jurisdiction,
                 person: reviewer.person.clone(),
@@ -156,16 +159,20 @@ pub(super) async fn authority_titles(
 }
 
 async fn review_queue(console: Call<Console>, part: QueuePart) -> Result<QueueReply, Problem> {
-    if let Some(code) = part.jurisdiction {
-        console.trust_and_custody(code)?;
+    if let Some(jurisdiction) = part.jurisdiction {
+        console.trust_and_custody(jurisdiction)?;
     }
-    let own = console.reviewer_jurisdictions(&console.caller.id)?;
-    if own.is_empty() || part.jurisdiction.is_some_and(|code| !own.contains(&code)) {
+    let own_jurisdictions = console.reviewer_jurisdictions(&console.caller.id)?;
+    if own_jurisdictions.is_empty()
+        || part
+            .jurisdiction
+            .is_some_and(|jurisdiction| !own_jurisdictions.contains(&jurisdiction))
+    {
         return Err(forbidden(
             "the trust file does not list this reviewer there",
         ));
     }
-    let mut queue = queue_page(&console.cluster, part, &own).await?;
+    let mut queue = queue_page(&console.cluster, part, &own_jurisdictions).await?;
     for entry in &mut queue.requests {
         let forum = console
             .custodies

@@ -48,10 +48,10 @@ fn revocable_decision<'a>(
     person: &Name,
 ) -> Option<&'a Approval> {
     let Seat { role, slot } = seat;
-    let is_own = |one: &&Approval| {
-        (one.statement.role, one.statement.slot) == (role, slot)
-            && one.is_by_passkey()
-            && trust.roster().reviewer(role, slot, &one.reviewer) == Some(person)
+    let is_own = |approval: &&Approval| {
+        (approval.statement.role, approval.statement.slot) == (role, slot)
+            && approval.is_by_passkey()
+            && trust.roster().reviewer(role, slot, &approval.reviewer) == Some(person)
     };
     view.decisions
         .iter()
@@ -103,10 +103,10 @@ fn decision_effective_from(
 /// Prepares the statement that the reviewer's passkey must sign to take the decision back.
 pub(super) async fn prepare_second_look(
     console: Call<Console>,
-    asked: OfRequest,
+    params: OfRequest,
 ) -> Result<Prepared, Problem> {
-    let (trust, _) = console.trust_and_custody(asked.jurisdiction)?;
-    let view = read_request(&console.cluster, asked.jurisdiction, asked.request).await?;
+    let (trust, _) = console.trust_and_custody(params.jurisdiction)?;
+    let view = read_request(&console.cluster, params.jurisdiction, params.request).await?;
     let own = (trust, console.seat());
     let approval = revocable_decision(&view, own, &console.caller.id).ok_or_else(|| {
         let status = StatusCode::CONFLICT;
@@ -125,10 +125,10 @@ pub(super) async fn prepare_second_look(
 /// and every approver check it again.
 pub(super) async fn submit_second_look(
     console: Call<Console>,
-    asked: OfRequest,
+    params: OfRequest,
     body: SignedObject,
 ) -> Result<RequestDetail, Problem> {
-    let (trust, _) = console.trust_and_custody(asked.jurisdiction)?;
+    let (trust, _) = console.trust_and_custody(params.jurisdiction)?;
     let look: SecondLook = signed(&body)?;
     let statement = &look.statement;
     let at = (statement.role, statement.slot);
@@ -136,11 +136,11 @@ pub(super) async fn submit_second_look(
     check_author(at, &look.reviewer, own, &console.caller.id)?;
     let verified = look.verify_in(trust.origin());
     check_signature(
-        statement.request == asked.request,
+        statement.request == params.request,
         "signed.request",
         verified,
     )?;
-    let shard = ShardId::home(asked.jurisdiction);
+    let shard = ShardId::home(params.jurisdiction);
     let message = LookAgain { shard, look };
     let looked = console
         .cluster

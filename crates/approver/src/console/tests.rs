@@ -86,7 +86,9 @@ fn signed_decision(slot: u8, decision: Decision, key: &SigningKey) -> Approval {
 
 #[test]
 fn every_route_of_the_approver_has_a_rule() {
-    let routed = super::routes::routes().into_iter().map(|one| one.action());
+    let routed = super::routes::routes()
+        .into_iter()
+        .map(|route| route.action());
     let differences = bailiwick_service::access::table::APPROVER.differences(routed);
     assert!(differences.is_empty(), "{differences:#?}");
 }
@@ -94,35 +96,35 @@ fn every_route_of_the_approver_has_a_rule() {
 #[test]
 fn only_decisions_of_own_reviewers_are_forwarded() {
     let trust = trust();
-    let asked = view(Vec::new());
+    let request_view = view(Vec::new());
     let anna = name("anna");
     let passes = |approval: &Approval, view: &RequestView, person: &Name| {
         check(approval, view, (&trust, seat(1)), person)
     };
-    let own = signed_decision(1, Decision::Approve, &key());
-    assert!(passes(&own, &asked, &anna).is_ok());
+    let own_approval = signed_decision(1, Decision::Approve, &key());
+    assert!(passes(&own_approval, &request_view, &anna).is_ok());
 
     let refused = |approval: &Approval, view: &RequestView, person: &Name, code: &str| {
         let problem = passes(approval, view, person).expect_err(code);
-        let words = format!("{problem:?}");
-        assert!(words.contains(code), "{words}");
+        let message = format!("{problem:?}");
+        assert!(message.contains(code), "{message}");
     };
     let elsewhere = signed_decision(2, Decision::Approve, &key());
-    refused(&elsewhere, &asked, &anna, "other_seat");
+    refused(&elsewhere, &request_view, &anna, "other_seat");
     let stranger = SigningKey::from_bytes(&[3; 32]);
     let unknown = signed_decision(1, Decision::Approve, &stranger);
-    refused(&unknown, &asked, &anna, "other_key");
-    refused(&own, &asked, &name("ben"), "other_key");
+    refused(&unknown, &request_view, &anna, "other_key");
+    refused(&own_approval, &request_view, &name("ben"), "other_key");
 
-    let mut entered = asked.clone();
+    let mut entered = request_view.clone();
     entered.request.entered_by = anna.clone();
-    refused(&own, &entered, &anna, "own_request");
-    let mut other = asked.clone();
+    refused(&own_approval, &entered, &anna, "own_request");
+    let mut other = request_view.clone();
     other.id.0[0] ^= 1;
-    refused(&own, &other, &anna, "signed.request");
-    let mut changed = own;
+    refused(&own_approval, &other, &anna, "signed.request");
+    let mut changed = own_approval;
     changed.statement.decision = Decision::Refuse(RefusalCode::Overbroad);
-    refused(&changed, &asked, &anna, "authenticity");
+    refused(&changed, &request_view, &anna, "authenticity");
 }
 
 #[test]
@@ -139,9 +141,9 @@ fn page_offers_only_possible_decisions() {
     assert_eq!((open.needed, open.left, open.obstacle), (2, 2, None));
 
     let obstacle = |view: &RequestView, passkey, expected: &str| {
-        let found = now(view, passkey);
-        assert!(!found.approve && !found.refuse, "{expected}");
-        assert_eq!(found.obstacle.as_deref(), Some(expected));
+        let possible = now(view, passkey);
+        assert!(!possible.approve && !possible.refuse, "{expected}");
+        assert_eq!(possible.obstacle.as_deref(), Some(expected));
     };
     obstacle(&view, PasskeyStatus::Missing, "no-key");
     obstacle(&view, PasskeyStatus::TooNew, "key-too-new");
@@ -179,17 +181,21 @@ fn passkey_decision_can_be_taken_back() {
         Assertion::new(passkey(), vec![0; 37], Vec::new(), Signature([0; 64])).expect("its parts");
     let approval = Approval::by_passkey(statement, assertion);
     let mut view = view(vec![approval]);
-    let own = |view: &RequestView, person: &str| {
+    let own_decision_of = |view: &RequestView, person: &str| {
         own_decision(view, (&trust, seat(1)), &name(person), None)
     };
-    let found = own(&view, "anna").expect("it is hers");
+    let decision = own_decision_of(&view, "anna").expect("it is hers");
     let until = now.plus(Duration::from_secs(600));
-    assert_eq!(found.decision, "approve");
-    assert_eq!(found.counts_from, Some(until.into()));
-    assert_eq!(own(&view, "ben"), None);
+    assert_eq!(decision.decision, "approve");
+    assert_eq!(decision.counts_from, Some(until.into()));
+    assert_eq!(own_decision_of(&view, "ben"), None);
     view.state = RequestState::Disclosed;
-    assert_eq!(own(&view, "anna"), None);
+    assert_eq!(own_decision_of(&view, "anna"), None);
     view.state = RequestState::InReview;
     view.decisions = vec![read];
-    assert_eq!(own(&view, "anna"), None, "a key file's is final");
+    assert_eq!(
+        own_decision_of(&view, "anna"),
+        None,
+        "a key file's is final"
+    );
 }

@@ -133,7 +133,7 @@ impl VaultConnections {
     /// Returns a link to the vault at `address`, reusing an open connection if possible. Concurrent
     /// callers share one attempt to connect.
     async fn connect(&self, address: &str, for_stream: bool) -> Result<Link, LinkError> {
-        let asked = Instant::now();
+        let asked_at = Instant::now();
         let pool = self
             .pools
             .lock()
@@ -151,7 +151,7 @@ impl VaultConnections {
             return Ok(link);
         }
         if let Some((at, error)) = &pool.failed
-            && *at >= asked
+            && *at >= asked_at
         {
             return Err(error.clone());
         }
@@ -190,14 +190,14 @@ impl VaultConnections {
         if let Some(address) = hint {
             return Ok(address);
         }
-        let mut asked: FuturesUnordered<_> = self
+        let mut replies: FuturesUnordered<_> = self
             .seeds
             .iter()
             .map(|seed| self.ask_seed_for_leader(seed, shard))
             .collect();
         let mut voter = None;
-        while let Some(named) = asked.next().await {
-            match named {
+        while let Some(suggestion) = replies.next().await {
+            match suggestion {
                 Some(SuggestedAddress::Leader(address)) => return Ok(address),
                 Some(SuggestedAddress::Voter(address)) => voter = voter.or(Some(address)),
                 None => {}
@@ -247,7 +247,7 @@ impl VaultConnections {
     /// vaults named in the configuration) are merged, so a lying seed can add entries but cannot
     /// remove any. A silent seed is awaited only briefly.
     pub(crate) async fn voter_addresses(&self, shard: ShardId) -> VoterAddresses {
-        let mut asked: FuturesUnordered<_> = self
+        let mut replies: FuturesUnordered<_> = self
             .seeds
             .iter()
             .map(|seed| self.cached_cluster_description(seed, shard))
@@ -256,8 +256,8 @@ impl VaultConnections {
         let mut until = None;
         loop {
             let described = match until {
-                None => asked.next().await,
-                Some(until) => tokio::time::timeout_at(until, asked.next())
+                None => replies.next().await,
+                Some(until) => tokio::time::timeout_at(until, replies.next())
                     .await
                     .ok()
                     .flatten(),
@@ -265,8 +265,8 @@ impl VaultConnections {
             let Some(described) = described else {
                 return places;
             };
-            let known = described.as_ref().and_then(|d| Some((d, d.group(shard)?)));
-            let Some((directory, group)) = known else {
+            let group_entry = described.as_ref().and_then(|d| Some((d, d.group(shard)?)));
+            let Some((directory, group)) = group_entry else {
                 continue;
             };
             for node in group.voters.iter().filter_map(|id| directory.node(*id)) {
@@ -286,11 +286,13 @@ impl VaultConnections {
         seed: &Seed,
         shard: ShardId,
     ) -> Option<Arc<ClusterDescription>> {
-        let asked = Instant::now();
-        let mut said = seed.directory.lock().await;
-        if let Some((at, directory)) = &*said {
-            let known = directory.as_ref().and_then(|known| known.group(shard));
-            if *at >= asked || (known.is_none() && asked - *at < UNKNOWN) {
+        let asked_at = Instant::now();
+        let mut cached = seed.directory.lock().await;
+        if let Some((at, directory)) = &*cached {
+            let cached_group = directory
+                .as_ref()
+                .and_then(|description| description.group(shard));
+            if *at >= asked_at || (cached_group.is_none() && asked_at - *at < UNKNOWN) {
                 return directory.clone();
             }
         }
@@ -298,7 +300,7 @@ impl VaultConnections {
             .fetch_cluster_description(&seed.address)
             .await
             .map(Arc::new);
-        *said = Some((Instant::now(), directory.clone()));
+        *cached = Some((Instant::now(), directory.clone()));
         directory
     }
 
@@ -409,7 +411,7 @@ impl Link {
         let message = ListCertificates { shard, after };
         match self.call(Operation::ListCertificates, &message).await {
             Err(LinkError::NotServed) => {}
-            listed => return listed,
+            result => return result,
         }
         let message = ReadCertificates { shard };
         let read: Certificates = self.call(Operation::ReadCertificate, &message).await?;

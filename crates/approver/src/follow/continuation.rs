@@ -24,9 +24,9 @@ pub(crate) fn load_followed_log(
     member: IdentityKey,
     trust: &JurisdictionTrust,
 ) -> anyhow::Result<(PersistedFollower, Option<AcceptedContinuation>)> {
-    let of = trust.jurisdiction();
+    let jurisdiction = trust.jurisdiction();
     let persisted = PersistedFollower::load(|| {
-        let follower = keystore.load_follower(of, trust.origin())?;
+        let follower = keystore.load_follower(jurisdiction, trust.origin())?;
         Ok::<_, KeystoreError>(follower.with_member(member))
     })?;
     let follower = persisted.follower();
@@ -35,7 +35,7 @@ pub(crate) fn load_followed_log(
         return Ok((persisted, None));
     }
     let accepted = AcceptedContinuation::verify(trust, follower)?;
-    tracing::warn!(jurisdiction = %of, continuation = %accepted.continuation(), "agreed by the trust file");
+    tracing::warn!(jurisdiction = %jurisdiction, continuation = %accepted.continuation(), "agreed by the trust file");
     // The new follower need not be stored, because it can be derived from the state on disk at
     // every start.
     let follower = PersistedFollower::load(|| Ok::<_, KeystoreError>(accepted.follower().clone()))?;

@@ -85,10 +85,11 @@ impl JurisdictionFollower {
     async fn reset_followed_log(&mut self) -> Result<(), FollowerError> {
         let approver = self.approver.clone();
         let jurisdiction = self.shard.jurisdiction;
-        let anew = self.log.follower().restarted();
+        let empty_follower = self.log.follower().restarted();
         self.log = run_blocking_in_background(move || {
             let keystore = &approver.keystore;
-            anew.persist_with(|follower| keystore.save_reset_follower(jurisdiction, follower))
+            empty_follower
+                .persist_with(|follower| keystore.save_reset_follower(jurisdiction, follower))
         })
         .await??;
         tracing::warn!(
@@ -110,8 +111,8 @@ impl JurisdictionFollower {
             return;
         }
         let follower = self.log.follower();
-        let known = follower.agreed().map_or(0, |(size, _)| size);
-        let is_later = |signed: &&SignedCheckpoint| signed.checkpoint().size > known;
+        let agreed_size = follower.agreed().map_or(0, |(size, _)| size);
+        let is_later = |signed: &&SignedCheckpoint| signed.checkpoint().size > agreed_size;
         let Some(signed) = self.cosigned.as_ref().filter(is_later) else {
             return;
         };
@@ -130,17 +131,18 @@ impl JurisdictionFollower {
             .flatten()
             .map(|signed| signed.checkpoint().size)
             .collect();
-        let believed = (&*self.approver, &self.trust);
+        let context = (&*self.approver, &self.trust);
         for size in sizes {
-            let asked = CompareReplica {
+            let query = CompareReplica {
                 shard: self.shard,
                 request: None,
                 size,
             };
-            let nobody = &self.approver.config.name;
-            let said = self.voters.ask_replicas(believed, nobody, &asked).await;
-            said.iter()
-                .filter_map(|said| self.own_checkpoint(said))
+            let own_name = &self.approver.config.name;
+            let replies = self.voters.ask_replicas(context, own_name, &query).await;
+            replies
+                .iter()
+                .filter_map(|replies| self.own_checkpoint(replies))
                 .for_each(|note| evidence.add(note));
         }
         evidence
@@ -172,17 +174,17 @@ impl JurisdictionFollower {
     /// Raises an alarm for each voter whose signed checkpoint has a different root than the
     /// followed log. Such a voter has lost, added or omitted something, possibly blocks of records.
     /// Either it or the leader is lying or has a faulty disk.
-    pub(super) fn compare_logs(&self, said: &[(Name, OwnReplica)]) {
+    pub(super) fn compare_logs(&self, replies: &[(Name, OwnReplica)]) {
         let follower = self.log.follower();
         let differs = |note: &String| {
             SignedCheckpoint::parse(note).is_ok_and(|signed| {
-                let own = signed.checkpoint();
+                let own_checkpoint = signed.checkpoint();
                 follower
-                    .root_at(own.size)
-                    .is_some_and(|root| root != own.root)
+                    .root_at(own_checkpoint.size)
+                    .is_some_and(|root| root != own_checkpoint.root)
             })
         };
-        for voter in said {
+        for voter in replies {
             // Verify the signature only if the root differs, which is rare.
             if !voter.1.checkpoint.as_ref().is_some_and(differs) {
                 continue;
@@ -214,11 +216,11 @@ mod tests {
     #[tokio::test]
     async fn busy_stream_does_not_postpone_recording_a_cosigned_tree() {
         let moment = Duration::from_millis(5);
-        let begun = |since| tokio::time::timeout(moment, record_overdue(since));
+        let start_recording = |since| tokio::time::timeout(moment, record_overdue(since));
         let left = moment * 4;
         let since = Instant::now() + left - MAX_AGREED_TREE_DELAY;
-        while begun(Some(since)).await.is_err() {}
+        while start_recording(Some(since)).await.is_err() {}
         assert!(since.elapsed() >= MAX_AGREED_TREE_DELAY);
-        assert!(begun(None).await.is_err());
+        assert!(start_recording(None).await.is_err());
     }
 }

@@ -126,10 +126,10 @@ impl Keystore {
     /// Loads the followed log from disk, or returns an empty one if none is stored.
     pub(crate) fn load_follower(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
         origin: &str,
     ) -> Result<LogFollower, KeystoreError> {
-        let folder = self.ensure_folder(of)?;
+        let folder = self.ensure_folder(jurisdiction)?;
         let Some(follower) = read_followed(&folder)? else {
             return Ok(LogFollower::new(origin));
         };
@@ -141,23 +141,23 @@ impl Keystore {
     /// since the previous save.
     pub(crate) fn save_follower(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
         follower: &LogFollower,
     ) -> Result<(), KeystoreError> {
         // Close the old steps file first, so that nothing is appended to it if a later write fails.
-        self.steps.lock().remove(&of);
-        let folder = self.ensure_folder(of)?;
-        let whole = folder.join(WHOLE);
+        self.steps.lock().remove(&jurisdiction);
+        let folder = self.ensure_folder(jurisdiction)?;
+        let state_path = folder.join(WHOLE);
         let steps = folder.join(STEPS);
-        let state = encode(follower).map_err(|_| damaged_file_error(&whole, "too long"))?;
-        replace_file(&whole, &state)?;
+        let state = encode(follower).map_err(|_| damaged_file_error(&state_path, "too long"))?;
+        replace_file(&state_path, &state)?;
         // Replace the file instead of truncating it, so that a concurrent reader can still read the
         // old steps to their end.
         replace_file(&steps, &[])?;
         let limit = STEPS_BYTES.max(state.len() as u64);
-        let begun =
+        let step_file =
             StepFile::begin(&steps, limit, follower.size()).map_err(io_error_for(&steps))?;
-        self.steps.lock().insert(of, begun);
+        self.steps.lock().insert(jurisdiction, step_file);
         Ok(())
     }
 
@@ -165,17 +165,17 @@ impl Keystore {
     /// folded state is gone when this returns.
     pub(super) fn save_reset_follower(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
         follower: &LogFollower,
     ) -> Result<(), KeystoreError> {
-        self.save_follower(of, follower)?;
-        self.forget_fork(of)
+        self.save_follower(jurisdiction, follower)?;
+        self.forget_fork(jurisdiction)
     }
 
     /// Stores a followed log that has grown by `leaves` since it was last stored.
     pub(crate) fn persist_step(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
         follower: &LogFollower,
         leaves: &[OpenedLeaf],
     ) -> Result<(), KeystoreError> {
@@ -183,17 +183,19 @@ impl Keystore {
             let is_next = steps.leaves + leaves.len() as u64 == follower.size();
             is_next && steps.end < steps.limit
         };
-        let begun = self.steps.lock().remove(&of).filter(goes_on);
-        let (Some(mut steps), Some(checkpoint)) = (begun, follower.last_checkpoint()) else {
-            return self.save_follower(of, follower);
+        let step_file = self.steps.lock().remove(&jurisdiction).filter(goes_on);
+        let (Some(mut steps), Some(checkpoint)) = (step_file, follower.last_checkpoint()) else {
+            return self.save_follower(jurisdiction, follower);
         };
         let appended =
             encode_step(checkpoint, leaves, follower.agreed()).and_then(|step| steps.append(&step));
         if appended.is_ok() {
             steps.leaves = follower.size();
         }
-        self.steps.lock().insert(of, steps);
-        appended.map_err(io_error_for(&self.data.join(of.as_str()).join(STEPS)))
+        self.steps.lock().insert(jurisdiction, steps);
+        appended.map_err(io_error_for(
+            &self.data.join(jurisdiction.as_str()).join(STEPS),
+        ))
     }
 }
 
@@ -203,7 +205,7 @@ impl Keystore {
 /// # Errors
 /// [`KeystoreError`] when a file cannot be read or is damaged.
 pub fn read_followed(folder: &Path) -> Result<Option<LogFollower>, KeystoreError> {
-    let whole = folder.join(WHOLE);
+    let state_path = folder.join(WHOLE);
     let steps = folder.join(STEPS);
     // Read the steps first. If the whole state is replaced between the two reads, the new state
     // contains them.
@@ -211,20 +213,22 @@ pub fn read_followed(folder: &Path) -> Result<Option<LogFollower>, KeystoreError
     let reason = "its steps do not continue the state in `log`, as in a copy that was made while \
                   the approver was running; delete neither file, check the disk, and replace the \
                   member";
-    let parted = damaged_file_error(&steps, reason);
-    let Some(state) = read(&whole)? else {
+    let mismatch_error = damaged_file_error(&steps, reason);
+    let Some(state) = read(&state_path)? else {
         // The whole state is written before the first step and is never deleted, so steps without
         // it are damage.
         return if since.is_empty() {
             Ok(None)
         } else {
-            Err(parted)
+            Err(mismatch_error)
         };
     };
     let reason = "it contains no followed log; if a newer version of this program wrote it, \
                   install that version; otherwise check the disk, and replace the member";
-    let follower = decode(&state).ok_or_else(|| damaged_file_error(&whole, reason))?;
-    replay_steps(follower, &since).map(Some).ok_or(parted)
+    let follower = decode(&state).ok_or_else(|| damaged_file_error(&state_path, reason))?;
+    replay_steps(follower, &since)
+        .map(Some)
+        .ok_or(mismatch_error)
 }
 
 /// Syncs the files that were just read. A killed process may have written them without syncing.
@@ -247,8 +251,14 @@ type State = (
 fn encode(follower: &LogFollower) -> Result<Vec<u8>, codec::CodecError> {
     let partitions = follower.partitions();
     let order_history = follower.order_history();
-    let life = follower.key_lifecycle();
-    let state = (follower, partitions, order_history, life, life.capsules());
+    let lifecycle = follower.key_lifecycle();
+    let state = (
+        follower,
+        partitions,
+        order_history,
+        lifecycle,
+        lifecycle.capsules(),
+    );
     let agreed = follower.agreed();
     let indexes = follower.indexes();
     let looks = follower.second_looks();
@@ -317,12 +327,12 @@ fn decode_without_ended(bytes: &[u8]) -> Option<LogFollower> {
 }
 
 fn follower_from_state(
-    (follower, partitions, order_history, life, capsules): State,
+    (follower, partitions, order_history, lifecycle, capsules): State,
 ) -> LogFollower {
     follower
         .with_partitions(partitions)
         .with_order_history(order_history)
-        .with_key_lifecycle(life.with_capsules(capsules))
+        .with_key_lifecycle(lifecycle.with_capsules(capsules))
 }
 
 /// Decodes a follower's saved state in the formats of earlier builds, which can read no others.
@@ -343,14 +353,14 @@ pub(super) fn decode_former(bytes: &[u8]) -> Option<LogFollower> {
         );
     }
     type StateWithKeyLifecycle = (LogFollower, PartitionFacts, OrderHistory, KeyLifecycle);
-    if let Ok((follower, partitions, order_history, life)) =
+    if let Ok((follower, partitions, order_history, lifecycle)) =
         codec::decode_file::<StateWithKeyLifecycle>(bytes)
     {
         return Some(
             follower
                 .with_partitions(partitions)
                 .with_order_history(order_history)
-                .with_key_lifecycle(life),
+                .with_key_lifecycle(lifecycle),
         );
     }
     codec::decode_file(bytes).ok().map(follower_from_state)
@@ -402,12 +412,12 @@ fn apply_step(follower: LogFollower, step: &[u8]) -> Option<LogFollower> {
         return Some(follower);
     }
     let fresh = usize::try_from(at.size - follower.size()).ok()?;
-    let Some(known) = leaves.len().checked_sub(fresh) else {
+    let Some(already_folded) = leaves.len().checked_sub(fresh) else {
         // A follower that was reset after a fork skips the steps from before the reset.
         return follower.is_restarted().then_some(follower);
     };
     let follower = follower
-        .replay(&leaves[known..], &checkpoint, clock::now())
+        .replay(&leaves[already_folded..], &checkpoint, clock::now())
         .ok()?;
     Some(follower.with_agreed(agreed))
 }
@@ -461,8 +471,8 @@ fn has_step(bytes: &[u8]) -> bool {
         let Some(length) = entry_length(*head).filter(fits) else {
             continue;
         };
-        let found = parse_step(&bytes[at..]);
-        if length > left || matches!(found, ParsedEntry::Step(step) if read_step(step).is_some()) {
+        let parsed = parse_step(&bytes[at..]);
+        if length > left || matches!(parsed, ParsedEntry::Step(step) if read_step(step).is_some()) {
             return true;
         }
         left -= length;

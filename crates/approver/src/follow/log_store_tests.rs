@@ -130,7 +130,7 @@ impl Member {
 
     /// Reads the followed log from the folder, as a separate process would.
     fn load_follower(&self) -> Result<LogFollower, KeystoreError> {
-        read_followed(&self.0.path().join("FR")).map(|found| found.expect("a followed log"))
+        read_followed(&self.0.path().join("FR")).map(|loaded| loaded.expect("a followed log"))
     }
 
     fn is_damaged(&self) -> bool {
@@ -164,11 +164,11 @@ fn steps_go_on_from_a_whole_state() {
     // A new checkpoint without new leaves is also a step.
     follower = fold_and_store_step(&store, &follower, &log, log.len());
     assert_eq!(member.load_follower().expect("whole"), follower);
-    let again = member
+    let reopened = member
         .start()
         .load_follower(france(), ORIGIN)
         .expect("loaded");
-    assert_eq!(again, follower);
+    assert_eq!(reopened, follower);
 }
 
 /// Stores four steps. Returns the data folder, the state before the last step, and the offset of
@@ -198,9 +198,9 @@ fn torn_last_step_is_ignored() {
         write(&member.state_path(), &whole);
         write(&member.steps_path(), &steps[..length]);
         let store = member.start();
-        let found = store.load_follower(france(), ORIGIN).expect("whole steps");
-        assert_eq!(found, before, "{length} bytes");
-        assert_eq!(fold_and_store_step(&store, &found, &log, 8), last);
+        let loaded = store.load_follower(france(), ORIGIN).expect("whole steps");
+        assert_eq!(loaded, before, "{length} bytes");
+        assert_eq!(fold_and_store_step(&store, &loaded, &log, 8), last);
         assert_eq!(
             member.load_follower().expect("whole"),
             last,
@@ -276,8 +276,8 @@ fn steps_that_the_whole_state_has_are_passed_over() {
     write(&member.steps_path(), &steps);
     assert_eq!(member.load_follower().expect("whole"), next);
     let store = member.start();
-    let found = store.load_follower(france(), ORIGIN).expect("whole");
-    let next = fold_and_store_step(&store, &found, &log, 11);
+    let loaded = store.load_follower(france(), ORIGIN).expect("whole");
+    let next = fold_and_store_step(&store, &loaded, &log, 11);
     let next = fold_and_store_step(&store, &next, &log, 12);
     assert_eq!(member.load_follower().expect("whole"), next);
     assert!(!next.second_looks().is_empty());
@@ -290,17 +290,17 @@ fn steps_that_the_whole_state_has_are_passed_over() {
     // state.
     fold_and_store_step(&member.start(), &before, &log, 7);
     write(&member.steps_path(), &steps);
-    let found = member.load_follower().expect("whole");
-    assert_eq!((found.size(), found.root()), (8, last.root()));
+    let loaded = member.load_follower().expect("whole");
+    assert_eq!((loaded.size(), loaded.root()), (8, last.root()));
 
     // The whole state now belongs to a new log that continues this one.
-    let anew = LogFollower::new("bailiwick.example/FR/2");
+    let empty_follower = LogFollower::new("bailiwick.example/FR/2");
     member
         .start()
-        .save_follower(france(), &anew)
+        .save_follower(france(), &empty_follower)
         .expect("persisted");
     write(&member.steps_path(), &steps);
-    assert_eq!(member.load_follower().expect("whole"), anew);
+    assert_eq!(member.load_follower().expect("whole"), empty_follower);
 }
 
 /// A reader that runs alongside the approver sees at least the state that was stored when it began
@@ -326,8 +326,8 @@ fn concurrent_reader_never_sees_an_older_state() {
         let approver = scope.spawn(follow);
         while !approver.is_finished() {
             let least = persisted.load(Ordering::SeqCst);
-            let found = member.load_follower().expect("whole");
-            assert!(found.size() >= least, "{} of {least}", found.size());
+            let loaded = member.load_follower().expect("whole");
+            assert!(loaded.size() >= least, "{} of {least}", loaded.size());
         }
     });
 }
@@ -349,8 +349,8 @@ fn own_erase_intent_is_recognised_in_steps() {
     let follower = fold_and_store_step(&store, &blank.with_member(IdentityKey::of(&key)), &log, 2);
     fold_and_store_step(&store, &follower, &log, 3);
     assert!(!read(&member.steps_path()).is_empty());
-    let found = member.load_follower().expect("whole");
-    assert!(found.key_lifecycle().has_announced(kid));
+    let loaded = member.load_follower().expect("whole");
+    assert!(loaded.key_lifecycle().has_announced(kid));
 }
 
 /// After a fork, the log is folded again from its first leaf, and must lead to the tree that both
@@ -375,21 +375,21 @@ fn a_forked_log_is_folded_anew() {
     };
     store.keep_fork(france(), &evidence).expect("kept");
     assert!(member.start().has_forked(france()));
-    let anew = four.restarted();
+    let empty_follower = four.restarted();
     store
-        .save_reset_follower(france(), &anew)
+        .save_reset_follower(france(), &empty_follower)
         .expect("persisted");
     assert!(!store.has_forked(france()));
     for left in [&[][..], &steps[..]] {
         write(&member.steps_path(), left);
-        let found = member.load_follower().expect("whole");
-        assert_eq!((found.agreed(), &found), (agreed, &anew));
+        let loaded = member.load_follower().expect("whole");
+        assert_eq!((loaded.agreed(), &loaded), (agreed, &empty_follower));
     }
-    let found = member
+    let loaded = member
         .start()
         .load_follower(france(), ORIGIN)
         .expect("loaded");
-    let six = fold_and_store_step(&member.start(), &found, &log, 6);
+    let six = fold_and_store_step(&member.start(), &loaded, &log, 6);
     assert_eq!(member.load_follower().expect("whole"), six);
 }
 
@@ -413,33 +413,34 @@ fn earlier_forms_are_read_and_earlier_builds_refuse_this_one() {
     let paris: Name = "tribunal-paris".parse().expect("a name");
     let order_history: OrderHistory =
         from_serialised(&(cases, BTreeMap::from([(paris, Digest([3; 32]))])));
-    let mut life = KeyLifecycle::for_member(IdentityKey::of(&SigningKey::from_bytes(&[1; 32])));
-    life.fold(&log[5]);
-    let stated: BTreeMap<KeyId, Vec<CapsuleStatement>> = BTreeMap::new();
-    let own = BTreeSet::from([(KeyId([5; 32]), HoldId([2; 32]))]);
-    let capsules: LoggedCapsules = from_serialised(&(stated, own));
+    let mut lifecycle =
+        KeyLifecycle::for_member(IdentityKey::of(&SigningKey::from_bytes(&[1; 32])));
+    lifecycle.fold(&log[5]);
+    let statements: BTreeMap<KeyId, Vec<CapsuleStatement>> = BTreeMap::new();
+    let own_capsules = BTreeSet::from([(KeyId([5; 32]), HoldId([2; 32]))]);
+    let capsules: LoggedCapsules = from_serialised(&(statements, own_capsules));
 
     let of_partitions = plain.clone().with_partitions(partitions.clone());
     let of_orders = of_partitions
         .clone()
         .with_order_history(order_history.clone());
-    let of_keys = of_orders.clone().with_key_lifecycle(life.clone());
-    let with_capsules = life.clone().with_capsules(capsules.clone());
+    let of_keys = of_orders.clone().with_key_lifecycle(lifecycle.clone());
+    let with_capsules = lifecycle.clone().with_capsules(capsules.clone());
     let of_capsules = of_orders.clone().with_key_lifecycle(with_capsules);
     let forms = [
         codec::encode_file(&plain),
         codec::encode_file(&(&plain, &partitions)),
         codec::encode_file(&(&plain, &partitions, &order_history)),
-        codec::encode_file(&(&plain, &partitions, &order_history, &life)),
-        codec::encode_file(&(&plain, &partitions, &order_history, &life, &capsules)),
+        codec::encode_file(&(&plain, &partitions, &order_history, &lifecycle)),
+        codec::encode_file(&(&plain, &partitions, &order_history, &lifecycle, &capsules)),
     ];
     let followers = [plain, of_partitions, of_orders, of_keys, of_capsules];
     for (form, follower) in forms.into_iter().zip(followers) {
         write(&member.state_path(), &form.expect("encoded"));
         let store = member.start();
-        let found = store.load_follower(france(), ORIGIN).expect("loaded");
-        assert_eq!(found, follower);
-        let next = fold_and_store_step(&store, &found, &log, 4);
+        let loaded = store.load_follower(france(), ORIGIN).expect("loaded");
+        assert_eq!(loaded, follower);
+        let next = fold_and_store_step(&store, &loaded, &log, 4);
         assert_eq!(member.load_follower().expect("whole"), next);
         assert!(decode_former(&read(&member.state_path())).is_none());
     }
@@ -478,9 +479,9 @@ fn a_state_that_forgot_nothing_opens_as_one_that_did() {
     assert!(read(&member.state_path()).starts_with(b"bailiwick log 3\n"));
     assert_eq!(member.load_follower().expect("whole"), follower);
 
-    let place = |at: usize| LeafPlace {
-        index: at as u64,
-        logged_at: log[at].logged_at,
+    let place = |position: usize| LeafPlace {
+        index: position as u64,
+        logged_at: log[position].logged_at,
     };
     let none = Vec::<u8>::new();
     let nothing = None::<u8>;
@@ -495,9 +496,9 @@ fn a_state_that_forgot_nothing_opens_as_one_that_did() {
     fields.4 = from_serialised(&(requests, &none, nothing));
     let earlier: LogFollower = from_serialised(&fields);
     assert!(earlier.facts().request(request).is_some());
-    let life = follower.key_lifecycle();
+    let lifecycle = follower.key_lifecycle();
     let others = (follower.partitions(), follower.order_history());
-    let state = (&earlier, others, life, life.capsules());
+    let state = (&earlier, others, lifecycle, lifecycle.capsules());
     let form = codec::encode_file(&(state, follower.agreed())).expect("encoded");
     let form = [&b"bailiwick log 2\n"[..], &form].concat();
     write(&member.state_path(), &form);

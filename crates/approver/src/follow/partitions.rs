@@ -46,13 +46,13 @@ impl PartitionResponder {
         let mut retry = RETRY;
         let mut hint = None;
         while self.certificates.has_changed().is_ok() {
-            let named = hint.is_some();
+            let has_hint = hint.is_some();
             let ended = self.respond_to_leader(&mut hint).await;
             if let Err(error) = ended {
                 tracing::debug!(shard = %self.shard, %error, "no leader to answer; trying again");
             }
             // A vault has named the leader, so connect there almost at once.
-            let pause = if hint.is_some() && !named {
+            let pause = if hint.is_some() && !has_hint {
                 REDIRECT
             } else {
                 retry
@@ -120,10 +120,10 @@ impl PartitionResponder {
         let certificates = self.certificates.borrow_and_update().clone();
         for header in std::mem::take(waiting) {
             let kid = header.body.kid;
-            let known = certificates
+            let certificate = certificates
                 .values()
                 .find(|certificate| certificate.period_of(&kid).is_some());
-            match known {
+            match certificate {
                 Some(certificate) => {
                     let approver = &self.approver;
                     let trust = &self.trust;

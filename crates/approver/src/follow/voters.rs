@@ -64,50 +64,50 @@ struct VoterCache {
 }
 
 impl Voters {
-    /// Asks every voter except `without` about its own replica. The excluded voter's answer is
+    /// Asks every voter except `except` about its own replica. The excluded voter's answer is
     /// already known or does not count. All voters are asked at once and waited for, because the
     /// first to answer may be the ones that lie.
     pub(crate) async fn ask_replicas(
         &self,
         (approver, trust): (&Approver, &JurisdictionTrust),
-        without: &Name,
-        asked: &CompareReplica,
+        except: &Name,
+        query: &CompareReplica,
     ) -> Vec<(Name, OwnReplica)> {
         let places = self
-            .trusted_voter_addresses((approver, trust), without, asked.shard)
+            .trusted_voter_addresses((approver, trust), except, query.shard)
             .await;
         let mut awaited = self.responsive_voters(&places);
-        let mut asking: FuturesUnordered<_> = places
+        let mut calls: FuturesUnordered<_> = places
             .iter()
             .map(|(voter, addresses)| async move {
                 let answer = ask_voter(
                     approver,
                     (voter, addresses),
                     Operation::CompareReplica,
-                    asked,
+                    query,
                 );
                 (voter, tokio::time::timeout(PATIENCE, answer).await)
             })
             .collect();
         // The approver follows only the home group's log, so for any other partition two voters
         // must agree.
-        let least = if asked.shard.partition == 0 { 1 } else { 2 };
-        let mut words = Vec::new();
-        while !awaited.is_empty() || words.len() < least {
-            let Some((voter, answer)) = asking.next().await else {
+        let least = if query.shard.partition == 0 { 1 } else { 2 };
+        let mut answers = Vec::new();
+        while !awaited.is_empty() || answers.len() < least {
+            let Some((voter, answer)) = calls.next().await else {
                 break;
             };
             awaited.remove(voter);
             self.note_silence(voter, answer.is_err());
             match answer {
-                Ok(Some(own)) => words.push((voter.clone(), own)),
-                _ => tracing::debug!(shard = %asked.shard, %voter, "no answer from a voter"),
+                Ok(Some(replica)) => answers.push((voter.clone(), replica)),
+                _ => tracing::debug!(shard = %query.shard, %voter, "no answer from a voter"),
             }
         }
-        if words.len() < least {
-            self.lock_cache().places.remove(&asked.shard);
+        if answers.len() < least {
+            self.lock_cache().places.remove(&query.shard);
         }
-        words
+        answers
     }
 
     /// Asks the voters other than `leader` which holds and open requests they found to still need a
@@ -132,13 +132,13 @@ impl Voters {
                 ask_voter(approver, place, Operation::ConfirmClosing, &message),
             )
             .await;
-            let found: ClosedPeriod = match answer {
-                Ok(Some(found)) => found,
+            let closing: ClosedPeriod = match answer {
+                Ok(Some(closing)) => closing,
                 _ => continue,
             };
-            if let Some(closed) = found.closed {
+            if let Some(closed) = closing.closed {
                 let voter = place.0.clone();
-                let intents = found.intents;
+                let intents = closing.intents;
                 return vec![ClosingAnswer {
                     voter,
                     closed,
@@ -156,24 +156,24 @@ impl Voters {
     /// until the comparison times out.
     async fn find_omitted_record(
         &self,
-        believed: (&Approver, &JurisdictionTrust),
+        context: (&Approver, &JurisdictionTrust),
         (voter, first): (&Name, ReadEvidence),
         listed: &mut ListedRecords,
     ) -> Option<OmittedRecord> {
-        let nobody = &believed.0.config.name;
-        let begun = Instant::now();
+        let own_name = &context.0.config.name;
+        let started_at = Instant::now();
         loop {
             let from = listed.next_index();
             let read = ReadEvidence { from, ..first };
             let places = self
-                .trusted_voter_addresses(believed, nobody, read.shard)
+                .trusted_voter_addresses(context, own_name, read.shard)
                 .await;
-            let shown: Option<Evidence> = match places.get_key_value(voter) {
-                Some(place) => ask_voter(believed.0, place, Operation::ReadFrozen, &read).await,
+            let evidence: Option<Evidence> = match places.get_key_value(voter) {
+                Some(place) => ask_voter(context.0, place, Operation::ReadFrozen, &read).await,
                 None => None,
             };
-            let page = shown.map(evidence_page);
-            match listed.compare(page.as_ref(), begun.elapsed()) {
+            let page = evidence.map(evidence_page);
+            match listed.compare(page.as_ref(), started_at.elapsed()) {
                 ListComparison::Omitted(record) => return Some(record),
                 ListComparison::Complete => return None,
                 ListComparison::TimedOut => {
@@ -195,11 +195,11 @@ impl Voters {
         }
     }
 
-    /// Returns the addresses of the shard's voters that are in the trust file, except `without`.
+    /// Returns the addresses of the shard's voters that are in the trust file, except `except`.
     async fn trusted_voter_addresses(
         &self,
         (approver, trust): (&Approver, &JurisdictionTrust),
-        without: &Name,
+        except: &Name,
         shard: ShardId,
     ) -> VoterAddresses {
         let fresh = self
@@ -212,33 +212,33 @@ impl Voters {
             Some((_, places)) => places,
             None => {
                 let places = approver.vaults.voter_addresses(shard).await;
-                let said = (Instant::now(), places.clone());
-                self.lock_cache().places.insert(shard, said);
+                let cache_entry = (Instant::now(), places.clone());
+                self.lock_cache().places.insert(shard, cache_entry);
                 places
             }
         };
         let is_trusted = |name: &Name| trust.voters().iter().any(|v| v.name() == name.as_str());
-        places.retain(|name, _| name != without && is_trusted(name));
+        places.retain(|name, _| name != except && is_trusted(name));
         places
     }
 
     /// Returns the voters to wait for: those that have not timed out recently.
     fn responsive_voters(&self, places: &VoterAddresses) -> BTreeSet<Name> {
-        let mut known = self.lock_cache();
-        known.silent.retain(|_, at| at.elapsed() < REMEMBERED);
+        let mut cache = self.lock_cache();
+        cache.silent.retain(|_, at| at.elapsed() < REMEMBERED);
         places
             .keys()
-            .filter(|name| !known.silent.contains_key(*name))
+            .filter(|name| !cache.silent.contains_key(*name))
             .cloned()
             .collect()
     }
 
     fn note_silence(&self, voter: &Name, is_silent: bool) {
-        let mut known = self.lock_cache();
+        let mut cache = self.lock_cache();
         if is_silent {
-            known.silent.insert(voter.clone(), Instant::now())
+            cache.silent.insert(voter.clone(), Instant::now())
         } else {
-            known.silent.remove(voter)
+            cache.silent.remove(voter)
         };
     }
 
@@ -257,7 +257,7 @@ async fn ask_voter<Message: Serialize, Reply: DeserializeOwned>(
     operation: Operation,
     message: &Message,
 ) -> Option<Reply> {
-    let mut asking: FuturesUnordered<_> = addresses
+    let mut calls: FuturesUnordered<_> = addresses
         .iter()
         .map(|address| async move {
             let link = approver.vaults.to_node(address).await.ok()?;
@@ -267,7 +267,7 @@ async fn ask_voter<Message: Serialize, Reply: DeserializeOwned>(
             link.call(operation, message).await.ok()
         })
         .collect();
-    while let Some(answer) = asking.next().await {
+    while let Some(answer) = calls.next().await {
         if answer.is_some() {
             return answer;
         }
@@ -278,33 +278,29 @@ async fn ask_voter<Message: Serialize, Reply: DeserializeOwned>(
 impl JurisdictionFollower {
     /// Asks the voters of a partition other than the home group which selection they fixed for a
     /// request.
-    async fn ask_fixed_selections(
-        &self,
-        without: &Name,
-        asked: CompareReplica,
-    ) -> Vec<VoterAnswer> {
-        let believed = (&*self.approver, &self.trust);
-        let said = self.voters.ask_replicas(believed, without, &asked).await;
-        self.extract_fixed_selections(said, asked.shard.partition)
+    async fn ask_fixed_selections(&self, except: &Name, query: CompareReplica) -> Vec<VoterAnswer> {
+        let context = (&*self.approver, &self.trust);
+        let replies = self.voters.ask_replicas(context, except, &query).await;
+        self.extract_fixed_selections(replies, query.shard.partition)
     }
 
     /// Extracts the selections from the voters' answers, and compares the voters' logs with the
     /// followed log.
     pub(crate) fn extract_fixed_selections(
         &self,
-        said: Vec<(Name, OwnReplica)>,
+        replies: Vec<(Name, OwnReplica)>,
         partition: u16,
     ) -> Vec<VoterAnswer> {
-        self.compare_logs(&said);
-        let word = |(voter, own): (Name, OwnReplica)| {
+        self.compare_logs(&replies);
+        let to_answer = |(voter, replica): (Name, OwnReplica)| {
             Some(VoterAnswer {
                 voter,
                 partition,
-                selection: own.selection?,
+                selection: replica.selection?,
                 omitted: None,
             })
         };
-        said.into_iter().filter_map(word).collect()
+        replies.into_iter().filter_map(to_answer).collect()
     }
 
     /// Confirms the logged selection with the voters other than the leader. Each must have fixed
@@ -320,14 +316,14 @@ impl JurisdictionFollower {
         (request, labels): (&LoggedRequest, &VerifiedLabels),
         due: &mut ReleaseToCheck,
     ) -> Result<ConfirmedSelection, StepError> {
-        let words = match due.fetched.comparison.take() {
+        let answers = match due.fetched.comparison.take() {
             Some(comparison) => comparison.await.map_err(|_| FollowerError::Ended)?,
             None => {
                 self.matching_voter_answers(home, (request, labels), due)
                     .await?
             }
         };
-        let confirmed = ConfirmedSelection::verify(labels, &words, link.node_name(), &self.trust);
+        let confirmed = ConfirmedSelection::verify(labels, &answers, link.node_name(), &self.trust);
         if confirmed.is_err() {
             // No event on the log's stream signals that a voter would now answer, so retry on a
             // timer.
@@ -345,22 +341,26 @@ impl JurisdictionFollower {
         (request, labels): (&LoggedRequest, &VerifiedLabels),
         due: &mut ReleaseToCheck,
     ) -> Result<Vec<VoterAnswer>, StepError> {
-        let further = labels
-            .parts()
+        let other_partitions =
+            labels
+                .parts()
+                .iter()
+                .filter(|part| part.0 > 0)
+                .map(|(partition, _)| {
+                    let query = CompareReplica {
+                        shard: self.partition_shard(*partition),
+                        request: Some(request.id()),
+                        size: 0,
+                    };
+                    self.ask_fixed_selections(&self.approver.config.name, query)
+                });
+        let other_partitions = join_all(other_partitions).await.into_iter().flatten();
+        let answers: Vec<VoterAnswer> = home.iter().cloned().chain(other_partitions).collect();
+        let Some(other) = answers
             .iter()
-            .filter(|part| part.0 > 0)
-            .map(|(partition, _)| {
-                let asked = CompareReplica {
-                    shard: self.partition_shard(*partition),
-                    request: Some(request.id()),
-                    size: 0,
-                };
-                self.ask_fixed_selections(&self.approver.config.name, asked)
-            });
-        let further = join_all(further).await.into_iter().flatten();
-        let words: Vec<VoterAnswer> = home.iter().cloned().chain(further).collect();
-        let Some(other) = words.iter().find(|word| differs_from_logged(word, labels)) else {
-            return Ok(words);
+            .find(|answer| differs_from_logged(answer, labels))
+        else {
+            return Ok(answers);
         };
         if due.note_dispute() {
             let voter = &other.voter;
@@ -369,7 +369,7 @@ impl JurisdictionFollower {
             self.approver.metrics.contradicted.inc();
         }
         if has_room(&self.releases) {
-            due.fetched.comparison = Some(self.compare_lists(words, (request, labels)));
+            due.fetched.comparison = Some(self.compare_lists(answers, (request, labels)));
         }
         Err(StepError::Behind)
     }
@@ -378,38 +378,39 @@ impl JurisdictionFollower {
     /// logged one.
     fn compare_lists(
         &self,
-        words: Vec<VoterAnswer>,
+        answers: Vec<VoterAnswer>,
         (request, labels): (&LoggedRequest, &VerifiedLabels),
     ) -> PendingComparison {
         let follower = self.log.follower();
         let policies = &self.policies;
-        let beside = |word: VoterAnswer| {
-            let part = (labels, word.partition);
-            let listed = if differs_from_logged(&word, labels) {
+        let with_logged_list = |answer: VoterAnswer| {
+            let part = (labels, answer.partition);
+            let listed = if differs_from_logged(&answer, labels) {
                 ListedRecords::new(part, request, follower, &self.trust, policies)
             } else {
                 None
             };
-            let first = first_page(self.partition_shard(word.partition), request.id());
-            (word, first, listed)
+            let first = first_page(self.partition_shard(answer.partition), request.id());
+            (answer, first, listed)
         };
-        let words: Vec<_> = words.into_iter().map(beside).collect();
+        let answers: Vec<_> = answers.into_iter().map(with_logged_list).collect();
         let approver = self.approver.clone();
         let voters = self.voters.clone();
         let trust = self.trust.clone();
         AbortOnDropHandle::new(tokio::spawn(async move {
             let voters = &*voters;
-            let believed = (&*approver, &trust);
-            let shown = words
-                .into_iter()
-                .map(|(mut word, first, mut listed)| async move {
-                    if let Some(listed) = &mut listed {
-                        let of = (&word.voter, first);
-                        word.omitted = voters.find_omitted_record(believed, of, listed).await;
-                    }
-                    word
-                });
-            join_all(shown).await
+            let context = (&*approver, &trust);
+            let comparisons =
+                answers
+                    .into_iter()
+                    .map(|(mut answer, first, mut listed)| async move {
+                        if let Some(listed) = &mut listed {
+                            let of = (&answer.voter, first);
+                            answer.omitted = voters.find_omitted_record(context, of, listed).await;
+                        }
+                        answer
+                    });
+            join_all(comparisons).await
         }))
     }
 
@@ -436,8 +437,10 @@ pub(crate) fn has_room(releases: &BTreeMap<RequestId, Release>) -> bool {
 }
 
 /// Returns whether a voter fixed a different selection than the logged one.
-fn differs_from_logged(word: &VoterAnswer, labels: &VerifiedLabels) -> bool {
-    !labels.parts().contains(&(word.partition, word.selection))
+fn differs_from_logged(answer: &VoterAnswer, labels: &VerifiedLabels) -> bool {
+    !labels
+        .parts()
+        .contains(&(answer.partition, answer.selection))
 }
 
 #[cfg(test)]
@@ -465,7 +468,7 @@ mod tests {
         let is_finished = |release: &Release| {
             release
                 .fetched()
-                .and_then(|it| it.comparison.as_ref())
+                .and_then(|fetched| fetched.comparison.as_ref())
                 .is_some_and(|comparison| comparison.is_finished())
         };
         let all = 0..COMPARISONS as u8;

@@ -38,18 +38,18 @@ impl JurisdictionFollower {
         link: &Link,
         kid: &KeyId,
     ) -> Result<Option<VerifiedCertificate>, FollowerError> {
-        let known = |follower: &Self| {
+        let find_loaded = |follower: &Self| {
             follower
                 .certificates
                 .values()
                 .find(|certificate| certificate.period_of(kid).is_some())
                 .cloned()
         };
-        if let Some(certificate) = known(self) {
+        if let Some(certificate) = find_loaded(self) {
             return Ok(Some(certificate));
         }
         self.fetch_certificates(link).await?;
-        Ok(known(self))
+        Ok(find_loaded(self))
     }
 
     /// Fetches the certificates that the log names and that have not been requested yet.
@@ -68,9 +68,9 @@ impl JurisdictionFollower {
         link: &Link,
         mut ids: Vec<CertificateId>,
     ) -> Result<(), FollowerError> {
-        let known = &self.certificates;
-        let asked = &self.certificates_asked;
-        ids.retain(|id| !known.contains_key(id) && !asked.contains(id));
+        let certificates = &self.certificates;
+        let last_asked = &self.certificates_asked;
+        ids.retain(|id| !certificates.contains_key(id) && !last_asked.contains(id));
         if !ids.is_empty() {
             self.fetch_certificates(link).await?;
             self.certificates_asked.extend(ids);
@@ -92,14 +92,17 @@ impl JurisdictionFollower {
         let Ok(keys) = self.approver.keys.try_lock() else {
             return Ok(());
         };
-        let held = kid.is_none_or(|kid| keys.has_period_key(jurisdiction, kid));
+        let has_key = kid.is_none_or(|kid| keys.has_period_key(jurisdiction, kid));
         drop(keys);
-        let before = self.keys_held.replace(held);
-        if before == Some(held) {
+        let before = self.keys_held.replace(has_key);
+        if before == Some(has_key) {
             return Ok(());
         }
-        self.approver.metrics.keyless.set_value(jurisdiction, !held);
-        match (held, kid) {
+        self.approver
+            .metrics
+            .keyless
+            .set_value(jurisdiction, !has_key);
+        match (has_key, kid) {
             (false, Some(period)) => {
                 tracing::error!(
                     shard = %self.shard,
@@ -123,7 +126,7 @@ impl JurisdictionFollower {
         let facts = self.log.follower().facts();
         self.certificates
             .values()
-            .filter(|one| one.is_current() && !one.body().is_lasting())
+            .filter(|certificate| certificate.is_current() && !certificate.body().is_lasting())
             .filter_map(|certificate| {
                 let place = facts.certificate(certificate.id())?;
                 Some((place.index, certificate.kid(certificate.period_at(now)?)?))
@@ -139,8 +142,8 @@ impl JurisdictionFollower {
         loop {
             let page = link.fetch_certificate_page(self.shard, after).await?;
             let mut is_folded = true;
-            for found in page.valid {
-                is_folded &= self.add_certificate(found.certificate).await?;
+            for entry in page.valid {
+                is_folded &= self.add_certificate(entry.certificate).await?;
             }
             // Do not advance past a certificate that is not in the folded log yet, so that the next
             // call fetches it again.
@@ -156,13 +159,13 @@ impl JurisdictionFollower {
 
     /// Verifies a certificate and keeps it if it is valid. Returns `false` if the folded log does
     /// not name it yet.
-    async fn add_certificate(&mut self, shown: KeyCertificate) -> Result<bool, FollowerError> {
-        let id = shown.body.id();
+    async fn add_certificate(&mut self, unverified: KeyCertificate) -> Result<bool, FollowerError> {
+        let id = unverified.body.id();
         let logged = self.log.follower().facts().certificate(id).is_some();
         if !logged || self.certificates.contains_key(&id) {
             return Ok(logged);
         }
-        match self.trust.verify_certificate(shown) {
+        match self.trust.verify_certificate(unverified) {
             Ok(certificate) => {
                 // An approver that took over a slot has no keys for certificates issued before it
                 // did.
@@ -195,11 +198,12 @@ impl JurisdictionFollower {
         if keystore.has_certificate(jurisdiction, id) {
             return Ok(());
         }
-        let own = certificate
+        let own_member = certificate
             .body()
             .committee(self.seat.role)
             .member(self.seat.slot);
-        let is_own = |keys: &DraftKeys| own.is_some_and(|own| keys.matches_member(own));
+        let is_own =
+            |keys: &DraftKeys| own_member.is_some_and(|own_member| keys.matches_member(own_member));
         let mut draft = keystore.draft_keys_for_certificate(jurisdiction, id)?;
         if draft.is_none() {
             draft = keystore.read_draft_keys(jurisdiction, OfferPurpose::BySuccessor(id))?;
@@ -212,15 +216,15 @@ impl JurisdictionFollower {
             return Ok(());
         };
         keystore.keep_certificate(certificate.certificate(), &draft)?;
-        let life = self.log.follower().key_lifecycle();
+        let lifecycle = self.log.follower().key_lifecycle();
         // A successor's public keys are in the roster update, which may not be in force yet.
-        let seated = life.seated_at(certificate.clone(), Timestamp(u64::MAX));
+        let seated = lifecycle.seated_at(certificate.clone(), Timestamp(u64::MAX));
         let mut keys = self.approver.keys.lock().await;
         if let Err(error) = keys.adopt(&seated, &self.trust, draft) {
             tracing::error!(shard = %self.shard, %error, "the keys for a certificate do not belong to this member");
         }
         self.approver
-            .erase_again(&mut keys, certificate, (life, &self.attested_erasures))?;
+            .erase_again(&mut keys, certificate, (lifecycle, &self.attested_erasures))?;
         Ok(())
     }
 
@@ -228,14 +232,15 @@ impl JurisdictionFollower {
     /// is reached. Otherwise a leader could block all certification by inventing drafts.
     async fn make_room_for_drafts(&mut self, link: &Link) -> Result<(), FollowerError> {
         let approver = self.approver.clone();
-        let of = self.shard.jurisdiction;
-        if approver.keystore.unfinished_drafts(of)?.len() < UNFINISHED_DRAFTS {
+        let jurisdiction = self.shard.jurisdiction;
+        if approver.keystore.unfinished_drafts(jurisdiction)?.len() < UNFINISHED_DRAFTS {
             return Ok(());
         }
         // A data folder restored from a backup may not record which drafts became certificates.
         self.fetch_certificates(link).await?;
         let until = clock::now().minus(DRAFT_LIFETIME);
-        run_blocking_in_background(move || approver.keystore.forget_drafts(of, until)).await??;
+        run_blocking_in_background(move || approver.keystore.forget_drafts(jurisdiction, until))
+            .await??;
         Ok(())
     }
 
@@ -253,15 +258,16 @@ impl JurisdictionFollower {
         // All jurisdictions ask for keys at the same time. Write their files in the background, so
         // that the syncs run in parallel and block nothing else.
         let approver = self.approver.clone();
-        let kept = run_blocking_in_background(move || approver.draft_keys(shard, digest, periods))
-            .await??;
-        let Some(kept) = kept else {
+        let draft_keys =
+            run_blocking_in_background(move || approver.draft_keys(shard, digest, periods))
+                .await??;
+        let Some(draft_keys) = draft_keys else {
             return Ok(());
         };
         let keys = self.approver.keys.lock().await;
         let posted: Result<Accepted, LinkError> = match &draft.body {
             None => {
-                let offered = keys.offer(digest, &self.trust, &kept);
+                let offered = keys.offer(digest, &self.trust, &draft_keys);
                 drop(keys);
                 let refusal = offered.as_ref().err().map(|error| chain(error));
                 self.approver.reasons.note_keys(shard.jurisdiction, refusal);
@@ -273,16 +279,16 @@ impl JurisdictionFollower {
                 link.call(Operation::OfferKeys, &message).await
             }
             Some(body) => {
-                let begins = check_begin(body, clock::now()).map_err(ErasureError::from);
-                let signed = match begins.and_then(|()| self.retention()) {
+                let begin_check = check_begin(body, clock::now()).map_err(ErasureError::from);
+                let signed = match begin_check.and_then(|()| self.retention()) {
                     Ok(Some(retention)) => {
-                        keys.sign_certificate_within(body, &self.trust, &kept, &retention)
+                        keys.sign_certificate_within(body, &self.trust, &draft_keys, &retention)
                     }
                     Ok(None) => {
                         let config = &self.approver.config;
                         let [least, most] = [config.least_days, config.most_days];
                         let lasting = DAY * u32::from(least)..=DAY * u32::from(most);
-                        keys.sign_certificate_lasting(body, &self.trust, &kept, &lasting)
+                        keys.sign_certificate_lasting(body, &self.trust, &draft_keys, &lasting)
                     }
                     Err(error) => Err(error),
                 };
@@ -330,14 +336,14 @@ impl Approver {
         if keystore.is_spent(jurisdiction, digest)? {
             return Ok(None);
         }
-        if let Some(kept) = keystore.read_draft_keys(jurisdiction, digest)? {
-            return Ok(Some(kept));
+        if let Some(draft_keys) = keystore.read_draft_keys(jurisdiction, digest)? {
+            return Ok(Some(draft_keys));
         }
         // The draft comes from a vault, which is not trusted. Limit the periods and the drafts, so
         // that it cannot fill this disk.
-        let kept = keystore.unfinished_drafts(jurisdiction)?.len();
-        if !(1..=CERTIFICATE_PERIODS).contains(&periods) || kept >= UNFINISHED_DRAFTS {
-            tracing::warn!(%shard, %digest, periods, kept, "refusing to offer keys: too many periods, or too many unfinished drafts");
+        let draft_count = keystore.unfinished_drafts(jurisdiction)?.len();
+        if !(1..=CERTIFICATE_PERIODS).contains(&periods) || draft_count >= UNFINISHED_DRAFTS {
+            tracing::warn!(%shard, %digest, periods, kept = draft_count, "refusing to offer keys: too many periods, or too many unfinished drafts");
             return Ok(None);
         }
         let fresh = DraftKeys::generate(&mut bailiwick_random::rng(), periods);

@@ -109,10 +109,10 @@ impl Approver {
     /// [`KeystoreError`] when they cannot be read or unwrapped.
     pub(crate) async fn resting_keys(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
     ) -> Result<UnverifiedKeys, KeystoreError> {
         let mut keys = self.keys.lock().await.without_keys();
-        self.keystore.load(of, &mut keys)?;
+        self.keystore.load(jurisdiction, &mut keys)?;
         Ok(UnverifiedKeys::new(keys))
     }
 
@@ -120,11 +120,11 @@ impl Approver {
     fn destroy_period_key(
         &self,
         keys: &mut MemberKeys,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
         kid: KeyId,
     ) -> Result<(), KeystoreError> {
-        self.keystore.destroy_period_key(of, kid)?;
-        if keys.erase(of, kid) {
+        self.keystore.destroy_period_key(jurisdiction, kid)?;
+        if keys.erase(jurisdiction, kid) {
             self.metrics.keys_erased.inc();
         }
         Ok(())
@@ -137,9 +137,9 @@ impl Approver {
         &self,
         keys: &mut MemberKeys,
         certificate: &VerifiedCertificate,
-        (life, attested): (&KeyLifecycle, &OwnErasures),
+        (lifecycle, attested): (&KeyLifecycle, &OwnErasures),
     ) -> Result<(), KeystoreError> {
-        let is_erased = |kid: &KeyId| life.erased_at(*kid).is_some() || attested.contains(kid);
+        let is_erased = |kid: &KeyId| lifecycle.erased_at(*kid).is_some() || attested.contains(kid);
         let erased = (0..certificate.body().periods.len())
             .filter_map(|period| certificate.kid(period))
             .filter(is_erased);
@@ -177,13 +177,13 @@ impl JurisdictionFollower {
             return Ok(());
         };
         let keystore = &self.approver.keystore;
-        let life = self.log.follower().key_lifecycle();
-        let served = resting.serve(&checkpoint, life, &self.attested_erasures, |kid| {
+        let lifecycle = self.log.follower().key_lifecycle();
+        let served = resting.serve(&checkpoint, lifecycle, &self.attested_erasures, |kid| {
             keystore
                 .destroy_period_key(jurisdiction, kid)
                 .map_err(FollowerError::Disk)
         });
-        let (served, again) = match served {
+        let (served, to_erase_again) = match served {
             Ok(served) => served,
             Err(error) => {
                 self.unverified_keys = Some(self.approver.resting_keys(jurisdiction).await?);
@@ -191,11 +191,14 @@ impl JurisdictionFollower {
             }
         };
         self.approver.keys.lock().await.resume(served);
-        if !again.is_empty() {
-            self.approver.metrics.keys_erased.inc_by(again.len() as u64);
+        if !to_erase_again.is_empty() {
+            self.approver
+                .metrics
+                .keys_erased
+                .inc_by(to_erase_again.len() as u64);
             tracing::warn!(
                 shard = %self.shard,
-                periods = again.len(),
+                periods = to_erase_again.len(),
                 "keys of erased periods were there again, probably from a backup; they were \
                  destroyed again"
             );
@@ -214,7 +217,7 @@ impl JurisdictionFollower {
         link: &Link,
         member: &IdentityKey,
     ) -> Result<OwnErasures, FollowerError> {
-        let mut own = OwnErasures::default();
+        let mut own_erasures = OwnErasures::default();
         let mut after = 0;
         // The log names every certificate, but one more may have become valid since it was folded.
         let certificates = self.log.follower().facts().certificates().count() + 1;
@@ -227,7 +230,7 @@ impl JurisdictionFollower {
             let page: Result<ErasurePage, LinkError> =
                 link.call(Operation::ReadErasures, &read).await;
             let page = match page {
-                Err(LinkError::NotServed) => return Ok(own),
+                Err(LinkError::NotServed) => return Ok(own_erasures),
                 page => page?,
             };
             // Limit the pages. Otherwise a leader could send them endlessly, and the keys would
@@ -235,15 +238,15 @@ impl JurisdictionFollower {
             periods = periods
                 .checked_sub(page.periods.len().max(1))
                 .ok_or(LinkError::Malformed)?;
-            let shown: Vec<ErasureAttestation> = page
+            let attestations: Vec<ErasureAttestation> = page
                 .periods
                 .into_iter()
                 .flat_map(|period| period.attested)
                 .collect();
-            own.append(OwnErasures::from_attestations(member, &shown));
+            own_erasures.append(OwnErasures::from_attestations(member, &attestations));
             match page.next {
                 Some(next) if next > after => after = next,
-                _ => return Ok(own),
+                _ => return Ok(own_erasures),
             }
         }
     }
@@ -278,8 +281,8 @@ impl JurisdictionFollower {
         if !frozen {
             self.erase_document_keys().await?;
         }
-        let rests = |at: Instant| at.elapsed() < CONFIRM_AGAIN;
-        let rests = self.erasure_progress.unconfirmed.is_some_and(rests);
+        let is_recent = |at: Instant| at.elapsed() < CONFIRM_AGAIN;
+        let is_too_soon = self.erasure_progress.unconfirmed.is_some_and(is_recent);
         let capsules = self
             .approver
             .keystore
@@ -287,7 +290,7 @@ impl JurisdictionFollower {
         let has_work = !due.is_empty() || !capsules.is_empty();
         if has_work
             && !frozen
-            && !rests
+            && !is_too_soon
             && let Some(checkpoint) = self.fresh_checkpoint(link)?
         {
             self.erasure_progress.unconfirmed = None;
@@ -300,13 +303,13 @@ impl JurisdictionFollower {
             self.destroy_ended(link, &checkpoint, &capsules).await?;
         }
         let keys = self.approver.keys.lock().await;
-        let held = due
+        let with_keys = due
             .iter()
             .filter(|closed| keys.has_period_key(self.shard.jurisdiction, closed.kid))
             .count();
         drop(keys);
         let keys_due = &self.approver.metrics.keys_due;
-        keys_due.set_value(self.shard.jurisdiction, held);
+        keys_due.set_value(self.shard.jurisdiction, with_keys);
         Ok(())
     }
 
@@ -320,10 +323,10 @@ impl JurisdictionFollower {
         let approver = self.approver.clone();
         let shard = self.shard;
         self.erasure_progress.documents = run_blocking_in_background(move || {
-            let of = shard.jurisdiction;
-            approver.keystore.destroy_settled_documents(of, now, |certificate| {
+            let jurisdiction = shard.jurisdiction;
+            approver.keystore.destroy_settled_documents(jurisdiction, now, |certificate| {
                 let mut keys = approver.keys.blocking_lock();
-                if keys.erase_documents(of, certificate) {
+                if keys.erase_documents(jurisdiction, certificate) {
                     tracing::info!(%shard, %certificate, "destroyed the key that opens this certificate's orders");
                 }
             })
@@ -340,24 +343,31 @@ impl JurisdictionFollower {
         link: &Link,
         kid: KeyId,
     ) -> Result<Option<VerifiedCertificate>, FollowerError> {
-        let mut own = self.erasure_progress.own_certificates.values();
-        if let Some(known) = own.find(|certificate| certificate.period_of(&kid).is_some()) {
-            return Ok(Some(known.clone()));
+        let mut own_certificates = self.erasure_progress.own_certificates.values();
+        if let Some(certificate) =
+            own_certificates.find(|certificate| certificate.period_of(&kid).is_some())
+        {
+            return Ok(Some(certificate.clone()));
         }
-        let rests = |at: &Instant| at.elapsed() < LOOK_AGAIN;
-        if self.erasure_progress.foreign.get(&kid).is_some_and(rests) {
+        let is_recent = |at: &Instant| at.elapsed() < LOOK_AGAIN;
+        if self
+            .erasure_progress
+            .foreign
+            .get(&kid)
+            .is_some_and(is_recent)
+        {
             return Ok(None);
         }
         let approver = self.approver.clone();
         let keystore = &approver.keystore;
         let jurisdiction = self.shard.jurisdiction;
-        let mut kept = keystore.certificate_for_period(jurisdiction, kid)?;
+        let mut stored = keystore.certificate_for_period(jurisdiction, kid)?;
         // A restored backup may still have the keys as a draft. Fetching the certificate adopts
         // them.
-        if kept.is_none() && self.certificate_for_period(link, &kid).await?.is_some() {
-            kept = keystore.certificate_for_period(jurisdiction, kid)?;
+        if stored.is_none() && self.certificate_for_period(link, &kid).await?.is_some() {
+            stored = keystore.certificate_for_period(jurisdiction, kid)?;
         }
-        let checked = kept.map(|kept| self.trust.verify_certificate(kept));
+        let checked = stored.map(|stored| self.trust.verify_certificate(stored));
         let verified = checked.transpose().unwrap_or_else(|error| {
             tracing::error!(
                 shard = %self.shard,
@@ -369,10 +379,10 @@ impl JurisdictionFollower {
             None
         });
         match &verified {
-            Some(own) => drop(
+            Some(certificate) => drop(
                 self.erasure_progress
                     .own_certificates
-                    .insert(own.id(), own.clone()),
+                    .insert(certificate.id(), certificate.clone()),
             ),
             None => drop(self.erasure_progress.foreign.insert(kid, Instant::now())),
         }
@@ -404,8 +414,8 @@ impl JurisdictionFollower {
                 })
         });
         let mut lowest = BTreeMap::new();
-        for standing in readable.map(|certificate| self.trust.effective_thresholds(certificate)) {
-            for of_role in standing.roles {
+        for thresholds in readable.map(|certificate| self.trust.effective_thresholds(certificate)) {
+            for of_role in thresholds.roles {
                 let effective = lowest.entry(of_role.role).or_insert(of_role.effective);
                 *effective = of_role.effective.min(*effective);
             }
@@ -438,10 +448,10 @@ impl JurisdictionFollower {
         let approver = self.approver.clone();
         let follower = self.log.follower();
         let grace = DAY * u32::from(approver.config.grace_days);
-        let life = follower.key_lifecycle();
+        let lifecycle = follower.key_lifecycle();
         let when = (grace, follower.log_time());
-        let decision = life.decide_erasure(certificate, closed, when);
-        let is_begun = life.erased_at(kid).is_some();
+        let decision = lifecycle.decide_erasure(certificate, closed, when);
+        let is_begun = lifecycle.erased_at(kid).is_some();
         let due = (certificate, closed);
         if let Some(decision) = decision.filter(|decision| !decision.erases() && !is_begun) {
             if self.erasure_progress.reported.insert(kid, decision) != Some(decision) {
@@ -479,8 +489,8 @@ impl JurisdictionFollower {
         };
         loop {
             let mut keys = approver.keys.lock().await;
-            let life = self.log.follower().key_lifecycle();
-            match keys.next_erasure(certificate, &confirmed, life, &self.trust, when)? {
+            let lifecycle = self.log.follower().key_lifecycle();
+            match keys.next_erasure(certificate, &confirmed, lifecycle, &self.trust, when)? {
                 ErasureAction::Destroy => {
                     self.drop_opened_parts(DestroyedSecret::Period(kid));
                     approver.destroy_period_key(&mut keys, jurisdiction, kid)?;
@@ -529,18 +539,19 @@ impl JurisdictionFollower {
         }
         let approver = self.approver.clone();
         let leader = link.node_name();
-        let asked = ConfirmClosing {
+        let query = ConfirmClosing {
             shard: self.shard,
             kid,
             size: self.log.follower().size(),
         };
-        let words = self
+        let answers = self
             .voters
-            .ask_closing(&approver, &self.trust, leader, asked)
+            .ask_closing(&approver, &self.trust, leader, query)
             .await;
-        let life = self.log.follower().key_lifecycle();
+        let lifecycle = self.log.follower().key_lifecycle();
         let about = (kid, self.seat);
-        match ConfirmedClosing::verify(checkpoint, life, about, &words, leader, &self.trust) {
+        match ConfirmedClosing::verify(checkpoint, lifecycle, about, &answers, leader, &self.trust)
+        {
             Ok(confirmed) => Some(confirmed),
             // The leaf that declares the key period due is not under a cosigned checkpoint yet. The
             // next one will cover it.

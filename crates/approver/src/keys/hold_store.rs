@@ -40,17 +40,17 @@ impl ListedCapsules {
 }
 
 impl Keystore {
-    fn holds_folder(&self, of: Jurisdiction) -> PathBuf {
-        self.data.join(of.as_str()).join("holds")
+    fn holds_folder(&self, jurisdiction: Jurisdiction) -> PathBuf {
+        self.data.join(jurisdiction.as_str()).join("holds")
     }
 
-    fn capsules_path(&self, of: Jurisdiction, (hold, kid): (HoldId, KeyId)) -> PathBuf {
+    fn capsules_path(&self, jurisdiction: Jurisdiction, (hold, kid): (HoldId, KeyId)) -> PathBuf {
         let name = format!("{}.{}", Digest(hold.0), Digest(kid.0));
-        self.holds_folder(of).join(name)
+        self.holds_folder(jurisdiction).join(name)
     }
 
-    fn hold_key_path(&self, of: Jurisdiction, hold: HoldId) -> PathBuf {
-        self.holds_folder(of)
+    fn hold_key_path(&self, jurisdiction: Jurisdiction, hold: HoldId) -> PathBuf {
+        self.holds_folder(jurisdiction)
             .join(format!("{}.key", Digest(hold.0)))
     }
 
@@ -60,12 +60,12 @@ impl Keystore {
     /// [`KeystoreError`] if a file is damaged, or is wrapped and no master key is configured.
     pub(crate) fn hold_key(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
         hold: HoldId,
     ) -> Result<Option<HoldKey>, KeystoreError> {
-        let folder = KeyFolder::new(&self.data, of);
+        let folder = KeyFolder::new(&self.data, jurisdiction);
         let id = Digest(hold.0);
-        let path = self.hold_key_path(of, hold);
+        let path = self.hold_key_path(jurisdiction, hold);
         match &self.wrapping {
             Some(wrapping) => {
                 if let Some(key) = folder.read(wrapping, id)? {
@@ -81,21 +81,21 @@ impl Keystore {
         let Some(bytes) = read(&path)? else {
             return Ok(None);
         };
-        let whole: Option<&[u8; HoldKey::LENGTH]> = bytes.as_slice().try_into().ok();
-        let key = whole.ok_or_else(|| damaged_file_error(&path, "it contains no hold key"))?;
+        let key_bytes: Option<&[u8; HoldKey::LENGTH]> = bytes.as_slice().try_into().ok();
+        let key = key_bytes.ok_or_else(|| damaged_file_error(&path, "it contains no hold key"))?;
         Ok(Some(HoldKey::from_bytes(key)))
     }
 
     fn keep_hold_key(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
         hold: HoldId,
         key: &HoldKey,
     ) -> Result<(), KeystoreError> {
         let bytes = key.to_bytes();
         match &self.wrapping {
             Some(wrapping) => {
-                let folder = KeyFolder::new(&self.data, of);
+                let folder = KeyFolder::new(&self.data, jurisdiction);
                 folder.keep(
                     wrapping,
                     Digest(hold.0),
@@ -104,9 +104,9 @@ impl Keystore {
                 )?;
             }
             None => {
-                let holds = self.holds_folder(of);
+                let holds = self.holds_folder(jurisdiction);
                 files::create_private_folder(&holds).map_err(io_error_for(&holds))?;
-                replace_file(&self.hold_key_path(of, hold), bytes.as_slice())?;
+                replace_file(&self.hold_key_path(jurisdiction, hold), bytes.as_slice())?;
             }
         }
         Ok(())
@@ -118,14 +118,14 @@ impl Keystore {
     /// As for [`Keystore::hold_key`], and if the key cannot be written.
     pub(crate) fn new_hold_key(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
         hold: HoldId,
     ) -> Result<HoldKey, KeystoreError> {
-        if let Some(known) = self.hold_key(of, hold)? {
-            return Ok(known);
+        if let Some(existing_key) = self.hold_key(jurisdiction, hold)? {
+            return Ok(existing_key);
         }
         let key = HoldKey::generate(&mut bailiwick_random::rng());
-        self.keep_hold_key(of, hold, &key)?;
+        self.keep_hold_key(jurisdiction, hold, &key)?;
         Ok(key)
     }
 
@@ -133,16 +133,16 @@ impl Keystore {
     ///
     /// # Errors
     /// [`KeystoreError`]. A key that could not be wrapped remains on disk.
-    pub(super) fn wrap_hold_keys(&self, of: Jurisdiction) -> Result<(), KeystoreError> {
+    pub(super) fn wrap_hold_keys(&self, jurisdiction: Jurisdiction) -> Result<(), KeystoreError> {
         if self.wrapping.is_none() {
             return Ok(());
         }
-        for (hold, _) in self.list_stored_capsules(of)? {
-            let plain = self.hold_key_path(of, hold);
+        for (hold, _) in self.list_stored_capsules(jurisdiction)? {
+            let plain = self.hold_key_path(jurisdiction, hold);
             if plain.exists()
-                && let Some(key) = self.hold_key(of, hold)?
+                && let Some(key) = self.hold_key(jurisdiction, hold)?
             {
-                self.keep_hold_key(of, hold, &key)?;
+                self.keep_hold_key(jurisdiction, hold, &key)?;
                 wipe(&plain).map_err(io_error_for(&plain))?;
             }
         }
@@ -155,13 +155,13 @@ impl Keystore {
     /// [`KeystoreError`]. The approver must then not state that it keeps the capsules.
     pub(crate) fn keep_capsules(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
         place: (HoldId, KeyId),
         capsules: &[Capsule],
     ) -> Result<(), KeystoreError> {
-        self.listed.lock().remove(&of);
-        let holds = self.holds_folder(of);
-        let path = self.capsules_path(of, place);
+        self.listed.lock().remove(&jurisdiction);
+        let holds = self.holds_folder(jurisdiction);
+        let path = self.capsules_path(jurisdiction, place);
         files::create_private_folder(&holds).map_err(io_error_for(&holds))?;
         replace_encoded(&path, capsules)
     }
@@ -172,17 +172,17 @@ impl Keystore {
     /// [`KeystoreError`] when the file cannot be read or is damaged.
     pub(crate) fn read_capsules(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
         place: (HoldId, KeyId),
     ) -> Result<Option<Vec<Capsule>>, KeystoreError> {
-        read_encoded(&self.capsules_path(of, place), "no capsules")
+        read_encoded(&self.capsules_path(jurisdiction, place), "no capsules")
     }
 
     /// Returns whether both the capsule file for a hold and key period, and the hold's key, are on
     /// disk.
-    pub(super) fn has_capsules(&self, of: Jurisdiction, place: (HoldId, KeyId)) -> bool {
-        let key = self.hold_key(of, place.0);
-        self.capsules_path(of, place).exists() && matches!(key, Ok(Some(_)))
+    pub(super) fn has_capsules(&self, jurisdiction: Jurisdiction, place: (HoldId, KeyId)) -> bool {
+        let key = self.hold_key(jurisdiction, place.0);
+        self.capsules_path(jurisdiction, place).exists() && matches!(key, Ok(Some(_)))
     }
 
     /// Lists the holds and key periods that have capsules on disk, including files left by an
@@ -192,32 +192,32 @@ impl Keystore {
     /// [`KeystoreError::Io`].
     pub(crate) fn list_stored_capsules(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
     ) -> Result<Vec<(HoldId, KeyId)>, KeystoreError> {
-        if let Some(listed) = self.listed.lock().get(&of) {
+        if let Some(listed) = self.listed.lock().get(&jurisdiction) {
             return Ok(listed.clone());
         }
-        let held = self.list_held(of)?;
-        self.listed.lock().insert(of, held.clone());
-        Ok(held)
+        let stored = self.list_held(jurisdiction)?;
+        self.listed.lock().insert(jurisdiction, stored.clone());
+        Ok(stored)
     }
 
-    fn list_held(&self, of: Jurisdiction) -> Result<Vec<(HoldId, KeyId)>, KeystoreError> {
-        let folder = self.holds_folder(of);
-        let mut held = Vec::new();
+    fn list_held(&self, jurisdiction: Jurisdiction) -> Result<Vec<(HoldId, KeyId)>, KeystoreError> {
+        let folder = self.holds_folder(jurisdiction);
+        let mut stored = Vec::new();
         for path in files::entries(&folder).map_err(io_error_for(&folder))? {
             let name = path.file_name().unwrap_or_default().to_string_lossy();
-            let whole = match name.rsplit_once('.') {
-                Some((whole, end)) if UNFINISHED.contains(&end) => whole,
+            let stem = match name.rsplit_once('.') {
+                Some((stem, end)) if UNFINISHED.contains(&end) => stem,
                 _ => &*name,
             };
-            let place = whole.split_once('.').and_then(|(hold, kid)| {
+            let place = stem.split_once('.').and_then(|(hold, kid)| {
                 let (hold, kid): (Digest, Digest) = (hold.parse().ok()?, kid.parse().ok()?);
                 Some((HoldId(hold.0), KeyId(kid.0)))
             });
-            held.extend(place);
+            stored.extend(place);
         }
-        Ok(held)
+        Ok(stored)
     }
 
     /// Destroys the capsules for one hold and key period. If they are the hold's last capsules,
@@ -227,33 +227,33 @@ impl Keystore {
     /// [`KeystoreError`]. The caller must then assume that the capsules still exist.
     pub(crate) fn destroy_capsules(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
         place: (HoldId, KeyId),
     ) -> Result<(), KeystoreError> {
-        self.listed.lock().remove(&of);
+        self.listed.lock().remove(&jurisdiction);
         let (hold, _) = place;
         let is_needed = self
-            .list_held(of)?
+            .list_held(jurisdiction)?
             .into_iter()
             .any(|other| other.0 == hold && other != place);
         if !is_needed {
-            KeyFolder::new(&self.data, of).destroy(Digest(hold.0))?;
-            rename_and_wipe(&self.hold_key_path(of, hold))?;
+            KeyFolder::new(&self.data, jurisdiction).destroy(Digest(hold.0))?;
+            rename_and_wipe(&self.hold_key_path(jurisdiction, hold))?;
         }
-        rename_and_wipe(&self.capsules_path(of, place))
+        rename_and_wipe(&self.capsules_path(jurisdiction, place))
     }
 }
 
 /// Renames a file, which hides it from all readers, and then wipes it. If it were wiped in place,
 /// an interruption could leave a half-wiped file or a key of zeros to be read.
 fn rename_and_wipe(path: &Path) -> Result<(), KeystoreError> {
-    let [new, gone] = UNFINISHED.map(|end| path.with_added_extension(end));
+    let [new, discarded_path] = UNFINISHED.map(|end| path.with_added_extension(end));
     // Wipe the leftovers of an earlier call first, because renaming over a file would unlink it
     // without wiping its content.
-    for left in [&new, &gone] {
+    for left in [&new, &discarded_path] {
         wipe(left).map_err(io_error_for(left))?;
     }
-    files::optional(std::fs::rename(path, &gone)).map_err(io_error_for(path))?;
-    wipe(&gone).map_err(io_error_for(&gone))?;
+    files::optional(std::fs::rename(path, &discarded_path)).map_err(io_error_for(path))?;
+    wipe(&discarded_path).map_err(io_error_for(&discarded_path))?;
     Ok(())
 }

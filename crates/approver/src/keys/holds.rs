@@ -68,11 +68,11 @@ impl JurisdictionFollower {
         let kid = closed.kid;
         let mut is_confirmed = false;
         for held in &closed.holds {
-            let life = self.log.follower().key_lifecycle();
+            let lifecycle = self.log.follower().key_lifecycle();
             let place = (held.hold, kid);
             // No capsules are made for an open request, or for records that the home group cannot
             // list.
-            let is_listed = life.hold(held.hold).is_some() && held.root != Digest::default();
+            let is_listed = lifecycle.hold(held.hold).is_some() && held.root != Digest::default();
             if !is_listed || self.erasure_progress.has_tried(place) || self.has_capsules(kid, held)
             {
                 continue;
@@ -90,10 +90,10 @@ impl JurisdictionFollower {
             let Some(pages) = self.held_evidence(link, kid, held).await? else {
                 continue;
             };
-            let made = self
+            let result = self
                 .make_and_store_capsules(&checkpoint, certificate, (kid, *held), &pages)
                 .await;
-            match made {
+            match result {
                 Ok(statement) => {
                     self.post_erasure_step(link, ErasureStep::Kept(statement))
                         .await?
@@ -110,28 +110,28 @@ impl JurisdictionFollower {
     /// capsules are also on disk. After a restore from an older backup, only the statement may
     /// exist.
     fn has_capsules(&self, kid: KeyId, held: &HeldInPeriod) -> bool {
-        let life = self.log.follower().key_lifecycle();
+        let lifecycle = self.log.follower().key_lifecycle();
         let keystore = &self.approver.keystore;
         let place = (held.hold, kid);
-        life.keeps_capsules(kid, held) && keystore.has_capsules(self.shard.jurisdiction, place)
+        lifecycle.keeps_capsules(kid, held) && keystore.has_capsules(self.shard.jurisdiction, place)
     }
 
     /// Returns whether the disk lacks capsules that this approver has stated it keeps for an active
     /// hold. They can be made again as long as the period's keys exist.
     pub(super) fn lacks_capsules(&self, closed: &PeriodClosed) -> bool {
-        let life = self.log.follower().key_lifecycle();
+        let lifecycle = self.log.follower().key_lifecycle();
         self.active_holds(closed).any(|held| {
-            life.keeps_capsules(closed.kid, held) && !self.has_capsules(closed.kid, held)
+            lifecycle.keeps_capsules(closed.kid, held) && !self.has_capsules(closed.kid, held)
         })
     }
 
     /// Returns the holds that the log lists for a due key period and that are still active.
     fn active_holds<'a>(&self, closed: &'a PeriodClosed) -> impl Iterator<Item = &'a HeldInPeriod> {
         let follower = self.log.follower();
-        let life = follower.key_lifecycle();
+        let lifecycle = follower.key_lifecycle();
         let now = follower.log_time();
-        let stands = move |held: &&HeldInPeriod| life.is_hold_active(held.hold, now);
-        closed.holds.iter().filter(stands)
+        let is_active = move |held: &&HeldInPeriod| lifecycle.is_hold_active(held.hold, now);
+        closed.holds.iter().filter(is_active)
     }
 
     /// Returns whether there is an active hold for which this approver has no capsules, and has not
@@ -178,11 +178,11 @@ impl JurisdictionFollower {
             };
             // If the leader shows fewer records than the log names, verification detects that
             // later.
-            let shown = page.records.len() as u32;
-            if shown == 0 {
+            let page_records = page.records.len() as u32;
+            if page_records == 0 {
                 break;
             }
-            from = from.saturating_add(shown);
+            from = from.saturating_add(page_records);
             pages.push(evidence_page(page));
         }
         Ok(Some(pages))
@@ -206,11 +206,11 @@ impl JurisdictionFollower {
             .and_then(|policy| policy.statement().terms.preservation)
             .and_then(|terms| HoldQuorum::persons(terms.quorum))
             .ok_or(CapsulesError::NoTerms)?;
-        let life = self.log.follower().key_lifecycle();
+        let lifecycle = self.log.follower().key_lifecycle();
         let trust = &self.trust;
         // The people who approve a hold sign its scope, not its list of records.
         let decided = (held.hold, Digest::default());
-        let logged = LoggedHold::verify(checkpoint, life, trust, quorum, decided, now)?;
+        let logged = LoggedHold::verify(checkpoint, lifecycle, trust, quorum, decided, now)?;
         let certificates = std::slice::from_ref(certificate);
         let records = HeldRecords::verify(&logged, trust, certificates, (kid, &held), pages)?;
         let approver = self.approver.clone();
@@ -220,16 +220,16 @@ impl JurisdictionFollower {
             let hold_key = keystore.new_hold_key(jurisdiction, held.hold)?;
             let supplied = keystore.find_supplied_parts(shard, kid, &records.sessions())?;
             let keys = approver.keys.blocking_lock();
-            let made = keys
+            let capsules = keys
                 .make_capsules(&logged, &records, &trust, &hold_key, &supplied, now)?
                 .into_iter()
-                .find(|made| made.kid == kid)
+                .find(|period_capsules| period_capsules.kid == kid)
                 .ok_or(HeldRefusal::Keys(KeysError::NoKey(kid)))?;
             let place = (held.hold, kid);
-            let kept = made.store_and_attest(&keys, |capsules| {
+            let statement = capsules.store_and_attest(&keys, |capsules| {
                 keystore.keep_capsules(jurisdiction, place, capsules)
             });
-            Ok::<_, CapsulesError>(kept?)
+            Ok::<_, CapsulesError>(statement?)
         })
         .await
         .map_err(|_| CapsulesError::Interrupted)?
@@ -242,16 +242,19 @@ impl JurisdictionFollower {
         &mut self,
         link: &Link,
         checkpoint: &CommitteesCheckpoint,
-        held: &[(HoldId, KeyId)],
+        stored: &[(HoldId, KeyId)],
     ) -> Result<(), FollowerError> {
-        for (hold, kid) in held.iter().copied() {
-            let life = self.log.follower().key_lifecycle();
+        for (hold, kid) in stored.iter().copied() {
+            let lifecycle = self.log.follower().key_lifecycle();
             let needs = |closed: &PeriodClosed| closed.needs(hold);
-            if life.is_orphan(kid, hold) {
+            if lifecycle.is_orphan(kid, hold) {
                 self.destroy_capsules((hold, kid))?;
                 continue;
             }
-            if life.closing(kid).is_none_or(|(_, closed)| needs(closed)) {
+            if lifecycle
+                .closing(kid)
+                .is_none_or(|(_, closed)| needs(closed))
+            {
                 continue;
             }
             if let Some(confirmed) = self.confirm_closing(link, checkpoint, kid).await
@@ -282,26 +285,26 @@ impl JurisdictionFollower {
     ) -> Result<KeptCapsules, FollowerError> {
         let jurisdiction = self.shard.jurisdiction;
         let keystore = &self.approver.keystore;
-        let life = self.log.follower().key_lifecycle();
+        let lifecycle = self.log.follower().key_lifecycle();
         let mut kids = labels.periods();
         let keys = self.approver.keys.lock().await;
         kids.retain(|kid| !keys.has_period_key(jurisdiction, *kid));
         drop(keys);
-        let mut kept = KeptCapsules::default();
+        let mut kept_capsules = KeptCapsules::default();
         for kid in kids {
-            let standing = life
+            let active_holds = lifecycle
                 .closing(kid)
                 .into_iter()
                 .flat_map(|(_, closed)| &closed.holds)
-                .filter(|held| life.is_hold_active(held.hold, now));
-            for held in standing {
+                .filter(|held| lifecycle.is_hold_active(held.hold, now));
+            for held in active_holds {
                 let capsules = keystore.read_capsules(jurisdiction, (held.hold, kid))?;
                 let key = keystore.hold_key(jurisdiction, held.hold)?;
                 if let (Some(key), Some(capsules)) = (key, capsules) {
-                    kept.add(held.hold, key, capsules);
+                    kept_capsules.add(held.hold, key, capsules);
                 }
             }
         }
-        Ok(kept)
+        Ok(kept_capsules)
     }
 }

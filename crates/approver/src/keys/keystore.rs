@@ -110,29 +110,31 @@ impl Keystore {
     }
 
     /// Lists the files in a jurisdiction's folder.
-    fn list_files(&self, of: Jurisdiction) -> Result<Vec<PathBuf>, KeystoreError> {
-        let folder = self.ensure_folder(of)?;
+    fn list_files(&self, jurisdiction: Jurisdiction) -> Result<Vec<PathBuf>, KeystoreError> {
+        let folder = self.ensure_folder(jurisdiction)?;
         files::entries(&folder).map_err(io_error_for(&folder))
     }
 
     fn draft_path(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
         draft: impl Into<OfferPurpose>,
     ) -> Result<PathBuf, KeystoreError> {
         let draft = draft.into();
-        Ok(self.ensure_folder(of)?.join(format!("draft-{draft}.keys")))
+        Ok(self
+            .ensure_folder(jurisdiction)?
+            .join(format!("draft-{draft}.keys")))
     }
 
     /// Reads the keys that were offered for a draft, or as a successor in a certificate, if there
     /// are any.
     pub(crate) fn read_draft_keys(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
         draft: impl Into<OfferPurpose>,
     ) -> Result<Option<DraftKeys>, KeystoreError> {
         let draft = draft.into();
-        let path = self.draft_path(of, draft)?;
+        let path = self.draft_path(jurisdiction, draft)?;
         let Some(bytes) = read(&path)? else {
             return Ok(None);
         };
@@ -143,7 +145,7 @@ impl Keystore {
         // never is.
         let seeds = match (&self.wrapping, bytes.len() % SEED) {
             (_, 0) => Some(bytes),
-            (Some(wrapping), _) => wrapping.unseal(&draft_name(of, draft), &bytes),
+            (Some(wrapping), _) => wrapping.unseal(&draft_name(jurisdiction, draft), &bytes),
             (None, _) => None,
         };
         let reason = "it contains neither a list of seeds nor one that was wrapped with this \
@@ -156,31 +158,34 @@ impl Keystore {
 
     /// Lists the drafts of key certificates for which private keys are stored, and that no `.draft`
     /// file links to a finished certificate.
-    pub(super) fn unfinished_drafts(&self, of: Jurisdiction) -> Result<Vec<Digest>, KeystoreError> {
+    pub(super) fn unfinished_drafts(
+        &self,
+        jurisdiction: Jurisdiction,
+    ) -> Result<Vec<Digest>, KeystoreError> {
         let mut drafts = Vec::new();
-        let mut named = BTreeSet::new();
-        for path in self.list_files(of)? {
+        let mut linked_drafts = BTreeSet::new();
+        for path in self.list_files(jurisdiction)? {
             if path.extension().is_some_and(|kind| kind == "draft") {
-                named.extend(read(&path)?.map(|draft| draft.to_vec()));
+                linked_drafts.extend(read(&path)?.map(|draft| draft.to_vec()));
             }
             drafts.extend(draft_of_file(&path));
         }
-        drafts.retain(|draft| !named.contains(draft.to_string().as_bytes()));
+        drafts.retain(|draft| !linked_drafts.contains(draft.to_string().as_bytes()));
         Ok(drafts)
     }
 
     /// Wipes the keys of unfinished drafts that were stored before `until`.
     pub(super) fn forget_drafts(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
         until: Timestamp,
     ) -> Result<(), KeystoreError> {
-        for draft in self.unfinished_drafts(of)? {
-            let path = self.draft_path(of, draft)?;
+        for draft in self.unfinished_drafts(jurisdiction)? {
+            let path = self.draft_path(jurisdiction, draft)?;
             std::fs::metadata(&path)
                 .and_then(|file| file.modified())
-                .and_then(|kept| {
-                    if clock::at(kept) < until {
+                .and_then(|modified| {
+                    if clock::at(modified) < until {
                         wipe(&path)
                     } else {
                         Ok(false)
@@ -195,17 +200,17 @@ impl Keystore {
     /// them.
     pub(crate) fn keep_draft(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
         draft: impl Into<OfferPurpose>,
         keys: &DraftKeys,
     ) -> Result<(), KeystoreError> {
         let seeds = keys.to_bytes();
         let draft = draft.into();
-        let path = self.draft_path(of, draft)?;
+        let path = self.draft_path(jurisdiction, draft)?;
         match &self.wrapping {
             None => replace_file(&path, &seeds),
             Some(wrapping) => {
-                let name = draft_name(of, draft);
+                let name = draft_name(jurisdiction, draft);
                 replace_file(
                     &path,
                     &wrapping.seal(&name, &seeds, &mut bailiwick_random::rng()),
@@ -217,22 +222,24 @@ impl Keystore {
     /// Records which certificate a draft became. Call it before signing the certificate.
     pub(super) fn name_draft(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
         draft: Digest,
         certificate: CertificateId,
     ) -> Result<(), KeystoreError> {
-        let path = self.ensure_folder(of)?.join(format!("{certificate}.draft"));
+        let path = self
+            .ensure_folder(jurisdiction)?
+            .join(format!("{certificate}.draft"));
         replace_file(&path, draft.to_string().as_bytes())
     }
 
     /// Reads the keys that were offered for the draft that became this certificate.
     pub(super) fn draft_keys_for_certificate(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
         certificate: CertificateId,
     ) -> Result<Option<DraftKeys>, KeystoreError> {
-        match self.linked_draft_digest(of, certificate)? {
-            Some(draft) => self.read_draft_keys(of, draft),
+        match self.linked_draft_digest(jurisdiction, certificate)? {
+            Some(draft) => self.read_draft_keys(jurisdiction, draft),
             None => Ok(None),
         }
     }
@@ -242,18 +249,18 @@ impl Keystore {
     /// backup that was taken after the keys were offered, but before the certificate was signed.
     pub(super) fn find_unlinked_draft(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
         certificate: CertificateId,
         is_own: impl Fn(&DraftKeys) -> bool,
     ) -> Result<Option<DraftKeys>, KeystoreError> {
-        for path in self.list_files(of)? {
+        for path in self.list_files(jurisdiction)? {
             let Some(draft) = draft_of_file(&path) else {
                 continue;
             };
             // Skip a damaged draft, which cannot belong to a valid certificate.
-            let keys = self.read_draft_keys(of, draft).ok().flatten();
+            let keys = self.read_draft_keys(jurisdiction, draft).ok().flatten();
             if let Some(keys) = keys.filter(&is_own) {
-                self.name_draft(of, draft, certificate)?;
+                self.name_draft(jurisdiction, draft, certificate)?;
                 return Ok(Some(keys));
             }
         }
@@ -262,10 +269,12 @@ impl Keystore {
 
     fn linked_draft_digest(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
         certificate: CertificateId,
     ) -> Result<Option<Digest>, KeystoreError> {
-        let path = self.ensure_folder(of)?.join(format!("{certificate}.draft"));
+        let path = self
+            .ensure_folder(jurisdiction)?
+            .join(format!("{certificate}.draft"));
         let Some(bytes) = read(&path)? else {
             return Ok(None);
         };
@@ -278,8 +287,12 @@ impl Keystore {
 
     /// Returns whether a draft has become a certificate whose keys are stored. The draft's seeds
     /// are then wiped, and new ones must not be generated for it.
-    pub(super) fn is_spent(&self, of: Jurisdiction, draft: Digest) -> Result<bool, KeystoreError> {
-        let path = self.draft_path(of, draft)?;
+    pub(super) fn is_spent(
+        &self,
+        jurisdiction: Jurisdiction,
+        draft: Digest,
+    ) -> Result<bool, KeystoreError> {
+        let path = self.draft_path(jurisdiction, draft)?;
         Ok(std::fs::metadata(&path).is_ok_and(|file| file.len() == 0))
     }
 
@@ -287,12 +300,13 @@ impl Keystore {
     /// certificate. An empty file remains, to mark the draft as spent.
     fn forget_draft(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
         certificate: CertificateId,
     ) -> Result<(), KeystoreError> {
-        let mut spent = vec![self.draft_path(of, OfferPurpose::BySuccessor(certificate))?];
-        if let Some(draft) = self.linked_draft_digest(of, certificate)? {
-            spent.push(self.draft_path(of, draft)?);
+        let mut spent =
+            vec![self.draft_path(jurisdiction, OfferPurpose::BySuccessor(certificate))?];
+        if let Some(draft) = self.linked_draft_digest(jurisdiction, certificate)? {
+            spent.push(self.draft_path(jurisdiction, draft)?);
         }
         for path in spent {
             wipe_and_truncate(&path).map_err(io_error_for(&path))?;
@@ -306,15 +320,15 @@ impl Keystore {
         certificate: &KeyCertificate,
         keys: &DraftKeys,
     ) -> Result<(), KeystoreError> {
-        let of = certificate.body.jurisdiction;
+        let jurisdiction = certificate.body.jurisdiction;
         let id = certificate.body.id();
         let seeds = keys.to_bytes();
         match &self.wrapping {
             None => {
-                let path = self.ensure_folder(of)?.join(format!("{id}.keys"));
+                let path = self.ensure_folder(jurisdiction)?.join(format!("{id}.keys"));
                 // Wipe any seeds from an interrupted attempt, because replacing the file would
                 // leave them on the disk. The draft still has a copy.
-                if !self.has_certificate(of, id) {
+                if !self.has_certificate(jurisdiction, id) {
                     for left in [path.with_added_extension("new"), path.clone()] {
                         wipe(&left).map_err(io_error_for(&left))?;
                     }
@@ -322,21 +336,23 @@ impl Keystore {
                 replace_file(&path, &seeds)?;
             }
             Some(wrapping) => {
-                let folder = KeyFolder::new(&self.data, of);
+                let folder = KeyFolder::new(&self.data, jurisdiction);
                 folder.keep_all(wrapping, &id, &seeds, &mut bailiwick_random::rng())?;
             }
         }
         replace_file(
-            &self.ensure_folder(of)?.join(format!("{id}.certificate")),
+            &self
+                .ensure_folder(jurisdiction)?
+                .join(format!("{id}.certificate")),
             &certificate.to_bytes(),
         )?;
-        self.forget_draft(of, id)
+        self.forget_draft(jurisdiction, id)
     }
 
     /// Returns whether this certificate and its keys have been stored.
-    pub(crate) fn has_certificate(&self, of: Jurisdiction, id: CertificateId) -> bool {
+    pub(crate) fn has_certificate(&self, jurisdiction: Jurisdiction, id: CertificateId) -> bool {
         self.data
-            .join(of.as_str())
+            .join(jurisdiction.as_str())
             .join(format!("{id}.certificate"))
             .exists()
     }
@@ -345,23 +361,25 @@ impl Keystore {
     /// been destroyed.
     pub(crate) fn certificate_for_period(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
         period: KeyId,
     ) -> Result<Option<KeyCertificate>, KeystoreError> {
-        let mut kept = self
-            .read_certificates(of)?
+        let mut certificates = self
+            .read_certificates(jurisdiction)?
             .into_iter()
-            .map(|(_, kept)| kept);
-        Ok(kept.find(|kept| period_index(kept, period).is_some()))
+            .map(|(_, certificate)| certificate);
+        Ok(certificates.find(|certificate| period_index(certificate, period).is_some()))
     }
 
     /// Reads a stored certificate by its id.
     pub(crate) fn read_certificate(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
         id: CertificateId,
     ) -> Result<Option<KeyCertificate>, KeystoreError> {
-        let path = self.ensure_folder(of)?.join(format!("{id}.certificate"));
+        let path = self
+            .ensure_folder(jurisdiction)?
+            .join(format!("{id}.certificate"));
         read(&path)?
             .map(|bytes| KeyCertificate::from_bytes(&bytes))
             .transpose()
@@ -371,16 +389,16 @@ impl Keystore {
     /// Reads all stored certificates, each with the path of its file.
     pub(crate) fn read_certificates(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
     ) -> Result<Vec<(PathBuf, KeyCertificate)>, KeystoreError> {
-        let mut found = Vec::new();
-        for path in self.list_files(of)? {
+        let mut certificates = Vec::new();
+        for path in self.list_files(jurisdiction)? {
             if path.extension().is_some_and(|kind| kind == "certificate") {
                 let certificate = read_certificate(&path)?;
-                found.push((path, certificate));
+                certificates.push((path, certificate));
             }
         }
-        Ok(found)
+        Ok(certificates)
     }
 
     /// Returns the path of the file with the session parts that other members re-supplied, for one
@@ -393,8 +411,12 @@ impl Keystore {
     }
 
     /// Opens the file of re-supplied session parts for appending.
-    pub(crate) fn open_parts(&self, of: ShardId, kid: KeyId) -> Result<PartsFile, KeystoreError> {
-        let path = self.parts_path(of, kid);
+    pub(crate) fn open_parts(
+        &self,
+        shard: ShardId,
+        kid: KeyId,
+    ) -> Result<PartsFile, KeystoreError> {
+        let path = self.parts_path(shard, kid);
         self.parts.open(&path).map_err(io_error_for(&path))
     }
 
@@ -449,11 +471,11 @@ impl Keystore {
     /// recovered from this disk. Calling it again finishes an interrupted destruction.
     pub(crate) fn destroy_period_key(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
         kid_gone: KeyId,
     ) -> Result<(), KeystoreError> {
-        KeyFolder::new(&self.data, of).destroy(Digest(kid_gone.0))?;
-        for (path, certificate) in self.read_certificates(of)? {
+        KeyFolder::new(&self.data, jurisdiction).destroy(Digest(kid_gone.0))?;
+        for (path, certificate) in self.read_certificates(jurisdiction)? {
             let Some(period) = period_index(&certificate, kid_gone) else {
                 continue;
             };
@@ -461,7 +483,7 @@ impl Keystore {
             // The first seed belongs to the documents key, which decrypts orders.
             wipe_seed(&path, 1 + usize::from(period)).map_err(io_error_for(&path))?;
         }
-        let folder = self.data.join(of.as_str());
+        let folder = self.data.join(jurisdiction.as_str());
         forget_parts(&folder, kid_gone).map_err(io_error_for(&folder.join("parts")))
     }
 
@@ -472,18 +494,18 @@ impl Keystore {
     /// keys destroyed earlier, because they may still be in memory.
     pub(crate) fn destroy_documents(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
         now: Timestamp,
         mut forget: impl FnMut(CertificateId),
     ) -> Result<(), KeystoreError> {
-        for (path, certificate) in self.read_certificates(of)? {
+        for (path, certificate) in self.read_certificates(jurisdiction)? {
             // Vaults accept no order sealed under an expired certificate, so all its requests have
             // ended one request lifetime later.
             if now < certificate.body.not_after.plus(REQUEST_LIFETIME) {
                 continue;
             }
             let id = certificate.body.id();
-            KeyFolder::new(&self.data, of).destroy(Digest(id.0))?;
+            KeyFolder::new(&self.data, jurisdiction).destroy(Digest(id.0))?;
             let path = path.with_extension("keys");
             // Wipe the seed even if it already reads as zeros, because an earlier process may not
             // have synced them.
@@ -498,18 +520,20 @@ impl Keystore {
     /// are corrected within that day. Returns the log time of the next check.
     pub(crate) fn destroy_settled_documents(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
         log_time: Timestamp,
         forget: impl FnMut(CertificateId),
     ) -> Result<Timestamp, KeystoreError> {
-        let path = self.ensure_folder(of)?.join("orders.time");
+        let path = self.ensure_folder(jurisdiction)?.join("orders.time");
         // A damaged file is simply rewritten, which only delays the destruction by a day.
-        let noted = read(&path)?.and_then(|bytes| codec::decode_file::<Timestamp>(&bytes).ok());
-        match noted {
-            Some(noted) if noted <= log_time && log_time < noted.plus(DAY) => {
-                return Ok(noted.plus(DAY));
+        let noted_at = read(&path)?.and_then(|bytes| codec::decode_file::<Timestamp>(&bytes).ok());
+        match noted_at {
+            Some(noted_at) if noted_at <= log_time && log_time < noted_at.plus(DAY) => {
+                return Ok(noted_at.plus(DAY));
             }
-            Some(noted) if noted <= log_time => self.destroy_documents(of, noted, forget)?,
+            Some(noted_at) if noted_at <= log_time => {
+                self.destroy_documents(jurisdiction, noted_at, forget)?
+            }
             // This is the first check, or the stored time is in the future because it came from
             // another log or a wrong clock.
             _ => {}
@@ -521,13 +545,13 @@ impl Keystore {
     /// Loads all certified keys of a jurisdiction, after finishing any interrupted destruction.
     pub(crate) fn load(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
         keys: &mut MemberKeys,
     ) -> Result<(), KeystoreError> {
-        KeyFolder::new(&self.data, of).finish_destroying()?;
-        self.wrap_hold_keys(of)?;
-        self.load_documents(of, keys)?;
-        for (path, certificate) in self.read_certificates(of)? {
+        KeyFolder::new(&self.data, jurisdiction).finish_destroying()?;
+        self.wrap_hold_keys(jurisdiction)?;
+        self.load_documents(jurisdiction, keys)?;
+        for (path, certificate) in self.read_certificates(jurisdiction)? {
             let path = path.with_extension("keys");
             let id = certificate.body.id();
             if let Some(seeds) = read(&path)? {
@@ -539,13 +563,17 @@ impl Keystore {
                 };
                 for (period, seed) in (0u16..).zip(seeds.iter().skip(1)) {
                     if !is_erased(seed) {
-                        keys.insert(of, kid(&id, period), DecapsulationKey::from_bytes(seed));
+                        keys.insert(
+                            jurisdiction,
+                            kid(&id, period),
+                            DecapsulationKey::from_bytes(seed),
+                        );
                     }
                 }
             } else {
                 self.load_wrapped(&certificate, keys)?;
             }
-            self.forget_draft(of, id)?;
+            self.forget_draft(jurisdiction, id)?;
         }
         Ok(())
     }
@@ -554,20 +582,20 @@ impl Keystore {
     /// disk.
     pub(crate) fn load_documents(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
         keys: &mut MemberKeys,
     ) -> Result<(), KeystoreError> {
-        for (path, certificate) in self.read_certificates(of)? {
+        for (path, certificate) in self.read_certificates(jurisdiction)? {
             let id = certificate.body.id();
             let seed = match (read(&path.with_extension("keys"))?, &self.wrapping) {
                 (Some(seeds), _) => documents_seed(&seeds).copied().map(Zeroizing::new),
                 (None, Some(wrapping)) => {
-                    KeyFolder::new(&self.data, of).read(wrapping, Digest(id.0))?
+                    KeyFolder::new(&self.data, jurisdiction).read(wrapping, Digest(id.0))?
                 }
                 (None, None) => None,
             };
             if let Some(seed) = seed {
-                keys.insert_documents(of, id, DecapsulationKey::from_bytes(&seed));
+                keys.insert_documents(jurisdiction, id, DecapsulationKey::from_bytes(&seed));
             }
         }
         Ok(())
@@ -579,22 +607,22 @@ impl Keystore {
         certificate: &KeyCertificate,
         keys: &mut MemberKeys,
     ) -> Result<(), KeystoreError> {
-        let of = certificate.body.jurisdiction;
+        let jurisdiction = certificate.body.jurisdiction;
         let id = certificate.body.id();
-        let folder = KeyFolder::new(&self.data, of);
+        let folder = KeyFolder::new(&self.data, jurisdiction);
         for period in 0..certificate.body.periods.len() as u16 {
             let kid = kid(&id, period);
-            let rests = folder.state(Digest(kid.0));
+            let key_state = folder.state(Digest(kid.0));
             match &self.wrapping {
                 Some(wrapping) => {
                     if let Some(seed) = folder.read(wrapping, Digest(kid.0))? {
-                        keys.insert(of, kid, DecapsulationKey::from_bytes(&seed));
+                        keys.insert(jurisdiction, kid, DecapsulationKey::from_bytes(&seed));
                     }
                 }
-                None if rests == KeyState::Wrapped => {
+                None if key_state == KeyState::Wrapped => {
                     let reason = "the keys are wrapped, but the configuration has no `wrapping`";
                     return Err(damaged_file_error(
-                        &self.ensure_folder(of)?.join("wraps"),
+                        &self.ensure_folder(jurisdiction)?.join("wraps"),
                         reason,
                     ));
                 }
@@ -605,43 +633,46 @@ impl Keystore {
     }
 
     /// Reads the stored times at which this approver first saw each roster update.
-    pub(crate) fn seen_updates(&self, of: Jurisdiction) -> Result<SeenUpdates, KeystoreError> {
+    pub(crate) fn seen_updates(
+        &self,
+        jurisdiction: Jurisdiction,
+    ) -> Result<SeenUpdates, KeystoreError> {
         let reason = "it contains no times of roster updates; if you delete it, their waiting \
                       times start again";
-        let seen = read_encoded(&self.ensure_folder(of)?.join("rosters"), reason)?;
+        let seen = read_encoded(&self.ensure_folder(jurisdiction)?.join("rosters"), reason)?;
         Ok(seen.unwrap_or_default())
     }
 
     /// Stores the times at which this approver first saw each roster update.
     pub(crate) fn keep_seen_updates(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
         seen: &SeenUpdates,
     ) -> Result<(), KeystoreError> {
-        replace_encoded(&self.ensure_folder(of)?.join("rosters"), seen)
+        replace_encoded(&self.ensure_folder(jurisdiction)?.join("rosters"), seen)
     }
 
     /// Returns the path of the file with a fork's evidence. While that file exists, the approver
     /// cosigns and releases nothing in the jurisdiction.
-    pub(crate) fn fork_path(&self, of: Jurisdiction) -> PathBuf {
-        self.data.join(of.as_str()).join("fork-evidence")
+    pub(crate) fn fork_path(&self, jurisdiction: Jurisdiction) -> PathBuf {
+        self.data.join(jurisdiction.as_str()).join("fork-evidence")
     }
 
     /// Returns the path of the marker for a log that has forked and has not been reset yet. It is
     /// separate from the evidence, because an operator may remove the evidence while the approver
     /// is stopped.
-    fn fork_marker_path(&self, of: Jurisdiction) -> PathBuf {
-        self.data.join(of.as_str()).join("forked")
+    fn fork_marker_path(&self, jurisdiction: Jurisdiction) -> PathBuf {
+        self.data.join(jurisdiction.as_str()).join("forked")
     }
 
     /// Returns whether the log has forked, and the follower has not been reset since.
-    pub(crate) fn has_forked(&self, of: Jurisdiction) -> bool {
-        self.fork_marker_path(of).exists()
+    pub(crate) fn has_forked(&self, jurisdiction: Jurisdiction) -> bool {
+        self.fork_marker_path(jurisdiction).exists()
     }
 
     /// Removes the fork marker, after the follower has been reset.
-    pub(crate) fn forget_fork(&self, of: Jurisdiction) -> Result<(), KeystoreError> {
-        let path = self.fork_marker_path(of);
+    pub(crate) fn forget_fork(&self, jurisdiction: Jurisdiction) -> Result<(), KeystoreError> {
+        let path = self.fork_marker_path(jurisdiction);
         files::optional(std::fs::remove_file(&path)).map_err(io_error_for(&path))?;
         Ok(())
     }
@@ -649,17 +680,17 @@ impl Keystore {
     /// Stores both checkpoints of a fork, unless the evidence of an earlier fork is still there.
     pub(crate) fn keep_fork(
         &self,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
         evidence: &ForkEvidence,
     ) -> Result<(), KeystoreError> {
-        self.ensure_folder(of)?;
-        let path = self.fork_path(of);
+        self.ensure_folder(jurisdiction)?;
+        let path = self.fork_path(jurisdiction);
         if !path.exists() {
             replace_file(&path, evidence.to_text().as_bytes())?;
         }
         // Write the marker last. A marker without evidence would reset the follower before an
         // operator had examined the fork.
-        replace_file(&self.fork_marker_path(of), &[])
+        replace_file(&self.fork_marker_path(jurisdiction), &[])
     }
 }
 
@@ -687,8 +718,8 @@ fn documents_seed(seeds: &[u8]) -> Option<&[u8; SEED]> {
     seeds.first_chunk::<SEED>().filter(|seed| !is_erased(seed))
 }
 
-fn draft_name(of: Jurisdiction, draft: OfferPurpose) -> String {
-    format!("{of}/draft/{draft}")
+fn draft_name(jurisdiction: Jurisdiction, draft: OfferPurpose) -> String {
+    format!("{jurisdiction}/draft/{draft}")
 }
 
 pub(crate) fn replace_file(path: &Path, bytes: &[u8]) -> Result<(), KeystoreError> {

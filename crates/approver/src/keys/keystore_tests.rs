@@ -80,11 +80,11 @@ fn adopt_draft(store: &Keystore) -> (DraftKeys, CertificateId) {
     let certificate = certificate();
     let id = certificate.body.id();
     store.name_draft(france(), DRAFT, id).expect("named");
-    let again = store
+    let reopened = store
         .draft_keys_for_certificate(france(), id)
         .expect("read")
         .expect("there");
-    assert_eq!(*again.to_bytes(), *keys.to_bytes());
+    assert_eq!(*reopened.to_bytes(), *keys.to_bytes());
     store.keep_certificate(&certificate, &keys).expect("kept");
     (keys, id)
 }
@@ -226,8 +226,11 @@ fn capsules_go_with_their_hold() {
     let store = Keystore::open(&data, Some(&source)).expect("opens");
     store.wrap_hold_keys(france()).expect("wrapped");
     assert!(!plain.exists());
-    let known = || store.hold_key(france(), hold).expect("read");
-    assert_eq!(known().map(|known| *known.to_bytes()), Some(key));
+    let read_hold_key = || store.hold_key(france(), hold).expect("read");
+    assert_eq!(
+        read_hold_key().map(|read_hold_key| *read_hold_key.to_bytes()),
+        Some(key)
+    );
     let blind = Keystore::open(&data, None).expect("opens");
     assert!(blind.new_hold_key(france(), hold).is_err(), "no second key");
 
@@ -237,7 +240,7 @@ fn capsules_go_with_their_hold() {
         store.list_stored_capsules(france()).expect("listed"),
         [places[1]]
     );
-    assert!(known().is_some(), "the other period needs it");
+    assert!(read_hold_key().is_some(), "the other period needs it");
     destroy(places[1]);
     assert!(
         store
@@ -245,7 +248,7 @@ fn capsules_go_with_their_hold() {
             .expect("listed")
             .is_empty()
     );
-    assert!(known().is_none());
+    assert!(read_hold_key().is_none());
 }
 
 /// After an existing folder is wrapped, no key is left unencrypted and all keys still load. The
@@ -325,10 +328,10 @@ fn keys_of_an_unnamed_draft_are_found() {
     let folder = tempfile::tempdir().expect("a folder");
     let store = Keystore::open(folder.path(), None).expect("opens");
     let certificate = certificate();
-    let own = DraftKeys::generate(&mut bailiwick_random::rng(), 2);
+    let own_keys = DraftKeys::generate(&mut bailiwick_random::rng(), 2);
     let id = certificate.body.id();
     let other = DraftKeys::generate(&mut bailiwick_random::rng(), 2);
-    for (draft, keys) in [(Digest([5; 32]), &other), (DRAFT, &own)] {
+    for (draft, keys) in [(Digest([5; 32]), &other), (DRAFT, &own_keys)] {
         store.keep_draft(france(), draft, keys).expect("kept");
     }
     assert!(
@@ -342,18 +345,20 @@ fn keys_of_an_unnamed_draft_are_found() {
         .certificate_for_period(france(), period)
         .expect("read");
     assert!(blank.is_none());
-    let seeds = own.to_bytes();
+    let seeds = own_keys.to_bytes();
     let is_own = |keys: &DraftKeys| *keys.to_bytes() == *seeds;
-    let found = store
+    let recognised = store
         .find_unlinked_draft(france(), id, is_own)
         .expect("read")
         .expect("the own keys");
-    store.keep_certificate(&certificate, &found).expect("kept");
+    store
+        .keep_certificate(&certificate, &recognised)
+        .expect("kept");
     assert!(store.is_spent(france(), DRAFT).expect("looked at"));
-    let kept = store
+    let stored = store
         .certificate_for_period(france(), period)
         .expect("read");
-    assert_eq!(kept, Some(certificate));
+    assert_eq!(stored, Some(certificate));
     store
         .destroy_period_key(france(), period)
         .expect("destroyed");
@@ -392,13 +397,16 @@ fn old_drafts_make_room() {
     store
         .forget_drafts(france(), Timestamp::from_seconds(1))
         .expect("wiped");
-    let there = |draft| {
+    let draft_exists = |draft| {
         store
             .read_draft_keys(france(), draft)
             .expect("read")
             .is_some()
     };
-    assert_eq!([invented, signed, young].map(there), [false, true, true]);
+    assert_eq!(
+        [invented, signed, young].map(draft_exists),
+        [false, true, true]
+    );
     let unfinished = store.unfinished_drafts(france()).expect("listed");
     assert_eq!(unfinished, [young]);
     assert_eq!(held_periods(&store).expect("loads"), [0, 1]);

@@ -75,8 +75,8 @@ impl JurisdictionFollower {
             shard: self.shard,
             request,
         };
-        let found: OrderForMember = link.call(Operation::ReadOrder, &read).await?;
-        if found.request.id() != request {
+        let order_copy: OrderForMember = link.call(Operation::ReadOrder, &read).await?;
+        if order_copy.request.id() != request {
             return Err(LinkError::Malformed.into());
         }
         if !self.has_folded_statements(link, request).await? {
@@ -92,8 +92,8 @@ impl JurisdictionFollower {
             return Ok(false);
         };
         let selection = selection.id();
-        let judged = match self.known_case(link, &found, selection).await {
-            Ok((_, case)) => self.judge_case(&found.request, &case),
+        let judgement = match self.known_case(link, &order_copy, selection).await {
+            Ok((_, case)) => self.judge_case(&order_copy.request, &case),
             Err(StepError::Refused(ReleaseRefusal::Case(CaseRefusal::NotLogged))) => None,
             Err(StepError::Refused(ReleaseRefusal::Subjects(refusal))) => {
                 Some(Judgement::from_subject_refusal(request, &refusal))
@@ -104,13 +104,13 @@ impl JurisdictionFollower {
             Err(StepError::Follower(error)) => return Err(error),
             Err(StepError::Refused(_) | StepError::Behind) => None,
         };
-        let Some(judgement) = judged else {
+        let Some(judgement) = judgement else {
             return Ok(false);
         };
         let disposition = judgement.disposition().as_str();
         tracing::info!(shard = %self.shard, %request, disposition, "assessed an order");
         self.approver.metrics.count_assessment(disposition);
-        self.post_assessment(link, judgement, &found).await?;
+        self.post_assessment(link, judgement, &order_copy).await?;
         Ok(true)
     }
 
@@ -126,11 +126,12 @@ impl JurisdictionFollower {
             shard: self.shard,
             request,
         };
-        let found: Result<OrderForMember, LinkError> = link.call(Operation::ReadOrder, &read).await;
-        match found {
-            Ok(found) => {
+        let order_copy: Result<OrderForMember, LinkError> =
+            link.call(Operation::ReadOrder, &read).await;
+        match order_copy {
+            Ok(order_copy) => {
                 let judgement = Judgement::refused(request, code);
-                self.post_assessment(link, judgement, &found).await
+                self.post_assessment(link, judgement, &order_copy).await
             }
             Err(failure) => tolerate_refusal(self.shard, "a refused order", Err(failure)),
         }
@@ -142,32 +143,32 @@ impl JurisdictionFollower {
         &self,
         link: &Link,
         judgement: Judgement,
-        found: &OrderForMember,
+        order_copy: &OrderForMember,
     ) -> Result<(), FollowerError> {
         let judgement = match judgement.disposition() {
             // The order was refused before any rule was evaluated. The assessment must still say
             // how long the order has to be kept secret from its subject.
             AssessedDisposition::Refuse { rule: 0, .. } => {
-                judgement.with_secrecy(self.secret_until(found).await)
+                judgement.with_secrecy(self.secret_until(order_copy).await)
             }
             _ => judgement,
         };
-        let mut posted = self.sign_and_post(link, &judgement, found.turn).await;
+        let mut posted = self.sign_and_post(link, &judgement, order_copy.turn).await;
         if let Err(LinkError::Refused(Refusal::Rejected { code, .. })) = &posted
             && *code == RejectionCode::UpgradeFirst
         {
             let readable = judgement.without_notice();
-            posted = self.sign_and_post(link, &readable, found.turn).await;
+            posted = self.sign_and_post(link, &readable, order_copy.turn).await;
         }
         tolerate_refusal(self.shard, "an assessment", posted)
     }
 
     /// Returns the time until which an order is secret, if this approver can decrypt it.
-    async fn secret_until(&self, found: &OrderForMember) -> Option<Timestamp> {
+    async fn secret_until(&self, order_copy: &OrderForMember) -> Option<Timestamp> {
         let pseudonyms = self.approver.pseudonyms.get(&self.shard.jurisdiction)?;
         let keys = self.approver.keys.lock().await;
-        let request = &found.request;
-        let sealed = &found.sealed;
+        let request = &order_copy.request;
+        let sealed = &order_copy.sealed;
         let opened = OpenedOrder::open(&keys, &self.trust, pseudonyms, request, sealed);
         opened.ok()?.secret_until()
     }
@@ -198,13 +199,13 @@ impl JurisdictionFollower {
         link: &Link,
         request: RequestId,
     ) -> Result<bool, FollowerError> {
-        let shown = self.read_request(link, request).await?;
+        let view = self.read_request(link, request).await?;
         let order_history = self.log.follower().order_history();
-        let Some((stated, folded)) = shown.case.zip(order_history.case(request)) else {
+        let Some((case_view, folded)) = view.case.zip(order_history.case(request)) else {
             return Ok(false);
         };
-        Ok(stated.statements.len() <= folded.statements().len()
-            && stated.panel.len() <= folded.panel().len())
+        Ok(case_view.statements.len() <= folded.statements().len()
+            && case_view.panel.len() <= folded.panel().len())
     }
 
     async fn read_request(
@@ -225,8 +226,8 @@ impl JurisdictionFollower {
         let register = self.register();
         match Judgement::evaluate(case, request, &self.case_sources(&register), clock::now()) {
             Ok(judgement) => Some(judgement),
-            Err(PolicyRefusal::NoCopy(of)) => {
-                tracing::warn!(shard = %self.shard, %of, "this member has no copy of the policy");
+            Err(PolicyRefusal::NoCopy(jurisdiction)) => {
+                tracing::warn!(shard = %self.shard, of = %jurisdiction, "this member has no copy of the policy");
                 Some(Judgement::without_policy(request.id()))
             }
             Err(_) => None,
@@ -238,10 +239,10 @@ impl JurisdictionFollower {
     pub(crate) async fn known_case(
         &mut self,
         link: &Link,
-        found: &OrderForMember,
+        order_copy: &OrderForMember,
         selection: SelectionId,
     ) -> Result<(SubjectsConfirmed, KnownCase), StepError> {
-        let request = &found.request;
+        let request = &order_copy.request;
         let jurisdiction = self.shard.jurisdiction;
         let approver = self.approver.clone();
         let Some(pseudonyms) = approver.pseudonyms.get(&jurisdiction) else {
@@ -251,20 +252,25 @@ impl JurisdictionFollower {
         };
         // The order is sealed under the newest certificate, which may not have been fetched if all
         // the records are under older ones.
-        if !self.certificates.contains_key(&found.sealed.certificate) {
+        if !self
+            .certificates
+            .contains_key(&order_copy.sealed.certificate)
+        {
             self.fetch_certificates(link).await?;
         }
         let keys = approver.keys.lock().await;
         let opened =
-            SubjectsConfirmed::verify(&keys, &self.trust, pseudonyms, request, &found.sealed);
+            SubjectsConfirmed::verify(&keys, &self.trust, pseudonyms, request, &order_copy.sealed);
         drop(keys);
         let opened = match opened {
             Err(SubjectRefusal::NotFound) => {
                 let files = self.read_files(link, request.id()).await?;
                 let follower = self.log.follower();
-                let own = (&self.trust, pseudonyms, &self.policies, follower);
-                run_blocking_in_place(|| approver.confirm_search_results(found, &files, own))?
-                    .map_err(FollowerError::from)?
+                let own_sources = (&self.trust, pseudonyms, &self.policies, follower);
+                run_blocking_in_place(|| {
+                    approver.confirm_search_results(order_copy, &files, own_sources)
+                })?
+                .map_err(FollowerError::from)?
             }
             opened => opened,
         };

@@ -40,18 +40,18 @@ impl Approver {
             .keystore
             .read_certificates(trust.jurisdiction())?
             .into_iter()
-            .filter_map(|(_, kept)| trust.verify_certificate(kept).ok())
+            .filter_map(|(_, certificate)| trust.verify_certificate(certificate).ok())
             .collect();
         let keys = self.keys.blocking_lock();
         let request = &order.request;
         let sealed = &order.sealed;
-        let found = OpenedOrder::open(&keys, trust, pseudonyms, request, sealed)
+        let opening = OpenedOrder::open(&keys, trust, pseudonyms, request, sealed)
             .and_then(|opened| Ok((opened.open_search_results(files)?, opened)));
-        let (found, opened) = match found {
-            Ok(found) => found,
+        let (search_results, opened) = match opening {
+            Ok(search_results) => search_results,
             Err(refusal) => return Ok(Err(refusal)),
         };
-        let sessions = found.records.iter().map(|(_, record)| {
+        let sessions = search_results.records.iter().map(|(_, record)| {
             let body = &record.header.body;
             (body.shard, body.kid, record.header.id())
         });
@@ -67,7 +67,9 @@ impl Approver {
             now: clock::now(),
         };
         Ok(SubjectsConfirmed::verify_search_results(
-            opened, &found, &sources,
+            opened,
+            &search_results,
+            &sources,
         ))
     }
 }

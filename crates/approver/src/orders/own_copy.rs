@@ -29,7 +29,7 @@ use crate::{own_trust, policy_copies};
 pub(crate) const DEADLINE: Duration = Duration::from_secs(10);
 
 /// Resolves the name that a reviewer gave for a request into its id, searching the jurisdiction
-/// `of` or all of them.
+/// `jurisdiction` or all of them.
 ///
 /// # Errors
 /// Fails if one of the approver's files cannot be read, or if the name matches no request or
@@ -37,10 +37,10 @@ pub(crate) const DEADLINE: Duration = Duration::from_secs(10);
 pub fn find_order<'a>(
     config: &'a ApproverConfig,
     name: &'a RequestName,
-    of: Option<Jurisdiction>,
+    jurisdiction: Option<Jurisdiction>,
 ) -> BoxFuture<'a, anyhow::Result<RequestId>> {
     Box::pin(async move {
-        let (_, request) = find_request(&vault_client(config)?, name, of, None).await?;
+        let (_, request) = find_request(&vault_client(config)?, name, jurisdiction, None).await?;
         Ok(request)
     })
 }
@@ -57,7 +57,7 @@ fn vault_client(config: &ApproverConfig) -> anyhow::Result<Cluster> {
 }
 
 /// Decrypts the approver's copy of a request's order, and evaluates the approver's policies on it.
-/// If `of` is `None`, searches every jurisdiction that the approver serves. The approver's access
+/// If `jurisdiction` is `None`, searches every jurisdiction that the approver serves. The approver's access
 /// log records the login name of the reader.
 ///
 /// # Errors
@@ -66,22 +66,25 @@ fn vault_client(config: &ApproverConfig) -> anyhow::Result<Cluster> {
 pub fn read_order(
     config: &ApproverConfig,
     request: RequestId,
-    of: Option<Jurisdiction>,
+    jurisdiction: Option<Jurisdiction>,
 ) -> BoxFuture<'_, anyhow::Result<CheckedOrder>> {
     Box::pin(async move {
         hide_memory().context("cannot keep secrets out of core dumps")?;
         let files = MemberFiles::open(config)?;
         let cluster = vault_client(config)?;
-        let asked = config
+        let jurisdictions = config
             .jurisdictions
             .iter()
             .copied()
-            .filter(|code| of.is_none_or(|of| of == *code));
-        for code in asked {
-            if let Some(found) = own_copy(&cluster, code, request).await? {
-                let read = files.read(&cluster, code, &found).await?;
+            .filter(|served| jurisdiction.is_none_or(|wanted| wanted == *served));
+        for jurisdiction in jurisdictions {
+            if let Some(order_copy) = own_copy(&cluster, jurisdiction, request).await? {
+                let read = files.read(&cluster, jurisdiction, &order_copy).await?;
                 AccessLog::new(config.data.join(ACCESS_LOG))
-                    .record(Access::by_login("read-order", &format!("{code}/{request}")))
+                    .record(Access::by_login(
+                        "read-order",
+                        &format!("{jurisdiction}/{request}"),
+                    ))
                     .context("cannot write the access log")?;
                 return Ok(read);
             }
@@ -100,23 +103,24 @@ pub fn read_order(
 /// Fails if the vaults refuse or do not answer, or return a different request.
 pub(crate) async fn own_copy(
     cluster: &Cluster,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     request: RequestId,
 ) -> anyhow::Result<Option<OrderForMember>> {
-    let shard = ShardId::home(code);
+    let shard = ShardId::home(jurisdiction);
     let read = ReadOrder { shard, request };
-    let asked = cluster.call(Some(shard), Operation::ReadOrder, &read);
-    let found: OrderForMember = match asked.await {
+    let reply = cluster.call(Some(shard), Operation::ReadOrder, &read);
+    let order_copy: OrderForMember = match reply.await {
         Err(CallFailure::Refused(Refusal::NotFound(_) | Refusal::NoSuchShard(_))) => {
             return Ok(None);
         }
-        asked => asked.with_context(|| format!("cannot ask the vaults of {code} for the order"))?,
+        reply => reply
+            .with_context(|| format!("cannot ask the vaults of {jurisdiction} for the order"))?,
     };
     ensure!(
-        found.request.id() == request,
-        "a vault of {code} showed another request: raise an alarm"
+        order_copy.request.id() == request,
+        "a vault of {jurisdiction} showed another request: raise an alarm"
     );
-    Ok(Some(found))
+    Ok(Some(order_copy))
 }
 
 /// The approver's configuration, trust file and key store, opened by a process other than the
@@ -151,31 +155,38 @@ impl<'a> MemberFiles<'a> {
     async fn read(
         &self,
         cluster: &Cluster,
-        code: Jurisdiction,
-        found: &OrderForMember,
+        jurisdiction: Jurisdiction,
+        order_copy: &OrderForMember,
     ) -> anyhow::Result<CheckedOrder> {
         let trust = self
             .trust
-            .jurisdiction(code)
-            .with_context(|| format!("the trust file has no jurisdiction {code}"))?;
-        let (opened, subjects) = self.open_copy(trust, found)?;
+            .jurisdiction(jurisdiction)
+            .with_context(|| format!("the trust file has no jurisdiction {jurisdiction}"))?;
+        let (opened, subjects) = self.open_copy(trust, order_copy)?;
         let reader = OrderEvaluator {
             config: self.config,
             trust,
             policies: &policy_copies(self.config, trust)?,
-            follower: &self.keystore.load_follower(code, trust.origin())?,
+            follower: &self.keystore.load_follower(jurisdiction, trust.origin())?,
             earlier: &Mutex::default(),
             cluster,
         };
         let document = opened.document();
         let mut read = reader
-            .read((opened.seat(), document), subjects.as_ref(), &found.request)
+            .read(
+                (opened.seat(), document),
+                subjects.as_ref(),
+                &order_copy.request,
+            )
             .await?;
         for number in (0..=u8::MAX).take(document.attachments.len()) {
             let place = usize::from(number);
-            if read.contents.iter().all(|(kept, _)| *kept != place)
+            if read
+                .contents
+                .iter()
+                .all(|(kept_place, _)| *kept_place != place)
                 && let Some(contents) =
-                    order_file(cluster, &found.request, document, number).await?
+                    order_file(cluster, &order_copy.request, document, number).await?
             {
                 read.contents.push((place, contents));
             }
@@ -189,29 +200,29 @@ impl<'a> MemberFiles<'a> {
     fn open_copy<'order>(
         &self,
         trust: &JurisdictionTrust,
-        found: &'order OrderForMember,
+        order_copy: &'order OrderForMember,
     ) -> anyhow::Result<(OpenedOrder<'order>, Option<SubjectsConfirmed>)> {
         let config = self.config;
-        let code = trust.jurisdiction();
+        let jurisdiction = trust.jurisdiction();
         let identity = files::read_signing_key(&config.identity_key)?;
         let mut keys = MemberKeys::new(config.name.clone(), identity);
         self.keystore
-            .load_documents(code, &mut keys)
+            .load_documents(jurisdiction, &mut keys)
             .context("cannot load the keys that orders are sealed to")?;
         let pseudonyms = config
             .pseudonym_keys
-            .get(&code)
-            .with_context(|| format!("`pseudonym_keys` has no entry for {code}"))?;
+            .get(&jurisdiction)
+            .with_context(|| format!("`pseudonym_keys` has no entry for {jurisdiction}"))?;
         let pseudonyms = files::read_pseudonym_key(pseudonyms)?;
-        let request = &found.request;
-        let sealed = &found.sealed;
-        let apart = "the order and the request do not belong together";
+        let request = &order_copy.request;
+        let sealed = &order_copy.sealed;
+        let mismatch = "the order and the request do not belong together";
         let opened = OpenedOrder::open(&keys, trust, &pseudonyms, request, sealed);
         let subjects = SubjectsConfirmed::verify(&keys, trust, &pseudonyms, request, sealed);
         let subjects = match subjects {
             Err(SubjectRefusal::NotFound) => None,
-            subjects => Some(subjects.context(apart)?),
+            subjects => Some(subjects.context(mismatch)?),
         };
-        Ok((opened.context(apart)?, subjects))
+        Ok((opened.context(mismatch)?, subjects))
     }
 }

@@ -176,14 +176,14 @@ impl OrderEvaluator<'_> {
             return Ok(());
         };
         self.lock_earlier_requests().forget_ended(self.follower);
-        let code = self.trust.jurisdiction();
+        let jurisdiction = self.trust.jurisdiction();
         let unread = self.lock_earlier_requests().unread(self.follower, place);
         for chunk in unread.chunks(AT_ONCE) {
             let reads = chunk
                 .iter()
-                .map(|earlier| read_request(self.cluster, code, *earlier));
-            for (earlier, asked) in chunk.iter().zip(join_all(reads).await) {
-                match asked {
+                .map(|earlier| read_request(self.cluster, jurisdiction, *earlier));
+            for (earlier, reply) in chunk.iter().zip(join_all(reads).await) {
+                match reply {
                     Ok(view) => self
                         .lock_earlier_requests()
                         .add_fetched(*earlier, &view.request)?,
@@ -206,15 +206,15 @@ impl OrderEvaluator<'_> {
 
 async fn small_files(
     cluster: &Cluster,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     request: RequestId,
 ) -> anyhow::Result<Vec<SealedFile>> {
-    let shard = ShardId::home(code);
+    let shard = ShardId::home(jurisdiction);
     let read = ReadFiles { shard, request };
     match cluster.call(Some(shard), Operation::ReadFiles, &read).await {
         // Vaults of earlier releases store no files.
         Err(CallFailure::Refused(Refusal::NotFound(_))) => Ok(Vec::new()),
-        asked => asked.context("cannot read the files that came with the order"),
+        reply => reply.context("cannot read the files that came with the order"),
     }
 }
 
@@ -226,12 +226,12 @@ pub(crate) async fn order_file(
     document: &OrderDocument,
     number: u8,
 ) -> anyhow::Result<Option<Vec<u8>>> {
-    let code = request.jurisdiction;
+    let jurisdiction = request.jurisdiction;
     let id = request.id();
-    let small = small_files(cluster, code, id).await?;
+    let small = small_files(cluster, jurisdiction, id).await?;
     let sealed = match small.into_iter().find(|file| file.number == number) {
         Some(file) => Some(file),
-        None => read_large_file(cluster, code, id, number)
+        None => read_large_file(cluster, jurisdiction, id, number)
             .await
             .context("cannot read a file that came with the order")?,
     };

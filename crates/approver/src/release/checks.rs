@@ -153,8 +153,9 @@ impl JurisdictionFollower {
         if inputs.order.request.id() != request {
             return Err(LinkError::Malformed.into());
         }
-        let known = |roster: &RosterReference| self.certificates.contains_key(&roster.certificate);
-        if !rosters.iter().all(known) {
+        let is_loaded =
+            |roster: &RosterReference| self.certificates.contains_key(&roster.certificate);
+        if !rosters.iter().all(is_loaded) {
             self.fetch_certificates(link).await?;
         }
         // The newest certificate names the reviewers who may decide on phone numbers in use.

@@ -45,7 +45,11 @@ pub fn read_disputed_header<'a>(
             let page: Evidence = cluster
                 .call(Some(shard), Operation::ReadFrozen, &read)
                 .await?;
-            if let Some(header) = page.sessions.into_iter().find(|one| one.id() == label.sid) {
+            if let Some(header) = page
+                .sessions
+                .into_iter()
+                .find(|header| header.id() == label.sid)
+            {
                 return Ok(header);
             }
             if page.records.is_empty() {
@@ -68,30 +72,30 @@ pub fn reveal_disputed_key(
     header: SessionHeader,
     auditor: &EncapsulationKey,
 ) -> anyhow::Result<Revelation> {
-    let of = dispute.label.jurisdiction;
+    let jurisdiction = dispute.label.jurisdiction;
     let kid = dispute.period();
     let trust_file = own_trust::read_trust_file(config)?;
     let trust = trust_file
-        .jurisdiction(of)
-        .with_context(|| format!("the trust file has no jurisdiction {of}"))?;
+        .jurisdiction(jurisdiction)
+        .with_context(|| format!("the trust file has no jurisdiction {jurisdiction}"))?;
     let _lock =
         DataLock::take(&config.data).context("cannot lock the data folder: stop the approver")?;
     let keystore = Keystore::open(&config.data, config.wrapping.as_ref())
         .context("cannot open the key store")?;
     let identity = files::read_signing_key(&config.identity_key)?;
     let mut keys = MemberKeys::new(config.name.clone(), identity);
-    keystore.load(of, &mut keys)?;
+    keystore.load(jurisdiction, &mut keys)?;
     let sid = header.id();
     let session = DisputedSession {
         certificate: keystore
-            .certificate_for_period(of, kid)?
+            .certificate_for_period(jurisdiction, kid)?
             .with_context(|| format!("this member has no certificate for period {kid}"))?,
         supplied: keystore
             .supplied_parts([(header.body.shard, kid, sid)])?
             .remove(&sid),
         header,
     };
-    let follower = keystore.load_follower(of, trust.origin())?;
+    let follower = keystore.load_follower(jurisdiction, trust.origin())?;
     let known = (trust, &follower);
     let revelation = keys.reveal(
         &mut bailiwick_random::rng(),
@@ -101,7 +105,7 @@ pub fn reveal_disputed_key(
         auditor,
     )?;
     let request = dispute.selection.request;
-    let object = format!("{of}/{request} to {}", auditor.recipient_hash());
+    let object = format!("{jurisdiction}/{request} to {}", auditor.recipient_hash());
     AccessLog::new(config.data.join(ACCESS_LOG))
         .record(Access::by_login("reveal-key", &object))
         .context("cannot write the access log")?;

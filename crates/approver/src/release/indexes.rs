@@ -33,8 +33,8 @@ impl JurisdictionFollower {
         due: &mut ReleaseToCheck,
     ) -> Result<IndexedSelection, StepError> {
         let log = (checkpoint, self.log.follower());
-        let own = (&self.trust, &self.policies);
-        let verifier = IndexVerifier::new(log, request, labels, own, clock::now());
+        let own_sources = (&self.trust, &self.policies);
+        let verifier = IndexVerifier::new(log, request, labels, own_sources, clock::now());
         let mut verifier = verifier.map_err(refusal_error)?;
         let request = request.id();
         loop {

@@ -77,10 +77,10 @@ pub(crate) async fn next_inputs(releases: &mut BTreeMap<RequestId, Release>) -> 
     poll_fn(|context| {
         for (request, release) in releases.iter_mut() {
             if let Some(FetchedData {
-                inputs: InputProgress::Asked(asked),
+                inputs: InputProgress::Asked(fetch),
                 ..
             }) = release.fetched_mut()
-                && let Poll::Ready(answers) = Pin::new(asked).poll(context)
+                && let Poll::Ready(answers) = Pin::new(fetch).poll(context)
             {
                 return Poll::Ready((*request, answers));
             }
@@ -195,15 +195,15 @@ impl JurisdictionFollower {
         request: RequestId,
         due: &mut ReleaseToCheck,
     ) -> Result<Arc<ReleaseInputs>, LinkError> {
-        let asked = match std::mem::take(&mut due.fetched.inputs) {
+        let fetch = match std::mem::take(&mut due.fetched.inputs) {
             InputProgress::Here(inputs) => {
                 due.fetched.inputs = InputProgress::Here(inputs.clone());
                 return Ok(inputs);
             }
-            InputProgress::Asked(asked) => asked,
+            InputProgress::Asked(fetch) => fetch,
             InputProgress::Unasked => self.spawn_input_fetch(link, request),
         };
-        let answers = asked
+        let answers = fetch
             .await
             .map_err(|error| LinkError::Connection(error.to_string()))?;
         let inputs = self.read_answers(answers?);
@@ -297,15 +297,16 @@ impl JurisdictionFollower {
             .filter(|statement| statement.decision == Decision::Approve)
             .collect();
         let seat = (self.seat.role, self.seat.slot);
-        let own = approvals
+        let own_approval = approvals
             .iter()
             .find(|approval| (approval.role, approval.slot) == seat)?;
         // Old certificates may have a lower threshold than the trust file has now.
         let needed = |role: Role| {
-            own.rosters
+            own_approval
+                .rosters
                 .iter()
-                .filter_map(|one| self.certificates.get(&one.certificate))
-                .map(|one| one.body().committee(role).threshold.needed())
+                .filter_map(|roster| self.certificates.get(&roster.certificate))
+                .map(|certificate| certificate.body().committee(role).threshold.needed())
                 .max()
                 .unwrap_or(0)
                 .max(2)
@@ -319,7 +320,7 @@ impl JurisdictionFollower {
             slots.len() >= usize::from(needed(role))
         };
         let is_approved = Role::ALL.into_iter().all(has_quorum);
-        is_approved.then(|| (own.selection, own.rosters.clone()))
+        is_approved.then(|| (own_approval.selection, own_approval.rosters.clone()))
     }
 }
 
@@ -333,12 +334,12 @@ mod tests {
     #[tokio::test]
     async fn answers_are_taken_as_they_come() {
         let ask = |patience| {
-            let asked = tokio::spawn(async move {
+            let fetch = tokio::spawn(async move {
                 tokio::time::sleep(patience).await;
                 Err(LinkError::Malformed)
             });
             Release::Foreseen(FetchedData {
-                inputs: InputProgress::Asked(AbortOnDropHandle::new(asked)),
+                inputs: InputProgress::Asked(AbortOnDropHandle::new(fetch)),
                 ..FetchedData::default()
             })
         };

@@ -44,24 +44,25 @@ impl LedgerFile {
     /// Fails if the file cannot be read, or if an entry is damaged or missing.
     pub(crate) fn open(
         data: &Path,
-        of: Jurisdiction,
+        jurisdiction: Jurisdiction,
         origin: &str,
         seat: Seat,
     ) -> anyhow::Result<Self> {
-        let folder = data.join(of.as_str());
+        let folder = data.join(jurisdiction.as_str());
         std::fs::create_dir_all(&folder).with_context(|| folder.display().to_string())?;
         let path = folder.join(ISSUED);
         let text = files::optional(std::fs::read_to_string(&path))
             .with_context(|| path.display().to_string())?
             .unwrap_or_default();
-        let whole = whole_entries(&text);
-        if whole < text.len() {
+        let complete_entries = whole_entries(&text);
+        if complete_entries < text.len() {
             let file = OpenOptions::new().write(true).open(&path)?;
-            file.set_len(whole as u64)?;
+            file.set_len(complete_entries as u64)?;
             file.sync_all()?;
         }
         let mut ledger = Ledger::new(origin, seat);
-        let entries = parse_ledger(&text[..whole]).with_context(|| path.display().to_string())?;
+        let entries =
+            parse_ledger(&text[..complete_entries]).with_context(|| path.display().to_string())?;
         for entry in &entries {
             if ledger.owns_entry(entry) {
                 ledger
@@ -69,7 +70,7 @@ impl LedgerFile {
                     .with_context(|| path.display().to_string())?;
             }
         }
-        let end = whole as u64;
+        let end = complete_entries as u64;
         Ok(Self {
             path,
             written: Mutex::new(DurableLedger { ledger, end }),
@@ -103,7 +104,7 @@ impl LedgerFile {
             .ledger
             .next_entry(request, parts, keys, clock::now());
         let Some(entry) = next else { return Ok(()) };
-        let known = self.path.exists();
+        let existed = self.path.exists();
         let mut file = OpenOptions::new()
             .create(true)
             .append(true)
@@ -124,7 +125,7 @@ impl LedgerFile {
         let line = format!("{}\n", hex::encode(entry.to_bytes()));
         file.write_all(line.as_bytes())?;
         file.sync_data()?;
-        if !known {
+        if !existed {
             files::sync_parent(&self.path)?;
         }
         written.ledger.add_entry(&entry).map_err(io::Error::other)?;
@@ -138,12 +139,12 @@ impl LedgerFile {
 /// zeros.
 fn whole_entries(text: &str) -> usize {
     let ended = |text: &str| text.rfind('\n').map_or(0, |end| end + 1);
-    let whole = ended(text);
-    let last = text[..whole].strip_suffix('\n').map_or(0, ended);
-    if text[last..whole].contains('\0') {
+    let complete_entries = ended(text);
+    let last = text[..complete_entries].strip_suffix('\n').map_or(0, ended);
+    if text[last..complete_entries].contains('\0') {
         last
     } else {
-        whole
+        complete_entries
     }
 }
 
@@ -226,11 +227,11 @@ mod tests {
         enter(1).expect("entered");
         let first = std::fs::read_to_string(&path).expect("read");
         for (request, left) in [(2, &first[..40]), (3, &first[..])] {
-            let mut taken = OpenOptions::new().append(true).open(&path).expect("opens");
-            taken.write_all(left.as_bytes()).expect("written");
+            let mut file = OpenOptions::new().append(true).open(&path).expect("opens");
+            file.write_all(left.as_bytes()).expect("written");
             enter(request).expect("entered");
-            let again = open_ledger(folder.path()).expect("opens");
-            assert_eq!(total_parts(&again), 5 * u64::from(request));
+            let reopened = open_ledger(folder.path()).expect("opens");
+            assert_eq!(total_parts(&reopened), 5 * u64::from(request));
         }
     }
 

@@ -286,7 +286,7 @@ impl JurisdictionFollower {
 
     fn report_release_news(&self, request: RequestId, news: &ReleaseNews) {
         let shard = self.shard;
-        let waits = |reason| {
+        let note_waiting = |reason| {
             self.approver
                 .reasons
                 .note_waiting(shard.jurisdiction, request, reason)
@@ -295,11 +295,11 @@ impl JurisdictionFollower {
             ReleaseNews::OverBudget(refusal) => {
                 // Report a generic reason, because the refusal counts other requests, which a
                 // recipient must not learn about.
-                waits("its budget for today has no room for this request".to_owned());
+                note_waiting("its budget for today has no room for this request".to_owned());
                 tracing::warn!(%shard, %request, %refusal, "the request waits: it exceeds this member's budget for today");
             }
             ReleaseNews::Unsupplied => {
-                waits("it has not yet received its keys for older records".to_owned());
+                note_waiting("it has not yet received its keys for older records".to_owned());
                 tracing::warn!(
                     %shard,
                     %request,

@@ -37,8 +37,8 @@ pub(super) fn give_page(
 ) -> Vec<Result<Resupply, OldSessionError>> {
     map_in_parallel(sessions, |header| {
         let session = OldSession::verify(header, update, trust)?;
-        let own = supplied.get(&session.sid()).and_then(Option::as_ref);
-        keys.resupply(&mut bailiwick_random::rng(), &session, own, trust)
+        let own_part = supplied.get(&session.sid()).and_then(Option::as_ref);
+        keys.resupply(&mut bailiwick_random::rng(), &session, own_part, trust)
     })
 }
 
@@ -84,8 +84,8 @@ fn map_in_parallel<Item: Send, Done: Send>(
         let mut workers = Vec::with_capacity(cores);
         while !items.is_empty() {
             let rest = items.split_off(share.min(items.len()));
-            let own = std::mem::replace(&mut items, rest);
-            workers.push(scope.spawn(move || own.into_iter().map(work).collect::<Vec<Done>>()));
+            let chunk = std::mem::replace(&mut items, rest);
+            workers.push(scope.spawn(move || chunk.into_iter().map(work).collect::<Vec<Done>>()));
         }
         workers
             .into_iter()

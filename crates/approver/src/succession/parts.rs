@@ -127,7 +127,7 @@ impl PartsFolder {
         };
         let index = indexes.entry(path.to_owned()).or_default();
         index.index_new_entries(&file)?;
-        let mut found = BTreeMap::new();
+        let mut parts = BTreeMap::new();
         for sid in sessions {
             let Some((at, length)) = index.places.get(sid) else {
                 continue;
@@ -136,9 +136,9 @@ impl PartsFolder {
             file.read_exact_at(&mut bytes, *at)?;
             let (entry, _) = read_next_entry(&mut bytes.as_slice())?
                 .ok_or_else(|| io::Error::from(io::ErrorKind::InvalidData))?;
-            found.insert(*sid, entry.part);
+            parts.insert(*sid, entry.part);
         }
-        Ok(found)
+        Ok(parts)
     }
 }
 
@@ -289,16 +289,16 @@ pub(crate) mod tests {
         file.append(&[part(1), part(2)]).expect("the first page");
         let first_page = std::fs::metadata(&path).expect("a file").len();
         file.append(&[part(5)]).expect("the second page");
-        let whole = std::fs::read(&path).expect("a file");
-        for length in (first_page..whole.len() as u64).step_by(97) {
-            std::fs::write(&path, &whole[..length as usize]).expect("a cut");
+        let original = std::fs::read(&path).expect("a file");
+        for length in (first_page..original.len() as u64).step_by(97) {
+            std::fs::write(&path, &original[..length as usize]).expect("a cut");
             let mut torn = open(&path);
             assert_eq!(torn.last(), 2, "{length}");
             torn.append(&[part(5)]).expect("once more");
-            assert_eq!(std::fs::read(&path).expect("a file"), whole);
+            assert_eq!(std::fs::read(&path).expect("a file"), original);
         }
         // Zeros that the file system left at the end are not an entry either.
-        let zeros = [&whole[..], &[0; 64]].concat();
+        let zeros = [&original[..], &[0; 64]].concat();
         std::fs::write(&path, zeros).expect("a cut");
         assert_eq!(open(&path).last(), 5);
     }
@@ -315,8 +315,8 @@ pub(crate) mod tests {
             .expect("a page");
         assert_eq!(files.open(&path).expect("a file").last(), 10);
         let next = PartsFolder::default();
-        let found = next.find(&path, &[part(LOST).sid]).expect("a file");
-        assert_eq!(found.len(), 1, "a release looks first");
+        let parts = next.find(&path, &[part(LOST).sid]).expect("a file");
+        assert_eq!(parts.len(), 1, "a release looks first");
         assert_eq!(next.open(&path).expect("a file").last(), 1);
     }
 
@@ -332,9 +332,9 @@ pub(crate) mod tests {
         let mut file = files.open(&path).expect("a file");
         for page in [&[part(1), part(2)][..], &[part(5)]] {
             file.append(page).expect("a page");
-            let found = files.find(&path, &sessions).expect("a file");
+            let parts = files.find(&path, &sessions).expect("a file");
             for part in page {
-                assert_eq!(found.get(&part.sid), Some(&part.part));
+                assert_eq!(parts.get(&part.sid), Some(&part.part));
             }
         }
         std::fs::remove_file(&path).expect("it is there");

@@ -117,11 +117,11 @@ impl Resupplier {
             step,
         };
         let vaults = &self.approver.vaults;
-        let known = match link.take() {
-            Some(known) => known,
+        let leader_link = match link.take() {
+            Some(existing) => existing,
             None => vaults.to_leader(self.shard, None).await?,
         };
-        match known.call(Operation::Resupply, &call).await {
+        match leader_link.call(Operation::Resupply, &call).await {
             Err(LinkError::Refused(Refusal::NotLeader {
                 leader: Some((_, address)),
             })) => {
@@ -132,7 +132,7 @@ impl Resupplier {
             }
             answer => {
                 let answer = answer?;
-                *link = Some(known);
+                *link = Some(leader_link);
                 Ok(answer)
             }
         }
@@ -142,14 +142,15 @@ impl Resupplier {
     async fn serve_successors(self: &Arc<Self>) {
         let mut changed = self.changed.clone();
         let mut link = None;
-        let own = self.approver.keys.lock().await.identity();
+        let identity = self.approver.keys.lock().await.identity();
         loop {
-            let known = changed.borrow_and_update().clone();
-            let is_other =
-                |one: &UpdateInForce<'_>| one.role() == self.seat.role && !one.is_for(&own);
-            let has_others = known.successors().any(|one| is_other(&one));
-            let is_due = |one: UpdateInForce<'_>| is_other(&one) && known.is_due(&one);
-            if !known.successors().any(is_due) {
+            let rosters = changed.borrow_and_update().clone();
+            let is_other = |update: &UpdateInForce<'_>| {
+                update.role() == self.seat.role && !update.is_for(&identity)
+            };
+            let has_others = rosters.successors().any(|update| is_other(&update));
+            let is_due = |update: UpdateInForce<'_>| is_other(&update) && rosters.is_due(&update);
+            if !rosters.successors().any(is_due) {
                 let news = changed.changed();
                 let news = if has_others {
                     tokio::time::timeout(LOOK_AGAIN, news)
@@ -163,7 +164,7 @@ impl Resupplier {
                 }
                 continue;
             }
-            match self.serve_next_task(&mut link, known).await {
+            match self.serve_next_task(&mut link, rosters).await {
                 Ok(true) => {}
                 Ok(false) => tokio::time::sleep(RETRY).await,
                 Err(error) => {
@@ -182,7 +183,7 @@ impl Resupplier {
     async fn serve_next_task(
         self: &Arc<Self>,
         link: &mut Option<Link>,
-        known: Arc<ChangedRosters>,
+        rosters: Arc<ChangedRosters>,
     ) -> Result<bool, FollowerError> {
         let Resupplied::Task(task) = self.call_leader(link, ResupplyStep::Asked).await? else {
             return Err(LinkError::Malformed.into());
@@ -193,7 +194,7 @@ impl Resupplier {
         let this = self.clone();
         let number = task.task;
         let Some(messages) =
-            run_blocking_in_background(move || this.build_messages(&known, task)).await??
+            run_blocking_in_background(move || this.build_messages(&rosters, task)).await??
         else {
             return Ok(false);
         };
@@ -210,10 +211,10 @@ impl Resupplier {
     /// taken to mean that it holds nothing.
     fn build_messages(
         &self,
-        known: &ChangedRosters,
+        rosters: &ChangedRosters,
         task: ResupplyTask,
     ) -> Result<Option<Vec<Resupply>>, KeystoreError> {
-        let Some(update) = known.update(&task.update) else {
+        let Some(update) = rosters.update(&task.update) else {
             tracing::warn!(shard = %self.shard, update = %task.update, "ignoring a call to re-supply sessions: the roster update is not in force");
             return Ok(None);
         };
@@ -226,20 +227,20 @@ impl Resupplier {
             .keystore
             .find_supplied_parts(self.shard, kid, &sessions)?;
         let keys = self.approver.keys.blocking_lock();
-        let given = give_page((&*keys, &self.trust), update, task.sessions, &supplied);
+        let holder_messages = give_page((&*keys, &self.trust), update, task.sessions, &supplied);
         drop(keys);
-        let asked = given.len();
-        let mut messages = Vec::with_capacity(asked);
+        let count = holder_messages.len();
+        let mut messages = Vec::with_capacity(count);
         let mut refused = None;
-        for message in given {
+        for message in holder_messages {
             match message {
                 Ok(message) => messages.push(message),
                 Err(error) => refused = Some(error),
             }
         }
         if let Some(error) = refused {
-            let given = messages.len();
-            tracing::warn!(shard = %self.shard, asked, given, %error, "old sessions are not re-supplied");
+            let given_count = messages.len();
+            tracing::warn!(shard = %self.shard, asked = count, given = given_count, %error, "old sessions are not re-supplied");
         }
         Ok(Some(messages))
     }
@@ -248,16 +249,18 @@ impl Resupplier {
     async fn collect(self: &Arc<Self>) {
         let mut changed = self.changed.clone();
         let mut link = None;
-        let own = self.approver.keys.lock().await.identity();
+        let identity = self.approver.keys.lock().await.identity();
         loop {
-            let known = changed.borrow_and_update().clone();
-            let updates: Vec<UpdateInForce<'_>> =
-                known.successors().filter(|one| one.is_for(&own)).collect();
+            let rosters = changed.borrow_and_update().clone();
+            let updates: Vec<UpdateInForce<'_>> = rosters
+                .successors()
+                .filter(|update| update.is_for(&identity))
+                .collect();
             // An approver that is not a successor has nothing to poll for.
             let follows = !updates.is_empty();
             let mut pause = LOOK_AGAIN;
-            for update in updates.into_iter().filter(|one| known.is_due(one)) {
-                match self.collect_for_update(&mut link, &known, &update).await {
+            for update in updates.into_iter().filter(|update| rosters.is_due(update)) {
+                match self.collect_for_update(&mut link, &rosters, &update).await {
                     Ok(true) => {}
                     Ok(false) => pause = RETRY,
                     Err(FollowerError::Disk(error)) => {
@@ -293,18 +296,18 @@ impl Resupplier {
     async fn collect_for_update(
         self: &Arc<Self>,
         link: &mut Option<Link>,
-        known: &Arc<ChangedRosters>,
+        rosters: &Arc<ChangedRosters>,
         update: &UpdateInForce<'_>,
     ) -> Result<bool, FollowerError> {
         let certificate = update.certificate();
         let periods: Vec<KeyId> = (0..certificate.body().periods.len())
             .filter_map(|at| certificate.kid(at))
             .collect();
-        let mut whole = true;
+        let mut is_complete = true;
         for kid in periods {
-            whole &= self.collect_period(link, known, update, kid).await?;
+            is_complete &= self.collect_period(link, rosters, update, kid).await?;
         }
-        Ok(whole)
+        Ok(is_complete)
     }
 
     /// Collects this successor's session parts for one key period. It first asks only a quorum of
@@ -312,7 +315,7 @@ impl Resupplier {
     async fn collect_period(
         self: &Arc<Self>,
         link: &mut Option<Link>,
-        known: &Arc<ChangedRosters>,
+        rosters: &Arc<ChangedRosters>,
         update: &UpdateInForce<'_>,
         kid: KeyId,
     ) -> Result<bool, FollowerError> {
@@ -340,15 +343,15 @@ impl Resupplier {
             .filter(|slot| *slot != update.slot())
             .filter(|slot| update.holder(*slot).is_some())
             .collect();
-        let few = usize::from(threshold.needed()).min(holders.len());
-        let mut asked = few;
-        let begun = file.last();
+        let quorum_size = usize::from(threshold.needed()).min(holders.len());
+        let mut page_size = quorum_size;
+        let last_stored = file.last();
         loop {
             let wanted = Wanted {
                 update: update.id(),
                 kid,
                 after: file.last(),
-                holders: holders[..asked].to_vec(),
+                holders: holders[..page_size].to_vec(),
             };
             let Resupplied::Page(page) = self.call_leader(link, ResupplyStep::Want(wanted)).await?
             else {
@@ -358,7 +361,7 @@ impl Resupplier {
                 break;
             }
             let taking = PageContext {
-                rosters: known.clone(),
+                rosters: rosters.clone(),
                 update: update.id(),
                 kid,
                 have_all_answered: holders.iter().all(|holder| page.answered.contains(holder)),
@@ -366,28 +369,28 @@ impl Resupplier {
             // From now on, first ask the members that sent the most messages, because an absent
             // member costs a full timeout on every page of sessions.
             holders.sort_by_cached_key(|holder| {
-                let given = page
+                let messages = page
                     .messages
                     .iter()
-                    .filter(|one| one.place.holder == *holder);
-                Reverse(given.count())
+                    .filter(|message| message.place.holder == *holder);
+                Reverse(messages.count())
             });
             let this = self.clone();
-            let (kept, whole) = run_blocking_in_background(move || {
-                let whole = this.store_page(&taking, &mut file, page)?;
-                Ok::<_, KeystoreError>((file, whole))
+            let (stored, is_complete) = run_blocking_in_background(move || {
+                let is_complete = this.store_page(&taking, &mut file, page)?;
+                Ok::<_, KeystoreError>((file, is_complete))
             })
             .await??;
-            file = kept;
-            if whole {
-                asked = few;
-            } else if asked < holders.len() {
-                asked = holders.len();
+            file = stored;
+            if is_complete {
+                page_size = quorum_size;
+            } else if page_size < holders.len() {
+                page_size = holders.len();
             } else {
                 return Ok(false);
             }
         }
-        if file.last() > begun {
+        if file.last() > last_stored {
             tracing::info!(shard = %self.shard, period = %kid, "received this member's parts of the period's older sessions");
             self.period_collected.notify_one();
         }
@@ -422,7 +425,7 @@ impl Resupplier {
         let context = (&*keys, &self.trust);
         let collected = collect_page(context, update, page.sessions, &page.messages);
         drop(keys);
-        let asked = collected.len();
+        let count = collected.len();
         let parts: Vec<SuppliedPart> = collected
             .into_iter()
             .map_while(|session| self.entry_to_store(session, taking.have_all_answered))
@@ -431,17 +434,21 @@ impl Resupplier {
         let place = (self.shard, taking.kid);
         approver.keystore.append_parts(place, file, &parts)?;
         let before = approver.metrics.resupplied.get();
-        let given = parts.len() as u64;
-        approver.metrics.resupplied.inc_by(given);
-        if before / PROGRESS_LOG_INTERVAL != (before + given) / PROGRESS_LOG_INTERVAL {
-            tracing::info!(shard = %self.shard, period = %taking.kid, sessions = before + given, "receiving this member's parts of older sessions");
+        let part_count = parts.len() as u64;
+        approver.metrics.resupplied.inc_by(part_count);
+        if before / PROGRESS_LOG_INTERVAL != (before + part_count) / PROGRESS_LOG_INTERVAL {
+            tracing::info!(shard = %self.shard, period = %taking.kid, sessions = before + part_count, "receiving this member's parts of older sessions");
         }
-        Ok(parts.len() == asked)
+        Ok(parts.len() == count)
     }
 
     /// Returns the entry to store for a re-supplied session. Returns `None` if this successor's
     /// part is incomplete and a member that may have the rest has not answered.
-    fn entry_to_store(&self, session: CollectedSession, everybody: bool) -> Option<SuppliedPart> {
+    fn entry_to_store(
+        &self,
+        session: CollectedSession,
+        have_all_answered: bool,
+    ) -> Option<SuppliedPart> {
         let shard = self.shard;
         let sid = session.sid;
         let number = session.number;
@@ -452,7 +459,7 @@ impl Resupplier {
                 }
                 match part {
                     Ok(part) => Some(part),
-                    Err(_) if !everybody => return None,
+                    Err(_) if !have_all_answered => return None,
                     Err(missing) => {
                         tracing::error!(
                             %shard,

@@ -58,25 +58,27 @@ pub fn offer_keys(
     for certificate in certificates {
         let body = certificate.body();
         let id = certificate.id();
-        let of = body.jurisdiction;
+        let jurisdiction = body.jurisdiction;
         let is_member = body
             .members()
             .any(|(_, member)| member.identity == keys.identity());
-        if is_member || keystore.has_certificate(of, id) {
+        if is_member || keystore.has_certificate(jurisdiction, id) {
             continue;
         }
         let trust = trust
-            .jurisdiction(of)
-            .with_context(|| format!("the trust file has no jurisdiction {of}"))?;
-        let kept = match keystore.read_draft_keys(of, OfferPurpose::BySuccessor(id))? {
-            Some(kept) => kept,
+            .jurisdiction(jurisdiction)
+            .with_context(|| format!("the trust file has no jurisdiction {jurisdiction}"))?;
+        let draft_keys = match keystore
+            .read_draft_keys(jurisdiction, OfferPurpose::BySuccessor(id))?
+        {
+            Some(draft_keys) => draft_keys,
             None => {
                 let fresh = DraftKeys::generate(&mut bailiwick_random::rng(), body.periods.len());
-                keystore.keep_draft(of, OfferPurpose::BySuccessor(id), &fresh)?;
+                keystore.keep_draft(jurisdiction, OfferPurpose::BySuccessor(id), &fresh)?;
                 fresh
             }
         };
-        offers.push(keys.offer(Digest(id.0), trust, &kept)?);
+        offers.push(keys.offer(Digest(id.0), trust, &draft_keys)?);
     }
     Ok(offers)
 }
@@ -91,19 +93,19 @@ pub fn sign_update(config: &ApproverConfig, proposed: &mut ProposedUpdate) -> an
     let keystore = Keystore::open(&config.data, None).context("cannot open the key store")?;
     let id = proposed.signed.update.certificate;
     let certificate = find_certificate(config, &keystore, id)?;
-    let of = certificate.body.jurisdiction;
+    let jurisdiction = certificate.body.jurisdiction;
     let trust = trust
-        .jurisdiction(of)
-        .with_context(|| format!("the trust file has no jurisdiction {of}"))?;
+        .jurisdiction(jurisdiction)
+        .with_context(|| format!("the trust file has no jurisdiction {jurisdiction}"))?;
     let certificate = trust.verify_certificate(certificate)?;
-    let follower = keystore.load_follower(of, trust.origin())?;
+    let follower = keystore.load_follower(jurisdiction, trust.origin())?;
     let (roster, _) = follower.key_lifecycle().roster(&certificate);
     let signature = keys.sign_update(&roster, proposed, trust)?;
     let place = (signature.role, signature.slot);
     let signatures = &mut proposed.signed.signatures;
-    signatures.retain(|known| (known.role, known.slot) != place);
+    signatures.retain(|existing| (existing.role, existing.slot) != place);
     signatures.push(signature);
-    signatures.sort_by_key(|known| (known.role, known.slot));
+    signatures.sort_by_key(|existing| (existing.role, existing.slot));
     Ok(())
 }
 
@@ -112,8 +114,8 @@ fn find_certificate(
     keystore: &Keystore,
     id: CertificateId,
 ) -> anyhow::Result<KeyCertificate> {
-    for of in &config.jurisdictions {
-        if let Some(certificate) = keystore.read_certificate(*of, id)? {
+    for jurisdiction in &config.jurisdictions {
+        if let Some(certificate) = keystore.read_certificate(*jurisdiction, id)? {
             return Ok(certificate);
         }
     }
@@ -125,10 +127,11 @@ impl JurisdictionFollower {
     /// roster now names it.
     pub(crate) async fn adopt_seats(&mut self, link: &Link) -> Result<(), FollowerError> {
         let identity = self.approver.keys.lock().await.identity();
-        let life = self.log.follower().key_lifecycle();
+        let lifecycle = self.log.follower().key_lifecycle();
         let unseen = |id: &CertificateId| !self.adopted_seats.contains(id);
-        let named: Vec<CertificateId> = life.successions(&identity).filter(unseen).collect();
-        for id in named {
+        let certificate_ids: Vec<CertificateId> =
+            lifecycle.successions(&identity).filter(unseen).collect();
+        for id in certificate_ids {
             if !self.certificates.contains_key(&id) {
                 self.fetch_certificates(link).await?;
             }
@@ -151,11 +154,11 @@ impl JurisdictionFollower {
             .collect();
         self.fetch_unknown(link, changed).await?;
         let follower = self.log.follower();
-        let life = follower.key_lifecycle();
+        let lifecycle = follower.key_lifecycle();
         let now = follower.log_time();
-        let mark = Some((life.updates_at(now), self.certificates.len()));
+        let mark = Some((lifecycle.updates_at(now), self.certificates.len()));
         if self.unverified_keys.is_some()
-            || life.certificates_with_updates().next().is_none()
+            || lifecycle.certificates_with_updates().next().is_none()
             || self.announced == mark
         {
             return Ok(());
@@ -168,12 +171,12 @@ impl JurisdictionFollower {
             return Ok(());
         }
         let mut seen = self.seen_updates.clone();
-        if seen.note(life, clock::now()) {
+        if seen.note(lifecycle, clock::now()) {
             let keystore = &self.approver.keystore;
             keystore.keep_seen_updates(self.shard.jurisdiction, &seen)?;
             self.seen_updates = seen.clone();
         }
-        let rosters = life
+        let rosters = lifecycle
             .certificates_with_updates()
             .filter_map(|id| self.certificates.get(&id))
             .filter(|certificate| {
@@ -183,7 +186,7 @@ impl JurisdictionFollower {
                     .iter()
                     .any(|period| now < period.erase_by)
             })
-            .map(|certificate| life.roster(certificate).0)
+            .map(|certificate| lifecycle.roster(certificate).0)
             .collect();
         let changed = ChangedRosters {
             rosters,
@@ -231,9 +234,9 @@ impl Approver {
             return Ok(None);
         }
         let keys = self.keys.blocking_lock();
-        let kept = StoredMaterial { parts, capsules };
-        let approvable =
-            ApprovableRelease::with_stored_material(checks, kept, &keys).map_err(refusal_error)?;
+        let material = StoredMaterial { parts, capsules };
+        let approvable = ApprovableRelease::with_stored_material(checks, material, &keys)
+            .map_err(refusal_error)?;
         Ok(Some(approvable))
     }
 }

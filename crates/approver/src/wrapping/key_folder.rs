@@ -111,8 +111,12 @@ impl KeyFolder {
         rng: &mut impl CryptoRng,
     ) -> Result<(), KeystoreError> {
         let (seeds, _) = seeds.as_chunks::<SEED>();
-        let there = |(_, seed): &(Digest, &[u8; SEED])| !is_erased(seed);
-        self.keep_each(wrapping, key_ids(certificate).zip(seeds).filter(there), rng)
+        let is_present = |(_, seed): &(Digest, &[u8; SEED])| !is_erased(seed);
+        self.keep_each(
+            wrapping,
+            key_ids(certificate).zip(seeds).filter(is_present),
+            rng,
+        )
     }
 
     /// Reads and unwraps a seed. Returns `None` if it is absent or erased.
@@ -151,16 +155,16 @@ impl KeyFolder {
     /// under the master key.
     pub fn destroy(&self, id: Digest) -> Result<bool, KeystoreError> {
         let wrap = self.wrap_path(id);
-        let gone = wrap.with_extension("gone");
-        let mut there = files::optional(std::fs::rename(&wrap, &gone))
+        let discarded_path = wrap.with_extension("gone");
+        let mut existed = files::optional(std::fs::rename(&wrap, &discarded_path))
             .map_err(io_error_for(&wrap))?
             .is_some();
         // Also wipe the half-written `.new` files that an interrupted write may have left.
         let [new, half] = [&wrap, &self.key_path(id)].map(|path| path.with_added_extension("new"));
-        for path in [gone, new, half, self.key_path(id)] {
-            there |= wipe(&path).map_err(io_error_for(&path))?;
+        for path in [discarded_path, new, half, self.key_path(id)] {
+            existed |= wipe(&path).map_err(io_error_for(&path))?;
         }
-        Ok(there)
+        Ok(existed)
     }
 
     /// Wipes the wrapping keys that an interrupted [`KeyFolder::destroy`] renamed but did not wipe.

@@ -68,7 +68,7 @@ pub struct KeyAudit {
 /// # Errors
 /// [`KeystoreError`], which names the file that cannot be read.
 pub fn audit(data: &Path, now: Timestamp) -> Result<KeyAudit, KeystoreError> {
-    let mut found = KeyAudit::default();
+    let mut audit = KeyAudit::default();
     for (jurisdiction, folder) in jurisdiction_folders(data)? {
         for path in list_folder(&folder)? {
             let file = path
@@ -78,11 +78,11 @@ pub fn audit(data: &Path, now: Timestamp) -> Result<KeyAudit, KeystoreError> {
             if file.starts_with("draft-") && file.ends_with(".keys") {
                 // An empty file belongs to a draft that has become a certificate.
                 if std::fs::metadata(&path).is_ok_and(|seeds| seeds.len() > 0) {
-                    found.drafts.push(path);
+                    audit.drafts.push(path);
                 }
             } else if file.ends_with(".certificate") {
                 let certificate = read_certificate(&path)?;
-                found.periods.extend(period_key_states(
+                audit.periods.extend(period_key_states(
                     data,
                     jurisdiction,
                     &certificate,
@@ -93,9 +93,9 @@ pub fn audit(data: &Path, now: Timestamp) -> Result<KeyAudit, KeystoreError> {
         }
     }
     let order = |rest: &PeriodKeyStatus| (rest.jurisdiction, rest.not_before, rest.kid);
-    found.periods.sort_by_key(order);
-    found.drafts.sort();
-    Ok(found)
+    audit.periods.sort_by_key(order);
+    audit.drafts.sort();
+    Ok(audit)
 }
 
 fn period_key_states(
@@ -122,7 +122,7 @@ fn period_key_states(
     let rest = |(at, period): (u16, &bailiwick_envelope::certificate::Period)| {
         let kid = kid(&id, at);
         let state = plain(at).unwrap_or_else(|| folder.state(Digest(kid.0)));
-        let there = matches!(state, KeyState::Plain | KeyState::Wrapped);
+        let is_present = matches!(state, KeyState::Plain | KeyState::Wrapped);
         PeriodKeyStatus {
             jurisdiction,
             certificate: id,
@@ -130,7 +130,7 @@ fn period_key_states(
             not_before: period.not_before,
             erase_by: period.erase_by,
             state,
-            overdue: there && period.erase_by <= now,
+            overdue: is_present && period.erase_by <= now,
         }
     };
     periods.map(rest).collect()
@@ -152,13 +152,13 @@ pub struct PlainFile {
 /// # Errors
 /// [`KeystoreError`], which names the file that cannot be read.
 pub fn plain_files(data: &Path) -> Result<Vec<PlainFile>, KeystoreError> {
-    let mut found = Vec::new();
+    let mut files = Vec::new();
     for (jurisdiction, folder) in jurisdiction_folders(data)? {
         for path in list_folder(&folder)? {
             let seeds = path.with_extension("keys");
             let certified = path.extension().is_some_and(|kind| kind == "certificate");
             if certified && seeds.exists() {
-                found.push(PlainFile {
+                files.push(PlainFile {
                     jurisdiction,
                     certificate: read_certificate(&path)?.body.id(),
                     path: seeds,
@@ -166,8 +166,8 @@ pub fn plain_files(data: &Path) -> Result<Vec<PlainFile>, KeystoreError> {
             }
         }
     }
-    found.sort_by(|a, b| a.path.cmp(&b.path));
-    Ok(found)
+    files.sort_by(|a, b| a.path.cmp(&b.path));
+    Ok(files)
 }
 
 /// Wraps the seeds in a file, reads each one back, and only then wipes the file. A crash loses
@@ -191,8 +191,8 @@ pub fn wrap(
     };
     let folder = KeyFolder::new(data, file.jurisdiction);
     folder.keep_all(wrapping, &file.certificate, &bytes, rng)?;
-    let there = |(_, seed): &(Digest, &[u8; SEED])| !is_erased(seed);
-    for (id, seed) in key_ids(&file.certificate).zip(seeds).filter(there) {
+    let is_present = |(_, seed): &(Digest, &[u8; SEED])| !is_erased(seed);
+    for (id, seed) in key_ids(&file.certificate).zip(seeds).filter(is_present) {
         let read = folder.read(wrapping, id)?;
         if read.as_deref() != Some(seed) {
             return Err(damaged_file_error(

@@ -186,7 +186,7 @@ impl Wrapping {
         rng: &mut impl CryptoRng,
     ) -> Result<Self, KeystoreError> {
         let path = data.join("wrapping");
-        let (mut note, known) = match read(&path)? {
+        let (mut note, existed) = match read(&path)? {
             Some(bytes) => {
                 let note = WrappingHeader::from_bytes(&bytes).ok_or_else(|| {
                     damaged_file_error(&path, "it does not say how the keys were wrapped")
@@ -200,12 +200,12 @@ impl Wrapping {
         }
         let wrapping = Self {
             master: note.derive_master_key(
-                &read_master_secret(source, &note.salt, !known, data)?,
+                &read_master_secret(source, &note.salt, !existed, data)?,
                 &path,
             )?,
         };
         let check = derive_key(&wrapping.master, &note.salt, "check");
-        if !known {
+        if !existed {
             note.check = *check;
             files::replace(&path, &note.to_bytes()).map_err(io_error_for(&path))?;
         } else if note.check != *check {

@@ -79,29 +79,29 @@ fn interrupted_destruction_can_be_finished() {
     let wrapping = place.open();
     let wrap = keys.wrap_path(ID);
     let key = keys.key_path(ID);
-    let gone = wrap.with_extension("gone");
+    let discarded_path = wrap.with_extension("gone");
     type Step = fn(&Path, &Path, &Path);
     let steps: [Step; 5] = [
         |_, _, _| {},
-        |_, gone, _| std::fs::write(gone, [0; 93]).expect("overwritten"),
-        |_, gone, _| std::fs::write(gone, []).expect("cut"),
-        |_, gone, _| std::fs::remove_file(gone).expect("unlinked"),
+        |_, discarded_path, _| std::fs::write(discarded_path, [0; 93]).expect("overwritten"),
+        |_, discarded_path, _| std::fs::write(discarded_path, []).expect("cut"),
+        |_, discarded_path, _| std::fs::remove_file(discarded_path).expect("unlinked"),
         |_, _, key| std::fs::write(key, [0; 93]).expect("overwritten"),
     ];
-    for done in 0..=steps.len() {
+    for steps_done in 0..=steps.len() {
         let _ = keys.destroy(ID).expect("from the round before");
         keys.keep(&wrapping, ID, &SEED, &mut bailiwick_random::rng())
             .expect("kept");
-        if done > 0 {
-            std::fs::rename(&wrap, &gone).expect("renamed away");
+        if steps_done > 0 {
+            std::fs::rename(&wrap, &discarded_path).expect("renamed away");
         }
-        for step in &steps[..done] {
-            step(&wrap, &gone, &key);
+        for step in &steps[..steps_done] {
+            step(&wrap, &discarded_path, &key);
         }
         let read = keys.read(&wrapping, ID).expect("no reader fails");
-        assert_eq!(read.is_some(), done == 0, "after {done} steps");
+        assert_eq!(read.is_some(), steps_done == 0, "after {steps_done} steps");
         assert!(keys.destroy(ID).expect("goes on"));
-        assert!(!wrap.exists() && !gone.exists() && !key.exists());
+        assert!(!wrap.exists() && !discarded_path.exists() && !key.exists());
     }
 }
 
@@ -177,12 +177,12 @@ fn wrong_master_key_is_distinguished_from_damage() {
     let open = |source| Wrapping::open(place.folder.path(), &source, &mut bailiwick_random::rng());
     let other = open(MasterSource::KeyFile(path));
     assert!(matches!(other, Err(KeystoreError::OtherMaster(_))));
-    let words = place.folder.path().join("passphrase");
-    std::fs::write(&words, "correct horse battery\nsecond line\n").expect("written");
-    let other = open(MasterSource::PassphraseFile(words.clone()));
+    let passphrase_file = place.folder.path().join("passphrase");
+    std::fs::write(&passphrase_file, "correct horse battery\nsecond line\n").expect("written");
+    let other = open(MasterSource::PassphraseFile(passphrase_file.clone()));
     assert!(matches!(other, Err(KeystoreError::OtherMaster(_))));
-    std::fs::write(&words, "short\n").expect("written");
-    let refused = read_passphrase(&words);
+    std::fs::write(&passphrase_file, "short\n").expect("written");
+    let refused = read_passphrase(&passphrase_file);
     assert!(matches!(refused, Err(KeystoreError::Passphrase(_))));
     let absent = open(MasterSource::Credential("none".to_owned()));
     assert!(absent.is_err());
@@ -194,24 +194,24 @@ fn wrong_master_key_is_distinguished_from_damage() {
 #[test]
 fn a_passphrase_opens_what_it_wrapped() {
     let place = new_data_folder();
-    let words = place.folder.path().join("passphrase");
-    std::fs::write(&words, "correct horse battery\n").expect("written");
+    let passphrase_file = place.folder.path().join("passphrase");
+    std::fs::write(&passphrase_file, "correct horse battery\n").expect("written");
     let data = place.folder.path().join("data");
     std::fs::create_dir(&data).expect("made");
     let open = || {
-        let source = MasterSource::PassphraseFile(words.clone());
+        let source = MasterSource::PassphraseFile(passphrase_file.clone());
         Wrapping::open(&data, &source, &mut bailiwick_random::rng())
     };
     let sealed = open()
         .expect("opens")
         .seal("a", b"secret", &mut bailiwick_random::rng());
-    let again = open().expect("opens again");
+    let reopened = open().expect("opens again");
     assert_eq!(
-        again.unseal("a", &sealed).as_deref().map(Vec::as_slice),
+        reopened.unseal("a", &sealed).as_deref().map(Vec::as_slice),
         Some(&b"secret"[..])
     );
-    assert_eq!(again.unseal("b", &sealed), None);
-    std::fs::write(&words, "correct horse batterx\n").expect("written");
+    assert_eq!(reopened.unseal("b", &sealed), None);
+    std::fs::write(&passphrase_file, "correct horse batterx\n").expect("written");
     assert!(matches!(open(), Err(KeystoreError::OtherMaster(_))));
 }
 

@@ -156,19 +156,22 @@ impl TokenKey {
             Err(source) => return Err(token_error_for("start")(source)),
         }
         let slots = library.get_slots_with_initialized_token();
-        let mut named = Vec::new();
+        let mut matching_slots = Vec::new();
         for slot in slots.map_err(token_error_for("list tokens"))? {
             let info = library
                 .get_token_info(slot)
                 .map_err(token_error_for("report its label"))?;
             if info.label().trim_end() == self.token {
-                named.push((slot, info));
+                matching_slots.push((slot, info));
             }
         }
-        let [(slot, info)] = &named[..] else {
+        let [(slot, info)] = &matching_slots[..] else {
             let label = self.token.clone();
-            let found = named.len();
-            return Err(TokenError::Token { label, found });
+            let count = matching_slots.len();
+            return Err(TokenError::Token {
+                label,
+                found: count,
+            });
         };
         let session = library
             .open_rw_session(*slot)
@@ -194,9 +197,12 @@ impl TokenKey {
         Attribute::Label(self.key.as_bytes().to_vec())
     }
 
-    fn key_lookup_error(&self, found: usize) -> TokenError {
+    fn key_lookup_error(&self, count: usize) -> TokenError {
         let label = self.key.clone();
-        TokenError::Key { label, found }
+        TokenError::Key {
+            label,
+            found: count,
+        }
     }
 
     fn find(&self, session: &Session) -> Result<Option<ObjectHandle>, TokenError> {
@@ -204,8 +210,8 @@ impl TokenKey {
             Attribute::Class(ObjectClass::SECRET_KEY),
             self.label_attribute(),
         ];
-        let found = session.find_objects(&template);
-        match found.map_err(token_error_for("search for the key"))?[..] {
+        let objects = session.find_objects(&template);
+        match objects.map_err(token_error_for("search for the key"))?[..] {
             [] => Ok(None),
             [key] => Ok(Some(key)),
             ref several => Err(self.key_lookup_error(several.len())),
@@ -236,12 +242,12 @@ impl TokenKey {
         session: &Session,
         key: ObjectHandle,
     ) -> Result<(), TokenError> {
-        let asked = [AttributeType::Sensitive, AttributeType::Extractable];
-        let said = session
-            .get_attributes(key, &asked)
+        let attribute_types = [AttributeType::Sensitive, AttributeType::Extractable];
+        let attributes = session
+            .get_attributes(key, &attribute_types)
             .map_err(token_error_for("describe the key"))?;
-        let stays = said.contains(&Attribute::Sensitive(true))
-            && said.contains(&Attribute::Extractable(false));
+        let stays = attributes.contains(&Attribute::Sensitive(true))
+            && attributes.contains(&Attribute::Extractable(false));
         if stays {
             Ok(())
         } else {

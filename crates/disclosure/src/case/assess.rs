@@ -96,8 +96,8 @@ impl Judgement {
         // forbids.
         let worst = evaluations
             .iter()
-            .map(|(_, one)| to_assessed_disposition(one.disposition()))
-            .min_by_key(|one| disposition_rank(*one));
+            .map(|(_, evaluation)| to_assessed_disposition(evaluation.disposition()))
+            .min_by_key(|disposition| disposition_rank(*disposition));
         Ok(Self {
             request: request.id(),
             disposition: worst.ok_or(PolicyRefusal::OtherRequest)?,
@@ -258,17 +258,17 @@ fn case_terms(
 /// Returns the larger of the two policies' reviewer quorums for each committee. Every committee
 /// needs two reviewers anyway, so a quorum of two or fewer is stated as 0.
 fn review_quorum(request: &DisclosureRequest, sources: &CaseSources<'_>) -> ReviewQuorum {
-    let asked = |role| {
+    let largest_quorum = |role| {
         let most = [request.jurisdiction, request.forum]
             .into_iter()
-            .filter_map(|of| sources.policies.get(of))
+            .filter_map(|jurisdiction| sources.policies.get(jurisdiction))
             .map(|policy| policy.quorum().of(role))
             .max();
         most.filter(|most| *most > 2).unwrap_or(0)
     };
     ReviewQuorum {
-        workflow: asked(Role::Workflow),
-        legal_review: asked(Role::LegalReview),
+        workflow: largest_quorum(Role::Workflow),
+        legal_review: largest_quorum(Role::LegalReview),
     }
 }
 
@@ -314,13 +314,14 @@ fn deadline_terms(
     let priority = order.priority;
     let clocks = Deadlines::new(&law.intake, terms, priority, validated, receipt, expires).ok()?;
     let seconds = |seconds: u64| u32::try_from(seconds).unwrap_or(u32::MAX);
-    let of = |span: Option<std::time::Duration>| span.map_or(0, |span| seconds(span.as_secs()));
+    let to_seconds =
+        |span: Option<std::time::Duration>| span.map_or(0, |span| seconds(span.as_secs()));
     Some(CaseTerms {
         panel: 0,
         decide_within_s: seconds(clocks.decide_by.seconds()),
-        correct_within_s: of(Some(clocks.correct_within)),
-        window_s: of(clocks.window),
-        objection_s: of(clocks.objection),
+        correct_within_s: to_seconds(Some(clocks.correct_within)),
+        window_s: to_seconds(clocks.window),
+        objection_s: to_seconds(clocks.objection),
         validate_within_s: clocks.validate_by.map_or(0, |by| seconds(by.seconds())),
     })
 }

@@ -93,17 +93,20 @@ impl EarlierRequests {
     /// Stores a request that was fetched from a vault by its id.
     ///
     /// # Errors
-    /// Returns [`OtherRequestError`] if `request` does not have the id `asked`.
+    /// Returns [`OtherRequestError`] if `request` does not have the id `asked_id`.
     pub fn add_fetched(
         &mut self,
-        asked: RequestId,
+        asked_id: RequestId,
         request: &DisclosureRequest,
     ) -> Result<(), OtherRequestError> {
-        let shown = request.id();
-        if shown == asked {
+        let received_id = request.id();
+        if received_id == asked_id {
             self.add(request)
         } else {
-            return Err(OtherRequestError { asked, shown });
+            return Err(OtherRequestError {
+                asked: asked_id,
+                shown: received_id,
+            });
         }
         Ok(())
     }
@@ -157,8 +160,8 @@ impl EarlierRequests {
 
     /// Returns whether a request has been read and has expired, by `now` or by log time.
     pub fn has_lapsed(&self, request: RequestId, follower: &LogFollower, now: Timestamp) -> bool {
-        let known = self.requests.get(&request);
-        known.is_some_and(|known| known.not_after <= now.max(follower.log_time()))
+        let earlier = self.requests.get(&request);
+        earlier.is_some_and(|earlier| earlier.not_after <= now.max(follower.log_time()))
     }
 
     /// Returns the unread requests without an order that the approver released on the days whose
@@ -190,12 +193,12 @@ impl EarlierRequests {
         seat: Seat,
         request: &DisclosureRequest,
     ) -> Asker {
-        let own = request.id();
-        let first = first_day(follower, seat, own);
+        let own_id = request.id();
+        let first = first_day(follower, seat, own_id);
         let of_authority = |release: &DailyRelease| match self.requests.get(&release.request) {
             None => Some((*release, 1)),
-            Some(known) if known.authority == request.authority => {
-                Some((*release, u64::from(known.subjects)))
+            Some(earlier) if earlier.authority == request.authority => {
+                Some((*release, u64::from(earlier.subjects)))
             }
             Some(_) => None,
         };
@@ -203,7 +206,7 @@ impl EarlierRequests {
             .facts()
             .daily_releases()
             .first_releases_since(seat, first)
-            .filter(|release| release.request != own)
+            .filter(|release| release.request != own_id)
             .filter_map(of_authority)
             .filter(|(release, _)| !has_order(follower, release.request))
             .collect();
@@ -217,7 +220,7 @@ impl EarlierRequests {
         }
     }
 
-    /// Counts the distinct orders in `orders`, other than the order of the request `own`.
+    /// Counts the distinct orders in `orders`, other than the order of the request `request`.
     ///
     /// An order that was entered or signed twice counts once. A corrected order does not count in
     /// addition to its next generation, provided that it was recalled before any release.
@@ -230,18 +233,18 @@ impl EarlierRequests {
         &self,
         follower: &LogFollower,
         orders: &[(Digest, RequestId)],
-        own: &DisclosureRequest,
+        request: &DisclosureRequest,
     ) -> u32 {
-        let mut latest = BTreeMap::from([(own.reference.as_str(), own.generation)]);
-        for one in orders.iter().filter_map(|(_, id)| self.requests.get(id)) {
-            let generation = latest.entry(one.reference.as_str()).or_default();
-            *generation = one.generation.max(*generation);
+        let mut latest = BTreeMap::from([(request.reference.as_str(), request.generation)]);
+        for earlier in orders.iter().filter_map(|(_, id)| self.requests.get(id)) {
+            let generation = latest.entry(earlier.reference.as_str()).or_default();
+            *generation = earlier.generation.max(*generation);
         }
         let is_replaced = |id: &RequestId| {
-            let has_later = |one: &EarlierRequest| {
+            let has_later = |earlier: &EarlierRequest| {
                 latest
-                    .get(one.reference.as_str())
-                    .is_some_and(|latest| one.generation < *latest)
+                    .get(earlier.reference.as_str())
+                    .is_some_and(|latest| earlier.generation < *latest)
             };
             let is_over = |history: &RequestHistory| {
                 history.recall().is_some() && history.releases().is_empty()
@@ -254,11 +257,12 @@ impl EarlierRequests {
             let claim = self
                 .requests
                 .get(id)
-                .map(|one| (one.reference.as_str(), one.scope.as_slice()));
+                .map(|earlier| (earlier.reference.as_str(), earlier.scope.as_slice()));
             // An unread request could ask for anything, so its order counts separately.
             claims.entry(order).or_default().insert(claim.ok_or(order));
         }
-        let own_claims = BTreeSet::from([Ok((own.reference.as_str(), own.scope.as_slice()))]);
+        let own_claims =
+            BTreeSet::from([Ok((request.reference.as_str(), request.scope.as_slice()))]);
         claims
             .into_values()
             .filter(|claims| *claims != own_claims)
@@ -294,33 +298,33 @@ impl EarlierRequests {
             request.scope.iter().map(|line| line.subject).collect();
         let mut related = Vec::new();
         for (id, history) in requests_logged_before(follower, place) {
-            let known = match self.requests.get(&id) {
+            let earlier = match self.requests.get(&id) {
                 None if self.forgotten.contains(&id) => continue,
-                known => known?,
+                earlier => earlier?,
             };
             let released = history.is_none_or(|history| !history.releases().is_empty());
             let same_case =
-                known.authority == request.authority && known.reference == request.reference;
+                earlier.authority == request.authority && earlier.reference == request.reference;
             if same_case && self.is_search(id) && request.purpose != Purpose::Search {
                 continue;
             }
             let refused = history.is_some_and(|history| history.refusal().is_some());
-            if !released && !refused && replaces_earlier(follower, request, (id, known)) {
+            if !released && !refused && replaces_earlier(follower, request, (id, earlier)) {
                 continue;
             }
-            let same_subject = known
+            let same_subject = earlier
                 .scope
                 .iter()
                 .any(|line| subjects.contains(&line.subject));
-            if same_case || same_subject || known.documents == request.documents {
+            if same_case || same_subject || earlier.documents == request.documents {
                 let recalled = history.is_some_and(|history| history.recall().is_some());
-                let over = refused || recalled || known.not_after <= follower.log_time();
+                let is_over = refused || recalled || earlier.not_after <= follower.log_time();
                 related.push(EarlierFact {
-                    authority: known.authority.clone(),
-                    reference: known.reference.clone(),
-                    scope: known.scope.clone(),
-                    documents: known.documents,
-                    answered: released || !over,
+                    authority: earlier.authority.clone(),
+                    reference: earlier.reference.clone(),
+                    scope: earlier.scope.clone(),
+                    documents: earlier.documents,
+                    answered: released || !is_over,
                 });
             }
         }

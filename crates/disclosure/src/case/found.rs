@@ -123,16 +123,19 @@ pub(crate) type FoundSubjects = BTreeMap<String, BTreeSet<SubjectPseudonym>>;
 /// order. If any result fails a check, all of them are refused.
 pub(crate) fn find_subjects(
     opened: &OpenedOrder<'_>,
-    found: &FoundAccounts,
+    search_results: &FoundAccounts,
     sources: &SearchResultSources<'_>,
 ) -> Result<FoundSubjects, SearchResultRefusal> {
     let accounts = &opened.document().accounts;
-    for identifier in accounts.iter().filter_map(|one| Identifier::parse(one)) {
+    for identifier in accounts
+        .iter()
+        .filter_map(|account| Identifier::parse(account))
+    {
         sources.check_allowed(identifier.category())?;
     }
     let window = order_time_window(opened)?;
     let mut subjects = FoundSubjects::new();
-    for (text, record) in &found.records {
+    for (text, record) in &search_results.records {
         let identifier = Identifier::parse(text)
             .filter(|_| accounts.contains(text))
             .ok_or(SearchResultRefusal::NotNamed)?;
@@ -219,8 +222,8 @@ impl SearchResultSources<'_> {
         let late = (kind == Category::Ip)
             .then(|| late_identifier(&identifier.pseudonym(self.pseudonyms), label.minute));
         for searched in forms.chain(late) {
-            let shown = (&search_input(&sid, kind, &searched), &record.values[..]);
-            match confirm_values(&header, &certificate, part, key, shown) {
+            let claimed = (&search_input(&sid, kind, &searched), &record.values[..]);
+            match confirm_values(&header, &certificate, part, key, claimed) {
                 Ok(true) => return Ok(label.subject),
                 Ok(false) => {}
                 Err(_) => return Err(no_part),
@@ -234,7 +237,7 @@ impl SearchResultSources<'_> {
         let certificate = self
             .certificates
             .iter()
-            .find(|one| one.period_of(kid).is_some())?;
+            .find(|certificate| certificate.period_of(kid).is_some())?;
         let certificate = self.trust.verify_certificate_again(certificate).ok()?;
         let is_ours = certificate.body().jurisdiction == self.trust.jurisdiction();
         let logged = self.follower.facts().certificate(certificate.id());

@@ -163,10 +163,13 @@ impl<'a> OpenedOrder<'a> {
         if document.reference != request.reference {
             return Err(SubjectRefusal::Reference);
         }
-        let own = pseudonyms.version;
+        let own_version = pseudonyms.version;
         let got = document.pseudonym_version;
-        if own != got {
-            return Err(SubjectRefusal::Version { own, got });
+        if own_version != got {
+            return Err(SubjectRefusal::Version {
+                own: own_version,
+                got,
+            });
         }
         Ok(Self {
             request,
@@ -221,13 +224,15 @@ impl<'a> OpenedOrder<'a> {
     fn confirm_subjects(
         self,
         pseudonyms: &PseudonymKey,
-        found: &FoundSubjects,
+        found_subjects: &FoundSubjects,
     ) -> Result<SubjectsConfirmed, SubjectRefusal> {
-        let named = match self.request.purpose {
+        let named_subjects = match self.request.purpose {
             Purpose::Search => self.search_pseudonyms(pseudonyms)?,
-            Purpose::Identify | Purpose::History => self.named_pseudonyms(pseudonyms, found)?,
+            Purpose::Identify | Purpose::History => {
+                self.named_pseudonyms(pseudonyms, found_subjects)?
+            }
         };
-        check_subjects(&self.request.scope, &named)?;
+        check_subjects(&self.request.scope, &named_subjects)?;
         Ok(SubjectsConfirmed {
             request: self.request.id(),
             seat: self.seat,
@@ -241,17 +246,21 @@ impl<'a> OpenedOrder<'a> {
     fn named_pseudonyms(
         &self,
         pseudonyms: &PseudonymKey,
-        found: &FoundSubjects,
+        found_subjects: &FoundSubjects,
     ) -> Result<BTreeSet<SubjectPseudonym>, SubjectRefusal> {
-        let mut named: BTreeSet<SubjectPseudonym> = BTreeSet::new();
+        let mut named_subjects: BTreeSet<SubjectPseudonym> = BTreeSet::new();
         for account in &self.document.accounts {
             if Identifier::parse(account).is_some() {
-                named.extend(found.get(account).ok_or(SubjectRefusal::NotFound)?);
+                named_subjects.extend(
+                    found_subjects
+                        .get(account)
+                        .ok_or(SubjectRefusal::NotFound)?,
+                );
             } else {
-                named.insert(named_pseudonym(pseudonyms, account));
+                named_subjects.insert(named_pseudonym(pseudonyms, account));
             }
         }
-        Ok(named)
+        Ok(named_subjects)
     }
 
     /// Returns the pseudonyms by which a search refers to the document's numbers and addresses, and
@@ -261,24 +270,25 @@ impl<'a> OpenedOrder<'a> {
         &self,
         pseudonyms: &PseudonymKey,
     ) -> Result<BTreeSet<SubjectPseudonym>, SubjectRefusal> {
-        let asked: BTreeSet<_> = self.request.scope.iter().map(|line| line.subject).collect();
-        let mut named: BTreeMap<SubjectPseudonym, Category> = BTreeMap::new();
+        let requested_subjects: BTreeSet<_> =
+            self.request.scope.iter().map(|line| line.subject).collect();
+        let mut named_subjects: BTreeMap<SubjectPseudonym, Category> = BTreeMap::new();
         for account in &self.document.accounts {
             let identifier = Identifier::parse(account).ok_or(SubjectRefusal::SearchedAccount)?;
             for form in identifier.forms() {
                 let subject = form.pseudonym(pseudonyms);
-                if form == identifier || asked.contains(&subject) {
-                    named.insert(subject, form.category());
+                if form == identifier || requested_subjects.contains(&subject) {
+                    named_subjects.insert(subject, form.category());
                 }
             }
         }
         let is_other = |line: &ScopeLine| {
-            let kind = named.get(&line.subject);
+            let kind = named_subjects.get(&line.subject);
             kind.is_some_and(|kind| line.categories != [*kind])
         };
         match self.request.scope.iter().position(is_other) {
             Some(line) => Err(SubjectRefusal::Kind { line }),
-            None => Ok(named.into_keys().collect()),
+            None => Ok(named_subjects.into_keys().collect()),
         }
     }
 }
@@ -310,15 +320,15 @@ impl SubjectsConfirmed {
     /// [`SubjectRefusal`] names the first check that fails.
     ///
     /// # Security
-    /// `found` is not trusted. See [`crate::found`] for how it is verified.
+    /// `search_results` is not trusted. See [`crate::found`] for how it is verified.
     pub fn verify_search_results(
         opened: OpenedOrder<'_>,
-        found: &FoundAccounts,
+        search_results: &FoundAccounts,
         sources: &SearchResultSources<'_>,
     ) -> Result<Self, SubjectRefusal> {
-        let subjects = find_subjects(&opened, found, sources)?;
+        let subjects = find_subjects(&opened, search_results, sources)?;
         Ok(Self {
-            people: found.most_people(),
+            people: search_results.most_people(),
             ..opened.confirm_subjects(sources.pseudonyms, &subjects)?
         })
     }
@@ -361,17 +371,20 @@ impl SubjectsConfirmed {
     }
 }
 
-/// Checks that a scope names all subjects in `named`, and no others.
+/// Checks that a scope names all subjects in `named_subjects`, and no others.
 fn check_subjects(
     scope: &[ScopeLine],
-    named: &BTreeSet<SubjectPseudonym>,
+    named_subjects: &BTreeSet<SubjectPseudonym>,
 ) -> Result<(), SubjectRefusal> {
-    let not_named = scope.iter().position(|line| !named.contains(&line.subject));
+    let not_named = scope
+        .iter()
+        .position(|line| !named_subjects.contains(&line.subject));
     if let Some(line) = not_named {
         return Err(SubjectRefusal::NotNamed { line });
     }
-    let asked: BTreeSet<SubjectPseudonym> = scope.iter().map(|line| line.subject).collect();
-    match named.len() - asked.len() {
+    let requested_subjects: BTreeSet<SubjectPseudonym> =
+        scope.iter().map(|line| line.subject).collect();
+    match named_subjects.len() - requested_subjects.len() {
         0 => Ok(()),
         left => Err(SubjectRefusal::NotAsked(left)),
     }

@@ -206,10 +206,10 @@ impl CosignedCheckpoint {
         now: Timestamp,
     ) -> Result<Self, CheckpointRefusal> {
         let committees = CommitteesCheckpoint::verify(signed, trust, follower, now)?;
-        let asked = trust.cosignatures();
+        let required = trust.cosignatures();
         for role in Role::ALL {
-            if asked.required_from(role) > 0 {
-                count_role(signed, trust, (role, asked.required_from(role)), now)?;
+            if required.required_from(role) > 0 {
+                count_role(signed, trust, (role, required.required_from(role)), now)?;
             }
         }
         let has_cosigned = |key: &NoteVerifier| {
@@ -249,12 +249,13 @@ impl CosignedCheckpoint {
             time.is_some_and(|time| is_fresh(Timestamp::from_seconds(time), now))
         };
         let has_quorum = |role: Role| {
-            let named = trust
+            let cosigners = trust
                 .cosigners()
                 .iter()
                 .filter(|cosigner| cosigner.seat.role == role && is_named(&cosigner.verifier))
                 .count();
-            named >= cosignatures_needed(trust, role).max(trust.cosignatures().required_from(role))
+            cosigners
+                >= cosignatures_needed(trust, role).max(trust.cosignatures().required_from(role))
         };
         check_recomputed_root(signed, trust, follower).is_ok()
             && Role::ALL.into_iter().all(has_quorum)
@@ -298,17 +299,17 @@ fn check_recomputed_root(
     }
     // A follower that is catching up after a fork lacks leaves that the member has acted on, such
     // as a recall.
-    let own = follower
+    let own_root = follower
         .root_at(offered.size)
         .filter(|_| !follower.is_catching_up())
         .ok_or(CheckpointRefusal::NotFolded {
             size: offered.size,
             folded: follower.size(),
         })?;
-    if own != offered.root {
+    if own_root != offered.root {
         return Err(CheckpointRefusal::Fork {
             size: offered.size,
-            own,
+            own: own_root,
             offered: Box::new(signed.clone()),
         });
     }
@@ -337,18 +338,18 @@ fn count_role(
     (role, asked): (Role, usize),
     now: Timestamp,
 ) -> Result<Timestamp, CheckpointRefusal> {
-    let known = &trust.verified_cosignatures;
+    let cache = &trust.verified_cosignatures;
     let mut keys: Vec<&NoteVerifier> = trust
         .cosigners()
         .iter()
         .filter(|cosigner| cosigner.seat.role == role)
         .map(|cosigner| &cosigner.verifier)
         .collect();
-    keys.sort_by_cached_key(|key| !known.is_cached(key, signed));
+    keys.sort_by_cached_key(|key| !cache.is_cached(key, signed));
     let needed = cosignatures_needed(trust, role).max(asked);
     let counted: Vec<Timestamp> = keys
         .into_iter()
-        .filter_map(|key| known.cosigned_at(key, signed))
+        .filter_map(|key| cache.cosigned_at(key, signed))
         .filter(|time| is_fresh(*time, now))
         .take(needed)
         .collect();

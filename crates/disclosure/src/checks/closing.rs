@@ -65,25 +65,25 @@ impl ConfirmedClosing {
     /// keys.
     pub fn verify(
         checkpoint: &CommitteesCheckpoint,
-        life: &KeyLifecycle,
+        lifecycle: &KeyLifecycle,
         (kid, seat): (KeyId, Seat),
         answers: &[ClosingAnswer],
         leader: &Name,
         trust: &JurisdictionTrust,
     ) -> Result<Self, ClosingRefusal> {
         let of_log = checkpoint.reference().jurisdiction == trust.jurisdiction();
-        let (_, closed) = life
+        let (_, closed) = lifecycle
             .closing(kid)
             .filter(|(index, _)| of_log && *index < checkpoint.size())
             .ok_or(ClosingRefusal::NotLogged(kid))?;
-        let announced = life.has_announced(kid);
+        let announced = lifecycle.has_announced(kid);
         let mut same = vec![leader];
         for answer in answers {
             let voter = &answer.voter;
             let is_trusted = trust
                 .voters()
                 .iter()
-                .any(|known| known.name() == voter.as_str());
+                .any(|trusted| trusted.name() == voter.as_str());
             if !is_trusted || same.contains(&voter) {
                 continue;
             }

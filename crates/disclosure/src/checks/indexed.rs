@@ -107,11 +107,11 @@ impl IndexVerifier {
         (trust, policies): (&JurisdictionTrust, &PolicyCopies),
         now: Timestamp,
     ) -> Result<Self, IndexRefusal> {
-        let together = labels.request() == request.id();
+        let belong_together = labels.request() == request.id();
         let history = follower.facts().request(request.id());
-        let whole = labels.parts().first().filter(|_| together);
+        let whole_selection = labels.parts().first().filter(|_| belong_together);
         let (_, frozen) = history
-            .zip(whole)
+            .zip(whole_selection)
             .and_then(|(history, (_, whole))| history.selection(*whole))
             .ok_or(IndexRefusal::OtherRequest)?;
         // With several partitions, the home group fixed its own part of the selection before the
@@ -193,8 +193,8 @@ impl IndexVerifier {
         if let (Some((_, index, _)), []) = (open.first(), page) {
             return Err(IndexRefusal::NotShown(index.kid));
         }
-        for ((at, index, subject), shown) in open.into_iter().zip(page) {
-            self.compare(&index, subject, shown)?;
+        for ((at, index, subject), shown_subject) in open.into_iter().zip(page) {
+            self.compare(&index, subject, shown_subject)?;
             self.checked_pairs = at + 1;
         }
         Ok(())
@@ -204,18 +204,18 @@ impl IndexVerifier {
         &self,
         index: &PeriodIndex,
         subject: SubjectPseudonym,
-        shown: &ShownSubject,
+        shown_subject: &ShownSubject,
     ) -> Result<(), IndexRefusal> {
         let kid = index.kid;
-        let records = shown
+        let records = shown_subject
             .verify(&index.subject(subject), index)
             .map_err(|source| IndexRefusal::Shown { kid, source })?;
         let tree = (self.tree.size, &self.tree.root);
-        let erased: BTreeSet<_> = shown
+        let erased: BTreeSet<_> = shown_subject
             .erasures
             .iter()
-            .filter(|one| one.is_logged(tree))
-            .flat_map(|one| &one.entries)
+            .filter(|erasure| erasure.is_logged(tree))
+            .flat_map(|erasure| &erasure.entries)
             .collect();
         for record in records {
             match record {

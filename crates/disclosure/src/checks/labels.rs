@@ -109,10 +109,10 @@ impl VerifiedLabels {
 
     /// Returns whether any key involved is due for destruction, and no logged hold or request keeps
     /// it.
-    pub(crate) fn is_overdue(&self, kept: &KeptPeriods, now: Timestamp) -> bool {
+    pub(crate) fn is_overdue(&self, kept_periods: &KeptPeriods, now: Timestamp) -> bool {
         self.sessions
             .values()
-            .any(|session| session.erase_by <= now && !kept.contains(&session.kid))
+            .any(|session| session.erase_by <= now && !kept_periods.contains(&session.kid))
     }
 
     /// Returns the id of the selection that each involved partition froze. The home group's is the
@@ -299,11 +299,11 @@ impl<'a> LabelVerifier<'a> {
         trust: &'a JurisdictionTrust,
         (now, kept): (Timestamp, KeptPeriods),
     ) -> Result<Self, LabelRefusal> {
-        let together = quorum.request() == request.id()
+        let belong_together = quorum.request() == request.id()
             && quorum.checkpoint() == request.checkpoint()
             && partitions.request() == request.id()
             && partitions.checkpoint() == request.checkpoint();
-        if !together {
+        if !belong_together {
             return Err(LabelRefusal::OtherRequest);
         }
         Ok(Self {
@@ -345,9 +345,9 @@ impl<'a> LabelVerifier<'a> {
         self.records_through_part(at) - part.begin == part.selection.count as usize
     }
 
-    /// Returns the total number of records up to the end of the part at position `at`.
-    fn records_through_part(&self, at: usize) -> usize {
-        let next = self.parts.get(at + 1);
+    /// Returns the total number of records up to the end of the part at position `position`.
+    fn records_through_part(&self, position: usize) -> usize {
+        let next = self.parts.get(position + 1);
         next.map_or(self.records.len(), |next| next.begin)
     }
 
@@ -374,11 +374,11 @@ impl<'a> LabelVerifier<'a> {
         part: &ProvenLeaf,
         page: &EvidencePage,
     ) -> Result<(), LabelRefusal> {
-        let begun = self
+        let has_begun = self
             .parts
             .last()
             .is_some_and(|last| last.partition == partition);
-        if !begun {
+        if !has_begun {
             let refused = LabelRefusal::PartNotLogged { partition };
             let LeafContent::Part(selection) = &part.leaf.content else {
                 return Err(refused);
@@ -473,14 +473,16 @@ impl<'a> LabelVerifier<'a> {
             }
         }
         // The home group has joined all parts, so its replicas can confirm the whole selection.
-        let whole = (0, self.quorum.selection().id());
-        let further = self
+        let whole_selection = (0, self.quorum.selection().id());
+        let other_parts = self
             .parts
             .iter()
             .filter(|part| part.partition > 0)
             .map(|part| (part.partition, part.selection.id()));
         Ok(VerifiedLabels {
-            parts: std::iter::once(whole).chain(further).collect(),
+            parts: std::iter::once(whole_selection)
+                .chain(other_parts)
+                .collect(),
             request: self.request.id(),
             records: self.records,
             sessions: used,
@@ -491,18 +493,18 @@ impl<'a> LabelVerifier<'a> {
     /// Checks that every partition involved was read, and that its records are exactly the part
     /// that it froze. A vault therefore cannot omit records that another group has found.
     fn check_parts(&self) -> Result<(), LabelRefusal> {
-        for (at, partition) in self.partitions.partitions().enumerate() {
+        for (index, partition) in self.partitions.partitions().enumerate() {
             let part = self
                 .parts
-                .get(at)
+                .get(index)
                 .ok_or(LabelRefusal::PartNotLogged { partition })?;
-            let inputs = self.records[part.begin..self.records_through_part(at)]
+            let inputs = self.records[part.begin..self.records_through_part(index)]
                 .iter()
                 .map(|record| (record.x, record.category));
             // With one partition, that partition's records are the whole selection, which
             // `VerifiedSelection` compares with the log afterwards.
-            let whole = self.partitions.count() == 1;
-            if !whole && Selection::of(self.request.id(), inputs) != part.selection {
+            let is_unpartitioned = self.partitions.count() == 1;
+            if !is_unpartitioned && Selection::of(self.request.id(), inputs) != part.selection {
                 return Err(LabelRefusal::PartDiffers { partition });
             }
         }
@@ -598,9 +600,9 @@ impl<'a> LabelVerifier<'a> {
             });
         }
         let part = self.parts.last().map_or(0, |part| part.selection.count);
-        let whole = self.quorum.selection().count;
-        if index >= part || self.records.len() as u32 >= whole {
-            return Err(LabelRefusal::TooMany(part.min(whole)));
+        let total_count = self.quorum.selection().count;
+        if index >= part || self.records.len() as u32 >= total_count {
+            return Err(LabelRefusal::TooMany(part.min(total_count)));
         }
         Ok(())
     }

@@ -110,16 +110,16 @@ impl ReleaseLogged {
             .facts()
             .request(request.id())
             .ok_or(missing.clone())?;
-        let own: Vec<&LoggedRelease> = history.releases_of(approvable.seat()).collect();
+        let own_releases: Vec<&LoggedRelease> = history.releases_of(approvable.seat()).collect();
         let intent = approvable.intent();
-        if let Some(other) = own.iter().find(|release| {
+        if let Some(other) = own_releases.iter().find(|release| {
             release.intent.recipient != intent.recipient
                 || release.intent.selection != intent.selection
         }) {
             let index = other.place.index;
             return Err(ReleaseLoggedRefusal::OtherRelease { index });
         }
-        let place = own
+        let place = own_releases
             .iter()
             .find(|release| {
                 let index = release.place.index;
@@ -148,8 +148,8 @@ impl ReleaseLogged {
         if day != budget_day(follower, now) {
             check_budget_of_day(trust, follower, quorum, spending, day)?;
         }
-        let kept = follower.key_lifecycle().kept_periods(now);
-        if approvable.labels().is_overdue(&kept, now) {
+        let kept_periods = follower.key_lifecycle().kept_periods(now);
+        if approvable.labels().is_overdue(&kept_periods, now) {
             return Err(ReleaseLoggedRefusal::EraseBy);
         }
         Ok(Self {

@@ -116,8 +116,8 @@ impl ListedRecords {
         policies: &PolicyCopies,
     ) -> Option<Self> {
         let history = follower.facts().request(request.id())?;
-        let (_, whole) = labels.parts().first()?;
-        let (_, frozen) = history.selection(*whole)?;
+        let (_, whole_selection) = labels.parts().first()?;
+        let (_, frozen) = history.selection(*whole_selection)?;
         if labels.request() != request.id() {
             return None;
         }

@@ -27,8 +27,8 @@ impl OwnReviewerApproved {
     /// # Errors
     /// Returns [`OwnReviewerRefusal`] if they do not.
     pub fn verify(quorum: &QuorumCertificate, seat: Seat) -> Result<Self, OwnReviewerRefusal> {
-        let own = quorum.decisions().iter().any(|d| d.seat == seat);
-        if !own {
+        let has_own_approval = quorum.decisions().iter().any(|d| d.seat == seat);
+        if !has_own_approval {
             return Err(OwnReviewerRefusal(seat));
         }
         Ok(Self {

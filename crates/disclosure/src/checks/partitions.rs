@@ -82,8 +82,8 @@ impl TouchedPartitions {
             let anchor = match (count, partition) {
                 (1, _) => Anchor::Whole,
                 (_, 0) => {
-                    let own = facts.own_part(request.id(), size);
-                    Anchor::Own(own.ok_or(PartitionRefusal::NoPart { size })?.clone())
+                    let own_part = facts.own_part(request.id(), size);
+                    Anchor::Own(own_part.ok_or(PartitionRefusal::NoPart { size })?.clone())
                 }
                 (_, partition) => {
                     let root = facts.root_at(partition, size);

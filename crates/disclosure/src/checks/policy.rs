@@ -144,10 +144,10 @@ impl PolicyPassed {
         if case.request() != request.id() || case.selection() != quorum.selection().id() {
             return Err(PolicyRefusal::OtherCase);
         }
-        let asked = request.request();
-        check_quorums(policies, asked, quorum)?;
+        let disclosure_request = request.request();
+        check_quorums(policies, disclosure_request, quorum)?;
         check_second_look(trust, follower, request.id(), now)?;
-        check_panel(policies, asked, quorum, case)?;
+        check_panel(policies, disclosure_request, quorum, case)?;
         let decisions: Vec<DecisionFact> = quorum
             .decisions()
             .iter()
@@ -160,7 +160,7 @@ impl PolicyPassed {
         let recipients = trust.recipient_facts();
         let received = request.place().logged_at;
         let facts = RequestFacts {
-            request: asked,
+            request: disclosure_request,
             stage: Stage::Release,
             // The leader's clock may be ahead of ours, but a logged request must not appear to be
             // in the future.
@@ -174,7 +174,7 @@ impl PolicyPassed {
                 leaf_index: request.place().index,
                 size: request.checkpoint().size,
             }),
-            policies: Some(policy_pins(policies, asked)?),
+            policies: Some(policy_pins(policies, disclosure_request)?),
             recipients: &recipients,
             received_at: Some(received),
             case: case.facts(),
@@ -228,15 +228,15 @@ impl PolicyPassed {
             if is_folded || request == self.request {
                 continue;
             }
-            let of = other.policy().asker();
-            records.insert(request, of.budgeted_records(other.intent().count));
+            let other_asker = other.policy().asker();
+            records.insert(request, other_asker.budgeted_records(other.intent().count));
             // Requests with an order are counted by their tickets instead.
             let has_order = follower
                 .order_history()
                 .case(request)
                 .is_some_and(|case| case.order().is_some());
-            if !has_order && of.authority == asker.authority {
-                asker.posted.push(u64::from(of.subjects));
+            if !has_order && other_asker.authority == asker.authority {
+                asker.posted.push(u64::from(other_asker.subjects));
             }
         }
         if records.is_empty() {
@@ -296,10 +296,12 @@ fn check_quorums(
         let counted = quorum
             .decisions()
             .iter()
-            .filter(|one| one.seat.role == role)
+            .filter(|decision| decision.seat.role == role)
             .count();
-        for of in [request.jurisdiction, request.forum] {
-            let copy = policies.get(of).ok_or(PolicyRefusal::NoCopy(of))?;
+        for jurisdiction in [request.jurisdiction, request.forum] {
+            let copy = policies
+                .get(jurisdiction)
+                .ok_or(PolicyRefusal::NoCopy(jurisdiction))?;
             let needed = usize::from(copy.quorum().of(role));
             if counted < needed {
                 return Err(PolicyRefusal::TooFew {
@@ -337,7 +339,7 @@ fn check_second_look(
 pub(crate) fn panel_quorum(policies: &PolicyCopies, request: &DisclosureRequest) -> u8 {
     [request.jurisdiction, request.forum]
         .into_iter()
-        .filter_map(|of| policies.get(of))
+        .filter_map(|jurisdiction| policies.get(jurisdiction))
         .filter_map(|copy| copy.quorum().rights_panel)
         .max()
         .unwrap_or(0)
@@ -373,8 +375,10 @@ pub(crate) fn policy_pins(
     policies: &PolicyCopies,
     request: &DisclosureRequest,
 ) -> Result<PolicyPins, PolicyRefusal> {
-    let digest = |of: Jurisdiction| {
-        let copy = policies.get(of).ok_or(PolicyRefusal::NoCopy(of))?;
+    let digest = |jurisdiction: Jurisdiction| {
+        let copy = policies
+            .get(jurisdiction)
+            .ok_or(PolicyRefusal::NoCopy(jurisdiction))?;
         Ok(copy.digest())
     };
     Ok(PolicyPins {
@@ -391,9 +395,11 @@ pub(crate) fn evaluate_both(
     let custody = facts.request.jurisdiction;
     let forum = facts.request.forum;
     let mut evaluations = Vec::with_capacity(2);
-    for of in std::iter::once(custody).chain((forum != custody).then_some(forum)) {
-        let copy = policies.get(of).ok_or(PolicyRefusal::NoCopy(of))?;
-        evaluations.push((of, evaluate(copy, facts)));
+    for jurisdiction in std::iter::once(custody).chain((forum != custody).then_some(forum)) {
+        let copy = policies
+            .get(jurisdiction)
+            .ok_or(PolicyRefusal::NoCopy(jurisdiction))?;
+        evaluations.push((jurisdiction, evaluate(copy, facts)));
     }
     Ok(evaluations)
 }
@@ -548,10 +554,11 @@ fn check_orders_of_day(
         .chain(&asker.posted)
         .copied()
         .collect();
-    let subjects =
-        |orders: &[&LoggedOrder]| -> u64 { orders.iter().map(|one| u64::from(one.subjects)).sum() };
+    let subjects = |orders: &[&LoggedOrder]| -> u64 {
+        orders.iter().map(|order| u64::from(order.subjects)).sum()
+    };
     let budget = trust.budget().orders;
-    let named = asker.subjects;
+    let named_subjects = asker.subjects;
     // A request without an order has no officer to charge.
     let by_officer = u32::from(officer.is_some());
     let counts: [(&'static str, u64, u32, u32); 4] = [
@@ -570,23 +577,23 @@ fn check_orders_of_day(
         (
             "subjects of the authority",
             subjects(&orders) + others.iter().sum::<u64>(),
-            named,
+            named_subjects,
             budget.subjects_per_authority_day,
         ),
         (
             "subjects of the officer",
             subjects(&of_officer),
-            by_officer * named,
+            by_officer * named_subjects,
             budget.subjects_per_officer_day,
         ),
     ];
-    let over = |(_, used, more, budget): &&(&'static str, u64, u32, u32)| {
+    let exceeds_budget = |(_, used, more, budget): &&(&'static str, u64, u32, u32)| {
         used.saturating_add(u64::from(*more)) > u64::from(*budget)
     };
-    match counts.iter().find(over) {
+    match counts.iter().find(exceeds_budget) {
         None => Ok(()),
-        Some((what, used, more, budget)) => Err(PolicyRefusal::OrderBudget {
-            what,
+        Some((budget_name, used, more, budget)) => Err(PolicyRefusal::OrderBudget {
+            what: budget_name,
             used: *used,
             more: *more,
             budget: *budget,

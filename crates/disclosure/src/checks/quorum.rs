@@ -282,10 +282,10 @@ fn verify_involved_certificates(
 }
 
 /// Returns the newest certificate that was logged before a request, with the members that occupied
-/// its slots then. Returns `None` if it is not in `known`, or the trust file does not accept it.
+/// its slots then. Returns `None` if it is not in `all_certificates`, or the trust file does not accept it.
 fn newest_certificate_before(
     request: &LoggedRequest,
-    known: &BTreeMap<CertificateId, VerifiedCertificate>,
+    all_certificates: &BTreeMap<CertificateId, VerifiedCertificate>,
     follower: &LogFollower,
     trust: &JurisdictionTrust,
 ) -> Option<VerifiedCertificate> {
@@ -295,9 +295,9 @@ fn newest_certificate_before(
         .filter_map(|id| Some((facts.certificate(id)?.index, id)))
         .filter(|(index, _)| *index < request.place().index)
         .max()?;
-    let certificate = known
-        .get(&id)
-        .filter(|one| one.id() == id && one.body().jurisdiction == trust.jurisdiction())?;
+    let certificate = all_certificates.get(&id).filter(|certificate| {
+        certificate.id() == id && certificate.body().jurisdiction == trust.jurisdiction()
+    })?;
     let certificate = trust.verify_certificate_again(certificate).ok()?;
     Some(
         follower
@@ -439,10 +439,15 @@ impl Ballot<'_> {
     /// file's threshold is not used. It was checked when each certificate was signed and may have
     /// grown since, but old records have only the members of their own certificate.
     fn approvals_needed(&self, role: Role) -> usize {
-        let of = |certificate: &VerifiedCertificate| {
+        let threshold_in = |certificate: &VerifiedCertificate| {
             certificate.body().committee(role).threshold.needed()
         };
-        let highest = self.certificates.values().map(of).max().unwrap_or(u8::MAX);
+        let highest = self
+            .certificates
+            .values()
+            .map(threshold_in)
+            .max()
+            .unwrap_or(u8::MAX);
         usize::from(highest.max(2))
     }
 }

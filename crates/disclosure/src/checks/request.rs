@@ -156,16 +156,18 @@ fn check_recipient(
     request: &DisclosureRequest,
     trust: &JurisdictionTrust,
 ) -> Result<(), RequestRefusal> {
-    let asked = &request.recipient;
-    let same = |known: &&TrustedRecipient| {
-        known.name == asked.name && known.key == asked.key && known.certificate == asked.certificate
+    let requested = &request.recipient;
+    let same = |trusted: &&TrustedRecipient| {
+        trusted.name == requested.name
+            && trusted.key == requested.key
+            && trusted.certificate == requested.certificate
     };
-    let known = trust
+    let trusted = trust
         .recipients()
         .iter()
         .find(same)
         .ok_or(RequestRefusal::Recipient)?;
-    if known.authorities.contains(&request.authority) {
+    if trusted.authorities.contains(&request.authority) {
         Ok(())
     } else {
         Err(RequestRefusal::RecipientAuthority)

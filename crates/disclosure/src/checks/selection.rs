@@ -60,10 +60,10 @@ impl VerifiedSelection {
         (confirmed, indexed): (&ConfirmedSelection, &IndexedSelection),
     ) -> Result<Self, SelectionRefusal> {
         let reference = checkpoint.reference();
-        let together = labels.request() == request.id()
+        let belong_together = labels.request() == request.id()
             && confirmed.matches_labels(labels)
             && indexed.matches_labels(labels);
-        if !together || request.checkpoint() != reference {
+        if !belong_together || request.checkpoint() != reference {
             return Err(SelectionRefusal::OtherRequest);
         }
         let selection = Selection::of(request.id(), labels.inputs());

@@ -78,11 +78,11 @@ impl AcceptedContinuation {
         trust: &JurisdictionTrust,
         before: &LogFollower,
     ) -> Result<Self, ContinuationRefusal> {
-        let told = trust.continuation();
+        let expected = trust.continuation();
         // A member that has followed nothing yet can only rely on its trust file.
         let blank = before.size() == 0;
-        let continuation = told
-            .filter(|told| blank || told.before.origin == before.origin())
+        let continuation = expected
+            .filter(|expected| blank || expected.before.origin == before.origin())
             .ok_or_else(|| ContinuationRefusal::NotTold {
                 followed: before.origin().to_owned(),
                 trusted: trust.origin().to_owned(),
@@ -102,8 +102,8 @@ impl AcceptedContinuation {
             });
         }
         let other = |head: &&TreeHead| {
-            let own = before.root_at(head.leaves);
-            !blank && own.is_some_and(|own| own != head.root.0)
+            let own_root = before.root_at(head.leaves);
+            !blank && own_root.is_some_and(|own_root| own_root != head.root.0)
         };
         if let Some(head) = [kept, cosigned].into_iter().find(other) {
             return Err(ContinuationRefusal::Fork {
@@ -153,8 +153,8 @@ pub(crate) struct ExpectedLogStart(
 
 impl ExpectedLogStart {
     pub(crate) fn from_trust(trust: &JurisdictionTrust) -> Self {
-        let told = trust.continuation();
-        Self(told.map(|told| (told, trust.roster().clone())))
+        let expected = trust.continuation();
+        Self(expected.map(|expected| (expected, trust.roster().clone())))
     }
 
     /// Returns whether a leaf is allowed at `index`. If the trust file states a continuation, the
@@ -165,11 +165,11 @@ impl ExpectedLogStart {
             LeafContent::Continuation(signed) => Some(signed),
             _ => None,
         };
-        let told = self.0.as_ref().filter(|_| index == 1);
-        match (told, signed) {
+        let expected = self.0.as_ref().filter(|_| index == 1);
+        match (expected, signed) {
             (None, None) => true,
-            (Some((told, roster)), Some(signed)) => {
-                signed.continuation == *told && signed.verify(roster).is_ok()
+            (Some((expected, roster)), Some(signed)) => {
+                signed.continuation == *expected && signed.verify(roster).is_ok()
             }
             _ => false,
         }

@@ -50,8 +50,8 @@ impl DailyReleases {
         let mut all = Self::default();
         for history in requests {
             let releases = history.releases();
-            for (at, release) in releases.iter().enumerate() {
-                all.add_release(&releases[..at], release);
+            for (index, release) in releases.iter().enumerate() {
+                all.add_release(&releases[..index], release);
             }
         }
         all
@@ -61,7 +61,7 @@ impl DailyReleases {
     pub(crate) fn add_release(&mut self, before: &[LoggedRelease], release: &LoggedRelease) {
         let place = |release: &LoggedRelease| (release.seat(), utc_day(release.place.logged_at));
         let (seat, day) = place(release);
-        let known = before
+        let earlier_records = before
             .iter()
             .filter(|other| place(other) == (seat, day))
             .map(|other| other.intent.count)
@@ -70,8 +70,11 @@ impl DailyReleases {
         // this log.
         let counted = (seat, DailyRelease::from_release(release));
         let added = get_or_insert_with(&mut self.all, counted, BudgetContribution::default);
-        added.records += release.intent.count.saturating_sub(known.unwrap_or(0));
-        added.is_first |= known.is_none();
+        added.records += release
+            .intent
+            .count
+            .saturating_sub(earlier_records.unwrap_or(0));
+        added.is_first |= earlier_records.is_none();
     }
 
     /// Forgets all releases of a request.
@@ -95,7 +98,7 @@ impl DailyReleases {
         };
         self.all
             .range((seat, first)..)
-            .take_while(move |((of, _), _)| *of == seat)
+            .take_while(move |((release_seat, _), _)| *release_seat == seat)
             .map(|((_, release), added)| (release, added))
     }
 

@@ -91,8 +91,8 @@ impl RequestHistory {
 
     /// Returns the selection with this id, and the first leaf that logged it.
     pub fn selection(&self, id: SelectionId) -> Option<(&Selection, LeafPlace)> {
-        let found = self.selections.iter().find(|(s, _)| s.id() == id)?;
-        Some((&found.0, found.1))
+        let entry = self.selections.iter().find(|(s, _)| s.id() == id)?;
+        Some((&entry.0, entry.1))
     }
 
     /// Returns the decisions in log order.
@@ -124,8 +124,8 @@ impl RequestHistory {
     /// Returns whether any member has validly released the request. `identity` gives each seat's
     /// key. The signature must be checked, because a leader can log unsigned releases.
     pub(crate) fn is_released(&self, identity: impl Fn(Seat) -> Option<IdentityKey>) -> bool {
-        let known = self.released_by.0.get();
-        if known.is_some_and(|(seat, key)| identity(*seat) == Some(*key)) {
+        let cached = self.released_by.0.get();
+        if cached.is_some_and(|(seat, key)| identity(*seat) == Some(*key)) {
             return true;
         }
         let signer = |release: &LoggedRelease| {
@@ -134,10 +134,10 @@ impl RequestHistory {
             let verified = release.intent.verify(&key);
             verified.is_ok().then_some((seat, key))
         };
-        let Some(found) = self.releases.iter().find_map(signer) else {
+        let Some(signer_key) = self.releases.iter().find_map(signer) else {
             return false;
         };
-        self.released_by.0.get_or_init(|| found);
+        self.released_by.0.get_or_init(|| signer_key);
         true
     }
 
@@ -169,7 +169,7 @@ impl RequestHistory {
     ) -> Option<bool> {
         let refusal = self.refusal.map(|(_, place)| place);
         let delivery = self.delivery.map(|(_, place)| place);
-        let mut named: Vec<Timestamp> = [self.request, refusal, self.recall, delivery, order]
+        let mut mentions: Vec<Timestamp> = [self.request, refusal, self.recall, delivery, order]
             .into_iter()
             .flatten()
             .chain(self.selections.iter().map(|(_, place)| *place))
@@ -177,8 +177,8 @@ impl RequestHistory {
             .chain(self.releases.iter().map(|release| release.place))
             .map(|place| place.logged_at)
             .collect();
-        named.sort_unstable();
-        let last = named.into_iter().reduce(|last, next| {
+        mentions.sort_unstable();
+        let last = mentions.into_iter().reduce(|last, next| {
             if is_over_for_good(last, next) {
                 last
             } else {
@@ -273,19 +273,19 @@ impl LogFacts {
             .requests
             .iter()
             .map(|(id, history)| {
-                let mut kept = RequestHistory {
+                let mut carried_over = RequestHistory {
                     releases: history.releases.clone(),
                     refusal: history.refusal,
                     recall: history.recall,
                     ..RequestHistory::default()
                 };
-                for release in &mut kept.releases {
+                for release in &mut carried_over.releases {
                     release.place.index = EARLIER_LOG;
                 }
-                (*id, kept)
+                (*id, carried_over)
             })
-            .filter(|(_, kept)| *kept != RequestHistory::default())
-            .map(|(id, kept)| (id, Arc::new(kept)));
+            .filter(|(_, carried_over)| *carried_over != RequestHistory::default())
+            .map(|(id, carried_over)| (id, Arc::new(carried_over)));
         Self::from(StoredFacts {
             requests: requests.collect(),
             certificates: Arc::default(),
@@ -431,7 +431,7 @@ mod tests {
     /// A release's signature is verified once, and the cached result does not apply to other keys.
     #[test]
     fn a_release_counts_for_the_key_that_signed_it() {
-        let [own, other] = [1, 2].map(|number| SigningKey::from_bytes(&[number; 32]));
+        let [own_key, other] = [1, 2].map(|number| SigningKey::from_bytes(&[number; 32]));
         let unsigned = ReleaseIntent {
             request: RequestId([1; 32]),
             selection: SelectionId([1; 32]),
@@ -442,12 +442,12 @@ mod tests {
             signature: Signature([0; 64]),
         };
         let mut history = RequestHistory::default();
-        for intent in [unsigned, ReleaseIntent::sign(unsigned, &own)] {
+        for intent in [unsigned, ReleaseIntent::sign(unsigned, &own_key)] {
             let place = LeafPlace {
                 index: 1,
                 logged_at: Timestamp::default(),
             };
-            assert!(!history.is_released(|_| Some(IdentityKey::of(&own))));
+            assert!(!history.is_released(|_| Some(IdentityKey::of(&own_key))));
             history.releases.push(LoggedRelease { intent, place });
         }
         let is_released = |history: &RequestHistory, key| {
@@ -455,9 +455,9 @@ mod tests {
             history.is_released(|_| Some(key))
         };
         assert!(!is_released(&history, &other));
-        assert!(is_released(&history, &own));
+        assert!(is_released(&history, &own_key));
         history.releases.clear();
-        assert!(is_released(&history, &own), "it is remembered");
+        assert!(is_released(&history, &own_key), "it is remembered");
         assert!(!is_released(&history, &other));
     }
 }

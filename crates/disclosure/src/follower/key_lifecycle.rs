@@ -91,7 +91,7 @@ impl PartialEq for KeyLifecycle {
             size: _,
             updates,
             attestations,
-            own,
+            own: own_erasures,
             announced,
             attested,
             closed,
@@ -102,7 +102,7 @@ impl PartialEq for KeyLifecycle {
         *member == other.member
             && *updates == other.updates
             && *attestations == other.attestations
-            && (own, announced) == (&other.own, &other.announced)
+            && (own_erasures, announced) == (&other.own, &other.announced)
             && (attested, closed) == (&other.attested, &other.closed)
             && *capsules == other.capsules
             && (holds, until) == (&other.holds, &other.until)
@@ -166,14 +166,16 @@ impl KeyLifecycle {
                 updates.push((SignedRosterUpdate::clone(signed), leaf.logged_at));
             }
             LeafContent::EraseIntent(intent) if is_own(&|key| intent.verify(key).is_ok()) => {
-                let own = Arc::make_mut(&mut self.own);
-                own.entry(intent.kid).or_insert(leaf.logged_at);
+                let own_erasures = Arc::make_mut(&mut self.own);
+                own_erasures.entry(intent.kid).or_insert(leaf.logged_at);
                 Arc::make_mut(&mut self.announced).insert(intent.kid);
             }
             LeafContent::Erased(attestation) => {
                 if is_own(&|key| attestation.verify(key).is_ok()) {
-                    let own = Arc::make_mut(&mut self.own);
-                    own.entry(attestation.kid).or_insert(leaf.logged_at);
+                    let own_erasures = Arc::make_mut(&mut self.own);
+                    own_erasures
+                        .entry(attestation.kid)
+                        .or_insert(leaf.logged_at);
                     Arc::make_mut(&mut self.attested).insert(attestation.kid);
                     if !self.capsules.has_own_capsules_in_period(attestation.kid) {
                         self.forget_period(attestation.kid);
@@ -247,7 +249,7 @@ impl KeyLifecycle {
     /// closed period. Decisions are ignored here, because they are unverified and the log states
     /// which holds are active.
     fn forget_ended_holds(&mut self, now: Timestamp) {
-        let named: BTreeSet<HoldId> = self
+        let named_holds: BTreeSet<HoldId> = self
             .closed
             .values()
             .flat_map(|(_, closed)| &closed.holds)
@@ -255,13 +257,13 @@ impl KeyLifecycle {
             .collect();
         let until = &self.until;
         Arc::make_mut(&mut self.holds).retain(|id, hold| {
-            now < hold.0.expires_at || until.contains_key(id) || named.contains(id)
+            now < hold.0.expires_at || until.contains_key(id) || named_holds.contains(id)
         });
     }
 
     fn keep_attestation(&mut self, attestation: &ErasureAttestation) {
-        let known = self.attestations.contains_key(&attestation.kid);
-        if !known && self.attestations.len() >= PERIODS {
+        let is_known = self.attestations.contains_key(&attestation.kid);
+        if !is_known && self.attestations.len() >= PERIODS {
             return;
         }
         let of_period = Arc::make_mut(&mut self.attestations)
@@ -319,27 +321,27 @@ impl KeyLifecycle {
     /// to erase, and those for which it keeps capsules for an active hold.
     pub fn kept_periods(&self, now: Timestamp) -> KeptPeriods {
         let needed = |closed: &PeriodClosed| {
-            let mut standing = closed.holds.iter().filter(|held| {
+            let mut active_holds = closed.holds.iter().filter(|held| {
                 // An id that belongs to no known hold is that of an open request that needs the
                 // period's keys. When that request ends, the vaults log a new list of what still
                 // needs them.
                 !self.holds.contains_key(&held.hold) || self.is_hold_active(held.hold, now)
             });
             match self.erased_at(closed.kid) {
-                None => closed.others > 0 || standing.next().is_some(),
+                None => closed.others > 0 || active_holds.next().is_some(),
                 Some(_) => {
-                    standing.any(|held| self.capsules.has_own_capsules(closed.kid, held.hold))
+                    active_holds.any(|held| self.capsules.has_own_capsules(closed.kid, held.hold))
                 }
             }
         };
-        let kept = self
+        let periods = self
             .closed
             .values()
             .map(|(_, closed)| closed)
             .filter(|closed| needed(closed))
             .map(|closed| closed.kid)
             .collect();
-        KeptPeriods(kept)
+        KeptPeriods(periods)
     }
 
     /// Returns whether a hold is active at `now`, according to its latest leaf.
@@ -369,11 +371,11 @@ impl KeyLifecycle {
     /// Returns whether the log has the member's own statement that it keeps capsules for exactly
     /// these records.
     pub fn keeps_capsules(&self, kid: KeyId, held: &HeldInPeriod) -> bool {
-        let own = |statement: &CapsuleStatement| {
+        let is_own = |statement: &CapsuleStatement| {
             let member = self.member.as_ref();
             member.is_some_and(|member| statement.verify(member).is_ok())
         };
-        self.capsules.statements_about(kid, *held).any(own)
+        self.capsules.statements_about(kid, *held).any(is_own)
     }
 
     /// Decides whether a closed period's holds allow erasing its keys at log time `now`. Returns
@@ -412,20 +414,20 @@ impl KeyLifecycle {
         let kid = closed.kid;
         let is_stated = !self.capsules.statements_for_period(kid).is_empty();
         let roster = is_stated.then(|| self.roster(certificate).0);
-        let named = closed.holds.iter().map(|held| match &roster {
+        let coverages = closed.holds.iter().map(|held| match &roster {
             Some(roster) if held.root != Digest::default() => {
                 let statements: Vec<_> = self
                     .capsules
                     .statements_about(kid, *held)
                     .copied()
                     .collect();
-                let about = (held.count, held.root);
-                HoldCoverage::of(held.hold, kid, about, &statements, roster)
+                let summary = (held.count, held.root);
+                HoldCoverage::of(held.hold, kid, summary, &statements, roster)
             }
             _ => kept_by_nobody(held.hold),
         });
         let unnamed = (closed.others > 0).then_some(HoldId([0; 32]));
-        named.chain(unnamed.map(kept_by_nobody)).collect()
+        coverages.chain(unnamed.map(kept_by_nobody)).collect()
     }
 
     /// Returns a period's logged attestations, unverified, for `shred_status`.
@@ -502,7 +504,7 @@ impl KeyLifecycle {
         };
         self.updates
             .iter()
-            .filter(move |(_, updates)| updates.iter().any(|(one, _)| names(one)))
+            .filter(move |(_, updates)| updates.iter().any(|(update, _)| names(update)))
             .map(|(certificate, _)| *certificate)
     }
 

@@ -49,17 +49,17 @@ impl LoggedCapsules {
         if is_own {
             self.own.insert((statement.kid, statement.hold));
         }
-        let kept = self.kept.entry(statement.kid).or_default();
-        if kept.len() < STATEMENTS && !kept.contains(statement) {
-            kept.push(*statement);
+        let statements = self.kept.entry(statement.kid).or_default();
+        if statements.len() < STATEMENTS && !statements.contains(statement) {
+            statements.push(*statement);
         }
     }
 
     /// Handles a period that was closed again, dropping statements about records that the new
     /// closing does not name.
     pub(crate) fn close(&mut self, closed: &PeriodClosed) {
-        if let Some(kept) = self.kept.get_mut(&closed.kid) {
-            kept.retain(|kept| closed.holds.iter().any(|held| is_about(kept, held)));
+        if let Some(statements) = self.kept.get_mut(&closed.kid) {
+            statements.retain(|existing| closed.holds.iter().any(|held| is_about(existing, held)));
         }
     }
 
@@ -79,8 +79,8 @@ impl LoggedCapsules {
         kid: KeyId,
         held: HeldInPeriod,
     ) -> impl Iterator<Item = &CapsuleStatement> {
-        let kept = self.statements_for_period(kid).iter();
-        kept.filter(move |kept| is_about(kept, &held))
+        let statements = self.statements_for_period(kid).iter();
+        statements.filter(move |existing| is_about(existing, &held))
     }
 
     /// Returns whether the member keeps capsules for a hold's records in a period.
@@ -90,6 +90,6 @@ impl LoggedCapsules {
 
     /// Returns whether the member keeps any capsules for a period.
     pub(crate) fn has_own_capsules_in_period(&self, kid: KeyId) -> bool {
-        self.own.iter().any(|(of, _)| *of == kid)
+        self.own.iter().any(|(period, _)| *period == kid)
     }
 }

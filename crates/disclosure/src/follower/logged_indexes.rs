@@ -40,7 +40,7 @@ impl LoggedIndexes {
             return;
         }
         let indexes = Arc::make_mut(&mut self.0);
-        indexes.retain(|_, (known, _)| leaf.logged_at < known.until);
+        indexes.retain(|_, (index, _)| leaf.logged_at < index.until);
         if indexes.len() < INDEXES {
             indexes.insert(key, (*index, at));
         }

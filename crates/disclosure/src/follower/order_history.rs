@@ -142,11 +142,11 @@ impl OrderHistory {
         let orders = self.cases.iter().filter_map(|(id, history)| {
             let (order, mut place) = history.order.clone()?;
             place.index = 0;
-            let kept = CaseHistory {
+            let carried_over = CaseHistory {
                 order: Some((order, place)),
                 ..CaseHistory::default()
             };
-            Some((*id, Arc::new(kept)))
+            Some((*id, Arc::new(carried_over)))
         });
         Self {
             cases: orders.collect(),
@@ -205,7 +205,7 @@ mod tests {
     /// A ticket's signature is verified once, and the cached result does not apply to other keys.
     #[test]
     fn an_order_counts_for_the_key_that_signed_its_ticket() {
-        let [own, other] = [1, 2].map(|number| SigningKey::from_bytes(&[number; 32]));
+        let [own_key, other] = [1, 2].map(|number| SigningKey::from_bytes(&[number; 32]));
         let ticket = OrderTicket {
             forum: "FR".parse().expect("a state"),
             instrument: name("requisition"),
@@ -215,7 +215,7 @@ mod tests {
             priority: TicketPriority::Routine,
             signature: None,
         };
-        let signed = ticket.clone().sign(&own, Timestamp::default());
+        let signed = ticket.clone().sign(&own_key, Timestamp::default());
         let mut forged = signed.clone();
         forged.officer = name("officer-roux");
         let mut order_history = OrderHistory::default();
@@ -238,7 +238,7 @@ mod tests {
                 .map(|(_, place)| place.index)
                 .collect::<Vec<_>>()
         };
-        assert_eq!(orders(&order_history, &own), [3]);
+        assert_eq!(orders(&order_history, &own_key), [3]);
         assert!(orders(&order_history, &other).is_empty());
         let (order, _) = order_history
             .history_mut(RequestId([3; 32]))
@@ -246,6 +246,6 @@ mod tests {
             .as_mut()
             .expect("an order");
         order.ticket.order = Digest([2; 32]);
-        assert_eq!(orders(&order_history, &own), [3], "it is remembered");
+        assert_eq!(orders(&order_history, &own_key), [3], "it is remembered");
     }
 }

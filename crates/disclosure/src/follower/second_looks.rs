@@ -101,19 +101,20 @@ pub fn next_to_count(
 /// that were signed with a passkey. A statement that an authority validated the order needs no
 /// wait, because it carries that authority's own signature, which a web page cannot obtain.
 pub(crate) fn open_until(case: &CaseHistory, wait: SecondLookWait) -> Option<Timestamp> {
-    let is_open =
-        |one: &CaseStatement| one.is_by_passkey() && !matches!(one.what, Stated::Validated(_));
-    let stated = case
+    let is_open = |statement: &CaseStatement| {
+        statement.is_by_passkey() && !matches!(statement.what, Stated::Validated(_))
+    };
+    let statement_places = case
         .statements()
         .iter()
-        .filter(|(one, _)| is_open(one))
+        .filter(|(statement, _)| is_open(statement))
         .map(|(_, place)| place.logged_at);
     let decided = case
         .panel()
         .iter()
-        .filter(|(one, _)| one.is_by_passkey())
+        .filter(|(decision, _)| decision.is_by_passkey())
         .map(|(_, place)| place.logged_at);
-    let latest = stated.chain(decided).max()?;
+    let latest = statement_places.chain(decided).max()?;
     let wait = wait.duration();
     (!wait.is_zero()).then(|| latest.plus(wait))
 }
@@ -141,15 +142,15 @@ impl SecondLookEffect {
         trust: &JurisdictionTrust,
         person: impl Fn(Seat, &IdentityKey) -> Option<&'a Name>,
     ) -> Self {
-        let mut found = Self {
+        let mut effect = Self {
             wait: trust.second_look(),
             ..Self::default()
         };
         for LoggedLook { look, .. } in looks {
             let role = look.statement.role;
             let slot = look.statement.slot;
-            let of = |key: &IdentityKey| person(Seat { role, slot }, key);
-            let Some(whose) = of(&look.reviewer) else {
+            let person_with_key = |key: &IdentityKey| person(Seat { role, slot }, key);
+            let Some(owner) = person_with_key(&look.reviewer) else {
                 continue;
             };
             // Another person of the slot may have signed the same statement.
@@ -157,22 +158,22 @@ impl SecondLookEffect {
                 let approval = &decision.approval;
                 look.is_about(approval)
                     && look.is_allowed_for(approval)
-                    && of(&approval.reviewer) == Some(whose)
+                    && person_with_key(&approval.reviewer) == Some(owner)
             };
-            let mut own = history.decisions().iter().filter(is_own).peekable();
-            if own.peek().is_none() || look.verify_in(trust.origin()).is_err() {
+            let mut own_decisions = history.decisions().iter().filter(is_own).peekable();
+            if own_decisions.peek().is_none() || look.verify_in(trust.origin()).is_err() {
                 continue;
             }
-            for decision in own {
+            for decision in own_decisions {
                 if look.takes_back() {
                     let approves = decision.approval.statement.decision == Decision::Approve;
-                    found.taken_back.insert((whose.clone(), approves));
+                    effect.taken_back.insert((owner.clone(), approves));
                 } else {
-                    found.confirmed.insert(decision.place.index);
+                    effect.confirmed.insert(decision.place.index);
                 }
             }
         }
-        found
+        effect
     }
 
     /// Returns whether a person has taken back an approval by passkey or, if `approves` is false, a

@@ -90,13 +90,13 @@ impl MemberKeys {
         &self,
         certificate: &VerifiedCertificate,
         confirmed: &ConfirmedClosing,
-        life: &KeyLifecycle,
+        lifecycle: &KeyLifecycle,
         trust: &JurisdictionTrust,
         when: (Duration, Timestamp),
     ) -> Result<ErasureAction, ErasureError> {
         let closed = confirmed.closed();
         let kid = confirmed.closed().kid;
-        if life.has_announced(kid) {
+        if lifecycle.has_announced(kid) {
             return if self.has_period_key(trust.jurisdiction(), kid) {
                 Ok(ErasureAction::Destroy)
             } else {
@@ -104,12 +104,12 @@ impl MemberKeys {
             };
         }
         let intent = self.erase_intent(certificate, kid, trust)?;
-        let decision = life
+        let decision = lifecycle
             .decide_erasure(certificate, closed, when)
             .ok_or(ErasureError::NoPeriod(kid))?;
         // Keys whose intent was logged in a predecessor of this log are already gone, regardless of
         // holds placed since.
-        if decision.erases() || life.erased_at(kid).is_some() {
+        if decision.erases() || lifecycle.erased_at(kid).is_some() {
             Ok(ErasureAction::Announce(intent))
         } else {
             Ok(ErasureAction::Wait(decision))
@@ -135,7 +135,7 @@ impl MemberKeys {
 
     /// Signs a certificate body for a jurisdiction whose policy states no retention. Each period
     /// must last at most a week, and its keys must be kept afterwards for a time in the range
-    /// `kept`. This stops a proposer from getting keys signed that are destroyed at once, or never.
+    /// `retention`. This stops a proposer from getting keys signed that are destroyed at once, or never.
     ///
     /// # Errors
     /// [`ErasureError`] names the first check that fails.
@@ -144,9 +144,9 @@ impl MemberKeys {
         body: &CertificateBody,
         trust: &JurisdictionTrust,
         keys: &DraftKeys,
-        kept: &RangeInclusive<Duration>,
+        retention: &RangeInclusive<Duration>,
     ) -> Result<MemberSignature, ErasureError> {
-        check_lasting(body, kept)?;
+        check_lasting(body, retention)?;
         Ok(self.sign_certificate(body, trust, keys)?)
     }
 
@@ -198,14 +198,20 @@ pub struct OwnErasures(BTreeSet<KeyId>);
 impl OwnErasures {
     /// Collects the attestations signed by `member` from those that a vault has sent, and ignores
     /// the rest.
-    pub fn from_attestations(member: &IdentityKey, shown: &[ErasureAttestation]) -> Self {
-        let own = shown.iter().filter(|shown| shown.verify(member).is_ok());
-        Self(own.map(|own| own.kid).collect())
+    pub fn from_attestations(member: &IdentityKey, attestations: &[ErasureAttestation]) -> Self {
+        let own_attestations = attestations
+            .iter()
+            .filter(|attestation| attestation.verify(member).is_ok());
+        Self(
+            own_attestations
+                .map(|attestation| attestation.kid)
+                .collect(),
+        )
     }
 
     /// Adds the periods from another page of attestations.
-    pub fn append(&mut self, mut further: Self) {
-        self.0.append(&mut further.0);
+    pub fn append(&mut self, mut other: Self) {
+        self.0.append(&mut other.0);
     }
 
     /// Returns whether the approver has attested the destruction of this period's keys.
@@ -247,11 +253,11 @@ impl UnverifiedKeys {
     pub fn serve<E: From<ErasureError>>(
         mut self,
         checkpoint: &CommitteesCheckpoint,
-        life: &KeyLifecycle,
+        lifecycle: &KeyLifecycle,
         attested: &OwnErasures,
         mut destroy: impl FnMut(KeyId) -> Result<(), E>,
     ) -> Result<(MemberKeys, Vec<KeyId>), E> {
-        let folded = life.size();
+        let folded = lifecycle.size();
         let size = checkpoint.size();
         if folded < size {
             return Err(ErasureError::Behind { folded, size }.into());
@@ -259,14 +265,14 @@ impl UnverifiedKeys {
         let jurisdiction = checkpoint.reference().jurisdiction;
         // A key that is due but not listed as erased may be waiting for a hold's capsules.
         // `next_erasure` decides about it once the keys are in use.
-        let held = self.0.held_periods(jurisdiction);
-        let is_erased = |kid: &KeyId| life.erased_at(*kid).is_some() || attested.contains(kid);
-        let again: Vec<KeyId> = held.filter(is_erased).collect();
-        for kid in &again {
+        let held_periods = self.0.held_periods(jurisdiction);
+        let is_erased = |kid: &KeyId| lifecycle.erased_at(*kid).is_some() || attested.contains(kid);
+        let to_erase_again: Vec<KeyId> = held_periods.filter(is_erased).collect();
+        for kid in &to_erase_again {
             destroy(*kid)?;
             self.0.erase(jurisdiction, *kid);
         }
         self.0.keep_only(jurisdiction);
-        Ok((self.0, again))
+        Ok((self.0, to_erase_again))
     }
 }

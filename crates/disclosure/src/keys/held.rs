@@ -130,22 +130,24 @@ impl LoggedHold {
     /// [`HeldRefusal`] names the first check that fails.
     pub fn verify(
         checkpoint: &CosignedCheckpoint,
-        life: &KeyLifecycle,
+        lifecycle: &KeyLifecycle,
         trust: &JurisdictionTrust,
         quorum: HoldQuorum,
         (id, root): (HoldId, Digest),
         now: Timestamp,
     ) -> Result<Self, HeldRefusal> {
         let of_log = checkpoint.reference().jurisdiction == trust.jurisdiction();
-        if !of_log || life.size() < checkpoint.size() {
+        if !of_log || lifecycle.size() < checkpoint.size() {
             return Err(HeldRefusal::Checkpoint);
         }
-        let (order, decisions) = life.hold(id).ok_or(HeldRefusal::NotLogged(id))?;
+        let (order, decisions) = lifecycle.hold(id).ok_or(HeldRefusal::NotLogged(id))?;
         let roster = trust.roster();
         // A passkey of a page without TLS counts only in a development cluster.
         let decisions: Vec<SignedHoldDecision> = decisions
             .iter()
-            .filter(|one| !one.is_by_passkey() || one.verify_in(trust.origin()).is_ok())
+            .filter(|decision| {
+                !decision.is_by_passkey() || decision.verify_in(trust.origin()).is_ok()
+            })
             .cloned()
             .collect();
         let mut hold = VerifiedHold::place_signed(order.clone(), root, &decisions, roster, quorum)?;
@@ -163,7 +165,7 @@ impl LoggedHold {
                 }
             }
         }
-        if let Some(until) = life.hold_ends_at(id) {
+        if let Some(until) = lifecycle.hold_ends_at(id) {
             hold.last_until(until);
         }
         if hold.order().jurisdiction != trust.jurisdiction() || !hold.is_live(now) {
@@ -420,19 +422,19 @@ impl MemberKeys {
     pub fn make_capsules(
         &self,
         logged: &LoggedHold,
-        held: &HeldRecords,
+        held_records: &HeldRecords,
         trust: &JurisdictionTrust,
         hold_key: &HoldKey,
         supplied: &BTreeMap<SessionId, Option<SealedPart>>,
         now: Timestamp,
     ) -> Result<Vec<PeriodCapsules>, HeldRefusal> {
         let hold = logged.hold();
-        if held.hold() != hold.id() {
+        if held_records.hold() != hold.id() {
             return Err(HeldRefusal::OtherRecords);
         }
         let seat = self.seat(trust)?;
-        let mut made: BTreeMap<KeyId, Vec<Capsule>> = BTreeMap::new();
-        for (sid, session) in &held.sessions {
+        let mut by_period: BTreeMap<KeyId, Vec<Capsule>> = BTreeMap::new();
+        for (sid, session) in &held_records.sessions {
             let kid = session.header.body().kid;
             let key = self
                 .period_key(trust.jurisdiction(), kid)
@@ -452,7 +454,7 @@ impl MemberKeys {
                 records,
                 now,
             )?;
-            made.entry(kid).or_default().extend(sealed);
+            by_period.entry(kid).or_default().extend(sealed);
         }
         let period = |(kid, capsules): (KeyId, Vec<Capsule>)| {
             let inputs = capsules.iter().map(|capsule| capsule.place.x.0).collect();
@@ -471,6 +473,6 @@ impl MemberKeys {
                 unsigned,
             }
         };
-        Ok(made.into_iter().map(period).collect())
+        Ok(by_period.into_iter().map(period).collect())
     }
 }

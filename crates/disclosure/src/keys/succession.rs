@@ -26,12 +26,12 @@ pub struct SeenUpdates(BTreeMap<Digest, Timestamp>);
 
 impl SeenUpdates {
     /// Records the logged updates that were not seen before, and returns whether there were any.
-    pub fn note(&mut self, life: &KeyLifecycle, now: Timestamp) -> bool {
-        let known = self.0.len();
-        for id in life.update_ids() {
+    pub fn note(&mut self, lifecycle: &KeyLifecycle, now: Timestamp) -> bool {
+        let count_before = self.0.len();
+        for id in lifecycle.update_ids() {
             self.0.entry(id).or_insert(now);
         }
-        self.0.len() > known
+        self.0.len() > count_before
     }
 
     /// Returns whether the member has known of an update for [`ROSTER_DELAY`].
@@ -128,10 +128,10 @@ impl MemberKeys {
         }
         check_usable(role, successor)?;
         let left = roster.occupants(role, slot).last().is_some_and(|before| {
-            trust.former().iter().any(|one| {
-                (one.role, one.slot) == (role, slot)
-                    && one.identity == before.identity
-                    && one.departure == update.departure
+            trust.former().iter().any(|former| {
+                (former.role, former.slot) == (role, slot)
+                    && former.identity == before.identity
+                    && former.departure == update.departure
             })
         });
         if !left {

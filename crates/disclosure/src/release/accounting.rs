@@ -229,10 +229,10 @@ fn slot_member_keys(trust: &JurisdictionTrust, seat: Seat) -> impl Iterator<Item
     let former = trust
         .former()
         .iter()
-        .filter(move |one| (one.role, one.slot) == (seat.role, seat.slot))
+        .filter(move |former| (former.role, former.slot) == (seat.role, seat.slot))
         // If only reviewers have left, the member is still the current one.
-        .filter(|one| one.has_left(trust.roster()))
-        .map(|one| &one.identity);
+        .filter(|former| former.has_left(trust.roster()))
+        .map(|former| &former.identity);
     present
         .into_iter()
         .map(|member| &member.identity)
@@ -406,12 +406,12 @@ pub fn reconcile(
         match &leaf.content {
             LeafContent::Release(intent) => {
                 // A leaf that no member signed is not a release.
-                let Some(who) = intent_signer(intent, trust) else {
+                let Some(member) = intent_signer(intent, trust) else {
                     continue;
                 };
                 let movements = requests.entry(intent.request).or_default();
                 // The same intent logged again is the same release.
-                let first = movements.releases.entry(who);
+                let first = movements.releases.entry(member);
                 first.or_insert((*index, intent.count));
             }
             LeafContent::Decision(approval) => {
@@ -426,17 +426,17 @@ pub fn reconcile(
         }
     }
     let searches = searches(leaves.iter().map(|(_, leaf)| &leaf.content));
-    let mut found: Vec<(u64, Imbalance)> = Vec::new();
+    let mut imbalances: Vec<(u64, Imbalance)> = Vec::new();
     for (request, movements) in &requests {
         let is_search = searches.contains(request);
-        found.extend(delivery_imbalance(
+        imbalances.extend(delivery_imbalance(
             (*request, is_search),
             movements,
             trust,
             needed,
         ));
         for ledger in ledgers {
-            found.extend(ledger_imbalance(*request, movements, ledger));
+            imbalances.extend(ledger_imbalance(*request, movements, ledger));
         }
     }
     for HandedLedger { member, ledger } in ledgers {
@@ -444,7 +444,7 @@ pub fn reconcile(
         let logged = |request| {
             requests
                 .get(request)
-                .is_some_and(|one| one.releases.contains_key(&(seat, *member)))
+                .is_some_and(|activity| activity.releases.contains_key(&(seat, *member)))
         };
         for (request, parts) in ledger.issued.iter().filter(|(request, _)| !logged(request)) {
             let imbalance = Imbalance::NotLogged {
@@ -452,13 +452,15 @@ pub fn reconcile(
                 request: *request,
                 parts: *parts,
             };
-            found.push((u64::MAX, imbalance));
+            imbalances.push((u64::MAX, imbalance));
         }
     }
-    found.sort_by_key(|(leaf, _)| *leaf);
-    let account = |who: MemberIdentity| {
-        let releases = requests.values().filter_map(|one| one.releases.get(&who));
-        let (seat, member) = who;
+    imbalances.sort_by_key(|(leaf, _)| *leaf);
+    let account = |signer: MemberIdentity| {
+        let releases = requests
+            .values()
+            .filter_map(|activity| activity.releases.get(&signer));
+        let (seat, member) = signer;
         let present = trust.roster().committee(seat.role).member(seat.slot);
         MemberAccount {
             seat,
@@ -466,7 +468,7 @@ pub fn reconcile(
             logged: releases.map(|(_, parts)| u64::from(*parts)).sum(),
             issued: ledgers
                 .iter()
-                .find(|handed| (handed.ledger.seat, handed.member) == who)
+                .find(|handed| (handed.ledger.seat, handed.member) == signer)
                 .map(|handed| handed.ledger.total()),
         }
     };
@@ -475,13 +477,17 @@ pub fn reconcile(
         slot_member_keys(trust, seat).map(move |member| account((seat, *member)))
     });
     // List a former member only if it has released something or provided a ledger.
-    let is_of_interest =
-        |one: &MemberAccount| !one.has_left || one.logged > 0 || one.issued.is_some();
-    let deliveries = requests.values().filter_map(|one| one.delivery);
+    let is_of_interest = |account: &MemberAccount| {
+        !account.has_left || account.logged > 0 || account.issued.is_some()
+    };
+    let deliveries = requests.values().filter_map(|activity| activity.delivery);
     Accounts {
         members: members.filter(is_of_interest).collect(),
         delivered: deliveries.map(|(_, records)| u64::from(records)).sum(),
-        imbalances: found.into_iter().map(|(_, imbalance)| imbalance).collect(),
+        imbalances: imbalances
+            .into_iter()
+            .map(|(_, imbalance)| imbalance)
+            .collect(),
     }
 }
 
@@ -511,15 +517,15 @@ fn delivery_imbalance(
         let mut by_slot: BTreeMap<Slot, u32> = BTreeMap::new();
         for ((seat, _), (_, parts)) in &movements.releases {
             if seat.role == role {
-                let most = by_slot.entry(seat.slot).or_default();
-                *most = (*most).max(*parts);
+                let largest = by_slot.entry(seat.slot).or_default();
+                *largest = (*largest).max(*parts);
             }
         }
         let mut parts: Vec<u32> = by_slot.into_values().collect();
         parts.sort_unstable_by(|a, b| b.cmp(a));
         let by_certificates = movements.involved.needed(|id| needed(id, role));
-        let own = trust.roster().committee(role).needed;
-        let needed = by_certificates.ok().flatten().unwrap_or(own);
+        let own_threshold = trust.roster().committee(role).needed;
+        let needed = by_certificates.ok().flatten().unwrap_or(own_threshold);
         parts
             .get(usize::from(needed).saturating_sub(1))
             .copied()

@@ -123,7 +123,11 @@ pub enum DisputeError {
 /// Returns the share that a partial has for one record, computed from the session key that the
 /// slots in `holders` have in common.
 fn share_in_partial(answer: &SignedPartial, index: u32, holders: SlotMask) -> Option<[u8; 32]> {
-    let record = answer.body.records.iter().find(|one| one.index == index)?;
+    let record = answer
+        .body
+        .records
+        .iter()
+        .find(|record| record.index == index)?;
     let (_, value) = record.values.iter().find(|(set, _)| *set == holders)?;
     Some(*value)
 }
@@ -146,7 +150,7 @@ fn differing_set(answers: [&SignedPartial; 2], index: u32) -> Option<SlotMask> {
         .body
         .records
         .iter()
-        .find(|one| one.index == index)?;
+        .find(|record| record.index == index)?;
     record
         .values
         .iter()
@@ -372,7 +376,7 @@ impl MemberKeys {
         let verified = dispute.verify(session.certificate, session.header, trust)?;
         let seat = self.seat(trust)?;
         let identity = self.identity();
-        let own = dispute
+        let own_answer = dispute
             .answers
             .iter()
             .find(|answer| partial_seat(answer) == seat && answer.verify(&identity).is_ok())
@@ -391,7 +395,7 @@ impl MemberKeys {
         let certificate = &verified.certificate;
         let key = session_key_of_part(header, certificate, part, dispute.holders, period_key)
             .map_err(|_| DisputeError::Part)?;
-        if verified.check_share(own, &key) != Finding::AsCommitted {
+        if verified.check_share(own_answer, &key) != Finding::AsCommitted {
             return Err(DisputeError::OwnValueWrong);
         }
         Ok(Revelation {

@@ -443,9 +443,9 @@ impl<Fetched: Default> DueRelease<Fetched> {
     }
 
     /// Restarts the release's checks from the beginning.
-    fn restart_checks(said: ReportedDelays) -> ReleaseState<Fetched> {
+    fn restart_checks(reported: ReportedDelays) -> ReleaseState<Fetched> {
         ReleaseState::Due(Self {
-            reported_delays: said,
+            reported_delays: reported,
             ..Self::default()
         })
     }
@@ -512,7 +512,11 @@ impl ProvisionalRefusal {
         if refusal.may_pass_later() {
             return false;
         }
-        let first = match self.0.as_deref().filter(|(_, known)| known == refusal) {
+        let first = match self
+            .0
+            .as_deref()
+            .filter(|(_, previous)| previous == refusal)
+        {
             Some((first, _)) => *first,
             None => {
                 self.0 = Some(Box::new((sizes.folded, refusal.clone())));
@@ -525,19 +529,19 @@ impl ProvisionalRefusal {
     /// Handles a check that failed after the intent was posted. No partial has been sent yet.
     fn refuse_late<Fetched: Default>(
         mut self,
-        said: ReportedDelays,
+        reported: ReportedDelays,
         refusal: ReleaseRefusal,
         sizes: LogSizes,
     ) -> Transition<Fetched> {
         let is_final = self.is_final(&refusal, sizes);
-        self.restart_checks(said)
+        self.restart_checks(reported)
             .follow_refusal(refusal, is_final, false)
     }
 
     /// Restarts the release's checks from the beginning, keeping this refusal.
-    fn restart_checks<Fetched: Default>(self, said: ReportedDelays) -> DueRelease<Fetched> {
+    fn restart_checks<Fetched: Default>(self, reported: ReportedDelays) -> DueRelease<Fetched> {
         DueRelease {
-            reported_delays: said,
+            reported_delays: reported,
             refused_late: self,
             ..DueRelease::default()
         }
@@ -546,11 +550,11 @@ impl ProvisionalRefusal {
 
 impl IntendedRelease {
     fn apply_event<Fetched: Default>(mut self, event: ReleaseEvent) -> Transition<Fetched> {
-        let said = ReportedDelays {
+        let reported = ReportedDelays {
             is_over_budget: self.is_over_budget,
             ..ReportedDelays::default()
         };
-        let due = |refused: ProvisionalRefusal| ReleaseState::Due(refused.restart_checks(said));
+        let due = |refused: ProvisionalRefusal| ReleaseState::Due(refused.restart_checks(reported));
         match event {
             ReleaseEvent::Woken { .. } | ReleaseEvent::IntentPosted => (
                 Some(ReleaseState::Intended(self)),
@@ -569,7 +573,10 @@ impl IntendedRelease {
                         let state = ReleaseState::Sealing(sealing);
                         (Some(state), Some(ReleaseAction::Seal { order, count }))
                     }
-                    Err(mismatch) => self.refused_late.refuse_late(said, mismatch.into(), sizes),
+                    Err(mismatch) => {
+                        self.refused_late
+                            .refuse_late(reported, mismatch.into(), sizes)
+                    }
                 }
             }
             ReleaseEvent::Refused { refusal, sizes, .. } => match refusal {
@@ -585,7 +592,7 @@ impl IntendedRelease {
                         news.map(ReleaseAction::Say),
                     )
                 }
-                refusal => self.refused_late.refuse_late(said, refusal, sizes),
+                refusal => self.refused_late.refuse_late(reported, refusal, sizes),
             },
             ReleaseEvent::IntentRefused | ReleaseEvent::Interrupted => {
                 (Some(due(self.refused_late)), None)
@@ -653,9 +660,9 @@ impl Outbox {
         let action = match event {
             ReleaseEvent::Woken { end: Some(_), .. } => return (None, None),
             ReleaseEvent::Woken { at, .. } => {
-                let rests = |refused| at.saturating_duration_since(refused) < SEND_AGAIN;
-                let rests = self.refused_at.is_some_and(rests);
-                (!rests).then_some(ReleaseAction::Send)
+                let is_recent = |refused| at.saturating_duration_since(refused) < SEND_AGAIN;
+                let is_too_soon = self.refused_at.is_some_and(is_recent);
+                (!is_too_soon).then_some(ReleaseAction::Send)
             }
             ReleaseEvent::HeldBack(refusal) => {
                 if let ReleaseRefusal::Logged(ReleaseLoggedRefusal::Outdated) = refusal {
@@ -678,7 +685,7 @@ impl Outbox {
                 None
             }
             ReleaseEvent::LeaderChanged { is_over, .. } => return self.resend_all(is_over),
-            ReleaseEvent::Destroyed(what) if self.depends_on(what) => {
+            ReleaseEvent::Destroyed(destroyed) if self.depends_on(destroyed) => {
                 return (Some(ReleaseState::default()), None);
             }
             ReleaseEvent::TakenBack => return (Some(ReleaseState::default()), None),
@@ -699,7 +706,9 @@ impl Outbox {
             }
             ReleaseEvent::LeaderChanged { is_over, .. } => return self.resend_all(is_over),
             ReleaseEvent::Approved => return self.resend_all(false),
-            ReleaseEvent::Destroyed(what) if self.depends_on(what) => ReleaseState::default(),
+            ReleaseEvent::Destroyed(destroyed) if self.depends_on(destroyed) => {
+                ReleaseState::default()
+            }
             ReleaseEvent::TakenBack => ReleaseState::default(),
             _ => ReleaseState::Delivered(self),
         };
@@ -718,8 +727,8 @@ impl Outbox {
         ((!is_over).then_some(ReleaseState::Sealed(all)), None)
     }
 
-    fn depends_on(&self, what: DestroyedSecret) -> bool {
-        match what {
+    fn depends_on(&self, destroyed: DestroyedSecret) -> bool {
+        match destroyed {
             DestroyedSecret::Period(kid) => self.sealed.uses_period_key(kid),
             DestroyedSecret::Capsules(place) => self.sealed.uses_capsules(place),
             DestroyedSecret::Log => false,

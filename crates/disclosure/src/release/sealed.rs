@@ -66,14 +66,13 @@ impl SealedRelease {
         }
         let under = &self.premises;
         let facts = follower.facts();
-        let life = follower.key_lifecycle();
+        let lifecycle = follower.key_lifecycle();
         let history = facts
             .request(under.intent.request)
             .filter(|history| {
-                history
-                    .releases()
-                    .iter()
-                    .any(|one| (one.place.index, one.intent) == (under.leaf_index, under.intent))
+                history.releases().iter().any(|release| {
+                    (release.place.index, release.intent) == (under.leaf_index, under.intent)
+                })
             })
             .ok_or(ReleaseLoggedRefusal::Outdated)?;
         check_alive(&under.request, history, follower, now)?;
@@ -84,18 +83,19 @@ impl SealedRelease {
         let is_destroyed = under
             .opened
             .iter()
-            .any(|kid| life.erased_at(*kid).is_some());
+            .any(|kid| lifecycle.erased_at(*kid).is_some());
         let has_ended = under
             .capsules
             .iter()
             .map(|(hold, _)| *hold)
-            .any(|hold| !life.is_hold_active(hold, now));
+            .any(|hold| !lifecycle.is_hold_active(hold, now));
         let is_current = !self.is_old(now) && under.policy.is_current(follower, now);
         if is_destroyed || has_ended || !is_current {
             return Err(ReleaseLoggedRefusal::Outdated);
         }
-        let kept = life.kept_periods(now);
-        let is_overdue = |(kid, end): (&KeyId, &Timestamp)| *end <= now && !kept.contains(kid);
+        let kept_periods = lifecycle.kept_periods(now);
+        let is_overdue =
+            |(kid, end): (&KeyId, &Timestamp)| *end <= now && !kept_periods.contains(kid);
         if under.ends.iter().any(is_overdue) {
             Err(ReleaseLoggedRefusal::EraseBy)
         } else {

@@ -118,19 +118,19 @@ fn honest_books_balance() {
 #[test]
 fn unlogged_or_miscounted_release_is_an_alarm() {
     let world = world_after_disclosure(PARTS);
-    let one = quorum_seats()[0];
+    let first_seat = quorum_seats()[0];
     let other = RequestId([9; 32]);
-    let found =
-        |issued: &[(RequestId, u32)]| reconcile_ledgers(&world, &[(one, issued)]).imbalances;
-    let secret = found(&[(REQUEST, PARTS), (other, 7)]);
+    let imbalances_for =
+        |issued: &[(RequestId, u32)]| reconcile_ledgers(&world, &[(first_seat, issued)]).imbalances;
+    let secret = imbalances_for(&[(REQUEST, PARTS), (other, 7)]);
     let not_logged = Imbalance::NotLogged {
-        seat: one,
+        seat: first_seat,
         request: other,
         parts: 7,
     };
     assert_eq!(secret, [not_logged]);
     assert!(secret[0].is_alarm());
-    let more = found(&[(REQUEST, PARTS + 1)]);
+    let more = imbalances_for(&[(REQUEST, PARTS + 1)]);
     assert!(matches!(
         more[..],
         [Imbalance::Parts {
@@ -142,7 +142,7 @@ fn unlogged_or_miscounted_release_is_an_alarm() {
     assert!(more[0].is_alarm());
     // The approver may have stopped after logging its release, or been restored from an old backup.
     // This is reported, but is no alarm.
-    let stopped = found(&[]);
+    let stopped = imbalances_for(&[]);
     assert!(matches!(stopped[..], [Imbalance::NotIssued { .. }]));
     assert!(!stopped[0].is_alarm());
 }
@@ -150,15 +150,15 @@ fn unlogged_or_miscounted_release_is_an_alarm() {
 #[test]
 fn a_delivery_without_both_quorums_is_an_alarm() {
     for (records, alarm) in [(PARTS + 1, true), (PARTS - 1, false)] {
-        let found = reconcile_ledgers(&world_after_disclosure(records), &[]).imbalances;
+        let imbalances = reconcile_ledgers(&world_after_disclosure(records), &[]).imbalances;
         assert!(matches!(
-            found[..],
+            imbalances[..],
             [Imbalance::Delivered {
                 released: PARTS,
                 ..
             }]
         ));
-        assert_eq!(found[0].is_alarm(), alarm, "{records}");
+        assert_eq!(imbalances[0].is_alarm(), alarm, "{records}");
     }
     let mut world = World::new();
     for seat in &quorum_seats()[..3] {
@@ -167,12 +167,12 @@ fn a_delivery_without_both_quorums_is_an_alarm() {
     let request = REQUEST;
     let count = PARTS;
     world.log_leaf(LeafContent::Delivery { request, count });
-    let found = reconcile_ledgers(&world, &[]).imbalances;
+    let imbalances = reconcile_ledgers(&world, &[]).imbalances;
     assert!(
-        matches!(found[..], [Imbalance::Delivered { released: 0, .. }]),
-        "{found:?}"
+        matches!(imbalances[..], [Imbalance::Delivered { released: 0, .. }]),
+        "{imbalances:?}"
     );
-    assert!(found[0].is_alarm());
+    assert!(imbalances[0].is_alarm());
 }
 
 /// Attack: a leader logs releases that no approver signed, so that a delivery looks legitimate. The
@@ -180,8 +180,8 @@ fn a_delivery_without_both_quorums_is_an_alarm() {
 #[test]
 fn unsigned_release_leaf_is_not_counted() {
     let mut world = World::new();
-    let [one, other, signed, forged] = quorum_seats();
-    for seat in [one, other, signed] {
+    let [first, other, signed, forged] = quorum_seats();
+    for seat in [first, other, signed] {
         log_release(&mut world, seat, REQUEST);
     }
     world.log_leaf(LeafContent::Release(unsigned_intent(forged, REQUEST)));
@@ -222,8 +222,8 @@ fn unsigned_release_leaf_is_not_counted() {
     let of_slot: Vec<_> = accounts
         .members
         .iter()
-        .filter(|one| one.seat == other)
-        .map(|one| (one.has_left, one.logged))
+        .filter(|account| account.seat == other)
+        .map(|account| (account.has_left, account.logged))
         .collect();
     assert_eq!(of_slot, [(false, 0), (true, 5)]);
     // A former approver's ledger is attributed to it, and not to its successor.
@@ -232,8 +232,8 @@ fn unsigned_release_leaf_is_not_counted() {
     let issued: Vec<_> = accounts
         .members
         .iter()
-        .filter(|one| one.seat == other)
-        .map(|one| one.issued)
+        .filter(|account| account.seat == other)
+        .map(|account| account.issued)
         .collect();
     assert_eq!(issued, [None, Some(u64::from(PARTS) + 1)]);
 }
@@ -251,26 +251,26 @@ fn unacknowledged_release_is_reported() {
         );
         log_release(&mut world, seat, REQUEST);
     }
-    let found = reconcile_ledgers(&world, &[]).imbalances;
+    let imbalances = reconcile_ledgers(&world, &[]).imbalances;
     assert!(
         matches!(
-            found[..],
+            imbalances[..],
             [Imbalance::Delivered {
                 delivered: 0,
                 released: PARTS,
                 ..
             }]
         ),
-        "{found:?}"
+        "{imbalances:?}"
     );
-    assert!(!found[0].is_alarm());
+    assert!(!imbalances[0].is_alarm());
 }
 
 /// A search opens no records, and the log counts it as having no data. If its recipient reports an
 /// opened record, that is an alarm.
 #[test]
 fn a_search_balances_without_a_record() {
-    let found = |event: CaseEvent, count: u32| {
+    let imbalances_for = |event: CaseEvent, count: u32| {
         let mut world = World::new();
         for seat in quorum_seats() {
             log_release(&mut world, seat, REQUEST);
@@ -293,16 +293,16 @@ fn a_search_balances_without_a_record() {
         world.log_leaf(LeafContent::Delivery { request, count });
         reconcile_ledgers(&world, &[]).imbalances
     };
-    assert_eq!(found(CaseEvent::NoData, 0), []);
-    assert!(found(CaseEvent::NoData, 1)[0].is_alarm());
-    assert!(!found(CaseEvent::Approved, 0)[0].is_alarm());
+    assert_eq!(imbalances_for(CaseEvent::NoData, 0), []);
+    assert!(imbalances_for(CaseEvent::NoData, 1)[0].is_alarm());
+    assert!(!imbalances_for(CaseEvent::Approved, 0)[0].is_alarm());
 }
 
 /// Since command version 15, no count follows the release of a search. That is also so for any
 /// request that arrived before the log began to count.
 #[test]
 fn a_search_that_is_not_counted_yet_balances() {
-    let found = |is_older: bool, count: u32| {
+    let imbalances_for = |is_older: bool, count: u32| {
         let mut world = World::new();
         let request = REQUEST;
         if is_older {
@@ -315,18 +315,18 @@ fn a_search_that_is_not_counted_yet_balances() {
         world.log_leaf(LeafContent::Delivery { request, count });
         reconcile_ledgers(&world, &[]).imbalances
     };
-    assert_eq!(found(false, 0), []);
-    assert!(found(false, 1)[0].is_alarm());
-    assert_eq!(found(true, PARTS), []);
+    assert_eq!(imbalances_for(false, 0), []);
+    assert!(imbalances_for(false, 1)[0].is_alarm());
+    assert_eq!(imbalances_for(true, PARTS), []);
 }
 
 /// A ledger is refused if an entry is missing or altered, or if another approver signed it.
 #[test]
 fn incomplete_or_foreign_ledger_is_refused() {
     let world = World::new();
-    let one = quorum_seats()[0];
+    let first_seat = quorum_seats()[0];
     let issued = [1, 2, 3].map(|number| (RequestId([number; 32]), u32::from(number)));
-    let honest = ledger_entries(&world, one, &issued);
+    let honest = ledger_entries(&world, first_seat, &issued);
     let audited = |entries: &[IssuedParts]| {
         Ledger::verify_handed_over(entries, &world.trust)
             .map(|ledger| ledger.map(|l| l.ledger.total()))
@@ -343,7 +343,7 @@ fn incomplete_or_foreign_ledger_is_refused() {
     edited[1].parts = 1;
     assert_eq!(audited(&edited), Err(LedgerError::NotSigned(2)));
     let mut foreign = ledger_entries(&world, quorum_seats()[1], &issued[..1]);
-    foreign[0].seat = one;
+    foreign[0].seat = first_seat;
     assert_eq!(audited(&foreign), Err(LedgerError::NotSigned(1)));
     for entry in &honest {
         assert_eq!(
@@ -355,7 +355,7 @@ fn incomplete_or_foreign_ledger_is_refused() {
     let ledger = Ledger::verify_handed_over(&honest, &world.trust)
         .unwrap()
         .unwrap();
-    let keys = &member(&world, one).keys;
+    let keys = &member(&world, first_seat).keys;
     assert_eq!(
         ledger.ledger.next_entry(RequestId([1; 32]), 1, keys, NOON),
         None

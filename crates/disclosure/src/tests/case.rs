@@ -148,18 +148,18 @@ fn a_mistaken_request_does_not_end_its_orders_secrecy() {
     let until = Timestamp::parse_rfc3339("2026-12-01T00:00:00Z").unwrap();
     let secret = format!("\"gag_until\": \"{until}\", \"issued_at\"");
     let open = "\"issued_at\"".to_owned();
-    for (said, expected) in [(secret, until), (open, NoticeTerms::NEVER_SECRET)] {
+    for (wording, expected) in [(secret, until), (open, NoticeTerms::NEVER_SECRET)] {
         let mut story = Story::new();
         let mut filing = story.filing(1);
         filing.accounts = vec![2];
         filing.request.scope[0].subject = subject(2);
-        filing.order = filing.order.replace("\"issued_at\"", &said);
+        filing.order = filing.order.replace("\"issued_at\"", &wording);
         let case = story.submit_filing(filing);
         let refusal = story.case_refusal(&case);
         let request = &case.request;
-        let at = seat(Role::Workflow, 1);
-        let sealed = story.world.sealed_document(request, at);
-        let keys = &story.world.member(at).keys;
+        let seat = seat(Role::Workflow, 1);
+        let sealed = story.world.sealed_document(request, seat);
+        let keys = &story.world.member(seat).keys;
         let trust = &story.world.trust;
         let secrecy = OpenedOrder::open(keys, trust, &pseudonym_key(), request, &sealed)
             .unwrap()
@@ -184,20 +184,20 @@ fn a_forged_emergency_is_refused() {
     let case = story.submit_filing(filing);
     assert_eq!(story.assess(&case), refusing_disposition(2, FORGED));
 
-    let waits = AssessedDisposition::Incomplete { rule: 21 };
+    let waiting = AssessedDisposition::Incomplete { rule: 21 };
     let mut story = Story::new();
     let filing = story.emergency_filing();
     let case = story.submit_filing(filing);
-    assert_eq!(story.assess(&case), waits);
+    assert_eq!(story.assess(&case), waiting);
     // A call-back does not count if the trust file does not list the caller, or allows them only
     // other statements.
     story.log_statement(&case, "mallory", called(CONTACT, true));
     story.log_statement(&case, "vera", called(CONTACT, true));
-    assert_eq!(story.assess(&case), waits);
+    assert_eq!(story.assess(&case), waiting);
     // A call to a number from the order itself does not count. The real authority then denies the
     // order.
     story.log_statement(&case, "otto", called("+33 6 66 66 66 66", true));
-    assert_eq!(story.assess(&case), waits);
+    assert_eq!(story.assess(&case), waiting);
     story.log_statement(&case, "otto", called(CONTACT, false));
     assert_eq!(story.assess(&case), refusing_disposition(21, FORGED));
     // An officer's first order goes to the rights panel if it is an emergency, even after it was
@@ -236,30 +236,30 @@ fn a_forged_emergency_is_refused() {
 #[test]
 fn an_emergency_counts_once() {
     let mut story = Story::new();
-    let urgent = |story: &Story, salt: u8, case: u8, said: &str| {
+    let urgent = |story: &Story, salt: u8, case: u8, wording: &str| {
         let mut filing = story.emergency_filing();
         let reference = format!("2026/{case}");
         filing.order = filing.order.replace("2026/1", &reference);
-        filing.order = filing.order.replace("a child is missing", said);
+        filing.order = filing.order.replace("a child is missing", wording);
         filing.request = story.filing(salt).request;
         filing.request.reference = reference;
         filing
     };
     let claimed = |story: &mut Story, case: &Case| {
         story.world.sync();
-        let (_, known) = story
+        let (_, known_case) = story
             .world
             .assemble_case(case, seat(Role::Workflow, 1))
             .unwrap();
-        let officer = known.facts().unwrap().officer.clone();
+        let officer = known_case.facts().unwrap().officer.clone();
         officer.unwrap().emergencies_today
     };
-    for (salt, said) in [
+    for (salt, wording) in [
         (1, "a child is missing"),
         (2, "a child is missing"),
         (3, "a girl"),
     ] {
-        let filing = urgent(&story, salt, 1, said);
+        let filing = urgent(&story, salt, 1, wording);
         story.submit_filing(filing);
     }
     let filing = urgent(&story, 4, 2, "a man is missing");
@@ -299,15 +299,15 @@ fn emergencies_that_share_a_part_count_separately() {
     let mut orders = Vec::new();
     for number in 1..=3 {
         let common = request(2 * number, 0);
-        let own = request(2 * number + 1, number.into());
-        for entered in [common, own] {
+        let own_request = request(2 * number + 1, number.into());
+        for entered in [common, own_request] {
             earlier.add(&entered);
             orders.push((Digest([number; 32]), entered.id()));
         }
     }
     let follower = story.world.case_sources().follower;
-    for own in [request(8, 8), request(9, 0)] {
-        assert_eq!(earlier.count_claims(follower, &orders, &own), 3);
+    for own_request in [request(8, 8), request(9, 0)] {
+        assert_eq!(earlier.count_claims(follower, &orders, &own_request), 3);
         orders.reverse();
     }
 }
@@ -320,19 +320,19 @@ fn an_objection_is_not_passed_over() {
     let mut story = Story::new();
     let filing = story.filing(1);
     let case = story.submit_filing(filing);
-    let at = seat(Role::LegalReview, 3);
-    let mut objection = story.world.statement(&case, at);
+    let seat = seat(Role::LegalReview, 3);
+    let mut objection = story.world.statement(&case, seat);
     objection.decision = Decision::Refuse(RefusalCode::Overbroad);
-    let key = story.world.member(at).reviewer.clone();
+    let key = story.world.member(seat).reviewer.clone();
     story.world.log_approval(objection, &key);
     story.approve(&case);
     let needed = 2;
-    let waits = |cleared| ReleaseRefusal::Policy(PolicyRefusal::Objection { cleared, needed });
+    let waiting = |cleared| ReleaseRefusal::Policy(PolicyRefusal::Objection { cleared, needed });
     let refused = story.run_release_checks(&case).unwrap_err();
     assert!(refused.may_pass_later(), "the panel may be about to decide");
-    assert_eq!(refused, waits(0));
+    assert_eq!(refused, waiting(0));
     story.log_panel_decision(&case, "rita", 1, Decision::Approve);
-    assert_eq!(story.run_release_checks(&case), Err(waits(1)));
+    assert_eq!(story.run_release_checks(&case), Err(waiting(1)));
     story.log_panel_decision(&case, "rosa", 2, Decision::Approve);
     story.run_release_checks(&case).unwrap();
 }
@@ -346,12 +346,12 @@ fn unsigned_release_does_not_make_an_officer_known() {
     let earlier = story.submit_filing(filing);
     let filing = story.emergency_filing();
     let case = story.submit_filing(filing);
-    let at = seat(Role::Workflow, 1);
+    let seat = seat(Role::Workflow, 1);
     story.world.log_leaf(LeafContent::Release(ReleaseIntent {
         request: earlier.request.id(),
         selection: earlier.selection.id(),
-        role: at.role,
-        slot: at.slot,
+        role: seat.role,
+        slot: seat.slot,
         count: earlier.selection.count,
         recipient: earlier.request.recipient.key.recipient_hash(),
         signature: Signature([0; 64]),
@@ -380,11 +380,11 @@ fn an_officer_is_known_for_two_years() {
         let filing = story.other_case(number);
         let case = story.submit_filing(filing);
         story.world.sync();
-        let (_, known) = story
+        let (_, known_case) = story
             .world
             .assemble_case(&case, seat(Role::Workflow, 1))
             .unwrap();
-        let officer = known.facts().unwrap().officer.clone();
+        let officer = known_case.facts().unwrap().officer.clone();
         officer.unwrap().earlier_orders
     };
     let last = NOON.plus(HOUR * 24 * 365 * 2);
@@ -500,25 +500,25 @@ fn order_shopping_is_seen() {
     let unread = AssessedDisposition::Incomplete { rule: 20 };
     assert_eq!(story.assess(&second), unread);
     // A vault sends a different request in place of the one that would reveal the order shopping.
-    let asked = first.request.id();
-    let shown = second.request.id();
-    let lie = story.world.earlier.add_fetched(asked, &second.request);
-    assert_eq!(lie.unwrap_err().shown, shown);
+    let asked_id = first.request.id();
+    let received_id = second.request.id();
+    let lie = story.world.earlier.add_fetched(asked_id, &second.request);
+    assert_eq!(lie.unwrap_err().shown, received_id);
     assert_eq!(story.assess(&second), unread);
     let place = story
         .world
         .follower
         .facts()
-        .request(shown)
+        .request(received_id)
         .unwrap()
         .logged()
         .unwrap();
     let follower = &story.world.follower;
-    assert_eq!(story.world.earlier.unread(follower, place), [asked]);
+    assert_eq!(story.world.earlier.unread(follower, place), [asked_id]);
     story
         .world
         .earlier
-        .add_fetched(asked, &first.request)
+        .add_fetched(asked_id, &first.request)
         .unwrap();
     assert_eq!(story.assess(&second), AssessedDisposition::Review);
 
@@ -527,7 +527,7 @@ fn order_shopping_is_seen() {
     story
         .world
         .earlier
-        .add_fetched(shown, &second.request)
+        .add_fetched(received_id, &second.request)
         .unwrap();
     let again = story.submit_filing(filing);
     assert_eq!(
@@ -548,12 +548,12 @@ fn a_forgotten_request_stops_no_later_order() {
     // The request was still open when an approver released it.
     let released_at = NOON.plus(24 * HOUR);
     story.world.now = released_at;
-    let at = seat(Role::Workflow, 1);
+    let seat = seat(Role::Workflow, 1);
     story.world.log_leaf(LeafContent::Release(ReleaseIntent {
         request: id,
         selection: first.selection.id(),
-        role: at.role,
-        slot: at.slot,
+        role: seat.role,
+        slot: seat.slot,
         count: first.selection.count,
         recipient: first.request.recipient.key.recipient_hash(),
         signature: Signature([0; 64]),
@@ -652,12 +652,12 @@ fn a_signed_order_is_no_duplicate_of_its_unsigned_version() {
             "it has no order"
         );
         if released {
-            let at = seat(Role::Workflow, 2);
+            let seat = seat(Role::Workflow, 2);
             story.world.log_leaf(LeafContent::Release(ReleaseIntent {
                 request: typed.id(),
                 selection: unsigned.selection.id(),
-                role: at.role,
-                slot: at.slot,
+                role: seat.role,
+                slot: seat.slot,
                 count: unsigned.selection.count,
                 recipient: typed.recipient.key.recipient_hash(),
                 signature: Signature([0; 64]),
@@ -732,7 +732,7 @@ fn a_logged_change_suspends_an_authority() {
 /// authority is suspended, or its order expires.
 #[test]
 fn change_after_the_checks_stops_the_release() {
-    let at = seat(Role::Workflow, 1);
+    let seat = seat(Role::Workflow, 1);
     let paris = name("tribunal-paris");
     for is_suspended in [true, false] {
         let mut story = Story::new();
@@ -740,7 +740,7 @@ fn change_after_the_checks_stops_the_release() {
         filing.order = ORDER.replace("2026-12-24T08:00:00Z", "2026-11-24T13:00:00Z");
         let case = story.submit_filing(filing);
         story.approve(&case);
-        let approvable = story.world.approvable(&case, at).unwrap();
+        let approvable = story.world.approvable(&case, seat).unwrap();
         story
             .world
             .log_leaf(LeafContent::Release(*approvable.intent()));
@@ -822,8 +822,8 @@ fn a_leaf_from_a_clock_that_is_ahead_delays_no_release() {
     let case = story.submit_filing(filing);
     story.approve(&case);
     story.world.now = NOON;
-    let at = seat(Role::Workflow, 1);
-    assert!(story.world.approvable(&case, at).is_ok());
+    let seat = seat(Role::Workflow, 1);
+    assert!(story.world.approvable(&case, seat).is_ok());
 }
 
 /// An emergency order that needs a later validation can proceed only until its deadline, unless a

@@ -23,26 +23,26 @@ use crate::trust::Seat;
 
 const DAY: Duration = Duration::from_secs(86_400);
 
-/// Returns the closing of a period whose keys are still needed by the holds or requests in `held`.
-fn period_closing(kid: KeyId, held: &[[u8; 32]]) -> PeriodClosed {
-    let held = held.iter().map(|id| HeldInPeriod {
+/// Returns the closing of a period whose keys are still needed by the holds or requests in `hold_ids`.
+fn period_closing(kid: KeyId, hold_ids: &[[u8; 32]]) -> PeriodClosed {
+    let holds = hold_ids.iter().map(|id| HeldInPeriod {
         hold: HoldId(*id),
         count: 3,
         root: Digest::default(),
     });
     PeriodClosed {
         kid,
-        holds: held.collect(),
+        holds: holds.collect(),
         others: 0,
     }
 }
 
-fn key_lifecycle(world: &World, at: Seat) -> KeyLifecycle {
-    let mut life = KeyLifecycle::for_member(world.member(at).keys.identity());
+fn key_lifecycle(world: &World, seat: Seat) -> KeyLifecycle {
+    let mut lifecycle = KeyLifecycle::for_member(world.member(seat).keys.identity());
     for leaf in &world.leaves {
-        life.fold(leaf);
+        lifecycle.fold(leaf);
     }
-    life
+    lifecycle
 }
 
 fn closing_answer(voter: &str, closed: &PeriodClosed, intents: &[Seat]) -> ClosingAnswer {
@@ -58,63 +58,80 @@ fn closing_answer(voter: &str, closed: &PeriodClosed, intents: &[Seat]) -> Closi
 #[test]
 fn one_lying_voter_destroys_no_key() {
     let mut world = World::without_records();
-    let at = seat(Role::Workflow, 1);
+    let seat = seat(Role::Workflow, 1);
     let kid = world.certificate.kid(0).unwrap();
-    let shown = period_closing(kid, &[]);
-    let found = period_closing(kid, &[[1; 32]]);
+    let logged_closing = period_closing(kid, &[]);
+    let other_closing = period_closing(kid, &[[1; 32]]);
     let before = CommitteesCheckpoint::from(&world.checkpoint());
-    world.log_leaf(LeafContent::PeriodClosed(shown.clone()));
+    world.log_leaf(LeafContent::PeriodClosed(logged_closing.clone()));
     let checkpoint = CommitteesCheckpoint::from(&world.checkpoint());
-    let known = key_lifecycle(&world, at);
+    let lifecycle = key_lifecycle(&world, seat);
     let leader = name("vault-1");
     let trust = world.trust.clone();
-    let confirm = |words: &[ClosingAnswer]| {
-        ConfirmedClosing::verify(&checkpoint, &known, (kid, at), words, &leader, &trust)
+    let confirm = |answers: &[ClosingAnswer]| {
+        ConfirmedClosing::verify(
+            &checkpoint,
+            &lifecycle,
+            (kid, seat),
+            answers,
+            &leader,
+            &trust,
+        )
     };
     let confirmed = 1;
     let needed = 2;
     let alone = Err(ClosingRefusal::TooFew { confirmed, needed });
     assert_eq!(confirm(&[]), alone);
-    assert_eq!(confirm(&[closing_answer("vault-1", &shown, &[])]), alone);
     assert_eq!(
-        confirm(&[closing_answer("vault-9", &shown, &[])]),
+        confirm(&[closing_answer("vault-1", &logged_closing, &[])]),
+        alone
+    );
+    assert_eq!(
+        confirm(&[closing_answer("vault-9", &logged_closing, &[])]),
         alone,
         "no voter"
     );
     let voter = name("vault-2");
     let contradicted = Err(ClosingRefusal::Contradicted { voter });
     assert_eq!(
-        confirm(&[closing_answer("vault-2", &found, &[])]),
+        confirm(&[closing_answer("vault-2", &other_closing, &[])]),
         contradicted
     );
-    let same = [closing_answer("vault-2", &shown, &[])];
-    let early = ConfirmedClosing::verify(&before, &known, (kid, at), &same, &leader, &trust);
+    let same = [closing_answer("vault-2", &logged_closing, &[])];
+    let early = ConfirmedClosing::verify(&before, &lifecycle, (kid, seat), &same, &leader, &trust);
     assert_eq!(early, Err(ClosingRefusal::NotLogged(kid)), "not cosigned");
 
     let confirmed = confirm(&same).unwrap();
     let erase_by = world.certificate.body().periods[0].erase_by;
     let when = (DAY, erase_by);
-    let next = |world: &World, confirmed: &ConfirmedClosing, life: &KeyLifecycle| {
-        let keys = &world.member(at).keys;
-        let next = keys.next_erasure(&world.certificate, confirmed, life, &world.trust, when);
+    let next = |world: &World, confirmed: &ConfirmedClosing, lifecycle: &KeyLifecycle| {
+        let keys = &world.member(seat).keys;
+        let next = keys.next_erasure(&world.certificate, confirmed, lifecycle, &world.trust, when);
         next.unwrap()
     };
-    let ErasureAction::Announce(intent) = next(&world, &confirmed, &known) else {
+    let ErasureAction::Announce(intent) = next(&world, &confirmed, &lifecycle) else {
         panic!("nothing needs the keys");
     };
     // The approver's own intent in the followed log is not enough either. The second vault must
     // have it too.
     world.log_leaf(LeafContent::EraseIntent(intent));
     let checkpoint = CommitteesCheckpoint::from(&world.checkpoint());
-    let announced = key_lifecycle(&world, at);
+    let announced = key_lifecycle(&world, seat);
     let confirm = |intents: &[Seat]| {
-        let words = [closing_answer("vault-2", &shown, intents)];
-        ConfirmedClosing::verify(&checkpoint, &announced, (kid, at), &words, &leader, &trust)
+        let answers = [closing_answer("vault-2", &logged_closing, intents)];
+        ConfirmedClosing::verify(
+            &checkpoint,
+            &announced,
+            (kid, seat),
+            &answers,
+            &leader,
+            &trust,
+        )
     };
     assert_eq!(confirm(&[]), contradicted);
-    let confirmed = confirm(&[at]).unwrap();
+    let confirmed = confirm(&[seat]).unwrap();
     assert_eq!(next(&world, &confirmed, &announced), ErasureAction::Destroy);
-    let index = world.members.iter().position(|m| m.seat == at).unwrap();
+    let index = world.members.iter().position(|m| m.seat == seat).unwrap();
     assert!(world.members[index].keys.erase(france(), kid));
     let last = next(&world, &confirmed, &announced);
     assert!(matches!(last, ErasureAction::Attest(_)), "{last:?}");
@@ -126,24 +143,24 @@ fn one_lying_voter_destroys_no_key() {
 #[test]
 fn held_records_are_released_after_their_keys_are_due() {
     let mut world = World::new();
-    let at = seat(Role::Workflow, 1);
+    let seat = seat(Role::Workflow, 1);
     let kid = world.certificate.kid(0).unwrap();
     world.now = world.certificate.body().periods[0].erase_by.plus(DAY);
     let mut request = world.request(1);
     request.not_after = world.now.plus(DAY);
     let case = world.submit(&request);
     world.approve_by_quorums(&case);
-    let refused = world.release_refusal(&case, at);
+    let refused = world.release_refusal(&case, seat);
     let due = matches!(refused, ReleaseRefusal::Labels(LabelRefusal::EraseBy(_)));
     assert!(due, "{refused}");
-    let named = period_closing(kid, &[request.id().0]);
-    world.log_leaf(LeafContent::PeriodClosed(named));
-    let approvable = world.approvable(&case, at).unwrap();
+    let naming_request = period_closing(kid, &[request.id().0]);
+    world.log_leaf(LeafContent::PeriodClosed(naming_request));
+    let approvable = world.approvable(&case, seat).unwrap();
     world.release_order(approvable).unwrap();
-    let known = key_lifecycle(&world, at);
-    assert!(known.kept_periods(world.now).contains(&kid));
+    let lifecycle = key_lifecycle(&world, seat);
+    assert!(lifecycle.kept_periods(world.now).contains(&kid));
 
-    let approvable = world.approvable(&case, at).unwrap();
+    let approvable = world.approvable(&case, seat).unwrap();
     world.log_leaf(LeafContent::PeriodClosed(period_closing(kid, &[])));
     let refused = world.release_order(approvable).unwrap_err();
     let over = ReleaseRefusal::Logged(ReleaseLoggedRefusal::EraseBy);
@@ -154,13 +171,13 @@ fn held_records_are_released_after_their_keys_are_due() {
         &[request.id().0],
     )));
     let intent = world
-        .member(at)
+        .member(seat)
         .keys
         .erase_intent(&world.certificate, kid, &world.trust);
     world.log_leaf(LeafContent::EraseIntent(intent.unwrap()));
-    let known = key_lifecycle(&world, at);
+    let lifecycle = key_lifecycle(&world, seat);
     assert!(
-        !known.kept_periods(world.now).contains(&kid),
+        !lifecycle.kept_periods(world.now).contains(&kid),
         "said to be destroyed"
     );
 }
@@ -170,12 +187,13 @@ fn held_records_are_released_after_their_keys_are_due() {
 #[test]
 fn periods_are_due_after_many_years() {
     let world = World::without_records();
-    let at = seat(Role::Workflow, 1);
-    let own = world.certificate.kid(0).unwrap();
-    let mut life = key_lifecycle(&world, at);
+    let seat = seat(Role::Workflow, 1);
+    let own_kid = world.certificate.kid(0).unwrap();
+    let mut lifecycle = key_lifecycle(&world, seat);
     let mut fold = |content: LeafContent| {
-        life.fold(&OpenedLeaf::new(NOON, content, &[3; 32], 0));
-        life.due_periods()
+        lifecycle.fold(&OpenedLeaf::new(NOON, content, &[3; 32], 0));
+        lifecycle
+            .due_periods()
             .map(|closed| closed.kid)
             .collect::<Vec<_>>()
     };
@@ -185,33 +203,33 @@ fn periods_are_due_after_many_years() {
         fold(LeafContent::PeriodClosed(period_closing(kid, &[]))).len()
     });
     assert_eq!(others.last(), Some(most as usize));
-    let due = fold(LeafContent::PeriodClosed(period_closing(own, &[])));
-    assert!(due.contains(&own) && due.len() == most as usize);
+    let due = fold(LeafContent::PeriodClosed(period_closing(own_kid, &[])));
+    assert!(due.contains(&own_kid) && due.len() == most as usize);
 
-    let key = world.member(at).keys.signing_key();
-    let attested = ErasureAttestation::sign(own, at.role, at.slot, key);
-    assert!(!fold(LeafContent::Erased(attested)).contains(&own));
-    let again = fold(LeafContent::PeriodClosed(period_closing(own, &[])));
-    assert!(!again.contains(&own));
+    let key = world.member(seat).keys.signing_key();
+    let attested = ErasureAttestation::sign(own_kid, seat.role, seat.slot, key);
+    assert!(!fold(LeafContent::Erased(attested)).contains(&own_kid));
+    let repeated = fold(LeafContent::PeriodClosed(period_closing(own_kid, &[])));
+    assert!(!repeated.contains(&own_kid));
 }
 
 /// An approver may stop after storing capsules but before logging that it has them. Such capsules
 /// are useless once its keys are destroyed. Capsules that it has logged are kept.
 #[test]
 fn capsules_that_were_never_stated_are_orphans() {
-    let at = seat(Role::Workflow, 1);
+    let seat = seat(Role::Workflow, 1);
     let hold = HoldId([1; 32]);
     for is_stated in [false, true] {
         let mut world = World::without_records();
         let kid = world.certificate.kid(0).unwrap();
-        let key = world.member(at).keys.signing_key().clone();
+        let key = world.member(seat).keys.signing_key().clone();
         world.log_leaf(LeafContent::PeriodClosed(period_closing(kid, &[hold.0])));
         if is_stated {
             let unsigned = CapsuleStatement {
                 hold,
                 kid,
-                role: at.role,
-                slot: at.slot,
+                role: seat.role,
+                slot: seat.slot,
                 count: 3,
                 root: Digest::default(),
                 signature: Signature([0; 64]),
@@ -219,9 +237,9 @@ fn capsules_that_were_never_stated_are_orphans() {
             let statement = CapsuleStatement::sign(unsigned, &key);
             world.log_leaf(LeafContent::Capsules(statement));
         }
-        let is_orphan = |world: &World| key_lifecycle(world, at).is_orphan(kid, hold);
+        let is_orphan = |world: &World| key_lifecycle(world, seat).is_orphan(kid, hold);
         assert!(!is_orphan(&world), "the period's keys are there");
-        let attested = ErasureAttestation::sign(kid, at.role, at.slot, &key);
+        let attested = ErasureAttestation::sign(kid, seat.role, seat.slot, &key);
         world.log_leaf(LeafContent::Erased(attested));
         assert_eq!(is_orphan(&world), !is_stated);
         // A dishonest leader closes the period without the hold, and logs the attestation again.
@@ -229,7 +247,7 @@ fn capsules_that_were_never_stated_are_orphans() {
         world.log_leaf(LeafContent::Erased(attested));
         assert_eq!(is_orphan(&world), !is_stated);
         // The approver's statement also carries over to a log that continues this one.
-        let next = key_lifecycle(&world, at)
+        let next = key_lifecycle(&world, seat)
             .for_continued_log()
             .for_continued_log();
         assert_eq!(next.capsules().has_own_capsules(kid, hold), is_stated);

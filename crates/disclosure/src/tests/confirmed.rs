@@ -34,11 +34,11 @@ fn record_added_to_the_selection_is_not_released() {
 fn assert_waits_when_second_voter_finds(count: impl Fn(u32) -> u32) {
     let mut world = World::new();
     let case = world.approved_case();
-    let found = Selection {
+    let other_selection = Selection {
         count: count(case.selection.count),
         ..case.selection.clone()
     };
-    world.second_voter = SecondVoter::Found(found.id());
+    world.second_voter = SecondVoter::Found(other_selection.id());
     let refused = world
         .run_checks(&case, seat(Role::Workflow, 1))
         .unwrap_err();
@@ -109,16 +109,16 @@ fn one_voter_that_has_the_record_outweighs_two_that_lie() {
     assert!(!refused.may_pass_later());
 
     // The record that the third vault shows must be unaltered, and signed by a trusted edge.
-    let shown = world.second_vault_page.clone().unwrap();
-    let mut changed = shown.clone();
+    let page = world.second_vault_page.clone().unwrap();
+    let mut changed = page.clone();
     changed.records[1].alpha.0[0] ^= 1;
     world.second_vault_page = Some(changed);
     assert!(world.run_checks(&logged, seat(Role::Workflow, 1)).is_ok());
-    let mut unsigned = shown.clone();
+    let mut unsigned = page.clone();
     unsigned.sessions[0].signature.0[0] ^= 1;
     world.second_vault_page = Some(unsigned);
     assert!(world.run_checks(&logged, seat(Role::Workflow, 1)).is_ok());
-    let mut unsigned = shown;
+    let mut unsigned = page;
     for block in &mut unsigned.blocks {
         block.signature.0[0] ^= 1;
     }
@@ -169,13 +169,13 @@ fn substituted_record_does_not_hide_an_omission() {
 fn a_voter_has_a_minute_to_show_its_list() {
     let (mut world, logged) = two_that_lie(Duration::from_secs(120));
     let mut listed = world.listed_records(&logged);
-    let shown = world.second_vault_page.clone().unwrap();
+    let page = world.second_vault_page.clone().unwrap();
     let last = Duration::from_secs(59);
     let late = Duration::from_secs(60);
     assert_eq!(listed.compare(None, last), ListComparison::Unfinished);
     let first = EvidencePage {
-        records: shown.records[..1].to_vec(),
-        ..shown.clone()
+        records: page.records[..1].to_vec(),
+        ..page.clone()
     };
     assert_eq!(
         listed.compare(Some(&first), last),
@@ -185,8 +185,11 @@ fn a_voter_has_a_minute_to_show_its_list() {
     assert_eq!(listed.compare(None, last), ListComparison::Unfinished);
     assert_eq!(listed.next_index(), 1);
     assert_eq!(listed.compare(None, late), ListComparison::TimedOut);
-    let found = listed.compare(Some(&shown), late);
-    assert!(matches!(found, ListComparison::Omitted(_)), "{found:?}");
+    let comparison = listed.compare(Some(&page), late);
+    assert!(
+        matches!(comparison, ListComparison::Omitted(_)),
+        "{comparison:?}"
+    );
     // An empty page completes the comparison, even after the time limit.
     let end = EvidencePage::default();
     assert_eq!(listed.compare(Some(&end), late), ListComparison::Complete);

@@ -28,14 +28,14 @@ fn tree_head(world: &World, size: usize) -> TreeHead {
     }
 }
 
-/// Updates the trust file to say that the whole log was cosigned, but only `kept` leaves were
+/// Updates the trust file to say that the whole log was cosigned, but only `kept_leaves` leaves were
 /// restored.
-fn announce_continuation(world: &mut World, kept: usize) -> Continuation {
+fn announce_continuation(world: &mut World, kept_leaves: usize) -> Continuation {
     let before = LogBefore {
         origin: ORIGIN.to_owned(),
         reason: "a fire".to_owned(),
         cosigned: tree_head(world, world.leaves.len()),
-        kept: tree_head(world, kept),
+        kept: tree_head(world, kept_leaves),
     };
     world.trust.origin = next_origin(ORIGIN);
     world.trust.continues = Some(before);
@@ -80,18 +80,18 @@ fn quorum_seats() -> [Seat; 4] {
 
 #[test]
 fn continued_log_keeps_budgets_and_voids_requests() {
-    let at = seat(Role::Workflow, 1);
+    let seat = seat(Role::Workflow, 1);
     let mut world = World::new();
     world.trust.budget.records_per_day = 5;
     let released = world.approved_case();
-    let approvable = world.approvable(&released, at).unwrap();
+    let approvable = world.approvable(&released, seat).unwrap();
     drop(world.release_order(approvable).unwrap());
     let open = world.submit(&world.request(2));
     world.approve_by_quorums(&open);
     world.sync();
     let is_undelivered = |world: &World| {
         let history = world.follower.facts().request(released.request.id());
-        history.unwrap().is_undelivered(at)
+        history.unwrap().is_undelivered(seat)
     };
     assert!(is_undelivered(&world));
 
@@ -99,7 +99,7 @@ fn continued_log_keeps_budgets_and_voids_requests() {
     let signed = continuation_signed_by(&world, &quorum_seats());
     start_continued_log(&mut world, signed);
     for void in [&open, &released] {
-        let refusal = world.release_refusal(void, at);
+        let refusal = world.release_refusal(void, seat);
         let not_there = RequestRefusal::NotIncluded { size: 3 };
         assert_eq!(refusal, ReleaseRefusal::Request(not_there));
     }
@@ -114,18 +114,18 @@ fn continued_log_keeps_budgets_and_voids_requests() {
         budget: 5,
     };
     assert_eq!(
-        world.release_refusal(&again, at),
+        world.release_refusal(&again, seat),
         ReleaseRefusal::Policy(expected)
     );
     // A release leaf of the old log does not count as logged in the new one, even for an identical
     // intent.
     let anew = world.submit(&released.request.clone());
     world.approve_by_quorums(&anew);
-    let approvable = world.approvable(&anew, at).unwrap();
+    let approvable = world.approvable(&anew, seat).unwrap();
     let refusal = world.release_logged(&approvable).expect_err("not logged");
     assert!(matches!(refusal, ReleaseRefusal::Logged(_)), "{refusal:?}");
     world.now = NOON.plus(Duration::from_secs(43_200) + STAMP_LEAD);
-    assert!(world.approvable(&again, at).is_ok());
+    assert!(world.approvable(&again, seat).is_ok());
 }
 
 /// Logs the ticket of a request's order, as a vault would.
@@ -150,7 +150,7 @@ fn log_ticket(world: &mut World, case: &Case) {
 /// authority's suspension.
 #[test]
 fn continued_log_keeps_officer_budgets_and_suspensions() {
-    let at = seat(Role::Workflow, 1);
+    let seat = seat(Role::Workflow, 1);
     let authority = name("tribunal-paris");
     let digest = Digest([1; 32]);
     let mut world = World::new();
@@ -161,7 +161,7 @@ fn continued_log_keeps_officer_budgets_and_suspensions() {
     }));
     let released = world.approved_case();
     log_ticket(&mut world, &released);
-    let approvable = world.approvable(&released, at).unwrap();
+    let approvable = world.approvable(&released, seat).unwrap();
     drop(world.release_order(approvable).unwrap());
 
     announce_continuation(&mut world, 3);
@@ -177,7 +177,7 @@ fn continued_log_keeps_officer_budgets_and_suspensions() {
         budget: 1,
     };
     assert_eq!(
-        world.release_refusal(&again, at),
+        world.release_refusal(&again, seat),
         ReleaseRefusal::Policy(expected)
     );
     assert_eq!(
@@ -188,7 +188,7 @@ fn continued_log_keeps_officer_budgets_and_suspensions() {
 
 #[test]
 fn a_freeze_goes_on_until_it_is_ended() {
-    let at = seat(Role::Workflow, 1);
+    let seat = seat(Role::Workflow, 1);
     let mut world = World::new();
     world.log_leaf(LeafContent::Freeze {
         reason: "a doubt".to_owned(),
@@ -202,13 +202,13 @@ fn a_freeze_goes_on_until_it_is_ended() {
     world.approve_by_quorums(&case);
     let frozen = FrozenRefusal::Frozen { index: 2 };
     assert_eq!(
-        world.release_refusal(&case, at),
+        world.release_refusal(&case, seat),
         ReleaseRefusal::Frozen(frozen)
     );
     world.log_leaf(LeafContent::Unfreeze {
         by: name("operator"),
     });
-    assert!(world.approvable(&case, at).is_ok());
+    assert!(world.approvable(&case, seat).is_ok());
 }
 
 /// Attack: vaults that were rolled back start a new log without a quorum of each committee.

@@ -37,13 +37,13 @@ struct Scene {
     early_log: LogFollower,
 }
 
-fn sign_partial(world: &World, at: Seat, body: PartialBody) -> SignedPartial {
-    let signature = body.sign(world.member(at).keys.signing_key());
+fn sign_partial(world: &World, seat: Seat, body: PartialBody) -> SignedPartial {
+    let signature = body.sign(world.member(seat).keys.signing_key());
     SignedPartial { body, signature }
 }
 
 /// Seals an answer to the recipient and opens it again, as a partial travels.
-fn seal_and_open(world: &mut World, at: Seat, answer: &SignedPartial) -> VerifiedPartial {
+fn seal_and_open(world: &mut World, seat: Seat, answer: &SignedPartial) -> VerifiedPartial {
     let place = answer.body.place;
     let to = world.recipient.encapsulation_key();
     let sealed =
@@ -55,18 +55,18 @@ fn seal_and_open(world: &mut World, at: Seat, answer: &SignedPartial) -> Verifie
     open_partial(
         &world.recipient,
         &partial,
-        &world.member(at).keys.identity(),
+        &world.member(seat).keys.identity(),
     )
     .unwrap()
 }
 
-fn release(world: &mut World, case: &Case, at: Seat) -> VerifiedPartial {
-    let approvable = world.approvable(case, at).unwrap();
+fn release(world: &mut World, case: &Case, seat: Seat) -> VerifiedPartial {
+    let approvable = world.approvable(case, seat).unwrap();
     let order = world.release_order(approvable).unwrap();
     let keys = &world
         .members
         .iter()
-        .find(|one| one.seat == at)
+        .find(|member| member.seat == seat)
         .unwrap()
         .keys;
     let sealed = order.execute(keys, &mut world.rng).unwrap();
@@ -144,7 +144,7 @@ impl Scene {
         }
     }
 
-    fn reveal(&mut self, at: Seat, dispute: &Dispute) -> Result<Revelation, DisputeError> {
+    fn reveal(&mut self, seat: Seat, dispute: &Dispute) -> Result<Revelation, DisputeError> {
         let world = &mut self.world;
         let session = DisputedSession {
             certificate: world.certificate.certificate().clone(),
@@ -154,7 +154,7 @@ impl Scene {
         let keys = &world
             .members
             .iter()
-            .find(|one| one.seat == at)
+            .find(|member| member.seat == seat)
             .unwrap()
             .keys;
         let to = auditor_key().encapsulation_key();

@@ -58,19 +58,19 @@ fn log_the_rest(world: &mut World, case: &Case) {
         subjects: 1,
         ticket,
     };
-    let told = CaseStatement::sign(request, Stated::NoticeSettled, name("clerk"), NOON, &key);
-    let at = seat(Role::Workflow, 1);
+    let statement = CaseStatement::sign(request, Stated::NoticeSettled, name("clerk"), NOON, &key);
+    let seat = seat(Role::Workflow, 1);
     let look = SecondLookStatement {
         request,
-        role: at.role,
-        slot: at.slot,
+        role: seat.role,
+        slot: seat.slot,
         decision: Digest([9; 32]),
         action: LookAction::TakeBack,
         at: NOON,
     };
     for content in [
         LeafContent::Order(Box::new(order)),
-        LeafContent::Statement(Box::new(told)),
+        LeafContent::Statement(Box::new(statement)),
         LeafContent::SecondLook(Box::new(SecondLook::sign(look, &key))),
         LeafContent::Part(case.selection.clone()),
     ] {
@@ -83,10 +83,10 @@ fn log_the_rest(world: &mut World, case: &Case) {
 #[test]
 fn forgotten_request_cannot_be_revived() {
     let mut world = World::new();
-    let at = seat(Role::Workflow, 1);
+    let seat = seat(Role::Workflow, 1);
     let case = long_lived_case(&mut world);
     let request = case.request.id();
-    let approvable = world.approvable(&case, at).unwrap();
+    let approvable = world.approvable(&case, seat).unwrap();
     drop(world.release_order(approvable).unwrap());
     log_the_rest(&mut world, &case);
     let is_about = |content: &LeafContent| content.request() == Some(request);
@@ -115,7 +115,7 @@ fn forgotten_request_cannot_be_revived() {
     for content in again {
         world.log_leaf(content);
     }
-    let refused = world.release_refusal(&case, at);
+    let refused = world.release_refusal(&case, seat);
     let size = world.leaves.len() as u64;
     let not_there = RequestRefusal::NotIncluded { size };
     assert_eq!(refused, ReleaseRefusal::Request(not_there));
@@ -178,7 +178,7 @@ fn forgotten_answered_request_is_still_a_duplicate() {
     let before = earlier
         .related_earlier_requests(follower, place, &again)
         .unwrap();
-    let answers: Vec<bool> = before.iter().map(|one| one.answered).collect();
+    let answers: Vec<bool> = before.iter().map(|ended| ended.answered).collect();
     assert_eq!(answers, [true]);
 
     let mut earlier = EarlierRequests::default();

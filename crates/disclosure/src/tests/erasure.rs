@@ -27,14 +27,15 @@ use crate::release::ReleaseError;
 const HOUR: Duration = Duration::from_secs(3600);
 
 fn key_lifecycle(world: &World, leaves: &[OpenedLeaf]) -> KeyLifecycle {
-    let mut life = KeyLifecycle::for_member(world.member(seat(Role::Workflow, 1)).keys.identity());
+    let mut lifecycle =
+        KeyLifecycle::for_member(world.member(seat(Role::Workflow, 1)).keys.identity());
     for leaf in leaves {
         let read = bailiwick_envelope::Canonical::to_bytes(leaf);
         let read: OpenedLeaf = bailiwick_envelope::Canonical::from_bytes(&read).unwrap();
         assert_eq!(read, *leaf);
-        life.fold(&read);
+        lifecycle.fold(&read);
     }
-    life
+    lifecycle
 }
 
 /// Returns each period of a certificate whose keys the approver holds, with its due time and the
@@ -91,29 +92,29 @@ fn restored_keystore_reerases() {
     let none = OwnErasures::default();
     let mut world = World::new();
     let case = world.approved_case();
-    let at = seat(Role::Workflow, 1);
+    let seat = seat(Role::Workflow, 1);
     let kid = world.certificate.kid(0).unwrap();
-    let approvable = world.approvable(&case, at).unwrap();
+    let approvable = world.approvable(&case, seat).unwrap();
     let order = world.release_order(approvable).unwrap();
     let backup = world
-        .member(at)
+        .member(seat)
         .keys
         .period_key(france(), kid)
         .unwrap()
         .to_bytes();
-    let known = restore_keys(&backup, kid);
+    let restored_keys = restore_keys(&backup, kid);
     let checkpoint = world.checkpoint();
     let still = key_lifecycle(&world, &world.leaves);
-    let (keys, again) = known
+    let (keys, to_erase_again) = restored_keys
         .serve(&(&checkpoint).into(), &still, &none, |_| {
             Err(ErasureError::NoPeriod(kid))
         })
         .unwrap();
-    assert!(keys.has_period_key(france(), kid) && again.is_empty());
+    assert!(keys.has_period_key(france(), kid) && to_erase_again.is_empty());
 
     // Log the intent, destroy the key, and log the attestation.
     let trust = world.trust.clone();
-    let index = world.members.iter().position(|m| m.seat == at).unwrap();
+    let index = world.members.iter().position(|m| m.seat == seat).unwrap();
     let keys = &world.members[index].keys;
     let intent = keys.erase_intent(&world.certificate, kid, &trust).unwrap();
     let early = keys.attest_erased(kid, &trust);
@@ -147,13 +148,16 @@ fn restored_keystore_reerases() {
     });
     assert!(failing.is_err());
     let destroyed = RefCell::new(Vec::new());
-    let (keys, again) = restore_keys(&backup, kid)
+    let (keys, to_erase_again) = restore_keys(&backup, kid)
         .serve(&(&checkpoint).into(), &whole, &none, |kid| {
             destroyed.borrow_mut().push(kid);
             Ok::<(), ErasureError>(())
         })
         .unwrap();
-    assert_eq!((again, destroyed.into_inner()), (vec![kid], vec![kid]));
+    assert_eq!(
+        (to_erase_again, destroyed.into_inner()),
+        (vec![kid], vec![kid])
+    );
     assert!(!keys.has_period_key(france(), kid));
     let answer = keys.acknowledge(&header(&world), &world.certificate, &trust);
     assert_eq!(answer, Err(KeysError::NoKey(kid)));
@@ -167,21 +171,21 @@ fn restored_keystore_reerases() {
 #[test]
 fn a_new_log_brings_no_erased_key_back() {
     let mut world = World::new();
-    let at = seat(Role::Workflow, 1);
+    let seat = seat(Role::Workflow, 1);
     let kid = world.certificate.kid(0).unwrap();
-    let keys = &world.member(at).keys;
+    let keys = &world.member(seat).keys;
     let backup = keys.period_key(france(), kid).unwrap().to_bytes();
-    let shown = ErasureAttestation::sign(kid, at.role, at.slot, keys.signing_key());
-    let attested = OwnErasures::from_attestations(&keys.identity(), &[shown]);
+    let attestation = ErasureAttestation::sign(kid, seat.role, seat.slot, keys.signing_key());
+    let attested = OwnErasures::from_attestations(&keys.identity(), &[attestation]);
     let checkpoint = world.checkpoint();
-    let life = key_lifecycle(&world, &world.leaves);
-    assert_eq!(life.erased_at(kid), None);
-    let (keys, again) = restore_keys(&backup, kid)
-        .serve(&(&checkpoint).into(), &life, &attested, |_| {
+    let lifecycle = key_lifecycle(&world, &world.leaves);
+    assert_eq!(lifecycle.erased_at(kid), None);
+    let (keys, to_erase_again) = restore_keys(&backup, kid)
+        .serve(&(&checkpoint).into(), &lifecycle, &attested, |_| {
             Ok::<(), ErasureError>(())
         })
         .unwrap();
-    assert_eq!(again, [kid]);
+    assert_eq!(to_erase_again, [kid]);
     assert!(!keys.has_period_key(france(), kid));
 }
 
@@ -190,10 +194,10 @@ fn a_new_log_brings_no_erased_key_back() {
 #[test]
 fn erasure_signed_by_another_key_is_ignored() {
     let mut world = World::new();
-    let at = seat(Role::Workflow, 1);
+    let member_seat = seat(Role::Workflow, 1);
     let kid = world.certificate.kid(0).unwrap();
     let backup = world
-        .member(at)
+        .member(member_seat)
         .keys
         .period_key(france(), kid)
         .unwrap()
@@ -205,27 +209,28 @@ fn erasure_signed_by_another_key_is_ignored() {
         .signing_key()
         .clone();
     for key in [&stranger, &colleague] {
-        let intent = EraseIntent::sign(kid, at.role, at.slot, world.now, key);
+        let intent = EraseIntent::sign(kid, member_seat.role, member_seat.slot, world.now, key);
         world.log_leaf(LeafContent::EraseIntent(intent));
-        let erased = ErasureAttestation::sign(kid, at.role, at.slot, key);
+        let erased = ErasureAttestation::sign(kid, member_seat.role, member_seat.slot, key);
         world.log_leaf(LeafContent::Erased(erased));
     }
     let checkpoint = world.checkpoint();
-    let life = key_lifecycle(&world, &world.leaves);
-    assert_eq!(life.erased_at(kid), None);
+    let lifecycle = key_lifecycle(&world, &world.leaves);
+    assert_eq!(lifecycle.erased_at(kid), None);
     let attested = OwnErasures::from_attestations(
-        &world.member(at).keys.identity(),
-        &[&stranger, &colleague].map(|key| ErasureAttestation::sign(kid, at.role, at.slot, key)),
+        &world.member(member_seat).keys.identity(),
+        &[&stranger, &colleague]
+            .map(|key| ErasureAttestation::sign(kid, member_seat.role, member_seat.slot, key)),
     );
-    let (keys, again) = restore_keys(&backup, kid)
-        .serve(&(&checkpoint).into(), &life, &attested, |_| {
+    let (keys, to_erase_again) = restore_keys(&backup, kid)
+        .serve(&(&checkpoint).into(), &lifecycle, &attested, |_| {
             Ok::<(), ErasureError>(())
         })
         .unwrap();
-    assert!(again.is_empty() && keys.has_period_key(france(), kid));
-    let (roster, refused) = life.roster(&world.certificate);
+    assert!(to_erase_again.is_empty() && keys.has_period_key(france(), kid));
+    let (roster, refused) = lifecycle.roster(&world.certificate);
     assert!(refused.is_empty());
-    let attested = life.attestations(kid);
+    let attested = lifecycle.attestations(kid);
     let status = bailiwick_envelope::erasure::shred_status(&roster, kid, attested).unwrap();
     assert_eq!(
         status.roles.map(|role| role.attested),
@@ -274,8 +279,8 @@ fn certify(
 fn no_key_outlives_retention_plus_period() {
     let mut world = World::without_records();
     for member in &mut world.members {
-        let held: Vec<KeyId> = member.keys.held_periods(france()).collect();
-        for kid in held {
+        let held_periods: Vec<KeyId> = member.keys.held_periods(france()).collect();
+        for kid in held_periods {
             member.keys.erase(france(), kid);
         }
     }
@@ -284,9 +289,9 @@ fn no_key_outlives_retention_plus_period() {
     assert_bad_schedules_are_refused(&world, &body, &drafts, &retention);
 
     let trust = world.trust.clone();
-    let own = drafts.swap_remove(0);
+    let own_draft = drafts.swap_remove(0);
     let keys = &mut world.members[0].keys;
-    keys.adopt(&certificate, &trust, own).unwrap();
+    keys.adopt(&certificate, &trust, own_draft).unwrap();
     let mut attested = 0;
     let mut log_time = NOON;
     for hour in 0..(40 + 32) * 24u32 {
@@ -309,14 +314,20 @@ fn no_key_outlives_retention_plus_period() {
             keys.attest_erased(kid, &trust).unwrap();
             attested += 1;
         }
-        for (at, period) in body.periods.iter().enumerate() {
-            let held = keys.has_period_key(france(), certificate.kid(at).unwrap());
+        for (index, period) in body.periods.iter().enumerate() {
+            let has_key = keys.has_period_key(france(), certificate.kid(index).unwrap());
             let oldest = period
                 .not_before
                 .plus(retention.maximum() + retention.period());
-            assert!(!held || time < oldest, "period {at} is held in hour {hour}");
+            assert!(
+                !has_key || time < oldest,
+                "period {index} is held in hour {hour}"
+            );
             let duty = period.not_after.plus(retention.minimum());
-            assert!(held || time >= duty, "period {at} is gone in hour {hour}");
+            assert!(
+                has_key || time >= duty,
+                "period {index} is gone in hour {hour}"
+            );
         }
     }
     assert_eq!((attested, keys.held_periods(france()).count()), (40, 0));
@@ -380,10 +391,10 @@ fn assert_bad_schedules_are_refused(
     // If the policy states no retention, the approver's own limits apply.
     let keys = &world.members[0].keys;
     let trust = &world.trust;
-    let own = &drafts[0];
+    let own_draft = &drafts[0];
     let lasting = |body: &CertificateBody, [least, most]: [u32; 2]| {
-        let kept = DAY * least..=DAY * most;
-        keys.sign_certificate_lasting(body, trust, own, &kept)
+        let retention = DAY * least..=DAY * most;
+        keys.sign_certificate_lasting(body, trust, own_draft, &retention)
             .map(drop)
     };
     assert_eq!(lasting(body, [30, 30]), Ok(()));
@@ -424,8 +435,8 @@ fn assert_bad_schedules_are_refused(
 #[test]
 fn a_hold_without_capsules_keeps_the_keys() {
     let world = World::without_records();
-    let at = seat(Role::LegalReview, 2);
-    let keys = &world.member(at).keys;
+    let seat = seat(Role::LegalReview, 2);
+    let keys = &world.member(seat).keys;
     let erase_by = world.certificate.body().periods[0].erase_by;
     let plan = |kept: Option<[u8; 2]>, now: Timestamp| {
         let cover = |kept: [u8; 2]| HoldCoverage {

@@ -62,14 +62,14 @@ fn submit_request(world: &mut World, accounts: &[&str]) -> Case {
     case
 }
 
-/// Attaches the search results `found` to a request, and returns the refusal that approvers of both
+/// Attaches the search results `search_results` to a request, and returns the refusal that approvers of both
 /// committees give.
 fn refusal_with_results(
     world: &mut World,
     case: &Case,
-    found: &[(&str, &FoundRecord)],
+    search_results: &[(&str, &FoundRecord)],
 ) -> SubjectRefusal {
-    world.store_search_results(&case.request, found);
+    world.store_search_results(&case.request, search_results);
     subject_refusal(world, case)
 }
 
@@ -88,20 +88,20 @@ fn subject_refusal(world: &mut World, case: &Case) -> SubjectRefusal {
 #[test]
 fn user_found_by_a_number_is_disclosed() {
     let mut world = world();
-    let found = search_for_proof(&mut world, NUMBER);
-    assert_eq!(found.label.subject, subject(1));
+    let found_record = search_for_proof(&mut world, NUMBER);
+    assert_eq!(found_record.label.subject, subject(1));
     let request = request(&mut world, &[NUMBER]);
     let case = world.submit(&request);
     assert_eq!(case.selection.count, 2);
     world.approve_by_quorums(&case);
-    let at = seat(Role::Workflow, 1);
-    let nobody = SubjectRefusal::NotFound;
-    assert_eq!(nobody.code(), RefusalCode::InsufficientInformation);
+    let member_seat = seat(Role::Workflow, 1);
+    let refusal = SubjectRefusal::NotFound;
+    assert_eq!(refusal.code(), RefusalCode::InsufficientInformation);
     assert_eq!(
-        world.release_refusal(&case, at),
-        ReleaseRefusal::Subjects(nobody)
+        world.release_refusal(&case, member_seat),
+        ReleaseRefusal::Subjects(refusal)
     );
-    world.store_search_results(&request, &[(NUMBER, &found)]);
+    world.store_search_results(&request, &[(NUMBER, &found_record)]);
     for role in Role::ALL {
         let approvable = world.approvable(&case, seat(role, 2)).unwrap();
         world.release_order(approvable).unwrap();
@@ -112,9 +112,9 @@ fn user_found_by_a_number_is_disclosed() {
 #[test]
 fn a_proof_of_something_else_is_refused() {
     let mut world = world();
-    let [own, other] = [NUMBER, OTHER].map(|account| search_for_proof(&mut world, account));
+    let [own_record, other] = [NUMBER, OTHER].map(|account| search_for_proof(&mut world, account));
     let case = submit_request(&mut world, &[NUMBER]);
-    world.store_search_results(&case.request, &[(NUMBER, &own)]);
+    world.store_search_results(&case.request, &[(NUMBER, &own_record)]);
     assert!(world.assemble_case(&case, seat(Role::Workflow, 1)).is_ok());
 
     let mut refused = |record: &FoundRecord| {
@@ -127,7 +127,7 @@ fn a_proof_of_something_else_is_refused() {
     // The record of another number is refused, with its own values or with this number's.
     assert_eq!(refused(&other), SearchResultRefusal::OtherIdentifier);
     let mut mixed = other.clone();
-    mixed.values.clone_from(&own.values);
+    mixed.values.clone_from(&own_record.values);
     assert_eq!(
         refused(&mixed),
         SearchResultRefusal::Record(FoundError::Values)
@@ -140,16 +140,16 @@ fn a_proof_of_something_else_is_refused() {
             SearchResultRefusal::Record(FoundError::NotWritten(_))
         )
     };
-    let sealed = own.ciphertext.len() - TOKEN_BYTES;
+    let sealed = own_record.ciphertext.len() - TOKEN_BYTES;
     mixed.ciphertext.truncate(sealed);
-    mixed.ciphertext.extend(&own.ciphertext[sealed..]);
+    mixed.ciphertext.extend(&own_record.ciphertext[sealed..]);
     assert!(not_written(refused(&mixed)));
-    let mut relabelled = own.clone();
+    let mut relabelled = own_record.clone();
     relabelled.label.subject = subject(2);
     assert!(not_written(refused(&relabelled)));
     // Changing or omitting any value is detected.
-    for at in 0..own.values.len() {
-        let mut changed = own.clone();
+    for at in 0..own_record.values.len() {
+        let mut changed = own_record.clone();
         changed.values[at].2[31] ^= 1;
         assert_eq!(
             refused(&changed),
@@ -162,13 +162,13 @@ fn a_proof_of_something_else_is_refused() {
         );
     }
     // The record's edge is not in the trust file.
-    let mut unknown = own.clone();
+    let mut unknown = own_record.clone();
     unknown.header.body.edge = name("edge-9");
     assert_eq!(
         refused(&unknown),
         SearchResultRefusal::UnknownEdge(name("edge-9"))
     );
-    let mut unknown = own.clone();
+    let mut unknown = own_record.clone();
     unknown.header.body.kid.0[0] ^= 1;
     assert!(matches!(
         refused(&unknown),
@@ -237,12 +237,12 @@ fn forge_record(world: &World, mut record: FoundRecord) -> FoundRecord {
 #[test]
 fn dishonest_edge_cannot_forge_a_search_result() {
     let mut world = world();
-    let own = search_for_proof(&mut world, NUMBER);
+    let own_record = search_for_proof(&mut world, NUMBER);
     let case = submit_request(&mut world, &[NUMBER]);
     type Change = fn(&mut FoundRecord);
     let change: [(Change, SearchResultRefusal); 3] = [
         (
-            |record| record.values.iter_mut().for_each(|one| one.2[0] ^= 1),
+            |record| record.values.iter_mut().for_each(|value| value.2[0] ^= 1),
             SearchResultRefusal::OtherIdentifier,
         ),
         (
@@ -258,7 +258,7 @@ fn dishonest_edge_cannot_forge_a_search_result() {
         ),
     ];
     for (change, expected) in change {
-        let mut record = own.clone();
+        let mut record = own_record.clone();
         change(&mut record);
         let record = forge_record(&world, record);
         assert_eq!(
@@ -273,9 +273,9 @@ fn dishonest_edge_cannot_forge_a_search_result() {
 #[test]
 fn a_proof_is_not_replayed_for_another_order() {
     let mut world = world();
-    let own = search_for_proof(&mut world, NUMBER);
+    let own_record = search_for_proof(&mut world, NUMBER);
     let first = submit_request(&mut world, &[NUMBER]);
-    world.store_search_results(&first.request, &[(NUMBER, &own)]);
+    world.store_search_results(&first.request, &[(NUMBER, &own_record)]);
     let mut other = world.request(4);
     other.reference = "2026/2".to_owned();
     let other = world.with_named_accounts(other, &[OTHER]);
@@ -291,14 +291,14 @@ fn a_proof_is_not_replayed_for_another_order() {
         (OTHER, SearchResultRefusal::OtherIdentifier),
     ] {
         assert_eq!(
-            refusal_with_results(&mut world, &other, &[(text, &own)]),
+            refusal_with_results(&mut world, &other, &[(text, &own_record)]),
             SubjectRefusal::Found(expected)
         );
     }
     // A phone number's record is presented as the result for an IP address.
     let address = submit_request(&mut world, &[ADDRESS]);
     assert_eq!(
-        refusal_with_results(&mut world, &address, &[(ADDRESS, &own)]),
+        refusal_with_results(&mut world, &address, &[(ADDRESS, &own_record)]),
         SubjectRefusal::Found(SearchResultRefusal::Elsewhere)
     );
 }
@@ -317,9 +317,9 @@ fn user_outside_the_window_is_refused() {
     ] {
         let mut world = World::with_searches_allowed();
         write(&mut world, before);
-        let found = search_for_proof(&mut world, account);
+        let found_record = search_for_proof(&mut world, account);
         let case = submit_request(&mut world, &[account]);
-        world.store_search_results(&case.request, &[(account, &found)]);
+        world.store_search_results(&case.request, &[(account, &found_record)]);
         if is_meant {
             assert!(world.assemble_case(&case, seat(Role::Workflow, 1)).is_ok());
             continue;
@@ -350,23 +350,27 @@ fn the_request_asks_for_exactly_who_was_found() {
         subject: subject(number),
         ..request.scope[0].clone()
     };
-    let one = (ADDRESS, &first);
+    let first_result = (ADDRESS, &first);
     let two = (ADDRESS, &second);
     let other = SubjectRefusal::NotNamed { line: 0 };
-    for (asked, found, expected) in [
-        (&[1][..], &[one][..], None),
+    for (subjects, search_results, expected) in [
+        (&[1][..], &[first_result][..], None),
         (&[2][..], &[two][..], None),
-        (&[1, 2][..], &[one, two][..], None),
-        (&[2][..], &[one][..], Some(other)),
-        (&[1][..], &[one, two][..], Some(SubjectRefusal::NotAsked(1))),
+        (&[1, 2][..], &[first_result, two][..], None),
+        (&[2][..], &[first_result][..], Some(other)),
+        (
+            &[1][..],
+            &[first_result, two][..],
+            Some(SubjectRefusal::NotAsked(1)),
+        ),
         (&[1][..], &[][..], Some(SubjectRefusal::NotFound)),
     ] {
         let mut request = request.clone();
-        request.scope = asked.iter().map(|number| line(*number)).collect();
+        request.scope = subjects.iter().map(|number| line(*number)).collect();
         request.scope.sort();
         let case = world.submit(&request);
         world.sync();
-        world.store_search_results(&case.request, found);
+        world.store_search_results(&case.request, search_results);
         match expected {
             None => assert!(world.assemble_case(&case, seat(Role::Workflow, 1)).is_ok()),
             Some(expected) => assert_eq!(subject_refusal(&mut world, &case), expected),
@@ -418,15 +422,15 @@ fn an_address_stands_for_no_more_people_than_the_policy_allows() {
 #[test]
 fn without_its_part_or_a_policy_a_member_confirms_nobody() {
     let mut world = world();
-    let found = search_for_proof(&mut world, NUMBER);
+    let found_record = search_for_proof(&mut world, NUMBER);
     let case = submit_request(&mut world, &[NUMBER]);
-    world.store_search_results(&case.request, &[(NUMBER, &found)]);
-    let no_part = SubjectRefusal::Found(SearchResultRefusal::NoPart(found.header.id()));
+    world.store_search_results(&case.request, &[(NUMBER, &found_record)]);
+    let no_part = SubjectRefusal::Found(SearchResultRefusal::NoPart(found_record.header.id()));
     assert_eq!(no_part.code(), RefusalCode::InsufficientInformation);
     let now = std::mem::replace(&mut world.now, world.certificate.body().periods[0].erase_by);
     assert_eq!(subject_refusal(&mut world, &case), no_part);
     world.now = now;
-    let kid = found.header.body.kid;
+    let kid = found_record.header.body.kid;
     for member in &mut world.members {
         assert!(member.keys.erase(case.request.jurisdiction, kid));
     }
@@ -452,16 +456,16 @@ fn a_number_is_found_under_its_other_form() {
     world.approve_by_quorums(&case);
     assert_eq!(world.search_tokens(&case).len(), 2);
 
-    let found = search_for_proof(&mut world, stored);
+    let found_record = search_for_proof(&mut world, stored);
     let case = submit_request(&mut world, &[ordered]);
-    world.store_search_results(&case.request, &[(ordered, &found)]);
+    world.store_search_results(&case.request, &[(ordered, &found_record)]);
     assert!(world.assemble_case(&case, seat(Role::Workflow, 1)).is_ok());
 
     let neighbour = "+541123456788";
     let case = submit_request(&mut world, &[neighbour]);
     let other = SubjectRefusal::Found(SearchResultRefusal::OtherIdentifier);
     assert_eq!(
-        refusal_with_results(&mut world, &case, &[(neighbour, &found)]),
+        refusal_with_results(&mut world, &case, &[(neighbour, &found_record)]),
         other
     );
 }

@@ -29,11 +29,11 @@ use crate::release::{ApprovableRelease, ReleaseError, StoredMaterial};
 const DAY: Duration = Duration::from_secs(86_400);
 
 fn key_lifecycle(world: &World) -> KeyLifecycle {
-    let mut life = KeyLifecycle::for_member(world.members[0].keys.identity());
+    let mut lifecycle = KeyLifecycle::for_member(world.members[0].keys.identity());
     for leaf in &world.leaves {
-        life.fold(leaf);
+        lifecycle.fold(leaf);
     }
-    life
+    lifecycle
 }
 
 fn quorum() -> HoldQuorum {
@@ -65,10 +65,10 @@ fn root(case: &Case) -> Digest {
 /// Logs a hold decision by the reviewer of slot 1 in each committee.
 fn log_hold_decisions(world: &mut World, statement: HoldStatement) {
     for role in Role::ALL {
-        let at = seat(role, 1);
+        let seat = seat(role, 1);
         let decision = {
-            let key = &world.member(at).reviewer;
-            HoldDecision::sign(statement, at.role, at.slot, key)
+            let key = &world.member(seat).reviewer;
+            HoldDecision::sign(statement, seat.role, seat.slot, key)
         };
         world.log_leaf(LeafContent::HoldDecision(decision));
     }
@@ -100,9 +100,16 @@ fn verify_logged_hold(
     root: Digest,
 ) -> Result<LoggedHold, HeldRefusal> {
     let checkpoint = world.checkpoint();
-    let life = key_lifecycle(world);
+    let lifecycle = key_lifecycle(world);
     let trust = &world.trust;
-    LoggedHold::verify(&checkpoint, &life, trust, quorum(), (id, root), world.now)
+    LoggedHold::verify(
+        &checkpoint,
+        &lifecycle,
+        trust,
+        quorum(),
+        (id, root),
+        world.now,
+    )
 }
 
 /// Returns the summary of the hold's records that the log has when it closes the period.
@@ -134,20 +141,27 @@ fn members_keep_capsules_and_the_period_may_end() {
     let mut world = World::new();
     let (id, case) = place_hold(&mut world);
     let logged = verify_logged_hold(&mut world, id, root(&case)).unwrap();
-    let held = verify_held_records(&world, &logged, &case).unwrap();
+    let held_records = verify_held_records(&world, &logged, &case).unwrap();
     let kid = world.certificate.kid(0).unwrap();
-    assert_eq!(held.periods(), [kid]);
+    assert_eq!(held_records.periods(), [kid]);
     let threshold = world.certificate.body().workflow.threshold;
     let mut statements = Vec::new();
     let dealt = BTreeMap::new();
     for at in [1, 2, 3].map(|slot| seat(Role::Workflow, slot)) {
         let key = HoldKey::generate(&mut world.rng);
         let keys = &world.member(at).keys;
-        let mut made = keys
-            .make_capsules(&logged, &held, &world.trust, &key, &dealt, world.now)
+        let mut period_capsules = keys
+            .make_capsules(
+                &logged,
+                &held_records,
+                &world.trust,
+                &key,
+                &dealt,
+                world.now,
+            )
             .unwrap();
-        let of_period = made.pop().unwrap();
-        assert!(made.is_empty() && of_period.kid == kid);
+        let of_period = period_capsules.pop().unwrap();
+        assert!(period_capsules.is_empty() && of_period.kid == kid);
         assert_eq!(of_period.capsules.len(), 3);
         for capsule in &of_period.capsules {
             let place = CapsulePlace { ..capsule.place };
@@ -161,8 +175,8 @@ fn members_keep_capsules_and_the_period_may_end() {
         );
     }
     let roster = Roster::new(world.certificate.clone());
-    let about = (3, root(&case));
-    let coverage = HoldCoverage::of(id, kid, about, &statements, &roster);
+    let summary = (3, root(&case));
+    let coverage = HoldCoverage::of(id, kid, summary, &statements, &roster);
     assert_eq!(coverage.kept, [SlotMask(0b111), SlotMask(0)]);
     let erase_by = world.certificate.body().periods[0].erase_by;
     let decide = |coverage| {
@@ -184,9 +198,17 @@ fn members_keep_capsules_and_the_period_may_end() {
     // If storing the capsules fails, no statement is signed that would allow destroying the keys.
     let keys = &world.members[0].keys;
     let key = HoldKey::from_bytes(&[1; 32]);
-    let made = keys.make_capsules(&logged, &held, &world.trust, &key, &dealt, world.now);
+    let period_capsules = keys.make_capsules(
+        &logged,
+        &held_records,
+        &world.trust,
+        &key,
+        &dealt,
+        world.now,
+    );
     assert_eq!(
-        made.unwrap()
+        period_capsules
+            .unwrap()
             .pop()
             .unwrap()
             .store_and_attest(keys, |_| Err(7)),
@@ -205,20 +227,20 @@ fn a_successor_keeps_capsules_of_old_records() {
         .collect();
     let (id, case) = place_hold(&mut world);
     let logged = verify_logged_hold(&mut world, id, root(&case)).unwrap();
-    let held = verify_held_records(&world, &logged, &case).unwrap();
-    let at = seat(Role::Workflow, 3);
-    let keys = &world.member(at).keys;
+    let held_records = verify_held_records(&world, &logged, &case).unwrap();
+    let seat = seat(Role::Workflow, 3);
+    let keys = &world.member(seat).keys;
     let key = HoldKey::from_bytes(&[1; 32]);
     let make = |parts: &BTreeMap<_, _>| {
-        keys.make_capsules(&logged, &held, &world.trust, &key, parts, world.now)
+        keys.make_capsules(&logged, &held_records, &world.trust, &key, parts, world.now)
     };
     let refused = make(&BTreeMap::new()).unwrap_err();
     assert!(matches!(refused, HeldRefusal::Capsule(_)), "{refused}");
-    let made = make(&parts).unwrap().pop().unwrap();
-    assert_eq!(made.capsules.len(), 3);
+    let period_capsules = make(&parts).unwrap().pop().unwrap();
+    assert_eq!(period_capsules.capsules.len(), 3);
     let threshold = world.certificate.body().workflow.threshold;
-    for capsule in &made.capsules {
-        assert_eq!(capsule.place.slot, at.slot);
+    for capsule in &period_capsules.capsules {
+        assert_eq!(capsule.place.slot, seat.slot);
         assert!(open_capsule(&key, &capsule.place, capsule, threshold, 0).is_ok());
     }
 }
@@ -328,32 +350,32 @@ fn only_the_holds_own_records_get_capsules() {
 fn held_records_are_released_without_keys() {
     let mut world = World::new();
     let (id, case) = place_hold(&mut world);
-    let at = seat(Role::Workflow, 1);
+    let seat = seat(Role::Workflow, 1);
     let kid = world.certificate.kid(0).unwrap();
     let logged = verify_logged_hold(&mut world, id, root(&case)).unwrap();
-    let held = verify_held_records(&world, &logged, &case).unwrap();
+    let held_records = verify_held_records(&world, &logged, &case).unwrap();
     let closed = PeriodClosed {
         kid,
         holds: vec![held_summary(&world, id)],
         others: 0,
     };
     let key = HoldKey::from_bytes(&[1; 32]);
-    let mut kept = Vec::new();
+    let mut stored = Vec::new();
     for member in &world.members {
         let trust = &world.trust;
         let now = world.now;
         let dealt = BTreeMap::new();
-        let made = member
+        let period_capsules = member
             .keys
-            .make_capsules(&logged, &held, trust, &key, &dealt, now)
+            .make_capsules(&logged, &held_records, trust, &key, &dealt, now)
             .unwrap()
             .pop()
             .unwrap();
-        let capsules = made.capsules.clone();
-        let statement = made
+        let capsules = period_capsules.capsules.clone();
+        let statement = period_capsules
             .store_and_attest(&member.keys, |_| Ok::<(), ()>(()))
             .unwrap();
-        kept.push((member.seat, capsules, statement));
+        stored.push((member.seat, capsules, statement));
     }
     world.now = world.certificate.body().periods[0].erase_by.plus(DAY);
     world.log_leaf(LeafContent::Preservation(PreservationChange {
@@ -369,7 +391,7 @@ fn held_records_are_released_without_keys() {
         decision.unwrap().erases()
     };
     assert!(!erases(&world), "nobody keeps capsules yet");
-    for (_, _, statement) in &kept {
+    for (_, _, statement) in &stored {
         world.log_leaf(LeafContent::Capsules(*statement));
     }
     assert!(erases(&world));
@@ -382,24 +404,33 @@ fn held_records_are_released_without_keys() {
         assert!(member.keys.erase(france(), kid));
     }
     let no_key = ReleaseError::NoKey(kid);
-    let without = world.release_refusal(&case, at);
-    assert_eq!(without, no_key.clone().into(), "no release is logged");
+    let refusal_without_capsules = world.release_refusal(&case, seat);
+    assert_eq!(
+        refusal_without_capsules,
+        no_key.clone().into(),
+        "no release is logged"
+    );
     let release = |world: &mut World, capsules: KeptCapsules| {
         let parts = BTreeMap::new();
-        let kept = StoredMaterial { parts, capsules };
-        let checks = world.run_checks(&case, at).unwrap();
+        let material = StoredMaterial { parts, capsules };
+        let checks = world.run_checks(&case, seat).unwrap();
         let approvable =
-            ApprovableRelease::with_stored_material(checks, kept, &world.member(at).keys).unwrap();
+            ApprovableRelease::with_stored_material(checks, material, &world.member(seat).keys)
+                .unwrap();
         let order = world.release_order(approvable).unwrap();
-        let member = world.members.iter().find(|member| member.seat == at);
+        let member = world.members.iter().find(|member| member.seat == seat);
         order.execute(&member.unwrap().keys, &mut world.rng)
     };
-    for (by, capsules, _) in kept {
+    for (by, capsules, _) in stored {
         let mut read = KeptCapsules::default();
         read.add(id, HoldKey::from_bytes(&key.to_bytes()), capsules);
         let released = release(&mut world, read).map(|partials| partials.len());
         // Another approver's capsules cannot be used.
-        let expected = if by == at { Ok(1) } else { Err(no_key.clone()) };
+        let expected = if by == seat {
+            Ok(1)
+        } else {
+            Err(no_key.clone())
+        };
         assert_eq!(released, expected);
     }
 }
@@ -410,11 +441,11 @@ fn held_records_are_released_without_keys() {
 #[test]
 fn shares_from_capsules_are_not_sent_after_the_hold_ends() {
     let mut world = World::new();
-    let at = seat(Role::Workflow, 1);
+    let seat = seat(Role::Workflow, 1);
     let kid = world.certificate.kid(0).unwrap();
-    let identity = world.member(at).keys.identity();
+    let identity = world.member(seat).keys.identity();
     world.follower = world.follower.clone().with_member(identity);
-    let mut made = BTreeMap::new();
+    let mut period_capsules = BTreeMap::new();
     for salt in [2, 3] {
         let order = HoldOrder {
             salt: [salt; 32],
@@ -422,15 +453,15 @@ fn shares_from_capsules_are_not_sent_after_the_hold_ends() {
         };
         let (id, case) = place_hold_by_order(&mut world, order);
         let logged = verify_logged_hold(&mut world, id, root(&case)).unwrap();
-        let held = verify_held_records(&world, &logged, &case).unwrap();
+        let held_records = verify_held_records(&world, &logged, &case).unwrap();
         let key = HoldKey::from_bytes(&[1; 32]);
-        let keys = &world.member(at).keys;
+        let keys = &world.member(seat).keys;
         let trust = &world.trust;
         let dealt = BTreeMap::new();
-        let capsules = keys.make_capsules(&logged, &held, trust, &key, &dealt, world.now);
-        made.insert(id, capsules.unwrap().pop().unwrap());
+        let capsules = keys.make_capsules(&logged, &held_records, trust, &key, &dealt, world.now);
+        period_capsules.insert(id, capsules.unwrap().pop().unwrap());
     }
-    let holds: Vec<HoldId> = made.keys().copied().collect();
+    let holds: Vec<HoldId> = period_capsules.keys().copied().collect();
     let change = |preservation, phase| {
         LeafContent::Preservation(PreservationChange {
             preservation,
@@ -449,16 +480,22 @@ fn shares_from_capsules_are_not_sent_after_the_hold_ends() {
         others: 0,
     }));
     let mut capsules = KeptCapsules::default();
-    for (id, made) in made {
-        capsules.add(id, HoldKey::from_bytes(&[1; 32]), made.capsules.clone());
-        let keys = &world.member(at).keys;
-        let statement = made.store_and_attest(keys, |_| Ok::<(), ()>(())).unwrap();
+    for (id, period_capsules) in period_capsules {
+        capsules.add(
+            id,
+            HoldKey::from_bytes(&[1; 32]),
+            period_capsules.capsules.clone(),
+        );
+        let keys = &world.member(seat).keys;
+        let statement = period_capsules
+            .store_and_attest(keys, |_| Ok::<(), ()>(()))
+            .unwrap();
         world.log_leaf(LeafContent::Capsules(statement));
     }
-    let key = world.member(at).keys.signing_key();
-    let erased = EraseIntent::sign(kid, at.role, at.slot, world.now, key);
+    let key = world.member(seat).keys.signing_key();
+    let erased = EraseIntent::sign(kid, seat.role, seat.slot, world.now, key);
     world.log_leaf(LeafContent::EraseIntent(erased));
-    let member = world.members.iter_mut().find(|member| member.seat == at);
+    let member = world.members.iter_mut().find(|member| member.seat == seat);
     assert!(member.unwrap().keys.erase(france(), kid));
 
     let mut request = world.request(1);
@@ -466,12 +503,13 @@ fn shares_from_capsules_are_not_sent_after_the_hold_ends() {
     let case = world.submit(&request);
     world.approve_by_quorums(&case);
     let parts = BTreeMap::new();
-    let kept = StoredMaterial { parts, capsules };
-    let checks = world.run_checks(&case, at).unwrap();
+    let material = StoredMaterial { parts, capsules };
+    let checks = world.run_checks(&case, seat).unwrap();
     let approvable =
-        ApprovableRelease::with_stored_material(checks, kept, &world.member(at).keys).unwrap();
+        ApprovableRelease::with_stored_material(checks, material, &world.member(seat).keys)
+            .unwrap();
     let order = world.release_order(approvable).unwrap();
-    let member = world.members.iter().find(|member| member.seat == at);
+    let member = world.members.iter().find(|member| member.seat == seat);
     let sealed = order
         .seal(&member.unwrap().keys, &mut world.rng, world.now)
         .unwrap();
@@ -502,12 +540,12 @@ fn shares_from_capsules_are_not_sent_after_the_hold_ends() {
 #[test]
 fn holds_are_known_after_many_years() {
     const MOST: u32 = 65_536;
-    let mut life = KeyLifecycle::default();
+    let mut lifecycle = KeyLifecycle::default();
     let order = order(&World::without_records());
-    let fold = |life: &mut KeyLifecycle, at: Timestamp, content: LeafContent| {
-        life.fold(&OpenedLeaf::new(at, content, &[3; 32], 0));
+    let fold = |lifecycle: &mut KeyLifecycle, at: Timestamp, content: LeafContent| {
+        lifecycle.fold(&OpenedLeaf::new(at, content, &[3; 32], 0));
     };
-    let place = |life: &mut KeyLifecycle, number: u32, placed_at: Timestamp| {
+    let place = |lifecycle: &mut KeyLifecycle, number: u32, placed_at: Timestamp| {
         let mut next = HoldOrder {
             placed_at,
             expires_at: placed_at.plus(DAY),
@@ -515,22 +553,26 @@ fn holds_are_known_after_many_years() {
         };
         next.salt[..4].copy_from_slice(&number.to_be_bytes());
         let id = next.id();
-        fold(life, placed_at, LeafContent::Hold(Box::new(next)));
-        life.hold(id).is_some().then_some(id)
+        fold(lifecycle, placed_at, LeafContent::Hold(Box::new(next)));
+        lifecycle.hold(id).is_some().then_some(id)
     };
-    let extended = place(&mut life, 0, NOON).unwrap();
+    let extended = place(&mut lifecycle, 0, NOON).unwrap();
     let change = PreservationChange {
         preservation: extended,
         phase: PreservationPhase::Extended,
         until: NOON.plus(DAY * 60),
         request: None,
     };
-    fold(&mut life, NOON, LeafContent::Preservation(change));
-    assert!((1..MOST).all(|number| place(&mut life, number, NOON).is_some()));
-    assert_eq!(place(&mut life, MOST, NOON), None, "the others are open");
-    let next = place(&mut life, MOST, NOON.plus(DAY));
+    fold(&mut lifecycle, NOON, LeafContent::Preservation(change));
+    assert!((1..MOST).all(|number| place(&mut lifecycle, number, NOON).is_some()));
+    assert_eq!(
+        place(&mut lifecycle, MOST, NOON),
+        None,
+        "the others are open"
+    );
+    let next = place(&mut lifecycle, MOST, NOON.plus(DAY));
     assert!(next.is_some(), "they have ended");
-    assert!(life.hold(extended).is_some(), "it stands");
+    assert!(lifecycle.hold(extended).is_some(), "it stands");
 }
 
 /// The subject's number and its first address are both from before the hold's window. Only the number was still in force.
@@ -552,27 +594,28 @@ fn the_number_in_force_gets_a_capsule_but_no_earlier_address() {
         world.log_leaf(LeafContent::Hold(Box::new(order)));
         log_hold_decisions(&mut world, statement);
         let logged = verify_logged_hold(&mut world, statement.hold, statement.root).unwrap();
-        let named = HeldInPeriod {
+        let summary = HeldInPeriod {
             hold: statement.hold,
             count: case.selection.count,
             root: statement.root,
         };
-        let closed = (world.certificate.kid(0).unwrap(), &named);
+        let closed = (world.certificate.kid(0).unwrap(), &summary);
         let certificates = std::slice::from_ref(&world.certificate);
-        let held = HeldRecords::verify(&logged, &world.trust, certificates, closed, &case.pages);
-        assert_eq!(held.as_ref().err(), refusal.as_ref());
-        if let Ok(held) = held {
+        let held_records =
+            HeldRecords::verify(&logged, &world.trust, certificates, closed, &case.pages);
+        assert_eq!(held_records.as_ref().err(), refusal.as_ref());
+        if let Ok(held_records) = held_records {
             let key = HoldKey::generate(&mut world.rng);
             let keys = &world.member(seat(Role::Workflow, 1)).keys;
-            let made = keys.make_capsules(
+            let period_capsules = keys.make_capsules(
                 &logged,
-                &held,
+                &held_records,
                 &world.trust,
                 &key,
                 &BTreeMap::new(),
                 world.now,
             );
-            assert_eq!(made.unwrap()[0].capsules.len(), 2);
+            assert_eq!(period_capsules.unwrap()[0].capsules.len(), 2);
         }
     }
 }
@@ -592,14 +635,15 @@ fn a_hold_keeps_earlier_numbers_of_one_minute_only() {
         let logged = verify_logged_hold(&mut world, id, root(&placed)).unwrap();
         let is_listed = |label: &Label| minutes.contains(&label.minute.0);
         let listed = world.case_selecting(&world.request(1), is_listed);
-        let named = HeldInPeriod {
+        let summary = HeldInPeriod {
             hold: id,
             count: minutes.len() as u32,
             root: root(&listed),
         };
         let certificates = std::slice::from_ref(&world.certificate);
-        let closed = (world.certificate.kid(0).unwrap(), &named);
-        let held = HeldRecords::verify(&logged, &world.trust, certificates, closed, &listed.pages);
-        assert_eq!(held.map(drop), expected, "{minutes:?}");
+        let closed = (world.certificate.kid(0).unwrap(), &summary);
+        let held_records =
+            HeldRecords::verify(&logged, &world.trust, certificates, closed, &listed.pages);
+        assert_eq!(held_records.map(drop), expected, "{minutes:?}");
     }
 }

@@ -44,18 +44,18 @@ fn honest_index(world: &World) -> (PeriodIndex, ShownSubject) {
         &entries,
     )];
     index.root = Digest(bucket_leaf(&bucket));
-    let shown = ShownSubject {
+    let shown_subject = ShownSubject {
         bucket,
         proof: Vec::new(),
         records: records.into_iter().map(ShownRecord::Kept).collect(),
         erasures: Vec::new(),
     };
-    (index, shown)
+    (index, shown_subject)
 }
 
 /// Returns the last record in a vault's answer.
-fn last_record(shown: &ShownSubject) -> IndexedRecord {
-    match shown.records.last() {
+fn last_record(shown_subject: &ShownSubject) -> IndexedRecord {
+    match shown_subject.records.last() {
         Some(ShownRecord::Kept(record)) => *record,
         other => panic!("{other:?}"),
     }
@@ -95,7 +95,7 @@ fn index_refusal(world: &mut World, case: &Case) -> Option<IndexRefusal> {
 #[test]
 fn index_reveals_a_record_that_all_voters_omit() {
     let mut world = World::new();
-    let (index, shown) = honest_index(&world);
+    let (index, shown_subject) = honest_index(&world);
     world.log_leaf(LeafContent::PeriodIndex(index));
     let lacking = without_an_address(&mut world);
 
@@ -103,7 +103,7 @@ fn index_reveals_a_record_that_all_voters_omit() {
         index_refusal(&mut world, &lacking),
         Some(IndexRefusal::NotShown(index.kid))
     );
-    let mut less = shown.clone();
+    let mut less = shown_subject.clone();
     less.records.pop();
     world.indexed = vec![less];
     let source = IndexError::Records;
@@ -112,8 +112,8 @@ fn index_reveals_a_record_that_all_voters_omit() {
         source,
     };
     assert_eq!(index_refusal(&mut world, &lacking), Some(other));
-    let minute = last_record(&shown).minute;
-    world.indexed = vec![shown];
+    let minute = last_record(&shown_subject).minute;
+    world.indexed = vec![shown_subject];
     let omitted = IndexRefusal::Omitted {
         kid: index.kid,
         minute,
@@ -153,12 +153,12 @@ fn index_is_checked_only_while_it_is_valid() {
 /// erased. `change` alters that proof.
 fn refusal_for_erased_address(change: fn(&mut ProvenErasure)) -> Option<IndexRefusal> {
     let mut world = World::new();
-    let (index, mut shown) = honest_index(&world);
+    let (index, mut shown_subject) = honest_index(&world);
     world.log_leaf(LeafContent::PeriodIndex(index));
-    let gone = last_record(&shown).entry();
+    let erased_entry = last_record(&shown_subject).entry();
     let salt = Digest([1; 32]);
     let other = Tombstones::leaf(&salt, &Digest([2; 32]));
-    let tombstones = [other, Tombstones::leaf(&salt, &gone)];
+    let tombstones = [other, Tombstones::leaf(&salt, &erased_entry)];
     let root = MerkleTree::from_leaves(tombstones.to_vec()).root();
     let leaf = world.leaves.len();
     world.log_leaf(LeafContent::Tombstones(Tombstones {
@@ -169,7 +169,7 @@ fn refusal_for_erased_address(change: fn(&mut ProvenErasure)) -> Option<IndexRef
     let hashes = world.leaves.iter().map(|leaf| leaf_hash(&leaf.data()));
     let proof = MerkleTree::from_leaves(hashes.collect()).prove(leaf as u64);
     let mut erasure = ProvenErasure {
-        entries: vec![gone],
+        entries: vec![erased_entry],
         first: 1,
         salt,
         path: vec![Digest(other)],
@@ -178,10 +178,12 @@ fn refusal_for_erased_address(change: fn(&mut ProvenErasure)) -> Option<IndexRef
         proof: proof.unwrap().into_iter().map(Digest).collect(),
     };
     change(&mut erasure);
-    shown.records.pop();
-    shown.records.push(ShownRecord::Erased(gone));
-    shown.erasures = vec![erasure];
-    world.indexed = vec![shown];
+    shown_subject.records.pop();
+    shown_subject
+        .records
+        .push(ShownRecord::Erased(erased_entry));
+    shown_subject.erasures = vec![erasure];
+    world.indexed = vec![shown_subject];
     index_refusal(&mut world, &lacking)
 }
 

@@ -30,15 +30,15 @@ fn verify_logged_release(
 #[test]
 fn release_needs_a_cosigned_checkpoint_over_intent_and_quorum() {
     let mut world = World::new();
-    let at = seat(Role::Workflow, 1);
+    let seat = seat(Role::Workflow, 1);
     let case = world.submit(&world.request(1));
     let before_the_quorum = world.checkpoint();
     world.approve_by_quorums(&case);
-    let approvable = world.approvable(&case, at).unwrap();
+    let approvable = world.approvable(&case, seat).unwrap();
     let before_the_leaf = world.checkpoint();
     world.log_leaf(LeafContent::Release(*approvable.intent()));
     // The checkpoint has only the approver's own cosignature.
-    let signed = world.checkpoint_cosigned_by(&[at], world.now);
+    let signed = world.checkpoint_cosigned_by(&[seat], world.now);
     let alone = CosignedCheckpoint::verify(&signed, &world.trust, &world.follower, world.now);
     assert!(matches!(alone, Err(CheckpointRefusal::TooFew { .. })));
 
@@ -51,7 +51,7 @@ fn release_needs_a_cosigned_checkpoint_over_intent_and_quorum() {
     let whole = world.checkpoint();
     let logged = verify_logged_release(&world, &approvable, &whole).unwrap();
     let order = ReleaseOrder::new(approvable, logged).unwrap();
-    let keys = &world.member(at).keys;
+    let keys = &world.member(seat).keys;
     assert_eq!(order.execute(keys, &mut rand::rng()).unwrap().len(), 1);
 }
 
@@ -60,15 +60,15 @@ fn release_needs_a_cosigned_checkpoint_over_intent_and_quorum() {
 #[test]
 fn a_checkpoint_that_was_cosigned_long_ago_gives_nothing() {
     let mut world = World::new();
-    let at = seat(Role::Workflow, 1);
+    let seat = seat(Role::Workflow, 1);
     let case = world.approved_case();
-    let approvable = world.approvable(&case, at).unwrap();
+    let approvable = world.approvable(&case, seat).unwrap();
     world.log_leaf(LeafContent::Release(*approvable.intent()));
-    let kept = world.checkpoint();
+    let earlier_checkpoint = world.checkpoint();
     world.now = world.now.plus(CHECKPOINT_AGE);
-    assert!(verify_logged_release(&world, &approvable, &kept).is_ok());
+    assert!(verify_logged_release(&world, &approvable, &earlier_checkpoint).is_ok());
     world.now = world.now.plus(Duration::from_secs(1));
-    let refused = verify_logged_release(&world, &approvable, &kept).unwrap_err();
+    let refused = verify_logged_release(&world, &approvable, &earlier_checkpoint).unwrap_err();
     assert_eq!(refused, ReleaseLoggedRefusal::Checkpoint);
     let anew = world.checkpoint();
     assert!(verify_logged_release(&world, &approvable, &anew).is_ok());
@@ -93,9 +93,9 @@ fn a_checkpoint_that_does_not_count_is_no_refusal() {
 #[test]
 fn checks_do_not_outlive_the_history_that_they_were_made_under() {
     let mut world = World::new();
-    let at = seat(Role::Workflow, 1);
+    let seat = seat(Role::Workflow, 1);
     let case = world.approved_case();
-    let approvable = world.approvable(&case, at).unwrap();
+    let approvable = world.approvable(&case, seat).unwrap();
     let size = world.follower.size();
     // Replace the last leaf with one that has the same content but a different hash.
     world.leaves.last_mut().unwrap().private_salt.0[0] ^= 1;
@@ -106,7 +106,7 @@ fn checks_do_not_outlive_the_history_that_they_were_made_under() {
     let refused = verify_logged_release(&world, &approvable, &cosigned).unwrap_err();
     assert_eq!(refused, ReleaseLoggedRefusal::OtherHistory { size });
 
-    let again = world.approvable(&case, at).unwrap();
+    let again = world.approvable(&case, seat).unwrap();
     assert_eq!(again.intent(), approvable.intent());
     assert!(verify_logged_release(&world, &again, &cosigned).is_ok());
 }

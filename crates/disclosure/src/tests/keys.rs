@@ -22,9 +22,11 @@ fn members_sign_only_what_they_offered() {
     let mut world = World::without_records();
     let keys = drafts(&mut world);
     let body = offered_body(&world.members, &keys, &world.trust, Digest([1; 32]));
-    let sign = |at: usize, body: &_| {
-        let member: &MemberWorld = &world.members[at];
-        member.keys.sign_certificate(body, &world.trust, &keys[at])
+    let sign = |position: usize, body: &_| {
+        let member: &MemberWorld = &world.members[position];
+        member
+            .keys
+            .sign_certificate(body, &world.trust, &keys[position])
     };
     assert!(sign(0, &body).is_ok());
     let mut swapped = body.clone();
@@ -95,7 +97,7 @@ fn draft_keys_survive_the_disk() {
 #[test]
 fn members_acknowledge_sessions() {
     let mut world = World::new();
-    let at = seat(Role::Workflow, 1);
+    let seat = seat(Role::Workflow, 1);
     let verify = |header: bailiwick_envelope::header::SessionHeader, world: &World| {
         let threshold = |role| world.certificate.body().committee(role).threshold;
         let edge = bailiwick_envelope::IdentityKey::of(&world.edge);
@@ -109,12 +111,12 @@ fn members_acknowledge_sessions() {
     };
     let header = verify(world.header.clone(), &world);
     let answer = |world: &World, header: &_| {
-        let keys = &world.member(at).keys;
+        let keys = &world.member(seat).keys;
         keys.acknowledge(header, &world.certificate, &world.trust)
     };
     let ok = answer(&world, &header).unwrap();
     assert_eq!(ok.verdict, Verdict::Ok);
-    assert!(ok.verify(&world.member(at).keys.identity()).is_ok());
+    assert!(ok.verify(&world.member(seat).keys.identity()).is_ok());
 
     let mut parts = world.header.parts.clone();
     parts[0].sealed[1200] ^= 1;
@@ -124,7 +126,7 @@ fn members_acknowledge_sessions() {
     assert_eq!(answer(&world, &bad).unwrap().verdict, Verdict::Complaint);
 
     let kid = header.body().kid;
-    let member = world.members.iter_mut().find(|m| m.seat == at).unwrap();
+    let member = world.members.iter_mut().find(|m| m.seat == seat).unwrap();
     member.keys.erase(super::world::france(), kid);
     assert_eq!(answer(&world, &header), Err(KeysError::NoKey(kid)));
 }

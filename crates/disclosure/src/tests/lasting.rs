@@ -38,10 +38,10 @@ fn a_member_signs_lasting_keys_only_if_its_own_policy_keeps_numbers() {
         (&body, false, false),
         (&longer, true, false),
     ] {
-        let kept = KeptDays { min: 0, max: 30 };
+        let kept_days = KeptDays { min: 0, max: 30 };
         let terms = RetentionTerms {
-            ip: kept,
-            phone: kept,
+            ip: kept_days,
+            phone: kept_days,
             keeps_numbers_in_use,
         };
         assert_eq!(RetentionTerms::from_bytes(&terms.to_bytes()), Ok(terms));
@@ -69,9 +69,10 @@ fn a_closed_lasting_period_is_destroyed_a_day_after_its_end_at_the_earliest() {
         others: 0,
     };
     let end = certificate.body().not_after;
-    let life = world.follower.key_lifecycle();
+    let lifecycle = world.follower.key_lifecycle();
     let erases = |now| {
-        life.decide_erasure(&certificate, &closed, (DAY, now))
+        lifecycle
+            .decide_erasure(&certificate, &closed, (DAY, now))
             .unwrap()
             .erases()
     };
@@ -128,14 +129,16 @@ fn a_later_reviewer_counts_only_for_lasting_keys_and_once_certified() {
         let checkpoint = FoldedCheckpoint::from(&checkpoint);
         let request = world.logged_request(checkpoint, &case.request).unwrap();
         let involved = std::slice::from_ref(&world.certificate);
-        let known =
-            BTreeMap::from([&world.certificate, &newest].map(|one| (one.id(), one.clone())));
+        let certificates = BTreeMap::from(
+            [&world.certificate, &newest]
+                .map(|certificate| (certificate.id(), certificate.clone())),
+        );
         let quorum = QuorumCertificate::verify_among(
             &checkpoint,
             &world.follower,
             &request,
             case.selection.id(),
-            (involved, &known),
+            (involved, &certificates),
             &world.trust,
             world.now,
         );

@@ -103,7 +103,7 @@ fn a_log_that_nobody_cosigns_is_noticed_without_verifying() {
 fn no_cosignature_is_verified_that_is_known_or_not_needed() {
     let mut world = World::new();
     world.approved_case();
-    let own = seat(Role::Workflow, 3);
+    let own_seat = seat(Role::Workflow, 3);
     let other = seat(Role::Workflow, 2);
     let before = persist(world.follower.clone());
     let mut signed = world.checkpoint_cosigned_by(&[], NOON);
@@ -117,12 +117,12 @@ fn no_cosignature_is_verified_that_is_known_or_not_needed() {
     let verify = |signed: &SignedCheckpoint| {
         CosignedCheckpoint::verify(signed, &world.trust, &world.follower, NOON).map(|_| ())
     };
-    let known = |signed: &SignedCheckpoint| seats_with_cached_cosignature(&world, signed);
-    signed.add_signature(cosign(&log, own)).unwrap();
-    assert_eq!(known(&signed), [own]);
+    let cached_seats = |signed: &SignedCheckpoint| seats_with_cached_cosignature(&world, signed);
+    signed.add_signature(cosign(&log, own_seat)).unwrap();
+    assert_eq!(cached_seats(&signed), [own_seat]);
     // This cosignature was made for another tree, so it is not cached for this one.
     signed.add_signature(cosign(&before, other)).unwrap();
-    assert_eq!(known(&signed), [own]);
+    assert_eq!(cached_seats(&signed), [own_seat]);
 
     let others = [
         seat(Role::Workflow, 1),
@@ -136,8 +136,8 @@ fn no_cosignature_is_verified_that_is_known_or_not_needed() {
         signed.add_signature(line).unwrap();
     }
     assert_eq!(verify(&signed), Ok(()));
-    let needed = [others[0], own, others[1], others[2]];
-    assert_eq!(known(&signed), needed);
+    let needed = [others[0], own_seat, others[1], others[2]];
+    assert_eq!(cached_seats(&signed), needed);
 }
 
 /// Attack: two approvers are shown different logs with the same origin. The approver that read the

@@ -43,7 +43,7 @@ fn case_listing_minutes(world: &World, minutes: &[u32]) -> Case {
     let is_listed = |label: &Label| {
         minutes
             .iter()
-            .any(|one| minute_before_noon(*one) == label.minute)
+            .any(|listed| minute_before_noon(*listed) == label.minute)
     };
     world.case_selecting(&world.request(1), is_listed)
 }

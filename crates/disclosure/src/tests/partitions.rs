@@ -80,7 +80,7 @@ impl PartitionedWorld {
         let size = self.log.len() as u64;
         let proof = match self.logged_size {
             0 => Vec::new(),
-            known => consistency_proof(&self.log, known),
+            old_size => consistency_proof(&self.log, old_size),
         };
         PartitionRoot {
             partition: HERE,
@@ -113,21 +113,21 @@ impl PartitionedWorld {
     }
 
     fn with_evidence(&self, case: &Case, part: u64) -> Case {
-        let mut shown = case.clone();
-        for (at, block) in (1..).zip(&mut shown.pages[0].blocks) {
+        let mut shown_case = case.clone();
+        for (at, block) in (1..).zip(&mut shown_case.pages[0].blocks) {
             block.logged = Some(self.proven_leaf(at, self.logged_size));
         }
-        shown.part = Some((HERE, self.proven_leaf(part, self.logged_size)));
-        shown
+        shown_case.part = Some((HERE, self.proven_leaf(part, self.logged_size)));
+        shown_case
     }
 
     /// Returns an honest request that both committees have approved.
     fn approved_case(&mut self) -> Case {
         let request = self.world.request(1);
         let case = self.world.find(&request);
-        let shown = self.with_honest_evidence(&case);
-        self.approve(&shown);
-        shown
+        let shown_case = self.with_honest_evidence(&case);
+        self.approve(&shown_case);
+        shown_case
     }
 
     fn approve(&mut self, case: &Case) {
@@ -147,20 +147,20 @@ impl PartitionedWorld {
     }
 }
 
-/// Returns the consistency proof from the first `known` leaves to the whole log, for logs of at
+/// Returns the consistency proof from the first `old_size` leaves to the whole log, for logs of at
 /// most 8 leaves. The log crate's verifier checks it, and has its own test vectors.
-fn consistency_proof(log: &[OpenedLeaf], known: u64) -> Vec<Digest> {
+fn consistency_proof(log: &[OpenedLeaf], old_size: u64) -> Vec<Digest> {
     let leaves: Vec<_> = log.iter().map(|leaf| leaf_hash(&leaf.data())).collect();
-    subproof(known as usize, &leaves, true)
+    subproof(old_size as usize, &leaves, true)
         .into_iter()
         .map(Digest)
         .collect()
 }
 
 /// Implements `SUBPROOF` literally from RFC 6962, section 2.1.2.
-fn subproof(known: usize, leaves: &[[u8; 32]], whole: bool) -> Vec<[u8; 32]> {
+fn subproof(old_size: usize, leaves: &[[u8; 32]], whole: bool) -> Vec<[u8; 32]> {
     let root = |leaves: &[[u8; 32]]| MerkleTree::from_leaves(leaves.to_vec()).root();
-    if known == leaves.len() {
+    if old_size == leaves.len() {
         return if whole {
             Vec::new()
         } else {
@@ -168,12 +168,12 @@ fn subproof(known: usize, leaves: &[[u8; 32]], whole: bool) -> Vec<[u8; 32]> {
         };
     }
     let split = leaves.len().next_power_of_two() / 2;
-    if known <= split {
-        let mut proof = subproof(known, &leaves[..split], whole);
+    if old_size <= split {
+        let mut proof = subproof(old_size, &leaves[..split], whole);
         proof.push(root(&leaves[split..]));
         proof
     } else {
-        let mut proof = subproof(known - split, &leaves[split..], false);
+        let mut proof = subproof(old_size - split, &leaves[split..], false);
         proof.push(root(&leaves[..split]));
         proof
     }
@@ -183,11 +183,11 @@ fn subproof(known: usize, leaves: &[[u8; 32]], whole: bool) -> Vec<[u8; 32]> {
 fn records_of_a_further_partition_are_released() {
     let mut partitioned = PartitionedWorld::new();
     let case = partitioned.approved_case();
-    let at = seat(Role::Workflow, 1);
-    let approvable = partitioned.world.approvable(&case, at).unwrap();
+    let seat = seat(Role::Workflow, 1);
+    let approvable = partitioned.world.approvable(&case, seat).unwrap();
     assert_eq!(approvable.labels().len(), 3);
     let order = partitioned.world.release_order(approvable).unwrap();
-    let member = partitioned.world.members.iter().find(|m| m.seat == at);
+    let member = partitioned.world.members.iter().find(|m| m.seat == seat);
     let keys = &member.unwrap().keys;
     let mut rng = rand::rng();
     assert_eq!(order.execute(keys, &mut rng).unwrap().len(), 1);
@@ -198,9 +198,9 @@ fn records_of_a_further_partition_are_released() {
 #[test]
 fn a_block_that_the_home_log_does_not_cover_is_refused() {
     let unlogged = |case: &Case, logged: Option<ProvenLeaf>| {
-        let mut shown = case.clone();
-        shown.pages[0].blocks[1].logged = logged;
-        shown
+        let mut shown_case = case.clone();
+        shown_case.pages[0].blocks[1].logged = logged;
+        shown_case
     };
     let refusal = |partitioned: &mut PartitionedWorld, case: &Case| {
         let refusal = partitioned.label_refusal(case);
@@ -224,8 +224,8 @@ fn a_block_that_the_home_log_does_not_cover_is_refused() {
     reopened.leaf.logged_at = Timestamp(1);
     refusal(&mut partitioned, &unlogged(&case, Some(reopened)));
     // Only the evidence was refused. The request still passes with honest evidence.
-    let at = seat(Role::Workflow, 1);
-    partitioned.world.approvable(&case, at).unwrap();
+    let seat = seat(Role::Workflow, 1);
+    partitioned.world.approvable(&case, seat).unwrap();
 }
 
 /// Attack: a vault omits a record that the partition froze, and the reviewers approve the shorter
@@ -261,14 +261,14 @@ fn a_part_that_was_not_frozen_is_refused() {
     });
     let other = partitioned.append(other);
     let case = partitioned.approved_case();
-    let own = partitioned.append(LeafContent::Part(case.selection.clone()));
+    let part_index = partitioned.append(LeafContent::Part(case.selection.clone()));
     let size = partitioned.log.len() as u64;
     let refusal = LabelRefusal::PartNotLogged { partition: HERE };
     let rooted = partitioned.logged_size;
-    for (index, size) in [(1, rooted), (other, rooted), (own, size)] {
-        let mut shown = case.clone();
-        shown.part = Some((HERE, partitioned.proven_leaf(index, size)));
-        assert_eq!(partitioned.label_refusal(&shown), refusal);
+    for (index, size) in [(1, rooted), (other, rooted), (part_index, size)] {
+        let mut shown_case = case.clone();
+        shown_case.part = Some((HERE, partitioned.proven_leaf(index, size)));
+        assert_eq!(partitioned.label_refusal(&shown_case), refusal);
     }
 }
 
@@ -317,11 +317,11 @@ fn a_partition_where_the_subject_does_not_live_is_refused() {
     request.scope[0].subject = subject(strayed);
     let request = partitioned.world.with_document(request);
     let case = partitioned.world.find(&request);
-    let shown = partitioned.with_honest_evidence(&case);
-    partitioned.approve(&shown);
+    let shown_case = partitioned.with_honest_evidence(&case);
+    partitioned.approve(&shown_case);
     // The subject's real partition has no logged root yet.
     assert_eq!(
-        partitioned.release_refusal(&shown),
+        partitioned.release_refusal(&shown_case),
         ReleaseRefusal::Partitions(PartitionRefusal::NoRoot {
             partition: elsewhere,
             size: partitioned.world.leaves.len() as u64,
@@ -333,7 +333,7 @@ fn a_partition_where_the_subject_does_not_live_is_refused() {
     };
     partitioned.world.log_leaf(LeafContent::PartitionRoot(root));
     assert_eq!(
-        partitioned.label_refusal(&shown),
+        partitioned.label_refusal(&shown_case),
         LabelRefusal::PartNotLogged { partition: HERE },
         "not touched: no root of it counts"
     );
@@ -382,14 +382,14 @@ fn the_home_groups_own_part_is_in_its_log() {
     let case = world.find(&request);
     world.submit_case(&case);
     world.approve_by_quorums(&case);
-    let at = seat(Role::Workflow, 1);
-    let refusal = world.release_refusal(&case, at);
+    let seat = seat(Role::Workflow, 1);
+    let refusal = world.release_refusal(&case, seat);
     let size = world.leaves.len() as u64;
     let missing = ReleaseRefusal::Partitions(PartitionRefusal::NoPart { size });
     assert_eq!(refusal, missing);
     assert!(refusal.may_pass_later());
     world.log_leaf(LeafContent::Part(case.selection.clone()));
-    world.approvable(&case, at).unwrap();
+    world.approvable(&case, seat).unwrap();
 }
 
 /// Attack: the home log gets a partition root that contradicts an earlier one. This is a fork, so

@@ -117,8 +117,8 @@ fn quorum_of_one_role_only_releases_nothing() {
 fn requester_cannot_approve() {
     let mut world = World::new();
     let mut request = world.request(1);
-    let at = seat(Role::Workflow, 1);
-    request.entered_by = world.member(at).person.clone();
+    let member_seat = seat(Role::Workflow, 1);
+    request.entered_by = world.member(member_seat).person.clone();
     let case = world.submit(&request);
     for role in Role::ALL {
         world.approve(&case, seat(role, 1));
@@ -127,7 +127,7 @@ fn requester_cannot_approve() {
     }
     assert_eq!(
         check_quorum(&mut world, &case),
-        Err(QuorumRefusal::Requester(at))
+        Err(QuorumRefusal::Requester(member_seat))
     );
 }
 
@@ -206,10 +206,10 @@ fn a_passkeys_approval_counts_if_every_field_is_right() {
     world.approve(&case, seat(Role::LegalReview, 2));
     world.approve(&case, seat(Role::Workflow, 2));
     let statement = world.statement(&case, seat(Role::Workflow, 1));
-    for (what, approval) in wrong_decisions(&statement) {
+    for (description, approval) in wrong_decisions(&statement) {
         world.log_leaf(LeafContent::Decision(Box::new(approval)));
         let counted = check_quorum(&mut world, &case);
-        assert_eq!(counted, too_few(Role::Workflow, 1), "{what}");
+        assert_eq!(counted, too_few(Role::Workflow, 1), "{description}");
     }
     let approval = signer::decide(&statement);
     world.log_leaf(LeafContent::Decision(Box::new(approval)));
@@ -322,15 +322,15 @@ fn decisions_bind_selection_and_certificates() {
     world.approve(&case, seat(Role::LegalReview, 1));
     world.approve(&case, seat(Role::LegalReview, 2));
     world.approve(&case, seat(Role::Workflow, 1));
-    let at = seat(Role::Workflow, 2);
-    let key = world.member(at).reviewer.clone();
-    let mut statement = world.statement(&case, at);
+    let seat = seat(Role::Workflow, 2);
+    let key = world.member(seat).reviewer.clone();
+    let mut statement = world.statement(&case, seat);
     statement.selection.0[0] ^= 1;
     world.log_approval(statement, &key);
-    let mut statement = world.statement(&case, at);
+    let mut statement = world.statement(&case, seat);
     statement.rosters[0].roster = 1;
     world.log_approval(statement, &key);
-    let mut statement = world.statement(&case, at);
+    let mut statement = world.statement(&case, seat);
     statement.rosters.clear();
     world.log_approval(statement, &key);
     assert_eq!(check_quorum(&mut world, &case), too_few(Role::Workflow, 1));
@@ -341,16 +341,16 @@ fn decisions_bind_selection_and_certificates() {
 fn a_refusal_takes_the_slots_approval_back() {
     let mut world = World::new();
     let case = world.approved_case();
-    let at = seat(Role::LegalReview, 2);
-    let key = world.member(at).reviewer.clone();
-    let mut statement = world.statement(&case, at);
+    let member_seat = seat(Role::LegalReview, 2);
+    let key = world.member(member_seat).reviewer.clone();
+    let mut statement = world.statement(&case, member_seat);
     statement.decision = Decision::Refuse(RefusalCode::Overbroad);
     world.log_approval(statement, &key);
     assert_eq!(
         check_quorum(&mut world, &case),
         too_few(Role::LegalReview, 1)
     );
-    world.approve(&case, at);
+    world.approve(&case, member_seat);
     assert_eq!(
         check_quorum(&mut world, &case),
         too_few(Role::LegalReview, 1)
@@ -415,23 +415,23 @@ fn empty_allow_list_is_nobody() {
     let mut world = World::new();
     let case = world.approved_case();
     world.trust.recipients.clear();
-    let at = seat(Role::Workflow, 1);
+    let seat = seat(Role::Workflow, 1);
     assert!(matches!(
-        world.release_refusal(&case, at),
+        world.release_refusal(&case, seat),
         ReleaseRefusal::Request(_)
     ));
     let mut world = World::new();
     let case = world.approved_case();
     world.trust.edges.clear();
     assert!(matches!(
-        world.release_refusal(&case, at),
+        world.release_refusal(&case, seat),
         ReleaseRefusal::Labels(_)
     ));
     // Without its own copy of the policy, an approver releases nothing.
     let mut world = World::new();
     let case = world.approved_case();
     world.policies = crate::PolicyCopies::default();
-    let refusal = world.release_refusal(&case, at);
+    let refusal = world.release_refusal(&case, seat);
     assert!(matches!(
         refusal,
         ReleaseRefusal::Policy(PolicyRefusal::NoCopy(_))
@@ -445,8 +445,8 @@ fn a_larger_quorum_of_the_policy_is_waited_for() {
     let mut world = World::new();
     world.use_policy(|policy| policy.replace("workflow = 2", "workflow = 3"));
     let case = world.approved_case();
-    let at = seat(Role::Workflow, 1);
-    let refusal = world.release_refusal(&case, at);
+    let member_seat = seat(Role::Workflow, 1);
+    let refusal = world.release_refusal(&case, member_seat);
     let role = Role::Workflow;
     let counted = 2;
     let needed = 3;
@@ -458,7 +458,7 @@ fn a_larger_quorum_of_the_policy_is_waited_for() {
     assert_eq!(refusal, ReleaseRefusal::Policy(too_few));
     assert!(refusal.may_pass_later());
     world.approve(&case, seat(Role::Workflow, 3));
-    assert!(world.run_checks(&case, at).is_ok());
+    assert!(world.run_checks(&case, member_seat).is_ok());
 }
 
 /// A request names its policy's digest, and an approver with a different copy refuses it.

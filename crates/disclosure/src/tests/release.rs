@@ -52,10 +52,10 @@ fn release_and_open(world: &mut World, case: &Case) -> usize {
     let mut partials = Vec::new();
     for role in Role::ALL {
         for slot in [1, 2] {
-            let at = seat(role, slot);
-            let approvable = world.approvable(case, at).unwrap();
+            let seat = seat(role, slot);
+            let approvable = world.approvable(case, seat).unwrap();
             let order = world.release_order(approvable).unwrap();
-            let member = world.members.iter().find(|m| m.seat == at).unwrap();
+            let member = world.members.iter().find(|m| m.seat == seat).unwrap();
             let sealed = order.execute(&member.keys, &mut world.rng).unwrap();
             for partial in &sealed {
                 let identity = member.keys.identity();
@@ -92,17 +92,18 @@ fn a_large_selection_comes_in_chunks() {
         world.write(&records);
     }
     let case = world.approved_case();
-    let at = seat(Role::Workflow, 1);
-    let approvable = world.approvable(&case, at).unwrap();
+    let seat = seat(Role::Workflow, 1);
+    let approvable = world.approvable(&case, seat).unwrap();
     let order = world.release_order(approvable).unwrap();
-    let member = world.members.iter().find(|m| m.seat == at).unwrap();
+    let member = world.members.iter().find(|m| m.seat == seat).unwrap();
     let sealed = order.execute(&member.keys, &mut world.rng).unwrap();
     assert_eq!(
         sealed.iter().map(|p| p.place.chunk).collect::<Vec<_>>(),
         [0, 1]
     );
     let identity = member.keys.identity();
-    let open = |at: usize| open_partial(&world.recipient, &sealed[at], &identity).unwrap();
+    let open =
+        |position: usize| open_partial(&world.recipient, &sealed[position], &identity).unwrap();
     let first = open(0);
     let second = open(1);
     assert_eq!(first.body().records.len(), PARTIAL_CHUNK_RECORDS);
@@ -119,10 +120,10 @@ fn a_large_selection_comes_in_chunks() {
 fn a_release_can_be_repeated_after_a_restart() {
     let mut world = World::new();
     let case = world.approved_case();
-    let at = seat(W1.0, W1.1);
-    let approvable = world.approvable(&case, at).unwrap();
+    let seat = seat(W1.0, W1.1);
+    let approvable = world.approvable(&case, seat).unwrap();
     drop(world.release_order(approvable).unwrap());
-    let again = world.approvable(&case, at).unwrap();
+    let again = world.approvable(&case, seat).unwrap();
     let logged = world.release_logged(&again).unwrap();
     assert_eq!(logged.leaf_index() as usize, world.leaves.len() - 1);
 }
@@ -133,8 +134,8 @@ fn a_release_can_be_repeated_after_a_restart() {
 fn a_partial_is_begun_before_there_are_values() {
     let mut world = World::new();
     let case = world.approved_case();
-    let at = seat(W1.0, W1.1);
-    let mut approvable = world.approvable(&case, at).unwrap();
+    let seat = seat(W1.0, W1.1);
+    let mut approvable = world.approvable(&case, seat).unwrap();
     let begin = |approvable: &mut ApprovableRelease, world: &mut World| {
         approvable.begin_partial(&world.follower, &mut world.rng)
     };
@@ -145,7 +146,7 @@ fn a_partial_is_begun_before_there_are_values() {
     assert!(!begin(&mut approvable, &mut world), "it is begun");
 
     let order = ReleaseOrder::new(approvable, logged).unwrap();
-    let keys = &world.member(at).keys;
+    let keys = &world.member(seat).keys;
     let [mut rng, unasked] = [1, 1].map(StdRng::seed_from_u64);
     let sealed = order.execute(keys, &mut rng).unwrap();
     assert_eq!(rng, unasked, "nothing was left to encapsulate");
@@ -162,10 +163,10 @@ fn recalled_request_not_released() {
         reason: "annulled".to_owned(),
         by: name("judge"),
     };
-    let at = seat(W1.0, W1.1);
+    let seat = seat(W1.0, W1.1);
     let mut world = World::new();
     let case = world.approved_case();
-    let approvable = world.approvable(&case, at).unwrap();
+    let approvable = world.approvable(&case, seat).unwrap();
     world.log_leaf(LeafContent::Release(*approvable.intent()));
     world.log_leaf(recall(&case));
     let refusal = world.release_logged(&approvable).unwrap_err();
@@ -173,7 +174,7 @@ fn recalled_request_not_released() {
         index: world.leaves.len() as u64 - 1,
     });
     assert_eq!(refusal, ReleaseRefusal::Logged(late));
-    let refusal = world.release_refusal(&case, at);
+    let refusal = world.release_refusal(&case, seat);
     assert!(matches!(
         refusal,
         ReleaseRefusal::Request(RequestRefusal::Recalled { .. })
@@ -206,10 +207,10 @@ fn a_recall_beyond_the_checkpoint_counts() {
 /// ends it.
 #[test]
 fn frozen_jurisdiction_releases_nothing() {
-    let at = seat(W1.0, W1.1);
+    let seat = seat(W1.0, W1.1);
     let mut world = World::new();
     let case = world.approved_case();
-    let approvable = world.approvable(&case, at).unwrap();
+    let approvable = world.approvable(&case, seat).unwrap();
     world.log_leaf(LeafContent::Release(*approvable.intent()));
     let freeze = LeafContent::Freeze {
         reason: "alarm".to_owned(),
@@ -222,7 +223,7 @@ fn frozen_jurisdiction_releases_nothing() {
         ReleaseRefusal::Logged(ReleaseLoggedRefusal::Frozen(FrozenRefusal::Frozen { .. }))
     ));
     assert!(matches!(
-        world.release_refusal(&case, at),
+        world.release_refusal(&case, seat),
         ReleaseRefusal::Frozen(_)
     ));
     world.log_leaf(LeafContent::Unfreeze {
@@ -235,10 +236,10 @@ fn frozen_jurisdiction_releases_nothing() {
 /// not enough.
 #[test]
 fn nothing_is_released_before_the_own_leaf_is_logged() {
-    let at = seat(W1.0, W1.1);
+    let member_seat = seat(W1.0, W1.1);
     let mut world = World::new();
     let case = world.approved_case();
-    let approvable = world.approvable(&case, at).unwrap();
+    let approvable = world.approvable(&case, member_seat).unwrap();
     let unlogged = world.release_logged(&approvable).unwrap_err();
     assert!(matches!(
         unlogged,
@@ -252,16 +253,16 @@ fn nothing_is_released_before_the_own_leaf_is_logged() {
 /// Attack: an intent that was logged before the quorum was complete is replayed after it.
 #[test]
 fn a_leaf_before_the_quorum_does_not_count() {
-    let at = seat(W1.0, W1.1);
+    let seat = seat(W1.0, W1.1);
     let mut other = World::new();
     let case = other.approved_case();
-    let intent = *other.approvable(&case, at).unwrap().intent();
+    let intent = *other.approvable(&case, seat).unwrap().intent();
 
     let mut world = World::new();
     let case = world.submit(&world.request(1));
     world.log_leaf(LeafContent::Release(intent));
     world.approve_by_quorums(&case);
-    let approvable = world.approvable(&case, at).unwrap();
+    let approvable = world.approvable(&case, seat).unwrap();
     assert_eq!(*approvable.intent(), intent);
     let refusal = world.release_logged(&approvable).unwrap_err();
     assert!(matches!(
@@ -274,29 +275,29 @@ fn a_leaf_before_the_quorum_does_not_count() {
 /// that request, and an approver that has logged a release to one recipient makes none to another.
 #[test]
 fn rerelease_other_recipient_refused() {
-    let at = seat(W1.0, W1.1);
+    let seat = seat(W1.0, W1.1);
     let mut world = World::new();
     let case = world.approved_case();
-    let approvable = world.approvable(&case, at).unwrap();
+    let approvable = world.approvable(&case, seat).unwrap();
     drop(world.release_order(approvable).unwrap());
 
     let mut request = case.request.clone();
     let thief = bailiwick_threshold::DecapsulationKey::from_bytes(&[66; 32]);
     request.recipient.key = thief.encapsulation_key();
     let other = world.submit(&request);
-    let refusal = world.release_refusal(&other, at);
+    let refusal = world.release_refusal(&other, seat);
     assert_eq!(refusal, ReleaseRefusal::Request(RequestRefusal::Recipient));
     // The approvals do not transfer even if the trust file lists the other recipient.
     world.trust.recipients[0].key = thief.encapsulation_key();
     assert!(matches!(
-        world.release_refusal(&other, at),
+        world.release_refusal(&other, seat),
         ReleaseRefusal::Quorum(_)
     ));
 
     // The log has a release of the first request in the approver's name, but to another recipient.
     let mut world = World::new();
     let case = world.approved_case();
-    let approvable = world.approvable(&case, at).unwrap();
+    let approvable = world.approvable(&case, seat).unwrap();
     let forged = ReleaseIntent {
         recipient: Digest([1; 32]),
         ..*approvable.intent()
@@ -318,16 +319,16 @@ fn recipient_key_swapped_refused() {
     let mut swapped = world.approved_case();
     let thief = bailiwick_threshold::DecapsulationKey::from_bytes(&[66; 32]);
     swapped.request.recipient.key = thief.encapsulation_key();
-    let at = seat(W1.0, W1.1);
+    let seat = seat(W1.0, W1.1);
     // The change makes it a different request, which is neither logged nor approved.
-    let refusal = world.release_refusal(&swapped, at);
+    let refusal = world.release_refusal(&swapped, seat);
     assert!(matches!(
         refusal,
         ReleaseRefusal::Request(RequestRefusal::NotIncluded { .. })
     ));
     // If a colluding vault logs that request, its key still does not match the trust file.
     world.submit_case(&swapped);
-    let refusal = world.release_refusal(&swapped, at);
+    let refusal = world.release_refusal(&swapped, seat);
     assert_eq!(refusal, ReleaseRefusal::Request(RequestRefusal::Recipient));
 }
 
@@ -356,10 +357,10 @@ fn checks_of_two_requests_do_not_go_together() {
     let first = world.approved_case();
     let second = world.submit(&world.request(2));
     world.approve_by_quorums(&second);
-    let at = seat(W1.0, W1.1);
-    let keys = |world: &World| world.members.iter().position(|m| m.seat == at).unwrap();
-    let a = world.run_checks(&first, at).unwrap();
-    let b = world.run_checks(&second, at).unwrap();
+    let seat = seat(W1.0, W1.1);
+    let keys = |world: &World| world.members.iter().position(|m| m.seat == seat).unwrap();
+    let a = world.run_checks(&first, seat).unwrap();
+    let b = world.run_checks(&second, seat).unwrap();
     let mixed = crate::Checks {
         quorum: b.quorum,
         ..a
@@ -368,8 +369,8 @@ fn checks_of_two_requests_do_not_go_together() {
     let error = crate::ApprovableRelease::new(mixed, member).unwrap_err();
     assert_eq!(error, mismatch_refusal("quorum"));
     let mixed = crate::Checks {
-        policy: world.run_checks(&first, at).unwrap().policy,
-        ..world.run_checks(&second, at).unwrap()
+        policy: world.run_checks(&first, seat).unwrap().policy,
+        ..world.run_checks(&second, seat).unwrap()
     };
     let member = &world.members[keys(&world)].keys;
     let error = crate::ApprovableRelease::new(mixed, member).unwrap_err();
@@ -392,9 +393,9 @@ fn another_members_keys_do_not_fit() {
 fn a_member_without_its_own_reviewers_approval_refuses() {
     let mut world = World::new();
     let case = world.approved_case();
-    let at = seat(Role::Workflow, 3);
+    let seat = seat(Role::Workflow, 3);
     assert!(matches!(
-        world.release_refusal(&case, at),
+        world.release_refusal(&case, seat),
         ReleaseRefusal::OwnReviewer(_)
     ));
 }
@@ -402,11 +403,11 @@ fn a_member_without_its_own_reviewers_approval_refuses() {
 /// The budget is counted from the member's own leaves.
 #[test]
 fn budgets_per_request_and_day_hold() {
-    let at = seat(W1.0, W1.1);
+    let seat = seat(W1.0, W1.1);
     let mut world = World::new();
     let case = world.approved_case();
     world.trust.budget.records_per_request = 2;
-    let refusal = world.release_refusal(&case, at);
+    let refusal = world.release_refusal(&case, seat);
     let expected = PolicyRefusal::RequestBudget {
         count: 3,
         budget: 2,
@@ -416,10 +417,10 @@ fn budgets_per_request_and_day_hold() {
     let mut world = World::new();
     world.trust.budget.records_per_day = 5;
     let case = world.approved_case();
-    let approvable = world.approvable(&case, at).unwrap();
+    let approvable = world.approvable(&case, seat).unwrap();
     drop(world.release_order(approvable).unwrap());
     // Releasing the same request again does not count twice.
-    assert!(world.approvable(&case, at).is_ok());
+    assert!(world.approvable(&case, seat).is_ok());
     let second = world.submit(&world.request(2));
     world.approve_by_quorums(&second);
     let expected = PolicyRefusal::DayBudget {
@@ -428,23 +429,23 @@ fn budgets_per_request_and_day_hold() {
         budget: 5,
     };
     let full = ReleaseRefusal::Policy(expected);
-    assert_eq!(world.release_refusal(&second, at), full);
+    assert_eq!(world.release_refusal(&second, seat), full);
     // The next day's budget applies once no leader could still date a leaf on the previous day.
     world.now = world.now.plus(MIDNIGHT);
-    assert_eq!(world.release_refusal(&second, at), full);
+    assert_eq!(world.release_refusal(&second, seat), full);
     world.now = world.now.plus(STAMP_LEAD);
-    assert!(world.approvable(&second, at).is_ok());
+    assert!(world.approvable(&second, seat).is_ok());
 }
 
 /// A release that is posted in a day's first seconds may be dated on the day before, so it counts
 /// against both days' budgets.
 #[test]
 fn release_posted_just_after_midnight_counts_on_both_days() {
-    let at = seat(W1.0, W1.1);
+    let seat = seat(W1.0, W1.1);
     let mut world = World::new();
     world.trust.budget.records_per_day = 8;
     let first = world.approved_case();
-    let approvable = world.approvable(&first, at).unwrap();
+    let approvable = world.approvable(&first, seat).unwrap();
     drop(world.release_order(approvable).unwrap());
     let [second, third] = [2, 3].map(|salt| {
         let case = world.submit(&world.request(salt));
@@ -453,8 +454,8 @@ fn release_posted_just_after_midnight_counts_on_both_days() {
     });
     let midnight = world.now.plus(MIDNIGHT);
     world.now = midnight;
-    let posted = world.approvable(&second, at).unwrap();
-    let late = world.approvable(&third, at).unwrap();
+    let posted = world.approvable(&second, seat).unwrap();
+    let late = world.approvable(&third, seat).unwrap();
     let beside = |now| {
         let posted = std::iter::once(&posted);
         let own = (&world.trust, &world.follower);
@@ -475,14 +476,14 @@ fn release_posted_just_after_midnight_counts_on_both_days() {
 /// between them, the first is still released.
 #[test]
 fn a_full_day_delays_an_order_and_stops_no_other() {
-    let at = seat(W1.0, W1.1);
+    let seat = seat(W1.0, W1.1);
     let mut world = World::new();
     world.trust.budget.records_per_day = 5;
     let first = world.approved_case();
     let second = world.submit(&world.request(2));
     world.approve_by_quorums(&second);
-    let posted = world.approvable(&first, at).unwrap();
-    let late = world.approvable(&second, at).unwrap();
+    let posted = world.approvable(&first, seat).unwrap();
+    let late = world.approvable(&second, seat).unwrap();
     let beside = |world: &World, other| {
         let own = (&world.trust, &world.follower);
         let posted = std::iter::once(other);
@@ -505,9 +506,9 @@ fn a_full_day_delays_an_order_and_stops_no_other() {
         world.release_logged(&late).unwrap_err(),
         ReleaseRefusal::Logged(refused)
     );
-    assert!(world.approvable(&first, at).is_ok(), "checked once more");
+    assert!(world.approvable(&first, seat).is_ok(), "checked once more");
     assert_eq!(
-        world.release_refusal(&second, at),
+        world.release_refusal(&second, seat),
         ReleaseRefusal::Policy(full)
     );
 
@@ -524,11 +525,11 @@ fn a_full_day_delays_an_order_and_stops_no_other() {
 /// could be counted.
 #[test]
 fn authority_budget_counts_requests_without_orders() {
-    let at = seat(W1.0, W1.1);
+    let seat = seat(W1.0, W1.1);
     let mut world = World::new();
     world.trust.budget.orders.requests_per_authority_day = 1;
     let first = world.approved_case();
-    let approvable = world.approvable(&first, at).unwrap();
+    let approvable = world.approvable(&first, seat).unwrap();
     drop(world.release_order(approvable).unwrap());
     let second = world.submit(&world.request(2));
     world.approve_by_quorums(&second);
@@ -540,18 +541,20 @@ fn authority_budget_counts_requests_without_orders() {
     });
     // No vault has shown the first request, so it counts until it is known to belong to another
     // authority.
-    assert_eq!(world.release_refusal(&second, at), refused);
+    assert_eq!(world.release_refusal(&second, seat), refused);
     let unread = |world: &World, case: &Case| {
         let follower = &world.follower;
         let request = case.request.id();
-        world.earlier.unread_releases(follower, at, request)
+        world.earlier.unread_releases(follower, seat, request)
     };
     assert_eq!(unread(&world, &second), [first.request.id()]);
     world.earlier.add(&first.request);
-    assert_eq!(world.release_refusal(&second, at), refused);
+    assert_eq!(world.release_refusal(&second, seat), refused);
     let mut other = second.request.clone();
     other.authority = name("parquet-paris");
-    let asker = world.earlier.asking_authority(&world.follower, at, &other);
+    let asker = world
+        .earlier
+        .asking_authority(&world.follower, seat, &other);
     assert!(asker.others.is_empty());
 
     // After a restart days later, the approver reads the requests that count on the day of its
@@ -570,7 +573,7 @@ fn authority_budget_counts_requests_without_orders() {
 /// counts against the current one. The past day's budget applies too.
 #[test]
 fn a_log_whose_time_stands_still_gives_no_second_budget() {
-    let at = seat(W1.0, W1.1);
+    let seat = seat(W1.0, W1.1);
     let mut world = World::new();
     world.trust.budget.records_per_day = 5;
     let first = world.approved_case();
@@ -580,7 +583,7 @@ fn a_log_whose_time_stands_still_gives_no_second_budget() {
     let tomorrow = stamp.plus(MIDNIGHT + STAMP_LEAD);
     let release = |world: &mut World, case| {
         world.now = tomorrow;
-        let approvable = world.approvable(case, at).unwrap();
+        let approvable = world.approvable(case, seat).unwrap();
         world.now = stamp;
         world.log_leaf(LeafContent::Release(*approvable.intent()));
         world.now = tomorrow;
@@ -604,13 +607,13 @@ fn a_log_whose_time_stands_still_gives_no_second_budget() {
 /// partial is made.
 #[test]
 fn erased_key_releases_nothing() {
-    let at = seat(W1.0, W1.1);
+    let seat = seat(W1.0, W1.1);
     let mut world = World::new();
     let case = world.approved_case();
-    let approvable = world.approvable(&case, at).unwrap();
+    let approvable = world.approvable(&case, seat).unwrap();
     let order = world.release_order(approvable).unwrap();
     let kid = world.certificate.kid(0).unwrap();
-    let member = world.members.iter_mut().find(|m| m.seat == at).unwrap();
+    let member = world.members.iter_mut().find(|m| m.seat == seat).unwrap();
     assert!(member.keys.erase(super::world::france(), kid));
     let error = order.execute(&member.keys, &mut world.rng).unwrap_err();
     assert_eq!(error, ReleaseError::NoKey(kid));
@@ -620,13 +623,13 @@ fn erased_key_releases_nothing() {
 /// quorum without providing shares.
 #[test]
 fn member_without_the_key_logs_no_release() {
-    let at = seat(W1.0, W1.1);
+    let seat = seat(W1.0, W1.1);
     let mut world = World::new();
     let case = world.approved_case();
     let kid = world.certificate.kid(0).unwrap();
-    let member = world.members.iter_mut().find(|m| m.seat == at).unwrap();
+    let member = world.members.iter_mut().find(|m| m.seat == seat).unwrap();
     assert!(member.keys.erase(super::world::france(), kid));
-    let refusal = world.release_refusal(&case, at);
+    let refusal = world.release_refusal(&case, seat);
     assert_eq!(refusal, ReleaseRefusal::Release(ReleaseError::NoKey(kid)));
     assert!(!refusal.may_pass_later(), "it is said, and logged");
 }
@@ -634,14 +637,14 @@ fn member_without_the_key_logs_no_release() {
 /// An empty selection is refused, and so is one over the request's cap.
 #[test]
 fn empty_and_oversize_selections_refused() {
-    let at = seat(W1.0, W1.1);
+    let seat = seat(W1.0, W1.1);
     let mut world = World::new();
     let mut request = world.request(1);
     request.scope[0].subject = super::world::subject(9);
     let request = world.with_document(request);
     let case = world.submit(&request);
     world.approve_by_quorums(&case);
-    let refusal = world.release_refusal(&case, at);
+    let refusal = world.release_refusal(&case, seat);
     assert_eq!(refusal, ReleaseRefusal::Selection(SelectionRefusal::Empty));
 
     let mut world = World::new();
@@ -650,7 +653,7 @@ fn empty_and_oversize_selections_refused() {
     let case = world.submit(&request);
     world.approve_by_quorums(&case);
     assert!(matches!(
-        world.release_refusal(&case, at),
+        world.release_refusal(&case, seat),
         ReleaseRefusal::Policy(_)
     ));
 }
@@ -658,18 +661,18 @@ fn empty_and_oversize_selections_refused() {
 /// An expired request is refused by the approver's clock, or by log time if that clock is behind.
 #[test]
 fn expired_request_refused() {
-    let at = seat(W1.0, W1.1);
+    let seat = seat(W1.0, W1.1);
     let mut world = World::new();
     let case = world.approved_case();
     world.now = case.request.not_after;
     let expired = ReleaseRefusal::Request(RequestRefusal::Expired);
-    assert_eq!(world.release_refusal(&case, at), expired);
+    assert_eq!(world.release_refusal(&case, seat), expired);
     world.log_leaf(LeafContent::Unfreeze {
         by: name("operator"),
     });
     world.sync();
     world.now = NOON;
-    assert_eq!(world.release_refusal(&case, at), expired);
+    assert_eq!(world.release_refusal(&case, seat), expired);
 }
 
 /// A refusal is signed, and can be verified by itself.
@@ -677,12 +680,12 @@ fn expired_request_refused() {
 fn refusals_are_signed() {
     let mut world = World::new();
     let case = world.submit(&world.request(1));
-    let at = seat(W1.0, W1.1);
-    let refusal = world.release_refusal(&case, at);
+    let seat = seat(W1.0, W1.1);
+    let refusal = world.release_refusal(&case, seat);
     assert_eq!(refusal.check(), "quorum");
     assert!(refusal.may_pass_later());
-    let keys = &world.member(at).keys;
-    let signed = keys.refuse(case.request.id(), at, &refusal, world.now);
+    let keys = &world.member(seat).keys;
+    let signed = keys.refuse(case.request.id(), seat, &refusal, world.now);
     assert_eq!(signed.verify(&keys.identity()), Ok(()));
     let read = SignedRefusal::from_bytes(&signed.to_bytes()).unwrap();
     assert_eq!(read, signed);

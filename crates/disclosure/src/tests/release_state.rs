@@ -74,12 +74,8 @@ impl Story {
     fn new() -> Self {
         let mut world = World::new();
         let case = world.approved_case();
-        let at = seat(Role::Workflow, 1);
-        Self {
-            world,
-            case,
-            seat: at,
-        }
+        let seat = seat(Role::Workflow, 1);
+        Self { world, case, seat }
     }
 
     fn passed_event(&mut self) -> ReleaseEvent {
@@ -114,7 +110,11 @@ impl Story {
         let Some(ReleaseAction::Seal { order, count: 3 }) = action else {
             panic!("{action:?}");
         };
-        let member = self.world.members.iter().find(|one| one.seat == self.seat);
+        let member = self
+            .world
+            .members
+            .iter()
+            .find(|member| member.seat == self.seat);
         let keys = &member.unwrap().keys;
         let rng = &mut self.world.rng;
         let sealed = order.seal(keys, rng, self.world.now).unwrap();
@@ -277,36 +277,36 @@ fn failure_after_sending_logs_no_refusal() {
     };
     let (state, action) = expect_kept(State::default().apply_event(refused));
     assert!(matches!(state, State::Refused));
-    let said = matches!(
+    let is_reported = matches!(
         action,
         Some(ReleaseAction::Say(ReleaseNews::NotSentAgain(_)))
     );
-    assert!(said);
+    assert!(is_reported);
 }
 
 /// An exhausted budget is reported once, whether before or after the intent. It is reported again
 /// only if there was room in between.
 #[test]
 fn a_release_that_waits_for_room_in_the_budget_says_so_once() {
-    let says = |action: &Option<ReleaseAction>| {
+    let is_reported = |action: &Option<ReleaseAction>| {
         matches!(action, Some(ReleaseAction::Say(ReleaseNews::OverBudget(_))))
     };
     let late = || ReleaseLoggedRefusal::Budget(over_budget());
     let (state, first) =
         expect_kept(State::default().apply_event(refusal_event(over_budget(), SIZES)));
     let (mut state, second) = expect_kept(state.apply_event(refusal_event(over_budget(), SIZES)));
-    assert!(says(&first) && !says(&second) && state.is_over_budget());
+    assert!(is_reported(&first) && !is_reported(&second) && state.is_over_budget());
     if let State::Due(due) = &mut state {
         due.note_room();
     }
     let (_, again) = expect_kept(state.apply_event(refusal_event(over_budget(), SIZES)));
-    assert!(says(&again));
+    assert!(is_reported(&again));
 
     let intended = Story::new().intended_state();
     assert!(!intended.is_over_budget());
     let (intended, first) = expect_kept(intended.apply_event(refusal_event(late(), SIZES)));
     let (intended, second) = expect_kept(intended.apply_event(refusal_event(late(), SIZES)));
-    assert!(says(&first) && !says(&second) && intended.is_over_budget());
+    assert!(is_reported(&first) && !is_reported(&second) && intended.is_over_budget());
     assert!(matches!(intended, State::Intended(_)), "its leaf stands");
     let (due, _) = expect_kept(intended.apply_event(ReleaseEvent::IntentRefused));
     assert!(due.is_over_budget(), "it was said");
@@ -317,8 +317,8 @@ fn a_release_that_waits_for_room_in_the_budget_says_so_once() {
 #[test]
 fn other_delays_are_reported_once() {
     let (state, action) = expect_kept(State::default().apply_event(ReleaseEvent::Unsupplied));
-    let said = matches!(action, Some(ReleaseAction::Say(ReleaseNews::Unsupplied)));
-    assert!(said);
+    let is_reported = matches!(action, Some(ReleaseAction::Say(ReleaseNews::Unsupplied)));
+    assert!(is_reported);
     let (mut state, action) = expect_kept(state.apply_event(ReleaseEvent::Unsupplied));
     assert!(state.is_unsupplied() && action.is_none());
     for is_new in [true, false] {
@@ -397,8 +397,8 @@ fn freeze_delays_and_recall_withholds_partials() {
     let recalled = ReleaseLoggedRefusal::from(RequestRefusal::Recalled { index: 9 });
     let (state, action) = state.apply_event(ReleaseEvent::HeldBack(recalled.into()));
     assert!(state.is_none());
-    let said = matches!(action, Some(ReleaseAction::Say(ReleaseNews::Withheld(_))));
-    assert!(said);
+    let is_reported = matches!(action, Some(ReleaseAction::Say(ReleaseNews::Withheld(_))));
+    assert!(is_reported);
 }
 
 /// The log may forbid a large release while it is being sent, so the approver checks again between
@@ -477,7 +477,7 @@ fn state_derived_from_a_destroyed_key_is_dropped() {
     let mut story = Story::new();
     let kid = story.world.certificate.kid(0).unwrap();
     let other = KeyId([9; 32]);
-    for (what, goes) in [
+    for (destroyed, is_dropped) in [
         (DestroyedSecret::Period(kid), true),
         (DestroyedSecret::Period(other), false),
         (DestroyedSecret::Capsules((HoldId([9; 32]), kid)), false),
@@ -486,12 +486,13 @@ fn state_derived_from_a_destroyed_key_is_dropped() {
         let (state, _) = expect_kept(
             story
                 .intended_state()
-                .apply_event(ReleaseEvent::Destroyed(what)),
+                .apply_event(ReleaseEvent::Destroyed(destroyed)),
         );
         assert!(matches!(state, State::Due(_)), "its parts are open");
         for state in [story.sealed_state(), story.delivered_state()] {
-            let (state, action) = expect_kept(state.apply_event(ReleaseEvent::Destroyed(what)));
-            assert_eq!(matches!(state, State::Due(_)), goes, "{what:?}");
+            let (state, action) =
+                expect_kept(state.apply_event(ReleaseEvent::Destroyed(destroyed)));
+            assert_eq!(matches!(state, State::Due(_)), is_dropped, "{destroyed:?}");
             assert!(action.is_none());
         }
     }

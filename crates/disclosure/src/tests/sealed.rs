@@ -28,19 +28,19 @@ struct Story {
 impl Story {
     fn new() -> Self {
         let mut world = World::new();
-        let at = seat(Role::Workflow, 1);
-        let identity = world.member(at).keys.identity();
+        let seat = seat(Role::Workflow, 1);
+        let identity = world.member(seat).keys.identity();
         world.follower = world.follower.clone().with_member(identity);
         let mut request = world.request(1);
         request.not_after = NOON.plus(10 * DAY);
         let case = world.submit(&request);
         world.approve_by_quorums(&case);
-        let approvable = world.approvable(&case, at).unwrap();
+        let approvable = world.approvable(&case, seat).unwrap();
         let order = world.release_order(approvable).unwrap();
-        let member = world.members.iter().find(|m| m.seat == at).unwrap();
+        let member = world.members.iter().find(|m| m.seat == seat).unwrap();
         let sealed = order.seal(&member.keys, &mut world.rng, world.now);
         Self {
-            seat: at,
+            seat,
             request: request.id(),
             sealed: sealed.unwrap(),
             world,

@@ -60,12 +60,12 @@ fn a_search_finds_the_records_of_a_number_or_an_address() {
     let case = submit_and_approve(&mut world, case);
     let tokens = world.search_tokens(&case);
     assert_eq!(tokens.len(), 2);
-    let mut found: Vec<_> = tokens
+    let mut subjects: Vec<_> = tokens
         .iter()
         .map(|token| subjects_with_token(&world, token))
         .collect();
-    found.sort_by_key(Vec::len);
-    assert_eq!(found, [vec![subject(1)], vec![subject(1), subject(2)]]);
+    subjects.sort_by_key(Vec::len);
+    assert_eq!(subjects, [vec![subject(1)], vec![subject(1), subject(2)]]);
     // Another number has a different token in the same session, which matches no record.
     let request = world.search_request(&["+33600000000"]);
     let case = world.select_sessions(&request);
@@ -129,13 +129,13 @@ fn an_entry_that_is_not_of_the_scope_is_refused() {
 #[test]
 fn a_session_outside_the_window_is_refused() {
     let mut world = world();
-    let shown = world.search_request(&[ADDRESS]);
-    let mut request = shown.clone();
+    let other_search = world.search_request(&[ADDRESS]);
+    let mut request = other_search.clone();
     // The session was opened at noon.
     request.scope[0].to = NOON.minute();
     let honest = world.select_sessions(&request);
     assert_eq!(honest.selection.count, 0);
-    let mut case = world.select_sessions(&shown);
+    let mut case = world.select_sessions(&other_search);
     case.selection = Selection {
         request: request.id(),
         ..case.selection
@@ -181,12 +181,12 @@ fn a_search_is_for_the_orders_numbers_and_addresses_alone() {
         let case = change(&mut world);
         let case = submit_and_approve(&mut world, case);
         let seats = [first_workflow_seat(), seat(Role::LegalReview, 2)];
-        let [one, other] = seats.map(|at| match world.release_refusal(&case, at) {
+        let [first, other] = seats.map(|at| match world.release_refusal(&case, at) {
             ReleaseRefusal::Subjects(refusal) => refusal,
             other => panic!("another refusal: {other}"),
         });
-        assert_eq!(one, other);
-        one
+        assert_eq!(first, other);
+        first
     };
     let account = refuse(|world| {
         let mut request = world.request(1);

@@ -134,8 +134,8 @@ fn only_the_persons_key_file_confirms() {
 #[test]
 fn an_approval_that_is_taken_back_counts_no_more() {
     let (mut world, case, approval) = approved_case();
-    let back = signer::look_again(&approval, LookAction::TakeBack);
-    log_look(&mut world, back);
+    let take_back = signer::look_again(&approval, LookAction::TakeBack);
+    log_look(&mut world, take_back);
     let mut other = approval.statement.clone();
     other.checklist = Digest([9; 32]);
     log_decision(&mut world, &approval);
@@ -153,9 +153,9 @@ fn nobody_takes_back_what_others_decided() {
     let statement = SecondLookStatement::about(&approval, LookAction::TakeBack, NOON);
     log_look(&mut world, SecondLook::sign(statement, &deputy_key()));
     // A decision that was signed with a key file cannot be taken back either.
-    let at = seat(Role::LegalReview, 1);
-    let key = world.member(at).reviewer.clone();
-    let read = Approval::sign(world.statement(&case, at), &key);
+    let seat = seat(Role::LegalReview, 1);
+    let key = world.member(seat).reviewer.clone();
+    let read = Approval::sign(world.statement(&case, seat), &key);
     log_decision(&mut world, &read);
     let statement = SecondLookStatement::about(&read, LookAction::TakeBack, NOON);
     log_look(&mut world, SecondLook::sign(statement, &key));
@@ -214,8 +214,8 @@ fn a_refusal_is_taken_back() {
     log_decision(&mut world, &refusal);
     world.approve(&case, passkey_seat());
     assert_eq!(check_quorum(&mut world, &case), too_few(Role::Workflow, 1));
-    let back = signer::look_again(&refusal, LookAction::TakeBack);
-    log_look(&mut world, back);
+    let take_back = signer::look_again(&refusal, LookAction::TakeBack);
+    log_look(&mut world, take_back);
     assert_eq!(check_quorum(&mut world, &case), Ok(()));
 }
 
@@ -228,8 +228,8 @@ fn approval_taken_back_after_the_intent_stops_the_release() {
     let approvable = world.approvable(&case, passkey_seat()).unwrap();
     world.log_leaf(LeafContent::Release(*approvable.intent()));
     assert!(world.release_logged(&approvable).is_ok());
-    let back = signer::look_again(&approval, LookAction::TakeBack);
-    log_look(&mut world, back);
+    let take_back = signer::look_again(&approval, LookAction::TakeBack);
+    log_look(&mut world, take_back);
     let outdated = ReleaseRefusal::Logged(ReleaseLoggedRefusal::Outdated);
     assert_eq!(world.release_logged(&approvable).unwrap_err(), outdated);
 

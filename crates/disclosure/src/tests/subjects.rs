@@ -31,16 +31,20 @@ fn document(accounts: &[&str]) -> OrderDocument {
 }
 
 /// Encrypts a document's bytes to an approver under `digest`, which may belong to another document.
-fn seal(world: &mut World, document: &[u8], digest: Digest, at: Seat) -> SealedDocument {
+fn seal(world: &mut World, document: &[u8], digest: Digest, seat: Seat) -> SealedDocument {
     let certificate = world.certificate.id();
     let body = world.certificate.body();
-    let to = &body.committee(at.role).member(at.slot).unwrap().documents;
-    let info = SealedDocument::info(&certificate, &digest, at.role, at.slot);
+    let to = &body
+        .committee(seat.role)
+        .member(seat.slot)
+        .unwrap()
+        .documents;
+    let info = SealedDocument::info(&certificate, &digest, seat.role, seat.slot);
     let sealed = SealedDocument {
         certificate,
         digest,
-        role: at.role,
-        slot: at.slot,
+        role: seat.role,
+        slot: seat.slot,
         sealed: hpke::seal(&mut world.rng, to, &info, document).unwrap(),
     };
     SealedDocument::from_bytes(&sealed.to_bytes()).unwrap()
@@ -65,11 +69,11 @@ fn request(world: &World, accounts: &[&str], documents: Digest) -> DisclosureReq
 
 fn verify(
     world: &World,
-    at: Seat,
+    seat: Seat,
     request: &DisclosureRequest,
     sealed: &SealedDocument,
 ) -> Result<SubjectsConfirmed, SubjectRefusal> {
-    let keys = &world.member(at).keys;
+    let keys = &world.member(seat).keys;
     SubjectsConfirmed::verify(keys, &world.trust, &key(1), request, sealed)
 }
 
@@ -117,8 +121,8 @@ fn pseudonym_checked_by_each_role() {
         let expected = digest;
         let got = forged.digest();
         assert_eq!(refused, SubjectRefusal::Digest { expected, got });
-        let named = seal(&mut world, &forged.to_bytes(), forged.digest(), at);
-        let refused = verify(&world, at, &other, &named).unwrap_err();
+        let naming_forged = seal(&mut world, &forged.to_bytes(), forged.digest(), at);
+        let refused = verify(&world, at, &other, &naming_forged).unwrap_err();
         assert_eq!(refused, SubjectRefusal::OtherDocument);
     }
 }
@@ -131,35 +135,35 @@ fn documents_of_others_are_refused() {
     let order = document(&["suspect-1"]);
     let bytes = order.to_bytes();
     let digest = order.digest();
-    let at = seat(Role::Workflow, 1);
+    let member_seat = seat(Role::Workflow, 1);
     let colleague = seat(Role::Workflow, 2);
     let good = request(&world, &["suspect-1"], digest);
-    let mine = seal(&mut world, &bytes, digest, at);
-    assert!(verify(&world, at, &good, &mine).is_ok());
+    let mine = seal(&mut world, &bytes, digest, member_seat);
+    assert!(verify(&world, member_seat, &good, &mine).is_ok());
     let theirs = seal(&mut world, &bytes, digest, colleague);
-    let refused = verify(&world, at, &good, &theirs).unwrap_err();
+    let refused = verify(&world, member_seat, &good, &theirs).unwrap_err();
     assert_eq!(refused, SubjectRefusal::OtherDocument);
     let relabelled = SealedDocument {
-        slot: at.slot,
+        slot: member_seat.slot,
         ..theirs
     };
-    let refused = verify(&world, at, &good, &relabelled).unwrap_err();
+    let refused = verify(&world, member_seat, &good, &relabelled).unwrap_err();
     assert!(matches!(refused, SubjectRefusal::Sealed(_)));
     let mut elsewhere = good.clone();
     elsewhere.jurisdiction = "DE".parse().unwrap();
-    let refused = verify(&world, at, &elsewhere, &mine).unwrap_err();
+    let refused = verify(&world, member_seat, &elsewhere, &mine).unwrap_err();
     assert_eq!(refused, SubjectRefusal::Jurisdiction);
     let mut case = good.clone();
     case.reference = "2026/2".to_owned();
     assert_eq!(
-        verify(&world, at, &case, &mine),
+        verify(&world, member_seat, &case, &mine),
         Err(SubjectRefusal::Reference)
     );
-    let keys = &world.member(at).keys;
+    let keys = &world.member(member_seat).keys;
     let old = SubjectsConfirmed::verify(keys, &world.trust, &key(2), &good, &mine);
     assert_eq!(old, Err(SubjectRefusal::Version { own: 2, got: 1 }));
-    let junk = seal(&mut world, b"no document", digest, at);
-    let refused = verify(&world, at, &good, &junk).unwrap_err();
+    let junk = seal(&mut world, b"no document", digest, member_seat);
+    let refused = verify(&world, member_seat, &good, &junk).unwrap_err();
     assert!(matches!(refused, SubjectRefusal::Malformed(_)));
     let unordered = document(&["b", "a"]).to_bytes();
     assert!(OrderDocument::from_bytes(&unordered).is_err());

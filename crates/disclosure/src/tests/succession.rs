@@ -79,8 +79,8 @@ fn propose_update(
 }
 
 /// Logs a reviewer's approval that refers to the roster after its first update.
-fn approve_by_update(world: &mut World, case: &Case, at: Seat, key: &SigningKey) {
-    let mut statement = world.statement(case, at);
+fn approve_by_update(world: &mut World, case: &Case, seat: Seat, key: &SigningKey) {
+    let mut statement = world.statement(case, seat);
     statement.rosters[0].roster = 1;
     world.log_approval(statement, key);
 }
@@ -180,14 +180,14 @@ fn a_reviewer_leaves_a_member_that_stays() {
     world.approve_by_quorums(&case);
     assert_eq!(check_quorum(&mut world, &case), Ok(0));
     let member = &mut world.trust.roster.workflow.members[0];
-    let gone = std::mem::replace(&mut member.reviewers, vec![reviewer("gus")]);
+    let old_reviewers = std::mem::replace(&mut member.reviewers, vec![reviewer("gus")]);
     let entry = FormerMember {
         role: Role::Workflow,
         slot: member.slot,
         name: member.name.clone(),
         organisation: member.organisation.clone(),
         identity: member.identity,
-        reviewers: gone,
+        reviewers: old_reviewers,
         departure: Departure::RemovedForCause,
     };
     let signed = world.certificate.certificate().clone();
@@ -195,8 +195,8 @@ fn a_reviewer_leaves_a_member_that_stays() {
     world.trust.former = vec![entry];
     let certificate = world.trust.verify_certificate(signed).unwrap();
     assert!(certificate.is_current());
-    let standing = world.trust.effective_thresholds(&certificate);
-    assert!(!standing.new_sessions_must_stop(), "{standing:?}");
+    let thresholds = world.trust.effective_thresholds(&certificate);
+    assert!(!thresholds.new_sessions_must_stop(), "{thresholds:?}");
     let roster = &world.trust.roster;
     let former = &world.trust.former;
     assert_eq!(check_former(roster, former), Ok(()));
@@ -224,8 +224,8 @@ fn name_of_a_stolen_member_cannot_be_reused() {
 }
 
 fn signer_seats() -> [Seat; 4] {
-    let of = |role| [1, 2].map(|slot| seat(role, slot));
-    let [workflow, legal_review] = Role::ALL.map(of);
+    let seats_in = |role| [1, 2].map(|slot| seat(role, slot));
+    let [workflow, legal_review] = Role::ALL.map(seats_in);
     [workflow[0], workflow[1], legal_review[0], legal_review[1]]
 }
 
@@ -254,15 +254,15 @@ fn backdated_update_does_not_skip_the_delay() {
     let after = trust_with_successor(&world.trust);
     let (mut roster, update) = update(&mut world, &after);
     let id = sign_and_log_update(&mut world, &mut roster, update, &after);
-    let mut life = KeyLifecycle::default();
-    world.leaves.iter().for_each(|leaf| life.fold(leaf));
+    let mut lifecycle = KeyLifecycle::default();
+    world.leaves.iter().for_each(|leaf| lifecycle.fold(leaf));
     let now = world.now.plus(DAY);
     let in_force = roster.in_force(&id, now).unwrap();
     let mut seen = SeenUpdates::default();
-    assert!(seen.note(&life, now), "it was not there before");
+    assert!(seen.note(&lifecycle, now), "it was not there before");
     assert!(!seen.has_waited(&in_force, now));
     let tomorrow = now.plus(DAY);
-    assert!(!seen.note(&life, tomorrow), "it is seen once");
+    assert!(!seen.note(&lifecycle, tomorrow), "it is seen once");
     assert!(seen.has_waited(&in_force, tomorrow));
     assert!(!SeenUpdates::default().has_waited(&in_force, tomorrow));
 }
@@ -287,8 +287,11 @@ pub(super) fn replace_member(world: &mut World) -> BTreeMap<SessionId, SealedPar
         let holder = &world.member(seat(Role::Workflow, slot)).keys;
         holder.resupply(&mut rng, &session, None, &after).unwrap()
     });
-    let one = successor.collect(&mut rng, &session, &[&first], &after);
-    assert!(one.unwrap().part.is_err(), "one holder has not every set");
+    let from_first = successor.collect(&mut rng, &session, &[&first], &after);
+    assert!(
+        from_first.unwrap().part.is_err(),
+        "one holder has not every set"
+    );
     let both = successor
         .collect(&mut rng, &session, &[&first, &second], &after)
         .unwrap();
@@ -305,7 +308,7 @@ pub(super) fn replace_member(world: &mut World) -> BTreeMap<SessionId, SealedPar
 fn a_successor_releases_old_records_with_what_it_was_given() {
     let mut world = World::new();
     let parts = replace_member(&mut world);
-    let at = seat(Role::Workflow, 3);
+    let seat = seat(Role::Workflow, 3);
     let signers = signer_seats();
     let mut request = world.request(1);
     request.not_after = world.now.plus(DAY);
@@ -314,22 +317,22 @@ fn a_successor_releases_old_records_with_what_it_was_given() {
         let key = world.member(place).reviewer.clone();
         approve_by_update(&mut world, &case, place, &key);
     }
-    approve_by_update(&mut world, &case, at, &signing_key("gus"));
+    approve_by_update(&mut world, &case, seat, &signing_key("gus"));
     let sid = *parts.keys().next().unwrap();
     let refused = ReleaseRefusal::Release(ReleaseError::Part(sid));
-    assert_eq!(world.release_refusal(&case, at), refused);
-    let checks = world.run_checks(&case, at).unwrap();
-    let keys = &world.member(at).keys;
+    assert_eq!(world.release_refusal(&case, seat), refused);
+    let checks = world.run_checks(&case, seat).unwrap();
+    let keys = &world.member(seat).keys;
     let dealt = checks.dealt_to_another(keys);
     assert!(dealt.iter().map(|one| one.sid).eq([sid]), "{dealt:?}");
-    let kept = StoredMaterial {
+    let material = StoredMaterial {
         parts,
         ..StoredMaterial::default()
     };
-    let approvable = ApprovableRelease::with_stored_material(checks, kept, keys).unwrap();
+    let approvable = ApprovableRelease::with_stored_material(checks, material, keys).unwrap();
     let order = world.release_order(approvable).unwrap();
     let mut rng = StdRng::seed_from_u64(10);
-    let sealed = order.execute(&world.member(at).keys, &mut rng).unwrap();
+    let sealed = order.execute(&world.member(seat).keys, &mut rng).unwrap();
     assert_eq!(sealed.len(), 1);
     let stayed = world.run_checks(&case, signers[0]).unwrap();
     let dealt = stayed.dealt_to_another(&world.member(signers[0]).keys);

@@ -108,21 +108,24 @@ fn duplicate_keys_refused() {
 #[test]
 fn a_reviewer_may_decide_with_a_passkey() {
     let world = World::without_records();
-    let at = seat(Role::Workflow, 1);
-    let key = IdentityKey::of(&world.member(at).reviewer);
-    let stated = toml::to_string(&passkey()).unwrap();
-    let stated = format!("passkey = {{ {} }}", stated.trim().replace('\n', ", "));
+    let seat = seat(Role::Workflow, 1);
+    let key = IdentityKey::of(&world.member(seat).reviewer);
+    let passkey_text = toml::to_string(&passkey()).unwrap();
+    let passkey_text = format!(
+        "passkey = {{ {} }}",
+        passkey_text.trim().replace('\n', ", ")
+    );
     let text = world
         .trust_text
-        .replace(&format!("key = \"{key}\""), &stated);
+        .replace(&format!("key = \"{key}\""), &passkey_text);
     let file = TrustFile::parse(&text).unwrap();
     let roster = file.jurisdiction(france()).unwrap().roster();
-    let person = roster.reviewer(at.role, at.slot, &passkey().identity());
-    assert_eq!(person, Some(&world.member(at).person));
+    let person = roster.reviewer(seat.role, seat.slot, &passkey().identity());
+    assert_eq!(person, Some(&world.member(seat).person));
     assert!(file.is_passkey(&passkey().identity()) && !file.is_passkey(&key));
     let error = parse_error(&text.replace("https://decide.example.org", "https://example.com"));
     assert!(error.contains("origin: "), "{error}");
-    let error = parse_error(&text.replace(&stated, "state = 1"));
+    let error = parse_error(&text.replace(&passkey_text, "state = 1"));
     assert!(error.contains("state"), "{error}");
 }
 
@@ -132,8 +135,11 @@ fn a_reviewer_may_decide_with_a_passkey() {
 fn a_passkey_on_two_pages_is_one_vote() {
     let world = World::without_records();
     let page = |origin| {
-        let stated = toml::to_string(&passkey_on("example.org", origin)).unwrap();
-        format!("passkey = {{ {} }}", stated.trim().replace('\n', ", "))
+        let passkey_text = toml::to_string(&passkey_on("example.org", origin)).unwrap();
+        format!(
+            "passkey = {{ {} }}",
+            passkey_text.trim().replace('\n', ", ")
+        )
     };
     let pages = ["https://a.example.org", "https://b.example.org"].map(page);
     let [first, second] = [1, 2].map(|slot| world.member(seat(Role::Workflow, slot)));
@@ -156,14 +162,17 @@ fn a_passkey_on_two_pages_is_one_vote() {
 #[test]
 fn panel_passkey_belongs_to_one_person() {
     let text = World::without_records().trust_text;
-    let stated = toml::to_string(&passkey()).unwrap();
-    let stated = format!("passkey = {{ {} }}", stated.trim().replace('\n', ", "));
+    let passkey_text = toml::to_string(&passkey()).unwrap();
+    let passkey_text = format!(
+        "passkey = {{ {} }}",
+        passkey_text.trim().replace('\n', ", ")
+    );
     let entry = |person: &str, seat: u8| {
-        format!("[[jurisdictions.panel]]\nseat = {seat}\nperson = \"{person}\"\n{stated}\n")
+        format!("[[jurisdictions.panel]]\nseat = {seat}\nperson = \"{person}\"\n{passkey_text}\n")
     };
     let worker = |person: &str| {
         format!(
-            "[[jurisdictions.caseworkers]]\nperson = \"{person}\"\n{stated}\nstates = [\"notified\"]\n"
+            "[[jurisdictions.caseworkers]]\nperson = \"{person}\"\n{passkey_text}\nstates = [\"notified\"]\n"
         )
     };
     let with = |entries: &str| {
@@ -176,8 +185,8 @@ fn panel_passkey_belongs_to_one_person() {
     let accepted = with(&(entry("rita", 1) + &worker("rita")));
     let file = TrustFile::parse(&accepted).unwrap();
     let panel = file.jurisdiction(france()).unwrap().panel();
-    let own = panel.iter().filter(|one| one.person == name("rita"));
-    assert!(own.map(|one| one.is_passkey).eq([true, false]));
+    let ritas_entries = panel.iter().filter(|member| member.person == name("rita"));
+    assert!(ritas_entries.map(|one| one.is_passkey).eq([true, false]));
     for (entries, field) in [
         (entry("rita", 2), "panel"),
         (entry("rita", 1) + &worker("otto"), "caseworkers"),

@@ -15,10 +15,10 @@ use crate::trust::TrustFile;
 use crate::voucher::{ForkEvidence, VouchedCheckpoint};
 
 /// Returns a checkpoint of the world's log, signed with the key labelled `key` under the name
-/// `who`.
-fn checkpoint_signed_as(world: &World, who: &str, key: &str) -> SignedCheckpoint {
+/// `person`.
+fn checkpoint_signed_as(world: &World, person: &str, key: &str) -> SignedCheckpoint {
     let checkpoint: Checkpoint = world.leader_checkpoint(&world.leaves).checkpoint().clone();
-    let line = sign_checkpoint(who, &signing_key(key), &checkpoint).unwrap();
+    let line = sign_checkpoint(person, &signing_key(key), &checkpoint).unwrap();
     SignedCheckpoint::new(checkpoint, line).unwrap()
 }
 
@@ -221,20 +221,23 @@ fn two_members_shown_different_histories_release_nothing_and_come_back() {
         let follower = before.advance(&histories[at][begin..], &vouched, NOON);
         follower.unwrap()
     });
-    for (at, member) in members.into_iter().enumerate() {
+    for (index, member) in members.into_iter().enumerate() {
         let keys = &world.member(member).keys;
-        let line = persist(followers[at].clone()).cosign(keys, NOON).unwrap();
-        notes[at].add_signature(line).unwrap();
-        let refused = CosignedCheckpoint::verify(&notes[at], &world.trust, &followers[at], NOON);
+        let line = persist(followers[index].clone())
+            .cosign(keys, NOON)
+            .unwrap();
+        notes[index].add_signature(line).unwrap();
+        let refused =
+            CosignedCheckpoint::verify(&notes[index], &world.trust, &followers[index], NOON);
         assert!(matches!(refused, Err(CheckpointRefusal::TooFew { .. })));
     }
-    let shown = world.verify_leader_checkpoint(&notes[1]);
-    let error = followers[0].advance(&[], &shown, NOON).unwrap_err();
+    let vouched = world.verify_leader_checkpoint(&notes[1]);
+    let error = followers[0].advance(&[], &vouched, NOON).unwrap_err();
     let evidence = ForkEvidence::from_error(&error).unwrap();
     let folded = evidence.folded.unwrap();
-    let one = folded.checkpoint();
+    let folded_checkpoint = folded.checkpoint();
     let other = evidence.offered.checkpoint();
-    assert!(one.size == other.size && one.root != other.root);
+    assert!(folded_checkpoint.size == other.size && folded_checkpoint.root != other.root);
 
     world.leaves = with_extra_leaf(&with_extra_leaf(&world.leaves, "x"), "y");
     let honest = world.leader_checkpoint(&world.leaves);
@@ -254,20 +257,22 @@ fn two_members_shown_different_histories_release_nothing_and_come_back() {
         let keys = &world.member(members[0]).keys;
         let first = world.verify_leader_checkpoint(&world.leader_checkpoint(&world.leaves[..2]));
         assert!(!follower.is_catching_up());
-        let begun = follower.restarted();
-        assert!(begun.is_catching_up());
-        let begun = begun.advance(&world.leaves[..2], &first, NOON).unwrap();
-        assert!(begun.is_catching_up());
+        let restarted = follower.restarted();
+        assert!(restarted.is_catching_up());
+        let restarted = restarted.advance(&world.leaves[..2], &first, NOON).unwrap();
+        assert!(restarted.is_catching_up());
         // The partly read log may lack a recall that this approver has acted on, so it authorises
         // no release, even if it is cosigned.
         let early = world.leader_checkpoint(&world.leaves[..2]);
-        let refused = CosignedCheckpoint::verify(&early, &world.trust, &begun, NOON);
+        let refused = CosignedCheckpoint::verify(&early, &world.trust, &restarted, NOON);
         assert!(matches!(refused, Err(CheckpointRefusal::NotFolded { .. })));
-        let early = persist(begun.clone()).cosign(keys, NOON).unwrap_err();
+        let early = persist(restarted.clone()).cosign(keys, NOON).unwrap_err();
         let folded = 2;
         let agreed = begin as u64;
         assert_eq!(early, CosignError::FoldedAnew { folded, agreed });
-        let whole = begun.advance(&world.leaves[2..], &vouched, NOON).unwrap();
+        let whole = restarted
+            .advance(&world.leaves[2..], &vouched, NOON)
+            .unwrap();
         assert!(!whole.is_catching_up());
         assert!(persist(whole).cosign(keys, NOON).is_ok());
         // A log that lacks the tree that both committees cosigned is a fork, whichever vault shows
@@ -275,7 +280,9 @@ fn two_members_shown_different_histories_release_nothing_and_come_back() {
         let rewritten = with_extra_leaf(&with_extra_leaf(&world.leaves[..2], "thief"), "thief");
         let rewritten = [&rewritten[..], &world.leaves[4..]].concat();
         let vouched = world.verify_leader_checkpoint(&world.leader_checkpoint(&rewritten));
-        let fork = begun.advance(&rewritten[2..], &vouched, NOON).unwrap_err();
+        let fork = restarted
+            .advance(&rewritten[2..], &vouched, NOON)
+            .unwrap_err();
         assert!(matches!(fork, FollowError::Fork { .. }));
     }
 }

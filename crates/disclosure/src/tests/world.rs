@@ -272,13 +272,13 @@ impl World {
         let records: Vec<RecordToSeal> = records
             .iter()
             .enumerate()
-            .map(|(at, (of, kind, minute))| {
-                let mut record = RecordId([*of; 16]);
+            .map(|(at, (subject_number, kind, minute))| {
+                let mut record = RecordId([*subject_number; 16]);
                 record.0[0] = self.blocks.len() as u8;
                 record.0[1..5].copy_from_slice(&(at as u32).to_be_bytes());
                 RecordToSeal {
                     record,
-                    subject: subject(*of),
+                    subject: subject(*subject_number),
                     plaintext: plaintext(*kind, Minute(*minute)),
                 }
             })
@@ -331,7 +331,7 @@ impl World {
     pub(crate) fn sealed_document(
         &mut self,
         request: &DisclosureRequest,
-        at: Seat,
+        seat: Seat,
     ) -> SealedDocument {
         let digest = request.documents;
         let document = self
@@ -344,14 +344,14 @@ impl World {
             .follower
             .key_lifecycle()
             .seated_at(self.certificate.clone(), self.now);
-        let committee = seated.body().committee(at.role);
-        let to = &committee.member(at.slot).unwrap().documents;
-        let info = SealedDocument::info(&certificate, &digest, at.role, at.slot);
+        let committee = seated.body().committee(seat.role);
+        let to = &committee.member(seat.slot).unwrap().documents;
+        let info = SealedDocument::info(&certificate, &digest, seat.role, seat.slot);
         SealedDocument {
             certificate,
             digest,
-            role: at.role,
-            slot: at.slot,
+            role: seat.role,
+            slot: seat.slot,
             sealed: hpke::seal(&mut self.rng, to, &info, &document.to_bytes()).unwrap(),
         }
     }
@@ -361,11 +361,11 @@ impl World {
     pub(crate) fn assemble_case(
         &mut self,
         case: &Case,
-        at: Seat,
+        seat: Seat,
     ) -> Result<(SubjectsConfirmed, KnownCase), ReleaseRefusal> {
         let request = &case.request;
-        let sealed = self.sealed_document(request, at);
-        let member = self.member(at);
+        let sealed = self.sealed_document(request, seat);
+        let member = self.member(seat);
         let key = pseudonym_key();
         let subjects = SubjectsConfirmed::verify(&member.keys, &self.trust, &key, request, &sealed);
         let subjects = match subjects {
@@ -377,8 +377,8 @@ impl World {
         let selection = case.selection.id();
         let files = &self.files;
         let sources = self.case_sources();
-        let known = KnownCase::assemble(&subjects, request, selection, files, &sources)?;
-        Ok((subjects, known))
+        let known_case = KnownCase::assemble(&subjects, request, selection, files, &sources)?;
+        Ok((subjects, known_case))
     }
 
     pub(crate) fn case_sources(&self) -> CaseSources<'_> {
@@ -414,8 +414,8 @@ impl World {
                 logged: None,
             };
             pages.last_mut().unwrap().blocks.push(evidence.clone());
-            for (at, record) in (0u16..).zip(&block.records) {
-                let label = record.label(&place, at);
+            for (index, record) in (0u16..).zip(&block.records) {
+                let label = record.label(&place, index);
                 if !selects(&label) {
                     continue;
                 }
@@ -426,7 +426,7 @@ impl World {
                         ..EvidencePage::default()
                     });
                 }
-                let proof = tree.prove(u64::from(at)).unwrap();
+                let proof = tree.prove(u64::from(index)).unwrap();
                 let index = inputs.len() as u32;
                 inputs.push((label.record_input(&record.alpha), label.category));
                 pages.last_mut().unwrap().records.push(EvidenceRecord {
@@ -467,16 +467,16 @@ impl World {
         case
     }
 
-    pub(crate) fn member(&self, at: Seat) -> &MemberWorld {
-        self.members.iter().find(|m| m.seat == at).unwrap()
+    pub(crate) fn member(&self, seat: Seat) -> &MemberWorld {
+        self.members.iter().find(|m| m.seat == seat).unwrap()
     }
 
-    pub(crate) fn statement(&self, case: &Case, at: Seat) -> ApprovalStatement {
+    pub(crate) fn statement(&self, case: &Case, seat: Seat) -> ApprovalStatement {
         ApprovalStatement {
             request: case.request.id(),
             selection: case.selection.id(),
-            role: at.role,
-            slot: at.slot,
+            role: seat.role,
+            slot: seat.slot,
             rosters: vec![RosterReference {
                 certificate: self.certificate.id(),
                 roster: 0,
@@ -488,9 +488,9 @@ impl World {
     }
 
     /// Logs an approval by the slot's reviewer.
-    pub(crate) fn approve(&mut self, case: &Case, at: Seat) {
-        let statement = self.statement(case, at);
-        let key = self.member(at).reviewer.clone();
+    pub(crate) fn approve(&mut self, case: &Case, seat: Seat) {
+        let statement = self.statement(case, seat);
+        let key = self.member(seat).reviewer.clone();
         self.log_approval(statement, &key);
     }
 
@@ -579,14 +579,14 @@ pub(crate) fn persist(follower: LogFollower) -> PersistedFollower {
 /// Returns the document that a clerk enters when the policy requires no order. It has only the
 /// accounts in the scope.
 fn plain_document(request: &DisclosureRequest) -> OrderDocument {
-    let asked = |number: &u8| {
+    let is_requested = |number: &u8| {
         request
             .scope
             .iter()
             .any(|line| line.subject == subject(*number))
     };
     let mut accounts: Vec<String> = (0..=u8::MAX)
-        .filter(asked)
+        .filter(is_requested)
         .map(|number| format!("account-{number}"))
         .collect();
     accounts.sort();

@@ -198,7 +198,7 @@ fn check_people(form: &JurisdictionForm) -> Result<(), TrustError> {
                 member
                     .reviewers
                     .iter()
-                    .map(|one| (one.key, Some(&one.person))),
+                    .map(|reviewer| (reviewer.key, Some(&reviewer.person))),
             );
         }
     }
@@ -206,14 +206,14 @@ fn check_people(form: &JurisdictionForm) -> Result<(), TrustError> {
     let mut seats: BTreeMap<Slot, &Name> = BTreeMap::new();
     let mut sitting: BTreeMap<&Name, Slot> = BTreeMap::new();
     let mut with_file: BTreeSet<&Name> = BTreeSet::new();
-    for one in &form.panel {
-        let person = &one.person;
-        if *seats.entry(one.seat).or_insert(person) != person {
+    for member in &form.panel {
+        let person = &member.person;
+        if *seats.entry(member.seat).or_insert(person) != person {
             return Err(bad("panel.seat", "a seat is listed twice"));
         }
-        let has_other_seat = *sitting.entry(person).or_insert(one.seat) != one.seat;
-        let has_other_file = !one.is_passkey && !with_file.insert(person);
-        let is_known = owners.insert(one.key, Some(person)).is_some();
+        let has_other_seat = *sitting.entry(person).or_insert(member.seat) != member.seat;
+        let has_other_file = !member.is_passkey && !with_file.insert(person);
+        let is_known = owners.insert(member.key, Some(person)).is_some();
         if has_other_seat || has_other_file || is_known || reviewers.contains(person) {
             return Err(bad(
                 "panel",
@@ -221,21 +221,21 @@ fn check_people(form: &JurisdictionForm) -> Result<(), TrustError> {
             ));
         }
     }
-    let known: BTreeSet<&Name> = owners.values().copied().flatten().collect();
+    let people: BTreeSet<&Name> = owners.values().copied().flatten().collect();
     with_file.clear();
-    for one in &form.caseworkers {
-        let person = &one.person;
-        let has_other_file = !one.is_passkey && !with_file.insert(person);
+    for caseworker in &form.caseworkers {
+        let person = &caseworker.person;
+        let has_other_file = !caseworker.is_passkey && !with_file.insert(person);
         // A person who also has another role must use the same key file there.
-        let is_own = match owners.insert(one.key, Some(person)) {
+        let is_own = match owners.insert(caseworker.key, Some(person)) {
             Some(owner) => owner == Some(person),
-            None => one.is_passkey || !known.contains(person),
+            None => caseworker.is_passkey || !people.contains(person),
         };
         if has_other_file || !is_own {
             let reason = "a person is listed twice, or a key belongs to another person";
             return Err(bad("caseworkers", reason));
         }
-        if !one
+        if !caseworker
             .states
             .iter()
             .all(|word| Stated::KNOWN_WORDS.contains(&word.as_str()))
@@ -263,11 +263,11 @@ fn check_slots(committee: &TrustedCommittee) -> Result<(), &'static str> {
 }
 
 fn check_organisations(jurisdiction: Jurisdiction, roster: &TrustRoster) -> Result<(), TrustError> {
-    let of = |role: Role| -> BTreeSet<&Name> {
+    let reviewers_in = |role: Role| -> BTreeSet<&Name> {
         let members = &roster.committee(role).members;
         members.iter().map(|member| &member.organisation).collect()
     };
-    if of(Role::Workflow).is_disjoint(&of(Role::LegalReview)) {
+    if reviewers_in(Role::Workflow).is_disjoint(&reviewers_in(Role::LegalReview)) {
         Ok(())
     } else {
         let reason = "an organisation is in both committees";

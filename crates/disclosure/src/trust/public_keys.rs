@@ -52,7 +52,10 @@ struct StatedPerson {
 
 impl StatedPerson {
     fn public_key(&self) -> Option<Vec<u8>> {
-        let passkey = self.passkey.as_ref().map(|one| one.key().as_bytes());
+        let passkey = self
+            .passkey
+            .as_ref()
+            .map(|passkey| passkey.key().as_bytes());
         let key = self.key.as_ref().map(|key| key.0.as_slice());
         passkey.or(key).map(<[u8]>::to_vec)
     }
@@ -67,24 +70,24 @@ pub(super) fn check(text: &str) -> Result<BTreeSet<IdentityKey>, TrustError> {
     let file: StatedFile = toml::from_str(text)
         .map_err(|error| TrustError::Form(describe_toml_error(text, &error)))?;
     let mut passkeys = BTreeSet::new();
-    for one in file.jurisdictions {
+    for section in file.jurisdictions {
         let mut owners = BTreeMap::new();
-        let people = one
+        let people = section
             .roster
             .into_values()
             .flat_map(|role| role.members)
             .flat_map(|member| member.reviewers)
-            .chain(one.panel)
-            .chain(one.caseworkers);
-        for stated in people {
-            passkeys.extend(stated.passkey.as_ref().map(Credential::identity));
-            let Some(key) = stated.public_key() else {
+            .chain(section.panel)
+            .chain(section.caseworkers);
+        for entry in people {
+            passkeys.extend(entry.passkey.as_ref().map(Credential::identity));
+            let Some(key) = entry.public_key() else {
                 continue;
             };
-            let person = owners.entry(key).or_insert(stated.person.clone());
-            if *person != stated.person {
+            let person = owners.entry(key).or_insert(entry.person.clone());
+            if *person != entry.person {
                 return Err(field_error(
-                    one.jurisdiction,
+                    section.jurisdiction,
                     "roster",
                     "a key is listed twice",
                 ));

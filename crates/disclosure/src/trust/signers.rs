@@ -19,19 +19,27 @@ pub(super) fn list_signers(form: &JurisdictionForm) -> Result<Signers, TrustErro
     let bad = |name: &str, reason: &str| field_error(form.jurisdiction, name, reason);
     let mut grants = BTreeSet::new();
     let mut keys: BTreeSet<_> = form.edges.iter().map(|edge| edge.key).collect();
-    for one in &form.operators {
-        if !keys.insert(one.key) {
+    for operator in &form.operators {
+        if !keys.insert(operator.key) {
             return Err(bad("operators", "a key is listed twice"));
         }
-        grants.insert(Grant::new(Right::Operator, one.person.clone(), one.key));
+        grants.insert(Grant::new(
+            Right::Operator,
+            operator.person.clone(),
+            operator.key,
+        ));
     }
-    for one in &form.intakes {
-        if !keys.insert(one.key) {
+    for intake in &form.intakes {
+        if !keys.insert(intake.key) {
             return Err(bad("intakes", "a key is listed twice"));
         }
-        grants.insert(Grant::new(Right::Intake, one.name.clone(), one.key));
+        grants.insert(Grant::new(Right::Intake, intake.name.clone(), intake.key));
     }
-    let operators: BTreeSet<_> = form.operators.iter().map(|one| &one.person).collect();
+    let operators: BTreeSet<_> = form
+        .operators
+        .iter()
+        .map(|operator| &operator.person)
+        .collect();
     let unfreeze_signers = form.unfreeze_signers.unwrap_or(1);
     if !(1..=operators.len().max(1)).contains(&usize::from(unfreeze_signers)) {
         let reason = "must be between 1 and the number of people under `operators`";
@@ -40,24 +48,34 @@ pub(super) fn list_signers(form: &JurisdictionForm) -> Result<Signers, TrustErro
     for edge in form.edges.iter().filter(|edge| !edge.retired) {
         grants.insert(Grant::new(Right::Edge, edge.name.clone(), edge.key));
     }
-    for one in &form.panel {
-        grants.insert(Grant::new(Right::Panel, one.person.clone(), one.key));
+    for member in &form.panel {
+        grants.insert(Grant::new(Right::Panel, member.person.clone(), member.key));
     }
     let reviewers = Role::ALL
         .into_iter()
         .flat_map(|role| &form.roster.committee(role).members)
         .flat_map(|member| &member.reviewers)
         .chain(form.former.iter().flat_map(|member| &member.reviewers));
-    for one in reviewers {
-        grants.insert(Grant::new(Right::Reviewer, one.person.clone(), one.key));
+    for reviewer in reviewers {
+        grants.insert(Grant::new(
+            Right::Reviewer,
+            reviewer.person.clone(),
+            reviewer.key,
+        ));
     }
-    for one in &form.caseworkers {
+    for caseworker in &form.caseworkers {
         grants.extend(
             Stated::KNOWN_WORDS
                 .iter()
                 .copied()
-                .filter(|word| one.states.contains(*word))
-                .map(|word| Grant::new(Right::States(word), one.person.clone(), one.key)),
+                .filter(|word| caseworker.states.contains(*word))
+                .map(|word| {
+                    Grant::new(
+                        Right::States(word),
+                        caseworker.person.clone(),
+                        caseworker.key,
+                    )
+                }),
         );
     }
     Ok(Signers::new(grants, unfreeze_signers))

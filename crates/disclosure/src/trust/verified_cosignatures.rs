@@ -65,20 +65,20 @@ impl VerifiedCosignatures {
         line.is_ok_and(|line| self.find(key, signed.body(), line).is_some())
     }
 
-    fn remember(&self, known: VerifiedCosignature) {
+    fn remember(&self, cached: VerifiedCosignature) {
         let mut lines = self.lock_lines();
         if lines.len() == LINES {
             lines.pop_front();
         }
-        lines.push_back(known);
+        lines.push_back(cached);
     }
 
     fn find(&self, key: &NoteVerifier, body: &str, line: &NoteSignature) -> Option<Timestamp> {
         let lines = self.lock_lines();
-        let same = |known: &&VerifiedCosignature| {
-            known.line == *line && known.body == body && known.key == *key
+        let same = |cached: &&VerifiedCosignature| {
+            cached.line == *line && cached.body == body && cached.key == *key
         };
-        lines.iter().find(same).map(|known| known.time)
+        lines.iter().find(same).map(|cached| cached.time)
     }
 
     fn lock_lines(&self) -> MutexGuard<'_, VecDeque<VerifiedCosignature>> {
@@ -147,53 +147,56 @@ mod tests {
     /// A line that differs in any way from a cached one is verified on its own, and fails.
     #[test]
     fn only_the_same_line_of_the_same_key_over_the_same_text_is_known() {
-        let known = VerifiedCosignatures::default();
-        let own = verifier(1);
+        let cache = VerifiedCosignatures::default();
+        let own_verifier = verifier(1);
         let line = cosign(NAME, &key(1), &checkpoint(9), 7).expect("signs");
         let time = Some(Timestamp::from_seconds(7));
         let whole = signed_checkpoint(9, &line);
-        assert_eq!(known.find(&own, whole.body(), &line), None);
-        assert_eq!(known.cosigned_at(&own, &whole), time);
-        assert_eq!(known.find(&own, whole.body(), &line), time);
-        assert_eq!(known.cosigned_at(&own, &whole), time);
+        assert_eq!(cache.find(&own_verifier, whole.body(), &line), None);
+        assert_eq!(cache.cosigned_at(&own_verifier, &whole), time);
+        assert_eq!(cache.find(&own_verifier, whole.body(), &line), time);
+        assert_eq!(cache.cosigned_at(&own_verifier, &whole), time);
 
         // Try a different tree, a changed time and a changed signature.
-        assert_eq!(known.cosigned_at(&own, &signed_checkpoint(8, &line)), None);
+        assert_eq!(
+            cache.cosigned_at(&own_verifier, &signed_checkpoint(8, &line)),
+            None
+        );
         for byte in [7, 8, 71] {
             let mut bytes = line.signature().to_vec();
             bytes[byte] ^= 1;
             let changed = NoteSignature::new(NAME, line.key_id(), bytes).expect("a line");
             assert_eq!(
-                known.cosigned_at(&own, &signed_checkpoint(9, &changed)),
+                cache.cosigned_at(&own_verifier, &signed_checkpoint(9, &changed)),
                 None
             );
         }
         // A key id has only four bytes, so another key can share it. The cache must not apply to
         // that key.
-        assert_eq!(known.find(&verifier(2), whole.body(), &line), None);
+        assert_eq!(cache.find(&verifier(2), whole.body(), &line), None);
         let signature = line.signature().to_vec();
         let line = NoteSignature::new(NAME, verifier(2).key_id(), signature).expect("a line");
         let borrowed = signed_checkpoint(9, &line);
-        assert_eq!(known.cosigned_at(&verifier(2), &borrowed), None);
-        assert_eq!(known.lock_lines().len(), 1, "what fails is not remembered");
+        assert_eq!(cache.cosigned_at(&verifier(2), &borrowed), None);
+        assert_eq!(cache.lock_lines().len(), 1, "what fails is not remembered");
     }
 
     #[test]
     fn full_cache_evicts_the_oldest_line() {
-        let known = VerifiedCosignatures::default();
-        let own = verifier(1);
+        let cache = VerifiedCosignatures::default();
+        let own_verifier = verifier(1);
         for root in 0..=LINES as u8 {
             let line = cosign(NAME, &key(1), &checkpoint(root), 7).expect("signs");
             assert!(
-                known
-                    .cosigned_at(&own, &signed_checkpoint(root, &line))
+                cache
+                    .cosigned_at(&own_verifier, &signed_checkpoint(root, &line))
                     .is_some()
             );
         }
-        assert_eq!(known.lock_lines().len(), LINES);
+        assert_eq!(cache.lock_lines().len(), LINES);
         let first = cosign(NAME, &key(1), &checkpoint(0), 7).expect("signs");
         assert_eq!(
-            known.find(&own, signed_checkpoint(0, &first).body(), &first),
+            cache.find(&own_verifier, signed_checkpoint(0, &first).body(), &first),
             None
         );
     }

@@ -93,11 +93,11 @@ impl ForkEvidence {
     /// and so proves the fork by itself. Checkpoints of different sizes cannot be compared without
     /// the leaves.
     pub fn add(&mut self, other: SignedCheckpoint) {
-        let excludes = |known: &SignedCheckpoint| {
-            let known = known.checkpoint();
+        let excludes = |earlier: &SignedCheckpoint| {
+            let earlier = earlier.checkpoint();
             let other = other.checkpoint();
-            let is_comparable = (&known.origin, known.size) == (&other.origin, other.size);
-            is_comparable && known.root != other.root
+            let is_comparable = (&earlier.origin, earlier.size) == (&other.origin, other.size);
+            is_comparable && earlier.root != other.root
         };
         if excludes(&self.offered) || self.folded.as_ref().is_some_and(excludes) {
             self.others.push(other);

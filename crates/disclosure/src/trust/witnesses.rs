@@ -49,9 +49,10 @@ impl TryFrom<WitnessForm> for OutsideWitnesses {
         if !(1..=keys.len()).contains(&needed) {
             return Err(WitnessesError::Needed);
         }
-        let mut known = BTreeSet::new();
+        let mut seen_keys = BTreeSet::new();
         let one_each = |key: &NoteVerifier| {
-            key.key_type() == KeyType::CosignatureV1 && known.insert(key.public_key().to_bytes())
+            key.key_type() == KeyType::CosignatureV1
+                && seen_keys.insert(key.public_key().to_bytes())
         };
         if keys.iter().all(one_each) {
             Ok(Self { needed, keys })

@@ -11,16 +11,16 @@ fn text_without_tests(path: &Path) -> String {
     text[..end].to_owned()
 }
 
-fn collect_sources(under: &Path, found: &mut Vec<PathBuf>) {
+fn collect_sources(under: &Path, paths: &mut Vec<PathBuf>) {
     let Ok(entries) = fs::read_dir(under) else {
         return;
     };
     for entry in entries {
         let path = entry.expect("a folder is readable").path();
         if path.is_dir() {
-            collect_sources(&path, found);
+            collect_sources(&path, paths);
         } else if path.extension().is_some_and(|extension| extension == "rs") {
-            found.push(path);
+            paths.push(path);
         }
     }
 }
@@ -28,7 +28,7 @@ fn collect_sources(under: &Path, found: &mut Vec<PathBuf>) {
 /// Returns whether the text calls a method `values` with arguments. A map's `values` takes none.
 fn calls_values(text: &str) -> bool {
     text.match_indices(".values(")
-        .any(|(at, found)| !text[at + found.len()..].trim_start().starts_with(')'))
+        .any(|(at, matched)| !text[at + matched.len()..].trim_start().starts_with(')'))
 }
 
 /// Returns whether the text names any function or type that makes a partial. Only the release order
@@ -52,19 +52,19 @@ fn can_make_a_partial(text: &str) -> bool {
 #[test]
 fn callers_are_not_trusted_to_check_access() {
     let crates = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    let mut found = Vec::new();
+    let mut paths = Vec::new();
     for entry in fs::read_dir(crates).expect("the crates' folder is readable") {
         let path = entry.expect("a folder is readable").path();
         if !path.ends_with("threshold") {
-            collect_sources(&path.join("src"), &mut found);
+            collect_sources(&path.join("src"), &mut paths);
         }
     }
     assert!(
-        found.len() > 50,
+        paths.len() > 50,
         "only {} files were looked at",
-        found.len()
+        paths.len()
     );
-    let makers: Vec<&PathBuf> = found
+    let makers: Vec<&PathBuf> = paths
         .iter()
         .filter(|path| !path.ends_with("disclosure/src/tests/release.rs"))
         .filter(|path| !path.ends_with("disclosure/src/tests/held.rs"))
@@ -78,7 +78,7 @@ fn callers_are_not_trusted_to_check_access() {
     assert_eq!(text.matches("seal_partial(").count(), 1);
     assert_eq!(text.matches("part.values(").count(), 1);
     // Capsules are made in a single place too, and only from verified held records.
-    let sealers: Vec<&PathBuf> = found
+    let sealers: Vec<&PathBuf> = paths
         .iter()
         .filter(|path| text_without_tests(path).contains("seal_capsules("))
         .collect();

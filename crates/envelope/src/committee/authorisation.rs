@@ -54,7 +54,9 @@ impl Action {
         match self {
             Self::Recall { request, reason } => e.text("recall").bytes(&request.0).text(reason),
             Self::Unfreeze => e.text("unfreeze"),
-            Self::Enrol(who) => encode_enrolment(e.text("enrol").text(who.name().as_str()), who),
+            Self::Enrol(enrolment) => {
+                encode_enrolment(e.text("enrol").text(enrolment.name().as_str()), enrolment)
+            }
             Self::Propose(change) => e.text("propose").digest(change),
             Self::Confirm(change) => e.text("confirm").digest(change),
             Self::DeleteGroup => e.text("delete-group"),
@@ -71,8 +73,8 @@ impl Action {
     }
 }
 
-fn encode_enrolment<'a>(e: &'a mut Encoder, who: &Enrolment) -> &'a mut Encoder {
-    match who {
+fn encode_enrolment<'a>(e: &'a mut Encoder, enrolment: &Enrolment) -> &'a mut Encoder {
+    match enrolment {
         Enrolment::Edge { key, .. } => e.u8(1).bytes(&key.0),
         Enrolment::Intake { .. } => e.u8(2),
         Enrolment::Recipient {

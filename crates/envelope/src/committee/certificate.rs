@@ -284,7 +284,7 @@ impl KeyCertificate {
     pub fn check_signed_by_its_members(&self) -> Result<CertificateId, CertificateError> {
         self.body.check()?;
         let id = self.body.id();
-        let named = self
+        let seats = self
             .body
             .members()
             .map(|(role, member)| (role, member.slot));
@@ -292,7 +292,7 @@ impl KeyCertificate {
             .signatures
             .iter()
             .map(|signature| (signature.role, signature.slot));
-        if !signed.eq(named) {
+        if !signed.eq(seats) {
             return Err(CertificateError::Signers);
         }
         for ((role, member), signed) in self.body.members().zip(&self.signatures) {
@@ -487,7 +487,7 @@ impl VerifiedCertificate {
         let successors = self
             .successors
             .iter()
-            .filter(move |(of, at, _)| (*of, *at) == (role, slot))
+            .filter(move |(successor_role, at, _)| (*successor_role, *at) == (role, slot))
             .map(|(_, _, identity)| *identity);
         member
             .map(|member| member.identity)

@@ -94,7 +94,7 @@ fn untrusted_part(
 ) -> Option<UnknownMember> {
     let mut same: Vec<TrustedMember> = former
         .iter()
-        .filter(|one| one.matches_member(role, member))
+        .filter(|former| former.matches_member(role, member))
         .map(FormerMember::to_trusted_member)
         .collect();
     same.extend(
@@ -102,7 +102,7 @@ fn untrusted_part(
             .filter(|trusted| trusted.matches_member(member))
             .cloned(),
     );
-    let is_unknown = |key: &&IdentityKey| !same.iter().any(|known| known.has_reviewer(key));
+    let is_unknown = |key: &&IdentityKey| !same.iter().any(|trusted| trusted.has_reviewer(key));
     let reviewers: Vec<IdentityKey> = member
         .reviewers
         .iter()
@@ -183,9 +183,15 @@ pub fn members_without_reviewers(roster: &TrustRoster, former: &[FormerMember]) 
             .iter()
             .map(move |member| ("roster", role, member.slot, &member.name, &member.reviewers))
     });
-    let left = former
-        .iter()
-        .map(|one| ("former", one.role, one.slot, &one.name, &one.reviewers));
+    let left = former.iter().map(|former| {
+        (
+            "former",
+            former.role,
+            former.slot,
+            &former.name,
+            &former.reviewers,
+        )
+    });
     members
         .chain(left)
         .filter(|(.., reviewers)| reviewers.is_empty())
@@ -215,31 +221,31 @@ pub fn check_former(roster: &TrustRoster, former: &[FormerMember]) -> Result<(),
         .map(|reviewer| reviewer.key)
         .collect();
     let identities: BTreeSet<IdentityKey> = members().map(|member| member.identity).collect();
-    for one in former {
-        let barred = one.departure.lowers_the_threshold();
+    for former in former {
+        let barred = former.departure.lowers_the_threshold();
         let decides = |reviewer: &TrustedReviewer| {
             reviewers.contains(&reviewer.key) || identities.contains(&reviewer.key)
         };
-        if !one.has_left(roster) {
-            let present = roster.committee(one.role).member(one.slot);
+        if !former.has_left(roster) {
+            let present = roster.committee(former.role).member(former.slot);
             let same = |present: &TrustedMember| {
-                present.name == one.name && present.organisation == one.organisation
+                present.name == former.name && present.organisation == former.organisation
             };
-            if !present.is_some_and(same) || one.reviewers.is_empty() {
+            if !present.is_some_and(same) || former.reviewers.is_empty() {
                 return Err("a former member's key is still in the roster");
             }
-            if one.reviewers.iter().any(decides) {
+            if former.reviewers.iter().any(decides) {
                 return Err("a former reviewer still decides");
             }
             continue;
         }
-        if identities.contains(&one.identity) || reviewers.contains(&one.identity) {
+        if identities.contains(&former.identity) || reviewers.contains(&former.identity) {
             return Err("a former member's key is still in the roster");
         }
-        if barred && names.contains(&one.name) {
+        if barred && names.contains(&former.name) {
             return Err("the name of a member that is no longer trusted is still in the roster");
         }
-        if barred && one.reviewers.iter().any(decides) {
+        if barred && former.reviewers.iter().any(decides) {
             return Err("a reviewer of a member that is no longer trusted still decides");
         }
     }
@@ -259,23 +265,26 @@ pub fn standing(
         let left = |member: &Member| {
             former
                 .iter()
-                .filter(|one| one.matches_member(role, member))
-                .filter(|one| one.has_left(roster))
-                .map(|one| one.departure)
+                .filter(|former| former.matches_member(role, member))
+                .filter(|former| former.has_left(roster))
+                .map(|former| former.departure)
                 .max_by_key(|departure| departure.lowers_the_threshold())
         };
         let members = || committee.members.iter();
         let vacant = members().filter(|member| left(member).is_some());
-        let against: SlotMask = members()
+        let lost_slots: SlotMask = members()
             .filter(|member| left(member).is_some_and(Departure::lowers_the_threshold))
             .map(|member| member.slot)
             .collect();
         EffectiveThreshold {
             role,
             threshold: committee.threshold,
-            against,
+            against: lost_slots,
             vacant: vacant.map(|member| member.slot).collect(),
-            effective: committee.threshold.needed().saturating_sub(against.count()),
+            effective: committee
+                .threshold
+                .needed()
+                .saturating_sub(lost_slots.count()),
         }
     });
     EffectiveThresholds { roles }

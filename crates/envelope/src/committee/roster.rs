@@ -252,8 +252,8 @@ impl Roster {
         let last = self.updates.len() as u32;
         let previous = self.updates.last().map_or(Digest([0; 32]), |last| last.id);
         if update.number != last + 1 || update.previous != previous {
-            let got = update.number;
-            return Err(RosterError::OutOfOrder { last, got });
+            let number = update.number;
+            return Err(RosterError::OutOfOrder { last, got: number });
         }
         let before = self.updates.last().map(|last| last.logged_at);
         if before.is_some_and(|before| logged_at < before) {
@@ -476,9 +476,9 @@ impl Roster {
     /// Computes the effective thresholds. A removal counts as soon as it is logged, without the
     /// usual delay, because an attacker who holds the keys can use them at once.
     pub fn standing(&self) -> EffectiveThresholds {
-        let of = |role: Role| {
+        let threshold_for = |role: Role| {
             let slots = || self.threshold(role).slots();
-            let against = slots().filter(|slot| {
+            let lost_slots = slots().filter(|slot| {
                 self.updates_for_slot(role, *slot)
                     .any(|admitted| admitted.update.departure.lowers_the_threshold())
             });
@@ -488,17 +488,17 @@ impl Roster {
                     .is_some_and(|admitted| admitted.update.successor.is_none())
             });
             let threshold = self.threshold(role);
-            let against: SlotMask = against.collect();
+            let lost_slots: SlotMask = lost_slots.collect();
             EffectiveThreshold {
                 role,
                 threshold,
-                against,
+                against: lost_slots,
                 vacant: vacant.collect(),
-                effective: threshold.needed().saturating_sub(against.count()),
+                effective: threshold.needed().saturating_sub(lost_slots.count()),
             }
         };
         EffectiveThresholds {
-            roles: Role::ALL.map(of),
+            roles: Role::ALL.map(threshold_for),
         }
     }
 

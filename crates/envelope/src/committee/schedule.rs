@@ -274,31 +274,31 @@ pub fn check_lasting(
 fn check_periods(
     body: &CertificateBody,
     lengths: RangeInclusive<Duration>,
-    kept: &RangeInclusive<Duration>,
+    retention: &RangeInclusive<Duration>,
 ) -> Result<(), ScheduleError> {
     let (expected, allowed) = lengths.into_inner();
     if body.periods.is_empty() {
         return Err(ScheduleError::Count(0));
     }
-    for (at, period) in body.periods.iter().enumerate() {
+    for (index, period) in body.periods.iter().enumerate() {
         let length = period.not_after.since(period.not_before);
         if length > allowed {
             return Err(ScheduleError::TooLong {
-                period: at,
+                period: index,
                 allowed,
             });
         }
         if length < expected {
             return Err(ScheduleError::TooShort {
-                period: at,
+                period: index,
                 expected,
             });
         }
-        if period.erase_by > period.not_after.plus(*kept.end()) {
-            return Err(ScheduleError::OutlivesRetention { period: at });
+        if period.erase_by > period.not_after.plus(*retention.end()) {
+            return Err(ScheduleError::OutlivesRetention { period: index });
         }
-        if period.erase_by < period.not_after.plus(*kept.start()) {
-            return Err(ScheduleError::ErasedEarly { period: at });
+        if period.erase_by < period.not_after.plus(*retention.start()) {
+            return Err(ScheduleError::ErasedEarly { period: index });
         }
     }
     Ok(())

@@ -125,7 +125,11 @@ impl Signers {
 
     /// Returns whether the list is within the limits on its size.
     pub fn is_bounded(&self) -> bool {
-        self.grants.len() <= GRANTS && self.grants.iter().all(|it| it.right.len() <= RIGHT_BYTES)
+        self.grants.len() <= GRANTS
+            && self
+                .grants
+                .iter()
+                .all(|list| list.right.len() <= RIGHT_BYTES)
     }
 
     fn has_operator(&self) -> bool {
@@ -229,14 +233,16 @@ impl Root {
         for (needed, lists) in committees {
             // Take the lowest number of operators for ending a freeze that is at least what a
             // quorum of this committee's approvers demands.
-            let mut demands: Vec<u8> = lists.iter().map(|it| it.unfreeze_signers).collect();
+            let mut demands: Vec<u8> = lists.iter().map(|list| list.unfreeze_signers).collect();
             demands.sort_unstable();
             unfreeze_signers = unfreeze_signers.max(*demands.get(needed.checked_sub(1)?)?);
         }
         let quorums = |holds: &dyn Fn(&Signers) -> bool| {
             committees
                 .iter()
-                .filter(|(needed, lists)| lists.iter().filter(|it| holds(it)).count() >= *needed)
+                .filter(|(needed, lists)| {
+                    lists.iter().filter(|list| holds(list)).count() >= *needed
+                })
                 .count()
         };
         let listed: BTreeSet<&Grant> = committees

@@ -96,7 +96,7 @@ impl TrustedMember {
 
     /// Returns whether `key` belongs to one of this approver's reviewers.
     pub(crate) fn has_reviewer(&self, key: &IdentityKey) -> bool {
-        self.reviewers.iter().any(|known| known.key == *key)
+        self.reviewers.iter().any(|trusted| trusted.key == *key)
     }
 }
 

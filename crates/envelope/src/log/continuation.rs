@@ -157,10 +157,10 @@ impl SignedContinuation {
                 .members
                 .iter()
                 .filter(|member| {
-                    let own = |signed: &&MemberSignature| {
+                    let is_own = |signed: &&MemberSignature| {
                         (signed.role, signed.slot) == (role, member.slot)
                     };
-                    self.signatures.iter().filter(own).any(|signed| {
+                    self.signatures.iter().filter(is_own).any(|signed| {
                         self.continuation
                             .verify(&member.identity, &signed.signature)
                             .is_ok()
@@ -251,8 +251,8 @@ mod tests {
             signatures: vec![continuation.sign(Role::Workflow, slot, &key)],
             continuation: continuation.clone(),
         };
-        let back = SignedContinuation::from_bytes(&signed.to_bytes()).expect("decodes");
-        assert_eq!(back, signed);
+        let decoded = SignedContinuation::from_bytes(&signed.to_bytes()).expect("decodes");
+        assert_eq!(decoded, signed);
         assert_eq!(continuation.lost(), 5);
         let identity = IdentityKey::of(&key);
         let signature = signed.signatures[0].signature;

@@ -343,24 +343,25 @@ mod tests {
         let tag = |key: u8, forum, subject: u8| {
             UserTag::of(&[key; 32], forum, &SubjectPseudonym([subject; 16]))
         };
-        let one = tag(1, france, 1);
-        assert_eq!(one, tag(1, france, 1));
+        let first_tag = tag(1, france, 1);
+        assert_eq!(first_tag, tag(1, france, 1));
         for other in [tag(2, france, 1), tag(1, germany, 1), tag(1, france, 2)] {
-            assert_ne!(one, other);
+            assert_ne!(first_tag, other);
         }
     }
 
     #[test]
     fn open_cases_follow_what_happens() {
-        let of = |events: &[CaseEvent]| CaseEvents::of(events);
-        let open = OpenCases::default().after(of(&[CaseEvent::Received]));
-        let ended = open.after(of(&[CaseEvent::Approved, CaseEvent::Disclosed]));
+        let events_of = |events: &[CaseEvent]| CaseEvents::of(events);
+        let open = OpenCases::default().after(events_of(&[CaseEvent::Received]));
+        let ended = open.after(events_of(&[CaseEvent::Approved, CaseEvent::Disclosed]));
         assert_eq!((open.pending, ended.pending, ended.untold), (1, 0, 1));
         assert_eq!(
-            ended.after(of(&[CaseEvent::NoticeSent])),
+            ended.after(events_of(&[CaseEvent::NoticeSent])),
             OpenCases::default()
         );
-        let at_once = OpenCases::default().after(of(&[CaseEvent::Received, CaseEvent::NoData]));
+        let at_once =
+            OpenCases::default().after(events_of(&[CaseEvent::Received, CaseEvent::NoData]));
         assert_eq!(at_once, OpenCases::default());
     }
 }

@@ -177,17 +177,17 @@ impl Assertion {
         if *rp_id_hash != sha256(self.credential.rp_id().as_bytes()).0 {
             return Err(AssertionError::RelyingParty);
         }
-        let has = |flag: u8| rest[0] & flag != 0;
-        if !has(USER_PRESENT) {
+        let has_flag = |flag: u8| rest[0] & flag != 0;
+        if !has_flag(USER_PRESENT) {
             return Err(AssertionError::NotPresent);
         }
-        if !has(USER_VERIFIED) {
+        if !has_flag(USER_VERIFIED) {
             return Err(AssertionError::NotVerified);
         }
         let is_longer = self.authenticator_data.len() > PLAIN_BYTES;
-        let is_consistent = !has(NEW_CREDENTIAL)
-            && has(EXTENSIONS) == is_longer
-            && (has(BACKUP_ELIGIBLE) || !has(BACKED_UP));
+        let is_consistent = !has_flag(NEW_CREDENTIAL)
+            && has_flag(EXTENSIONS) == is_longer
+            && (has_flag(BACKUP_ELIGIBLE) || !has_flag(BACKED_UP));
         if is_consistent {
             Ok(())
         } else {
@@ -223,7 +223,7 @@ fn der_to_fixed_signature(der: &[u8]) -> Option<[u8; 64]> {
 /// input.
 fn read_der_element(der: &[u8], tag: u8) -> Option<(&[u8], &[u8])> {
     match der {
-        [found, length @ 0..0x80, rest @ ..] if *found == tag => {
+        [found_tag, length @ 0..0x80, rest @ ..] if *found_tag == tag => {
             rest.split_at_checked(usize::from(*length))
         }
         _ => None,

@@ -27,14 +27,14 @@ pub(super) fn check(
     origin: &str,
 ) -> Result<(), AssertionError> {
     let fields = read(client_data).ok_or(AssertionError::ClientData)?;
-    let is = |name: &str, expected: &str| matches!(fields.get(name), Some(Value::Text(text)) if text == expected);
-    if !is("type", "webauthn.get") {
+    let field_equals = |name: &str, expected: &str| matches!(fields.get(name), Some(Value::Text(text)) if text == expected);
+    if !field_equals("type", "webauthn.get") {
         return Err(AssertionError::Type);
     }
-    if !is("challenge", &BASE64_URL_SAFE_NO_PAD.encode(challenge.0)) {
+    if !field_equals("challenge", &BASE64_URL_SAFE_NO_PAD.encode(challenge.0)) {
         return Err(AssertionError::Challenge);
     }
-    if !is("origin", origin) {
+    if !field_equals("origin", origin) {
         return Err(AssertionError::Origin);
     }
     let is_own = matches!(
@@ -251,7 +251,7 @@ mod tests {
         let good =
             r#"{"type":"webauthn.get","challenge":"CHALLENGE","origin":"https://example.org"}"#;
         assert_eq!(check_client_data(good), Ok(()));
-        let with = |more: &str| good.replace('}', &format!(",{more}}}"));
+        let with_extra_field = |more: &str| good.replace('}', &format!(",{more}}}"));
         for text in [
             String::new(),
             "[]".to_owned(),
@@ -259,12 +259,12 @@ mod tests {
             good.replace("\"type\":", "\"type\""),
             good.replace('}', ",}"),
             good.replace('}', ""),
-            with(r#""type":"webauthn.get""#),
-            with(r#""t\u0079pe":"webauthn.create""#),
-            with(r#""more":"\ud83d\ude00""#),
-            with("\"more\":\"\n\""),
-            with(r#""more":[[[[[]]]]]"#),
-            with(r#""more":"#),
+            with_extra_field(r#""type":"webauthn.get""#),
+            with_extra_field(r#""t\u0079pe":"webauthn.create""#),
+            with_extra_field(r#""more":"\ud83d\ude00""#),
+            with_extra_field("\"more\":\"\n\""),
+            with_extra_field(r#""more":[[[[[]]]]]"#),
+            with_extra_field(r#""more":"#),
         ] {
             assert_eq!(
                 check_client_data(&text),
@@ -280,7 +280,11 @@ mod tests {
                 AssertionError::CrossOrigin,
             ),
         ] {
-            assert_eq!(check_client_data(&with(more)), Err(error), "{more}");
+            assert_eq!(
+                check_client_data(&with_extra_field(more)),
+                Err(error),
+                "{more}"
+            );
         }
     }
 }

@@ -77,8 +77,8 @@ impl PasskeyKey {
             let modulus = der.get(before..der.len().checked_sub(after)?)?;
             (rsa_spki(modulus) == der).then_some(("RS256", modulus))
         };
-        let found = es256.or_else(eddsa).or_else(rs256);
-        let (algorithm, key) = found.ok_or(CredentialError::Key)?;
+        let key = es256.or_else(eddsa).or_else(rs256);
+        let (algorithm, key) = key.ok_or(CredentialError::Key)?;
         Self::new(algorithm, key)
     }
 

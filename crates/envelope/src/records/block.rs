@@ -162,8 +162,8 @@ impl BatchManifest {
     pub fn includes(&self, index: u16, leaf: &Digest, proof: &[Digest]) -> Result<(), VerifyError> {
         let proof: Vec<Hash> = proof.iter().map(|hash| hash.0).collect();
         let at = u64::from(index);
-        let of = u64::from(self.count);
-        verify_inclusion(&leaf.0, at, of, &self.root.0, &proof)
+        let count = u64::from(self.count);
+        verify_inclusion(&leaf.0, at, count, &self.root.0, &proof)
     }
 
     /// Computes `H("man", manifest)`.

@@ -45,8 +45,8 @@ impl LeafHasher {
     pub fn leaf(&mut self, index: u16, record: &BorrowedRecord<'_>) -> [u8; 32] {
         let start = self.label_start;
         let end = self.input.len() - 2 * (4 + 32);
-        let mut put = |at: usize, bytes: &[u8]| {
-            self.input[at..at + bytes.len()].copy_from_slice(bytes);
+        let mut put = |position: usize, bytes: &[u8]| {
+            self.input[position..position + bytes.len()].copy_from_slice(bytes);
         };
         // Every field follows its length of 4 bytes. The index is both before the label, and in it
         // after the session and the block. The label ends with the record's id, the pseudonym

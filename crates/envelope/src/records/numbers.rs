@@ -79,8 +79,8 @@ impl CarriedNumbers {
             // A phone number that was confirmed in the first minute of a request's time window
             // replaces the previous one, so the selection may not also have an earlier number.
             Some(from) if !is_inside || from == label.minute => {
-                let known = self.in_force.entry((label.subject, from));
-                *known.or_insert(label.minute) == label.minute
+                let in_force = self.in_force.entry((label.subject, from));
+                *in_force.or_insert(label.minute) == label.minute
             }
             _ => is_inside,
         }

@@ -182,9 +182,9 @@ fn encode_ip(ip: &IpRecord, bytes: &mut Vec<u8>) -> Result<(), DecodeError> {
     Ok(())
 }
 
-fn array_at<const N: usize>(padded: &[u8], at: usize) -> [u8; N] {
+fn array_at<const N: usize>(padded: &[u8], offset: usize) -> [u8; N] {
     let mut bytes = [0; N];
-    bytes.copy_from_slice(&padded[at..at + N]);
+    bytes.copy_from_slice(&padded[offset..offset + N]);
     bytes
 }
 

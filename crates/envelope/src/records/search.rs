@@ -150,12 +150,12 @@ impl FoundRecord {
         let label = &self.label;
         let manifest = &self.manifest;
         let body = header.body();
-        let together = label.sid == header.sid()
+        let belong_together = label.sid == header.sid()
             && (manifest.sid, manifest.block) == (label.sid, label.block)
             && manifest.block < body.max_block
             && label.edge == body.edge
             && label.jurisdiction == body.shard.jurisdiction;
-        if !together {
+        if !belong_together {
             return Err(FoundError::Apart);
         }
         manifest.verify(edge_key, &self.signature)?;
@@ -163,7 +163,10 @@ impl FoundRecord {
         manifest.includes(label.index, &leaf, &self.proof)?;
         let token =
             SearchToken::behind(label.category, &self.ciphertext).ok_or(FoundError::NoToken)?;
-        let sets = body.commitments.iter().map(|one| (one.role, one.holders));
+        let sets = body
+            .commitments
+            .iter()
+            .map(|commitment| (commitment.role, commitment.holders));
         let are_whole = self
             .values
             .iter()

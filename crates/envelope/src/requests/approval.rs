@@ -70,7 +70,9 @@ worded_enum! {
 impl RefusalCode {
     /// Returns the refusal code with this number.
     pub fn from_code(code: u8) -> Option<Self> {
-        Self::ALL.into_iter().find(|known| *known as u8 == code)
+        Self::ALL
+            .into_iter()
+            .find(|candidate| *candidate as u8 == code)
     }
 }
 

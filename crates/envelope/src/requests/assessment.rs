@@ -76,12 +76,12 @@ impl AssessedDisposition {
     }
 
     fn from_codes(codes: (u8, u8, u8)) -> Option<Self> {
-        let known = |rule: u8| (1..=RULES).contains(&rule);
+        let is_known_rule = |rule: u8| (1..=RULES).contains(&rule);
         match codes {
             (1, 0, 0) => Some(Self::Review),
-            (2, rule, 0) if known(rule) => Some(Self::Escalate { rule }),
+            (2, rule, 0) if is_known_rule(rule) => Some(Self::Escalate { rule }),
             (3, 0, 0) => Some(Self::HoldForAuthority),
-            (4, rule, 0) if known(rule) => Some(Self::Incomplete { rule }),
+            (4, rule, 0) if is_known_rule(rule) => Some(Self::Incomplete { rule }),
             (5, rule, code) if rule <= RULES => {
                 let code = RefusalCode::from_code(code)?;
                 Some(Self::Refuse { rule, code })
@@ -255,10 +255,10 @@ impl Canonical for Assessment {
         let unknown = DecodeError::value("assessment.disposition", "unknown disposition");
         let disposition = disposition.ok_or(unknown)?;
         let findings = decoder.digest("assessment.findings")?;
-        let mut stated = decoder.list("assessment.terms")?;
-        let terms = CaseTerms::decode(&mut stated)?;
-        let (quorum, notice) = decode_additions(&mut stated)?;
-        stated.finish()?;
+        let mut terms_decoder = decoder.list("assessment.terms")?;
+        let terms = CaseTerms::decode(&mut terms_decoder)?;
+        let (quorum, notice) = decode_additions(&mut terms_decoder)?;
+        terms_decoder.finish()?;
         Ok(Self {
             request,
             role,

@@ -68,10 +68,10 @@ impl CaseView {
     /// Returns whether a reviewer's objection would send the request to the rights panel. Once the
     /// panel has cleared a request, further objections only count as refusals.
     pub fn has_panel(&self) -> bool {
-        let asked = self.terms.map_or(0, |terms| terms.panel);
-        let agrees = |one: &&PanelDecision| one.decision == Decision::Approve;
+        let needed = self.terms.map_or(0, |terms| terms.panel);
+        let agrees = |decision: &&PanelDecision| decision.decision == Decision::Approve;
         let agreed = self.panel.iter().filter(agrees).count();
-        asked > 0 && agreed < usize::from(asked.max(2))
+        needed > 0 && agreed < usize::from(needed.max(2))
     }
 
     /// Returns the first time at which the subject may be informed, taking the latest that any
@@ -79,7 +79,7 @@ impl CaseView {
     pub fn secret_until(&self) -> Option<Timestamp> {
         self.assessments
             .iter()
-            .map(|said| said.notice.secret_until)
+            .map(|assessment| assessment.notice.secret_until)
             .max()
             .filter(|until| *until > NoticeTerms::NEVER_SECRET)
     }
@@ -163,7 +163,7 @@ impl Awaited {
         ]
         .into_iter()
         .chain(slot.map(|slot| Self::Assessment(role, slot)))
-        .find(|known| known.to_string() == words)
+        .find(|candidate| candidate.to_string() == words)
     }
 }
 
@@ -213,20 +213,20 @@ pub enum Correction {
 impl Correction {
     /// Parses the text that describes a needed correction and its deadline.
     pub fn from_words(words: &str) -> Option<(Self, Timestamp)> {
-        let (what, by) = words.rsplit_once(" by ")?;
+        let (subject, by) = words.rsplit_once(" by ")?;
         let by = Timestamp::parse_rfc3339(by).ok()?;
         // Vaults of earlier releases end this sentence differently.
-        if what.starts_with("the authority to sign the order") {
+        if subject.starts_with("the authority to sign the order") {
             return Some((Self::Signature, by));
         }
-        let entered_by = what.split(' ').nth(3).and_then(|name| name.parse().ok());
-        let clerk = what.split(' ').next().and_then(|name| name.parse().ok());
+        let entered_by = subject.split(' ').nth(3).and_then(|name| name.parse().ok());
+        let clerk = subject.split(' ').next().and_then(|name| name.parse().ok());
         [Self::OrderOrCallBack, Self::Order]
             .into_iter()
             .chain(entered_by.map(Self::CallBack))
             .chain(clerk.map(Self::Transcription))
-            .find(|known| known.to_string() == what)
-            .map(|known| (known, by))
+            .find(|candidate| candidate.to_string() == subject)
+            .map(|candidate| (candidate, by))
     }
 }
 

@@ -82,7 +82,7 @@ impl RequestExcerpt {
             return None;
         }
         let mut decoder = Decoder::new(&rest[rest.len() - TAIL..]);
-        let shown = ShownRequest {
+        let shown_request = ShownRequest {
             id: RequestId(self.finish(&rest)?.0),
             cap: decoder.u32("request.cap").ok()?,
             not_after: Timestamp(decoder.u64("request.not_after").ok()?),
@@ -91,7 +91,7 @@ impl RequestExcerpt {
             generation: decoder.u32("request.generation").ok()?,
         };
         let _: [u8; 32] = decoder.array("request.salt").ok()?;
-        decoder.finish().ok().map(|()| shown)
+        decoder.finish().ok().map(|()| shown_request)
     }
 
     /// Finishes the SHA-256 computation from the saved state, with `rest` and the padding.
@@ -164,10 +164,10 @@ mod tests {
         for length in 1..=BLOCK {
             let request = request(&"r".repeat(length));
             let excerpt = RequestExcerpt::of(&request);
-            let shown = excerpt.show().expect("an end of a request");
-            assert_eq!(shown.id, request.id());
-            assert_eq!((shown.cap, shown.generation), (100, 2));
-            assert_eq!(shown.custody_policy, request.custody_policy);
+            let shown_request = excerpt.show().expect("an end of a request");
+            assert_eq!(shown_request.id, request.id());
+            assert_eq!((shown_request.cap, shown_request.generation), (100, 2));
+            assert_eq!(shown_request.custody_policy, request.custody_policy);
             for hidden in ["intake-1", "parquet-paris", "rr"] {
                 assert!(!excerpt.rest.contains(&hex::encode(hidden)), "{hidden}");
             }
@@ -181,7 +181,9 @@ mod tests {
         let leads = |change: &dyn Fn(&mut RequestExcerpt)| {
             let mut changed = excerpt.clone();
             change(&mut changed);
-            changed.show().is_some_and(|shown| shown.id == request.id())
+            changed
+                .show()
+                .is_some_and(|shown_request| shown_request.id == request.id())
         };
         assert!(!leads(&|e| e.scope.0[0] ^= 1));
         assert!(!leads(&|e| e.hidden += 64));

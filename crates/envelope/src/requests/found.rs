@@ -54,8 +54,8 @@ impl FoundAccounts {
 impl Canonical for FoundAccounts {
     fn encode(&self, encoder: &mut Encoder) {
         for (text, record) in &self.records {
-            encoder.list(|one| {
-                one.text(text).list(|e| record.encode(e));
+            encoder.list(|entry| {
+                entry.text(text).list(|e| record.encode(e));
             });
         }
     }
@@ -66,10 +66,10 @@ impl Canonical for FoundAccounts {
             if records.len() == FOUND_RECORDS {
                 return Err(DecodeError::value("found", "too many records"));
             }
-            let mut one = decoder.list("found")?;
-            let text = one.text("found.account", ACCOUNT_BYTES)?;
-            let record = FoundRecord::from_bytes(one.bytes("found.record")?)?;
-            one.finish()?;
+            let mut entry = decoder.list("found")?;
+            let text = entry.text("found.account", ACCOUNT_BYTES)?;
+            let record = FoundRecord::from_bytes(entry.bytes("found.record")?)?;
+            entry.finish()?;
             records.push((text, record));
         }
         Ok(Self { records })
@@ -137,22 +137,22 @@ mod tests {
 
     #[test]
     fn found_accounts_have_one_encoding_and_a_limit() {
-        let mut found = FoundAccounts::default();
+        let mut accounts = FoundAccounts::default();
         for records in [0, 1, 2, FOUND_RECORDS] {
-            found.records = vec![("+33612345678".to_owned(), record()); records];
-            let bytes = found.to_bytes();
-            assert_eq!(FoundAccounts::from_bytes(&bytes), Ok(found.clone()));
+            accounts.records = vec![("+33612345678".to_owned(), record()); records];
+            let bytes = accounts.to_bytes();
+            assert_eq!(FoundAccounts::from_bytes(&bytes), Ok(accounts.clone()));
             let longer = [&bytes[..], &[0]].concat();
             assert!(FoundAccounts::from_bytes(&longer).is_err());
         }
-        found.records.push(("+33612345678".to_owned(), record()));
-        assert!(FoundAccounts::from_bytes(&found.to_bytes()).is_err());
+        accounts.records.push(("+33612345678".to_owned(), record()));
+        assert!(FoundAccounts::from_bytes(&accounts.to_bytes()).is_err());
     }
 
     #[test]
     fn people_behind_one_number_or_address_are_counted_once() {
-        let mut found = FoundAccounts::default();
-        assert_eq!(found.most_people(), 0);
+        let mut accounts = FoundAccounts::default();
+        assert_eq!(accounts.most_people(), 0);
         for (text, person, most) in [
             ("+33612345678", 1, 1),
             ("203.0.113.7", 2, 1),
@@ -164,8 +164,8 @@ mod tests {
         ] {
             let mut record = record();
             record.label.subject = SubjectPseudonym([person; 16]);
-            found.records.push((text.to_owned(), record));
-            assert_eq!(found.most_people(), most);
+            accounts.records.push((text.to_owned(), record));
+            assert_eq!(accounts.most_people(), most);
         }
     }
 }

@@ -15,7 +15,7 @@ impl InvolvedCertificates {
     /// Records the certificates that an approval names. Refusals are ignored.
     pub fn take(&mut self, statement: &ApprovalStatement) {
         if statement.decision == Decision::Approve {
-            let certificates = statement.rosters.iter().map(|one| one.certificate);
+            let certificates = statement.rosters.iter().map(|roster| roster.certificate);
             self.0.insert(certificates.collect());
         }
     }

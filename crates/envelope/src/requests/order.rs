@@ -52,7 +52,7 @@ pub const FINDINGS_BYTES: usize = 32 * 1024;
 /// Computes the digest by which an order refers to its attachments. It is the SHA-256 of the files'
 /// SHA-256 hashes, concatenated in their listed order, so it can be reproduced with `sha256sum`.
 pub fn attachments_digest(attachments: &[Digest]) -> Digest {
-    let digests: Vec<u8> = attachments.iter().flat_map(|one| one.0).collect();
+    let digests: Vec<u8> = attachments.iter().flat_map(|digest| digest.0).collect();
     sha256(&digests)
 }
 

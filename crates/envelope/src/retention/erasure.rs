@@ -203,7 +203,10 @@ pub fn shred_status(
 ) -> Option<ShredStatus> {
     roster.certificate().period_of(&kid)?;
     let mut attested: BTreeSet<(Role, Slot, IdentityKey)> = BTreeSet::new();
-    for attestation in attestations.iter().filter(|one| one.kid == kid) {
+    for attestation in attestations
+        .iter()
+        .filter(|attestation| attestation.kid == kid)
+    {
         let role = attestation.role;
         let slot = attestation.slot;
         let signer = roster
@@ -211,22 +214,22 @@ pub fn shred_status(
             .find(|member| attestation.verify(&member.identity).is_ok());
         attested.extend(signer.map(|member| (role, slot, member.identity)));
     }
-    let of = |role: Role| {
+    let erasure_for = |role: Role| {
         let threshold = roster.certificate().body().committee(role).threshold;
         let all_of = |slot: &Slot| {
             roster
                 .occupants(role, *slot)
                 .all(|member| attested.contains(&(role, *slot, member.identity)))
         };
-        let (done, missing): (Vec<Slot>, Vec<Slot>) = threshold.slots().partition(all_of);
+        let (attested, missing): (Vec<Slot>, Vec<Slot>) = threshold.slots().partition(all_of);
         RoleErasure {
             role,
             threshold,
-            attested: done.into_iter().collect(),
+            attested: attested.into_iter().collect(),
             missing: missing.into_iter().collect(),
         }
     };
-    let roles = Role::ALL.map(of);
+    let roles = Role::ALL.map(erasure_for);
     Some(ShredStatus {
         kid,
         state: shred_state(&roles),
@@ -235,8 +238,8 @@ pub fn shred_status(
 }
 
 fn shred_state(roles: &[RoleErasure; 2]) -> ShredState {
-    if let Some(whole) = roles.iter().find(|role| role.missing.count() == 0) {
-        return ShredState::Shredded(whole.role);
+    if let Some(intact_role) = roles.iter().find(|role| role.missing.count() == 0) {
+        return ShredState::Shredded(intact_role.role);
     }
     let broken = |role: &&RoleErasure| {
         let threshold = role.threshold;
@@ -270,7 +273,7 @@ impl HoldCoverage {
     ) -> Self {
         let mut kept = [SlotMask::default(); 2];
         for statement in statements {
-            let about = (
+            let summary = (
                 statement.hold,
                 statement.kid,
                 statement.count,
@@ -280,7 +283,7 @@ impl HoldCoverage {
                 .occupants(statement.role, statement.slot)
                 .last()
                 .is_some_and(|member| statement.verify(&member.identity).is_ok());
-            if signed && about == (hold, kid, count, root) {
+            if signed && summary == (hold, kid, count, root) {
                 let of_role = &mut kept[usize::from(statement.role == Role::LegalReview)];
                 *of_role = of_role.with(statement.slot);
             }

@@ -395,12 +395,15 @@ fn check_hold_quorum(
     }
     let mut persons: Vec<&&Name> = seats.values().collect();
     persons.sort_unstable();
-    let twice = persons.windows(2).any(|pair| pair[0] == pair[1]);
-    if twice || persons.iter().any(|person| **person == entered_by) {
+    let has_duplicate = persons.windows(2).any(|pair| pair[0] == pair[1]);
+    if has_duplicate || persons.iter().any(|person| **person == entered_by) {
         return Err(HoldError::SamePerson);
     }
     for role in Role::ALL {
-        let counted = seats.keys().filter(|(of, _)| *of == role).count();
+        let counted = seats
+            .keys()
+            .filter(|(seat_role, _)| *seat_role == role)
+            .count();
         let needed = usize::from(quorum.approvals_needed(role, statement.action));
         if counted < needed {
             return Err(HoldError::TooFew {

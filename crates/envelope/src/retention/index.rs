@@ -169,7 +169,9 @@ impl BucketEntry {
 /// Computes the Merkle leaf of a bucket from its subjects' entries, which must be in ascending
 /// order.
 pub fn bucket_leaf(bucket: &[BucketEntry]) -> Hash {
-    let pairs = bucket.iter().flat_map(|one| [one.owner.0, one.list.0]);
+    let pairs = bucket
+        .iter()
+        .flat_map(|entry| [entry.owner.0, entry.list.0]);
     leaf_hash(&pairs.collect::<Vec<_>>().concat())
 }
 
@@ -299,14 +301,14 @@ impl ShownSubject {
             return Ok(&[]);
         }
         let owner = asked.owner();
-        let own = self.bucket.iter().find(|one| one.owner == owner);
+        let own_entry = self.bucket.iter().find(|entry| entry.owner == owner);
         let entry = |record: &ShownRecord| match record {
             ShownRecord::Kept(record) => record.entry(),
             ShownRecord::Erased(entry) => *entry,
         };
         let entries: Vec<Digest> = self.records.iter().map(entry).collect();
-        let is_whole = match own {
-            Some(own) => *own == BucketEntry::new(owner, &entries),
+        let is_whole = match own_entry {
+            Some(own_entry) => *own_entry == BucketEntry::new(owner, &entries),
             None => entries.is_empty(),
         };
         if is_whole {
@@ -365,10 +367,10 @@ mod tests {
     /// index was made.
     #[test]
     fn the_shorter_retention_counts() {
-        let kept = |max| KeptDays { min: 0, max };
+        let kept_days = |max| KeptDays { min: 0, max };
         let terms = |ip, phone| RetentionTerms {
-            ip: kept(ip),
-            phone: kept(phone),
+            ip: kept_days(ip),
+            phone: kept_days(phone),
             keeps_numbers_in_use: false,
         };
         let begin = Minute(10).start();
@@ -402,52 +404,64 @@ mod tests {
     /// subject has none.
     #[test]
     fn altered_index_answer_is_refused() {
-        let asked = ASKED;
+        let subject = ASKED;
         let records = [record(11), record(12)];
-        let own = BucketEntry::new(asked.owner(), &records.map(|record| record.entry()));
+        let own_entry = BucketEntry::new(subject.owner(), &records.map(|record| record.entry()));
         let other = BucketEntry::new(Digest([0; 32]), &[]);
-        let bucket = vec![other, own];
+        let bucket = vec![other, own_entry];
         let root = |bucket: &[BucketEntry]| index(0, Digest(bucket_leaf(bucket)));
         let whole = root(&bucket);
-        let shown = ShownSubject {
+        let shown_subject = ShownSubject {
             bucket,
             proof: Vec::new(),
             records: records.map(ShownRecord::Kept).to_vec(),
             erasures: Vec::new(),
         };
-        assert_eq!(shown.verify(&asked, &whole), Ok(&shown.records[..]));
-        let mut erased = shown.clone();
+        assert_eq!(
+            shown_subject.verify(&subject, &whole),
+            Ok(&shown_subject.records[..])
+        );
+        let mut erased = shown_subject.clone();
         erased.records[0] = ShownRecord::Erased(records[0].entry());
-        assert_eq!(erased.verify(&asked, &whole), Ok(&erased.records[..]));
+        assert_eq!(erased.verify(&subject, &whole), Ok(&erased.records[..]));
 
-        let mut lacking = shown.clone();
+        let mut lacking = shown_subject.clone();
         lacking.records.pop();
-        assert_eq!(lacking.verify(&asked, &whole), Err(IndexError::Records));
-        let mut hidden = shown.clone();
+        assert_eq!(lacking.verify(&subject, &whole), Err(IndexError::Records));
+        let mut hidden = shown_subject.clone();
         hidden.bucket.pop();
         hidden.records.clear();
-        let refused = hidden.verify(&asked, &whole);
+        let refused = hidden.verify(&subject, &whole);
         assert!(matches!(refused, Err(IndexError::Bucket(_))));
         let nobody = IndexedSubject {
             subject: SubjectPseudonym([7; 16]),
-            ..asked
+            ..subject
         };
-        assert_eq!(shown.verify(&nobody, &whole), Err(IndexError::Records));
-        let mut nothing = shown.clone();
+        assert_eq!(
+            shown_subject.verify(&nobody, &whole),
+            Err(IndexError::Records)
+        );
+        let mut nothing = shown_subject.clone();
         nothing.records.clear();
         assert_eq!(nothing.verify(&nobody, &whole), Ok(&[][..]));
         let phones = IndexedSubject {
             category: Category::Phone,
-            ..asked
+            ..subject
         };
-        assert_eq!(shown.verify(&phones, &whole), Err(IndexError::OtherIndex));
+        assert_eq!(
+            shown_subject.verify(&phones, &whole),
+            Err(IndexError::OtherIndex)
+        );
 
         // A bucket counts as crowded only if the logged index says so, and not on a vault's word.
         let crowded = ShownSubject {
             bucket: vec![BucketEntry::CROWDED],
-            ..shown
+            ..shown_subject
         };
-        assert!(crowded.verify(&asked, &whole).is_err());
-        assert_eq!(crowded.verify(&asked, &root(&crowded.bucket)), Ok(&[][..]));
+        assert!(crowded.verify(&subject, &whole).is_err());
+        assert_eq!(
+            crowded.verify(&subject, &root(&crowded.bucket)),
+            Ok(&[][..])
+        );
     }
 }

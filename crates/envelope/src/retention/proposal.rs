@@ -240,7 +240,7 @@ mod tests {
     use super::*;
 
     fn policy(max: u32, quorum: u8) -> Change {
-        let kept = KeptDays { min: 1, max };
+        let kept_days = KeptDays { min: 1, max };
         let preservation = PreservationTerms {
             initial_days: 60,
             extension_days: 30,
@@ -253,8 +253,8 @@ mod tests {
             terms: PolicyTerms {
                 preservation: Some(preservation),
                 retention: Some(RetentionTerms {
-                    ip: kept,
-                    phone: kept,
+                    ip: kept_days,
+                    phone: kept_days,
                     keeps_numbers_in_use: false,
                 }),
             },
@@ -275,10 +275,10 @@ mod tests {
             }),
         });
         let changes = [policy(365, 1), policy(366, 1), policy(365, 2), authority];
-        for (at, change) in changes.iter().enumerate() {
+        for (index, change) in changes.iter().enumerate() {
             assert_eq!(Change::from_bytes(&change.to_bytes()), Ok(change.clone()));
             let same = changes.iter().filter(|other| other.id() == change.id());
-            assert_eq!(same.count(), 1, "change {at}");
+            assert_eq!(same.count(), 1, "change {index}");
         }
     }
 

@@ -66,8 +66,8 @@ fn validation() -> OrderValidation {
     OrderValidation::sign(name("court-paris"), unsigned_ticket().order, AT, &key(2))
 }
 
-fn statement(what: Stated) -> CaseStatement {
-    CaseStatement::sign(RequestId([1; 32]), what, name("intake-1"), AT, &key(3))
+fn statement(stated: Stated) -> CaseStatement {
+    CaseStatement::sign(RequestId([1; 32]), stated, name("intake-1"), AT, &key(3))
 }
 
 fn assessment(disposition: AssessedDisposition) -> Assessment {
@@ -180,8 +180,8 @@ fn each_object_has_one_encoding() {
     one_encoding(&validation());
     one_encoding(&document(None));
     one_encoding(&document(Some(case())));
-    for what in all_statement_kinds() {
-        one_encoding(&statement(what));
+    for stated in all_statement_kinds() {
+        one_encoding(&statement(stated));
     }
     for disposition in all_dispositions() {
         one_encoding(&assessment(disposition));
@@ -282,14 +282,14 @@ fn leaves() -> Vec<(u8, LeafContent, Option<RequestId>)> {
         person: name("anna"),
         service: name("desk-1"),
     };
-    let held = |hold| HeldInPeriod {
+    let held_in_period = |hold| HeldInPeriod {
         hold: HoldId([hold; 32]),
         count: 2,
         root: Digest([5; 32]),
     };
     let closed = PeriodClosed {
         kid: KeyId([4; 32]),
-        holds: vec![held(1), held(2)],
+        holds: vec![held_in_period(1), held_in_period(2)],
         others: 0,
     };
     let refusal = SignedRefusal {
@@ -327,7 +327,7 @@ fn leaves() -> Vec<(u8, LeafContent, Option<RequestId>)> {
         records: 3,
         root: Digest([7; 32]),
     });
-    let kept = CapsuleStatement {
+    let capsule_statement = CapsuleStatement {
         hold: HoldId([1; 32]),
         kid: KeyId([4; 32]),
         role: Role::Workflow,
@@ -351,11 +351,11 @@ fn leaves() -> Vec<(u8, LeafContent, Option<RequestId>)> {
     };
     let look = LeafContent::SecondLook(Box::new(SecondLook::sign(look, &key(1))));
     let request = Some(RequestId([1; 32]));
-    let stated = LeafContent::Statement(Box::new(statement(Stated::Notified)));
+    let statement_leaf = LeafContent::Statement(Box::new(statement(Stated::Notified)));
     let assessed = LeafContent::Assessment(assessment(AssessedDisposition::Review));
     let decided = LeafContent::Panel(Box::new(panel_decision(Decision::Approve)));
     let mut leaves = vec![
-        (26, stated, request),
+        (26, statement_leaf, request),
         (27, assessed, request),
         (28, decided, request),
         (29, LeafContent::AuthorityChange(authority), None),
@@ -368,7 +368,7 @@ fn leaves() -> Vec<(u8, LeafContent, Option<RequestId>)> {
         (51, LeafContent::MemberRefusal(Box::new(refusal)), request),
         (52, shredded, None),
         (53, swept, None),
-        (57, LeafContent::Capsules(kept), None),
+        (57, LeafContent::Capsules(capsule_statement), None),
         (62, stored, None),
         (63, index, None),
         (64, tombstones, None),
@@ -382,9 +382,9 @@ fn leaves() -> Vec<(u8, LeafContent, Option<RequestId>)> {
 /// The codes of leaf kinds are part of the format, because the quarterly report counts by them.
 #[test]
 fn leaves_have_fixed_kinds_and_one_encoding() {
-    for (kind, content, about) in leaves() {
+    for (kind, content, request) in leaves() {
         assert_eq!(content.kind() as u8, kind);
-        assert_eq!(content.request(), about, "{}", content.kind().as_str());
+        assert_eq!(content.request(), request, "{}", content.kind().as_str());
         one_encoding(&content);
         one_encoding(&OpenedLeaf::new(AT, content, &[1; 32], 0));
     }
@@ -418,10 +418,10 @@ fn a_changed_field_is_not_what_was_signed() {
     other.order = Digest([0; 32]);
     assert!(other.verify().is_err());
 
-    let mut stated = statement(Stated::EnforcingObjected);
-    stated.verify().expect("as signed");
-    stated.what = Stated::EnforcingCleared;
-    assert!(stated.verify().is_err());
+    let mut objection = statement(Stated::EnforcingObjected);
+    objection.verify().expect("as signed");
+    objection.what = Stated::EnforcingCleared;
+    assert!(objection.verify().is_err());
 
     let member = IdentityKey::of(&key(4));
     let mut assessed = assessment(AssessedDisposition::Escalate { rule: 12 });
@@ -530,7 +530,7 @@ fn split_outside_brackets(text: &str, separator: char) -> Vec<&str> {
 fn documented_leaves(page: &str) -> Vec<(u8, &str, &str)> {
     let (_, leaves) = page.split_once("### Leaves").expect("a section");
     let (leaves, _) = leaves.split_once("\n###").expect("another section");
-    let mut found = Vec::new();
+    let mut pieces = Vec::new();
     for row in leaves.lines().filter_map(|line| line.strip_prefix("| ")) {
         let (kinds, fields) = row
             .strip_suffix(" |")
@@ -546,11 +546,11 @@ fn documented_leaves(page: &str) -> Vec<(u8, &str, &str)> {
             if let Some((number, name)) = kind.split_once(' ')
                 && let Ok(number) = number.parse()
             {
-                found.push((number, name, fields));
+                pieces.push((number, name, fields));
             }
         }
     }
-    found
+    pieces
 }
 
 /// docs/cryptography.md must list every kind of leaf by code and name, for independent
@@ -569,22 +569,22 @@ fn every_kind_of_leaf_is_documented() {
         let unknown = DecodeError::value("leaf.kind", "unknown kind");
         LeafContent::from_bytes(encoder.as_bytes()) != Err(unknown)
     };
-    let known: BTreeSet<u8> = (0..=u8::MAX).filter(is_known).collect();
+    let known_codes: BTreeSet<u8> = (0..=u8::MAX).filter(is_known).collect();
     assert_eq!(
         documented
             .iter()
             .map(|leaf| leaf.0)
             .collect::<BTreeSet<_>>(),
-        known
+        known_codes
     );
 }
 
 /// Checks an encoding against its documented fields: their number, including in nested lists, and
 /// their lengths where the specification states them.
-fn check_fields(what: &str, documented: &[&str], mut encoding: &[u8]) {
+fn check_fields(description: &str, documented: &[&str], mut encoding: &[u8]) {
     for field in documented {
         let Some((length, rest)) = encoding.split_first_chunk::<4>() else {
-            panic!("{what}: there is no {field}");
+            panic!("{description}: there is no {field}");
         };
         let (bytes, rest) = rest.split_at(u32::from_be_bytes(*length) as usize);
         encoding = rest;
@@ -595,16 +595,25 @@ fn check_fields(what: &str, documented: &[&str], mut encoding: &[u8]) {
             .unwrap_or_default();
         // A single word stands for a structure that the specification describes elsewhere.
         if fields.len() > 1 {
-            check_fields(what, &fields, bytes);
+            check_fields(description, &fields, bytes);
         }
-        let stated = field
+        let documented_size = field
             .strip_suffix(')')
             .and_then(|field| field.rsplit_once('('));
-        if let Some(Ok(stated)) = stated.map(|(_, stated)| stated.parse::<usize>()) {
-            assert_eq!(bytes.len(), stated, "{what}: bytes of {field}");
+        if let Some(Ok(documented_size)) =
+            documented_size.map(|(_, documented_size)| documented_size.parse::<usize>())
+        {
+            assert_eq!(
+                bytes.len(),
+                documented_size,
+                "{description}: bytes of {field}"
+            );
         }
     }
-    assert!(encoding.is_empty(), "{what}: more than {documented:?}");
+    assert!(
+        encoding.is_empty(),
+        "{description}: more than {documented:?}"
+    );
 }
 
 /// Each kind of leaf must have the fields that docs/cryptography.md lists for it.
@@ -632,13 +641,13 @@ fn leaves_have_the_fields_that_the_page_lists() {
 fn every_tag_is_documented() {
     let page = specification_text();
     let hashes: BTreeSet<&str> = HashTag::ALL.iter().map(|tag| tag.as_str()).collect();
-    let named: BTreeSet<&str> = page
+    let documented_tags: BTreeSet<&str> = page
         .split("H(\"")
         .skip(1)
         .filter_map(|rest| rest.split('"').next())
         .filter(|tag| !tag.starts_with("sig/"))
         .collect();
-    assert_eq!(named, hashes);
+    assert_eq!(documented_tags, hashes);
     // In the specification, the tag is the second argument, after the signer or key.
     let second = |call: &str, tag: &str| {
         page.split(call)

@@ -103,9 +103,9 @@ fn the_committed_decision_verifies() {
 fn every_single_field_made_wrong_is_refused() {
     let statement = statement();
     decide(&statement).verify().unwrap();
-    for (what, approval) in wrong_decisions(&statement) {
+    for (description, approval) in wrong_decisions(&statement) {
         assert_eq!(approval.reviewer, passkey().identity());
-        assert!(approval.verify().is_err(), "{what}");
+        assert!(approval.verify().is_err(), "{description}");
         assert_eq!(Approval::from_bytes(&approval.to_bytes()), Ok(approval));
     }
 }
@@ -137,9 +137,9 @@ fn unsigned_panel_decision() -> PanelDecision {
 }
 
 /// Returns an unsigned statement.
-fn unsigned_statement(what: Stated) -> CaseStatement {
+fn unsigned_statement(stated: Stated) -> CaseStatement {
     let by = "mila".parse().unwrap();
-    CaseStatement::unsigned(RequestId([1; 32]), what, by, Timestamp(5))
+    CaseStatement::unsigned(RequestId([1; 32]), stated, by, Timestamp(5))
 }
 
 /// Panel decisions and statements get the same checks as approvals, and a signature of one kind is
@@ -149,15 +149,15 @@ fn every_wrong_field_is_refused_of_panels_and_statements_too() {
     let log = "example.org/FR";
     let unsigned = unsigned_statement(Stated::Withdrawn);
     let undecided = unsigned_panel_decision();
-    let said = CaseStatement::by_passkey(unsigned.clone(), answer(unsigned.challenge()));
+    let signed = CaseStatement::by_passkey(unsigned.clone(), answer(unsigned.challenge()));
     let decided = PanelDecision::by_passkey(undecided.clone(), answer(undecided.challenge()));
     assert_eq!(
-        (said.verify_in(log), decided.verify_in(log)),
+        (signed.verify_in(log), decided.verify_in(log)),
         (Ok(()), Ok(()))
     );
     assert_eq!(
-        CaseStatement::from_bytes(&said.to_bytes()),
-        Ok(said.clone())
+        CaseStatement::from_bytes(&signed.to_bytes()),
+        Ok(signed.clone())
     );
     assert_eq!(
         PanelDecision::from_bytes(&decided.to_bytes()),
@@ -166,28 +166,28 @@ fn every_wrong_field_is_refused_of_panels_and_statements_too() {
 
     let signatures = wrong_signatures(undecided.challenge())
         .into_iter()
-        .chain([("a statement's", said.signature.clone())]);
-    for (what, signature) in signatures {
+        .chain([("a statement's", signed.signature.clone())]);
+    for (description, signature) in signatures {
         let wrong = PanelDecision {
             signature,
             ..decided.clone()
         };
-        assert!(wrong.verify_in(log).is_err(), "{what}");
+        assert!(wrong.verify_in(log).is_err(), "{description}");
     }
     let signatures = wrong_signatures(unsigned.challenge())
         .into_iter()
         .chain([("a decision's", decided.signature.clone())]);
-    for (what, signature) in signatures {
+    for (description, signature) in signatures {
         let wrong = CaseStatement {
             signature,
-            ..said.clone()
+            ..signed.clone()
         };
-        assert!(wrong.verify_in(log).is_err(), "{what}");
+        assert!(wrong.verify_in(log).is_err(), "{description}");
     }
     let mut other = decided;
     other.seat = Slot::new(2).unwrap();
     assert!(other.verify_in(log).is_err());
-    let mut other = said;
+    let mut other = signed;
     other.what = Stated::EnforcingCleared;
     assert!(other.verify_in(log).is_err());
 }
@@ -264,15 +264,15 @@ fn a_second_look_is_about_one_decision() {
 /// nothing.
 #[test]
 fn a_passkeys_own_key_confirms_nothing() {
-    let [own, other] = [7, 8].map(|seed| SigningKey::from_bytes(&[seed; 32]));
-    let key = PasskeyKey::EdDsa(IdentityKey::of(&own).0);
+    let [own_key, other] = [7, 8].map(|seed| SigningKey::from_bytes(&[seed; 32]));
+    let key = PasskeyKey::EdDsa(IdentityKey::of(&own_key).0);
     let page = ("decide.example.org", "https://decide.example.org");
     let credential = Credential::new(page.0, page.1, key).unwrap();
     let assertion =
         Assertion::new(credential, vec![0; 37], Vec::new(), Signature([0; 64])).unwrap();
     let approval = Approval::by_passkey(statement(), assertion);
     let confirmed = SecondLookStatement::about(&approval, LookAction::Confirm, Timestamp(5));
-    assert!(!SecondLook::sign(confirmed, &own).is_allowed_for(&approval));
+    assert!(!SecondLook::sign(confirmed, &own_key).is_allowed_for(&approval));
     assert!(SecondLook::sign(confirmed, &other).is_allowed_for(&approval));
 }
 
@@ -321,7 +321,7 @@ fn key_file_panel_decisions_and_statements_keep_their_encoding() {
     assert_eq!(decided.to_bytes(), before.as_bytes());
     assert_eq!(PanelDecision::from_bytes(before.as_bytes()), Ok(decided));
 
-    let said = CaseStatement {
+    let signed = CaseStatement {
         key,
         signature: DecisionSignature::Key(signature),
         ..unsigned_statement(Stated::Notified)
@@ -334,23 +334,23 @@ fn key_file_panel_decisions_and_statements_keep_their_encoding() {
         .u64(5)
         .bytes(&key.0)
         .bytes(&signature.0);
-    assert_eq!(said.to_bytes(), before.as_bytes());
-    assert_eq!(CaseStatement::from_bytes(before.as_bytes()), Ok(said));
+    assert_eq!(signed.to_bytes(), before.as_bytes());
+    assert_eq!(CaseStatement::from_bytes(before.as_bytes()), Ok(signed));
 }
 
 /// An approver should not have to store assertions of a size that no browser produces.
 #[test]
 fn assertion_with_impossible_lengths_is_refused() {
-    let made = |authenticator_data, client_data| {
+    let assertion_with = |authenticator_data, client_data| {
         let data = vec![0; authenticator_data];
         let client_data = vec![b' '; client_data];
         Assertion::new(passkey(), data, client_data, Signature([0; 64])).map(drop)
     };
     for (authenticator_data, client_data) in [(37, 0), (256, 1024)] {
-        assert_eq!(made(authenticator_data, client_data), Ok(()));
+        assert_eq!(assertion_with(authenticator_data, client_data), Ok(()));
     }
     for (authenticator_data, client_data) in [(36, 0), (257, 0), (37, 1025)] {
-        let refused = made(authenticator_data, client_data);
+        let refused = assertion_with(authenticator_data, client_data);
         assert_eq!(refused, Err(AssertionError::Length));
     }
     let mut long = Encoder::new();
@@ -384,11 +384,11 @@ fn a_development_passkey_decides_nothing_elsewhere() {
 fn a_reviewers_entry_has_a_key_or_a_passkey() {
     let read = |entry: Value| serde_json::from_value::<TrustedReviewer>(entry).ok();
     let key = IdentityKey([7; 32]);
-    let stated = read(json!({ "person": "ada", "key": key }));
-    assert_eq!(stated.map(|one| one.key), Some(key));
+    let parsed = read(json!({ "person": "ada", "key": key }));
+    assert_eq!(parsed.map(|one| one.key), Some(key));
     let passkey = passkey();
-    let stated = read(json!({ "person": "ada", "passkey": passkey }));
-    assert_eq!(stated.map(|one| one.key), Some(passkey.identity()));
+    let parsed = read(json!({ "person": "ada", "passkey": passkey }));
+    assert_eq!(parsed.map(|one| one.key), Some(passkey.identity()));
     let form = json!({
         "rp_id": "decide.example.org", "origin": "https://decide.example.org",
         "algorithm": "ES256", "public_key": hex::encode(passkey.key().as_bytes()),

@@ -139,55 +139,55 @@ impl Answer {
 type Change = fn(&mut Answer);
 
 const CHANGES: [(&str, Change); 13] = [
-    ("kind", |one| one.kind = "webauthn.create"),
-    ("challenge", |one| one.challenge.0[0] ^= 1),
-    ("origin", |one| {
-        one.origin = "https://decide.example.org:8443"
+    ("kind", |answer| answer.kind = "webauthn.create"),
+    ("challenge", |answer| answer.challenge.0[0] ^= 1),
+    ("origin", |answer| {
+        answer.origin = "https://decide.example.org:8443"
     }),
-    ("frame", |one| one.further = r#","crossOrigin":true"#),
-    ("frame's page", |one| {
-        one.further = r#","topOrigin":"https://decide.example.org""#;
+    ("frame", |answer| answer.further = r#","crossOrigin":true"#),
+    ("frame's page", |answer| {
+        answer.further = r#","topOrigin":"https://decide.example.org""#;
     }),
-    ("field twice", |one| {
-        one.further = r#","type":"webauthn.get""#
+    ("field twice", |answer| {
+        answer.further = r#","type":"webauthn.get""#
     }),
-    ("relying party", |one| one.rp_id = "example.org"),
-    ("nobody present", |one| one.flags = 0x04),
-    ("nobody verified", |one| one.flags = 0x01),
-    ("new passkey", |one| one.flags |= 0x40),
-    ("backup", |one| one.flags |= 0x10),
-    ("missing extension", |one| one.flags |= 0x80),
-    ("hidden extension", |one| one.extensions = &[0xa0]),
+    ("relying party", |answer| answer.rp_id = "example.org"),
+    ("nobody present", |answer| answer.flags = 0x04),
+    ("nobody verified", |answer| answer.flags = 0x01),
+    ("new passkey", |answer| answer.flags |= 0x40),
+    ("backup", |answer| answer.flags |= 0x10),
+    ("missing extension", |answer| answer.flags |= 0x80),
+    ("hidden extension", |answer| answer.extensions = &[0xa0]),
 ];
 
 /// Returns variants of [`answer`] that each have one fault, with the fault's name.
 pub fn wrong_signatures(challenge: Digest) -> Vec<(&'static str, DecisionSignature)> {
     let honest = Answer::with(challenge);
-    let by = |assertion| DecisionSignature::Passkey(Box::new(assertion));
+    let by_passkey = |assertion| DecisionSignature::Passkey(Box::new(assertion));
     let mut wrong: Vec<(&'static str, DecisionSignature)> = Vec::new();
-    for (what, change) in CHANGES {
+    for (description, change) in CHANGES {
         let mut answer = honest;
         change(&mut answer);
-        wrong.push((what, by(answer.sign(passkey()))));
+        wrong.push((description, by_passkey(answer.sign(passkey()))));
     }
 
     // The same key signs on another page for which it is enrolled.
     let mut answer = honest;
     (answer.rp_id, answer.origin) = ("example.com", "https://example.com");
     let elsewhere = passkey_on(answer.rp_id, answer.origin);
-    wrong.push(("page", by(answer.sign(elsewhere))));
+    wrong.push(("page", by_passkey(answer.sign(elsewhere))));
 
     // The same signature is presented with a different passkey for the same page.
     let (rp_id, origin) = ("decide.example.org", "https://decide.example.org");
     let mut point: [u8; 65] = parse_hex(PUBLIC).unwrap();
     point[64] ^= 1;
     let number: [u8; 32] = point[1..33].try_into().unwrap();
-    for (what, key) in [
+    for (description, key) in [
         ("key", PasskeyKey::Es256(point)),
         ("algorithm", PasskeyKey::EdDsa(number)),
     ] {
         let other = Credential::new(rp_id, origin, key).unwrap();
-        wrong.push((what, by(honest.sign(other))));
+        wrong.push((description, by_passkey(honest.sign(other))));
     }
 
     // The counter's value is not checked, but the signature covers it.
@@ -195,12 +195,18 @@ pub fn wrong_signatures(challenge: Digest) -> Vec<(&'static str, DecisionSignatu
     let counted = [VERIFIED, 0, 0, 0, 9];
     let at = bytes.windows(5).position(|five| five == counted).unwrap();
     bytes[at + 4] ^= 1;
-    wrong.push(("counter", by(Assertion::from_bytes(&bytes).unwrap())));
+    wrong.push((
+        "counter",
+        by_passkey(Assertion::from_bytes(&bytes).unwrap()),
+    ));
 
     let mut bytes = honest.sign(passkey()).to_bytes();
     let last = bytes.len() - 1;
     bytes[last] ^= 1;
-    wrong.push(("signature", by(Assertion::from_bytes(&bytes).unwrap())));
+    wrong.push((
+        "signature",
+        by_passkey(Assertion::from_bytes(&bytes).unwrap()),
+    ));
 
     // The bare signature is presented as if a key file had made it.
     bytes[last] ^= 1;
@@ -213,16 +219,16 @@ pub fn wrong_signatures(challenge: Digest) -> Vec<(&'static str, DecisionSignatu
 pub fn wrong_decisions(statement: &ApprovalStatement) -> Vec<(&'static str, Approval)> {
     let mut other = decide(statement);
     other.statement.checklist.0[0] ^= 1;
-    let by = |(what, signature)| {
+    let to_approval = |(description, signature)| {
         let approval = Approval {
             signature,
             ..decide(statement)
         };
-        (what, approval)
+        (description, approval)
     };
     wrong_signatures(statement.challenge())
         .into_iter()
-        .map(by)
+        .map(to_approval)
         .chain([("statement", other)])
         .collect()
 }

@@ -28,8 +28,8 @@ use bailiwick_types::{
     SubjectPseudonym,
 };
 
-fn jurisdiction(code: &str) -> Jurisdiction {
-    code.parse().unwrap()
+fn jurisdiction(jurisdiction: &str) -> Jurisdiction {
+    jurisdiction.parse().unwrap()
 }
 
 fn quarter() -> Quarter {
@@ -113,8 +113,8 @@ fn root(log: &[OpenedLeaf]) -> Digest {
 }
 
 fn openings() -> Openings {
-    let whose = (jurisdiction("FR"), quarter());
-    Openings::of_log(whose, ("example/FR", "a note"), &log()).unwrap()
+    let scope = (jurisdiction("FR"), quarter());
+    Openings::of_log(scope, ("example/FR", "a note"), &log()).unwrap()
 }
 
 fn part(openings: &Openings) -> Part {
@@ -264,10 +264,10 @@ fn openings_have_one_spelling_and_one_place_in_the_log() {
 /// The report for a finished quarter stays the same, regardless of later leaves.
 #[test]
 fn a_report_does_not_depend_on_when_it_is_made() {
-    let made = |size: usize| {
+    let openings_for = |size: usize| {
         let log = &log()[..size];
-        let whose = (jurisdiction("FR"), quarter());
-        let opened = Openings::of_log(whose, ("example/FR", "a note"), log).unwrap();
+        let scope = (jurisdiction("FR"), quarter());
+        let opened = Openings::of_log(scope, ("example/FR", "a note"), log).unwrap();
         let (log_size, log_root) = opened.tree(size as u64, &root(log)).unwrap();
         let counts = opened.counts().unwrap();
         let part = Part {
@@ -277,21 +277,21 @@ fn a_report_does_not_depend_on_when_it_is_made() {
         };
         Tables::of(quarter(), &[part], &Rules::new())
     };
-    let early = made(12);
-    let late = made(13);
+    let early = openings_for(12);
+    let late = openings_for(13);
     assert_eq!(early.files(), late.files());
     let france = row(&late, "FR");
     assert_eq!(france["log_size"], "12");
     assert_eq!(france["log_root"], root(&log()[..12]).to_string());
     // The report for an unfinished quarter cites the checkpoint's tree.
-    assert_eq!(row(&made(9), "FR")["log_size"], "9");
+    assert_eq!(row(&openings_for(9), "FR")["log_size"], "9");
 }
 
 #[test]
 fn a_quarter_that_is_not_over_says_so() {
     let log = &log()[..9];
-    let whose = (jurisdiction("FR"), quarter());
-    let opened = Openings::of_log(whose, ("example/FR", ""), log).unwrap();
+    let scope = (jurisdiction("FR"), quarter());
+    let opened = Openings::of_log(scope, ("example/FR", ""), log).unwrap();
     let counts = opened.counts().unwrap();
     let part = Part {
         counts,
@@ -315,12 +315,15 @@ fn a_quarter_that_is_not_over_says_so() {
 /// jurisdiction twice.
 #[test]
 fn every_jurisdiction_is_there_once_with_the_same_quarter() {
-    let one = part(&openings());
-    let mut later = one.clone();
+    let single_part = part(&openings());
+    let mut later = single_part.clone();
     later.counts.jurisdiction = jurisdiction("DE");
-    assert!(check_report(&[one.clone(), later.clone()]).is_ok());
+    assert!(check_report(&[single_part.clone(), later.clone()]).is_ok());
     later.counts.period = quarter().next();
-    for parts in [[one.clone(), later], [one.clone(), one]] {
+    for parts in [
+        [single_part.clone(), later],
+        [single_part.clone(), single_part],
+    ] {
         assert_eq!(check_report(&parts).unwrap_err().file, "openings");
     }
 }
@@ -340,15 +343,15 @@ fn a_changed_cell_is_named() {
     let right = files(&tables);
     let checked = check(&right, std::slice::from_ref(&part)).unwrap();
     assert_eq!(checked.cells, 2 * COLUMNS.len() + 2 * 4);
-    for (at, column) in COLUMNS.iter().enumerate().skip(6) {
+    for (index, column) in COLUMNS.iter().enumerate().skip(6) {
         let mut changed = tables.clone();
-        changed.main.rows[1][at] = bailiwick_report::Cell::text("77");
+        changed.main.rows[1][index] = bailiwick_report::Cell::text("77");
         let mut files = right.clone();
         files.insert("report.csv".to_owned(), changed.main.csv());
-        let named = check(&files, std::slice::from_ref(&part)).unwrap_err();
-        assert_eq!(named.column.as_deref(), Some(*column));
+        let difference = check(&files, std::slice::from_ref(&part)).unwrap_err();
+        assert_eq!(difference.column.as_deref(), Some(*column));
         assert_eq!(
-            (named.stated.as_str(), named.row.contains("FR FR")),
+            (difference.stated.as_str(), difference.row.contains("FR FR")),
             ("77", true)
         );
     }
@@ -370,9 +373,9 @@ fn a_changed_cell_is_named() {
         let mut files = right.clone();
         let text = files[name].replacen(from, to, 1);
         files.insert(name.to_owned(), text);
-        let named = check(&files, std::slice::from_ref(&part)).unwrap_err();
+        let difference = check(&files, std::slice::from_ref(&part)).unwrap_err();
         assert_eq!(
-            (named.file.as_str(), named.column.as_deref()),
+            (difference.file.as_str(), difference.column.as_deref()),
             (name, Some(column))
         );
     }
@@ -407,17 +410,20 @@ fn small_numbers_stay_with_the_auditors() {
     let mut published = openings();
     published.withhold(&hidden(&whole.counts, &rules));
     let published = Openings::parse(&published.to_text()).unwrap();
-    let known = part(&published);
-    assert_eq!(known.counts.withheld, 4, "and the request's own leaf");
+    let published_part = part(&published);
+    assert_eq!(
+        published_part.counts.withheld, 4,
+        "and the request's own leaf"
+    );
     assert!(
-        !known
+        !published_part
             .counts
             .classes
             .keys()
             .any(|class| class.forum == jurisdiction("DE"))
     );
     let files = files(&tables);
-    let checked = check(&files, std::slice::from_ref(&known)).unwrap();
+    let checked = check(&files, std::slice::from_ref(&published_part)).unwrap();
     assert_eq!(
         (
             checked.auditors_only.len(),
@@ -439,7 +445,10 @@ fn small_numbers_stay_with_the_auditors() {
     );
     files.insert("report.csv".to_owned(), row);
     assert_eq!(
-        check(&files, &[known]).unwrap_err().column.as_deref(),
+        check(&files, &[published_part])
+            .unwrap_err()
+            .column
+            .as_deref(),
         Some("received")
     );
 }
@@ -457,7 +466,7 @@ fn omitted_country_is_listed_as_unchecked_leaves() {
     let whole = part(&openings());
     let mut published = openings();
     published.withhold(&hidden(&whole.counts, &rules));
-    let known = part(&published);
+    let published_part = part(&published);
     let mut tables = Tables::of(quarter(), &[whole], &rules);
     let forum = tables.main.column("forum").unwrap();
     tables
@@ -468,7 +477,7 @@ fn omitted_country_is_listed_as_unchecked_leaves() {
         .short
         .rows
         .retain(|row| row[0].to_string() != "Germany");
-    let checked = check(&files(&tables), &[known]).unwrap();
+    let checked = check(&files(&tables), &[published_part]).unwrap();
     assert_eq!(checked.auditors_only, ["FR: 4 closed leaves"]);
 }
 
@@ -564,9 +573,9 @@ fn request_leaf(number: u8) -> LeafContent {
 /// Attack: a dishonest leader omits or falsifies the tally of a disclosure.
 #[test]
 fn a_disclosure_that_no_tally_counts_is_named() {
-    let one = Role::Workflow;
+    let workflow = Role::Workflow;
     let other = Role::LegalReview;
-    let found = |tallied: Vec<LeafContent>, leaves: Range<u64>| {
+    let check_with = |tallied: Vec<LeafContent>, leaves: Range<u64>| {
         let mut contents = vec![
             // The first request arrived before counting began.
             request_leaf(1),
@@ -574,18 +583,18 @@ fn a_disclosure_that_no_tally_counts_is_named() {
             request_leaf(2),
             approval(1, &[1]),
             approval(2, &[1]),
-            release(1, one, 1),
+            release(1, workflow, 1),
             release(1, other, 1),
-            release(2, one, 1),
+            release(2, workflow, 1),
             release(2, other, 3),
         ];
         contents.extend(tallied);
         check_disclosures_counted(contents, leaves)
     };
     let disclosed = |users: &[u8]| tally(2, "FR", &[Event::Disclosed], 9, users);
-    assert_eq!(found(vec![disclosed(&[1])], 1..20), Ok(()));
+    assert_eq!(check_with(vec![disclosed(&[1])], 1..20), Ok(()));
     let next = LeafContent::ReportPeriod(quarter().next());
-    assert_eq!(found(vec![next, disclosed(&[1])], 1..20), Ok(()));
+    assert_eq!(check_with(vec![next, disclosed(&[1])], 1..20), Ok(()));
     let uncounted = DisclosuresError::Uncounted {
         request: RequestId([2; 32]),
         leaf: 8,
@@ -599,16 +608,16 @@ fn a_disclosure_that_no_tally_counts_is_named() {
         vec![disclosed(&[1, 2])],
         vec![approved, disclosed(&[1])],
     ] {
-        assert_eq!(found(tallied, 1..20), Err(uncounted.clone()));
+        assert_eq!(check_with(tallied, 1..20), Err(uncounted.clone()));
     }
-    assert_eq!(found(vec![], 1..8), Ok(()), "another quarter's");
+    assert_eq!(check_with(vec![], 1..8), Ok(()), "another quarter's");
 }
 
 /// A search gives no records to an authority, so it needs no tally of a disclosure. An ordinary
 /// request without such a tally is reported.
 #[test]
 fn a_search_is_no_disclosure() {
-    let found = |request: u8| {
+    let check_with = |request: u8| {
         let log = vec![
             LeafContent::ReportPeriod(quarter()),
             request_leaf(request),
@@ -619,8 +628,8 @@ fn a_search_is_no_disclosure() {
         ];
         check_disclosures_counted(log, 0..20)
     };
-    assert_eq!(found(SEARCH.0[0]), Ok(()));
-    let hidden = found(2);
+    assert_eq!(check_with(SEARCH.0[0]), Ok(()));
+    let hidden = check_with(2);
     assert!(matches!(hidden, Err(DisclosuresError::Uncounted { .. })));
 }
 
@@ -628,16 +637,16 @@ fn a_search_is_no_disclosure() {
 /// releases completes the disclosure.
 #[test]
 fn releases_are_counted_anew_after_a_take_back() {
-    let one = Role::Workflow;
+    let workflow = Role::Workflow;
     let other = Role::LegalReview;
     let mut log = vec![
         LeafContent::ReportPeriod(quarter()),
         request_leaf(2),
         approval(2, &[1]),
-        release(2, one, 1),
+        release(2, workflow, 1),
         take_back_leaf(1),
         release(2, other, 1),
-        release(2, one, 2),
+        release(2, workflow, 2),
     ];
     let hidden = check_disclosures_counted(log.clone(), 0..20);
     assert!(matches!(hidden, Err(DisclosuresError::Uncounted { .. })));
@@ -649,14 +658,14 @@ fn releases_are_counted_anew_after_a_take_back() {
 /// reached the quorums, so an honest log counts no disclosure.
 #[test]
 fn releases_split_by_a_take_back_are_no_disclosure() {
-    let one = Role::Workflow;
+    let workflow = Role::Workflow;
     let other = Role::LegalReview;
     let log = vec![
         LeafContent::ReportPeriod(quarter()),
         request_leaf(2),
         approval(2, &[2]),
-        release(2, one, 1),
-        release(2, one, 2),
+        release(2, workflow, 1),
+        release(2, workflow, 2),
         release(2, other, 1),
         take_back_leaf(1),
         release(2, other, 2),
@@ -667,7 +676,7 @@ fn releases_split_by_a_take_back_are_no_disclosure() {
 /// Attack: the leader splits a quorum of releases with a second look that is forged or replayed.
 #[test]
 fn a_disclosure_is_not_hidden_behind_a_forged_second_look() {
-    let one = Role::Workflow;
+    let workflow = Role::Workflow;
     let other = Role::LegalReview;
     for between in [take_back_leaf(7), take_back_leaf(1)] {
         let log = vec![
@@ -675,7 +684,7 @@ fn a_disclosure_is_not_hidden_behind_a_forged_second_look() {
             request_leaf(2),
             approval(2, &[1]),
             take_back_leaf(1),
-            release(2, one, 1),
+            release(2, workflow, 1),
             between,
             release(2, other, 1),
         ];
@@ -688,16 +697,16 @@ fn a_disclosure_is_not_hidden_behind_a_forged_second_look() {
 /// disclosure.
 #[test]
 fn releases_that_no_member_signed_count_for_nothing() {
-    let one = Role::Workflow;
+    let workflow = Role::Workflow;
     let other = Role::LegalReview;
     let log = vec![
         LeafContent::ReportPeriod(quarter()),
         request_leaf(2),
         approval(2, &[1]),
-        release(2, one, 7),
+        release(2, workflow, 7),
         release(2, other, 7),
         tally(2, "FR", &[Event::Disclosed], 9, &[1]),
-        release(2, one, 1),
+        release(2, workflow, 1),
         release(2, other, 1),
     ];
     let uncounted = DisclosuresError::Uncounted {
@@ -713,18 +722,18 @@ fn releases_that_no_member_signed_count_for_nothing() {
 /// after the third.
 #[test]
 fn certificate_sets_the_quorum_of_releases() {
-    let one = Role::Workflow;
+    let workflow = Role::Workflow;
     let other = Role::LegalReview;
-    let begun = |certificates: &[u8]| {
+    let log_start = |certificates: &[u8]| {
         vec![
             LeafContent::ReportPeriod(quarter()),
             request_leaf(2),
             approval(2, certificates),
-            release(2, one, 1),
+            release(2, workflow, 1),
             release(2, other, 1),
-            release(2, one, 4),
+            release(2, workflow, 4),
             // A repeated release by the same approver does not count again.
-            release(2, one, 4),
+            release(2, workflow, 4),
             release(2, other, 2),
         ]
     };
@@ -735,24 +744,27 @@ fn certificate_sets_the_quorum_of_releases() {
             records: 2,
         })
     };
-    assert_eq!(check_disclosures_counted(begun(&[2]), 0..20), uncounted(7));
+    assert_eq!(
+        check_disclosures_counted(log_start(&[2]), 0..20),
+        uncounted(7)
+    );
     // Records under two certificates need the higher of the two quorums.
     for certificates in [&[3][..], &[2, 3]] {
         assert_eq!(
-            check_disclosures_counted(begun(certificates), 0..20),
+            check_disclosures_counted(log_start(certificates), 0..20),
             Ok(())
         );
-        let mut log = begun(certificates);
-        log.extend([release(2, other, 5), release(2, one, 2)]);
+        let mut log = log_start(certificates);
+        log.extend([release(2, other, 5), release(2, workflow, 2)]);
         assert_eq!(check_disclosures_counted(log.clone(), 0..20), uncounted(9));
         let disclosed = tally(1, "FR", &[Event::Disclosed], 9, &[1]);
         // A further release after the tally needs no second tally.
-        log.extend([disclosed, release(2, one, 3)]);
+        log.extend([disclosed, release(2, workflow, 3)]);
         assert_eq!(check_disclosures_counted(log, 0..20), Ok(()));
     }
 
     // The leader cannot raise the quorum with a forged approval that names a stricter certificate.
-    let mut forged = begun(&[2]);
+    let mut forged = log_start(&[2]);
     forged.push(approval(2, &[5]));
     assert_eq!(check_disclosures_counted(forged, 0..20), uncounted(7));
     let hidden = DisclosuresError::UnknownCertificate {
@@ -760,7 +772,7 @@ fn certificate_sets_the_quorum_of_releases() {
         certificate: CertificateId([9; 32]),
     };
     assert_eq!(
-        check_disclosures_counted(begun(&[2, 9]), 0..20),
+        check_disclosures_counted(log_start(&[2, 9]), 0..20),
         Err(hidden)
     );
 }
@@ -772,11 +784,11 @@ fn page_loads_no_external_resources() {
     for foreign in ["<script", "http", "src=", "@import", "url("] {
         assert!(!page.contains(foreign), "{foreign}");
     }
-    for said in [
+    for phrase in [
         "Authorities of 2 countries made 3 requests",
         "France",
         "asked for too much",
     ] {
-        assert!(page.contains(said), "{said}");
+        assert!(page.contains(phrase), "{phrase}");
     }
 }

@@ -16,8 +16,8 @@ use bailiwick_report::{
 };
 use bailiwick_types::{Digest, Jurisdiction, Quarter};
 
-fn jurisdiction(code: &str) -> Jurisdiction {
-    code.parse().unwrap()
+fn jurisdiction(jurisdiction: &str) -> Jurisdiction {
+    jurisdiction.parse().unwrap()
 }
 
 fn quarter() -> Quarter {
@@ -169,9 +169,9 @@ fn totals_are_all_that_is_published_and_make_the_same_report() {
 
 #[test]
 fn totals_that_differ_from_the_cases_are_reported() {
-    let error = |at: usize, content| {
+    let error = |position: usize, content| {
         let mut changed = contents();
-        changed[at] = content;
+        changed[position] = content;
         open_leaves(changed).counts().unwrap_err()
     };
     let received = counted_step("FR", &[Event::Received], 0);
@@ -202,14 +202,17 @@ fn no_total_is_closed_where_exact_numbers_are_shown() {
     let whole = part(&open_leaves(contents()));
     let mut published = open_leaves(contents());
     published.withhold(&hidden(&whole.counts, &rules));
-    let known = part(&published);
-    assert_eq!(known.counts.withheld, 2, "the German row and its only step");
+    let published_part = part(&published);
+    assert_eq!(
+        published_part.counts.withheld, 2,
+        "the German row and its only step"
+    );
     let tables = Tables::of(quarter(), std::slice::from_ref(&whole), &rules);
-    let checked = check(&files(&tables), std::slice::from_ref(&known)).unwrap();
+    let checked = check(&files(&tables), std::slice::from_ref(&published_part)).unwrap();
     assert_eq!(checked.auditors_only.last().unwrap(), "FR: 2 closed leaves");
     let exact = Tables::of(quarter(), &[whole], &Rules::new());
     assert_eq!(
-        check(&files(&exact), &[known]).unwrap_err().file,
+        check(&files(&exact), &[published_part]).unwrap_err().file,
         "openings"
     );
 }
@@ -238,42 +241,42 @@ fn before_its_end_a_quarter_has_no_users_yet() {
 /// Attack: a dishonest leader logs totals that understate the disclosures.
 #[test]
 fn auditors_compare_users_and_records_with_the_cases() {
-    let judged = |contents| check_totals(&log(contents));
-    assert_eq!(judged(contents()), Ok(()));
-    let with = |at: usize, content| {
+    let check = |contents| check_totals(&log(contents));
+    assert_eq!(check(contents()), Ok(()));
+    let with = |position: usize, content| {
         let mut changed = contents();
-        changed[at] = content;
-        judged(changed)
+        changed[position] = content;
+        check(changed)
     };
     let forum = jurisdiction("FR");
     let most = 2;
-    for said in [0, 1, 3] {
+    for stated in [0, 1, 3] {
         let wrong = TotalsError::Country {
             forum,
-            said: u64::from(said),
+            said: u64::from(stated),
             most,
         };
-        assert_eq!(with(12, country_leaf(said)), Err(wrong));
+        assert_eq!(with(12, country_leaf(stated)), Err(wrong));
     }
     let few = Disclosed {
         users: 2,
         records: 6,
     };
     let disclosures = 2;
-    let told = Err(TotalsError::Class { forum, disclosures });
+    let expected = Err(TotalsError::Class { forum, disclosures });
     assert_eq!(
         with(11, row_leaf("FR", 2, Some(few))),
-        told,
+        expected,
         "too few to be said"
     );
 
     // Eleven disclosures are enough for their sums to be published, and the sums must be correct.
-    let crowd = |said: Option<Disclosed>, users| {
+    let crowd = |stated: Option<Disclosed>, users| {
         let answered = counted_step("FR", &[Event::Disclosed], 0);
         let mut contents = vec![step_leaf(1, answered); 11];
         contents.push(total_leaf(QuarterTotal::Begin { leaves: 2 }));
-        contents.extend([row_leaf("FR", 11, said), country_leaf(users)]);
-        judged(contents)
+        contents.extend([row_leaf("FR", 11, stated), country_leaf(users)]);
+        check(contents)
     };
     let sum = |records| Disclosed { users: 11, records };
     assert_eq!(crowd(Some(sum(33)), 10), Ok(()));

@@ -180,9 +180,9 @@ fn part(openings: &Openings) -> Part {
 
 fn generate_files() -> BTreeMap<String, String> {
     let log = log();
-    let whose = ("FR".parse().unwrap(), quarter());
+    let scope = ("FR".parse().unwrap(), quarter());
     assert_eq!(check_totals(&log), Ok(()));
-    let mut openings = Openings::of_log(whose, (ORIGIN, &checkpoint(&log)), &log).unwrap();
+    let mut openings = Openings::of_log(scope, (ORIGIN, &checkpoint(&log)), &log).unwrap();
     let tables = Tables::of(quarter(), &[part(&openings)], &Rules::new());
     openings.withhold(&BTreeSet::new());
     let mut files: BTreeMap<String, String> = tables
@@ -268,8 +268,9 @@ fn a_published_page_is_checked_as_it_was_drawn() {
 fn a_report_of_release_05093598_still_verifies() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/report/05093598");
     let read = |name: &str| std::fs::read_to_string(folder.join(name)).unwrap();
-    let parts = ["DE", "FR", "US"]
-        .map(|code| part(&Openings::parse(&read(&format!("openings/{code}.jsonl"))).unwrap()));
+    let parts = ["DE", "FR", "US"].map(|jurisdiction| {
+        part(&Openings::parse(&read(&format!("openings/{jurisdiction}.jsonl"))).unwrap())
+    });
     let mut files: BTreeMap<String, String> =
         ["report.csv", "report.json", "short.csv", "index.html"]
             .map(|name| (name.to_owned(), read(name)))

@@ -111,10 +111,12 @@ fn check<S: Service>(
     let place: Option<Jurisdiction> = parameters
         .iter()
         .find(|(name, _)| *name == "jurisdiction" && rule.condition != Condition::Always)
-        .and_then(|(_, code)| code.parse().ok());
+        .and_then(|(_, jurisdiction)| jurisdiction.parse().ok());
     rule.admits(&service.roles(caller, place)?).ok_or_else(|| {
         let roles: Vec<&str> = rule.roles.iter().map(|role| role.as_str()).collect();
-        let place = place.map(|code| format!(" in {code}")).unwrap_or_default();
+        let place = place
+            .map(|jurisdiction| format!(" in {jurisdiction}"))
+            .unwrap_or_default();
         forbidden(&format!(
             "this needs the role {}{place}, which {} does not have: check the trust file",
             roles.join(" or "),

@@ -150,9 +150,12 @@ impl AccessLog {
             .transpose()?
             .unwrap_or(START);
         let month: String = now.to_string().chars().take("2026-12".len()).collect();
-        let own = self.folder.join(month).with_extension(EXTENSION);
+        let month_file = self.folder.join(month).with_extension(EXTENSION);
         // If the clock was set back, the chain must still continue in the newest file.
-        let path = months.last().filter(|last| **last > own).unwrap_or(&own);
+        let path = months
+            .last()
+            .filter(|last| **last > month_file)
+            .unwrap_or(&month_file);
         let entry = AccessEntry {
             at: now.into(),
             access,
@@ -181,11 +184,11 @@ impl AccessLog {
         Ok(())
     }
 
-    /// Passes every entry with its digest to `each`, oldest first, and checks the chain.
+    /// Passes every entry with its digest to `visit`, oldest first, and checks the chain.
     ///
     /// # Errors
     /// Returns the I/O error if the folder or one of its files cannot be read.
-    pub fn read(&self, mut each: impl FnMut(AccessEntry, Digest)) -> io::Result<ChainReport> {
+    pub fn read(&self, mut visit: impl FnMut(AccessEntry, Digest)) -> io::Result<ChainReport> {
         let mut report = ChainReport::default();
         for path in self.monthly_files()? {
             let mut reader = BufReader::new(File::open(&path)?);
@@ -204,7 +207,7 @@ impl AccessLog {
                         let is_broken = report.last.is_some_and(|last| last != entry.previous);
                         report.lacks_start |= report.last.is_none() && entry.previous != START;
                         report.entries += 1;
-                        each(entry, digest);
+                        visit(entry, digest);
                         is_broken.then_some("does not follow the line before it")
                     }
                 };
@@ -242,9 +245,9 @@ fn last_digest(path: &Path) -> io::Result<Option<Digest>> {
         let reason = format!("{} does not end with an entry", path.display());
         return Err(io::Error::other(reason));
     }
-    let whole = start + end.map_or(0, |end| end as u64 + 1);
-    if whole < length {
-        file.set_len(whole)?;
+    let complete_length = start + end.map_or(0, |end| end as u64 + 1);
+    if complete_length < length {
+        file.set_len(complete_length)?;
     }
     Ok(end.and_then(|end| tail[..end].rsplit(|byte| *byte == b'\n').next().map(sha256)))
 }
@@ -277,8 +280,8 @@ mod tests {
         let mut file = OpenOptions::new().append(true).open(&december)?;
         file.write_all(b"{\"at\":")?;
         record(&log, "dan", "2026-11-30T23:59:00Z")?;
-        let (found, report) = logged_people(&log)?;
-        assert_eq!(found, ["ada", "ben", "cleo", "dan"]);
+        let (logged, report) = logged_people(&log)?;
+        assert_eq!(logged, ["ada", "ben", "cleo", "dan"]);
         assert_eq!((report.fault, report.lacks_start), (None, false));
 
         let text = std::fs::read_to_string(&november)?;

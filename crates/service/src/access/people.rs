@@ -87,7 +87,7 @@ impl People {
     pub fn has(&self, person: &Name, post: Post, place: Option<Jurisdiction>) -> bool {
         self.places(person, post)
             .into_iter()
-            .any(|code| place.is_none_or(|place| place == code))
+            .any(|listed| place.is_none_or(|place| place == listed))
     }
 
     /// Returns whether the trust file lists a person in the given position in all of its
@@ -213,7 +213,7 @@ mod tests {
 
         std::fs::write(&path, SAMPLE)?;
         let posts = [first, legal, Post::Panel, Post::Clerk];
-        for (person, own) in [
+        for (person, own_posts) in [
             ("anna", &[first, Post::Clerk][..]),
             ("dora", &[legal]),
             ("gina", &[Post::Panel]),
@@ -223,7 +223,7 @@ mod tests {
             ("zoe", &[]),
         ] {
             for post in posts {
-                let expected = Some(own.contains(&post));
+                let expected = Some(own_posts.contains(&post));
                 assert_eq!(has(person, post, "FR"), expected, "{person}: {post:?}");
                 assert_eq!(has(person, post, "any"), expected, "{person}: {post:?}");
                 assert_eq!(has(person, post, "US"), Some(false), "{person}: {post:?}");

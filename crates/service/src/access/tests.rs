@@ -25,7 +25,7 @@ impl Service for NameBasedService {
         place: Option<Jurisdiction>,
     ) -> Result<Vec<AccessRole>, Problem> {
         Ok(AccessRole::from_word(caller.id.as_str())
-            .filter(|_| place.is_none_or(|code| code.as_str() == "FR"))
+            .filter(|_| place.is_none_or(|jurisdiction| jurisdiction.as_str() == "FR"))
             .into_iter()
             .collect())
     }
@@ -85,9 +85,9 @@ async fn the_gate_admits_only_what_the_table_lists() -> anyhow::Result<()> {
                 rule.condition != Condition::Always && rule.action.contains("{jurisdiction}");
             for place in ["FR", "DE"] {
                 let may = rule.roles.contains(&role) && (place == "FR" || !is_bound);
-                let found = response_status(&router, role, rule.action, place).await;
+                let status = response_status(&router, role, rule.action, place).await;
                 assert_eq!(
-                    found,
+                    status,
                     if may { 200 } else { 403 },
                     "{role:?} {rule:?} {place}"
                 );
@@ -115,8 +115,8 @@ async fn an_access_that_cannot_be_logged_is_refused() -> anyhow::Result<()> {
         ("POST /v1/arrivals/{arrival}/closed", 503),
         ("GET /v1/tasks", 200),
     ] {
-        let found = response_status(&router, AccessRole::Clerk, action, "FR").await;
-        assert_eq!(found, expected, "{action}");
+        let status = response_status(&router, AccessRole::Clerk, action, "FR").await;
+        assert_eq!(status, expected, "{action}");
     }
     Ok(())
 }
@@ -141,14 +141,14 @@ fn the_manual_shows_every_table() {
         let (_, section) = page
             .split_once(&format!("\n### {}\n", table.title))
             .expect(table.title);
-        let mut shown: Vec<&str> = section
+        let mut documented: Vec<&str> = section
             .lines()
             .take_while(|line| !line.starts_with('#'))
             .filter(|line| line.starts_with("| `"))
             .collect();
         let mut rows: Vec<String> = table.rules.iter().map(manual_row).collect();
-        shown.sort_unstable();
+        documented.sort_unstable();
         rows.sort_unstable();
-        assert_eq!(shown, rows, "docs/access.md, {}", table.title);
+        assert_eq!(documented, rows, "docs/access.md, {}", table.title);
     }
 }

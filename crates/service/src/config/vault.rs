@@ -73,10 +73,10 @@ impl VaultConfig {
         let (mut config, base): (Self, _) = parse(path)?;
         config.data = base.join(&config.data);
         config.tls.rebase(&base);
-        let Some(own) = config.seeds.iter().find(|seed| seed.id == config.node) else {
+        let Some(own_seed) = config.seeds.iter().find(|seed| seed.id == config.node) else {
             return Err(refuse(path, "seeds", "this node is missing"));
         };
-        if own.name != config.name || own.region != config.region {
+        if own_seed.name != config.name || own_seed.region != config.region {
             let reason = "this node's entry has another name or region than this configuration";
             return Err(refuse(path, "seeds", reason));
         }

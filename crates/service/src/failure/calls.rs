@@ -135,9 +135,9 @@ impl ToFailure for CheckpointError {
     }
 }
 
-fn untrusted_jurisdiction_failure(what: &str, code: impl std::fmt::Display) -> Failure {
+fn untrusted_jurisdiction_failure(jurisdiction: &str, code: impl std::fmt::Display) -> Failure {
     Failure::usage(
-        what,
+        jurisdiction,
         format!("the profile's trust file does not list {code}"),
         "add the jurisdiction, with the keys that its members gave you in person",
     )
@@ -146,13 +146,15 @@ fn untrusted_jurisdiction_failure(what: &str, code: impl std::fmt::Display) -> F
 impl ToFailure for CertificatesError {
     fn to_failure(&self, what: &str) -> Failure {
         match self {
-            CertificatesError::NotTrusted(code) => untrusted_jurisdiction_failure(what, code),
+            CertificatesError::NotTrusted(jurisdiction) => {
+                untrusted_jurisdiction_failure(what, jurisdiction)
+            }
             CertificatesError::Call(call) => call.to_failure(what),
             CertificatesError::Checkpoint(checkpoint) => checkpoint.to_failure(what),
-            CertificatesError::NoPeriod(code) => Failure::refused(
+            CertificatesError::NoPeriod(jurisdiction) => Failure::refused(
                 what,
                 self.to_string(),
-                format!("run `bailiwick key certify {code}`"),
+                format!("run `bailiwick key certify {jurisdiction}`"),
             ),
             other => verification_failure(what, other),
         }
@@ -162,7 +164,9 @@ impl ToFailure for CertificatesError {
 impl ToFailure for AuditError {
     fn to_failure(&self, what: &str) -> Failure {
         match self {
-            AuditError::NotTrusted(code) => untrusted_jurisdiction_failure(what, code),
+            AuditError::NotTrusted(jurisdiction) => {
+                untrusted_jurisdiction_failure(what, jurisdiction)
+            }
             AuditError::Call(call) => call.to_failure(what),
             AuditError::Checkpoint(checkpoint) => checkpoint.to_failure(what),
             other => verification_failure(what, other),

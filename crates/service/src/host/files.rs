@@ -82,7 +82,7 @@ pub fn replace(path: &Path, content: &[u8]) -> io::Result<()> {
 /// # Errors
 /// Returns the I/O error of the step that failed.
 pub fn place(path: &Path, content: &[u8]) -> io::Result<()> {
-    let beside = path.with_added_extension("new");
+    let temporary = path.with_added_extension("new");
     let mut file = OpenOptions::new()
         .write(true)
         .create(true)
@@ -90,10 +90,10 @@ pub fn place(path: &Path, content: &[u8]) -> io::Result<()> {
         .mode(0o600)
         // Root also writes into folders in which a service could have left a link.
         .custom_flags(OFlags::NOFOLLOW.bits().cast_signed())
-        .open(&beside)?;
+        .open(&temporary)?;
     file.write_all(content)?;
     file.sync_all()?;
-    std::fs::rename(&beside, path)
+    std::fs::rename(&temporary, path)
 }
 
 /// Syncs a folder, which makes its entries durable.

@@ -66,10 +66,10 @@ impl OpenFolder {
     /// Deletes all files except those in `names`.
     pub(crate) fn delete_all_except(&self, names: &[&str]) -> io::Result<()> {
         for entry in Dir::read_from(&self.0)?.collect::<Result<Vec<_>, _>>()? {
-            let found = entry.file_name();
-            let is_found = |name: &&str| name.as_bytes() == found.to_bytes();
+            let entry_name = entry.file_name();
+            let is_found = |name: &&str| name.as_bytes() == entry_name.to_bytes();
             if ![".", ".."].iter().chain(names).any(is_found) {
-                unlinkat(&self.0, found, AtFlags::empty())?;
+                unlinkat(&self.0, entry_name, AtFlags::empty())?;
             }
         }
         Ok(())

@@ -42,11 +42,11 @@ pub(super) async fn buffer_body(
     call: Request,
     next: Next,
 ) -> Response {
-    let own = limits
+    let path_limit = limits
         .of_paths
         .iter()
         .find(|(path, _)| *path == call.uri().path());
-    let limit = own.map_or(limits.default_bytes, |(_, limit)| *limit);
+    let limit = path_limit.map_or(limits.default_bytes, |(_, limit)| *limit);
     let (mut head, body) = call.into_parts();
     let read = async {
         if head.headers.contains_key(EXPECT) && content_length(&head.headers) > Some(limit) {
@@ -101,7 +101,7 @@ fn content_length(headers: &HeaderMap) -> Option<usize> {
 }
 
 async fn collect(mut body: Body, limit: usize) -> Result<Bytes, Problem> {
-    let mut kept = Vec::new();
+    let mut buffer = Vec::new();
     let mut count = 0;
     while let Some(frame) = body.frame().await {
         let frame = frame
@@ -111,13 +111,13 @@ async fn collect(mut body: Body, limit: usize) -> Result<Bytes, Problem> {
         };
         count += data.len();
         if count <= limit {
-            kept.extend_from_slice(data);
+            buffer.extend_from_slice(data);
         } else if count > DISCARDED_BYTES {
             break;
         }
     }
     if count <= limit {
-        Ok(kept.into())
+        Ok(buffer.into())
     } else {
         Err(too_long(limit))
     }
@@ -163,10 +163,10 @@ fn unpack_zstd(mut packed: &[u8], limit: usize, unpacked: &mut Vec<u8>) -> io::R
             .map_err(|_| damaged())?;
         let room = (limit + 1 - unpacked.len()) as u64;
         frame.by_ref().take(room).read_to_end(unpacked)?;
-        let stated = frame.decoder.get_checksum_from_data();
+        let stated_checksum = frame.decoder.get_checksum_from_data();
         if unpacked.len() <= limit
-            && stated.is_some()
-            && stated != frame.decoder.get_calculated_checksum()
+            && stated_checksum.is_some()
+            && stated_checksum != frame.decoder.get_calculated_checksum()
         {
             return Err(damaged());
         }

@@ -147,8 +147,8 @@ async fn a_packed_body_is_bounded_as_it_unpacks() {
         ("br", b"{}".to_vec(), 415, "content-encoding unsupported"),
         ("gzip, gzip", whole, 415, "content-encoding unsupported"),
     ] {
-        let (got, headers, body) = call(&address, Version::Two, Some(coding), body).await;
-        assert_eq!(got, status, "{coding}: {body}");
+        let (actual_status, headers, body) = call(&address, Version::Two, Some(coding), body).await;
+        assert_eq!(actual_status, status, "{coding}: {body}");
         match status {
             200 => assert_eq!(body, LIMIT.to_string(), "{coding}"),
             _ => assert_eq!(error_code(&body), answer, "{coding}"),

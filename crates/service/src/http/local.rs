@@ -120,8 +120,8 @@ pub fn serve_local(
         return Err(io::Error::other(reason));
     }
     let listener = bind_socket(&section.socket)?;
-    let own = || rustix::process::geteuid().as_raw();
-    let user = section.user.unwrap_or_else(own);
+    let own_user = || rustix::process::geteuid().as_raw();
+    let user = section.user.unwrap_or_else(own_user);
     let router = router.layer(from_fn_with_state(caller, attach_caller_identity));
     Ok(tokio::spawn(async move {
         let serve = |stream: UnixStream| {
@@ -147,11 +147,11 @@ fn bind_socket(socket: &Path) -> io::Result<UnixListener> {
             "there is a file with that name, and it is not a socket",
         ));
     }
-    let beside = address.path().with_added_extension("new");
-    optional(fs::remove_file(&beside))?;
-    let listener = std::os::unix::net::UnixListener::bind(&beside)?;
-    fs::set_permissions(&beside, Permissions::from_mode(MODE))?;
-    fs::rename(&beside, address.path())?;
+    let temporary = address.path().with_added_extension("new");
+    optional(fs::remove_file(&temporary))?;
+    let listener = std::os::unix::net::UnixListener::bind(&temporary)?;
+    fs::set_permissions(&temporary, Permissions::from_mode(MODE))?;
+    fs::rename(&temporary, address.path())?;
     listener.set_nonblocking(true)?;
     UnixListener::from_std(listener)
 }
@@ -205,9 +205,9 @@ async fn attach_caller_identity(
 }
 
 fn person_from_headers(headers: &HeaderMap) -> Option<Name> {
-    let mut named = headers.get_all(PERSON).iter();
-    match (named.next(), named.next()) {
-        (Some(one), None) => one.to_str().ok()?.parse().ok(),
+    let mut values = headers.get_all(PERSON).iter();
+    match (values.next(), values.next()) {
+        (Some(value), None) => value.to_str().ok()?.parse().ok(),
         _ => None,
     }
 }
@@ -226,7 +226,8 @@ mod tests {
         user: Option<u32>,
         stop: &CancellationToken,
     ) -> io::Result<JoinHandle<()>> {
-        let who = |Extension(caller): Extension<Arc<Identity>>| async move { caller.to_string() };
+        let echo_caller =
+            |Extension(caller): Extension<Arc<Identity>>| async move { caller.to_string() };
         let section = ConsoleSection {
             socket: socket.to_owned(),
             user,
@@ -235,7 +236,7 @@ mod tests {
             role: PeerRole::Reviewer,
             trust_domain: "bailiwick.example".parse().expect("a name"),
         };
-        let router = Router::new().route("/who", get(who));
+        let router = Router::new().route("/who", get(echo_caller));
         serve_local(&section, caller, router, stop.clone())
     }
 
@@ -258,19 +259,22 @@ mod tests {
         let stop = CancellationToken::new();
         let folder = tempfile::tempdir().expect("a folder");
         let _stopped = stop.clone().drop_guard();
-        let [own, other] = ["own.sock", "other.sock"].map(|name| folder.path().join(name));
+        let [own_socket, other] = ["own.sock", "other.sock"].map(|name| folder.path().join(name));
         let user = rustix::process::geteuid().as_raw();
-        assert!(serve(&own, Some(OVERFLOW_USER), &stop).is_err());
-        serve(&own, Some(user), &stop).expect("it listens");
+        assert!(serve(&own_socket, Some(OVERFLOW_USER), &stop).is_err());
+        serve(&own_socket, Some(user), &stop).expect("it listens");
         serve(&other, Some(user + 1), &stop).expect("it listens");
         let ada = "bailiwick-person: ada\r\n";
-        let answer = send_request(&own, ada).await;
+        let answer = send_request(&own_socket, ada).await;
         assert!(
             answer.ends_with("spiffe://bailiwick.example/reviewer/ada"),
             "{answer}"
         );
         assert_eq!(send_request(&other, ada).await, "");
-        let mode = fs::metadata(&own).expect("a socket").permissions().mode();
+        let mode = fs::metadata(&own_socket)
+            .expect("a socket")
+            .permissions()
+            .mode();
         assert_eq!(mode & 0o777, MODE);
     }
 

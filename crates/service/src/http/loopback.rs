@@ -45,11 +45,11 @@ fn serve_user(listener: TcpListener, router: Router, user: u32) {
 /// Returns the id of the user whose process opened this connection.
 fn peer_user_id(stream: &TcpStream) -> Option<u32> {
     let ends = (stream.peer_addr().ok()?, stream.local_addr().ok()?);
-    let (SocketAddr::V4(peer), SocketAddr::V4(own)) = ends else {
+    let (SocketAddr::V4(peer), SocketAddr::V4(local)) = ends else {
         return None;
     };
     let connections = std::fs::read_to_string(TCP_CONNECTIONS_FILE).ok()?;
-    find_socket_owner(&connections, peer, own)
+    find_socket_owner(&connections, peer, local)
 }
 
 /// Finds the user who owns the socket at `from` that is connected to `to`, in the text of
@@ -59,10 +59,10 @@ fn find_socket_owner(connections: &str, from: SocketAddrV4, to: SocketAddrV4) ->
     let [from, to] = [from, to].map(format_like_proc);
     connections.lines().find_map(|line| {
         let fields: Vec<&str> = line.split_whitespace().collect();
-        let [_, own, peer, state, _queues, _timer, _resent, user, ..] = fields[..] else {
+        let [_, local, peer, state, _queues, _timer, _resent, user, ..] = fields[..] else {
             return None;
         };
-        let is_it = own == from && peer == to && state == ESTABLISHED;
+        let is_it = local == from && peer == to && state == ESTABLISHED;
         is_it.then(|| user.parse().ok()).flatten()
     })
 }
@@ -97,10 +97,10 @@ mod tests {
 
     #[tokio::test]
     async fn another_user_gets_no_answer() {
-        let own = rustix::process::geteuid().as_raw();
-        let answer = response_from_page_for(own).await;
+        let own_user = rustix::process::geteuid().as_raw();
+        let answer = response_from_page_for(own_user).await;
         assert!(answer.ends_with("decisions"), "{answer}");
-        assert_eq!(response_from_page_for(own.wrapping_add(1)).await, "");
+        assert_eq!(response_from_page_for(own_user.wrapping_add(1)).await, "");
     }
 
     #[tokio::test]
@@ -109,8 +109,8 @@ mod tests {
         let address = listener.local_addr().expect("an address");
         let (client, accepted) = tokio::join!(TcpStream::connect(address), listener.accept());
         let (_client, (stream, _)) = (client.expect("connects"), accepted.expect("a connection"));
-        let own = rustix::process::geteuid().as_raw();
-        assert_eq!(peer_user_id(&stream), Some(own));
+        let own_user = rustix::process::geteuid().as_raw();
+        assert_eq!(peer_user_id(&stream), Some(own_user));
     }
 
     /// Attack: another user of the machine has learnt the page's address and connects. They may

@@ -87,22 +87,22 @@ pub fn refuse(status: StatusCode, field: &str, code: &str, reason: &str) -> Resp
 impl From<CallFailure> for Problem {
     fn from(failure: CallFailure) -> Self {
         let reason = failure.to_string();
-        let of = |status, field, code| Self::new(status, field, code, &reason);
+        let problem = |status, field, code| Self::new(status, field, code, &reason);
         match &failure {
             CallFailure::Refused(refusal) => Self::from_vault_refusal(refusal),
             CallFailure::NotAuthorised(_) => {
-                of(StatusCode::BAD_GATEWAY, "service", "not_authorised")
+                problem(StatusCode::BAD_GATEWAY, "service", "not_authorised")
             }
             CallFailure::Deadline {
                 outcome_unknown, ..
             } => {
                 if *outcome_unknown {
-                    of(StatusCode::SERVICE_UNAVAILABLE, "call", "outcome_unknown")
+                    problem(StatusCode::SERVICE_UNAVAILABLE, "call", "outcome_unknown")
                 } else {
-                    of(StatusCode::SERVICE_UNAVAILABLE, "call", "unreachable")
+                    problem(StatusCode::SERVICE_UNAVAILABLE, "call", "unreachable")
                 }
             }
-            CallFailure::Malformed(_) => of(StatusCode::BAD_GATEWAY, "service", "version"),
+            CallFailure::Malformed(_) => problem(StatusCode::BAD_GATEWAY, "service", "version"),
         }
     }
 }
@@ -110,16 +110,16 @@ impl From<CallFailure> for Problem {
 impl Problem {
     fn from_vault_refusal(refusal: &Refusal) -> Self {
         let reason = refusal.to_string();
-        let of = |status, field, code| Self::new(status, field, code, &reason);
+        let problem = |status, field, code| Self::new(status, field, code, &reason);
         match refusal {
             Refusal::NotLeader { .. } | Refusal::Overloaded | Refusal::Unavailable => {
-                of(StatusCode::SERVICE_UNAVAILABLE, "call", "unavailable")
+                problem(StatusCode::SERVICE_UNAVAILABLE, "call", "unavailable")
             }
-            Refusal::Unknown => of(StatusCode::SERVICE_UNAVAILABLE, "call", "outcome_unknown"),
-            Refusal::NoSuchShard(_) => of(StatusCode::NOT_FOUND, "jurisdiction", "not_served"),
-            Refusal::NotFound(_) => of(StatusCode::NOT_FOUND, "request", "not_found"),
+            Refusal::Unknown => problem(StatusCode::SERVICE_UNAVAILABLE, "call", "outcome_unknown"),
+            Refusal::NoSuchShard(_) => problem(StatusCode::NOT_FOUND, "jurisdiction", "not_served"),
+            Refusal::NotFound(_) => problem(StatusCode::NOT_FOUND, "request", "not_found"),
             Refusal::Rejected { code, .. } if *code == RejectionCode::NotEnrolled => {
-                of(StatusCode::FORBIDDEN, "jurisdiction", code.as_str())
+                problem(StatusCode::FORBIDDEN, "jurisdiction", code.as_str())
             }
             Refusal::Rejected { code, message } => {
                 let field = field_for_rejection(code);
@@ -128,8 +128,8 @@ impl Problem {
                 let reason = reason.unwrap_or(message);
                 Self::new(StatusCode::CONFLICT, field, code.as_str(), reason)
             }
-            Refusal::Malformed(_) => of(StatusCode::BAD_GATEWAY, "service", "version"),
-            Refusal::Store => of(StatusCode::BAD_GATEWAY, "service", "store"),
+            Refusal::Malformed(_) => problem(StatusCode::BAD_GATEWAY, "service", "version"),
+            Refusal::Store => problem(StatusCode::BAD_GATEWAY, "service", "store"),
         }
     }
 }

@@ -115,8 +115,8 @@ where
                         uri: Uri| {
         let act = act.clone();
         async move {
-            let asked = parse_parameters::<Asked>(&path, &uri)?;
-            act(Call { service, caller }, asked).await.map(Json)
+            let params = parse_parameters::<Asked>(&path, &uri)?;
+            act(Call { service, caller }, params).await.map(Json)
         }
     };
     Route {
@@ -156,9 +156,9 @@ where
                         body: Bytes| {
         let act = act.clone();
         async move {
-            let asked = parse_parameters::<Asked>(&path, &uri)?;
+            let params = parse_parameters::<Asked>(&path, &uri)?;
             let body = parse::<Body>(&body)?;
-            act(Call { service, caller }, asked, body).await.map(Json)
+            act(Call { service, caller }, params, body).await.map(Json)
         }
     };
     let handler = on(MethodFilter::POST, handler);
@@ -191,7 +191,7 @@ fn parse_parameters<Asked: DeserializeOwned>(
         .parse()
         .map_err(|_| bad("expected parameters of the form name=value"))?;
     Query::<Asked>::try_from_uri(&uri)
-        .map(|Query(asked)| asked)
+        .map(|Query(params)| params)
         .map_err(|rejection| bad(&without_values(&rejection.body_text())))
 }
 
@@ -447,14 +447,14 @@ mod tests {
                     .extension(Arc::new(caller))
                     .body(Body::from(body))
                     .expect("a call");
-                let found = router
+                let actual_status = router
                     .clone()
                     .oneshot(call)
                     .await
                     .expect("an answer")
                     .status()
                     .as_u16();
-                assert_eq!(found, status, "{person}: {method} {path} {body}");
+                assert_eq!(actual_status, status, "{person}: {method} {path} {body}");
             }
         }
     }

@@ -124,7 +124,7 @@ async fn serve_connection(
             return;
         }
     };
-    let named = peer.clone();
+    let peer_copy = peer.clone();
     let service = hyper::service::service_fn(move |mut request: hyper::Request<Incoming>| {
         request
             .extensions_mut()
@@ -135,7 +135,7 @@ async fn serve_connection(
         tokio::select! {
             () = tokio::time::sleep(MAX_CONNECTION_AGE) => CloseMode::Graceful,
             () = validity.ending(LAST_ANSWERS) => CloseMode::Graceful,
-            () = wait_until_peer_invalid(&validity, &named) => CloseMode::Immediate,
+            () = wait_until_peer_invalid(&validity, &peer_copy) => CloseMode::Immediate,
             () = stop.cancelled() => CloseMode::Graceful,
         }
     };

@@ -105,12 +105,12 @@ async fn send_request(stream: &mut TlsStream<TcpStream>, path: &str) {
 
 /// Reads until the server closes the connection, and returns the data and the time that took.
 async fn read_until_closed(mut stream: TlsStream<TcpStream>) -> (String, Duration) {
-    let begun = Instant::now();
+    let started_at = Instant::now();
     let mut rest = Vec::new();
     let read = tokio::time::timeout(SOON, stream.read_to_end(&mut rest)).await;
     assert!(read.is_ok(), "the connection outlives its certificate");
     let rest = String::from_utf8(rest).expect("text");
-    (rest, begun.elapsed())
+    (rest, started_at.elapsed())
 }
 
 #[tokio::test]

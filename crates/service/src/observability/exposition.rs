@@ -79,9 +79,9 @@ pub trait JurisdictionGauge {
 }
 
 impl JurisdictionGauge for Family<OfJurisdiction, Gauge> {
-    fn set(&self, of: Jurisdiction, value: impl TryInto<i64>) {
+    fn set(&self, jurisdiction: Jurisdiction, value: impl TryInto<i64>) {
         let value = value.try_into().unwrap_or(i64::MAX);
-        self.get_or_create(&of.into()).set(value);
+        self.get_or_create(&jurisdiction.into()).set(value);
     }
 }
 

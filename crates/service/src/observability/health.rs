@@ -210,14 +210,14 @@ impl StatusOverrides {
     /// Returns the status code for a health state, or `None` if the caller asked for a code outside
     /// 200 to 599.
     fn status_for(&self, standing: HealthState) -> Option<StatusCode> {
-        let (asked, usual) = match standing {
+        let (requested, usual) = match standing {
             HealthState::Active => (self.activecode, 200),
             HealthState::Standby if self.standbyok => (self.activecode, 200),
             HealthState::Standby => (self.standbycode, 429),
             HealthState::Uninitialised => (self.uninitcode, 501),
             HealthState::NotReady => (self.sealedcode, 503),
         };
-        let code = asked.unwrap_or(usual);
+        let code = requested.unwrap_or(usual);
         let final_answer = (200..=599).contains(&code);
         StatusCode::from_u16(code).ok().filter(|_| final_answer)
     }
@@ -292,11 +292,11 @@ async fn sys_health(
     Query(tolerance): Query<Tolerance>,
 ) -> Result<Response, Response> {
     let report = health_report(listener, tolerance).await?;
-    let code = codes.status_for(report.standing).ok_or_else(|| {
+    let status = codes.status_for(report.standing).ok_or_else(|| {
         let text = "a status code must be 200 to 599\n";
         (StatusCode::BAD_REQUEST, text).into_response()
     })?;
-    Ok((code, [(CACHE_CONTROL, "no-store")], Json(report)).into_response())
+    Ok((status, [(CACHE_CONTROL, "no-store")], Json(report)).into_response())
 }
 
 async fn serve_metrics(State(listener): State<Arc<Listener>>) -> Result<Response, Response> {
@@ -322,32 +322,35 @@ pub type Standing = HealthState;
 mod tests {
     use super::*;
 
-    fn status_code(codes: &StatusOverrides, standing: HealthState) -> Option<u16> {
-        codes.status_for(standing).map(|code| code.as_u16())
+    fn status_code(overrides: &StatusOverrides, standing: HealthState) -> Option<u16> {
+        overrides.status_for(standing).map(|code| code.as_u16())
     }
 
     #[test]
     fn the_codes_are_those_that_people_know() {
-        let codes = StatusOverrides::default();
-        assert_eq!(status_code(&codes, HealthState::Active), Some(200));
-        assert_eq!(status_code(&codes, HealthState::Standby), Some(429));
-        assert_eq!(status_code(&codes, HealthState::Uninitialised), Some(501));
-        assert_eq!(status_code(&codes, HealthState::NotReady), Some(503));
+        let overrides = StatusOverrides::default();
+        assert_eq!(status_code(&overrides, HealthState::Active), Some(200));
+        assert_eq!(status_code(&overrides, HealthState::Standby), Some(429));
+        assert_eq!(
+            status_code(&overrides, HealthState::Uninitialised),
+            Some(501)
+        );
+        assert_eq!(status_code(&overrides, HealthState::NotReady), Some(503));
     }
 
     #[test]
     fn a_standby_is_ok_where_the_caller_says_true() {
-        let asked = |query: &str| {
+        let status_for_query = |query: &str| {
             let uri = format!("/v1/sys/health{query}").parse().expect("a URI");
             Query::<StatusOverrides>::try_from_uri(&uri)
-                .map(|Query(codes)| status_code(&codes, HealthState::Standby))
+                .map(|Query(overrides)| status_code(&overrides, HealthState::Standby))
         };
         for query in [
             "?standbyok",
             "?standbyok=true",
             "?standbyok=1&activecode=200",
         ] {
-            assert_eq!(asked(query).ok(), Some(Some(200)), "{query}");
+            assert_eq!(status_for_query(query).ok(), Some(Some(200)), "{query}");
         }
         for query in [
             "",
@@ -355,9 +358,9 @@ mod tests {
             "?standbyok=0",
             "?perfstandbyok=true",
         ] {
-            assert_eq!(asked(query).ok(), Some(Some(429)), "{query}");
+            assert_eq!(status_for_query(query).ok(), Some(Some(429)), "{query}");
         }
-        let reason = asked("?standbyok=perhaps")
+        let reason = status_for_query("?standbyok=perhaps")
             .expect_err("neither true nor false")
             .body_text();
         assert!(
@@ -368,17 +371,17 @@ mod tests {
 
     #[test]
     fn a_caller_may_ask_for_other_codes() {
-        let codes = StatusOverrides {
+        let overrides = StatusOverrides {
             standbyok: true,
             activecode: Some(204),
             sealedcode: Some(599),
             uninitcode: Some(100),
             ..StatusOverrides::default()
         };
-        assert_eq!(status_code(&codes, HealthState::Standby), Some(204));
-        assert_eq!(status_code(&codes, HealthState::NotReady), Some(599));
+        assert_eq!(status_code(&overrides, HealthState::Standby), Some(204));
+        assert_eq!(status_code(&overrides, HealthState::NotReady), Some(599));
         assert_eq!(
-            status_code(&codes, HealthState::Uninitialised),
+            status_code(&overrides, HealthState::Uninitialised),
             None,
             "no final answer"
         );

@@ -109,18 +109,33 @@ impl ProcessMetrics {
     }
 
     fn encode_process(&self, metrics: &mut Exposition<'_>) -> Result<(), Error> {
-        let one = |value: Option<f64>| value.map(|value| (Unlabelled, value));
+        let single_sample = |value: Option<f64>| value.map(|value| (Unlabelled, value));
         let help = "User and system CPU time of the process";
         let unit = Some(Unit::Seconds);
-        metrics.counter("process_cpu", unit, help, one(Some(processor_seconds())))?;
+        metrics.counter(
+            "process_cpu",
+            unit,
+            help,
+            single_sample(Some(processor_seconds())),
+        )?;
         let help = "Resident memory of the process";
         let unit = Some(Unit::Bytes);
-        metrics.gauge("process_resident_memory", unit, help, one(resident_bytes()))?;
+        metrics.gauge(
+            "process_resident_memory",
+            unit,
+            help,
+            single_sample(resident_bytes()),
+        )?;
         let help = "Open files and sockets of the process";
-        metrics.gauge("process_open_fds", None, help, one(open_files()))?;
+        metrics.gauge("process_open_fds", None, help, single_sample(open_files()))?;
         let help = "When the process started (Unix time)";
         let start = Some(self.started_at.seconds() as f64);
-        metrics.gauge("process_start_time", Some(Unit::Seconds), help, one(start))
+        metrics.gauge(
+            "process_start_time",
+            Some(Unit::Seconds),
+            help,
+            single_sample(start),
+        )
     }
 }
 

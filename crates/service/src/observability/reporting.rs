@@ -59,17 +59,17 @@ impl TrustComparison {
     }
 
     fn update(&self, differing: BTreeSet<Jurisdiction>) {
-        let mut known = self.lock_differing();
-        for code in differing.difference(&known) {
-            tracing::warn!("{}", describe_difference(code));
+        let mut previous = self.lock_differing();
+        for jurisdiction in differing.difference(&previous) {
+            tracing::warn!("{}", describe_difference(jurisdiction));
         }
-        *known = differing;
+        *previous = differing;
     }
 }
 
-fn describe_difference(code: &Jurisdiction) -> String {
+fn describe_difference(jurisdiction: &Jurisdiction) -> String {
     format!(
-        "{code}: its trust file lists other members or reviewers than those of most approvers, so it \
+        "{jurisdiction}: its trust file lists other members or reviewers than those of most approvers, so it \
          may refuse new keys; update the file, and restart the service if the file is not signed"
     )
 }
@@ -98,15 +98,18 @@ pub fn trust_digest(origin: &str, roster: &TrustRoster) -> Digest {
     sha256(Vec::from_iter(lines).join("\n").as_bytes())
 }
 
-/// Builds a report for each of `codes` that a client's trust file lists.
+/// Builds a report for each of `jurisdictions` that a client's trust file lists.
 pub fn trusted_jurisdictions(
     trust: &TrustFile,
-    codes: impl Iterator<Item = Jurisdiction>,
+    jurisdictions: impl Iterator<Item = Jurisdiction>,
 ) -> Vec<JurisdictionReport> {
-    codes
-        .filter_map(|code| trust.jurisdiction(code))
-        .map(|one| {
-            JurisdictionReport::new(one.jurisdiction, trust_digest(&one.origin, &one.roster))
+    jurisdictions
+        .filter_map(|jurisdiction| trust.jurisdiction(jurisdiction))
+        .map(|section| {
+            JurisdictionReport::new(
+                section.jurisdiction,
+                trust_digest(&section.origin, &section.roster),
+            )
         })
         .collect()
 }
@@ -138,20 +141,23 @@ async fn run(service: Arc<dyn Reporting>, cluster: Cluster) {
         let served: BTreeSet<_> = report
             .jurisdictions
             .iter()
-            .map(|one| one.jurisdiction)
+            .map(|entry| entry.jurisdiction)
             .collect();
         if (Instant::now() >= describe_at || served != described)
             && let Ok(description) = cluster.describe().await
         {
-            let found = home_voter_addresses(&description, &report.jurisdictions);
+            let addresses = home_voter_addresses(&description, &report.jurisdictions);
             // Look up the vaults again before every report until all of the service's jurisdictions
             // exist. While a cluster is being set up, one may appear at any moment.
             let existing = description.jurisdictions();
-            if served.iter().all(|code| existing.contains(code)) {
+            if served
+                .iter()
+                .all(|jurisdiction| existing.contains(jurisdiction))
+            {
                 describe_at = Instant::now() + DESCRIBE_PERIOD;
                 described = served;
             }
-            vaults = found;
+            vaults = addresses;
         }
         let reports: Vec<(&String, ServiceReport)> = vaults
             .iter()
@@ -168,8 +174,8 @@ async fn run(service: Arc<dyn Reporting>, cluster: Cluster) {
                 .trust_comparison()
                 .update(differing.copied().collect());
         }
-        for code in certificates.update(&answers) {
-            service.clone().certificate_added(code);
+        for jurisdiction in certificates.update(&answers) {
+            service.clone().certificate_added(jurisdiction);
         }
         sleep(REPORT_PERIOD).await;
     }
@@ -182,13 +188,16 @@ fn home_voter_addresses(
     served: &[JurisdictionReport],
 ) -> BTreeMap<String, BTreeSet<Jurisdiction>> {
     let mut vaults: BTreeMap<String, BTreeSet<Jurisdiction>> = BTreeMap::new();
-    for code in served.iter().map(|one| one.jurisdiction) {
+    for jurisdiction in served.iter().map(|jurisdiction| jurisdiction.jurisdiction) {
         let voters = cluster
-            .group(ShardId::home(code))
+            .group(ShardId::home(jurisdiction))
             .into_iter()
             .flat_map(|group| &group.voters);
         for node in voters.filter_map(|id| cluster.node(*id)) {
-            vaults.entry(node.address.clone()).or_default().insert(code);
+            vaults
+                .entry(node.address.clone())
+                .or_default()
+                .insert(jurisdiction);
         }
     }
     vaults
@@ -198,12 +207,12 @@ fn home_voter_addresses(
 /// not host.
 fn report_for_vault(report: &ServiceReport, hosted: &BTreeSet<Jurisdiction>) -> ServiceReport {
     let mut report = report.clone();
-    for one in report
+    for entry in report
         .jurisdictions
         .iter_mut()
-        .filter(|one| !hosted.contains(&one.jurisdiction))
+        .filter(|entry| !hosted.contains(&entry.jurisdiction))
     {
-        one.waiting.clear();
+        entry.waiting.clear();
     }
     report
 }
@@ -221,14 +230,14 @@ impl NewestCertificates {
     /// cosigned checkpoint yet.
     fn update(&mut self, answers: &[ReportAnswer]) -> BTreeSet<Jurisdiction> {
         let mut added = BTreeSet::new();
-        for (code, number) in answers
+        for (jurisdiction, number) in answers
             .iter()
             .flat_map(|answer| &answer.newest_certificates)
         {
-            let known = self.numbers.entry(*code).or_insert(*number);
-            if *number > *known {
-                *known = *number;
-                added.insert(*code);
+            let newest = self.numbers.entry(*jurisdiction).or_insert(*number);
+            if *number > *newest {
+                *newest = *number;
+                added.insert(*jurisdiction);
             }
         }
         let before = std::mem::replace(&mut self.just_added, added);
@@ -242,15 +251,17 @@ mod tests {
 
     #[test]
     fn a_vault_hears_only_of_requests_in_its_own_jurisdictions() {
-        let codes = ["FR", "US"].map(|code| code.parse::<Jurisdiction>().expect("a code"));
+        let jurisdictions =
+            ["FR", "US"].map(|jurisdiction| jurisdiction.parse::<Jurisdiction>().expect("a code"));
         let mut report = ServiceReport::default();
-        for code in codes {
-            let mut one = JurisdictionReport::new(code, Digest([1; 32]));
-            one.waiting
+        for jurisdiction in jurisdictions {
+            let mut entry = JurisdictionReport::new(jurisdiction, Digest([1; 32]));
+            entry
+                .waiting
                 .push((bailiwick_types::RequestId([1; 32]), "a reason".to_owned()));
-            report.jurisdictions.push(one);
+            report.jurisdictions.push(entry);
         }
-        let sent = report_for_vault(&report, &BTreeSet::from([codes[0]])).jurisdictions;
+        let sent = report_for_vault(&report, &BTreeSet::from([jurisdictions[0]])).jurisdictions;
         assert_eq!((sent[0].waiting.len(), sent[1].waiting.len()), (1, 0));
     }
 

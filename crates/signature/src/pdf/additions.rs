@@ -90,7 +90,7 @@ impl<'a> Additions<'a> {
     /// Returns the first [`Addition`] that is not validation data.
     pub(crate) fn check_after(&mut self, signed: usize) -> Result<&ValidationData, Addition> {
         self.checked_from = match self.checked_from.clone() {
-            Ok(judged) => self.check_revisions(signed, judged),
+            Ok(checked_from) => self.check_revisions(signed, checked_from),
             refused => refused,
         };
         match &self.checked_from {
@@ -99,10 +99,10 @@ impl<'a> Additions<'a> {
         }
     }
 
-    fn check_revisions(&mut self, signed: usize, judged: usize) -> Result<usize, Addition> {
+    fn check_revisions(&mut self, signed: usize, checked_from: usize) -> Result<usize, Addition> {
         let file = self.file;
         let is_judged = |end: usize| {
-            let between = file.get(end..judged);
+            let between = file.get(end..checked_from);
             between.is_some_and(|between| between.trim_ascii().is_empty())
         };
         if is_judged(signed) {
@@ -111,8 +111,8 @@ impl<'a> Additions<'a> {
         let mut document = Document::read(&file[..signed])?;
         for _ in 0..REVISIONS {
             let revision = Revision::read(file, &document).ok_or(Addition::Unreadable)?;
-            let shown = VisibleObjects::read(&document)?;
-            Comparison::new(&document, &revision, &shown).check_revision(&mut self.proof)?;
+            let visible = VisibleObjects::read(&document)?;
+            Comparison::new(&document, &revision, &visible).check_revision(&mut self.proof)?;
             document.apply_revision(revision);
             if is_judged(document.file.len()) {
                 return Ok(signed);

@@ -78,12 +78,12 @@ impl<'a> Comparison<'a> {
     pub(super) fn new(
         before: &'a Document<'a>,
         revision: &'a Revision<'a>,
-        shown: &'a VisibleObjects<'a>,
+        visible: &'a VisibleObjects<'a>,
     ) -> Self {
         Self {
             before,
             revision,
-            visible: shown,
+            visible,
             allowed_objects: BTreeSet::new(),
             fields: BTreeSet::new(),
             moves: 0,
@@ -106,7 +106,7 @@ impl<'a> Comparison<'a> {
             || revision
                 .structure
                 .iter()
-                .any(|one| self.visible.contains(*one));
+                .any(|number| self.visible.contains(*number));
         if moves_others {
             return Err(Addition::Pages);
         }
@@ -116,7 +116,7 @@ impl<'a> Comparison<'a> {
         for (number, object) in &revision.objects {
             match self.visible.object(*number) {
                 _ if self.allowed_objects.contains(number) => {}
-                Some(was) => self.check_replaced_object(was, object)?,
+                Some(old) => self.check_replaced_object(old, object)?,
                 None if store::is_unused_store_object(object) => {}
                 None => return Err(Addition::Object(*number)),
             }
@@ -126,43 +126,43 @@ impl<'a> Comparison<'a> {
 
     fn check_catalogue(&mut self, proof: &mut ValidationData) -> CheckResult {
         let number = self.visible.catalogue;
-        let was = self.visible.object(number).ok_or(Addition::Unreadable)?;
-        let now = match *entry_or_null(&self.revision.section.trailer, b"Root") {
+        let old = self.visible.object(number).ok_or(Addition::Unreadable)?;
+        let new = match *entry_or_null(&self.revision.section.trailer, b"Root") {
             Value::Reference(root) if root == number => {
                 self.allowed_objects.insert(number);
-                self.revision.objects.get(&number).unwrap_or(was)
+                self.revision.objects.get(&number).unwrap_or(old)
             }
             // Some tools write the catalogue under a new number.
             Value::Reference(root) => self.new_object(root).ok_or(Addition::Unreadable)?,
             _ => return Err(Addition::Unreadable),
         };
-        let (was, now) = was
+        let (old, new) = old
             .value_unless_stream()
             .as_dictionary()
-            .zip(now.value_unless_stream().as_dictionary())
+            .zip(new.value_unless_stream().as_dictionary())
             .ok_or(Addition::Unreadable)?;
-        for key in union_of_keys(was, now) {
-            let was = entry_or_null(was, key);
-            let now = entry_or_null(now, key);
+        for key in union_of_keys(old, new) {
+            let old = entry_or_null(old, key);
+            let new = entry_or_null(new, key);
             let is_fine = match key {
-                b"AcroForm" => self.check_form(was, now).map(|()| true)?,
-                b"DSS" => self.read_security_store(now, proof).is_some(),
+                b"AcroForm" => self.check_form(old, new).map(|()| true)?,
+                b"DSS" => self.read_security_store(new, proof).is_some(),
                 b"Extensions" => {
-                    if self.is_old(now) {
-                        was == now
+                    if self.is_old(new) {
+                        old == new
                     } else {
-                        self.new_value(now).is_some_and(Value::is_plain)
+                        self.new_value(new).is_some_and(Value::is_plain)
                     }
                 }
                 b"Metadata" => {
-                    if self.is_old(now) {
-                        was == now
+                    if self.is_old(new) {
+                        old == new
                     } else {
-                        self.is_metadata(now)
+                        self.is_metadata(new)
                     }
                 }
-                b"Version" => matches!(now, Value::Name(_)),
-                _ => self.is_unchanged(was, now),
+                b"Version" => matches!(new, Value::Name(_)),
+                _ => self.is_unchanged(old, new),
             };
             if !is_fine {
                 // The name appears in an error message, so keep it short and alphanumeric.
@@ -201,21 +201,21 @@ impl<'a> Comparison<'a> {
             return false;
         };
         self.new_object(*number)
-            .is_some_and(|one| one.is_stream(b"Metadata") && one.value.is_plain())
+            .is_some_and(|object| object.is_stream(b"Metadata") && object.value.is_plain())
     }
 
     /// Checks the document's form. Only signature fields may be added to it.
-    fn check_form(&mut self, was: &'a Value, now: &'a Value) -> CheckResult {
-        let now = self
-            .resolve_extended_value(was, now)
+    fn check_form(&mut self, old: &'a Value, new: &'a Value) -> CheckResult {
+        let new = self
+            .resolve_extended_value(old, new)
             .and_then(Value::entries_or_empty);
-        let (was, now) = self
-            .resolve_before(was)
+        let (old, new) = self
+            .resolve_before(old)
             .entries_or_empty()
-            .zip(now)
+            .zip(new)
             .ok_or(Addition::Form)?;
-        let fields = entry_or_null(now, b"Fields");
-        let added = self.appended_items(entry_or_null(was, b"Fields"), fields);
+        let fields = entry_or_null(new, b"Fields");
+        let added = self.appended_items(entry_or_null(old, b"Fields"), fields);
         for field in added.ok_or(Addition::Form)? {
             let Value::Reference(number) = field else {
                 return Err(Addition::Form);
@@ -227,17 +227,17 @@ impl<'a> Comparison<'a> {
             self.fields.insert(*number);
         }
         let signs_only = self.has_only_signature_fields(fields);
-        for key in union_of_keys(was, now) {
-            let was = entry_or_null(was, key);
-            let now = entry_or_null(now, key);
+        for key in union_of_keys(old, new) {
+            let old = entry_or_null(old, key);
+            let new = entry_or_null(new, key);
             let is_fine = match key {
                 b"Fields" => true,
-                b"SigFlags" => matches!(now, Value::Number(_)),
+                b"SigFlags" => matches!(new, Value::Number(_)),
                 // These keys set the default font for text in fields. A signature has no text, but
                 // some tools add them anyway.
-                b"DA" if signs_only && *was == Value::Null => now.is_plain(),
-                b"DR" if signs_only && was != now => self.adds_fonts(was, now).is_some(),
-                _ => self.is_unchanged(was, now),
+                b"DA" if signs_only && *old == Value::Null => new.is_plain(),
+                b"DR" if signs_only && old != new => self.adds_fonts(old, new).is_some(),
+                _ => self.is_unchanged(old, new),
             };
             if !is_fine {
                 return Err(Addition::Form);
@@ -261,24 +261,26 @@ impl<'a> Comparison<'a> {
     }
 
     /// Checks that only standard fonts were added to the form's resources.
-    fn adds_fonts(&mut self, was: &'a Value, now: &'a Value) -> Option<()> {
-        let was = self.resolve_before(was).entries_or_empty()?;
-        let now = self.new_value(now)?.entries_or_empty()?;
-        for key in union_of_keys(was, now) {
-            let was = entry_or_null(was, key);
-            let now = entry_or_null(now, key);
-            if key != b"Font" || *was != Value::Null {
-                if !self.is_unchanged(was, now) {
+    fn adds_fonts(&mut self, old: &'a Value, new: &'a Value) -> Option<()> {
+        let old = self.resolve_before(old).entries_or_empty()?;
+        let new = self.new_value(new)?.entries_or_empty()?;
+        for key in union_of_keys(old, new) {
+            let old = entry_or_null(old, key);
+            let new = entry_or_null(new, key);
+            if key != b"Font" || *old != Value::Null {
+                if !self.is_unchanged(old, new) {
                     return None;
                 }
                 continue;
             }
-            for font in self.new_value(now)?.entries_or_empty()?.values() {
+            for font in self.new_value(new)?.entries_or_empty()?.values() {
                 let font = self.new_value(font)?;
                 // Reject a custom encoding, because it could draw one digit with the glyph of
                 // another.
                 let mut values = font.entries_or_empty()?.values();
-                if !has_only_keys(font, &FONT) || !values.all(|one| matches!(one, Value::Name(_))) {
+                if !has_only_keys(font, &FONT)
+                    || !values.all(|value| matches!(value, Value::Name(_)))
+                {
                     return None;
                 }
             }
@@ -286,12 +288,12 @@ impl<'a> Comparison<'a> {
         Some(())
     }
 
-    /// Checks that a field holds an invisible signature or time-stamp. `was` is the field's earlier
+    /// Checks that a field holds an invisible signature or time-stamp. `old` is the field's earlier
     /// state, if it existed unsigned.
     fn check_signature_field(
         &mut self,
         field: &'a Dictionary,
-        was: Option<&Dictionary>,
+        old: Option<&Dictionary>,
     ) -> CheckResult {
         let is_signature = entry_or_null(field, b"FT").is_name(b"Sig")
             && field.keys().all(|key| FIELD.contains(&key.as_slice()));
@@ -303,7 +305,7 @@ impl<'a> Comparison<'a> {
         }
         for (key, value) in field {
             let is_fine = match key.as_slice() {
-                _ if was.is_some_and(|was| entry_or_null(was, key) == value) => true,
+                _ if old.is_some_and(|old| entry_or_null(old, key) == value) => true,
                 b"AP" => self.draws_nothing(value).is_some(),
                 // Viewers display other kinds of annotation even if their rectangle is empty.
                 b"Subtype" => value.is_name(b"Widget"),
@@ -342,36 +344,36 @@ impl<'a> Comparison<'a> {
     /// Checks that all pages are unchanged, except that they may list new signature fields among
     /// their annotations.
     fn check_pages(&mut self) -> CheckResult {
-        let shown = self.visible;
+        let visible = self.visible;
         let revision = self.revision;
-        for page in shown.objects() {
-            let Some(was) = page.value_unless_stream().as_dictionary() else {
+        for page in visible.objects() {
+            let Some(old) = page.value_unless_stream().as_dictionary() else {
                 continue;
             };
-            if !entry_or_null(was, b"Type").is_name(b"Page") {
+            if !entry_or_null(old, b"Type").is_name(b"Page") {
                 continue;
             }
             self.allowed_objects.insert(page.number);
-            let now = revision
+            let new = revision
                 .objects
                 .get(&page.number)
                 .unwrap_or(page)
                 .value_unless_stream()
                 .as_dictionary()
                 .ok_or(Addition::Pages)?;
-            for key in union_of_keys(was, now) {
-                let was = entry_or_null(was, key);
-                let now = entry_or_null(now, key);
+            for key in union_of_keys(old, new) {
+                let old = entry_or_null(old, key);
+                let new = entry_or_null(new, key);
                 if key == b"Annots" {
-                    let added = self.appended_items(was, now).ok_or(Addition::Annotation)?;
-                    let is_signature = |one: &Value| match one {
+                    let added = self.appended_items(old, new).ok_or(Addition::Annotation)?;
+                    let is_signature = |value: &Value| match value {
                         Value::Reference(number) => self.fields.contains(number),
                         _ => false,
                     };
                     if !added.iter().all(is_signature) {
                         return Err(Addition::Annotation);
                     }
-                } else if !self.is_unchanged(was, now) {
+                } else if !self.is_unchanged(old, new) {
                     return Err(Addition::Pages);
                 }
             }
@@ -381,27 +383,27 @@ impl<'a> Comparison<'a> {
 
     /// Checks a visible object, other than a page or the catalogue, that an update to a signed PDF
     /// replaces. It must be identical, or be an empty signature field that has now been signed.
-    fn check_replaced_object(&mut self, was: &'a Object<'a>, now: &'a Object<'a>) -> CheckResult {
-        let was = was.value_unless_stream();
-        let now = now.value_unless_stream();
-        if was == now && *was != Value::Null {
+    fn check_replaced_object(&mut self, old: &'a Object<'a>, new: &'a Object<'a>) -> CheckResult {
+        let old = old.value_unless_stream();
+        let new = new.value_unless_stream();
+        if old == new && *old != Value::Null {
             return Ok(());
         }
-        let (was, now) = was
+        let (old, new) = old
             .entries_or_empty()
-            .zip(now.as_dictionary())
+            .zip(new.as_dictionary())
             .ok_or(Addition::Pages)?;
         let is_unsigned =
-            entry_or_null(was, b"FT").is_name(b"Sig") && *entry_or_null(was, b"V") == Value::Null;
+            entry_or_null(old, b"FT").is_name(b"Sig") && *entry_or_null(old, b"V") == Value::Null;
         let is_signed_now = |key: &&[u8]| match *key {
             b"AP" | b"V" => true,
-            key => entry_or_null(was, key) == entry_or_null(now, key),
+            key => entry_or_null(old, key) == entry_or_null(new, key),
         };
-        if is_unsigned && union_of_keys(was, now).iter().all(is_signed_now) {
-            self.check_signature_field(now, Some(was))
-        } else if *entry_or_null(was, b"FT") != Value::Null {
+        if is_unsigned && union_of_keys(old, new).iter().all(is_signed_now) {
+            self.check_signature_field(new, Some(old))
+        } else if *entry_or_null(old, b"FT") != Value::Null {
             Err(Addition::Form)
-        } else if entry_or_null(was, b"Type").is_name(b"Annot") {
+        } else if entry_or_null(old, b"Type").is_name(b"Annot") {
             Err(Addition::Annotation)
         } else {
             Err(Addition::Pages)
@@ -457,27 +459,27 @@ impl<'a> Comparison<'a> {
     }
 
     /// Returns whether a value is unchanged. It may have been moved into a separate object.
-    fn is_unchanged(&mut self, was: &'a Value, now: &'a Value) -> bool {
-        if was == now {
+    fn is_unchanged(&mut self, old: &'a Value, new: &'a Value) -> bool {
+        if old == new {
             return true;
         }
         self.moves += 1;
-        let was = self.resolve_before(was);
-        let now = self.new_value(now);
-        self.moves <= MOVES && *was != Value::Null && now == Some(was)
+        let old = self.resolve_before(old);
+        let new = self.new_value(new);
+        self.moves <= MOVES && *old != Value::Null && new == Some(old)
     }
 
     /// Resolves the new version of a PDF value to which an update may add, such as the list of form
     /// fields. It must be either in a new object, or in the same object as before if nothing else
     /// refers to that.
-    fn resolve_extended_value(&mut self, was: &'a Value, now: &'a Value) -> Option<&'a Value> {
-        let number = match now {
+    fn resolve_extended_value(&mut self, old: &'a Value, new: &'a Value) -> Option<&'a Value> {
+        let number = match new {
             Value::Reference(number) if self.visible.contains(*number) => *number,
-            now => return self.new_value(now),
+            new => return self.new_value(new),
         };
         match self.revision.objects.get(&number) {
-            _ if was != now => None,
-            None => Some(self.resolve_before(was)),
+            _ if old != new => None,
+            None => Some(self.resolve_before(old)),
             Some(object) => {
                 self.allowed_objects.insert(number);
                 let is_alone = self.visible.is_used_once(number);
@@ -487,15 +489,15 @@ impl<'a> Comparison<'a> {
     }
 
     /// Returns the items that were appended to an array, or `None` if it changed in any other way.
-    fn appended_items(&mut self, was: &'a Value, now: &'a Value) -> Option<&'a [Value]> {
-        let now = self.resolve_extended_value(was, now)?.items_or_empty()?;
-        now.strip_prefix(self.resolve_before(was).items_or_empty()?)
+    fn appended_items(&mut self, old: &'a Value, new: &'a Value) -> Option<&'a [Value]> {
+        let new = self.resolve_extended_value(old, new)?.items_or_empty()?;
+        new.strip_prefix(self.resolve_before(old).items_or_empty()?)
     }
 }
 
 /// Returns the union of the keys of two dictionaries.
-fn union_of_keys<'a>(was: &'a Dictionary, now: &'a Dictionary) -> BTreeSet<&'a [u8]> {
-    was.keys().chain(now.keys()).map(Vec::as_slice).collect()
+fn union_of_keys<'a>(old: &'a Dictionary, new: &'a Dictionary) -> BTreeSet<&'a [u8]> {
+    old.keys().chain(new.keys()).map(Vec::as_slice).collect()
 }
 
 /// Returns whether a value is a dictionary with no keys other than `keys`, and with no references.

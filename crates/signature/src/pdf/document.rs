@@ -47,8 +47,8 @@ pub(super) struct Document<'a> {
 }
 
 impl Section {
-    fn read(file: &[u8], at: usize) -> Option<Self> {
-        let mut reader = Reader::new(file, at);
+    fn read(file: &[u8], offset: usize) -> Option<Self> {
+        let mut reader = Reader::new(file, offset);
         if reader.consume_word(b"xref") {
             return Self::parse_table(&mut reader);
         }
@@ -284,10 +284,10 @@ fn last_section(file: &[u8]) -> Option<usize> {
     const WORD: &[u8] = b"startxref";
     let file = file.trim_ascii_end().strip_suffix(b"%%EOF")?;
     let line = file.len().saturating_sub(64);
-    let word = file[line..]
+    let keyword_at = file[line..]
         .windows(WORD.len())
         .rposition(|window| window == WORD)?;
-    let mut reader = Reader::new(file, line + word + WORD.len());
+    let mut reader = Reader::new(file, line + keyword_at + WORD.len());
     let start = reader.read_integer()?;
     reader
         .remaining_bytes()

@@ -55,9 +55,9 @@ pub(crate) fn find_signatures(file: &[u8]) -> Vec<EmbeddedSignature<'_>> {
         .take(SIGNATURES)
         .filter_map(|at| extract_signature(file, at))
         .collect();
-    signatures.sort_by_key(|one| Reverse(one.covered_bytes));
+    signatures.sort_by_key(|embedded| Reverse(embedded.covered_bytes));
     // Two valid signatures cannot cover the same prefix, because each would have to sign the other.
-    signatures.dedup_by_key(|one| one.covered_bytes);
+    signatures.dedup_by_key(|embedded| embedded.covered_bytes);
     signatures
 }
 
@@ -66,9 +66,9 @@ pub(crate) fn mentions_signature(file: &[u8]) -> bool {
     file.starts_with(b"%PDF-") && contains(file, BYTE_RANGE)
 }
 
-/// Extracts the signature whose `/ByteRange` array starts at offset `at`.
-fn extract_signature(file: &[u8], at: usize) -> Option<EmbeddedSignature<'_>> {
-    let entry = file.get(at..)?.trim_ascii_start().strip_prefix(b"[")?;
+/// Extracts the signature whose `/ByteRange` array starts at offset `offset`.
+fn extract_signature(file: &[u8], offset: usize) -> Option<EmbeddedSignature<'_>> {
+    let entry = file.get(offset..)?.trim_ascii_start().strip_prefix(b"[")?;
     let end = entry
         .iter()
         .take(RANGE_BYTES)

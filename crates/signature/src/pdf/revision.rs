@@ -39,22 +39,22 @@ impl<'a> Revision<'a> {
         let streams = added.parse_sections()?;
         let containers = added.open_containers()?;
 
-        let behind = reader.position();
+        let end_position = reader.position();
         let table = if reader.consume_word(b"xref") {
             Some(Section::parse_table(&mut reader)?)
         } else {
             None
         };
         let place = match (&table, streams.first_key_value()) {
-            (Some(_), _) => ObjectLocation::At(behind),
+            (Some(_), _) => ObjectLocation::At(end_position),
             (None, Some((number, _))) if streams.len() == 1 => *added.places.get(number)?,
             (None, _) => return None,
         };
         let (start, file) = parse_final_lines(reader, file)?;
-        let mut named = Reader::new(file, start);
-        named.skip_blank();
+        let mut reader_at_start = Reader::new(file, start);
+        reader_at_start.skip_blank();
         let trailers = usize::from(table.is_some());
-        if ObjectLocation::At(named.position()) != place
+        if ObjectLocation::At(reader_at_start.position()) != place
             || has_hidden_objects(&file[from..], written, trailers)
         {
             return None;
@@ -79,7 +79,9 @@ impl<'a> Revision<'a> {
         if !agree || !all_named {
             return None;
         }
-        added.objects.retain(|one, _| !structure.contains(one));
+        added
+            .objects
+            .retain(|number, _| !structure.contains(number));
         Some(Self {
             file,
             start,

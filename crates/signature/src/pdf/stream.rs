@@ -95,14 +95,14 @@ pub(super) fn unpack(dictionary: &Dictionary, bytes: &[u8], limit: usize) -> Opt
         Value::Null => return Some(unpacked),
         parameters => parameters.as_dictionary()?,
     };
-    let stated = |key: &[u8], default| match entry_or_null(parameters, key) {
+    let parameter = |key: &[u8], default| match entry_or_null(parameters, key) {
         Value::Null => Some(default),
-        stated => stated.as_integer(),
+        value => value.as_integer(),
     };
-    let pixel = (stated(b"Colors", 1)?, stated(b"BitsPerComponent", 8)?);
-    match (stated(b"Predictor", 1)?, pixel) {
+    let pixel = (parameter(b"Colors", 1)?, parameter(b"BitsPerComponent", 8)?);
+    match (parameter(b"Predictor", 1)?, pixel) {
         (1, _) => Some(unpacked),
-        (10..=15, (1, 8)) => undo_png_predictor(&unpacked, stated(b"Columns", 1)?),
+        (10..=15, (1, 8)) => undo_png_predictor(&unpacked, parameter(b"Columns", 1)?),
         _ => None,
     }
 }

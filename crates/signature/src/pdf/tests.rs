@@ -248,7 +248,7 @@ fn nothing_else_may_follow() {
         vec![(30, field), (31, "<< >>".to_owned()), form]
     };
     let other = || text_stream("BT /F 12 Tf (Account 4712) Tj ET");
-    let of = |entry: &str| Addition::Catalogue(entry.to_owned());
+    let catalogue_change = |entry: &str| Addition::Catalogue(entry.to_owned());
     let cases: Vec<(&str, Objects, Addition)> = vec![
         ("other contents", vec![(4, other())], Addition::Pages),
         (
@@ -259,7 +259,7 @@ fn nothing_else_may_follow() {
         (
             "missing contents as proof",
             vec![(20, other()), catalogue("/DSS << /Certs [20 0 R] >>")],
-            of("DSS"),
+            catalogue_change("DSS"),
         ),
         (
             "a turned page",
@@ -330,17 +330,17 @@ fn nothing_else_may_follow() {
                 (1, format!("<< /Type /Catalog /Pages 30 0 R {FORM} >>")),
                 (30, page("")),
             ],
-            of("Pages"),
+            catalogue_change("Pages"),
         ),
         (
             "an action",
             vec![catalogue("/OpenAction [3 0 R /Fit]")],
-            of("OpenAction"),
+            catalogue_change("OpenAction"),
         ),
         (
             "a name in the store",
             vec![catalogue("/DSS << /Names 4 0 R >>")],
-            of("DSS"),
+            catalogue_change("DSS"),
         ),
         (
             "a list of words",

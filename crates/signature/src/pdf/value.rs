@@ -144,8 +144,8 @@ pub(super) struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
-    pub(super) fn new(bytes: &'a [u8], at: usize) -> Self {
-        Self { bytes, at }
+    pub(super) fn new(bytes: &'a [u8], offset: usize) -> Self {
+        Self { bytes, at: offset }
     }
 
     pub(super) fn position(&self) -> usize {
@@ -176,28 +176,28 @@ impl<'a> Reader<'a> {
         let end = rest
             .iter()
             .position(|byte| is_space(*byte) || b"()<>[]{}/%".contains(byte));
-        let word = &rest[..end.unwrap_or(rest.len())];
-        self.at += word.len();
-        word
+        let token = &rest[..end.unwrap_or(rest.len())];
+        self.at += token.len();
+        token
     }
 
     /// Consumes `word` if it is the next token, and returns whether it was.
     pub(super) fn consume_word(&mut self, word: &[u8]) -> bool {
-        let mut ahead = *self;
-        ahead.skip_blank();
-        let is_next = ahead.read_token() == word;
+        let mut lookahead = *self;
+        lookahead.skip_blank();
+        let is_next = lookahead.read_token() == word;
         if is_next {
-            *self = ahead;
+            *self = lookahead;
         }
         is_next
     }
 
     /// Consumes and returns the next token if it is a non-negative integer.
     pub(super) fn read_integer(&mut self) -> Option<usize> {
-        let mut ahead = *self;
-        ahead.skip_blank();
-        let number = parse_unsigned(ahead.read_token())?;
-        *self = ahead;
+        let mut lookahead = *self;
+        lookahead.skip_blank();
+        let number = parse_unsigned(lookahead.read_token())?;
+        *self = lookahead;
         Some(number)
     }
 
@@ -382,24 +382,24 @@ impl<'a> Reader<'a> {
 
     /// Parses a number, a reference, or one of `true`, `false` and `null`.
     fn read_simple_value(&mut self) -> Option<Value> {
-        let word = self.read_token();
-        if let Some(number) = parse_unsigned(word) {
-            let mut ahead = *self;
-            if let Some(generation) = ahead.read_integer()
-                && ahead.consume_word(b"R")
+        let token = self.read_token();
+        if let Some(number) = parse_unsigned(token) {
+            let mut lookahead = *self;
+            if let Some(generation) = lookahead.read_integer()
+                && lookahead.consume_word(b"R")
             {
-                *self = ahead;
+                *self = lookahead;
                 let number = u32::try_from(number).ok()?;
                 return (generation == 0).then_some(Value::Reference(number));
             }
         }
-        match word {
+        match token {
             b"true" => Some(Value::Boolean(true)),
             b"false" => Some(Value::Boolean(false)),
             b"null" => Some(Value::Null),
             // Rust would parse `inf` and `1e9`, but they are not PDF numbers.
-            _ if word.iter().any(u8::is_ascii_alphabetic) => None,
-            _ => std::str::from_utf8(word)
+            _ if token.iter().any(u8::is_ascii_alphabetic) => None,
+            _ => std::str::from_utf8(token)
                 .ok()?
                 .parse::<f64>()
                 .ok()
@@ -417,9 +417,9 @@ fn hex_digit_value(byte: u8) -> Option<u8> {
     u8::try_from(char::from(byte).to_digit(16)?).ok()
 }
 
-fn parse_unsigned(word: &[u8]) -> Option<usize> {
-    if word.iter().all(u8::is_ascii_digit) {
-        std::str::from_utf8(word).ok()?.parse().ok()
+fn parse_unsigned(token: &[u8]) -> Option<usize> {
+    if token.iter().all(u8::is_ascii_digit) {
+        std::str::from_utf8(token).ok()?.parse().ok()
     } else {
         None
     }

@@ -32,14 +32,14 @@ impl<'a> VisibleObjects<'a> {
         let Value::Reference(catalogue) = *entry_or_null(&document.trailer, b"Root") else {
             return Err(Addition::Unreadable);
         };
-        let mut shown = Self {
+        let mut visible = Self {
             catalogue,
             objects: BTreeMap::new(),
             uses: BTreeMap::new(),
         };
         let mut next = vec![catalogue];
         while let Some(number) = next.pop() {
-            if shown.contains(number) {
+            if visible.contains(number) {
                 continue;
             }
             let object = document.parse_object(number).ok_or(Addition::Unreadable)?;
@@ -47,15 +47,15 @@ impl<'a> VisibleObjects<'a> {
                 Value::Dictionary(entries) if number == catalogue => {
                     for (key, value) in entries {
                         if !NOTES.contains(&key.as_slice()) {
-                            shown.follow_references(value, &mut next)?;
+                            visible.follow_references(value, &mut next)?;
                         }
                     }
                 }
-                value => shown.follow_references(value, &mut next)?,
+                value => visible.follow_references(value, &mut next)?,
             }
-            shown.objects.insert(number, object);
+            visible.objects.insert(number, object);
         }
-        Ok(shown)
+        Ok(visible)
     }
 
     /// Counts the references in `value`, and queues their targets in `next`. Fails if the value

@@ -51,8 +51,8 @@ fn paths_of_qualified_issuers_are_accepted() {
         let mut trusted = court.trusted_certificates("root");
         let list = court.revocation_list(None);
         trusted.add_revocation_list(&list).unwrap();
-        let judged = verify_for_revocation(&court, &trusted);
-        assert_eq!(judged, Ok(Revocation::NotRevoked), "{of_issuer}");
+        let result = verify_for_revocation(&court, &trusted);
+        assert_eq!(result, Ok(Revocation::NotRevoked), "{of_issuer}");
     }
 }
 

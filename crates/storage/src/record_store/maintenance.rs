@@ -320,9 +320,9 @@ impl Inner {
 
     #[cfg(test)]
     fn unlink_replaced_files(&self, job: &PreparedJob) {
-        let kept: Vec<String> = runs::all_segments(&job.new).map(|new| new.path()).collect();
+        let kept_paths: Vec<String> = runs::all_segments(&job.new).map(|new| new.path()).collect();
         for path in runs::all_segments(&job.old).map(|old| old.path()) {
-            if !kept.contains(&path) {
+            if !kept_paths.contains(&path) {
                 let _ = self.folder.disk.remove(&path);
             }
         }

@@ -121,9 +121,9 @@ fn row_numbers_in(bytes: &[u8]) -> impl Iterator<Item = u32> {
     std::iter::from_fn(move || {
         loop {
             rest = &rest[rest.iter().position(|byte| *byte == MARK[0])?..];
-            let found = rest.strip_prefix(&MARK).and_then(<[u8]>::first_chunk::<4>);
+            let number = rest.strip_prefix(&MARK).and_then(<[u8]>::first_chunk::<4>);
             rest = &rest[1..];
-            if let Some(number) = found {
+            if let Some(number) = number {
                 return Some(u32::from_be_bytes(*number));
             }
         }
@@ -365,17 +365,17 @@ impl World {
         };
         let live: BTreeSet<u32> = (0..=self.rows).filter(is_live).collect();
         for read in [SimulatedDisk::content, SimulatedDisk::durable_content] {
-            let mut found = BTreeSet::new();
+            let mut numbers = BTreeSet::new();
             for path in self.disk.paths() {
                 let bytes = read(&self.disk, &path).unwrap_or_default();
                 for row in row_numbers_in(&bytes).filter(|row| *row <= self.rows) {
                     if !live.contains(&row) {
                         return Err(format!("erased row {row} is still in {path}"));
                     }
-                    found.insert(row);
+                    numbers.insert(row);
                 }
             }
-            if found != live {
+            if numbers != live {
                 return Err("rows were lost: the files lack some".to_owned());
             }
         }
@@ -522,25 +522,25 @@ fn random_histories_keep_every_invariant() {
 /// Returns the first violation that the simulation finds with a fault.
 fn first_violation_with(fault: Fault) -> Violation {
     PLANTED.set(Some(fault));
-    let found = (0..200).find_map(|seed| run_random_history(seed).err());
+    let violation = (0..200).find_map(|seed| run_random_history(seed).err());
     PLANTED.set(None);
-    found.unwrap_or_else(|| panic!("200 seeds did not find {fault:?}"))
+    violation.unwrap_or_else(|| panic!("200 seeds did not find {fault:?}"))
 }
 
 #[test]
 fn a_commit_before_the_sync_is_found() {
-    let found = first_violation_with(Fault::CommitBeforeSync);
-    assert!(found.contains("is damaged"), "{found}");
+    let violation = first_violation_with(Fault::CommitBeforeSync);
+    assert!(violation.contains("is damaged"), "{violation}");
 }
 
 #[test]
 fn an_unlink_before_the_commit_is_found() {
-    let found = first_violation_with(Fault::UnlinkBeforeCommit);
-    assert!(found.contains("opening records.redb."), "{found}");
+    let violation = first_violation_with(Fault::UnlinkBeforeCommit);
+    assert!(violation.contains("opening records.redb."), "{violation}");
 }
 
 #[test]
 fn a_lost_erasure_is_found() {
-    let found = first_violation_with(Fault::LostErasure);
-    assert!(found.starts_with("erased row"), "{found}");
+    let violation = first_violation_with(Fault::LostErasure);
+    assert!(violation.starts_with("erased row"), "{violation}");
 }

@@ -59,7 +59,7 @@ impl Catalogue {
     pub(crate) fn load(redb: &RedbSnapshot, folder: &Arc<Folder>) -> Result<Self, StoreError> {
         let damaged = || StoreError(format!("{} has a damaged catalogue", folder.store_path));
         let mut catalogue = Self::default();
-        let mut found = Vec::new();
+        let mut entries = Vec::new();
         for (key, value) in redb.catalogue_rows()? {
             if key == LAYOUT_KEY {
                 catalogue.layout = Some(codec::decode_file(&value).map_err(|_| damaged())?);
@@ -71,10 +71,10 @@ impl Catalogue {
                 let description: Description = codec::decode_file(&value).map_err(|_| damaged())?;
                 let segment = Segment::new(folder, folder.claim(description.number), description);
                 segment.must_trim.store(true, Ordering::Release);
-                found.push((table, run, Arc::new(segment)));
+                entries.push((table, run, Arc::new(segment)));
             }
         }
-        catalogue.add_entries(&found);
+        catalogue.add_entries(&entries);
         Ok(catalogue)
     }
 
@@ -103,10 +103,10 @@ impl Catalogue {
                 }
             }
             for (run, segments) in new.iter().enumerate().skip(same) {
-                for (at, segment) in segments.iter().enumerate() {
+                for (index, segment) in segments.iter().enumerate() {
                     let value = codec::encode_file(&segment.current_description());
                     let value = value.map_err(store_error)?;
-                    rows.apply((&key(table, run, at), Some(&value[..])))?;
+                    rows.apply((&key(table, run, index), Some(&value[..])))?;
                 }
             }
         }
@@ -120,7 +120,7 @@ impl Catalogue {
 
     pub(crate) fn runs(&self, table: Table) -> &[Run] {
         match self.tables.get(&table) {
-            Some(known) => &known.runs,
+            Some(table_runs) => &table_runs.runs,
             None => &[],
         }
     }
@@ -130,11 +130,11 @@ impl Catalogue {
             self.tables.remove(&table);
             return;
         }
-        let known = TableRuns {
+        let table_runs = TableRuns {
             runs: runs.into(),
             changed_at: self.checkpoints,
         };
-        self.tables.insert(table, known);
+        self.tables.insert(table, table_runs);
     }
 
     /// Makes a run the newest of its table. `None` stands for a run without rows.
@@ -147,8 +147,9 @@ impl Catalogue {
 
     /// Returns whether a table's runs have not changed for a long time.
     pub(crate) fn is_quiet(&self, table: Table) -> bool {
-        let known = self.tables.get(&table);
-        known.is_some_and(|known| self.checkpoints - known.changed_at >= QUIET_CHECKPOINTS)
+        let table_runs = self.tables.get(&table);
+        table_runs
+            .is_some_and(|table_runs| self.checkpoints - table_runs.changed_at >= QUIET_CHECKPOINTS)
     }
 
     pub(crate) fn count_checkpoint(&mut self) {
@@ -159,14 +160,14 @@ impl Catalogue {
     pub(crate) fn segments(&self) -> impl Iterator<Item = &Arc<Segment>> {
         self.tables
             .values()
-            .flat_map(|known| all_segments(&known.runs))
+            .flat_map(|table_runs| all_segments(&table_runs.runs))
     }
 
     /// Lists all segments in order, each with its table and the number of its run.
     pub(crate) fn entries(&self) -> Vec<(Table, u32, Arc<Segment>)> {
         let mut entries = Vec::new();
-        for (table, known) in &self.tables {
-            for (number, run) in (0..).zip(known.runs.iter()) {
+        for (table, table_runs) in &self.tables {
+            for (number, run) in (0..).zip(table_runs.runs.iter()) {
                 entries.extend(run.iter().map(|segment| (*table, number, segment.clone())));
             }
         }
@@ -175,7 +176,7 @@ impl Catalogue {
 
     /// Adds the runs of a list in the form of [`Catalogue::entries`], as the newest ones.
     pub(crate) fn add_entries(&mut self, entries: &[(Table, u32, Arc<Segment>)]) {
-        for run in entries.chunk_by(|one, next| (one.0, one.1) == (next.0, next.1)) {
+        for run in entries.chunk_by(|first, next| (first.0, first.1) == (next.0, next.1)) {
             let segments = run.iter().map(|(.., segment)| Arc::clone(segment));
             self.add_run(run[0].0, Some(segments.collect()));
         }

@@ -89,14 +89,14 @@ impl SegmentCursor {
         let extent = pages[page];
         let buffer_end = self.buffer_offset + self.buffer.len() as u64;
         if extent.start() < self.buffer_offset || extent.end() > buffer_end {
-            let ahead = if extent.start() == buffer_end {
+            let read_ahead = if extent.start() == buffer_end {
                 READ_AHEAD_BYTES.min(3 * self.buffer.len() as u64)
             } else {
                 0
             };
             let mut end = extent.end();
             for next in &pages[page + 1..] {
-                if next.start() != end || next.end() - extent.start() > ahead {
+                if next.start() != end || next.end() - extent.start() > read_ahead {
                     break;
                 }
                 end = next.end();

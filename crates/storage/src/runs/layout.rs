@@ -54,8 +54,8 @@ impl Layout {
 
     /// Returns how a table is read, or `None` if it stays in the redb file.
     pub(crate) fn access(&self, table: Table) -> Option<Access> {
-        let found = self.kinds.iter().find(|(kind, _)| *kind == table.kind);
-        found.map(|(_, access)| *access)
+        let entry = self.kinds.iter().find(|(kind, _)| *kind == table.kind);
+        entry.map(|(_, access)| *access)
     }
 
     pub(super) fn file_bytes(&self) -> u64 {

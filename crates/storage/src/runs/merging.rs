@@ -29,15 +29,15 @@ pub(crate) fn oldest_run_to_merge(runs: &[Run], layout: &Layout, is_quiet: bool)
     let least = layout.file_bytes() / 128;
     let mut newer = 0;
     let mut oldest = None;
-    for (at, run) in runs.iter().enumerate().rev() {
-        let own = least.max(run.iter().map(|segment| segment.live_bytes()).sum());
-        if newer + own > MAX_MERGE_FILES * layout.file_bytes() {
+    for (index, run) in runs.iter().enumerate().rev() {
+        let run_bytes = least.max(run.iter().map(|segment| segment.live_bytes()).sum());
+        if newer + run_bytes > MAX_MERGE_FILES * layout.file_bytes() {
             break;
         }
-        if newer >= GROWTH * own || (is_quiet && newer * QUIET_RATIO >= own) {
-            oldest = Some(at);
+        if newer >= GROWTH * run_bytes || (is_quiet && newer * QUIET_RATIO >= run_bytes) {
+            oldest = Some(index);
         }
-        newer += own;
+        newer += run_bytes;
     }
     oldest
 }
@@ -58,8 +58,10 @@ pub(crate) fn merge(
             continue;
         }
         let of_run = |run: usize| -> Run {
-            let own = cluster.iter().filter(|(from, _)| *from == run);
-            own.map(|(_, segment)| Arc::clone(segment)).collect()
+            let own_segments = cluster.iter().filter(|(from, _)| *from == run);
+            own_segments
+                .map(|(_, segment)| Arc::clone(segment))
+                .collect()
         };
         let parts: Vec<Run> = (0..runs.len()).map(of_run).collect();
         writer.push_all(Merge::new(row_sources(&parts, ALL_KEYS)?))?;
@@ -77,7 +79,7 @@ fn overlapping_groups(runs: &[Run]) -> Vec<OverlappingSegments<'_>> {
         .enumerate()
         .flat_map(|(at, run)| run.iter().map(move |segment| (at, segment)))
         .collect();
-    segments.sort_by(|one, other| one.1.first_key().cmp(other.1.first_key()));
+    segments.sort_by(|first, other| first.1.first_key().cmp(other.1.first_key()));
     let mut clusters: Vec<OverlappingSegments<'_>> = Vec::new();
     let mut greatest: &[u8] = &[];
     for (run, segment) in segments {

@@ -56,28 +56,28 @@ pub(crate) fn get(runs: &[Run], key: &[u8]) -> Result<LookupResult, StoreError> 
         Segment::retain_possible_matches(&mut candidates, hash);
         for segment in candidates.into_iter().rev().flatten() {
             if segment.may_have(hash)?
-                && let Some(found) = segment.get(key)?
+                && let Some(row) = segment.get(key)?
             {
-                return Ok(Some(found));
+                return Ok(Some(row));
             }
         }
     }
     Ok(None)
 }
 
-/// Looks up those of `keys` whose entry in `found` is still `None`. The keys are sorted first, so
+/// Looks up those of `keys` whose entry in `results` is still `None`. The keys are sorted first, so
 /// that each segment's filter is asked once for all keys in its range.
 pub(crate) fn get_many(
     runs: &[Run],
     keys: &[&[u8]],
-    found: &mut [LookupResult],
+    results: &mut [LookupResult],
 ) -> Result<(), StoreError> {
     if runs.is_empty() {
         return Ok(());
     }
     let mut wanted: Vec<(&[u8], usize)> = keys.iter().copied().zip(0..).collect();
-    wanted.retain(|(_, at)| found[*at].is_none());
-    wanted.sort_unstable_by(|one, other| compare(one.0, other.0));
+    wanted.retain(|(_, at)| results[*at].is_none());
+    wanted.sort_unstable_by(|first, other| compare(first.0, other.0));
     let hashes: Vec<KeyHash> = wanted
         .iter()
         .map(|(key, _)| KeyHash::from_key(key))
@@ -93,8 +93,8 @@ pub(crate) fn get_many(
                 .partition_point(|(key, _)| compare(key, segment.last_key()).is_le());
             for candidate in segment.possible_matches(&hashes[start..start + count])? {
                 let (key, at) = wanted[start + candidate];
-                if found[at].is_none() {
-                    found[at] = segment.get(key)?;
+                if results[at].is_none() {
+                    results[at] = segment.get(key)?;
                 }
             }
             start += count;

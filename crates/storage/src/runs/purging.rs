@@ -29,8 +29,8 @@ type Hits = BTreeMap<usize, Vec<usize>>;
 /// Returns the runs without their deleted rows. They must be all runs of a table that has no rows
 /// in the redb file.
 pub(crate) fn purge_deleted_rows(target: Target<'_>, runs: &[Run]) -> Result<Vec<Run>, StoreError> {
-    let count = |of: fn(&Description) -> u32| -> u64 {
-        let counts = all_segments(runs).map(|segment| u64::from(of(&segment.description)));
+    let count = |field: fn(&Description) -> u32| -> u64 {
+        let counts = all_segments(runs).map(|segment| u64::from(field(&segment.description)));
         counts.sum()
     };
     if count(|segment| segment.deletions) * DENSE_ONE_IN >= count(|segment| segment.rows) {
@@ -39,10 +39,10 @@ pub(crate) fn purge_deleted_rows(target: Target<'_>, runs: &[Run]) -> Result<Vec
     let marked: Vec<Vec<Arc<Segment>>> = runs.iter().map(with_deletions).collect();
     let mut allowance = Allowance::new(target.folder);
     let mut purged = Vec::new();
-    for (at, run) in runs.iter().enumerate() {
+    for (index, run) in runs.iter().enumerate() {
         // A row that was written after its key's deletion stays, so older markers do not count.
         let mut sources: Sources<'_> = Vec::new();
-        for segments in &marked[at..] {
+        for segments in &marked[index..] {
             sources.push(Box::new(Deletions::new(segments)?));
         }
         let mut deleted = Merge::new(sources);
@@ -120,7 +120,7 @@ fn find(segment: &Segment, deleted: &mut Merge<'_>) -> Result<Hits, StoreError> 
                 none => none.insert(SegmentCursor::starting_at(segment, key)?),
             };
             cursor.seek(key)?;
-            if cursor.row().is_some_and(|(found, _)| found == key) {
+            if cursor.row().is_some_and(|(row_key, _)| row_key == key) {
                 let (page, row) = cursor.page_and_row();
                 hits.entry(page).or_default().push(row);
             }

@@ -171,8 +171,8 @@ impl Segment {
     /// It reads a page, so ask the filter first.
     pub(super) fn get(&self, key: &[u8]) -> Result<LookupResult, StoreError> {
         let cursor = SegmentCursor::starting_at(self, key)?;
-        let found = cursor.row().filter(|(found, _)| *found == key);
-        Ok(found.map(|(_, value)| value.map(<[u8]>::to_vec)))
+        let row = cursor.row().filter(|(row_key, _)| *row_key == key);
+        Ok(row.map(|(_, value)| value.map(<[u8]>::to_vec)))
     }
 
     /// Removes those segments whose filters are in memory and lack a hash. Each filter costs a miss
@@ -312,7 +312,7 @@ impl Segment {
         let mut used = opened.used_extents(&self.description);
         used.sort_unstable_by_key(|extent| extent.offset);
         let end = offset + bytes.len() as u64;
-        let place = |at: u64| (at.clamp(offset, end) - offset) as usize;
+        let place = |position: u64| (position.clamp(offset, end) - offset) as usize;
         let mut unused_from = HEADER_BYTES as u64;
         for extent in used {
             if let Some(unused) = bytes.get_mut(place(unused_from)..place(extent.start())) {
@@ -391,7 +391,7 @@ pub fn segment_owner(disk: &dyn Disk, path: &str) -> Result<Option<u32>, StoreEr
     }
     match u32::from_le_bytes([v0, v1, v2, v3]) {
         VERSION => Ok(Some(u32::from_le_bytes([o0, o1, o2, o3]))),
-        found => Err(StoreError(format!("{path} has format version {found}"))),
+        version => Err(StoreError(format!("{path} has format version {version}"))),
     }
 }
 

@@ -109,10 +109,10 @@ impl DurableRecords {
             Kind::Purge => {
                 self.count_as_live(location);
                 let state = self.groups.entry(group).or_default();
-                let kept = index
+                let remaining = index
                     .checked_add(1)
                     .map(|next| state.entries.split_off(&next));
-                let dropped = std::mem::replace(&mut state.entries, kept.unwrap_or_default());
+                let dropped = std::mem::replace(&mut state.entries, remaining.unwrap_or_default());
                 let old = state.purged.replace((index, payload.clone(), location));
                 self.release_all(dropped.into_values());
                 self.release_all(old.map(|(_, _, location)| location));

@@ -60,8 +60,8 @@ impl Command {
     /// Calls the completion callback. A panic in it is caught, so that the other callers are still
     /// notified.
     pub(super) fn complete(self, result: Result<(), WalError>) {
-        let Some(done) = self.on_done else { return };
-        if catch_unwind(AssertUnwindSafe(|| done(result))).is_err() {
+        let Some(on_done) = self.on_done else { return };
+        if catch_unwind(AssertUnwindSafe(|| on_done(result))).is_err() {
             tracing::error!("a callback of the write-ahead log panicked");
         }
     }
@@ -123,9 +123,9 @@ impl Group {
 
     /// Drops the entries from `index` on.
     pub(super) fn truncate_from(&mut self, index: u64) {
-        let kept = index.saturating_sub(self.first);
+        let kept_entries = index.saturating_sub(self.first);
         self.slots
-            .truncate(usize::try_from(kept).unwrap_or(usize::MAX));
+            .truncate(usize::try_from(kept_entries).unwrap_or(usize::MAX));
     }
 
     /// Drops the entries up to and including `upto`.
@@ -218,11 +218,11 @@ impl SharedState {
     }
 
     /// Applies `change` to the state and queues the records that it returns. If it fails, calls
-    /// `done` with the error at once.
+    /// `on_done` with the error at once.
     pub(super) fn submit(
         &self,
         group: GroupId,
-        done: Completion,
+        on_done: Completion,
         change: impl FnOnce(&mut State) -> Result<Vec<PendingRecord>, WalError>,
     ) {
         let mut state = self.lock();
@@ -244,7 +244,7 @@ impl SharedState {
             Ok(records) => {
                 let command = Command {
                     records,
-                    on_done: Some(done),
+                    on_done: Some(on_done),
                 };
                 state.queued_bytes += command.encoded_bytes();
                 state.queue.push_back(command);
@@ -257,7 +257,7 @@ impl SharedState {
             }
             Err(error) => {
                 drop(state);
-                done(Err(error));
+                on_done(Err(error));
             }
         }
     }
@@ -372,8 +372,8 @@ impl State {
         } else if slot.serial == entry.serial {
             slot.location = Some(location);
             let bytes = slot.payload_bytes;
-            let kept = (entry.group, entry.index, entry.serial, bytes);
-            self.cache.order.push_back(kept);
+            let cache_entry = (entry.group, entry.index, entry.serial, bytes);
+            self.cache.order.push_back(cache_entry);
             self.cache.bytes += bytes;
             self.shrink_cache();
         }

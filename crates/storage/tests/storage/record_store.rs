@@ -241,21 +241,21 @@ fn views_are_whole_while_checkpoints_run() {
     let rows = Table::new(1);
     let count = Table::of_period(2, 1);
     let writes = 2_000_u64;
-    let done = std::sync::atomic::AtomicBool::new(false);
-    let ended = || done.load(std::sync::atomic::Ordering::Relaxed);
+    let is_done = std::sync::atomic::AtomicBool::new(false);
+    let ended = || is_done.load(std::sync::atomic::Ordering::Relaxed);
     let look = || {
         let view = store.read();
         let counted = view.get(count, b"count").expect("get");
         let Some(counted) = counted else { return 0 };
         let last = u64::from_be_bytes(counted[..].try_into().expect("8 bytes"));
-        let found: Vec<Vec<u8>> = view
+        let keys: Vec<Vec<u8>> = view
             .scan(rows, ALL_KEYS, usize::MAX)
             .expect("rows")
             .into_iter()
             .map(|row| row.0)
             .collect();
         let expected = (last.saturating_sub(WINDOW - 1).max(1)..=last).map(u64::to_be_bytes);
-        assert_eq!(found, expected.map(Vec::from).collect::<Vec<_>>());
+        assert_eq!(keys, expected.map(Vec::from).collect::<Vec<_>>());
         let greatest = view.last(rows).expect("last").map(|row| row.0);
         assert_eq!(greatest, Some(last.to_be_bytes().to_vec()));
         // Every third transaction drops this table, and the next one recreates it.
@@ -264,7 +264,7 @@ fn views_are_whole_while_checkpoints_run() {
         last
     };
     std::thread::scope(|scope| {
-        let end = StopGuard(&done);
+        let end = StopGuard(&is_done);
         let checkpoints = scope.spawn(|| {
             while !ended() {
                 store.checkpoint().expect("durable");
@@ -425,8 +425,8 @@ fn nothing_of_a_deleted_row_is_left_in_a_rewritten_file() {
             store.checkpoint().expect("durable");
         }
     }
-    let gone = |row: &u32| row.is_multiple_of(7);
-    for row in (0..3_000).filter(gone) {
+    let is_deleted = |row: &u32| row.is_multiple_of(7);
+    for row in (0..3_000).filter(is_deleted) {
         store
             .write(|rows| rows.delete(table, &scattered_key(row.into())))
             .expect("deleted");
@@ -434,14 +434,17 @@ fn nothing_of_a_deleted_row_is_left_in_a_rewritten_file() {
     store.checkpoint().expect("durable");
     store.rewrite().expect("rewritten");
     let content = disk.content(PATH).expect("file");
-    let found: BTreeSet<u32> = content
+    let rows_on_disk: BTreeSet<u32> = content
         .windows(8)
         .filter(|window| window.starts_with(&mark))
         .map(|window| u32::from_be_bytes([window[4], window[5], window[6], window[7]]))
         .collect();
-    let left: Vec<&u32> = found.iter().filter(|row| gone(row)).collect();
+    let left: Vec<&u32> = rows_on_disk.iter().filter(|row| is_deleted(row)).collect();
     assert!(left.is_empty(), "{left:?}");
-    assert_eq!(found.len(), (0..3_000).filter(|row| !gone(row)).count());
+    assert_eq!(
+        rows_on_disk.len(),
+        (0..3_000).filter(|row| !is_deleted(row)).count()
+    );
 }
 
 /// A rewrite that hits a full disk loses only the new file. If the new file's name cannot be
@@ -472,12 +475,12 @@ fn rewriting_gives_space_back_and_leaves_views_alone() {
     let directory = tempfile::tempdir().expect("directory");
     let disk: Arc<dyn Disk> = Arc::new(OsDisk::new(directory.path().to_owned()));
     let store = RecordStore::open(&disk, PATH, &RecordStoreOptions::default()).expect("opens");
-    let kept = Table::of_period(1, 1);
+    let kept_table = Table::of_period(1, 1);
     let erased = Table::of_period(1, 2);
     for row in 0..4_000_u32 {
         put(&store, erased, &row.to_be_bytes(), &[1; 1_000]);
     }
-    put(&store, kept, b"a", b"1");
+    put(&store, kept_table, b"a", b"1");
     store.checkpoint().expect("durable");
     store
         .write(|rows| rows.drop_table(erased))
@@ -485,13 +488,13 @@ fn rewriting_gives_space_back_and_leaves_views_alone() {
     store.checkpoint().expect("durable");
     let before = store.file_bytes().expect("bytes");
     let view = store.read();
-    put(&store, kept, b"b", b"2");
+    put(&store, kept_table, b"b", b"2");
     store.rewrite().expect("rewritten");
     let after = store.file_bytes().expect("bytes");
     assert!(after * 2 < before, "{before} to {after}");
     let row = |key: &[u8], value: &[u8]| (key.to_vec(), value.to_vec());
-    assert_eq!(all_rows(&view), [(kept, vec![row(b"a", b"1")])]);
-    let both = [(kept, vec![row(b"a", b"1"), row(b"b", b"2")])];
+    assert_eq!(all_rows(&view), [(kept_table, vec![row(b"a", b"1")])]);
+    let both = [(kept_table, vec![row(b"a", b"1"), row(b"b", b"2")])];
     assert_eq!(all_rows(&store.read()), both);
     store.checkpoint().expect("durable");
     drop((view, store));
@@ -595,12 +598,12 @@ fn damaged_snapshot_is_refused_and_changes_nothing() {
         match load().expect_err("damaged") {
             SnapshotError::Damaged {
                 file,
-                offset: named,
+                offset: reported_offset,
                 ..
             } => {
                 assert!(
-                    file == "snapshot" && named <= offset,
-                    "{offset} named as {named}"
+                    file == "snapshot" && reported_offset <= offset,
+                    "{offset} named as {reported_offset}"
                 );
             }
             SnapshotError::UnsupportedVersion { .. } => assert!((8..12).contains(&offset)),

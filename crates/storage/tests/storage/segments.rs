@@ -124,8 +124,8 @@ fn a_record_takes_under_250_bytes_and_a_new_id_hardly_a_read() {
 
     let before = disk.reads();
     for record in 16_000..20_000 {
-        let found = view.scan_prefix(SUBJECTS, &subject(record), 9);
-        assert_eq!(found.expect("scan"), []);
+        let rows = view.scan_prefix(SUBJECTS, &subject(record), 9);
+        assert_eq!(rows.expect("scan"), []);
     }
     assert!(disk.reads() - before < 100, "{}", disk.reads() - before);
 

@@ -38,17 +38,17 @@ fn many_callers_share_one_sync() {
     let wal = open(&disk, 1 << 20).expect("new");
     let (sender, receiver) = mpsc::channel();
     // The first callback holds the writer until all others have queued.
-    let (release, held) = mpsc::channel::<()>();
-    let first: Completion = Box::new(move |_| held.recv().expect("released"));
+    let (release, blocker) = mpsc::channel::<()>();
+    let first: Completion = Box::new(move |_| blocker.recv().expect("released"));
     wal.group(GroupId(100)).append(records(100, 0..1, 1), first);
     while wal.statistics().syncs == 0 {
         std::thread::yield_now();
     }
     for group in 0..50 {
         let sender = sender.clone();
-        let done: Completion = Box::new(move |result| sender.send(result).expect("test waits"));
+        let on_done: Completion = Box::new(move |result| sender.send(result).expect("test waits"));
         wal.group(GroupId(group))
-            .append(records(group, 0..1, 1), done);
+            .append(records(group, 0..1, 1), on_done);
     }
     release.send(()).expect("writer waits");
     for _ in 0..50 {
@@ -87,7 +87,7 @@ fn appended_entries_can_be_read_at_once_within_the_byte_limit() {
         index: 20,
         payload: Bytes::from(vec![0; (32 << 20) + 1]),
     };
-    let refused = call_and_wait(|done| log.append(vec![huge], done)).expect_err("too large");
+    let refused = call_and_wait(|on_done| log.append(vec![huge], on_done)).expect_err("too large");
     assert!(matches!(refused, WalError::TooLarge { .. }) && !wal.failed());
     assert_eq!(log.state().last, Some(19));
     wal.close();
@@ -130,9 +130,9 @@ fn segments_of_another_node_are_refused() {
     let other = WalOptions::new(NodeId(4));
     let error = Wal::open(disk.shared(), other).expect_err("another node's");
     let expected = NodeId(4);
-    let found = NodeId(3);
+    let other_node = NodeId(3);
     assert!(
-        matches!(error, WalError::WrongNode { expected: e, found: f, .. } if (e, f) == (expected, found))
+        matches!(error, WalError::WrongNode { expected: e, found: f, .. } if (e, f) == (expected, other_node))
     );
 }
 
@@ -175,12 +175,12 @@ fn damage_or_a_hole_in_an_older_segment_refuses_to_start() {
         "{error}"
     );
 
-    for gone in ["wal/0000000000000001.wal", path] {
+    for missing_file in ["wal/0000000000000001.wal", path] {
         let disk = build();
-        bailiwick_storage::Disk::remove(&disk, gone).expect("removed");
+        bailiwick_storage::Disk::remove(&disk, missing_file).expect("removed");
         let error = open(&disk, 300).expect_err("a segment is missing");
         assert!(
-            matches!(&error, WalError::MissingSegment { file } if file == gone),
+            matches!(&error, WalError::MissingSegment { file } if file == missing_file),
             "{error}"
         );
     }
@@ -228,11 +228,14 @@ fn damage_in_the_middle_refuses_to_start_and_names_file_and_offset() {
         match open(&disk, 1 << 20) {
             Err(WalError::Damaged {
                 file,
-                offset: named,
+                offset: reported_offset,
                 reason,
             }) => {
                 assert_eq!(file, path);
-                assert!(named <= offset, "{named} is not behind {offset}");
+                assert!(
+                    reported_offset <= offset,
+                    "{reported_offset} is not behind {offset}"
+                );
                 let expected = if offset < 32 {
                     Damage::Header
                 } else {
@@ -293,7 +296,7 @@ fn purged_entries_are_forgotten_and_the_others_stay() {
     append(&other, 0..2, 1).expect("appended");
     append(&log, 0..5, 1).expect("appended");
     let marker = Bytes::from_static(b"marker");
-    call_and_wait(|done| log.purge(2, marker, done)).expect("purged");
+    call_and_wait(|on_done| log.purge(2, marker, on_done)).expect("purged");
     let on_disk = |wanted: &[u8]| {
         let names = bailiwick_storage::Disk::list(&disk, "wal").expect("listed");
         names.iter().any(|name| {
@@ -302,7 +305,7 @@ fn purged_entries_are_forgotten_and_the_others_stay() {
         })
     };
     assert!(on_disk(&payload(1, 2, 1)), "a purge alone leaves the bytes");
-    call_and_wait(|done| wal.forget_purged(done)).expect("forgotten");
+    call_and_wait(|on_done| wal.forget_purged(on_done)).expect("forgotten");
     assert!((0..3).all(|index| !on_disk(&payload(1, index, 1))));
     assert!(on_disk(&payload(1, 3, 1)) && on_disk(&payload(2, 0, 1)));
     wal.close();

@@ -83,22 +83,22 @@ fn run_workload(disk: &SimulatedDisk) -> Vec<Models> {
         let result = match round % 7 {
             0 => {
                 model.vote = step + 1;
-                call_and_wait(|done| log(group).save_vote(vote(step + 1), done))
+                call_and_wait(|on_done| log(group).save_vote(vote(step + 1), on_done))
             }
             3 if round > 3 && next > 2 => {
                 let keep = next - 2;
                 model.entries.retain(|index, _| *index <= keep);
-                call_and_wait(|done| log(group).truncate_after(Some(keep), done))
+                call_and_wait(|on_done| log(group).truncate_after(Some(keep), on_done))
             }
             5 if group != 1 && next > 2 => {
                 let upto = next - 2;
                 model.entries.retain(|index, _| *index > upto);
                 model.purged = Some(upto);
-                call_and_wait(|done| log(group).purge(upto, vote(upto), done))
+                call_and_wait(|on_done| log(group).purge(upto, vote(upto), on_done))
             }
             6 if group == 3 && round > 6 => {
                 models.remove(&3);
-                call_and_wait(|done| log(3).remove(done))
+                call_and_wait(|on_done| log(3).remove(on_done))
             }
             _ => {
                 model
@@ -160,14 +160,14 @@ fn crash_at_every_write_keeps_what_was_acknowledged() {
 
 fn check_recovered(disk: &SimulatedDisk, states: &[Models], case: &str) {
     let wal = open(disk, 700).unwrap_or_else(|error| panic!("{case}: {error}"));
-    let found = read_models(&wal);
+    let recovered = read_models(&wal);
     let under_way = states.last().expect("never empty");
     let acknowledged = &states[states.len().saturating_sub(2)];
-    if found == *acknowledged || found == *under_way {
+    if recovered == *acknowledged || recovered == *under_way {
         return;
     }
     // A partial append may survive, so the entries may be a prefix of those being written.
-    for (group, model) in &found {
+    for (group, model) in &recovered {
         let before = acknowledged.get(group).cloned().unwrap_or_default();
         let after = under_way.get(group).cloned().unwrap_or_default();
         let is_between = model.vote == before.vote
@@ -188,9 +188,9 @@ fn check_recovered(disk: &SimulatedDisk, states: &[Models], case: &str) {
     let groups = |models: &Models| models.keys().copied().collect::<Vec<_>>();
     let allowed = [groups(acknowledged), groups(under_way)];
     assert!(
-        allowed.contains(&groups(&found)),
+        allowed.contains(&groups(&recovered)),
         "{case}: groups {:?}",
-        groups(&found)
+        groups(&recovered)
     );
 }
 
@@ -205,16 +205,16 @@ fn vote_is_synced_before_it_is_answered() {
         let seen = Arc::clone(&seen);
         let ballot = Bytes::from(format!("vote-of-term-{term};"));
         let expected = ballot.clone();
-        call_and_wait(|done| {
+        call_and_wait(|on_done| {
             let check: Completion = Box::new(move |result| {
                 let durable = disk
                     .durable_content("wal/0000000000000001.wal")
                     .unwrap_or_default();
-                let found = durable
+                let is_durable = durable
                     .windows(expected.len())
                     .any(|window| window == &expected[..]);
-                seen.lock().expect("lock").push(found);
-                done(result);
+                seen.lock().expect("lock").push(is_durable);
+                on_done(result);
             });
             wal.group(GroupId(1)).save_vote(ballot, check);
         })
@@ -269,7 +269,8 @@ fn truncation_survives_a_kill_before_the_next_append() {
     let disk = SimulatedDisk::new(4);
     let wal = open(&disk, 1 << 20).expect("new");
     append(&wal.group(GroupId(1)), 0..10, 1).expect("appended");
-    call_and_wait(|done| wal.group(GroupId(1)).truncate_after(Some(4), done)).expect("truncated");
+    call_and_wait(|on_done| wal.group(GroupId(1)).truncate_after(Some(4), on_done))
+        .expect("truncated");
     disk.crash();
     let wal = open(&disk, 1 << 20).expect("reopened");
     let log = wal.group(GroupId(1));
@@ -292,13 +293,13 @@ fn purge_survives_a_kill_and_a_truncation() {
     for at in 0..10 {
         append(&wal.group(GroupId(1)), at * 3..at * 3 + 3, 1).expect("appended");
     }
-    call_and_wait(|done| wal.group(GroupId(1)).purge(20, vote(20), done)).expect("purged");
+    call_and_wait(|on_done| wal.group(GroupId(1)).purge(20, vote(20), on_done)).expect("purged");
     disk.crash();
     let wal = open(&disk, 400).expect("reopened");
     let log = wal.group(GroupId(1));
     assert_eq!(log.state().purged, Some((20, vote(20))));
     assert_eq!((log.state().first, log.state().last), (Some(21), Some(29)));
-    call_and_wait(|done| log.truncate_after(None, done)).expect("truncated");
+    call_and_wait(|on_done| log.truncate_after(None, on_done)).expect("truncated");
     let refused = append(&log, 0..1, 2).expect_err("the purged entries are not coming back");
     assert!(
         matches!(
@@ -311,7 +312,8 @@ fn purge_survives_a_kill_and_a_truncation() {
         ),
         "{refused:?}"
     );
-    call_and_wait(|done| log.purge(50, vote(50), done)).expect("a snapshot goes beyond the log");
+    call_and_wait(|on_done| log.purge(50, vote(50), on_done))
+        .expect("a snapshot goes beyond the log");
     append(&log, 51..52, 2).expect("follows the snapshot");
     disk.crash();
     let wal = open(&disk, 400).expect("reopened");
@@ -328,12 +330,12 @@ fn lagging_group_is_rewritten_forward_so_that_old_segments_go() {
     let slow = wal.group(GroupId(1));
     let busy = wal.group(GroupId(2));
     append(&slow, 5..8, 1).expect("appended");
-    call_and_wait(|done| slow.save_vote(vote(7), done)).expect("saved");
-    call_and_wait(|done| slow.purge(5, vote(5), done)).expect("purged");
+    call_and_wait(|on_done| slow.save_vote(vote(7), on_done)).expect("saved");
+    call_and_wait(|on_done| slow.purge(5, vote(5), on_done)).expect("purged");
     for at in 0..300 {
         append(&busy, at..at + 1, 1).expect("appended");
         if at > 3 {
-            call_and_wait(|done| busy.purge(at - 3, vote(at - 3), done)).expect("purged");
+            call_and_wait(|on_done| busy.purge(at - 3, vote(at - 3), on_done)).expect("purged");
         }
     }
     let statistics = wal.statistics();
@@ -369,7 +371,7 @@ fn group_removal_leaves_no_bytes_of_it() {
             .count()
     };
     assert!(holds("entry-of-group-1-") > 1 && holds("entry-of-group-2-") > 1);
-    call_and_wait(|done| wal.group(GroupId(1)).remove(done)).expect("removed");
+    call_and_wait(|on_done| wal.group(GroupId(1)).remove(on_done)).expect("removed");
     assert_eq!(holds("entry-of-group-1-"), 0);
     assert_eq!(wal.groups(), [GroupId(2)]);
     assert_eq!(wal.group(GroupId(1)).state(), Default::default());
@@ -393,7 +395,7 @@ fn removal_that_a_crash_cut_short_is_finished_at_the_next_start() {
             append(&wal.group(GroupId(2)), at..at + 1, 1).expect("appended");
         }
         disk.fail_power_after(count);
-        let removed = call_and_wait(|done| wal.group(GroupId(1)).remove(done)).is_ok();
+        let removed = call_and_wait(|on_done| wal.group(GroupId(1)).remove(on_done)).is_ok();
         disk.crash();
         let wal = open(&disk, 1_000).expect("reopened");
         let files = disk

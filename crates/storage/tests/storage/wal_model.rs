@@ -94,7 +94,7 @@ impl Run {
     fn take_step(&mut self, step: &Step) {
         self.counter += 1;
         let (sender, receiver) = mpsc::channel();
-        let done = Box::new(move |result| sender.send(result).expect("test waits"));
+        let on_done = Box::new(move |result| sender.send(result).expect("test waits"));
         let unique = Bytes::copy_from_slice(&self.counter.to_be_bytes());
         match *step {
             Step::Append {
@@ -116,11 +116,11 @@ impl Run {
                 model
                     .entries
                     .extend(records.iter().map(|r| (r.index, r.payload.clone())));
-                self.wal.group(GroupId(group)).append(records, done);
+                self.wal.group(GroupId(group)).append(records, on_done);
             }
             Step::Vote { group } => {
                 self.models.entry(group).or_default().vote = Some(unique.clone());
-                self.wal.group(GroupId(group)).save_vote(unique, done);
+                self.wal.group(GroupId(group)).save_vote(unique, on_done);
             }
             Step::Committed { group } => {
                 self.wal.group(GroupId(group)).save_committed(unique);
@@ -136,7 +136,7 @@ impl Run {
                 model
                     .entries
                     .retain(|index, _| last.is_some_and(|last| *index <= last));
-                self.wal.group(GroupId(group)).truncate_after(last, done);
+                self.wal.group(GroupId(group)).truncate_after(last, on_done);
             }
             Step::Purge { group, back } => {
                 let model = self.models.entry(group).or_default();
@@ -160,11 +160,11 @@ impl Run {
                     model.entries.retain(|index, _| *index > upto);
                     model.purged = Some((upto, unique.clone()));
                 }
-                self.wal.group(GroupId(group)).purge(upto, unique, done);
+                self.wal.group(GroupId(group)).purge(upto, unique, on_done);
             }
             Step::Remove { group } => {
                 self.models.remove(&group);
-                self.wal.group(GroupId(group)).remove(done);
+                self.wal.group(GroupId(group)).remove(on_done);
             }
             Step::Wait => return self.wait_for_answers(),
             Step::Restart => {

@@ -189,8 +189,8 @@ fn edge_plus_role_cannot_open_past() {
             assert_eq!(honest.len(), sets(corrupt).len());
             let opened = stolen.reachable_keys().iter().any(|keys| {
                 let mut all = values(keys, record);
-                for (at, (_, value)) in honest.iter().enumerate() {
-                    all[first + at] = *value;
+                for (index, (_, value)) in honest.iter().enumerate() {
+                    all[first + index] = *value;
                 }
                 by_hand::values_open(record, &all.concat())
             });

@@ -55,11 +55,11 @@ impl Scene {
     /// Tries to open the record with a coalition's values, substituting zeros or a known value for
     /// the missing ones. Returns whether the record opened, and how many values were missing.
     fn coalition_opens(&self, workflow: SlotMask, legal_review: SlotMask) -> (bool, usize) {
-        let mut known: BTreeMap<(Role, SlotMask), [u8; 32]> = BTreeMap::new();
+        let mut known_shares: BTreeMap<(Role, SlotMask), [u8; 32]> = BTreeMap::new();
         for (role, group) in Role::ALL.into_iter().zip([workflow, legal_review]) {
             for (slot, values) in &self.answers[&role] {
                 if slot.0 & group.0 != 0 {
-                    known.extend(values.iter().map(|(set, value)| ((role, *set), *value)));
+                    known_shares.extend(values.iter().map(|(set, value)| ((role, *set), *value)));
                 }
             }
         }
@@ -76,14 +76,17 @@ impl Scene {
                     .map(move |set| (role, set))
             })
             .collect();
-        let missing = needed.iter().filter(|key| !known.contains_key(key)).count();
+        let missing = needed
+            .iter()
+            .filter(|key| !known_shares.contains_key(key))
+            .count();
         let opened = [[0; 32]]
             .into_iter()
-            .chain(known.values().copied())
+            .chain(known_shares.values().copied())
             .any(|filler| {
                 let values: Vec<u8> = needed
                     .iter()
-                    .flat_map(|key| known.get(key).copied().unwrap_or(filler))
+                    .flat_map(|key| known_shares.get(key).copied().unwrap_or(filler))
                     .collect();
                 by_hand::values_open(&self.record, &values)
             });
@@ -142,7 +145,7 @@ fn opened_parts(
     stolen: impl Fn(Role, usize) -> bool,
 ) -> Vec<(usize, Role)> {
     let mut opened = Vec::new();
-    for (at, header) in headers.iter().enumerate() {
+    for (index, header) in headers.iter().enumerate() {
         for (role, slot) in world.members.keys() {
             let keys = world.members.iter().flat_map(|((owner, _), keys)| {
                 keys.periods
@@ -153,7 +156,7 @@ fn opened_parts(
             });
             for key in keys {
                 if open_part(header, &world.certificate, *role, *slot, key).is_ok() {
-                    opened.push((at, *role));
+                    opened.push((index, *role));
                 }
             }
         }

@@ -303,12 +303,12 @@ fn cert_duplicate_identity_or_key_rejected() {
         }),
     ];
     let trust = trust(good);
-    for (what, change) in changes {
+    for (description, change) in changes {
         let mut body = good.clone();
         change(&mut body);
         let refused = certify(body, &world.members).verify(&trust).map(|_| ());
         let duplicate = matches!(refused, Err(CertificateError::DuplicateKey { .. }));
-        assert!(duplicate, "{what}: {refused:?}");
+        assert!(duplicate, "{description}: {refused:?}");
     }
 }
 

@@ -34,8 +34,8 @@ fn seats(world: &World) -> Vec<(Role, Slot)> {
 
 fn attest(world: &World, kid: KeyId, (role, slot): (Role, Slot)) -> ErasureAttestation {
     let identity = &world.members[&(role, slot)].identity;
-    let made = ErasureAttestation::sign(kid, role, slot, identity);
-    ErasureAttestation::from_bytes(&made.to_bytes()).unwrap()
+    let attestation = ErasureAttestation::sign(kid, role, slot, identity);
+    ErasureAttestation::from_bytes(&attestation.to_bytes()).unwrap()
 }
 
 /// Attack: a period is claimed to be shredded while lying members could still form both quorums.
@@ -137,8 +137,8 @@ fn sign_decisions(
 ) -> Vec<HoldDecision> {
     let decision = |(role, number): &(Role, u8)| {
         let at = (*role, slot(*number));
-        let made = HoldDecision::sign(statement, at.0, at.1, &keys[&at]);
-        HoldDecision::from_bytes(&made.to_bytes()).unwrap()
+        let decision = HoldDecision::sign(statement, at.0, at.1, &keys[&at]);
+        HoldDecision::from_bytes(&decision.to_bytes()).unwrap()
     };
     seats.iter().map(decision).collect()
 }
@@ -185,8 +185,8 @@ fn scene(threshold: (u8, u8)) -> Scene {
 
 impl Scene {
     fn labels(&self) -> Vec<(Label, Digest)> {
-        let of = |record: &SelectedRecord| (record.label.clone(), record.alpha);
-        self.records.iter().map(of).collect()
+        let label_and_alpha = |record: &SelectedRecord| (record.label.clone(), record.alpha);
+        self.records.iter().map(label_and_alpha).collect()
     }
 
     fn capsules(
@@ -224,20 +224,20 @@ fn capsule_survives_period_erase() {
         let mut scene = scene(threshold);
         let hold = verified_hold(&scene.world, 1, &scene.records);
         let seats = seats(&scene.world);
-        let mut kept: BTreeMap<(Role, Slot), (HoldKey, Vec<Capsule>)> = BTreeMap::new();
+        let mut stored: BTreeMap<(Role, Slot), (HoldKey, Vec<Capsule>)> = BTreeMap::new();
         let mut before = BTreeMap::new();
         for at in &seats {
             let key = HoldKey::generate(&mut scene.world.rng);
             let capsules = scene.capsules(&hold, &key, *at).unwrap();
             let part = &mut scene.world.part(&scene.header, at.0, at.1);
             before.insert(*at, values(part, &scene.records));
-            kept.insert(*at, (key, capsules));
+            stored.insert(*at, (key, capsules));
         }
         for member in scene.world.members.values_mut() {
             member.periods.clear();
         }
         let mut partials = Vec::new();
-        for (at, (key, capsules)) in &kept {
+        for (at, (key, capsules)) in &stored {
             let place = |record: &SelectedRecord| CapsulePlace {
                 hold: hold.id(),
                 kid: scene.header.body().kid,
@@ -296,23 +296,23 @@ fn forged_capsule_rejected() {
     let hold = verified_hold(&scene.world, 1, &scene.records);
     let at = (Role::Workflow, slot(2));
     let key = HoldKey::generate(&mut scene.world.rng);
-    let made = scene.capsules(&hold, &key, at).unwrap();
+    let capsules = scene.capsules(&hold, &key, at).unwrap();
     let open = |capsule: &Capsule, key: &HoldKey| {
-        let place = made[0].place;
+        let place = capsules[0].place;
         open_capsule(key, &place, capsule, scene.threshold(), 0).map(|_| ())
     };
-    assert_eq!(open(&made[0], &key), Ok(()));
+    assert_eq!(open(&capsules[0], &key), Ok(()));
     let same = HoldKey::from_bytes(&key.to_bytes());
-    assert_eq!(open(&made[0], &same), Ok(()));
+    assert_eq!(open(&capsules[0], &same), Ok(()));
     let other = HoldKey::from_bytes(&[7; 32]);
     let by_other = scene.capsules(&hold, &other, at).unwrap();
     assert_eq!(open(&by_other[0], &key), Err(CapsuleError::Forged));
-    assert_eq!(open(&made[0], &other), Err(CapsuleError::Forged));
-    for at in 0..made[0].sealed.len() {
-        let mut changed = made[0].clone();
+    assert_eq!(open(&capsules[0], &other), Err(CapsuleError::Forged));
+    for at in 0..capsules[0].sealed.len() {
+        let mut changed = capsules[0].clone();
         changed.sealed[at] ^= 1;
         assert_eq!(open(&changed, &key), Err(CapsuleError::Forged), "byte {at}");
-        let mut cut = made[0].clone();
+        let mut cut = capsules[0].clone();
         cut.sealed.truncate(at);
         assert_eq!(open(&cut, &key), Err(CapsuleError::Forged), "cut at {at}");
     }
@@ -325,7 +325,7 @@ fn swapped_capsule_rejected() {
     let mut scene = scene((2, 3));
     let key = HoldKey::generate(&mut scene.world.rng);
     let holds = [1, 2].map(|salt| verified_hold(&scene.world, salt, &scene.records));
-    let mut made = Vec::new();
+    let mut capsules = Vec::new();
     for hold in &holds {
         for at in [
             (Role::Workflow, slot(1)),
@@ -333,14 +333,14 @@ fn swapped_capsule_rejected() {
             (Role::LegalReview, slot(1)),
         ] {
             // All capsules use the same hold key, and must still not be interchangeable.
-            made.extend(scene.capsules(hold, &key, at).unwrap());
+            capsules.extend(scene.capsules(hold, &key, at).unwrap());
         }
     }
-    let mut of_other_period = made[0].clone();
+    let mut of_other_period = capsules[0].clone();
     of_other_period.place.kid = scene.world.certificate.kid(1).unwrap();
-    let places: Vec<CapsulePlace> = made.iter().map(|capsule| capsule.place).collect();
+    let places: Vec<CapsulePlace> = capsules.iter().map(|capsule| capsule.place).collect();
     let mut opened = 0;
-    for (from, capsule) in made.iter().enumerate() {
+    for (from, capsule) in capsules.iter().enumerate() {
         for (to, place) in places.iter().enumerate() {
             let open = |capsule: &Capsule| {
                 open_capsule(&key, place, capsule, scene.threshold(), 0).is_ok()
@@ -437,11 +437,11 @@ fn a_hold_needs_both_roles_and_ends() {
     assert_eq!(place(&stranger, root), Err(few(Role::LegalReview)));
     let mut by_clerk = order.clone();
     by_clerk.entered_by = "workflow-1-reviewer".parse().unwrap();
-    let own = HoldStatement {
+    let own_statement = HoldStatement {
         hold: by_clerk.id(),
         ..statement
     };
-    let decisions = sign_decisions(own, &ONE_EACH, &keys);
+    let decisions = sign_decisions(own_statement, &ONE_EACH, &keys);
     let refused = VerifiedHold::place(by_clerk, root, &decisions, &trust, quorum());
     assert_eq!(refused.map(|_| ()), Err(HoldError::SamePerson));
     let mut endless = order.clone();

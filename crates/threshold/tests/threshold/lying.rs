@@ -129,7 +129,7 @@ fn edge_member_framing_adjudicated_to_edge() {
     );
 
     let key = world.key(&header, Role::Workflow, slot(2));
-    let own = session_key(
+    let own_key = session_key(
         &header,
         &world.certificate,
         Role::Workflow,
@@ -138,7 +138,7 @@ fn edge_member_framing_adjudicated_to_edge() {
         key,
     )
     .unwrap();
-    let of = |number: u8| {
+    let partial_from = |number: u8| {
         let member = partials
             .iter()
             .find(|partial| {
@@ -152,16 +152,19 @@ fn edge_member_framing_adjudicated_to_edge() {
         adjudicate(&header, shared.0, shared.1, key, 0, &x, &value)
     };
     assert_eq!(
-        judge(&own, of(2)),
+        judge(&own_key, partial_from(2)),
         Finding::AsCommitted,
         "the framed member is cleared"
     );
     assert_eq!(
-        judge(&own, of(1)),
+        judge(&own_key, partial_from(1)),
         Finding::NotAsCommitted,
         "the accomplice is not"
     );
-    assert_eq!(judge(&used[&shared], of(1)), Finding::NotTheCommittedKey);
+    assert_eq!(
+        judge(&used[&shared], partial_from(1)),
+        Finding::NotTheCommittedKey
+    );
 }
 
 /// Attack: exactly t members answer, and one of them lies. No record opens, and no member is

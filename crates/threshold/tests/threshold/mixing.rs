@@ -30,9 +30,9 @@ fn for_other(
     role: Role,
     number: u8,
 ) -> PartialBody {
-    let own = std::mem::replace(&mut world.request, OTHER);
+    let own_request = std::mem::replace(&mut world.request, OTHER);
     let body = world.body(header, records, role, slot(number));
-    world.request = own;
+    world.request = own_request;
     body
 }
 
@@ -43,8 +43,8 @@ fn open_pooled_partials(split: [(&[u8], &[u8]); 2]) -> (OpeningError, usize) {
     let (mut world, header, records) = scene();
     let mut partials: Vec<VerifiedPartial> = Vec::new();
     let mut strangers = 0;
-    for (role, (own, other)) in Role::ALL.into_iter().zip(split) {
-        for number in own {
+    for (role, (own_request, other)) in Role::ALL.into_iter().zip(split) {
+        for number in own_request {
             let body = world.body(&header, &records, role, slot(*number));
             partials.push(world.send(&body));
         }

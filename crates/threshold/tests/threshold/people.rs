@@ -283,13 +283,13 @@ fn removed_member_still_counts() {
 fn effective_threshold_shown() {
     let mut world = World::with_thresholds((3, 5), (3, 5));
     let mut roster = Roster::new(world.certificate.clone());
-    let shown = |roster: &Roster| {
-        let standing = roster.standing();
-        let stop = standing.new_sessions_must_stop();
-        let destroy = standing.early_destruction_is_proposed();
-        (standing.roles.map(|role| role.effective), stop, destroy)
+    let summary = |roster: &Roster| {
+        let thresholds = roster.standing();
+        let stop = thresholds.new_sessions_must_stop();
+        let destroy = thresholds.early_destruction_is_proposed();
+        (thresholds.roles.map(|role| role.effective), stop, destroy)
     };
-    assert_eq!(shown(&roster), ([3, 3], false, false));
+    assert_eq!(summary(&roster), ([3, 3], false, false));
     let steps = [
         (1, Departure::Lost, [3, 3], false),
         (2, Departure::Stolen, [2, 3], false),
@@ -324,7 +324,7 @@ fn effective_threshold_shown() {
             world.now = world.now.plus(ROSTER_DELAY);
         }
         let id = roster.admit(signed, world.now).unwrap();
-        assert_eq!(shown(&roster), (effective, stops, stops), "slot {number}");
+        assert_eq!(summary(&roster), (effective, stops, stops), "slot {number}");
         last = Some((u32::from(number), id));
         identities.push(new.identity);
     }
@@ -335,7 +335,7 @@ fn effective_threshold_shown() {
     vacant
         .admit(sign(change, &world, &[1, 2, 3], &[1, 2, 3]), world.now)
         .unwrap();
-    assert_eq!(shown(&vacant), ([3, 3], true, false));
+    assert_eq!(summary(&vacant), ([3, 3], true, false));
     let later = world.now.plus(ROSTER_DELAY);
     let seated = vacant.seated_at(later);
     assert!(seated.body().legal_review.member(slot(5)).is_none());
@@ -355,8 +355,8 @@ fn any_t_others_replace_a_lost_machine() {
     for others in [[2, 3, 4], [2, 3, 5], [2, 4, 5], [3, 4, 5]] {
         let in_force = roster.in_force(&id, world.now).unwrap();
         let mut taken = ResuppliedKeys::new(&header, in_force).unwrap();
-        for (at, number) in others.into_iter().enumerate() {
-            assert!(!taken.missing().is_empty(), "after {at} of {others:?}");
+        for (index, number) in others.into_iter().enumerate() {
+            assert!(!taken.missing().is_empty(), "after {index} of {others:?}");
             let sent = resupply_message(&mut world, &roster, &id, &header, number).unwrap();
             let sent = Resupply::from_bytes(&sent.to_bytes()).unwrap();
             taken.add_message(&sent, &new.periods[0]).unwrap();
@@ -392,7 +392,7 @@ fn lying_resupply_detected() {
         slot: slot(1),
         holder: liar,
     };
-    let own: Vec<SlotMask> = world
+    let own_sets: Vec<SlotMask> = world
         .certificate
         .body()
         .workflow
@@ -405,10 +405,10 @@ fn lying_resupply_detected() {
     let info = by_hand::part_info(header.body(), Role::Workflow, liar);
     let part = hpke::open(&key, &info, part).unwrap();
     let truth = |set: &SlotMask| -> [u8; 32] {
-        let at = own.iter().position(|own| own == set).unwrap() * (5 + 36) + 9;
+        let at = own_sets.iter().position(|own_set| own_set == set).unwrap() * (5 + 36) + 9;
         part[at..at + 32].try_into().unwrap()
     };
-    let shared: Vec<SlotMask> = own
+    let shared: Vec<SlotMask> = own_sets
         .iter()
         .copied()
         .filter(|s| s.contains(slot(1)))
@@ -587,7 +587,7 @@ fn unsigned_resupply_rejected() {
     // The removed member cannot build a message either, although it still has its keys.
     let (at, identity, key) = holder_keys(&world, &header, 1);
     let part = header.header().part(Role::Workflow, at).unwrap();
-    let made = resupply(&mut world.rng, &in_force, &header, part, &key, &identity);
-    assert_eq!(made.map(|_| ()), Err(ResupplyError::NotAHolder(at)));
+    let message = resupply(&mut world.rng, &in_force, &header, part, &key, &identity);
+    assert_eq!(message.map(|_| ()), Err(ResupplyError::NotAHolder(at)));
     assert_eq!(taken.add_message(&sent, &new.periods[0]), Ok(()));
 }

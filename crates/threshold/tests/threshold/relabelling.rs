@@ -57,9 +57,9 @@ fn relabelled_record_gets_useless_values() {
             .map(|opening| opening.records.len())
     };
     let category: Change = ("category", |label| label.category = Category::Ip);
-    for (what, change) in CHANGES.into_iter().chain([category]) {
+    for (description, change) in CHANGES.into_iter().chain([category]) {
         let refused = Err(OpeningError::EdgeFaultOrTooManyLiars { index: 0 });
-        assert_eq!(opened(change), refused, "{what}");
+        assert_eq!(opened(change), refused, "{description}");
     }
     assert_eq!(opened(|_| {}), Ok(1), "the control: its own label");
 }
@@ -76,13 +76,13 @@ fn tampered_label_refused() {
             .map(|opening| opening.records.len())
     };
     assert_eq!(open(&records), Ok(3));
-    for (what, change) in CHANGES {
+    for (description, change) in CHANGES {
         let mut tampered = records.clone();
         change(&mut tampered[1].label);
         assert_eq!(
             open(&tampered),
             Err(OpeningError::NotTheSelection),
-            "{what}"
+            "{description}"
         );
     }
     let mut category = records.clone();
@@ -141,10 +141,10 @@ fn released_key_cannot_forge_record() {
         values.extend(all.into_iter().flat_map(|(_, value)| value));
     }
     let key = by_hand::record_key(&header.sid(), &values, &x);
-    let known = by_hand::decrypt(&key, &x, &records[0].ciphertext).expect("the released key");
+    let plaintext = by_hand::decrypt(&key, &x, &records[0].ciphertext).expect("the released key");
 
     let other = phone(1, "33699999999").plaintext.to_padded().unwrap();
-    let forged = by_hand::encrypt(&key, &x, &[&known[..32], &other].concat());
+    let forged = by_hand::encrypt(&key, &x, &[&plaintext[..32], &other].concat());
     assert!(
         by_hand::decrypt(&key, &x, &forged).is_some(),
         "the cipher alone takes it"
@@ -172,7 +172,7 @@ fn released_key_cannot_forge_record() {
 
     // With its own commitment, the forgery has a different `x`, whose key the recipient does not
     // know.
-    let rho: [u8; 32] = known[..32].try_into().unwrap();
+    let rho: [u8; 32] = plaintext[..32].try_into().unwrap();
     replaced[0].alpha = replaced[0].label.alpha(&rho, &other);
     let partials = world.partials(&header, &replaced, [all, all]);
     assert_eq!(world.open(&replaced, &partials).unwrap().records.len(), 2);
@@ -199,7 +199,7 @@ fn same_label_two_plaintexts_two_keys() {
             .remove(0);
         seen.push((record, padded, value));
     }
-    let [(first, one, one_value), (second, two, two_value)] = &seen[..] else {
+    let [(first, first_record, one_value), (second, two, two_value)] = &seen[..] else {
         unreachable!("two records");
     };
     assert_eq!(first.label, second.label);
@@ -208,7 +208,7 @@ fn same_label_two_plaintexts_two_keys() {
     assert!(one_value.values[0].1 != two_value.values[0].1);
     let xor = |a: &[u8], b: &[u8]| -> Vec<u8> { a.iter().zip(b).map(|(a, b)| a ^ b).collect() };
     let streams = xor(&first.ciphertext[32..64], &second.ciphertext[32..64]);
-    assert_ne!(streams, xor(one, two), "one keystream for both");
+    assert_ne!(streams, xor(first_record, two), "one keystream for both");
 }
 
 /// Attack: an attacker with access to the store guesses a phone number and compares it with alpha.

@@ -62,19 +62,19 @@ fn every_live_period_opens_or_is_named() {
         let world = &mut worlds[committee];
         let (header, mut sealer) = world.session();
         let block = world.seal(&mut sealer, &some_records());
-        let own = selected_records(&header, &block, records.len() as u32);
-        records.extend(own.clone());
-        sessions.push((committee, header, own));
+        let session_records = selected_records(&header, &block, records.len() as u32);
+        records.extend(session_records.clone());
+        sessions.push((committee, header, session_records));
         world.now = world.now.plus(DAY);
     }
     let selection = worlds[0].selection(&records);
     let mut partials = Vec::new();
-    for (committee, header, own) in &sessions {
+    for (committee, header, session_records) in &sessions {
         let world = &mut worlds[*committee];
         for role in Role::ALL {
             let needed = world.certificate.body().committee(role).threshold.needed();
             for number in 1..=needed {
-                let mut body = world.body(header, own, role, slot(number));
+                let mut body = world.body(header, session_records, role, slot(number));
                 body.selection = selection.id();
                 partials.push(world.send(&body));
             }

@@ -18,9 +18,9 @@ fn committed_vectors() -> serde_json::Value {
 #[test]
 fn committed_time_vectors_are_what_the_code_makes() {
     let committed = committed_vectors();
-    let made = world::time_vectors::keys_and_time();
-    for (section, value) in made.as_object().unwrap() {
+    let generated = world::time_vectors::keys_and_time();
+    for (section, value) in generated.as_object().unwrap() {
         assert_eq!(&committed[section], value, "{section}");
     }
-    assert_eq!(committed, made);
+    assert_eq!(committed, generated);
 }

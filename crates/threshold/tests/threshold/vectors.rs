@@ -13,9 +13,9 @@ fn vectors_folder() -> PathBuf {
 fn committed_vectors_are_what_the_code_makes() {
     let committed = std::fs::read_to_string(vectors_folder().join("suite1.json")).unwrap();
     let committed: serde_json::Value = serde_json::from_str(&committed).unwrap();
-    let made = world::vectors::suite_1();
-    for (section, value) in made.as_object().unwrap() {
+    let generated = world::vectors::suite_1();
+    for (section, value) in generated.as_object().unwrap() {
         assert_eq!(&committed[section], value, "{section}");
     }
-    assert_eq!(committed, made);
+    assert_eq!(committed, generated);
 }

@@ -193,7 +193,7 @@ pub fn seal(header: &VerifiedHeader, keys: &Keys, plaintext: &Plaintext) -> Sele
 /// Computes all values for a record of block 0, in canonical order.
 pub fn all_values(header: &VerifiedHeader, keys: &Keys, x: &Digest) -> Vec<u8> {
     let body = header.body();
-    let of = |((role, holders), key): (&(Role, SlotMask), &[u8; 32])| {
+    let value_for = |((role, holders), key): (&(Role, SlotMask), &[u8; 32])| {
         record_value(
             key,
             &context_hash(&body.kid, &body.nonce, *role, *holders),
@@ -201,5 +201,5 @@ pub fn all_values(header: &VerifiedHeader, keys: &Keys, x: &Digest) -> Vec<u8> {
             x,
         )
     };
-    keys.iter().flat_map(of).collect()
+    keys.iter().flat_map(value_for).collect()
 }

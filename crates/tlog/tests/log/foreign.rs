@@ -179,10 +179,10 @@ fn false_signatures_are_named() {
     let other = MapLog::from_leaves(&leaves(4)).checkpoint(4);
     note.add_signature(cosign(WITNESS, &key(7), &other, 9).unwrap())
         .unwrap();
-    let named: Vec<&str> = policy
+    let names: Vec<&str> = policy
         .falsely_signed(&note)
         .map(NoteVerifier::name)
         .collect();
-    assert_eq!(named, [WITNESS]);
+    assert_eq!(names, [WITNESS]);
     assert_eq!(policy.verify(&note, 10), Ok(None));
 }

@@ -32,11 +32,11 @@ pub(crate) fn path(index: usize, leaves: &[Hash]) -> Vec<Hash> {
     proof
 }
 
-/// Computes the RFC's `SUBPROOF(m, D[n], known)`. With `known` set, this is the consistency proof
+/// Computes the RFC's `SUBPROOF(m, D[n], known)`. With `is_complete_subtree` set, this is the consistency proof
 /// `PROOF(m, D[n])`.
-pub(crate) fn subproof(old: usize, leaves: &[Hash], known: bool) -> Vec<Hash> {
+pub(crate) fn subproof(old: usize, leaves: &[Hash], is_complete_subtree: bool) -> Vec<Hash> {
     if old == leaves.len() {
-        return if known {
+        return if is_complete_subtree {
             Vec::new()
         } else {
             vec![tree_hash(leaves)]
@@ -45,7 +45,7 @@ pub(crate) fn subproof(old: usize, leaves: &[Hash], known: bool) -> Vec<Hash> {
     let k = split_point(leaves.len());
     let (left, right) = leaves.split_at(k);
     let (mut proof, other) = if old <= k {
-        (subproof(old, left, known), tree_hash(right))
+        (subproof(old, left, is_complete_subtree), tree_hash(right))
     } else {
         (subproof(old - k, right, false), tree_hash(left))
     };

@@ -126,11 +126,11 @@ fn notes_agree_with_signed_note() {
 
     // The other crates parse and verify this crate's note, using the vkeys that this crate formats.
     let note = Note::from_bytes(ours.to_text().as_bytes()).unwrap();
-    let known = [&verifier, &other].map(|verifier| {
+    let verifiers = [&verifier, &other].map(|verifier| {
         Box::new(StandardVerifier::new(&verifier.to_vkey()).unwrap())
             as Box<dyn signed_note::Verifier>
     });
-    let (verified, unverified) = note.verify(&VerifierList::new(known.into())).unwrap();
+    let (verified, unverified) = note.verify(&VerifierList::new(verifiers.into())).unwrap();
     assert_eq!((verified.len(), unverified.len()), (2, 0));
     let text = tlog_tiles::Checkpoint::from_bytes(note.text()).unwrap();
     assert_eq!(

@@ -116,9 +116,9 @@ fn origin_selects_one_of_several_logs() {
     let several = LogPolicy::parse(&format!("log {}\n{}", elsewhere(3), policy())).unwrap();
     let cosigned = cosigned_note(&[("x1", 11, 50), ("x2", 12, 70), ("y1", 21, 60)]);
     assert_eq!(several.verify(&cosigned, 100), Ok(Some(50)));
-    let one = several.of_log(ORIGIN);
-    assert_eq!((one.logs().len(), one.origin()), (1, ORIGIN));
-    assert_eq!(one.verify(&cosigned, 100), Ok(Some(50)));
+    let single_log = several.of_log(ORIGIN);
+    assert_eq!((single_log.logs().len(), single_log.origin()), (1, ORIGIN));
+    assert_eq!(single_log.verify(&cosigned, 100), Ok(Some(50)));
 
     // A signature by the other log's key is refused, under either log's name.
     let checkpoint = MapLog::from_leaves(&leaves(9)).checkpoint(9);
@@ -200,8 +200,8 @@ fn every_fault_names_its_line() {
             PolicyFault::Member("w".to_owned()),
         ),
     ] {
-        let found = fault(&text);
-        assert_eq!((found.line, found.reason), (line, reason), "{text}");
+        let actual = fault(&text);
+        assert_eq!((actual.line, actual.reason), (line, reason), "{text}");
     }
     assert!(LogPolicy::parse(&good.replace("quorum both", "quorum none")).is_ok());
 }

@@ -158,8 +158,12 @@ fn consistency_fails_between_other_sizes() {
             let old_root = &roots[*old as usize];
             let new_root = &roots[*new as usize];
             let verified = verify_consistency(*old, old_root, *new, new_root, &proof).is_ok();
-            let own = prove_consistency(&log, *old, *new).ok();
-            assert_eq!(verified, own.as_ref() == Some(&proof), "{old} to {new}");
+            let own_proof = prove_consistency(&log, *old, *new).ok();
+            assert_eq!(
+                verified,
+                own_proof.as_ref() == Some(&proof),
+                "{old} to {new}"
+            );
         }
     }
 }
@@ -305,25 +309,27 @@ fn remembered_nodes_never_make_a_wrong_proof_pass() {
         let root = tree.root();
         for (index, leaf) in (0..).zip(&all) {
             let proof = tree.prove(index).unwrap();
-            let mut refuse = |claimed: &Hash, at, under: &Hash, shown: &[Hash]| {
+            let mut refuse = |claimed: &Hash, at, under: &Hash, altered_proof: &[Hash]| {
                 let right = verifier.verify(leaf, index, size, &root, proof.iter());
                 assert_eq!(right, Ok(()));
-                let expected = verify_inclusion(claimed, at, size, under, shown);
+                let expected = verify_inclusion(claimed, at, size, under, altered_proof);
                 assert!(expected.is_err());
                 // The second call finds the wrong proof's own nodes remembered.
                 for _ in 0..2 {
-                    let wrong = verifier.verify(claimed, at, size, under, shown.iter());
+                    let wrong = verifier.verify(claimed, at, size, under, altered_proof.iter());
                     assert_eq!(wrong, expected, "leaf {index} of {size}");
                 }
             };
             refuse(&[7; 32], index, &root, &proof);
             refuse(leaf, index, &[7; 32], &proof);
             refuse(leaf, index ^ 1, &root, &proof);
-            each_wrong_length(&proof, |shown| refuse(leaf, index, &root, shown));
+            each_wrong_length(&proof, |altered_proof| {
+                refuse(leaf, index, &root, altered_proof)
+            });
             for step in 0..proof.len() {
-                let mut shown = proof.clone();
-                shown[step][31] ^= 1;
-                refuse(leaf, index, &root, &shown);
+                let mut altered_proof = proof.clone();
+                altered_proof[step][31] ^= 1;
+                refuse(leaf, index, &root, &altered_proof);
             }
         }
     }

@@ -104,10 +104,10 @@ fn the_edge_of_a_tree_gives_its_tiles_and_its_root() {
         full.extend(edge.push(*leaf));
     }
     assert_eq!(full.len(), 273 + 1);
-    for done in &full {
-        assert_eq!(done.hashes, tile_hashes(&log, done.tile).unwrap());
+    for full_tile in &full {
+        assert_eq!(full_tile.hashes, tile_hashes(&log, full_tile.tile).unwrap());
     }
-    let wide = |done: &&FullTile| leaves_covered(done) == 65_536;
+    let wide = |full_tile: &&FullTile| leaves_covered(full_tile) == 65_536;
     assert_eq!(full.iter().filter(wide).count(), 1);
     let partial: Vec<_> = edge.partial().map(|(tile, _)| tile.to_string()).collect();
     assert_eq!(
@@ -117,8 +117,8 @@ fn the_edge_of_a_tree_gives_its_tiles_and_its_root() {
 }
 
 /// Returns the number of leaves that a tile covers.
-fn leaves_covered(done: &FullTile) -> u64 {
-    done.tile.end() - done.tile.begin()
+fn leaves_covered(full_tile: &FullTile) -> u64 {
+    full_tile.tile.end() - full_tile.tile.begin()
 }
 
 /// Serves this crate's tiles to the reader of `tlog_tiles`, which authenticates each against the

@@ -62,7 +62,7 @@ impl LabelVerifier<'_> {
     /// Returns the search entry with the given number in a session. A session's entries arrive
     /// consecutively, so they are computed once and cached.
     fn find_search_entry(&mut self, sid: SessionId, number: u16) -> Option<SearchEntry> {
-        let is_known = |(known, _): &(SessionId, Vec<SearchEntry>)| *known == sid;
+        let is_known = |(session, _): &(SessionId, Vec<SearchEntry>)| *session == sid;
         if !self.searched.as_ref().is_some_and(is_known) {
             let SessionEvidence { header, .. } = self.sessions.get(&sid)?;
             let body = header.body();

@@ -158,7 +158,7 @@ fn signed_statement(id: RequestId, story: &Story, person: &str, key: &str) -> Ca
 
 #[test]
 fn the_call_must_reach_the_registered_contact_and_confirm_the_order() {
-    for (stated, judged) in [
+    for (statement, judged) in [
         (callback_statement("+33 1 99 00 66 66", true), WAITS),
         (
             callback_statement(CONTACT, false),
@@ -168,7 +168,7 @@ fn the_call_must_reach_the_registered_contact_and_confirm_the_order() {
         let mut story = story_accepting_unsigned_orders();
         let case = enter_typed_order(&mut story);
         story.log_statement(&case, CLERK, Stated::Transcribed);
-        story.log_statement(&case, COLLEAGUE, stated);
+        story.log_statement(&case, COLLEAGUE, statement);
         assert_eq!(story.assess(&case), judged);
         assert_refused_by_r02(&mut story, &case);
     }
@@ -185,8 +185,8 @@ fn the_signatures_count_for_one_original_only() {
     assert_ne!(swapped.request.id(), case.request.id());
     story.world.sync();
     let at = super::seat(bailiwick_types::Role::Workflow, 1);
-    let (_, known) = story.world.assemble_case(&swapped, at).unwrap();
-    let facts = known.facts().unwrap();
+    let (_, known_case) = story.world.assemble_case(&swapped, at).unwrap();
+    let facts = known_case.facts().unwrap();
     let unsigned = bailiwick_policy::case::SignedBy::Transcription { is_signed: false };
     assert_eq!(facts.document.as_ref().unwrap().signed_by, unsigned);
     assert_eq!(facts.callback, None);
@@ -214,8 +214,8 @@ fn the_validator_of_a_typed_order_is_called_at_its_own_contact() {
     let begin = || {
         let mut story = story_accepting_unsigned_orders();
         // The police issue the order, and the prosecutor validates it.
-        let known = register().replacen("investigating-judge", "police", 1);
-        let (issuer, validator) = known.rsplit_once(CONTACT).unwrap();
+        let register_text = register().replacen("investigating-judge", "police", 1);
+        let (issuer, validator) = register_text.rsplit_once(CONTACT).unwrap();
         story.world.register = Register::parse(&format!("{issuer}{VALIDATOR}{validator}")).unwrap();
         let mut filing = as_typed_in(story.filing(1));
         let validated =

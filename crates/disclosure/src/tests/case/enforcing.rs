@@ -18,20 +18,20 @@ use crate::trust::TrustFile;
 /// one to state that the authority consents.
 #[test]
 fn the_enforcing_authoritys_consent_takes_another_person() {
-    let answer = |entered_by: &str, stated: [(&str, Stated); 2]| {
+    let answer = |entered_by: &str, statements: [(&str, Stated); 2]| {
         let mut story = Story::new();
         let mut filing = story.filing(1);
         filing.request.entered_by = name(entered_by);
         let case = story.submit_filing(filing);
-        for (person, what) in stated {
-            story.log_statement(&case, person, what);
+        for (person, stated) in statements {
+            story.log_statement(&case, person, stated);
         }
         story.world.sync();
-        let (_, known) = story
+        let (_, known_case) = story
             .world
             .assemble_case(&case, seat(Role::Workflow, 1))
             .unwrap();
-        let notification = known.facts().unwrap().notification;
+        let notification = known_case.facts().unwrap().notification;
         notification.map(|notification| notification.answer)
     };
     let by = |notifies, clears| {
@@ -87,13 +87,13 @@ fn a_window_from_receipt_holds_back_the_release() {
         filing.order = filing.order.replace("\"issued_at\"", secret);
         let case = story.submit_filing(filing);
         assert_eq!(story.assess(&case), AssessedDisposition::Review);
-        let (_, known) = story
+        let (_, known_case) = story
             .world
             .assemble_case(&case, seat(Role::Workflow, 1))
             .unwrap();
         let sources = story.world.case_sources();
         let now = story.world.now;
-        let judgement = Judgement::evaluate(&known, &case.request, &sources, now).unwrap();
+        let judgement = Judgement::evaluate(&known_case, &case.request, &sources, now).unwrap();
         let terms = NoticeTerms {
             notified_with_order: true,
             confirmations: 2,
@@ -108,10 +108,10 @@ fn a_window_from_receipt_holds_back_the_release() {
         story.world.now = NOON.plus(hours * HOUR);
         story.run_release_checks(&case)
     };
-    let waits = ReleaseRefusal::Policy(PolicyRefusal::EnforcingAuthority(france()));
-    assert!(waits.may_pass_later());
-    assert_eq!(released(&[], 1), Err(waits.clone()));
-    assert_eq!(released(&["otto", "otto", "mallory"], 1), Err(waits));
+    let waiting = ReleaseRefusal::Policy(PolicyRefusal::EnforcingAuthority(france()));
+    assert!(waiting.may_pass_later());
+    assert_eq!(released(&[], 1), Err(waiting.clone()));
+    assert_eq!(released(&["otto", "otto", "mallory"], 1), Err(waiting));
     assert_eq!(released(&["otto", "vera"], 1), Ok(()));
     assert_eq!(released(&[], 2), Ok(()));
 }

@@ -66,13 +66,13 @@ fn release_waits_after_a_panel_decision_by_passkey() {
     let (mut story, case) = escalated_case();
     story.log_panel_decision(&case, "rita", 1, Decision::Approve);
     let unsigned = unsigned_panel_decision(&story, &case);
-    for (what, signature) in wrong_signatures(unsigned.challenge()) {
+    for (description, signature) in wrong_signatures(unsigned.challenge()) {
         let wrong = PanelDecision {
             signature,
             ..unsigned.clone()
         };
         log_decision(&mut story, wrong);
-        assert_eq!(story.assess(&case), ESCALATED, "{what}");
+        assert_eq!(story.assess(&case), ESCALATED, "{description}");
     }
     let signature = answer(unsigned.challenge());
     log_decision(&mut story, PanelDecision::by_passkey(unsigned, signature));
@@ -122,10 +122,10 @@ fn a_statement_by_passkey_counts_if_every_field_is_right() {
     };
     let by = name("otto");
     let unsigned = CaseStatement::unsigned(case.request.id(), called, by, story.world.now);
-    let waits = AssessedDisposition::Incomplete { rule: 21 };
+    let waiting = AssessedDisposition::Incomplete { rule: 21 };
     let mut wrong = wrong_signatures(unsigned.challenge());
     wrong.push(("none", DecisionSignature::Key(Signature([0; 64]))));
-    for (what, signature) in wrong {
+    for (description, signature) in wrong {
         let statement = CaseStatement {
             key: passkey().identity(),
             signature,
@@ -133,13 +133,13 @@ fn a_statement_by_passkey_counts_if_every_field_is_right() {
         };
         let leaf = LeafContent::Statement(Box::new(statement));
         story.world.log_leaf(leaf);
-        assert_eq!(story.assess(&case), waits, "{what}");
+        assert_eq!(story.assess(&case), waiting, "{description}");
     }
     let signature = answer(unsigned.challenge());
     let mut of_another = CaseStatement::by_passkey(unsigned.clone(), signature.clone());
     of_another.key = IdentityKey([1; 32]);
-    for (statement, says) in [
-        (of_another, waits),
+    for (statement, expected) in [
+        (of_another, waiting),
         (
             CaseStatement::by_passkey(unsigned, signature),
             AssessedDisposition::Escalate { rule: 21 },
@@ -147,6 +147,6 @@ fn a_statement_by_passkey_counts_if_every_field_is_right() {
     ] {
         let leaf = LeafContent::Statement(Box::new(statement));
         story.world.log_leaf(leaf);
-        assert_eq!(story.assess(&case), says);
+        assert_eq!(story.assess(&case), expected);
     }
 }

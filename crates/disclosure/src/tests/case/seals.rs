@@ -47,11 +47,11 @@ fn enter_unsigned_order(story: &mut Story, files: &[Vec<u8>]) -> Case {
 fn a_seal_can_stand_for_an_officers_signature() {
     let (files, certificate) = sealed_form();
     let seals = format!("seals = [\"{certificate}\"]\ncallback_contact");
-    let known = register().replacen("callback_contact", &seals, 1);
-    let known = Register::parse(&known).unwrap();
+    let register_text = register().replacen("callback_contact", &seals, 1);
+    let register = Register::parse(&register_text).unwrap();
 
     let mut story = Story::new();
-    story.world.register = known.clone();
+    story.world.register = register.clone();
     let case = enter_unsigned_order(&mut story, &files);
     assert_eq!(story.assess(&case), refusing_disposition(2, FORGED));
     // The order also counts as unsigned under another jurisdiction's policy, which leaves the
@@ -72,15 +72,15 @@ fn a_seal_can_stand_for_an_officers_signature() {
         refusing_disposition(2, FORGED),
         "anybody's seal"
     );
-    story.world.register = known;
+    story.world.register = register;
     assert_eq!(story.assess(&case), AssessedDisposition::Review);
-    let kept = std::mem::take(&mut story.world.files);
+    let files = std::mem::take(&mut story.world.files);
     assert_eq!(
         story.assess(&case),
         refusing_disposition(2, FORGED),
         "no file, no seal"
     );
-    story.world.files = kept;
+    story.world.files = files;
     story.approve(&case);
     story.run_release_checks(&case).unwrap();
 }

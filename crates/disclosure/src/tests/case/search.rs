@@ -39,8 +39,8 @@ fn seal(story: &mut Story, mut filing: Filing) -> (DisclosureRequest, OrderTicke
 
 /// Enters the search for an order that names the phone number.
 fn enter_search(story: &mut Story, mut filing: Filing) -> Case {
-    let asked = story.world.search_request(&[NUMBER]);
-    (filing.request.purpose, filing.request.scope) = (Purpose::Search, asked.scope);
+    let search = story.world.search_request(&[NUMBER]);
+    (filing.request.purpose, filing.request.scope) = (Purpose::Search, search.scope);
     // The number may have been confirmed at any time.
     filing.request.scope[0].from = Minute(0);
     let (request, ticket) = seal(story, filing);
@@ -63,11 +63,11 @@ fn enter_search(story: &mut Story, mut filing: Filing) -> Case {
 
 fn assemble_case(story: &mut Story, case: &Case) -> KnownCase {
     story.world.sync();
-    let (_, known) = story
+    let (_, known_case) = story
         .world
         .assemble_case(case, seat(Role::Workflow, 1))
         .unwrap();
-    known
+    known_case
 }
 
 #[test]
@@ -79,14 +79,14 @@ fn a_search_and_what_follows_are_one_order() {
     assert_eq!(story.assess(&searched), AssessedDisposition::Review);
     story.approve(&searched);
     let tokens = story.world.search_tokens(&searched);
-    let found = story.world.proof_for_token(&tokens[0]);
-    assert_eq!(found.label.subject, subject(1));
+    let found_record = story.world.proof_for_token(&tokens[0]);
+    assert_eq!(found_record.label.subject, subject(1));
 
     let filing = story.filing(2);
     let (request, ticket) = seal(&mut story, filing);
     story
         .world
-        .store_search_results(&request, &[(NUMBER, &found)]);
+        .store_search_results(&request, &[(NUMBER, &found_record)]);
     let case = story.submit(request, ticket);
     assert_eq!(story.assess(&case), AssessedDisposition::Review);
     let facts = assemble_case(&mut story, &case).facts().unwrap().clone();

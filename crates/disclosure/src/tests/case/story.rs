@@ -183,10 +183,10 @@ impl Story {
         case
     }
 
-    pub(super) fn log_statement(&mut self, case: &Case, person: &str, what: Stated) {
+    pub(super) fn log_statement(&mut self, case: &Case, person: &str, stated: Stated) {
         let by = name(person);
         let key = signing_key(person);
-        let statement = CaseStatement::sign(case.request.id(), what, by, self.world.now, &key);
+        let statement = CaseStatement::sign(case.request.id(), stated, by, self.world.now, &key);
         self.world
             .log_leaf(LeafContent::Statement(Box::new(statement)));
     }
@@ -226,22 +226,23 @@ impl Story {
     /// Returns an approver's assessment of a case after it has read the whole log, and verifies the
     /// assessment's signature.
     pub(super) fn assess(&mut self, case: &Case) -> AssessedDisposition {
-        let at = seat(Role::LegalReview, 2);
+        let seat = seat(Role::LegalReview, 2);
         let now = self.world.now;
         self.world.sync();
         let id = case.request.id();
-        let judgement = match self.world.assemble_case(case, at) {
-            Ok((_, known)) => {
-                Judgement::evaluate(&known, &case.request, &self.world.case_sources(), now).unwrap()
+        let judgement = match self.world.assemble_case(case, seat) {
+            Ok((_, known_case)) => {
+                Judgement::evaluate(&known_case, &case.request, &self.world.case_sources(), now)
+                    .unwrap()
             }
             Err(ReleaseRefusal::Subjects(refusal)) => Judgement::from_subject_refusal(id, &refusal),
             Err(ReleaseRefusal::Case(refusal)) => Judgement::from_case_refusal(id, &refusal),
             Err(other) => panic!("{other}"),
         };
-        let keys = &self.world.member(at).keys;
-        let assessment = keys.assess(&judgement, at, now);
+        let keys = &self.world.member(seat).keys;
+        let assessment = keys.assess(&judgement, seat, now);
         assessment.verify(&keys.identity()).unwrap();
-        assert_eq!((assessment.request, assessment.slot), (id, at.slot));
+        assert_eq!((assessment.request, assessment.slot), (id, seat.slot));
         assessment.disposition
     }
 
@@ -251,8 +252,8 @@ impl Story {
 
     /// Runs every check of a release at one approver.
     pub(super) fn run_release_checks(&mut self, case: &Case) -> Result<(), ReleaseRefusal> {
-        let at = seat(Role::Workflow, 1);
-        let approvable = self.world.approvable(case, at)?;
+        let seat = seat(Role::Workflow, 1);
+        let approvable = self.world.approvable(case, seat)?;
         self.world.release_order(approvable).map(|_| ())
     }
 

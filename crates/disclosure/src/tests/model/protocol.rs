@@ -177,11 +177,13 @@ impl Protocol {
     pub(super) fn new(setup: Setup) -> (Self, State) {
         let mut world = World::with_members(setup.members);
         world.trust.second_look = SecondLookWait::NONE;
-        let own = TrustedReviewer {
+        let own_reviewer = TrustedReviewer {
             person: world.member(observed_seat()).person.clone(),
             key: signer::passkey().identity(),
         };
-        world.trust.roster.workflow.members[0].reviewers.push(own);
+        world.trust.roster.workflow.members[0]
+            .reviewers
+            .push(own_reviewer);
         let in_both_roles = TrustedReviewer {
             person: world.member(seat(Role::Workflow, 2)).person.clone(),
             key: IdentityKey::of(&signing_key("second role")),
@@ -276,12 +278,12 @@ impl Protocol {
 
     fn approve_falsely(&mut self, kind: FalseApproval) {
         let world = &mut self.world;
-        let at = seat(Role::LegalReview, self.setup.members);
+        let member_seat = seat(Role::LegalReview, self.setup.members);
         if self.setup.bug == Some(Bug::Counts(kind)) {
-            return world.approve(&self.case, at);
+            return world.approve(&self.case, member_seat);
         }
-        let mut statement = world.statement(&self.case, at);
-        let key = world.member(at).reviewer.clone();
+        let mut statement = world.statement(&self.case, member_seat);
+        let key = world.member(member_seat).reviewer.clone();
         match kind {
             FalseApproval::OtherSelection => {
                 statement.selection = SelectionId([9; 32]);

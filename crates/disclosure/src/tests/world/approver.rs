@@ -95,12 +95,12 @@ impl World {
     /// Reads the second vault's list to its end, and returns a record that the logged selection
     /// lacks.
     fn find_omitted_record(&self, mut listed: ListedRecords) -> Option<OmittedRecord> {
-        let shown = self.second_vault_page.as_ref()?;
+        let page = self.second_vault_page.as_ref()?;
         loop {
-            let records = shown.records.iter().skip(listed.next_index() as usize);
+            let records = page.records.iter().skip(listed.next_index() as usize);
             let page = EvidencePage {
                 records: records.take(SHOWN_RECORDS).cloned().collect(),
-                ..shown.clone()
+                ..page.clone()
             };
             match listed.compare(Some(&page), Duration::ZERO) {
                 ListComparison::Unfinished => {}
@@ -112,27 +112,35 @@ impl World {
 
     /// Runs steps 1 to 7 of a release as an honest approver does, before others have cosigned the
     /// leaves.
-    pub(crate) fn run_checks(&mut self, case: &Case, at: Seat) -> Result<Checks, ReleaseRefusal> {
+    pub(crate) fn run_checks(&mut self, case: &Case, seat: Seat) -> Result<Checks, ReleaseRefusal> {
         let checkpoint = self.folded_checkpoint();
         let request = self.logged_request(checkpoint, &case.request)?;
         let quorum = self.verify_quorum(checkpoint, case)?;
         let not_frozen = NotFrozen::verify(&checkpoint, &self.follower)?;
-        let own_reviewer = OwnReviewerApproved::verify(&quorum, at)?;
-        let (subjects, known) = self.assemble_case(case, at)?;
+        let own_reviewer = OwnReviewerApproved::verify(&quorum, seat)?;
+        let (subjects, known_case) = self.assemble_case(case, seat)?;
         let policies = &self.policies;
         let trust = &self.trust;
         let follower = &self.follower;
         let now = self.now;
-        let policy =
-            PolicyPassed::verify(policies, trust, follower, &request, &quorum, &known, now)?;
+        let policy = PolicyPassed::verify(
+            policies,
+            trust,
+            follower,
+            &request,
+            &quorum,
+            &known_case,
+            now,
+        )?;
         let labels = self.verify_labels(case, &checkpoint, (&request, &quorum))?;
         let leader = name("vault-1");
         let omitted = ListedRecords::new((&labels, 0), &request, follower, trust, policies)
             .and_then(|listed| self.find_omitted_record(listed));
-        let words = self.voter_answers(&labels, omitted);
-        let confirmed = ConfirmedSelection::verify(&labels, &words, &leader, trust)?;
-        let own = (trust, policies);
-        let mut indexed = IndexVerifier::new((&checkpoint, follower), &request, &labels, own, now)?;
+        let answers = self.voter_answers(&labels, omitted);
+        let confirmed = ConfirmedSelection::verify(&labels, &answers, &leader, trust)?;
+        let own_sources = (trust, policies);
+        let mut indexed =
+            IndexVerifier::new((&checkpoint, follower), &request, &labels, own_sources, now)?;
         while !indexed.next_subjects().is_empty() {
             indexed.verify_page(&self.indexed)?;
         }
@@ -159,10 +167,10 @@ impl World {
         labels: &VerifiedLabels,
         omitted: Option<OmittedRecord>,
     ) -> Vec<VoterAnswer> {
-        let mut words = Vec::new();
+        let mut answers = Vec::new();
         for (partition, logged) in labels.parts().iter().copied() {
             let mut say = |voter, selection| {
-                words.push(VoterAnswer {
+                answers.push(VoterAnswer {
                     voter: name(voter),
                     partition,
                     selection,
@@ -180,16 +188,16 @@ impl World {
                 SecondVoter::Silent => {}
             }
         }
-        words
+        answers
     }
 
     pub(crate) fn approvable(
         &mut self,
         case: &Case,
-        at: Seat,
+        seat: Seat,
     ) -> Result<ApprovableRelease, ReleaseRefusal> {
-        let checks = self.run_checks(case, at)?;
-        ApprovableRelease::new(checks, &self.member(at).keys)
+        let checks = self.run_checks(case, seat)?;
+        ApprovableRelease::new(checks, &self.member(seat).keys)
     }
 
     /// Logs the intent, repeats the final checks, and returns the release order.
@@ -215,7 +223,7 @@ impl World {
     }
 
     /// Returns an approver's refusal to release this case, from whichever check fails.
-    pub(crate) fn release_refusal(&mut self, case: &Case, at: Seat) -> ReleaseRefusal {
-        self.approvable(case, at).expect_err("a refusal")
+    pub(crate) fn release_refusal(&mut self, case: &Case, seat: Seat) -> ReleaseRefusal {
+        self.approvable(case, seat).expect_err("a refusal")
     }
 }

@@ -21,11 +21,11 @@ pub(super) fn members(count: u8) -> Vec<MemberWorld> {
     let mut members = Vec::new();
     for role in Role::ALL {
         for number in 1..=count {
-            let at = seat(role, number);
+            let seat = seat(role, number);
             let label = format!("{role}-{number}");
             let identity = signing_key(&label);
             members.push(MemberWorld {
-                seat: at,
+                seat,
                 keys: MemberKeys::new(name(&label), identity),
                 reviewer: signing_key(&format!("{label}-reviewer")),
                 person: name(&format!("person-{label}")),

@@ -55,12 +55,12 @@ impl World {
     pub(crate) fn write_findable(&mut self, records: &[(u8, &str, u32)]) {
         let key = pseudonym_key();
         let of_block = 16 * self.blocks.len() as u8;
-        let to_seal = |(at, (of, text, minute)): (u8, &(u8, &str, u32))| {
+        let to_seal = |(at, (subject_number, text, minute)): (u8, &(u8, &str, u32))| {
             let plaintext = plaintext(text, Minute(*minute));
             let identifier = Identifier::from_plaintext(&plaintext).pseudonym(&key);
             let record = RecordToSeal {
                 record: RecordId([of_block + at; 16]),
-                subject: subject(*of),
+                subject: subject(*subject_number),
                 plaintext,
             };
             (record, Some(identifier))
@@ -79,7 +79,10 @@ impl World {
         accounts: &[&str],
     ) -> DisclosureRequest {
         request.scope.sort();
-        let mut accounts: Vec<String> = accounts.iter().map(|one| (*one).to_owned()).collect();
+        let mut accounts: Vec<String> = accounts
+            .iter()
+            .map(|account| (*account).to_owned())
+            .collect();
         accounts.sort();
         let document = OrderDocument {
             reference: request.reference.clone(),
@@ -100,10 +103,10 @@ impl World {
         let key = pseudonym_key();
         let now = NOON.minute().0;
         let line = |account: &&str| {
-            let one = Identifier::parse(account).unwrap();
+            let identifier = Identifier::parse(account).unwrap();
             ScopeLine {
-                subject: one.pseudonym(&key),
-                categories: vec![one.category()],
+                subject: identifier.pseudonym(&key),
+                categories: vec![identifier.category()],
                 from: Minute(now - 120),
                 to: Minute(now + 1),
             }
@@ -121,7 +124,7 @@ impl World {
         let body = &self.header.body;
         let lasted = (body.opened_at, body.expires_at);
         let entries = SearchEntry::of_session(&request.scope, &sid, lasted);
-        let shown = |(index, entry): (u32, &SearchEntry)| EvidenceRecord {
+        let to_evidence = |(index, entry): (u32, &SearchEntry)| EvidenceRecord {
             index,
             label: entry.label(sid, france(), body.edge.clone()),
             alpha: Digest::default(),
@@ -131,7 +134,7 @@ impl World {
         let page = EvidencePage {
             sessions: vec![self.header.clone()],
             blocks: Vec::new(),
-            records: (0..).zip(&entries).map(shown).collect(),
+            records: (0..).zip(&entries).map(to_evidence).collect(),
         };
         let inputs = entries.iter().map(|entry| (entry.input, entry.category));
         Case {
@@ -152,10 +155,10 @@ impl World {
             (Role::LegalReview, 1),
             (Role::LegalReview, 2),
         ] {
-            let at = seat(role, slot);
-            let approvable = self.approvable(case, at).unwrap();
+            let seat = seat(role, slot);
+            let approvable = self.approvable(case, seat).unwrap();
             let order = self.release_order(approvable).unwrap();
-            let member = self.members.iter().find(|m| m.seat == at).unwrap();
+            let member = self.members.iter().find(|m| m.seat == seat).unwrap();
             let identity = member.keys.identity();
             for partial in order.execute(&member.keys, &mut self.rng).unwrap() {
                 partials.push(open_partial(&self.recipient, &partial, &identity).unwrap());
@@ -216,14 +219,19 @@ impl World {
         request: &DisclosureRequest,
         records: &[(&str, &FoundRecord)],
     ) {
-        let found = FoundAccounts {
+        let search_results = FoundAccounts {
             records: records
                 .iter()
                 .map(|(text, record)| ((*text).to_owned(), (*record).clone()))
                 .collect(),
         };
         let document = &self.documents[&request.documents];
-        let file = seal_file(&mut self.rng, document, FOUND_FILE, &found.to_bytes());
+        let file = seal_file(
+            &mut self.rng,
+            document,
+            FOUND_FILE,
+            &search_results.to_bytes(),
+        );
         self.files = vec![file.unwrap()];
     }
 
@@ -237,7 +245,7 @@ impl World {
         let keys = &member.keys;
         let pseudonyms = pseudonym_key();
         let opened = OpenedOrder::open(keys, &self.trust, &pseudonyms, request, sealed)?;
-        let found = opened.open_search_results(&self.files)?;
+        let search_results = opened.open_search_results(&self.files)?;
         let sources = SearchResultSources {
             keys,
             trust: &self.trust,
@@ -248,7 +256,7 @@ impl World {
             supplied: &BTreeMap::new(),
             now: self.now,
         };
-        SubjectsConfirmed::verify_search_results(opened, &found, &sources)
+        SubjectsConfirmed::verify_search_results(opened, &search_results, &sources)
     }
 }
 
