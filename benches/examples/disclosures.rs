@@ -78,8 +78,8 @@ async fn measure(count: usize) -> anyhow::Result<()> {
         last.push(from_approval);
     }
     println!("{count} disclosures of one subject's 2 records, both quorums approving at once:");
-    print_percentiles("request to plaintext", &mut total_times, (25.0, 35.0));
-    print_percentiles("last approval to plaintext", &mut last, (15.0, 25.0));
+    print_percentiles("request to plaintext", &mut total_times, 25.0, 35.0);
+    print_percentiles("last approval to plaintext", &mut last, 15.0, 25.0);
     Reading::take().print_since(&before, "request to acknowledgement", (count, "disclosure"));
     println!(
         "of this machine: one core verifies an Ed25519 signature in {:.0} us",
@@ -112,7 +112,7 @@ fn median_verification_time() -> Duration {
 }
 
 /// Prints the median and the 95th percentile in milliseconds, next to their goals.
-fn print_percentiles(label: &str, durations: &mut [Duration], (median, p95): (f64, f64)) {
+fn print_percentiles(label: &str, durations: &mut [Duration], median: f64, p95: f64) {
     durations.sort();
     let at = |share: f64| {
         let index = (durations.len() as f64 * share) as usize;

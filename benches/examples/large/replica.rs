@@ -148,10 +148,11 @@ impl Region {
     async fn update_trust_files(&mut self, new: &Joiner, lost: &str) -> anyhow::Result<()> {
         create_private_folder(&new.data())?;
         let key = generate_signing_key(&new.data().join(NOTE_KEY))?.to_string();
-        let voter = (new.name.as_str(), key.as_str());
         for path in files(self.cluster.root())? {
             if path.ends_with("trust.toml") {
-                rewrite(&path, |trust| replace_voter(trust, lost, voter))?;
+                rewrite(&path, |trust| {
+                    replace_voter(trust, lost, new.name.as_str(), key.as_str())
+                })?;
             }
         }
         for service in self.cluster.stage.layout.services() {
@@ -217,7 +218,7 @@ impl Region {
 }
 
 /// Replaces the voter `lost` in a trust file with the new vault's name and key.
-fn replace_voter(trust: &mut Table, lost: &str, (new, key): (&str, &str)) -> anyhow::Result<()> {
+fn replace_voter(trust: &mut Table, lost: &str, new: &str, key: &str) -> anyhow::Result<()> {
     let listed = trust["jurisdictions"].as_array_mut().context("a list")?;
     for jurisdiction in listed {
         let voters = jurisdiction["voters"].as_array_mut().context("voters")?;

@@ -188,12 +188,12 @@ const PAGES: [[u32; 2]; 2] = [[1, 2], [3, 4]];
 
 /// Appends the pages of re-supplied parts that are still missing, as a successor does.
 fn append_missing_pages(store: &Keystore, period: KeyId) {
-    let place = (ShardId::home(france()), period);
-    let mut file = store.open_parts(place.0, period).expect("opens");
+    let shard = ShardId::home(france());
+    let mut file = store.open_parts(shard, period).expect("opens");
     for page in PAGES {
         if file.last() < page[0] {
             store
-                .append_parts(place, &mut file, &page.map(sample_supplied_part))
+                .append_parts(shard, period, &mut file, &page.map(sample_supplied_part))
                 .expect("kept");
         }
     }

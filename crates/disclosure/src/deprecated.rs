@@ -134,7 +134,7 @@ impl PolicyPassed {
         quorum: &QuorumCertificate,
         now: Timestamp,
     ) -> Result<(), PolicyRefusal> {
-        self.check_budget_with_posted(posted, (trust, follower), quorum, now)
+        self.check_budget_with_posted(posted, trust, follower, quorum, now)
     }
 }
 
@@ -212,7 +212,7 @@ impl KeyLifecycle {
         closed: &PeriodClosed,
         (grace, now): (Duration, Timestamp),
     ) -> Option<EraseDecision> {
-        self.decide_erasure(certificate, closed, (grace, now))
+        self.decide_erasure(certificate, closed, grace, now)
     }
 
     #[doc(hidden)]
@@ -238,7 +238,7 @@ impl SecondLookEffect {
         trust: &JurisdictionTrust,
         person: impl Fn(Seat, &IdentityKey) -> Option<&'a Name>,
     ) -> Self {
-        Self::verify((history, looks), trust, person)
+        Self::verify(history, looks, trust, person)
     }
 }
 

@@ -63,7 +63,7 @@ impl ClassCounts {
     }
 
     fn add_tally(&mut self, tally: &Tally) {
-        self.add((tally.events, tally.refusal, tally.minutes), 1);
+        self.add(tally.events, tally.refusal, tally.minutes, 1);
         if let (Some(records), Some(sum)) = (&mut self.records, &mut self.users_sum) {
             *records += u64::from(tally.records);
             *sum += tally.users.len() as u64;
@@ -78,17 +78,13 @@ impl ClassCounts {
     /// a step does not say how many records and users were disclosed, so those numbers must come
     /// from the quarter's totals.
     fn add_step(&mut self, step: &CountedStep, times: u32) {
-        self.add((step.events, step.refusal, step.minutes()), times);
+        self.add(step.events, step.refusal, step.minutes(), times);
         if step.events.contains(CaseEvent::Disclosed) {
             (self.records, self.users_sum, self.users) = (None, None, None);
         }
     }
 
-    fn add(
-        &mut self,
-        (events, refusal, minutes): (CaseEvents, Option<RefusalCode>, u32),
-        times: u32,
-    ) {
+    fn add(&mut self, events: CaseEvents, refusal: Option<RefusalCode>, minutes: u32, times: u32) {
         let count = u64::from(times);
         for event in events.iter() {
             *self.events.entry(event).or_default() += count;

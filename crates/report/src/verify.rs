@@ -131,13 +131,8 @@ pub fn check(files: &Files, parts: &[Part]) -> Result<Checked, Box<Difference>> 
             .iter()
             .map(|jurisdiction| name(*jurisdiction).to_owned())
             .collect();
-        rows = adopt_withheld_rows(
-            &mut tables.main,
-            file("report.csv")?,
-            (2, KEYS),
-            &forum_codes,
-        );
-        countries = adopt_withheld_rows(&mut tables.short, file("short.csv")?, (0, 2), &names);
+        rows = adopt_withheld_rows(&mut tables.main, file("report.csv")?, 2, KEYS, &forum_codes);
+        countries = adopt_withheld_rows(&mut tables.short, file("short.csv")?, 0, 2, &names);
     }
     compare_table("report.csv", file("report.csv")?, &tables.main, KEYS)?;
     compare_table("short.csv", file("short.csv")?, &tables.short, 2)?;
@@ -187,7 +182,8 @@ fn row_difference(file: &str, row: String, stated: &str, counted: &str) -> Box<D
 fn adopt_withheld_rows(
     table: &mut Table,
     file: &str,
-    (forum, keys): (usize, usize),
+    forum: usize,
+    keys: usize,
     hidden: &BTreeSet<String>,
 ) -> Vec<String> {
     let mut adopted = Vec::new();

@@ -194,32 +194,35 @@ impl TableWrites {
     /// Follows a chain of writes from the `newest` backwards, and yields those that a view sees.
     fn visible_writes<'chain>(
         &'chain self,
-        (newest, earlier): (u32, &'chain [u32]),
-        (sequence, standing): (u64, TableStatus),
+        newest: u32,
+        earlier: &'chain [u32],
+        sequence: u64,
+        status: TableStatus,
     ) -> impl Iterator<Item = u32> {
         let later = self.starts.partition_point(|(at, _)| *at <= sequence);
         let end = self.starts.get(later).map_or(NONE, |(_, first)| *first);
         std::iter::successors(Some(newest), move |at| earlier.get(*at as usize).copied())
-            .take_while(move |at| *at != NONE && *at >= standing.first_write)
+            .take_while(move |at| *at != NONE && *at >= status.first_write)
             .filter(move |at| *at < end)
     }
 
     /// Returns the last write of a key that a view sees.
-    pub(crate) fn get(&self, key: &[u8], view: (u64, TableStatus)) -> LookupResult {
-        self.find(&self.updated_hash_index(), key, view)
+    pub(crate) fn get(&self, key: &[u8], sequence: u64, status: TableStatus) -> LookupResult {
+        self.find(&self.updated_hash_index(), key, sequence, status)
     }
 
     /// Looks up those of `keys` whose entry in `results` is still `None`.
     pub(crate) fn get_many(
         &self,
         keys: &[&[u8]],
-        view: (u64, TableStatus),
+        sequence: u64,
+        status: TableStatus,
         results: &mut [LookupResult],
     ) {
         let indexes = self.updated_hash_index();
         for (key, result) in keys.iter().zip(results) {
             if result.is_none() {
-                *result = self.find(&indexes, key, view);
+                *result = self.find(&indexes, key, sequence, status);
             }
         }
     }
@@ -237,10 +240,16 @@ impl TableWrites {
     }
 
     #[inline]
-    fn find(&self, indexes: &Indexes, key: &[u8], view: (u64, TableStatus)) -> LookupResult {
+    fn find(
+        &self,
+        indexes: &Indexes,
+        key: &[u8],
+        sequence: u64,
+        status: TableStatus,
+    ) -> LookupResult {
         let newest = *indexes.hashed.get(&KeyHash::with_seed(*SEED, key).0)?;
         let index = self
-            .visible_writes((newest, &indexes.same_hash), view)
+            .visible_writes(newest, &indexes.same_hash, sequence, status)
             .find(|at| self.row(*at).0 == key)?;
         Some(self.row(index).1.map(<[u8]>::to_vec))
     }
@@ -250,7 +259,8 @@ impl TableWrites {
         &self,
         keys: KeyRange<'_>,
         limit: usize,
-        view: (u64, TableStatus),
+        sequence: u64,
+        status: TableStatus,
     ) -> Vec<Change> {
         let mut guard = lock_ignoring_poison(&self.indexes);
         let indexes = &mut *guard;
@@ -262,7 +272,10 @@ impl TableWrites {
         indexes
             .ordered
             .range::<[u8], _>(keys)
-            .filter_map(|(_, newest)| self.visible_writes((*newest, earlier), view).next())
+            .filter_map(|(_, newest)| {
+                self.visible_writes(*newest, earlier, sequence, status)
+                    .next()
+            })
             .take(limit)
             .map(|at| self.row(at))
             .map(|(key, value)| (key.to_vec(), value.map(<[u8]>::to_vec)))

@@ -104,7 +104,8 @@ impl StoreView {
             };
             sources.push(Box::new(LayerCursor::new(
                 layer,
-                (table, self.sequence),
+                table,
+                self.sequence,
                 keys,
             )));
             if status.was_dropped {
@@ -144,7 +145,7 @@ impl ReadStore for StoreView {
             let Some((writes, status)) = layer.table_writes(table, self.sequence) else {
                 continue;
             };
-            match writes.get(key, (self.sequence, status)) {
+            match writes.get(key, self.sequence, status) {
                 Some(value) => return Ok(value),
                 None if status.was_dropped => return Ok(None),
                 None => {}
@@ -166,7 +167,7 @@ impl ReadStore for StoreView {
         for layer in &self.layers {
             let layer = read_layer(layer);
             if let Some((writes, status)) = layer.table_writes(table, self.sequence) {
-                writes.get_many(keys, (self.sequence, status), &mut results);
+                writes.get_many(keys, self.sequence, status, &mut results);
                 if status.was_dropped {
                     return Ok(values(results));
                 }
@@ -336,7 +337,8 @@ struct LayerCursor<'view> {
 impl<'view> LayerCursor<'view> {
     fn new(
         layer: &'view SharedLayer,
-        (table, sequence): (Table, u64),
+        table: Table,
+        sequence: u64,
         (from, to): KeyRange<'view>,
     ) -> Self {
         let mut cursor = Self {
@@ -358,8 +360,9 @@ impl<'view> LayerCursor<'view> {
         }
         let layer = read_layer(self.layer);
         if let Some((writes, status)) = layer.table_writes(self.table, self.sequence) {
-            let view = (self.sequence, status);
-            self.batch = writes.visible_changes((from, self.to), rows, view).into();
+            self.batch = writes
+                .visible_changes((from, self.to), rows, self.sequence, status)
+                .into();
         }
         if self.batch.len() == rows {
             self.next_rows = MAX_BATCH_ROWS.min(2 * rows);

@@ -154,8 +154,10 @@ fn x25519_key(private: &[u8]) -> Option<(agreement::PrivateKey, [u8; 32])> {
 /// requires for plain X25519.
 fn combine_secrets(
     of_ml_kem: &[u8],
-    (private, other): (&agreement::PrivateKey, &[u8]),
-    (encapsulated, recipient): (&[u8], &[u8]),
+    private: &agreement::PrivateKey,
+    other: &[u8],
+    encapsulated: &[u8],
+    recipient: &[u8],
     error: HpkeError,
 ) -> Result<SharedSecret<XWing>, HpkeError> {
     let other = UnparsedPublicKey::new(&X25519, other);
@@ -227,8 +229,10 @@ impl Kem for XWing {
             .map_err(|_| HpkeError::DecapError)?;
         combine_secrets(
             of_ml_kem.as_ref(),
-            (&key.x25519, ephemeral),
-            (ephemeral, &key.public.x25519),
+            &key.x25519,
+            ephemeral,
+            ephemeral,
+            &key.public.x25519,
             HpkeError::DecapError,
         )
     }
@@ -248,8 +252,10 @@ impl Kem for XWing {
         let (private, ephemeral) = x25519_key(of_x25519).ok_or(HpkeError::EncapError)?;
         let combined = combine_secrets(
             &secret,
-            (&private, &to.x25519),
-            (&ephemeral, &to.x25519),
+            &private,
+            &to.x25519,
+            &ephemeral,
+            &to.x25519,
             HpkeError::EncapError,
         )?;
         let encapsulated = [&ciphertext[..], &ephemeral].concat();

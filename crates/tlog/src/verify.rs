@@ -61,7 +61,7 @@ pub fn verify_inclusion(
     root: &Hash,
     proof: &[Hash],
 ) -> Result<(), VerifyError> {
-    verify_inclusion_with(leaf, (index, size), root, proof.iter(), |_, left, right| {
+    verify_inclusion_with(leaf, index, size, root, proof.iter(), |_, left, right| {
         node_hash(left, right)
     })
 }
@@ -91,7 +91,7 @@ impl InclusionVerifier {
         root: &Hash,
         proof: impl ExactSizeIterator<Item = &'proof Hash>,
     ) -> Result<(), VerifyError> {
-        verify_inclusion_with(leaf, (index, size), root, proof, |step, left, right| {
+        verify_inclusion_with(leaf, index, size, root, proof, |step, left, right| {
             self.parent_hash(step, [*left, *right])
         })
     }
@@ -117,7 +117,8 @@ impl InclusionVerifier {
 /// must return their [`node_hash`].
 fn verify_inclusion_with<'proof>(
     leaf: &Hash,
-    (index, size): (u64, u64),
+    index: u64,
+    size: u64,
     root: &Hash,
     proof: impl ExactSizeIterator<Item = &'proof Hash>,
     mut parent: impl FnMut(usize, &Hash, &Hash) -> Hash,

@@ -61,7 +61,7 @@ pub(super) async fn read(console: Call<Console>, params: OfRequest) -> Result<Ca
         earlier,
         secret_until: secret_until.map(Into::into),
         now: console.possible_decisions(trust, &view, person, &reconsidered),
-        own: own_decision(&view, (trust, console.seat()), person, log),
+        own: own_decision(&view, trust, console.seat(), person, log),
         taken_back: [true, false]
             .into_iter()
             .any(|approves| reconsidered.is_taken_back(person, approves)),
@@ -123,9 +123,13 @@ impl Console {
                 opened => opened,
             };
             let subjects = opened.context("the order and the request do not belong together")?;
-            let opened = (subjects.seat(), subjects.document());
             reader
-                .read(opened, Some(&subjects), disclosure_request)
+                .read(
+                    subjects.seat(),
+                    subjects.document(),
+                    Some(&subjects),
+                    disclosure_request,
+                )
                 .await
         })
     }
@@ -166,8 +170,7 @@ impl Console {
             let mut from = 0;
             while selected_records < count && pages < LABEL_PAGES {
                 pages += 1;
-                let Ok(records) = self.fetch_record_page(view, (partition, size), from).await
-                else {
+                let Ok(records) = self.fetch_record_page(view, partition, size, from).await else {
                     return Vec::new();
                 };
                 if records.is_empty() {
@@ -191,7 +194,8 @@ impl Console {
     async fn fetch_record_page(
         &self,
         view: &RequestView,
-        (partition, size): (u16, u64),
+        partition: u16,
+        size: u64,
         from: u32,
     ) -> Result<Vec<EvidenceRecord>, CallFailure> {
         let request = view.id;

@@ -75,8 +75,7 @@ pub(super) async fn submit_decision(
     let (trust, _) = console.trust_and_custody(params.jurisdiction)?;
     let approval: Approval = signed(&body)?;
     let view = read_request(&console.cluster, params.jurisdiction, params.request).await?;
-    let own = (trust, console.seat());
-    check(&approval, &view, own, &console.caller.id)?;
+    check(&approval, &view, trust, console.seat(), &console.caller.id)?;
     let shard = ShardId::home(params.jurisdiction);
     let message = Decide { shard, approval };
     let decided = console
@@ -91,12 +90,13 @@ pub(super) async fn submit_decision(
 pub(super) fn check(
     approval: &Approval,
     view: &RequestView,
-    (trust, seat): (&JurisdictionTrust, Seat),
+    trust: &JurisdictionTrust,
+    seat: Seat,
     person: &Name,
 ) -> Result<(), Problem> {
     let statement = &approval.statement;
     let at = (statement.role, statement.slot);
-    check_author(at, &approval.reviewer, (trust, seat), person)?;
+    check_author(at, &approval.reviewer, trust, seat, person)?;
     if view.request.entered_by == *person {
         let reason = "who entered a request does not decide on it";
         return Err(Problem::input("signed.reviewer", "own_request", reason));
@@ -110,7 +110,8 @@ pub(super) fn check(
 pub(super) fn check_author(
     at: (Role, Slot),
     key: &IdentityKey,
-    (trust, seat): (&JurisdictionTrust, Seat),
+    trust: &JurisdictionTrust,
+    seat: Seat,
     person: &Name,
 ) -> Result<(), Problem> {
     if at != (seat.role, seat.slot) {

@@ -58,7 +58,8 @@ pub(super) async fn submit_hold_decision(
     check_author(
         at,
         &decision.reviewer,
-        (trust, console.seat()),
+        trust,
+        console.seat(),
         &console.caller.id,
     )?;
     let is_same = decision.statement.hold == params.hold;

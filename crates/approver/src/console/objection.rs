@@ -27,8 +27,13 @@ pub(super) async fn submit_objection(
     let refusal = refusal_with(&view, &body.answers)
         .ok_or_else(|| send_error_to_problem(SendError::NotLogged))?;
     let at = (refusal.statement.role, refusal.statement.slot);
-    let own = (trust, console.seat());
-    check_author(at, &refusal.reviewer, own, &console.caller.id)?;
+    check_author(
+        at,
+        &refusal.reviewer,
+        trust,
+        console.seat(),
+        &console.caller.id,
+    )?;
     // The reason is worth sending even if this approver cannot open the order at the moment.
     let opened = console.fetch_order_document(trust, params).await.ok();
     let case = opened.as_ref().and_then(|(_, order)| order.case.as_ref());

@@ -36,7 +36,7 @@ impl Console {
     ) -> Possible {
         let passkey = self.passkey_status(trust, view, person);
         let seat = self.seat();
-        possible_decisions(view, (trust, seat), (person, passkey), reconsidered)
+        possible_decisions(view, trust, seat, person, passkey, reconsidered)
     }
 
     fn passkey_status(
@@ -102,8 +102,10 @@ impl Console {
 
 pub(super) fn possible_decisions(
     view: &RequestView,
-    (trust, seat): (&JurisdictionTrust, Seat),
-    (person, passkey): (&Name, PasskeyStatus),
+    trust: &JurisdictionTrust,
+    seat: Seat,
+    person: &Name,
+    passkey: PasskeyStatus,
     reconsidered: &SecondLookEffect,
 ) -> Possible {
     let has_decided = |slot: Slot| {

@@ -36,7 +36,7 @@ pub(super) fn second_look_effect(
     };
     let looks: &[LoggedLook] = log.second_looks().for_request(request);
     let roster = trust.roster();
-    SecondLookEffect::verify((history, looks), trust, |at, key| {
+    SecondLookEffect::verify(history, looks, trust, |at, key| {
         roster.reviewer(at.role, at.slot, key)
     })
 }
@@ -44,7 +44,8 @@ pub(super) fn second_look_effect(
 /// Returns the decision that `person` signed with a passkey, if it can still be taken back.
 fn revocable_decision<'a>(
     view: &'a RequestView,
-    (trust, seat): (&JurisdictionTrust, Seat),
+    trust: &JurisdictionTrust,
+    seat: Seat,
     person: &Name,
 ) -> Option<&'a Approval> {
     let Seat { role, slot } = seat;
@@ -63,12 +64,13 @@ fn revocable_decision<'a>(
 /// includes the time from which approvers count the decision, if that is in the future.
 pub(super) fn own_decision(
     view: &RequestView,
-    own: (&JurisdictionTrust, Seat),
+    trust: &JurisdictionTrust,
+    seat: Seat,
     person: &Name,
     log: Option<&LogFollower>,
 ) -> Option<OwnDecision> {
-    let approval = revocable_decision(view, own, person)?;
-    let counts_from = decision_effective_from(approval, own.0, person, log);
+    let approval = revocable_decision(view, trust, seat, person)?;
+    let counts_from = decision_effective_from(approval, trust, person, log);
     Some(OwnDecision {
         decision: approval.statement.decision.as_str().to_owned(),
         counts_from: counts_from
@@ -107,13 +109,13 @@ pub(super) async fn prepare_second_look(
 ) -> Result<Prepared, Problem> {
     let (trust, _) = console.trust_and_custody(params.jurisdiction)?;
     let view = read_request(&console.cluster, params.jurisdiction, params.request).await?;
-    let own = (trust, console.seat());
-    let approval = revocable_decision(&view, own, &console.caller.id).ok_or_else(|| {
-        let status = StatusCode::CONFLICT;
-        let field = "decision";
-        let reason = "this person has no decision by passkey that can be taken back";
-        Problem::new(status, field, "not-open", reason)
-    })?;
+    let approval = revocable_decision(&view, trust, console.seat(), &console.caller.id)
+        .ok_or_else(|| {
+            let status = StatusCode::CONFLICT;
+            let field = "decision";
+            let reason = "this person has no decision by passkey that can be taken back";
+            Problem::new(status, field, "not-open", reason)
+        })?;
     let statement = SecondLookStatement::about(approval, LookAction::TakeBack, clock::now());
     Ok(Prepared {
         statement: hex::encode(statement.to_bytes()),
@@ -132,8 +134,13 @@ pub(super) async fn submit_second_look(
     let look: SecondLook = signed(&body)?;
     let statement = &look.statement;
     let at = (statement.role, statement.slot);
-    let own = (trust, console.seat());
-    check_author(at, &look.reviewer, own, &console.caller.id)?;
+    check_author(
+        at,
+        &look.reviewer,
+        trust,
+        console.seat(),
+        &console.caller.id,
+    )?;
     let verified = look.verify_in(trust.origin());
     check_signature(
         statement.request == params.request,

@@ -99,7 +99,7 @@ fn only_decisions_of_own_reviewers_are_forwarded() {
     let request_view = view(Vec::new());
     let anna = name("anna");
     let passes = |approval: &Approval, view: &RequestView, person: &Name| {
-        check(approval, view, (&trust, seat(1)), person)
+        check(approval, view, &trust, seat(1), person)
     };
     let own_approval = signed_decision(1, Decision::Approve, &key());
     assert!(passes(&own_approval, &request_view, &anna).is_ok());
@@ -133,7 +133,7 @@ fn page_offers_only_possible_decisions() {
     let anna = name("anna");
     let looks = SecondLookEffect::default();
     let now = |view: &RequestView, passkey| {
-        possible_decisions(view, (&trust, seat(1)), (&anna, passkey), &looks)
+        possible_decisions(view, &trust, seat(1), &anna, passkey, &looks)
     };
     let mut view = view(Vec::new());
     let open = now(&view, PasskeyStatus::Enrolled);
@@ -181,9 +181,8 @@ fn passkey_decision_can_be_taken_back() {
         Assertion::new(passkey(), vec![0; 37], Vec::new(), Signature([0; 64])).expect("its parts");
     let approval = Approval::by_passkey(statement, assertion);
     let mut view = view(vec![approval]);
-    let own_decision_of = |view: &RequestView, person: &str| {
-        own_decision(view, (&trust, seat(1)), &name(person), None)
-    };
+    let own_decision_of =
+        |view: &RequestView, person: &str| own_decision(view, &trust, seat(1), &name(person), None);
     let decision = own_decision_of(&view, "anna").expect("it is hers");
     let until = now.plus(Duration::from_secs(600));
     assert_eq!(decision.decision, "approve");

@@ -131,7 +131,6 @@ impl JurisdictionFollower {
             .flatten()
             .map(|signed| signed.checkpoint().size)
             .collect();
-        let context = (&*self.approver, &self.trust);
         for size in sizes {
             let query = CompareReplica {
                 shard: self.shard,
@@ -139,7 +138,10 @@ impl JurisdictionFollower {
                 size,
             };
             let own_name = &self.approver.config.name;
-            let replies = self.voters.ask_replicas(context, own_name, &query).await;
+            let replies = self
+                .voters
+                .ask_replicas(&*self.approver, &self.trust, own_name, &query)
+                .await;
             replies
                 .iter()
                 .filter_map(|replies| self.own_checkpoint(replies))

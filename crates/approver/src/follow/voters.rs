@@ -69,23 +69,20 @@ impl Voters {
     /// first to answer may be the ones that lie.
     pub(crate) async fn ask_replicas(
         &self,
-        (approver, trust): (&Approver, &JurisdictionTrust),
+        approver: &Approver,
+        trust: &JurisdictionTrust,
         except: &Name,
         query: &CompareReplica,
     ) -> Vec<(Name, OwnReplica)> {
         let places = self
-            .trusted_voter_addresses((approver, trust), except, query.shard)
+            .trusted_voter_addresses(approver, trust, except, query.shard)
             .await;
         let mut awaited = self.responsive_voters(&places);
         let mut calls: FuturesUnordered<_> = places
             .iter()
             .map(|(voter, addresses)| async move {
-                let answer = ask_voter(
-                    approver,
-                    (voter, addresses),
-                    Operation::CompareReplica,
-                    query,
-                );
+                let answer =
+                    ask_voter(approver, voter, addresses, Operation::CompareReplica, query);
                 (voter, tokio::time::timeout(PATIENCE, answer).await)
             })
             .collect();
@@ -122,14 +119,20 @@ impl Voters {
     ) -> Vec<ClosingAnswer> {
         let shard = message.shard;
         let places = self
-            .trusted_voter_addresses((approver, trust), leader, shard)
+            .trusted_voter_addresses(approver, trust, leader, shard)
             .await;
         let mut places: Vec<_> = places.iter().collect();
         bailiwick_random::shuffle(&mut places);
-        for place in places {
+        for (voter, addresses) in places {
             let answer = tokio::time::timeout(
                 PATIENCE,
-                ask_voter(approver, place, Operation::ConfirmClosing, &message),
+                ask_voter(
+                    approver,
+                    voter,
+                    addresses,
+                    Operation::ConfirmClosing,
+                    &message,
+                ),
             )
             .await;
             let closing: ClosedPeriod = match answer {
@@ -137,7 +140,7 @@ impl Voters {
                 _ => continue,
             };
             if let Some(closed) = closing.closed {
-                let voter = place.0.clone();
+                let voter = voter.clone();
                 let intents = closing.intents;
                 return vec![ClosingAnswer {
                     voter,
@@ -156,20 +159,24 @@ impl Voters {
     /// until the comparison times out.
     async fn find_omitted_record(
         &self,
-        context: (&Approver, &JurisdictionTrust),
-        (voter, first): (&Name, ReadEvidence),
+        approver: &Approver,
+        trust: &JurisdictionTrust,
+        voter: &Name,
+        first: ReadEvidence,
         listed: &mut ListedRecords,
     ) -> Option<OmittedRecord> {
-        let own_name = &context.0.config.name;
+        let own_name = &approver.config.name;
         let started_at = Instant::now();
         loop {
             let from = listed.next_index();
             let read = ReadEvidence { from, ..first };
             let places = self
-                .trusted_voter_addresses(context, own_name, read.shard)
+                .trusted_voter_addresses(approver, trust, own_name, read.shard)
                 .await;
             let evidence: Option<Evidence> = match places.get_key_value(voter) {
-                Some(place) => ask_voter(context.0, place, Operation::ReadFrozen, &read).await,
+                Some((voter, addresses)) => {
+                    ask_voter(approver, voter, addresses, Operation::ReadFrozen, &read).await
+                }
                 None => None,
             };
             let page = evidence.map(evidence_page);
@@ -198,7 +205,8 @@ impl Voters {
     /// Returns the addresses of the shard's voters that are in the trust file, except `except`.
     async fn trusted_voter_addresses(
         &self,
-        (approver, trust): (&Approver, &JurisdictionTrust),
+        approver: &Approver,
+        trust: &JurisdictionTrust,
         except: &Name,
         shard: ShardId,
     ) -> VoterAddresses {
@@ -253,7 +261,8 @@ impl Voters {
 /// different vault answers is skipped.
 async fn ask_voter<Message: Serialize, Reply: DeserializeOwned>(
     approver: &Approver,
-    (voter, addresses): (&Name, &BTreeSet<String>),
+    voter: &Name,
+    addresses: &BTreeSet<String>,
     operation: Operation,
     message: &Message,
 ) -> Option<Reply> {
@@ -279,8 +288,10 @@ impl JurisdictionFollower {
     /// Asks the voters of a partition other than the home group which selection they fixed for a
     /// request.
     async fn ask_fixed_selections(&self, except: &Name, query: CompareReplica) -> Vec<VoterAnswer> {
-        let context = (&*self.approver, &self.trust);
-        let replies = self.voters.ask_replicas(context, except, &query).await;
+        let replies = self
+            .voters
+            .ask_replicas(&*self.approver, &self.trust, except, &query)
+            .await;
         self.extract_fixed_selections(replies, query.shard.partition)
     }
 
@@ -313,13 +324,14 @@ impl JurisdictionFollower {
         &mut self,
         link: &Link,
         home: &[VoterAnswer],
-        (request, labels): (&LoggedRequest, &VerifiedLabels),
+        request: &LoggedRequest,
+        labels: &VerifiedLabels,
         due: &mut ReleaseToCheck,
     ) -> Result<ConfirmedSelection, StepError> {
         let answers = match due.fetched.comparison.take() {
             Some(comparison) => comparison.await.map_err(|_| FollowerError::Ended)?,
             None => {
-                self.matching_voter_answers(home, (request, labels), due)
+                self.matching_voter_answers(home, request, labels, due)
                     .await?
             }
         };
@@ -338,7 +350,8 @@ impl JurisdictionFollower {
     async fn matching_voter_answers(
         &self,
         home: &[VoterAnswer],
-        (request, labels): (&LoggedRequest, &VerifiedLabels),
+        request: &LoggedRequest,
+        labels: &VerifiedLabels,
         due: &mut ReleaseToCheck,
     ) -> Result<Vec<VoterAnswer>, StepError> {
         let other_partitions =
@@ -369,7 +382,7 @@ impl JurisdictionFollower {
             self.approver.metrics.contradicted.inc();
         }
         if has_room(&self.releases) {
-            due.fetched.comparison = Some(self.compare_lists(answers, (request, labels)));
+            due.fetched.comparison = Some(self.compare_lists(answers, request, labels));
         }
         Err(StepError::Behind)
     }
@@ -379,7 +392,8 @@ impl JurisdictionFollower {
     fn compare_lists(
         &self,
         answers: Vec<VoterAnswer>,
-        (request, labels): (&LoggedRequest, &VerifiedLabels),
+        request: &LoggedRequest,
+        labels: &VerifiedLabels,
     ) -> PendingComparison {
         let follower = self.log.follower();
         let policies = &self.policies;
@@ -399,14 +413,15 @@ impl JurisdictionFollower {
         let trust = self.trust.clone();
         AbortOnDropHandle::new(tokio::spawn(async move {
             let voters = &*voters;
-            let context = (&*approver, &trust);
+            let (approver, trust) = (&*approver, &trust);
             let comparisons =
                 answers
                     .into_iter()
                     .map(|(mut answer, first, mut listed)| async move {
                         if let Some(listed) = &mut listed {
-                            let of = (&answer.voter, first);
-                            answer.omitted = voters.find_omitted_record(context, of, listed).await;
+                            answer.omitted = voters
+                                .find_omitted_record(approver, trust, &answer.voter, first, listed)
+                                .await;
                         }
                         answer
                     });

@@ -224,7 +224,7 @@ impl JurisdictionFollower {
             tracing::error!(shard = %self.shard, %error, "the keys for a certificate do not belong to this member");
         }
         self.approver
-            .erase_again(&mut keys, certificate, (lifecycle, &self.attested_erasures))?;
+            .erase_again(&mut keys, certificate, lifecycle, &self.attested_erasures)?;
         Ok(())
     }
 

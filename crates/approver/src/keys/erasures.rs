@@ -26,9 +26,10 @@ use bailiwick_envelope::schedule::{DAY, Retention};
 use bailiwick_service::exposition::JurisdictionGauge;
 use bailiwick_transport::Operation;
 use bailiwick_types::limits::CERTIFICATE_PERIODS;
-use bailiwick_types::{CertificateId, HoldId, Jurisdiction, KeyId, Timestamp};
+use bailiwick_types::{CertificateId, Jurisdiction, KeyId, Timestamp};
 use tokio::time::Instant;
 
+use super::hold_store::CapsuleSetId;
 use super::holds::CAPSULES_AGAIN;
 use super::keystore::KeystoreError;
 use crate::Approver;
@@ -59,7 +60,7 @@ pub(crate) struct ErasureProgress {
     /// The reason last reported for keeping each due period's keys.
     reported: BTreeMap<KeyId, EraseDecision>,
     /// The time of the last attempt to make capsules, for each hold and key period.
-    capsules: BTreeMap<(HoldId, KeyId), Instant>,
+    capsules: BTreeMap<CapsuleSetId, Instant>,
     /// The time since which each period's keys have been kept only so that this approver can add
     /// its own capsules.
     kept_for_coverage_since: BTreeMap<KeyId, Instant>,
@@ -78,7 +79,7 @@ impl ErasureProgress {
 
     /// Returns whether the approver recently tried to make capsules for this hold and key period,
     /// successfully or not.
-    pub(super) fn has_tried(&self, place: (HoldId, KeyId)) -> bool {
+    pub(super) fn has_tried(&self, place: CapsuleSetId) -> bool {
         self.capsules
             .get(&place)
             .is_some_and(|last| last.elapsed() < CAPSULES_AGAIN)
@@ -96,7 +97,7 @@ impl ErasureProgress {
     }
 
     /// Records an attempt to make capsules for this hold and key period.
-    pub(super) fn note_try(&mut self, place: (HoldId, KeyId)) {
+    pub(super) fn note_try(&mut self, place: CapsuleSetId) {
         self.capsules.insert(place, Instant::now());
     }
 }
@@ -137,7 +138,8 @@ impl Approver {
         &self,
         keys: &mut MemberKeys,
         certificate: &VerifiedCertificate,
-        (lifecycle, attested): (&KeyLifecycle, &OwnErasures),
+        lifecycle: &KeyLifecycle,
+        attested: &OwnErasures,
     ) -> Result<(), KeystoreError> {
         let is_erased = |kid: &KeyId| lifecycle.erased_at(*kid).is_some() || attested.contains(kid);
         let erased = (0..certificate.body().periods.len())
@@ -296,8 +298,8 @@ impl JurisdictionFollower {
             self.erasure_progress.unconfirmed = None;
             for closed in &due {
                 if let Some(certificate) = self.own_certificate(link, closed.kid).await? {
-                    let due = (&certificate, closed);
-                    self.advance_erasure(link, &checkpoint, due).await?;
+                    self.advance_erasure(link, &checkpoint, &certificate, closed)
+                        .await?;
                 }
             }
             self.destroy_ended(link, &checkpoint, &capsules).await?;
@@ -441,7 +443,8 @@ impl JurisdictionFollower {
         &mut self,
         link: &Link,
         checkpoint: &CommitteesCheckpoint,
-        (certificate, closed): (&VerifiedCertificate, &PeriodClosed),
+        certificate: &VerifiedCertificate,
+        closed: &PeriodClosed,
     ) -> Result<(), FollowerError> {
         let jurisdiction = self.shard.jurisdiction;
         let kid = closed.kid;
@@ -449,10 +452,9 @@ impl JurisdictionFollower {
         let follower = self.log.follower();
         let grace = DAY * u32::from(approver.config.grace_days);
         let lifecycle = follower.key_lifecycle();
-        let when = (grace, follower.log_time());
-        let decision = lifecycle.decide_erasure(certificate, closed, when);
+        let log_time = follower.log_time();
+        let decision = lifecycle.decide_erasure(certificate, closed, grace, log_time);
         let is_begun = lifecycle.erased_at(kid).is_some();
-        let due = (certificate, closed);
         if let Some(decision) = decision.filter(|decision| !decision.erases() && !is_begun) {
             if self.erasure_progress.reported.insert(kid, decision) != Some(decision) {
                 tracing::warn!(
@@ -463,7 +465,9 @@ impl JurisdictionFollower {
                      needs them"
                 );
             }
-            return self.keep_capsules(link, checkpoint, due).await;
+            return self
+                .keep_capsules(link, checkpoint, certificate, closed)
+                .await;
         }
         if !is_begun && self.lacks_capsules(closed) {
             if let Some(decision) = decision
@@ -476,13 +480,17 @@ impl JurisdictionFollower {
                      are kept until the capsules are made again"
                 );
             }
-            return self.keep_capsules(link, checkpoint, due).await;
+            return self
+                .keep_capsules(link, checkpoint, certificate, closed)
+                .await;
         }
         // The grace time is over, and only a bare quorum has capsules. If this approver can still
         // make its own, it does so before it destroys the keys.
         let thin = matches!(decision, Some(EraseDecision::EraseWithAlarm(_)));
         if thin && !is_begun && self.erasure_progress.may_wait(kid) && self.could_keep(closed) {
-            return self.keep_capsules(link, checkpoint, due).await;
+            return self
+                .keep_capsules(link, checkpoint, certificate, closed)
+                .await;
         }
         let Some(confirmed) = self.confirm_closing(link, checkpoint, kid).await else {
             return Ok(());
@@ -490,7 +498,13 @@ impl JurisdictionFollower {
         loop {
             let mut keys = approver.keys.lock().await;
             let lifecycle = self.log.follower().key_lifecycle();
-            match keys.next_erasure(certificate, &confirmed, lifecycle, &self.trust, when)? {
+            match keys.next_erasure(
+                certificate,
+                &confirmed,
+                lifecycle,
+                &self.trust,
+                (grace, log_time),
+            )? {
                 ErasureAction::Destroy => {
                     self.drop_opened_parts(DestroyedSecret::Period(kid));
                     approver.destroy_period_key(&mut keys, jurisdiction, kid)?;

@@ -24,8 +24,11 @@ use crate::wrapping::{KeyFolder, damaged_file_error, io_error_for, read, wipe};
 /// The extensions of the files that an interrupted write or removal leaves behind.
 const UNFINISHED: [&str; 2] = ["new", "gone"];
 
+/// Identifies the capsules that the approver keeps for one hold in one key period.
+pub(crate) type CapsuleSetId = (HoldId, KeyId);
+
 /// For each jurisdiction, the holds and key periods that have capsules on disk.
-type CapsulePlaces = BTreeMap<Jurisdiction, Vec<(HoldId, KeyId)>>;
+type CapsulePlaces = BTreeMap<Jurisdiction, Vec<CapsuleSetId>>;
 
 /// A cache of the listing of each capsule folder, which is needed after every cosigned checkpoint.
 /// Every change to a folder clears its entry. This cannot race, because a single follower both
@@ -44,7 +47,7 @@ impl Keystore {
         self.data.join(jurisdiction.as_str()).join("holds")
     }
 
-    fn capsules_path(&self, jurisdiction: Jurisdiction, (hold, kid): (HoldId, KeyId)) -> PathBuf {
+    fn capsules_path(&self, jurisdiction: Jurisdiction, (hold, kid): CapsuleSetId) -> PathBuf {
         let name = format!("{}.{}", Digest(hold.0), Digest(kid.0));
         self.holds_folder(jurisdiction).join(name)
     }
@@ -156,7 +159,7 @@ impl Keystore {
     pub(crate) fn keep_capsules(
         &self,
         jurisdiction: Jurisdiction,
-        place: (HoldId, KeyId),
+        place: CapsuleSetId,
         capsules: &[Capsule],
     ) -> Result<(), KeystoreError> {
         self.listed.lock().remove(&jurisdiction);
@@ -173,14 +176,14 @@ impl Keystore {
     pub(crate) fn read_capsules(
         &self,
         jurisdiction: Jurisdiction,
-        place: (HoldId, KeyId),
+        place: CapsuleSetId,
     ) -> Result<Option<Vec<Capsule>>, KeystoreError> {
         read_encoded(&self.capsules_path(jurisdiction, place), "no capsules")
     }
 
     /// Returns whether both the capsule file for a hold and key period, and the hold's key, are on
     /// disk.
-    pub(super) fn has_capsules(&self, jurisdiction: Jurisdiction, place: (HoldId, KeyId)) -> bool {
+    pub(super) fn has_capsules(&self, jurisdiction: Jurisdiction, place: CapsuleSetId) -> bool {
         let key = self.hold_key(jurisdiction, place.0);
         self.capsules_path(jurisdiction, place).exists() && matches!(key, Ok(Some(_)))
     }
@@ -193,7 +196,7 @@ impl Keystore {
     pub(crate) fn list_stored_capsules(
         &self,
         jurisdiction: Jurisdiction,
-    ) -> Result<Vec<(HoldId, KeyId)>, KeystoreError> {
+    ) -> Result<Vec<CapsuleSetId>, KeystoreError> {
         if let Some(listed) = self.listed.lock().get(&jurisdiction) {
             return Ok(listed.clone());
         }
@@ -202,7 +205,7 @@ impl Keystore {
         Ok(stored)
     }
 
-    fn list_held(&self, jurisdiction: Jurisdiction) -> Result<Vec<(HoldId, KeyId)>, KeystoreError> {
+    fn list_held(&self, jurisdiction: Jurisdiction) -> Result<Vec<CapsuleSetId>, KeystoreError> {
         let folder = self.holds_folder(jurisdiction);
         let mut stored = Vec::new();
         for path in files::entries(&folder).map_err(io_error_for(&folder))? {
@@ -228,7 +231,7 @@ impl Keystore {
     pub(crate) fn destroy_capsules(
         &self,
         jurisdiction: Jurisdiction,
-        place: (HoldId, KeyId),
+        place: CapsuleSetId,
     ) -> Result<(), KeystoreError> {
         self.listed.lock().remove(&jurisdiction);
         let (hold, _) = place;

@@ -16,8 +16,9 @@ use bailiwick_envelope::erasure::ErasureStep;
 use bailiwick_envelope::hold::{CapsuleStatement, HoldQuorum};
 use bailiwick_service::clock;
 use bailiwick_transport::Operation;
-use bailiwick_types::{Digest, HoldId, KeyId, Timestamp};
+use bailiwick_types::{Digest, KeyId, Timestamp};
 
+use super::hold_store::CapsuleSetId;
 use super::keystore::KeystoreError;
 use crate::follow::connections::{Link, LinkError};
 use crate::follow::jurisdiction_follower::{FollowerError, JurisdictionFollower};
@@ -55,7 +56,8 @@ impl JurisdictionFollower {
         &mut self,
         link: &Link,
         committees: &CommitteesCheckpoint,
-        (certificate, closed): (&VerifiedCertificate, &PeriodClosed),
+        certificate: &VerifiedCertificate,
+        closed: &PeriodClosed,
     ) -> Result<(), FollowerError> {
         let Some(signed) = &self.cosigned else {
             return Ok(());
@@ -91,7 +93,7 @@ impl JurisdictionFollower {
                 continue;
             };
             let result = self
-                .make_and_store_capsules(&checkpoint, certificate, (kid, *held), &pages)
+                .make_and_store_capsules(&checkpoint, certificate, kid, *held, &pages)
                 .await;
             match result {
                 Ok(statement) => {
@@ -194,7 +196,8 @@ impl JurisdictionFollower {
         &self,
         checkpoint: &CosignedCheckpoint,
         certificate: &VerifiedCertificate,
-        (kid, held): (KeyId, HeldInPeriod),
+        kid: KeyId,
+        held: HeldInPeriod,
         pages: &[EvidencePage],
     ) -> Result<CapsuleStatement, CapsulesError> {
         let shard = self.shard;
@@ -242,7 +245,7 @@ impl JurisdictionFollower {
         &mut self,
         link: &Link,
         checkpoint: &CommitteesCheckpoint,
-        stored: &[(HoldId, KeyId)],
+        stored: &[CapsuleSetId],
     ) -> Result<(), FollowerError> {
         for (hold, kid) in stored.iter().copied() {
             let lifecycle = self.log.follower().key_lifecycle();
@@ -269,7 +272,7 @@ impl JurisdictionFollower {
 
     /// Destroys capsules both on disk and in memory. A release that waits for its leaf has the
     /// capsules and the hold's key in memory, and a completed release has the shares from them.
-    fn destroy_capsules(&mut self, place: (HoldId, KeyId)) -> Result<(), KeystoreError> {
+    fn destroy_capsules(&mut self, place: CapsuleSetId) -> Result<(), KeystoreError> {
         self.drop_opened_parts(DestroyedSecret::Capsules(place));
         self.approver
             .keystore

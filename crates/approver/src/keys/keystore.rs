@@ -423,7 +423,8 @@ impl Keystore {
     /// Appends re-supplied session parts. They are durable when this returns.
     pub(crate) fn append_parts(
         &self,
-        (shard, kid): (ShardId, KeyId),
+        shard: ShardId,
+        kid: KeyId,
         file: &mut PartsFile,
         parts: &[SuppliedPart],
     ) -> Result<(), KeystoreError> {

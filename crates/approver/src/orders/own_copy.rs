@@ -174,7 +174,8 @@ impl<'a> MemberFiles<'a> {
         let document = opened.document();
         let mut read = reader
             .read(
-                (opened.seat(), document),
+                opened.seat(),
+                document,
                 subjects.as_ref(),
                 &order_copy.request,
             )

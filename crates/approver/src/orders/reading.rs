@@ -70,7 +70,8 @@ impl OrderEvaluator<'_> {
     /// cannot be read.
     pub(crate) async fn read(
         &self,
-        (seat, document): (Seat, &OrderDocument),
+        seat: Seat,
+        document: &OrderDocument,
         subjects: Option<&SubjectsConfirmed>,
         request: &DisclosureRequest,
     ) -> anyhow::Result<CheckedOrder> {

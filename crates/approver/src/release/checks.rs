@@ -203,7 +203,7 @@ impl JurisdictionFollower {
         // leader but are not counted in any budget yet.
         let posted = self.releases.values().filter_map(Release::approvable);
         policy
-            .check_budget_with_posted(posted, (&self.trust, follower), &quorum, now)
+            .check_budget_with_posted(posted, &self.trust, follower, &quorum, now)
             .map_err(refusal_error)?;
         due.note_room();
         let touched =
@@ -212,10 +212,10 @@ impl JurisdictionFollower {
             .fetch_verified_labels(link, &logged, &quorum, &touched, &inputs.evidence)
             .await?;
         let confirmed = self
-            .confirm_selection(link, &inputs.voter_answers, (&logged, &labels), due)
+            .confirm_selection(link, &inputs.voter_answers, &logged, &labels, due)
             .await?;
         let indexed = self
-            .check_against_indexes(link, &checkpoint, (&logged, &labels), due)
+            .check_against_indexes(link, &checkpoint, &logged, &labels, due)
             .await?;
         let follower = self.log.follower();
         let compared = (&confirmed, &indexed);

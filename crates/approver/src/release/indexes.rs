@@ -29,7 +29,8 @@ impl JurisdictionFollower {
         &mut self,
         link: &Link,
         checkpoint: &FoldedCheckpoint,
-        (request, labels): (&LoggedRequest, &VerifiedLabels),
+        request: &LoggedRequest,
+        labels: &VerifiedLabels,
         due: &mut ReleaseToCheck,
     ) -> Result<IndexedSelection, StepError> {
         let log = (checkpoint, self.log.follower());

@@ -176,7 +176,7 @@ impl JurisdictionFollower {
         AbortOnDropHandle::new(tokio::spawn(async move {
             let order = ReadOrder { shard, request };
             let page = first_page(shard, request);
-            let replicas = voters.ask_replicas((&approver, &trust), link.node_name(), &compared);
+            let replicas = voters.ask_replicas(&approver, &trust, link.node_name(), &compared);
             tokio::try_join!(
                 link.call(Operation::ReadOrder, &order),
                 read_evidence(&link, &page),

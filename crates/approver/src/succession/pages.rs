@@ -30,7 +30,8 @@ pub(super) struct CollectedSession {
 /// reason why it has nothing to send. `supplied` has this approver's own re-supplied parts, if it
 /// is itself a successor.
 pub(super) fn give_page(
-    (keys, trust): (&MemberKeys, &JurisdictionTrust),
+    keys: &MemberKeys,
+    trust: &JurisdictionTrust,
     update: UpdateInForce<'_>,
     sessions: Vec<SessionHeader>,
     supplied: &BTreeMap<SessionId, Option<SealedPart>>,
@@ -45,7 +46,8 @@ pub(super) fn give_page(
 /// Combines the other members' re-supply messages into the successor's part of each session, in the
 /// order of `sessions`.
 pub(super) fn collect_page(
-    (keys, trust): (&MemberKeys, &JurisdictionTrust),
+    keys: &MemberKeys,
+    trust: &JurisdictionTrust,
     update: UpdateInForce<'_>,
     sessions: Vec<(u32, SessionHeader)>,
     messages: &[Resupply],

@@ -227,7 +227,7 @@ impl Resupplier {
             .keystore
             .find_supplied_parts(self.shard, kid, &sessions)?;
         let keys = self.approver.keys.blocking_lock();
-        let holder_messages = give_page((&*keys, &self.trust), update, task.sessions, &supplied);
+        let holder_messages = give_page(&*keys, &self.trust, update, task.sessions, &supplied);
         drop(keys);
         let count = holder_messages.len();
         let mut messages = Vec::with_capacity(count);
@@ -422,8 +422,7 @@ impl Resupplier {
             return Ok(false);
         }
         let keys = self.approver.keys.blocking_lock();
-        let context = (&*keys, &self.trust);
-        let collected = collect_page(context, update, page.sessions, &page.messages);
+        let collected = collect_page(&*keys, &self.trust, update, page.sessions, &page.messages);
         drop(keys);
         let count = collected.len();
         let parts: Vec<SuppliedPart> = collected
@@ -431,8 +430,9 @@ impl Resupplier {
             .map_while(|session| self.entry_to_store(session, taking.have_all_answered))
             .collect();
         let approver = &self.approver;
-        let place = (self.shard, taking.kid);
-        approver.keystore.append_parts(place, file, &parts)?;
+        approver
+            .keystore
+            .append_parts(self.shard, taking.kid, file, &parts)?;
         let before = approver.metrics.resupplied.get();
         let part_count = parts.len() as u64;
         approver.metrics.resupplied.inc_by(part_count);

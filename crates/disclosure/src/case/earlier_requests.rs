@@ -309,7 +309,7 @@ impl EarlierRequests {
                 continue;
             }
             let refused = history.is_some_and(|history| history.refusal().is_some());
-            if !released && !refused && replaces_earlier(follower, request, (id, earlier)) {
+            if !released && !refused && replaces_earlier(follower, request, id, earlier) {
                 continue;
             }
             let same_subject = earlier
@@ -367,7 +367,8 @@ fn has_order(follower: &LogFollower, request: RequestId) -> bool {
 fn replaces_earlier(
     follower: &LogFollower,
     request: &DisclosureRequest,
-    (id, earlier): (RequestId, &EarlierRequest),
+    id: RequestId,
+    earlier: &EarlierRequest,
 ) -> bool {
     let is_later_generation =
         earlier.reference == request.reference && earlier.generation < request.generation;

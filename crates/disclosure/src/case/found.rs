@@ -133,13 +133,13 @@ pub(crate) fn find_subjects(
     {
         sources.check_allowed(identifier.category())?;
     }
-    let window = order_time_window(opened)?;
+    let (from, to) = order_time_window(opened)?;
     let mut subjects = FoundSubjects::new();
     for (text, record) in &search_results.records {
         let identifier = Identifier::parse(text)
             .filter(|_| accounts.contains(text))
             .ok_or(SearchResultRefusal::NotNamed)?;
-        let subject = sources.verify_record_subject(opened, &identifier, record, window)?;
+        let subject = sources.verify_record_subject(opened, &identifier, record, from, to)?;
         subjects.entry(text.clone()).or_default().insert(subject);
     }
     Ok(subjects)
@@ -175,7 +175,8 @@ impl SearchResultSources<'_> {
         opened: &OpenedOrder<'_>,
         identifier: &Identifier,
         record: &FoundRecord,
-        (from, to): (Minute, Minute),
+        from: Minute,
+        to: Minute,
     ) -> Result<SubjectPseudonym, SearchResultRefusal> {
         let label = &record.label;
         let body = &record.header.body;

@@ -164,7 +164,7 @@ impl CommitteesCheckpoint {
         let reference = check_recomputed_root(signed, trust, follower)?;
         let mut cosigned_at = now;
         for role in Role::ALL {
-            let oldest = count_role(signed, trust, (role, 0), now)?;
+            let oldest = count_role(signed, trust, role, 0, now)?;
             cosigned_at = cosigned_at.min(oldest);
         }
         Ok(Self {
@@ -209,7 +209,7 @@ impl CosignedCheckpoint {
         let required = trust.cosignatures();
         for role in Role::ALL {
             if required.required_from(role) > 0 {
-                count_role(signed, trust, (role, required.required_from(role)), now)?;
+                count_role(signed, trust, role, required.required_from(role), now)?;
             }
         }
         let has_cosigned = |key: &NoteVerifier| {
@@ -335,7 +335,8 @@ fn cosignatures_needed(trust: &JurisdictionTrust, role: Role) -> usize {
 fn count_role(
     signed: &SignedCheckpoint,
     trust: &JurisdictionTrust,
-    (role, asked): (Role, usize),
+    role: Role,
+    asked: usize,
     now: Timestamp,
 ) -> Result<Timestamp, CheckpointRefusal> {
     let cache = &trust.verified_cosignatures;

@@ -214,7 +214,8 @@ impl PolicyPassed {
     pub fn check_budget_with_posted<'a>(
         &self,
         posted: impl Iterator<Item = &'a ApprovableRelease>,
-        (trust, follower): (&JurisdictionTrust, &LogFollower),
+        trust: &JurisdictionTrust,
+        follower: &LogFollower,
         quorum: &QuorumCertificate,
         now: Timestamp,
     ) -> Result<(), PolicyRefusal> {

@@ -176,7 +176,7 @@ impl QuorumCertificate {
             .filter(|(_, at)| at.index < size)
             .ok_or(missing)?;
         let at = request.place().logged_at;
-        let certificates = verify_involved_certificates(certificates, follower, trust, (size, at))?;
+        let certificates = verify_involved_certificates(certificates, follower, trust, size, at)?;
         let newest = newest_certificate_before(request, known, follower, trust);
         let ballot = Ballot {
             newest: newest.as_ref(),
@@ -255,7 +255,8 @@ fn verify_involved_certificates(
     certificates: &[VerifiedCertificate],
     follower: &LogFollower,
     trust: &JurisdictionTrust,
-    (size, at): (u64, Timestamp),
+    size: u64,
+    at: Timestamp,
 ) -> Result<BTreeMap<CertificateId, VerifiedCertificate>, QuorumRefusal> {
     if certificates.is_empty() || certificates.len() > LIVE_CERTIFICATES + LASTING_CERTIFICATES {
         return Err(QuorumRefusal::Certificates(certificates.len()));
@@ -328,9 +329,9 @@ impl Ballot<'_> {
         history: &RequestHistory,
         looks: &[LoggedLook],
     ) -> Result<DecisionCount, QuorumRefusal> {
-        let logged = (history, looks);
-        let reconsidered =
-            SecondLookEffect::verify(logged, self.trust, |seat, key| self.key_owner(seat, key));
+        let reconsidered = SecondLookEffect::verify(history, looks, self.trust, |seat, key| {
+            self.key_owner(seat, key)
+        });
         let mut counted: BTreeMap<Seat, CountedDecision> = BTreeMap::new();
         let mut refused: BTreeSet<Seat> = BTreeSet::new();
         let mut next: Option<Timestamp> = None;
@@ -397,7 +398,7 @@ impl Ballot<'_> {
         let of_slot = self
             .certificates
             .values()
-            .all(|c| is_reviewer(c, self.newest, (role, slot), key));
+            .all(|c| is_reviewer(c, self.newest, role, slot, key));
         of_slot.then_some(person)
     }
 
@@ -458,7 +459,8 @@ impl Ballot<'_> {
 fn is_reviewer(
     certificate: &VerifiedCertificate,
     newest: Option<&VerifiedCertificate>,
-    (role, slot): (Role, Slot),
+    role: Role,
+    slot: Slot,
     key: &IdentityKey,
 ) -> bool {
     let Some(member) = certificate.body().committee(role).member(slot) else {

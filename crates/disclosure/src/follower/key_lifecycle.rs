@@ -384,7 +384,8 @@ impl KeyLifecycle {
         &self,
         certificate: &VerifiedCertificate,
         closed: &PeriodClosed,
-        (grace, now): (Duration, Timestamp),
+        grace: Duration,
+        now: Timestamp,
     ) -> Option<EraseDecision> {
         let body = certificate.body();
         let period = body.periods.get(certificate.period_of(&closed.kid)?)?;

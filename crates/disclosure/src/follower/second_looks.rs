@@ -138,7 +138,8 @@ impl SecondLookEffect {
     /// Verifies the logged second looks. One counts only if it is signed by the person who made the
     /// decision. `person` maps a seat and a reviewer's key to that person.
     pub fn verify<'a>(
-        (history, looks): (&RequestHistory, &[LoggedLook]),
+        history: &RequestHistory,
+        looks: &[LoggedLook],
         trust: &JurisdictionTrust,
         person: impl Fn(Seat, &IdentityKey) -> Option<&'a Name>,
     ) -> Self {

@@ -92,7 +92,7 @@ impl MemberKeys {
         confirmed: &ConfirmedClosing,
         lifecycle: &KeyLifecycle,
         trust: &JurisdictionTrust,
-        when: (Duration, Timestamp),
+        (grace, now): (Duration, Timestamp),
     ) -> Result<ErasureAction, ErasureError> {
         let closed = confirmed.closed();
         let kid = confirmed.closed().kid;
@@ -105,7 +105,7 @@ impl MemberKeys {
         }
         let intent = self.erase_intent(certificate, kid, trust)?;
         let decision = lifecycle
-            .decide_erasure(certificate, closed, when)
+            .decide_erasure(certificate, closed, grace, now)
             .ok_or(ErasureError::NoPeriod(kid))?;
         // Keys whose intent was logged in a predecessor of this log are already gone, regardless of
         // holds placed since.

@@ -430,10 +430,7 @@ pub fn reconcile(
     for (request, movements) in &requests {
         let is_search = searches.contains(request);
         imbalances.extend(delivery_imbalance(
-            (*request, is_search),
-            movements,
-            trust,
-            needed,
+            *request, is_search, movements, trust, needed,
         ));
         for ledger in ledgers {
             imbalances.extend(ledger_imbalance(*request, movements, ledger));
@@ -504,7 +501,8 @@ fn intent_signer(intent: &ReleaseIntent, trust: &JurisdictionTrust) -> Option<Me
 /// A release that was never acknowledged counts as zero records delivered. A search releases no
 /// records.
 fn delivery_imbalance(
-    (request, is_search): (RequestId, bool),
+    request: RequestId,
+    is_search: bool,
     movements: &RequestActivity,
     trust: &JurisdictionTrust,
     needed: &dyn Fn(CertificateId, Role) -> Option<u8>,

@@ -293,7 +293,8 @@ impl VerifiedDispute<'_> {
     fn check_log(
         &self,
         follower: &LogFollower,
-        (own, identity): (Seat, IdentityKey),
+        own: Seat,
+        identity: IdentityKey,
     ) -> Result<(), DisputeError> {
         let selection = &self.dispute.selection;
         let facts = follower.facts();
@@ -381,7 +382,7 @@ impl MemberKeys {
             .iter()
             .find(|answer| partial_seat(answer) == seat && answer.verify(&identity).is_ok())
             .ok_or(DisputeError::NotAParty)?;
-        verified.check_log(follower, (seat, identity))?;
+        verified.check_log(follower, seat, identity)?;
         let header = &verified.header;
         let kid = header.body().kid;
         let period_key = self

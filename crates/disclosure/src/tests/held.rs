@@ -386,8 +386,8 @@ fn held_records_are_released_without_keys() {
     }));
     world.log_leaf(LeafContent::PeriodClosed(closed.clone()));
     let erases = |world: &World| {
-        let when = (DAY * 5, world.now);
-        let decision = key_lifecycle(world).decide_erasure(&world.certificate, &closed, when);
+        let decision =
+            key_lifecycle(world).decide_erasure(&world.certificate, &closed, DAY * 5, world.now);
         decision.unwrap().erases()
     };
     assert!(!erases(&world), "nobody keeps capsules yet");

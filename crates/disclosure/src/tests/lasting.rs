@@ -72,7 +72,7 @@ fn a_closed_lasting_period_is_destroyed_a_day_after_its_end_at_the_earliest() {
     let lifecycle = world.follower.key_lifecycle();
     let erases = |now| {
         lifecycle
-            .decide_erasure(&certificate, &closed, (DAY, now))
+            .decide_erasure(&certificate, &closed, DAY, now)
             .unwrap()
             .erases()
     };

@@ -458,9 +458,13 @@ fn release_posted_just_after_midnight_counts_on_both_days() {
     let late = world.approvable(&third, seat).unwrap();
     let beside = |now| {
         let posted = std::iter::once(&posted);
-        let own = (&world.trust, &world.follower);
-        late.policy()
-            .check_budget_with_posted(posted, own, late.quorum(), now)
+        late.policy().check_budget_with_posted(
+            posted,
+            &world.trust,
+            &world.follower,
+            late.quorum(),
+            now,
+        )
     };
     let full = PolicyRefusal::DayBudget {
         used: 6,
@@ -485,10 +489,14 @@ fn a_full_day_delays_an_order_and_stops_no_other() {
     let posted = world.approvable(&first, seat).unwrap();
     let late = world.approvable(&second, seat).unwrap();
     let beside = |world: &World, other| {
-        let own = (&world.trust, &world.follower);
         let posted = std::iter::once(other);
-        late.policy()
-            .check_budget_with_posted(posted, own, late.quorum(), world.now)
+        late.policy().check_budget_with_posted(
+            posted,
+            &world.trust,
+            &world.follower,
+            late.quorum(),
+            world.now,
+        )
     };
     let full = PolicyRefusal::DayBudget {
         used: 3,

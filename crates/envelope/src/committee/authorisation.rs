@@ -116,7 +116,7 @@ impl Authorisation {
             signature: Signature::MISSING,
         };
         signed.signature = sign(key, SignatureTag::Command, |e| {
-            signed.encode_fields(e, group, action);
+            signed.encode_fields(e, group.0, group.1, action);
         });
         signed
     }
@@ -126,17 +126,12 @@ impl Authorisation {
     /// # Errors
     /// [`SignatureError`] when it did not.
     pub fn verify(&self, group: (&str, ShardId), action: &Action) -> Result<(), SignatureError> {
-        let fill = |e: &mut Encoder| self.encode_fields(e, group, action);
+        let fill = |e: &mut Encoder| self.encode_fields(e, group.0, group.1, action);
         self.key
             .verify(SignatureTag::Command, fill, &self.signature)
     }
 
-    fn encode_fields(
-        &self,
-        encoder: &mut Encoder,
-        (origin, shard): (&str, ShardId),
-        action: &Action,
-    ) {
+    fn encode_fields(&self, encoder: &mut Encoder, origin: &str, shard: ShardId, action: &Action) {
         encoder
             .text(origin)
             .text(shard.jurisdiction.as_str())

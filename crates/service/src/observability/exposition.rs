@@ -139,10 +139,14 @@ impl Exposition<'_> {
         help: &str,
         samples: impl IntoIterator<Item = (L, f64)>,
     ) -> Result<(), Error> {
-        let description = (name, unit, help, MetricType::Gauge);
-        self.write_family(description, samples, |sample, value| {
-            sample.encode_gauge(&value)
-        })
+        self.write_family(
+            name,
+            unit,
+            help,
+            MetricType::Gauge,
+            samples,
+            |sample, value| sample.encode_gauge(&value),
+        )
     }
 
     /// Writes a counter. `_total` is appended to its name.
@@ -153,10 +157,14 @@ impl Exposition<'_> {
         help: &str,
         samples: impl IntoIterator<Item = (L, f64)>,
     ) -> Result<(), Error> {
-        let description = (name, unit, help, MetricType::Counter);
-        self.write_family(description, samples, |sample, value| {
-            sample.encode_counter::<NoLabelSet, _, f64>(&value, None)
-        })
+        self.write_family(
+            name,
+            unit,
+            help,
+            MetricType::Counter,
+            samples,
+            |sample, value| sample.encode_counter::<NoLabelSet, _, f64>(&value, None),
+        )
     }
 
     /// Writes a histogram of durations in seconds.
@@ -166,17 +174,26 @@ impl Exposition<'_> {
         help: &str,
         samples: impl IntoIterator<Item = (L, Distribution)>,
     ) -> Result<(), Error> {
-        let description = (name, Some(Unit::Seconds), help, MetricType::Histogram);
-        self.write_family(description, samples, |sample, counted| {
-            let sum = counted.sum;
-            let count = counted.count;
-            sample.encode_histogram::<NoLabelSet>(sum, count, &counted.buckets, None)
-        })
+        self.write_family(
+            name,
+            Some(Unit::Seconds),
+            help,
+            MetricType::Histogram,
+            samples,
+            |sample, counted| {
+                let sum = counted.sum;
+                let count = counted.count;
+                sample.encode_histogram::<NoLabelSet>(sum, count, &counted.buckets, None)
+            },
+        )
     }
 
     fn write_family<L: EncodeLabelSet + Copy + 'static, Value>(
         &mut self,
-        (name, unit, help, kind): (&str, Option<Unit>, &str, MetricType),
+        name: &str,
+        unit: Option<Unit>,
+        help: &str,
+        kind: MetricType,
         samples: impl IntoIterator<Item = (L, Value)>,
         write: impl Fn(&mut MetricEncoder<'_>, Value) -> Result<(), Error>,
     ) -> Result<(), Error> {

@@ -457,7 +457,7 @@ fn run_random_history(seed: u64) -> Result<(), Violation> {
 
 /// Runs [`SCRIPT`] until the power fails, after `cut` disk operations of the step `cut_step`.
 /// Returns whether that interrupted the step.
-fn run_script_with_power_cut(seed: u64, (cut_step, cut): (usize, u64)) -> Result<bool, Violation> {
+fn run_script_with_power_cut(seed: u64, cut_step: usize, cut: u64) -> Result<bool, Violation> {
     let mut world = World::new(0);
     for step in &SCRIPT[..cut_step] {
         world.take_step(*step, false)?;
@@ -496,7 +496,7 @@ fn a_power_cut_at_every_write_loses_nothing_and_keeps_no_erased_row() {
     for step in 2..SCRIPT.len() {
         for cut in 0.. {
             cuts += 1;
-            match run_script_with_power_cut(cuts, (step, cut)) {
+            match run_script_with_power_cut(cuts, step, cut) {
                 Ok(true) => {}
                 Ok(false) => break,
                 Err(violation) => panic!("after {cut} writes of step {step}: {violation}"),

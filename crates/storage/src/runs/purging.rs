@@ -152,7 +152,8 @@ fn copy_without(
 
 /// Calls `take` for each row of a page that is not among the `hits`.
 fn for_each_surviving_row(
-    (opened, page): (&Arc<OpenSegment>, usize),
+    opened: &Arc<OpenSegment>,
+    page: usize,
     hits: &Hits,
     mut take: impl FnMut(RowVersion<'_>) -> Result<(), StoreError>,
 ) -> Result<(), StoreError> {
@@ -185,7 +186,7 @@ fn append_version_without_hits(
     for (page, extent) in opened.index.pages.iter().enumerate() {
         let pages_before = writer.index.pages.len();
         if hits.contains_key(&page) {
-            for_each_surviving_row((opened, page), hits, |row| writer.push(row))?;
+            for_each_surviving_row(opened, page, hits, |row| writer.push(row))?;
             writer.end_page()?;
             retired.push(*extent);
         } else {
@@ -196,7 +197,7 @@ fn append_version_without_hits(
         }
     }
     let mut last = Vec::new();
-    for_each_surviving_row((opened, last_page), hits, |(key, _)| {
+    for_each_surviving_row(opened, last_page, hits, |(key, _)| {
         key.clone_into(&mut last);
         Ok(())
     })?;

@@ -32,7 +32,7 @@ fn seats(world: &World) -> Vec<(Role, Slot)> {
     world.members.keys().copied().collect()
 }
 
-fn attest(world: &World, kid: KeyId, (role, slot): (Role, Slot)) -> ErasureAttestation {
+fn attest(world: &World, kid: KeyId, role: Role, slot: Slot) -> ErasureAttestation {
     let identity = &world.members[&(role, slot)].identity;
     let attestation = ErasureAttestation::sign(kid, role, slot, identity);
     ErasureAttestation::from_bytes(&attestation.to_bytes()).unwrap()
@@ -53,7 +53,7 @@ fn shred_status_needs_all_of_one_role() {
         // none of them lied.
         for number in 1..members {
             for role in Role::ALL {
-                attested.push(attest(&world, kid, (role, slot(number))));
+                attested.push(attest(&world, kid, role, slot(number)));
             }
             let expected = if number < breaks {
                 ShredState::Readable
@@ -66,9 +66,9 @@ fn shred_status_needs_all_of_one_role() {
         let signer = &world.members[&(Role::Workflow, slot(1))].identity;
         let honest = attested.len();
         attested.extend(attested.clone());
-        attested.push(attest(&world, other, last));
+        attested.push(attest(&world, other, Role::LegalReview, slot(members)));
         attested.push(ErasureAttestation::sign(kid, last.0, last.1, signer));
-        let mut damaged = attest(&world, kid, last);
+        let mut damaged = attest(&world, kid, Role::LegalReview, slot(members));
         damaged.signature.0[0] ^= 1;
         attested.push(damaged);
         assert_eq!(attested.len(), 2 * honest + 3);
@@ -80,7 +80,7 @@ fn shred_status_needs_all_of_one_role() {
         for role in status.roles {
             assert_eq!(role.missing, SlotMask::of(slot(members)));
         }
-        attested.push(attest(&world, kid, last));
+        attested.push(attest(&world, kid, Role::LegalReview, slot(members)));
         assert_eq!(state(&attested), ShredState::Shredded(Role::LegalReview));
         assert_eq!(
             shred_status(&roster, other, &attested).unwrap().state,

@@ -59,7 +59,8 @@ fn successor(world: &mut World, number: u8, name: &str) -> Successor {
 fn update(
     roster: &Roster,
     after: Option<(u32, Digest)>,
-    (role, number): (Role, u8),
+    role: Role,
+    number: u8,
     departure: Departure,
     successor: Option<&Successor>,
 ) -> RosterUpdate {
@@ -99,7 +100,7 @@ fn sign(
 fn replace_member(world: &mut World, departure: Departure) -> (Roster, Successor, Digest) {
     let mut roster = Roster::new(world.certificate.clone());
     let new = successor(world, 1, "w1-b");
-    let change = update(&roster, None, (Role::Workflow, 1), departure, Some(&new));
+    let change = update(&roster, None, Role::Workflow, 1, departure, Some(&new));
     let n = world.certificate.body().workflow.threshold.members();
     let others: Vec<u8> = (2..=n).collect();
     let of_legal = world.certificate.body().legal_review.threshold.members();
@@ -143,8 +144,14 @@ fn a_certificate_has_at_most_32_updates() {
     let mut last = None;
     for number in 1..=33 {
         let new = successor(&mut world, 1, &format!("w1-{number}"));
-        let at = (Role::Workflow, 1);
-        let change = update(&roster, last, at, Departure::Retired, Some(&new));
+        let change = update(
+            &roster,
+            last,
+            Role::Workflow,
+            1,
+            Departure::Retired,
+            Some(&new),
+        );
         let signed = sign(change, &world, &[2, 3], &[1, 2]);
         let admitted = roster.admit(signed, world.now.plus(ROSTER_DELAY * number));
         if number as usize <= ROSTER_UPDATES {
@@ -163,12 +170,12 @@ fn a_roster_changes_only_by_t_of_each_role() {
     let mut world = World::new();
     let new = successor(&mut world, 1, "w1-b");
     let mut roster = Roster::new(world.certificate.clone());
-    let at = (Role::Workflow, 1);
     let change = || {
         update(
             &Roster::new(world.certificate.clone()),
             None,
-            at,
+            Role::Workflow,
+            1,
             Departure::Lost,
             Some(&new),
         )
@@ -299,13 +306,7 @@ fn effective_threshold_shown() {
     let mut identities: Vec<SigningKey> = Vec::new();
     for (number, departure, effective, stops) in steps {
         let new = successor(&mut world, number, &format!("w{number}-b"));
-        let change = update(
-            &roster,
-            last,
-            (Role::Workflow, number),
-            departure,
-            Some(&new),
-        );
+        let change = update(&roster, last, Role::Workflow, number, departure, Some(&new));
         let mut signed = sign(change.clone(), &world, &[4, 5], &[1, 2, 3]);
         if number == 1 {
             signed = sign(change, &world, &[2, 4, 5], &[1, 2, 3]);
@@ -331,7 +332,7 @@ fn effective_threshold_shown() {
     assert_eq!(roster.standing().roles[0].against, SlotMask(0b110));
 
     let mut vacant = Roster::new(world.certificate.clone());
-    let change = update(&vacant, None, (Role::LegalReview, 5), Departure::Lost, None);
+    let change = update(&vacant, None, Role::LegalReview, 5, Departure::Lost, None);
     vacant
         .admit(sign(change, &world, &[1, 2, 3], &[1, 2, 3]), world.now)
         .unwrap();
@@ -468,7 +469,8 @@ fn resupply_without_update_refused() {
     let change = update(
         &roster,
         None,
-        (Role::Workflow, 1),
+        Role::Workflow,
+        1,
         Departure::Lost,
         Some(&thief),
     );

@@ -60,7 +60,8 @@ impl World {
         &self,
         case: &Case,
         checkpoint: &FoldedCheckpoint,
-        (request, quorum): (&LoggedRequest, &QuorumCertificate),
+        request: &LoggedRequest,
+        quorum: &QuorumCertificate,
     ) -> Result<VerifiedLabels, ReleaseRefusal> {
         let trust = &self.trust;
         let follower = &self.follower;
@@ -83,7 +84,7 @@ impl World {
         let request = self.logged_request(checkpoint, &case.request).unwrap();
         let quorum = self.verify_quorum(checkpoint, case).unwrap();
         let labels = self
-            .verify_labels(case, &checkpoint, (&request, &quorum))
+            .verify_labels(case, &checkpoint, &request, &quorum)
             .unwrap();
         let trust = &self.trust;
         let follower = &self.follower;
@@ -132,7 +133,7 @@ impl World {
             &known_case,
             now,
         )?;
-        let labels = self.verify_labels(case, &checkpoint, (&request, &quorum))?;
+        let labels = self.verify_labels(case, &checkpoint, &request, &quorum)?;
         let leader = name("vault-1");
         let omitted = ListedRecords::new((&labels, 0), &request, follower, trust, policies)
             .and_then(|listed| self.find_omitted_record(listed));
