@@ -37,13 +37,12 @@ pub use card::{Card, EncryptionKey, Kind, Passkey};
 pub use code::Code;
 pub use error::CeremonyError;
 pub use organisation::{
-    CERTIFICATE_DAYS, LIST_DAYS, Organisation, OrganisationKeys, OwnFiles, Proposal, Publication,
-    State,
+    CERTIFICATE_DAYS, LIST_DAYS, Organisation, OrganisationKeys, Proposal, Publication, State,
 };
 pub use renewal::Renewal;
 pub use roster::{DepartedMember, Member, Roster, Rosters, ServedJurisdiction};
 pub use signed::{DOCUMENT_BYTES, Document};
-pub use trust::DEFAULT_SETTINGS;
+pub use trust::{DEFAULT_SETTINGS, OwnFiles};
 
 #[doc(hidden)]
 #[deprecated(note = "use `Publication`")]

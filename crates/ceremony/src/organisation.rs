@@ -21,7 +21,7 @@ use crate::renewal::Renewal;
 use crate::roster::{Roster, Rosters};
 use crate::shared_keys::SharedKeys;
 use crate::signed::Document;
-use crate::trust::trust_file;
+use crate::trust::{OwnFiles, trust_file};
 
 /// The validity of a member's certificate, in days.
 pub const CERTIFICATE_DAYS: u64 = 365;
@@ -79,17 +79,6 @@ struct IssuedCertificate {
     not_after: Timestamp,
     revoked_at: Option<Timestamp>,
     certificate: String,
-}
-
-/// The files that an organisation keeps for itself. The other organisation never sees the first two.
-#[derive(Clone, Debug, Default)]
-pub struct OwnFiles {
-    /// Its budgets and other settings, in the form of [`crate::DEFAULT_SETTINGS`].
-    pub settings: String,
-    /// Its register of authorities.
-    pub register: Option<String>,
-    /// The revocation lists of its own issuer, if it has one.
-    pub revocations: Option<String>,
 }
 
 /// The result of [`Organisation::publish`].

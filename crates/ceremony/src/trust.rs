@@ -7,8 +7,18 @@ use serde_json::{Map, Value, json};
 
 use crate::card::Kind;
 use crate::error::{CeremonyError, invalid_input_error, require};
-use crate::organisation::OwnFiles;
 use crate::roster::{Member, Roster, Rosters, ServedJurisdiction};
+
+/// The files that an organisation keeps for itself. The other organisation never sees the first two.
+#[derive(Clone, Debug, Default)]
+pub struct OwnFiles {
+    /// Its budgets and other settings, in the form of [`crate::DEFAULT_SETTINGS`].
+    pub settings: String,
+    /// Its register of authorities.
+    pub register: Option<String>,
+    /// The revocation lists of its own issuer, if it has one.
+    pub revocations: Option<String>,
+}
 
 /// The settings with which a new organisation starts.
 pub const DEFAULT_SETTINGS: &str = "\

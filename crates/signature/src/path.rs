@@ -10,7 +10,6 @@ use x509_cert::spki::{AlgorithmIdentifierRef, SubjectPublicKeyInfoRef};
 use x509_parser::prelude::{FromDer, X509Certificate};
 
 use crate::algorithm::has_signed;
-use crate::trusted::DistrustReason;
 
 /// The maximum number of certificates in a path, including the signer's and the trusted issuer's.
 const LENGTH: usize = 8;
@@ -25,6 +24,22 @@ const NAME_CONSTRAINTS: &[u8] = b"\x55\x1d\x1e";
 /// The maximum number of certificates with name constraints in a path. If two of them permit no
 /// common name, `pkix-path` 0.3.2 forgets both, and permits whatever a third one does.
 const CONSTRAINED: usize = 2;
+
+/// The reason why a signer's certificate is not trusted.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum DistrustReason {
+    /// The certificate or one of its issuers has expired, or is not valid yet.
+    NotValid,
+    /// The certificate or one of its issuers was revoked before the document arrived.
+    Revoked,
+    /// The operator's revocation list names the certificate or one of its issuers, with a date
+    /// after the document's arrival.
+    RevokedSince,
+    /// A certificate on the path breaks a rule. The text continues "the certificate ..".
+    Path(&'static str),
+    /// The certificate is not trusted directly, and has no path to a trusted issuer.
+    Unknown,
+}
 
 /// A parsed certificate, with its encoding.
 pub(crate) struct Certificate<'a> {

@@ -19,8 +19,7 @@ use crate::ber::{
     BOOLEAN, CONTEXT_0, CONTEXT_4, Element, Elements, GENERALIZED_TIME, INTEGER, OBJECT_IDENTIFIER,
     OCTET_STRING, SEQUENCE, UTC_TIME, without_zeros,
 };
-use crate::path::{Certificate, is_same_name};
-use crate::trusted::DistrustReason;
+use crate::path::{Certificate, DistrustReason, is_same_name};
 
 /// The maximum number of a document's revocation lists that are checked. It allows two for each
 /// issuer in a chain, and some for other signers.

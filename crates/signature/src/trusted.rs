@@ -9,7 +9,7 @@ use x509_parser::pem::Pem;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
 use crate::ber::Elements;
-use crate::path::{Certificate, PathSearch};
+use crate::path::{Certificate, DistrustReason, PathSearch};
 use crate::revocation::{self, Revocation, RevocationList};
 
 /// The maximum number of trusted certificates, about twice the number of qualified issuers in
@@ -40,22 +40,6 @@ pub enum TrustedError {
     /// The file is not a revocation list, is damaged, or is only a delta list.
     #[error("it is not a complete list of revoked certificates (CRL), or it is damaged")]
     NoList,
-}
-
-/// The reason why a signer's certificate is not trusted.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum DistrustReason {
-    /// The certificate or one of its issuers has expired, or is not valid yet.
-    NotValid,
-    /// The certificate or one of its issuers was revoked before the document arrived.
-    Revoked,
-    /// The operator's revocation list names the certificate or one of its issuers, with a date
-    /// after the document's arrival.
-    RevokedSince,
-    /// A certificate on the path breaks a rule. The text continues "the certificate ..".
-    Path(&'static str),
-    /// The certificate is not trusted directly, and has no path to a trusted issuer.
-    Unknown,
 }
 
 /// Returns the SHA-256 hash of a DER certificate.

@@ -13,10 +13,10 @@ use crate::algorithm::{Hash, Scheme};
 use crate::ber::{INTEGER, OCTET_STRING, SEQUENCE, without_zeros};
 use crate::container::{self, LAYERS, contains, without_armour};
 use crate::message::{self, MESSAGE_DIGEST, Message, SIGNING_CERTIFICATE, SIGNING_TIME, Signer};
-use crate::path::Certificate;
+use crate::path::{Certificate, DistrustReason};
 use crate::pdf::{self, Addition, Additions, ValidationData};
 use crate::revocation::Revocation;
-use crate::trusted::{DistrustReason, TrustedCertificates, fingerprint};
+use crate::trusted::{TrustedCertificates, fingerprint};
 
 /// The maximum number of certificates that are tried for one signature. Normally only one has the
 /// serial number or key identifier that the signature names.

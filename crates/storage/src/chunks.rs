@@ -6,7 +6,7 @@
 
 use std::sync::Mutex;
 
-use crate::record_store::lock_ignoring_poison;
+use crate::lock::lock_ignoring_poison;
 
 /// The usual size in bytes of an allocation that several rows share.
 const CHUNK_BYTES: usize = 256 << 10;

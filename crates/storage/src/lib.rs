@@ -22,6 +22,7 @@ mod deprecated;
 pub mod disk;
 mod filter;
 mod key;
+mod lock;
 mod merge;
 mod overlay;
 mod pieces;

@@ -15,8 +15,8 @@ use bailiwick_types::store::{KeyRange, Table};
 use crate::chunks::Chunks;
 use crate::filter::KeyHash;
 use crate::key::{Key, key_prefix_as_number};
+use crate::lock::lock_ignoring_poison;
 use crate::merge::{LookupResult, RowVersion};
-use crate::record_store::lock_ignoring_poison;
 
 /// The estimated memory per write in bytes, apart from its key and value.
 const ROW_OVERHEAD: usize = size_of::<Write>() + 8;

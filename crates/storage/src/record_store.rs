@@ -20,12 +20,13 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::io;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
+use std::sync::{Arc, Mutex, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 
 use bailiwick_types::store::{StoreError, Table, WriteStore};
 use redb::{Builder, Database};
 
 use crate::disk::{Disk, DiskFile};
+use crate::lock::lock_ignoring_poison;
 use crate::overlay::Layer;
 use crate::redb_backend::DiskBackend;
 use crate::redb_tables::{RedbSnapshot, RedbWriter, begin, store_error};
@@ -254,11 +255,6 @@ impl Inner {
         }
         Ok(())
     }
-}
-
-/// Locks a mutex, ignoring poisoning. The data in these locks stays consistent after a panic.
-pub(crate) fn lock_ignoring_poison<T>(lock: &Mutex<T>) -> MutexGuard<'_, T> {
-    lock.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 impl fmt::Debug for RecordStore {

@@ -15,7 +15,8 @@ use std::sync::atomic::Ordering;
 
 use bailiwick_types::store::{ALL_KEYS, StoreError, Table};
 
-use super::{Inner, RecordStore, lock_ignoring_poison};
+use super::{Inner, RecordStore};
+use crate::lock::lock_ignoring_poison;
 use crate::merge::Merge;
 use crate::runs::{self, Access, Run, RunWriter, Target, merging, purging};
 use crate::store_view::Base;

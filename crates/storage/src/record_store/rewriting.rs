@@ -11,7 +11,8 @@ use std::sync::atomic::Ordering;
 use bailiwick_types::store::{ALL_KEYS, StoreError, Table};
 use redb::Database;
 
-use super::{Inner, UNFINISHED, lock_ignoring_poison, open_database};
+use super::{Inner, UNFINISHED, open_database};
+use crate::lock::lock_ignoring_poison;
 use crate::merge::{Merge, Source};
 use crate::redb_tables::{RedbSnapshot, RedbWriter, begin, store_error};
 use crate::runs::{Allowance, Catalogue};

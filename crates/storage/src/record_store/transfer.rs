@@ -9,8 +9,9 @@ use std::sync::atomic::Ordering;
 use bailiwick_types::store::{ReadStore, StoreError, Table};
 use serde::{Deserialize, Serialize};
 
-use super::{Inner, RecordStore, State, lock_ignoring_poison};
+use super::{Inner, RecordStore, State};
 use crate::disk::Disk;
+use crate::lock::lock_ignoring_poison;
 use crate::redb_tables::{OpenTable, RedbWriter};
 use crate::runs::{Catalogue, Description, Layout, RunWriter, Segment, check_file};
 use crate::store_view::{Base, SharedLayer, StoreView};

@@ -14,7 +14,7 @@ use rustix::process::{Resource, getrlimit};
 
 use super::segment::{OpenSegment, io_error};
 use crate::disk::Disk;
-use crate::record_store::lock_ignoring_poison;
+use crate::lock::lock_ignoring_poison;
 
 const SUFFIX: &str = ".rows";
 /// A store may keep one file open for this many bytes of its cache.

@@ -23,8 +23,8 @@ use super::folder::{Claim, Folder, Slot};
 use super::index::{Extent, Index};
 use crate::disk::{Disk, DiskFile};
 use crate::filter::{Filter, KeyHash};
+use crate::lock::lock_ignoring_poison;
 use crate::merge::{LookupResult, Source};
-use crate::record_store::lock_ignoring_poison;
 
 const MAGIC: &[u8; 8] = b"BWKROWS\n";
 /// The format version, which is that of the record store as a whole.
