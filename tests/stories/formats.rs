@@ -124,7 +124,7 @@ fn rows_of_all() -> Vec<Row> {
     ]
 }
 
-fn durably(write: impl FnOnce(bailiwick_storage::Done)) -> anyhow::Result<()> {
+fn durably(write: impl FnOnce(bailiwick_storage::Completion)) -> anyhow::Result<()> {
     let (sender, receiver) = mpsc::channel();
     write(Box::new(move |result| {
         let _ = sender.send(result);

@@ -11,7 +11,7 @@ use std::process::Command;
 
 use anyhow::{Context, ensure};
 use bailiwick_cli::dev::stage::home;
-use bailiwick_service::health::{HealthReport, ServiceKind, Standing};
+use bailiwick_service::health::{HealthReport, HealthState, ServiceKind};
 use bailiwick_tests::desk::start_desk;
 use bailiwick_tests::http::{ask, get};
 use bailiwick_tests::joiner::operated;
@@ -73,7 +73,7 @@ async fn before_the_ceremony(cluster: &Running) -> anyhow::Result<()> {
     ensure!(get(vault, "/livez").await?.0 == 200, "it lives");
     let (status, report) = health(vault, "").await?;
     ensure!(status == 501, "{status}: {report:?}");
-    ensure!(report.standing == Standing::Uninitialised && !report.initialized);
+    ensure!(report.standing == HealthState::Uninitialised && !report.initialized);
     ensure!(health(vault, "?uninitcode=200").await?.0 == 200);
     let refused = get(vault, "/v1/sys/health?uninitcode=100").await?;
     ensure!(refused.0 == 400, "{refused:?}");
@@ -81,7 +81,7 @@ async fn before_the_ceremony(cluster: &Running) -> anyhow::Result<()> {
     ensure!(status == 503 && !report.missing.is_empty(), "{report:?}");
     let (status, report) = health(cluster.health_port("edge-1")?, "?sealedcode=418").await?;
     ensure!(
-        status == 418 && report.standing == Standing::NotReady,
+        status == 418 && report.standing == HealthState::NotReady,
         "{report:?}"
     );
     let ready = cluster.get("edge-1", "/readyz").await?;
@@ -103,12 +103,12 @@ async fn at_work(cluster: &Running) -> anyhow::Result<()> {
     }
     let leader = cluster.stage.leader().await.map_err(failed)?;
     ensure!(
-        seen[&leader] == (200, Standing::Active),
+        seen[&leader] == (200, HealthState::Active),
         "{leader}: {seen:?}"
     );
     let (standby, _) = seen
         .iter()
-        .find(|(_, seen)| **seen == (429, Standing::Standby))
+        .find(|(_, seen)| **seen == (429, HealthState::Standby))
         .with_context(|| format!("nobody follows only: {seen:?}"))?;
     let standby = cluster.health_port(standby)?;
     ensure!(health(standby, "?standbyok=true").await?.0 == 200);

@@ -109,7 +109,7 @@ impl CoverNote {
     pub fn of_document(document: &OrderDocument, key: &PseudonymKey) -> Self {
         let mut note = Self::default();
         for account in &document.accounts {
-            if Identifier::named(account).is_none() {
+            if Identifier::parse(account).is_none() {
                 let person = note
                     .people
                     .entry(named_pseudonym(key, account))

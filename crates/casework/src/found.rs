@@ -227,11 +227,11 @@ impl FoundFile {
         let asked: Option<Vec<_>> = asked.map(|asked| {
             asked
                 .iter()
-                .map(|subject| Identifier::named(subject))
+                .map(|subject| Identifier::parse(subject))
                 .collect()
         });
         let is_asked = |subject: &str| {
-            let named = Identifier::named(subject);
+            let named = Identifier::parse(subject);
             asked.as_ref().is_none_or(|asked| asked.contains(&named))
         };
         let (_, end) = order.scope.minutes();
@@ -323,7 +323,7 @@ impl FoundFile {
     /// Returns the results for one identifier of an order, or `None` if it is an account or was not
     /// searched for. The results for all forms of a phone number are merged into one list.
     fn searched_for(&self, subject: &str, key: &PseudonymKey) -> Option<Searched> {
-        let mut forms = Identifier::named(subject)?.forms().filter_map(|form| {
+        let mut forms = Identifier::parse(subject)?.forms().filter_map(|form| {
             let identifier = form.pseudonym(key);
             self.searched
                 .iter()
@@ -659,7 +659,7 @@ mod tests {
         let [first, last, mut late] =
             [(end - 9, 1), (end - 1, 2), (end, 3)].map(|(minute, period)| record(minute, period));
         late.label.subject = SubjectPseudonym([2; 16]);
-        let named = Identifier::named(number).expect("no account");
+        let named = Identifier::parse(number).expect("no account");
         let found = FoundFile {
             format: FORMAT.to_owned(),
             request: RequestId([3; 32]),

@@ -11,7 +11,7 @@ use bailiwick_envelope::SigningKey;
 use bailiwick_policy::{Policy, Register};
 use bailiwick_service::failure::{Failure, ForFile, WithRemedy, chain};
 use bailiwick_service::files::{PSEUDONYM_VERSION, read_secret};
-use bailiwick_service::joined::{Joined, complete};
+use bailiwick_service::joined::{MemberFolder, complete};
 use bailiwick_threshold::{DecapsulationKey, PseudonymKey};
 use bailiwick_transport::TlsFiles;
 use bailiwick_types::{Jurisdiction, Name, Role, Slot};
@@ -114,7 +114,7 @@ impl Profile {
     pub fn load(path: &Path) -> Result<Self, Failure> {
         let text = std::fs::read_to_string(path).for_file(path)?;
         let base = path.parent().unwrap_or(Path::new("."));
-        if let Ok(Some(joined)) = Joined::of_config(path)
+        if let Ok(Some(joined)) = MemberFolder::from_config(path)
             && let Err(error) = joined.refresh()
         {
             bailiwick_service::terminal::note(&format!("warning: {error:#}"));

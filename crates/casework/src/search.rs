@@ -33,7 +33,7 @@ pub const DAYS: u64 = 14;
 fn kinds(subjects: &[String]) -> BTreeSet<Category> {
     subjects
         .iter()
-        .filter_map(|subject| Some(Identifier::named(subject)?.category()))
+        .filter_map(|subject| Some(Identifier::parse(subject)?.category()))
         .collect()
 }
 
@@ -118,7 +118,7 @@ impl Entry<'_> {
         let named = accounts(&order, ask)?;
         let searched: Vec<(&String, Identifier)> = named
             .iter()
-            .filter_map(|subject| Some((subject, Identifier::named(subject)?)))
+            .filter_map(|subject| Some((subject, Identifier::parse(subject)?)))
             .collect();
         if searched.is_empty() {
             let reason = "no phone number or IP address: `bailiwick order enter` enters the order";
@@ -244,7 +244,7 @@ impl Entry<'_> {
     /// Returns the pseudonyms behind one identifier in the order: the account's own, or those that
     /// the search found.
     fn people(&self, subject: &str, found: &FoundAccounts) -> Vec<SubjectPseudonym> {
-        if Identifier::named(subject).is_none() {
+        if Identifier::parse(subject).is_none() {
             return vec![named_pseudonym(self.pseudonyms, subject)];
         }
         found
@@ -285,7 +285,7 @@ mod tests {
         // within the order's window.
         for (subject, minutes) in [("+33612345678", 525_599), ("203.0.113.7", 60)] {
             let entered = searched(allowed, subject).expect("a search");
-            let named = Identifier::named(subject).expect("no account");
+            let named = Identifier::parse(subject).expect("no account");
             assert_eq!(entered.document.accounts, [subject]);
             assert_eq!(entered.request.purpose, Purpose::Search);
             let [line] = &entered.request.scope[..] else {

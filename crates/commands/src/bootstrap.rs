@@ -10,14 +10,14 @@ use std::time::Duration;
 
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::{Enrolment, EnrolmentKind, VersionsInForce};
-use bailiwick_ceremony::{Bundle, Kind, Member, Roster, Served};
+use bailiwick_ceremony::{Bundle, Kind, Member, Roster, ServedJurisdiction};
 use bailiwick_client::operator::Operator;
 use bailiwick_client::signing::read_root;
 use bailiwick_client::{CallFailure, Cluster};
 use bailiwick_envelope::sha256;
 use bailiwick_service::failure::{Failure, ForFile, OrFail, ToFailure};
 use bailiwick_service::files;
-use bailiwick_service::joined::{Joined, POLL_INTERVAL};
+use bailiwick_service::joined::{MemberFolder, POLL_INTERVAL};
 use bailiwick_service::reporting::trust_digest;
 use bailiwick_transport::Operation;
 use bailiwick_types::{Jurisdiction, Name, PeerRole, RejectionCode, ShardId, VaultNode};
@@ -58,7 +58,7 @@ type EnrolmentRecord = BTreeSet<String>;
 /// # Errors
 /// [`Failure`] when the profile has no bundle, or the cluster refuses or does not answer.
 pub fn run(options: &BootstrapOptions, global: &GlobalOptions) -> Result<(), Failure> {
-    let joined = Joined::of_config(&global.profile_path()?)?.ok_or_else(|| {
+    let joined = MemberFolder::from_config(&global.profile_path()?)?.ok_or_else(|| {
         Failure::usage(
             "the profile has no bundle",
             "this command takes the vaults, jurisdictions and services from a bundle",
@@ -83,7 +83,7 @@ pub fn run(options: &BootstrapOptions, global: &GlobalOptions) -> Result<(), Fai
 /// Applies each new bundle until the process is stopped. An enrolment is made only once, so that a
 /// later bundle does not undo an `operator revoke`.
 fn watch(
-    joined: &Joined,
+    joined: &MemberFolder,
     options: &BootstrapOptions,
     global: &GlobalOptions,
 ) -> Result<(), Failure> {
@@ -214,7 +214,7 @@ pub async fn initialise(cluster: &Cluster, nodes: Vec<VaultNode>) -> Result<bool
 pub async fn create(
     cluster: &Cluster,
     operator: &Operator,
-    served: &Served,
+    served: &ServedJurisdiction,
 ) -> Result<bool, Failure> {
     let jurisdiction = served.code;
     let what = format!("could not create {jurisdiction}");
@@ -241,7 +241,7 @@ pub async fn create(
 async fn set_up_jurisdiction(
     caller: &Caller,
     provider: &Roster,
-    served: &Served,
+    served: &ServedJurisdiction,
     enrolled: &mut EnrolmentRecord,
 ) -> Result<(), Failure> {
     let jurisdiction = served.code;

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use bailiwick_approver::wrapping::KeystoreError;
 use bailiwick_service::config::ConfigError;
 use bailiwick_service::failure::{Failure, FailureKind, WithRemedy};
-use bailiwick_service::joined::Joined;
+use bailiwick_service::joined::MemberFolder;
 use bailiwick_service::lifecycle::supervise;
 use clap::Args;
 use futures::future::BoxFuture;
@@ -41,7 +41,7 @@ pub fn run(
     options: &ServiceOptions,
     start: impl FnOnce(CancellationToken) -> BoxFuture<'static, anyhow::Result<()>>,
 ) -> Result<(), Failure> {
-    let joined = Joined::of_config(&options.config)?;
+    let joined = MemberFolder::from_config(&options.config)?;
     let stop = options.exit_with_parent;
     let service = async move {
         if let Some(joined) = joined {

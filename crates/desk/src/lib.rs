@@ -260,7 +260,7 @@ impl Desk {
             leaders: LeaderWatch::start(cluster.clone(), jurisdictions),
             trust: trusted.trust,
             trust_comparison: TrustComparison::default(),
-            people: TrustedPeople::of_source(source.clone()),
+            people: TrustedPeople::from_source(source.clone()),
             source,
             access_log: AccessLog::new(config.data.join(ACCESS_LOG)),
             recipients: recipients(&config)?,

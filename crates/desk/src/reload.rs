@@ -91,7 +91,7 @@ impl Desk {
             served: self.served.load_full().into(),
             source: self.source.clone(),
             trust_comparison: self.trust_comparison.clone(),
-            people: TrustedPeople::of_source(self.source.clone()),
+            people: TrustedPeople::from_source(self.source.clone()),
             access_log: self.access_log.clone(),
             inbox: self.inbox.clone(),
             letters: self.letters.clone(),

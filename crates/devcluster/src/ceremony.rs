@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use bailiwick_api::cluster::Enrolment;
 use bailiwick_casework::profile::Profile;
-use bailiwick_ceremony::Served;
+use bailiwick_ceremony::ServedJurisdiction;
 use bailiwick_client::Cluster;
 use bailiwick_client::operator::Operator;
 use bailiwick_commands::bootstrap;
@@ -128,7 +128,7 @@ pub fn create<'a>(
     Box::pin(async move {
         let path = layout.policy(code);
         read_new_policy(&path, jurisdiction(code))?;
-        let served = Served {
+        let served = ServedJurisdiction {
             code: jurisdiction(code),
             regions: vec![name(region)],
             replicas: 3,

@@ -5,7 +5,7 @@
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
-use bailiwick_service::health::{HealthReport, Standing};
+use bailiwick_service::health::{HealthReport, HealthState};
 use bailiwick_tests::joiner::{operated, refused};
 use bailiwick_tests::{PATIENCE, Running, cluster, eventually, failed};
 
@@ -56,7 +56,7 @@ async fn lost_majority_is_reported_everywhere_within_seconds() -> anyhow::Result
     }
     eventually("the last vault to say so", SOON, async || {
         let (status, report) = health(&cluster, &leader).await?;
-        let says = status == 503 && report.standing == Standing::NotReady;
+        let says = status == 503 && report.standing == HealthState::NotReady;
         Ok((says && names_france(&report.missing)).then_some(()))
     })
     .await?;

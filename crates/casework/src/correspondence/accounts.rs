@@ -52,7 +52,7 @@ impl Person {
     /// `found_by`, so that it is never shown as an account.
     pub fn named(text: String) -> Self {
         let text = Some(text);
-        match text.as_deref().and_then(Identifier::named) {
+        match text.as_deref().and_then(Identifier::parse) {
             Some(_) => Self {
                 account: None,
                 found_by: text,

@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use bailiwick_approver::wrapping::keys_at_rest::{self, KeyAudit, KeyState, PeriodRest};
+use bailiwick_approver::wrapping::keys_at_rest::{self, KeyAudit, KeyState, PeriodKeyStatus};
 use bailiwick_approver::wrapping::{KeystoreError, MasterSource, TokenKey, Wrapping};
 use bailiwick_client::now;
 use bailiwick_service::data_lock::DataLock;
@@ -88,7 +88,8 @@ pub struct TokenOptions {
 pub(super) fn audit(data: &Path, output: Output) -> Result<(), Failure> {
     let audit = keys_at_rest::audit(data, now()).map_err(|error| key_failure(data, &error))?;
     show(&audit, output);
-    let count = |of: fn(&PeriodRest) -> bool| audit.periods.iter().filter(|rest| of(rest)).count();
+    let count =
+        |of: fn(&PeriodKeyStatus) -> bool| audit.periods.iter().filter(|rest| of(rest)).count();
     let plain = count(|rest| rest.state == KeyState::Plain);
     if plain > 0 {
         output::note(&format!(
@@ -178,7 +179,7 @@ pub(super) fn wrap(options: &WrapOptions, output: Output) -> Result<(), Failure>
     output.fields(&[
         ("wrapped", keys.to_string()),
         ("files removed", plain.len().to_string()),
-        ("protects", source.protects().to_owned()),
+        ("protects", source.describe_protection().to_owned()),
     ]);
     Ok(())
 }
@@ -192,8 +193,9 @@ pub(super) fn destroy(options: &DestroyKey, output: Output) -> Result<(), Failur
     let period = options.period.as_str();
     let of = |error: KeystoreError| key_failure(data, &error);
     let audit = keys_at_rest::audit(data, now()).map_err(of)?;
-    let held = |rest: &&PeriodRest| matches!(rest.state, KeyState::Plain | KeyState::Wrapped);
-    let named = |rest: &&PeriodRest| period.len() >= 16 && rest.kid.to_string().starts_with(period);
+    let held = |rest: &&PeriodKeyStatus| matches!(rest.state, KeyState::Plain | KeyState::Wrapped);
+    let named =
+        |rest: &&PeriodKeyStatus| period.len() >= 16 && rest.kid.to_string().starts_with(period);
     let Some(rest) = audit.periods.iter().filter(held).find(named) else {
         return Err(Failure::usage(
             "nothing was destroyed",
@@ -243,7 +245,7 @@ fn consequences(files: usize, source: &MasterSource) -> String {
          periods open only through the other members.\n\
          Earlier backups of this folder still contain the unencrypted keys: destroy them. Back up \
          `keys`, never `wraps`.",
-        source.protects()
+        source.describe_protection()
     )
 }
 

@@ -131,7 +131,7 @@ fn read(file: &Path, trust: &JurisdictionTrust) -> Result<HandedLedger, Failure>
         )
     };
     let entries = parse_ledger(&text).map_err(|error| tampered(chain(&*error)))?;
-    Ledger::audited(&entries, trust)
+    Ledger::verify_handed_over(&entries, trust)
         .map_err(|error| tampered(chain(&error)))?
         .ok_or_else(|| {
             let why = format!("it has no entry for {}", trust.origin());

@@ -13,7 +13,7 @@ use bailiwick_service::failure::{Failure, ForFile};
 use bailiwick_service::files::{
     create_private_folder, read_secret, read_signing_key, write_secret,
 };
-use bailiwick_service::joined::{Joined, NODE_FILE, NodeFile, paths};
+use bailiwick_service::joined::{MemberFolder, NODE_FILE, NodeFile, paths};
 use bailiwick_threshold::DecapsulationKey;
 use bailiwick_types::{Name, Region};
 use clap::Args;
@@ -159,7 +159,7 @@ fn joined_organisation_key(
     if !folder.join(NODE_FILE).exists() {
         return Ok(None);
     }
-    let node = Joined::open(folder)?.node;
+    let node = MemberFolder::open(folder)?.node;
     if node.kind == options.kind && node.name == options.name {
         return Ok(node.organisation);
     }

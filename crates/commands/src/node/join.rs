@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use bailiwick_ceremony::{Bundle, CeremonyError, Kind};
 use bailiwick_console::ConsoleConfig;
 use bailiwick_service::failure::{Failure, ForFile, WithRemedy};
-use bailiwick_service::joined::{BUNDLE_FILE, Joined, NODE_FILE};
+use bailiwick_service::joined::{BUNDLE_FILE, MemberFolder, NODE_FILE};
 use clap::Args;
 
 use super::personal_folder;
@@ -129,7 +129,7 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
 }
 
 /// Opens the named folder, or else the one usual folder that holds keys.
-pub(super) fn open(named: Option<&Path>) -> Result<Joined, Failure> {
+pub(super) fn open(named: Option<&Path>) -> Result<MemberFolder, Failure> {
     let candidates: Vec<PathBuf> = match named {
         Some(folder) => vec![folder.to_owned()],
         None => (personal_folder().into_iter())
@@ -141,7 +141,7 @@ pub(super) fn open(named: Option<&Path>) -> Result<Joined, Failure> {
         .collect();
     let what = "no bundle was accepted";
     match found[..] {
-        [folder] => Ok(Joined::open(folder)?),
+        [folder] => Ok(MemberFolder::open(folder)?),
         [] => Err(Failure::usage(
             what,
             "no keys were found",
@@ -176,7 +176,7 @@ fn compare(bundle: &Bundle, options: &JoinOptions, what: &str) -> Result<(), Fai
 /// Writes the console's configuration, and adds its socket to the service's configuration. Existing
 /// settings are kept. Returns the path of the console's configuration.
 fn add_console(
-    joined: &Joined,
+    joined: &MemberFolder,
     config: &Path,
     origin: &str,
     is_system: bool,

@@ -11,7 +11,7 @@ use bailiwick_ceremony::authority::{is_request_for, new_tls_key, signing_request
 use bailiwick_ceremony::{Card, Renewal};
 use bailiwick_service::failure::{Failure, ForFile};
 use bailiwick_service::files::{self, read_signing_key};
-use bailiwick_service::joined::Joined;
+use bailiwick_service::joined::MemberFolder;
 use clap::Args;
 use zeroize::Zeroizing;
 
@@ -72,7 +72,7 @@ pub(super) fn run(options: &RenewOptions, output: Output) -> Result<(), Failure>
 
 /// Deletes the keys that came before the one that `card` names. Other programs, such as a backend's
 /// HTTP client, read only the first key in the file.
-pub(super) fn delete_replaced_keys(joined: &Joined, card: &Card) -> Result<(), Failure> {
+pub(super) fn delete_replaced_keys(joined: &MemberFolder, card: &Card) -> Result<(), Failure> {
     let path = joined.paths().tls_key;
     write_keys(&path, &needed_keys(&path, card)?)
 }

@@ -8,7 +8,7 @@ use bailiwick_casework::profile::Profile;
 use bailiwick_ceremony::{Card, Renewal};
 use bailiwick_envelope::SigningKey;
 use bailiwick_service::config::VaultConfig;
-use bailiwick_service::joined::Joined;
+use bailiwick_service::joined::MemberFolder;
 use bailiwick_transport::TlsIdentity;
 use clap::Parser;
 use rustls::pki_types::CertificateDer;
@@ -118,7 +118,7 @@ fn a_joined_machine_accepts_only_newer_bundles_of_its_organisation() {
     assert!(why("org trust @c/c.roster --digest AAAAA --dir @p").contains("your digest is"));
 
     // Copying the new bundle into the folder is enough. Any other file changes nothing.
-    let joined = Joined::of_config(&path).unwrap().unwrap();
+    let joined = MemberFolder::from_config(&path).unwrap().unwrap();
     let offer = |text: &str| {
         std::fs::write(&joined.offered, text).unwrap();
         joined.refresh().map_err(|error| format!("{error:#}"))
@@ -160,7 +160,7 @@ fn a_host_changes_its_tls_key_without_a_restart() {
     assert!(!read("first.renewal").contains("PRIVATE KEY"));
 
     // A request counts only if the member's own identity key has signed it.
-    let joined = Joined::open(&root.join("v1")).unwrap();
+    let joined = MemberFolder::open(&root.join("v1")).unwrap();
     let card = joined
         .accepted()
         .unwrap()

@@ -89,7 +89,7 @@ pub(super) fn check_named(profile: &Profile, options: &EnterOptions) -> Result<(
         .map_err(|refusal| order_failure(file, &refusal))?;
     // With `--subject`, the clerk may enter only the order's accounts and leave out its numbers.
     // That needs no search.
-    let is_account = |subject: &String| Identifier::named(subject).is_none();
+    let is_account = |subject: &String| Identifier::parse(subject).is_none();
     let asked = &options.subjects;
     if !needs_search || (!asked.is_empty() && asked.iter().all(is_account)) {
         return Ok(());

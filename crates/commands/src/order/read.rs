@@ -5,7 +5,7 @@
 use std::path::{Path, PathBuf};
 
 use bailiwick_approver::config::ApproverConfig;
-use bailiwick_approver::{OrderRead, PolicyRead, find_order, read_order};
+use bailiwick_approver::{CheckedOrder, PolicyResult, find_order, read_order};
 use bailiwick_casework::files::write_new;
 use bailiwick_client::named::RequestName;
 use bailiwick_policy::Order;
@@ -75,7 +75,7 @@ pub async fn run(name: RequestName, options: &ReadOptions, output: Output) -> Re
 
 /// Writes the order's attachments into `folder`. The file names are generated, because a request
 /// keeps only the files' contents.
-fn write_files(read: &OrderRead, folder: &Path) -> Result<(), Failure> {
+fn write_files(read: &CheckedOrder, folder: &Path) -> Result<(), Failure> {
     create_private_folder(folder).for_file(folder)?;
     for (place, contents) in &read.contents {
         let ending = match contents.trim_ascii_start() {
@@ -95,7 +95,7 @@ fn write_files(read: &OrderRead, folder: &Path) -> Result<(), Failure> {
 }
 
 /// Describes the order, followed by the result of each policy's rules.
-fn describe(read: &OrderRead) -> String {
+fn describe(read: &CheckedOrder) -> String {
     let seat = format!("{} {}", read.role, read.slot);
     let mut lines = vec![
         line("request", &read.request.to_string()),
@@ -192,7 +192,7 @@ fn order_lines(order: &Order) -> Vec<String> {
 
 /// Formats one line per rule of a policy: the reason if the rule failed, and otherwise the evidence
 /// that it checked.
-fn rule_lines(policy: &PolicyRead) -> Vec<String> {
+fn rule_lines(policy: &PolicyResult) -> Vec<String> {
     let title = format!(
         "\nunder the policy of {}: {}",
         policy.jurisdiction, policy.follows

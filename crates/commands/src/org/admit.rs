@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use bailiwick_ceremony::{Card, Document, Organisation, Passkey, Served};
+use bailiwick_ceremony::{Card, Document, Organisation, Passkey, ServedJurisdiction};
 use bailiwick_policy::Policy;
 use bailiwick_service::failure::{Failure, ForFile, WithRemedy};
 use bailiwick_service::files::read_secret;
@@ -142,7 +142,7 @@ fn change(
     for path in &options.files {
         let text = read(path)?;
         let what = format!("{} was not admitted", path.display());
-        if Document::of(&text).is_none()
+        if Document::detect(&text).is_none()
             && let Ok(passkey) = toml::from_str::<Passkey>(&text)
         {
             if !organisation.roster().passkeys.contains(&passkey) {
@@ -213,7 +213,7 @@ fn serve(
             return Err(Failure::usage(WHAT, why, "give --region"));
         }
     };
-    let served = Served {
+    let served = ServedJurisdiction {
         code: jurisdiction,
         regions,
         replicas: (options.replicas.or(known.map(|it| it.replicas))).unwrap_or(3),

@@ -87,7 +87,7 @@ impl SearchOptions {
 pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), Failure> {
     let order = read_order(&options.order)?;
     let mut subjects = order.scope.subjects.iter();
-    if !subjects.any(|subject| Identifier::named(subject).is_some()) {
+    if !subjects.any(|subject| Identifier::parse(subject).is_some()) {
         return Err(Failure::usage(
             "there is nobody to search for",
             "the order names accounts only, no phone number or IP address",

@@ -7,7 +7,7 @@ use anyhow::Context;
 use bailiwick_casework::keys::draw;
 use bailiwick_ceremony::authority::{new_tls_key, signing_request};
 use bailiwick_ceremony::{
-    Bundle, Card, EncryptionKey, Kind, Organisation, OwnFiles, Passkey, Served,
+    Bundle, Card, EncryptionKey, Kind, Organisation, OwnFiles, Passkey, ServedJurisdiction,
 };
 use bailiwick_disclosure::TrustFile;
 use bailiwick_envelope::{IdentityKey, SigningKey};
@@ -64,7 +64,7 @@ impl Maker {
             provider.admit_passkey(self.passkey(person)?)?;
         }
         for (code, region, authority) in JURISDICTIONS {
-            let served = Served {
+            let served = ServedJurisdiction {
                 code: jurisdiction(code),
                 regions: vec![name(region)],
                 replicas: 3,

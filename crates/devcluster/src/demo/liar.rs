@@ -9,7 +9,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use bailiwick_approver::config::ApproverConfig;
-use bailiwick_approver::{ApproverOptions, Outgoing};
+use bailiwick_approver::{ApproverOptions, OutgoingPartial};
 use bailiwick_casework::keys::RecipientCard;
 use bailiwick_commands::serving::{self, ServiceOptions};
 use bailiwick_envelope::release::{PartialBody, RecordValues, SealedPartial};
@@ -45,7 +45,7 @@ pub fn run(options: &LiarOptions) -> Result<(), Failure> {
     let config = serving::load(&options.service, ApproverConfig::load)?;
     let key = read_signing_key(&config.identity_key).for_file(&config.identity_key)?;
     let recipient = RecipientCard::load(&options.recipient)?;
-    let lie = move |outgoing: Outgoing| invent(&outgoing, &recipient, &key);
+    let lie = move |outgoing: OutgoingPartial| invent(&outgoing, &recipient, &key);
     let lies = ApproverOptions {
         tamper: Some(Arc::new(lie)),
     };
@@ -56,7 +56,7 @@ pub fn run(options: &LiarOptions) -> Result<(), Failure> {
 
 /// Returns a partial with random shares in place of the real ones: one for each record and each
 /// session key that the approver has.
-fn invent(outgoing: &Outgoing, recipient: &Recipient, key: &SigningKey) -> SealedPartial {
+fn invent(outgoing: &OutgoingPartial, recipient: &Recipient, key: &SigningKey) -> SealedPartial {
     let place = outgoing.sealed.place;
     let threshold = Threshold::new(2, 3).expect("the development cluster's committees");
     let sets: Vec<_> = threshold

@@ -6,7 +6,7 @@
 //! at the same time.
 
 use bailiwick_consensus::{GroupKind, GroupStatus};
-use bailiwick_service::health::{Health, ServiceKind, Standing};
+use bailiwick_service::health::{Health, HealthState, ServiceKind};
 use bailiwick_shard::directory::ClusterView;
 use bailiwick_types::{ClusterId, GroupId, Name, NodeId};
 
@@ -41,19 +41,19 @@ impl Health for Vault {
         Some(self.local_directory()?.cluster)
     }
 
-    fn standing(&self, missing: &[String]) -> Standing {
+    fn standing(&self, missing: &[String]) -> HealthState {
         if self.cluster().is_none() {
-            return Standing::Uninitialised;
+            return HealthState::Uninitialised;
         }
         if !missing.is_empty() {
-            return Standing::NotReady;
+            return HealthState::NotReady;
         }
         let statuses = self.host.group_status();
         let own = Some(self.config.node);
         if statuses.iter().any(|group| group.leader == own) {
-            Standing::Active
+            HealthState::Active
         } else {
-            Standing::Standby
+            HealthState::Standby
         }
     }
 

@@ -124,7 +124,7 @@ pub(super) fn encode_times(
     let times = |read: fn(&GroupMeasures) -> &Latencies| {
         measured.iter().map(move |group| {
             let Latencies { total_us, counts } = read(group);
-            let counted = Distribution::of_micros(*total_us, &LATENCY_BOUNDS_US, counts);
+            let counted = Distribution::from_micros(*total_us, &LATENCY_BOUNDS_US, counts);
             (GroupLabels::of(group.id.0, group.kind), counted)
         })
     };
@@ -152,7 +152,7 @@ pub(super) fn encode_times(
 
 /// Writes the metrics of the vault's write-ahead log.
 pub(super) fn encode_log(metrics: &mut Exposition<'_>, log: &WalStatistics) -> Result<(), Error> {
-    let syncs = Distribution::of_micros(
+    let syncs = Distribution::from_micros(
         log.sync_total_us,
         &SYNC_LATENCY_BOUNDS_US,
         &log.sync_latency,

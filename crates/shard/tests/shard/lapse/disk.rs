@@ -9,8 +9,8 @@ use std::thread::JoinHandle;
 
 use bailiwick_shard::apply;
 use bailiwick_storage::{
-    Disk, Done, LogRecord, OsDisk, RecordStore, RecordStoreOptions, SnapshotReader, StoreView, Wal,
-    WalOptions, write_snapshot,
+    Completion, Disk, LogRecord, OsDisk, RecordStore, RecordStoreOptions, SnapshotReader,
+    StoreView, Wal, WalOptions, write_snapshot,
 };
 use bailiwick_types::{GroupId, NodeId, Timestamp};
 use bytes::Bytes;
@@ -164,7 +164,7 @@ fn bytes_of(folder: &Path) -> u64 {
 }
 
 /// Runs an operation on the write-ahead log, and waits until its result is on disk.
-fn durably(call: impl FnOnce(Done)) {
+fn durably(call: impl FnOnce(Completion)) {
     let (sender, receiver) = mpsc::channel();
     call(Box::new(move |result| {
         let _ = sender.send(result);
