@@ -56,15 +56,18 @@ const SALT: &str = "Salt:";
 /// The word that stands before a note whose question has not been answered yet.
 const UNANSWERED: &str = "unanswered";
 /// The words that turn a leading "no" into agreement, as in "No doubt".
-const HARMLESS_AFTER_NO: [&str; 7] = [
+const HARMLESS_AFTER_NO: [&str; 6] = [
     "doubt",
     "concern",
     "objection",
     "issue",
     "problem",
-    "sign",
     "applicable",
 ];
+/// The first words of free text that denies or doubts, in English, French and German.
+const DENIALS: &str = "nope nah not never negative false 0 unsure unclear unknown uncertain unlikely \
+    doubtful maybe perhaps cannot pas jamais faux aucun aucune nicht nie niemals kein keine falsch \
+    unklar vielleicht";
 
 /// Formats one answer from its verdict and its optional note. `true` stands for yes.
 pub fn answer_of(verdict: Option<bool>, note: &str) -> String {
@@ -88,17 +91,32 @@ pub fn note(answer: &str) -> &str {
 /// Returns whether an answer begins with yes or with no, in English, French or German. Returns
 /// `None` for any other text.
 pub fn verdict(answer: &str) -> Option<bool> {
+    match first_word(&answer.to_lowercase())? {
+        "yes" | "oui" | "ja" => Some(true),
+        "no" | "non" | "nein" => Some(false),
+        _ => None,
+    }
+}
+
+/// Returns whether an answer begins with a no, an `n`, or another word that denies or doubts.
+fn is_denial(answer: &str) -> bool {
     let answer = answer.to_lowercase();
+    first_word(&answer).is_some_and(|word| match word {
+        "no" | "non" | "nein" => true,
+        "n" => !answer.contains("n/a"),
+        _ => DENIALS.split(' ').any(|denial| denial == word),
+    })
+}
+
+/// Returns the first word of a lower-case answer, or `None` if it begins like "no doubt".
+fn first_word(answer: &str) -> Option<&str> {
     let answer = answer.trim_start_matches(|letter: char| !letter.is_alphanumeric());
     let end = answer.find(|letter: char| !letter.is_alphanumeric());
     let (word, rest) = answer.split_at(end.unwrap_or(answer.len()));
     let next = rest.split_whitespace().next().unwrap_or_default();
     let next = next.trim_end_matches(|letter: char| letter.is_ascii_punctuation() || letter == 's');
-    match word {
-        "yes" | "oui" | "ja" => Some(true),
-        "no" | "non" | "nein" if !HARMLESS_AFTER_NO.contains(&next) => Some(false),
-        _ => None,
-    }
+    let is_harmless = matches!(word, "no" | "non" | "not") && HARMLESS_AFTER_NO.contains(&next);
+    (!is_harmless).then_some(word)
 }
 
 /// Formats the checklist text, with each question and its answer on one line. `answers` must be in
@@ -151,11 +169,11 @@ pub fn unanswered(text: &str) -> Option<&'static str> {
         .map(|(question, _)| question)
 }
 
-/// Returns the first question that a checklist text answers with no, which forbids an approval.
+/// Returns the first question that a checklist text denies or doubts, which forbids an approval.
 pub fn contradicted(text: &str) -> Option<&'static str> {
     QUESTIONS
         .into_iter()
-        .find(|question| lines_after(text, question).any(|answer| verdict(answer) == Some(false)))
+        .find(|question| lines_after(text, question).any(is_denial))
 }
 
 /// Adds the written reason for an objection to a checklist text.
@@ -238,6 +256,13 @@ mod tests {
                 "- Nein.",
                 "non",
                 "no signature",
+                "n",
+                "N, it is forged",
+                "No sign that it comes from the court.",
+                "Not sure",
+                "nope",
+                "false",
+                "Nicht echt",
             ] {
                 let text = file(questions, "x").replacen("? x", &format!("? {no}"), 1);
                 assert_eq!(contradicted(&text), Some(QUESTIONS[0]), "{no}");
@@ -249,7 +274,14 @@ mod tests {
 
     #[test]
     fn files_written_for_earlier_releases_still_approve() {
-        for answer in ["An example.", "yes", "No doubts.", "n/a", "Nothing unusual"] {
+        for answer in [
+            "An example.",
+            "yes",
+            "No doubts.",
+            "n/a",
+            "Not applicable",
+            "Nothing unusual",
+        ] {
             let text = file(EARLIER_QUESTIONS, answer).replace("trial? yes", "trial? No.");
             assert_eq!((unanswered(&text), contradicted(&text)), (None, None));
         }
