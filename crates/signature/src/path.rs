@@ -24,6 +24,9 @@ const NAME_CONSTRAINTS: &[u8] = b"\x55\x1d\x1e";
 /// The maximum number of certificates with name constraints in a path. If two of them permit no
 /// common name, `pkix-path` 0.3.2 forgets both, and permits whatever a third one does.
 const CONSTRAINED: usize = 2;
+/// The reason for a path in which an issuer exceeds its rights.
+const NOT_PERMITTED: DistrustReason =
+    DistrustReason::Path("comes from an issuer that may not issue it");
 
 /// The reason why a signer's certificate is not trusted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -57,6 +60,13 @@ impl<'a> Certificate<'a> {
     /// Returns the certificate's `SubjectPublicKeyInfo`.
     pub(crate) fn key(&self) -> &[u8] {
         self.read.public_key().raw
+    }
+
+    /// Returns whether `at` is within the certificate's period of validity.
+    pub(crate) fn is_valid_at(&self, at: Timestamp) -> bool {
+        let seconds = i64::try_from(at.seconds()).unwrap_or(i64::MAX);
+        let validity = self.read.validity();
+        (validity.not_before.timestamp()..=validity.not_after.timestamp()).contains(&seconds)
     }
 
     /// Returns whether this is a certificate authority with the name of the issuer of `other`.
@@ -184,6 +194,7 @@ fn validate<'a>(
     at: Timestamp,
 ) -> Result<(), DistrustReason> {
     const MALFORMED: DistrustReason = DistrustReason::Path("is malformed");
+    check_anchor(path, anchor, at)?;
     let constrained = path.iter().copied().chain([anchor]).filter(|certificate| {
         let mut extensions = certificate.read.extensions().iter();
         extensions.any(|extension| extension.oid.as_bytes() == NAME_CONSTRAINTS)
@@ -218,11 +229,37 @@ fn validate<'a>(
         Error::PolicyViolation { .. } => {
             DistrustReason::Path("lacks a policy that its issuer requires")
         }
-        Error::NotCA { .. } | Error::KeyUsageMissing { .. } | Error::PathTooLong => {
-            DistrustReason::Path("comes from an issuer that may not issue it")
-        }
+        Error::NotCA { .. } | Error::KeyUsageMissing { .. } | Error::PathTooLong => NOT_PERMITTED,
         _ => MALFORMED,
     })
+}
+
+/// Checks the trusted issuer's own validity, key usage and path length, as OpenSSL does. RFC 5280
+/// and `pkix-path` take only its name, key and name constraints into account.
+fn check_anchor(
+    path: &[&Certificate<'_>],
+    anchor: &Certificate<'_>,
+    at: Timestamp,
+) -> Result<(), DistrustReason> {
+    if !anchor.is_valid_at(at) {
+        return Err(DistrustReason::NotValid);
+    }
+    let usage = anchor.read.key_usage().map_err(|_| NOT_PERMITTED)?;
+    let constraints = anchor.read.basic_constraints().map_err(|_| NOT_PERMITTED)?;
+    // A certificate that an issuer has made for its own new key does not count as a level.
+    let levels = path
+        .iter()
+        .skip(1)
+        .filter(|issuer| !issuer.may_have_issued(issuer))
+        .count();
+    let is_short_enough = constraints
+        .and_then(|constraints| constraints.value.path_len_constraint)
+        .is_none_or(|limit| levels <= limit as usize);
+    if is_short_enough && usage.is_none_or(|usage| usage.value.key_cert_sign()) {
+        Ok(())
+    } else {
+        Err(NOT_PERMITTED)
+    }
 }
 
 /// Parses a certificate for `pkix-path`, which refuses critical `qcStatements`. They are left out,

@@ -154,7 +154,7 @@ impl TrustedCertificates {
         let mut search = PathSearch::new(&trusted, &others);
         let mut path = if !is_known {
             search.path(&signer, at)?
-        } else if is_valid(&signer, at) {
+        } else if signer.is_valid_at(at) {
             vec![&signer]
         } else {
             return Err(DistrustReason::NotValid);
@@ -162,10 +162,4 @@ impl TrustedCertificates {
         search.add_issuers(&mut path);
         revocation::check(&path, &self.lists, lists, at)
     }
-}
-
-fn is_valid(certificate: &Certificate<'_>, at: Timestamp) -> bool {
-    let seconds = i64::try_from(at.seconds()).unwrap_or(i64::MAX);
-    let validity = certificate.read.validity();
-    (validity.not_before.timestamp()..=validity.not_after.timestamp()).contains(&seconds)
 }

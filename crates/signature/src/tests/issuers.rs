@@ -88,6 +88,38 @@ fn an_invalid_path_is_refused_with_its_reason() {
 }
 
 #[test]
+fn the_trusted_issuers_own_limits_apply() {
+    for (of_root, reason) in [
+        (" -addext basicConstraints=CA:TRUE,pathlen:1", None),
+        (
+            " -addext basicConstraints=CA:TRUE,pathlen:0",
+            Some("may not issue"),
+        ),
+        (" -addext keyUsage=cRLSign", Some("may not issue")),
+        (" -days 1", Some("valid")),
+    ] {
+        let court = below_root(EC, POLICY, SEAL);
+        court.openssl(&format!(
+            "req -x509 -key root.key -subj /CN=Root -out root{of_root}"
+        ));
+        let signature = court.sign(ORDER, " -certfile issuer");
+        let result = verify(
+            ORDER,
+            Some(&signature),
+            &court.trusted("root"),
+            hours_from_now(48),
+        );
+        match (result, reason) {
+            (Ok(_), None) => {}
+            (Err(refusal), Some(reason)) => {
+                assert!(refusal.to_string().contains(reason), "{refusal}")
+            }
+            (result, _) => panic!("{of_root}: {:?}", result.err()),
+        }
+    }
+}
+
+#[test]
 fn an_issuer_with_the_right_name_and_another_key_is_not_trusted() {
     let [court, forger] = [(); 2].map(|()| below_root(EC, POLICY, SEAL));
     for name in ["root", "issuer"] {
