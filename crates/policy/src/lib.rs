@@ -15,6 +15,7 @@ pub mod case;
 mod cause;
 pub mod checklist;
 pub mod deadline;
+pub mod difference;
 pub mod evaluation;
 pub mod facts;
 pub mod findings;

@@ -3,6 +3,7 @@
 
 use std::path::Path;
 
+use bailiwick_policy::difference::values;
 use bailiwick_policy::law::CategoryTerms;
 use bailiwick_policy::vocabulary::DataCategory;
 use bailiwick_policy::{Policy, RuleId, Search};
@@ -10,7 +11,6 @@ use bailiwick_service::failure::Failure;
 use bailiwick_types::Category;
 use serde::Serialize;
 
-use super::difference::values;
 use super::load;
 use crate::output::Output;
 
