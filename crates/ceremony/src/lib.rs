@@ -18,6 +18,7 @@ mod bundle;
 mod card;
 mod code;
 pub mod configuration;
+mod consent;
 mod deprecated;
 mod error;
 mod facts;

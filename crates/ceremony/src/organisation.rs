@@ -16,9 +16,10 @@ use crate::authority::{Authority, new_tls_key, signing_request};
 use crate::bundle::Bundle;
 use crate::card::{Card, EncryptionKey};
 use crate::code::Code;
+use crate::consent::{self, AcceptedPolicies};
 use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::renewal::Renewal;
-use crate::roster::{Roster, Rosters};
+use crate::roster::{Roster, Rosters, ServedJurisdiction};
 use crate::shared_keys::SharedKeys;
 use crate::signed::Document;
 use crate::trust::{OwnFiles, trust_file};
@@ -61,6 +62,10 @@ pub struct State {
     peer: Option<Roster>,
     #[serde(default)]
     issued: Vec<IssuedCertificate>,
+    /// The jurisdictions that the other organisation has removed, as they were last accepted. A
+    /// policy that comes back is compared with these.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    removed_jurisdictions: Vec<ServedJurisdiction>,
 }
 
 impl State {
@@ -99,6 +104,8 @@ pub struct Proposal {
     pub digest: Code,
     /// The differences from the roster that was accepted before.
     pub changes: Vec<String>,
+    /// Sentences on the changed settings of policies, and on the cards of new recipients.
+    pub details: Vec<String>,
 }
 
 /// One of the two organisations that run a cluster.
@@ -171,6 +178,7 @@ impl Organisation {
                 roster,
                 peer: None,
                 issued: Vec::new(),
+                removed_jurisdictions: Vec::new(),
             },
         };
         if committee == Role::Workflow {
@@ -227,7 +235,8 @@ impl Organisation {
     ///
     /// # Errors
     /// Fails if the roster was changed, is older than the accepted one, has another signer, is
-    /// incomplete, or claims this organisation's committee, roles, names or keys.
+    /// incomplete, changes a policy without raising its version, or claims this organisation's
+    /// committee, roles, names or keys.
     pub fn examine(&self, text: &str) -> Result<Proposal, CeremonyError> {
         let roster = Roster::verify(text)?;
         require!(
@@ -254,11 +263,25 @@ impl Organisation {
         }
         let rosters = Rosters::new(self.roster(), &roster);
         rosters.check()?;
+        let policies = self.accepted_policies();
+        consent::check_policies(&roster, &policies)?;
+        let mut details = consent::policy_changes(&roster, &policies);
+        details.extend(consent::recipient_codes(&roster, self.peer()));
         Ok(Proposal {
+            details,
             digest: rosters.digest(),
             changes: roster.changes_since(self.peer()),
             roster,
         })
+    }
+
+    fn accepted_policies(&self) -> AcceptedPolicies<'_> {
+        self.peer()
+            .into_iter()
+            .flat_map(|peer| &peer.jurisdictions)
+            .chain(&self.state.removed_jurisdictions)
+            .map(|served| (served.code, served))
+            .collect()
     }
 
     /// Accepts the other organisation's roster.
@@ -269,6 +292,11 @@ impl Organisation {
     pub fn accept(&mut self, proposal: Proposal) {
         // From now on the quorum changes only on request, and not because the committee grows.
         self.state.roster.needed = Some(self.roster().quorum().0);
+        let mut removed = self.accepted_policies();
+        for served in &proposal.roster.jurisdictions {
+            removed.remove(&served.code);
+        }
+        self.state.removed_jurisdictions = removed.into_values().cloned().collect();
         self.state.peer = Some(proposal.roster);
     }
 

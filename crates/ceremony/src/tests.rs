@@ -385,6 +385,56 @@ fn a_roster_cannot_claim_the_other_organisations_roles_or_names() {
 }
 
 #[test]
+fn counsel_sees_what_a_policy_changes_and_refuses_an_older_version() {
+    let (provider, mut counsel) = both();
+    let with_policy = |roster_version: u64, version: u32, subjects: u32| {
+        provider.forge(|roster| {
+            roster.version += roster_version;
+            roster.jurisdictions[0].policy = POLICY
+                .replace("version = 1", &format!("version = {version}"))
+                .replace("max_subjects = 5", &format!("max_subjects = {subjects}"));
+        })
+    };
+    assert_eq!(
+        counsel.accept(&with_policy(0, 5, 50)).details,
+        [
+            r#"In the policy of FR, limits.max_subjects was "5" and is now "50"."#,
+            r#"In the policy of FR, version was "1" and is now "5"."#
+        ]
+    );
+    let refused = counsel.refusal(&with_policy(1, 5, 60));
+    assert!(refused.contains("accepted version 5"), "{refused}");
+
+    // Removing the jurisdiction in between does not make counsel forget its policy.
+    let serving = |roster_version: u64, jurisdiction: &str| {
+        provider.forge(|roster| {
+            roster.version += roster_version;
+            roster
+                .pseudonym_keys
+                .insert(served("BE").code, sha256(b"BE"));
+            roster.jurisdictions = vec![served(jurisdiction)];
+        })
+    };
+    counsel.accept(&serving(1, "BE"));
+    let refused = counsel.refusal(&serving(2, "FR"));
+    assert!(refused.contains("accepted version 5"), "{refused}");
+}
+
+#[test]
+fn counsel_is_shown_the_code_of_a_new_recipient() {
+    let (mut provider, mut counsel) = both();
+    let court = card(Kind::Recipient, "court");
+    let code = court.code().to_string();
+    provider.admit(vec![court]);
+    let details = counsel.accept(&provider.roster()).details;
+    assert!(
+        matches!(&details[..], [line] if line.contains(&code)),
+        "{details:?}"
+    );
+    assert!(counsel.accept(&provider.roster()).details.is_empty());
+}
+
+#[test]
 fn dropping_the_list_or_changing_the_order_needs_an_acceptance() {
     let (provider, counsel) = set_up_both_organisations();
     let digest = provider.organisation.rosters().unwrap().digest();

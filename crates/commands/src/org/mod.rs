@@ -171,7 +171,7 @@ fn trust(mut folder: OrgFolder, options: &TrustOptions, output: Output) -> Resul
     let proposal =
         (folder.organisation.examine(&read(&options.roster)?)).map_err(refusal(&what))?;
     let digest = proposal.digest.clone();
-    let changes = proposal.changes.clone();
+    let changes = [&proposal.changes[..], &proposal.details].concat();
     folder.organisation.accept(proposal);
     let signed = folder.sign()?;
     for line in &changes {
