@@ -110,6 +110,14 @@ impl Webhook {
         })
     }
 
+    /// Returns the URL's host, with its port if it has one (RFC 9110, section 7.2).
+    fn host_header(&self) -> String {
+        match self.uri.port_u16() {
+            Some(port) => format!("{}:{port}", self.host),
+            None => self.host.clone(),
+        }
+    }
+
     async fn post(&self, reminder: &Reminder) -> anyhow::Result<StatusCode> {
         let body = serde_json::to_vec(reminder)?;
         let address = format!("{}:{}", self.host, self.port);
@@ -117,7 +125,7 @@ impl Webhook {
         let path = self.uri.path_and_query().map_or("/", |path| path.as_str());
         let seconds = clock::now().0 / 1_000_000;
         let request = Request::post(path)
-            .header("host", &self.host)
+            .header("host", self.host_header())
             .header("content-type", "application/json")
             .header("bailiwick-signature", signature(&self.key, seconds, &body))
             .body(body.into())?;

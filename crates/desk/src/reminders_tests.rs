@@ -120,6 +120,7 @@ async fn a_reminder_is_signed_retried_and_sent_once() {
     let (head, body) = second.split_once("\r\n\r\n").expect("a body");
     assert!(first.ends_with(body), "the same reminder again");
     assert!(head.starts_with("POST /hook?a=1 HTTP/1.1"), "{head}");
+    assert!(head.contains(&format!("\r\nhost: {address}\r\n")), "{head}");
     let signed = head
         .lines()
         .find_map(|line| line.strip_prefix("bailiwick-signature: "))
