@@ -386,9 +386,9 @@ fn a_roster_cannot_claim_the_other_organisations_roles_or_names() {
 
 #[test]
 fn counsel_sees_what_a_policy_changes_and_refuses_an_older_version() {
-    let (provider, mut counsel) = both();
+    let (provider, mut counsel) = set_up_both_organisations();
     let with_policy = |roster_version: u64, version: u32, subjects: u32| {
-        provider.forge(|roster| {
+        provider.forge_roster(|roster| {
             roster.version += roster_version;
             roster.jurisdictions[0].policy = POLICY
                 .replace("version = 1", &format!("version = {version}"))
@@ -402,36 +402,41 @@ fn counsel_sees_what_a_policy_changes_and_refuses_an_older_version() {
             r#"In the policy of FR, version was "1" and is now "5"."#
         ]
     );
-    let refused = counsel.refusal(&with_policy(1, 5, 60));
+    let refused = counsel.refusal_message(&with_policy(1, 5, 60));
     assert!(refused.contains("accepted version 5"), "{refused}");
 
     // Removing the jurisdiction in between does not make counsel forget its policy.
     let serving = |roster_version: u64, jurisdiction: &str| {
-        provider.forge(|roster| {
+        provider.forge_roster(|roster| {
             roster.version += roster_version;
             roster
                 .pseudonym_keys
-                .insert(served("BE").code, sha256(b"BE"));
-            roster.jurisdictions = vec![served(jurisdiction)];
+                .insert(served_jurisdiction("BE").code, sha256(b"BE"));
+            roster.jurisdictions = vec![served_jurisdiction(jurisdiction)];
         })
     };
     counsel.accept(&serving(1, "BE"));
-    let refused = counsel.refusal(&serving(2, "FR"));
+    let refused = counsel.refusal_message(&serving(2, "FR"));
     assert!(refused.contains("accepted version 5"), "{refused}");
 }
 
 #[test]
 fn counsel_is_shown_the_code_of_a_new_recipient() {
-    let (mut provider, mut counsel) = both();
+    let (mut provider, mut counsel) = set_up_both_organisations();
     let court = card(Kind::Recipient, "court");
     let code = court.code().to_string();
     provider.admit(vec![court]);
-    let details = counsel.accept(&provider.roster()).details;
+    let details = counsel.accept(&provider.publish_roster()).details;
     assert!(
         matches!(&details[..], [line] if line.contains(&code)),
         "{details:?}"
     );
-    assert!(counsel.accept(&provider.roster()).details.is_empty());
+    assert!(
+        counsel
+            .accept(&provider.publish_roster())
+            .details
+            .is_empty()
+    );
 }
 
 #[test]

@@ -99,14 +99,14 @@ fn the_trusted_issuers_own_limits_apply() {
         (" -days 1", Some("valid")),
     ] {
         let court = below_root(EC, POLICY, SEAL);
-        court.openssl(&format!(
+        court.run_openssl(&format!(
             "req -x509 -key root.key -subj /CN=Root -out root{of_root}"
         ));
         let signature = court.sign(ORDER, " -certfile issuer");
         let result = verify(
             ORDER,
             Some(&signature),
-            &court.trusted("root"),
+            &court.trusted_certificates("root"),
             hours_from_now(48),
         );
         match (result, reason) {
