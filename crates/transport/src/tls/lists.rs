@@ -16,7 +16,7 @@ use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, CertificateRevocationListDer};
 use rustls::server::WebPkiClientVerifier;
 
-use super::{Loaded, Material, TlsIdentity, now, provider};
+use super::{Material, TlsConfigs, TlsIdentity, now, provider};
 use crate::duplex::lock;
 use crate::revocations::{Edition, List, RevocationList, is_authentic, newest_of_each};
 
@@ -41,7 +41,7 @@ impl Material {
     }
 }
 
-impl Loaded {
+impl TlsConfigs {
     fn editions(&self) -> Editions {
         let edition = |name: &[u8]| {
             let list = self.revocations.iter().find(|list| list.issuer == name);
@@ -107,7 +107,7 @@ impl TlsIdentity {
         }
         let RevocationList { issuer, ends, .. } = list.summary.clone();
         let kept = newest_of_each([current.kept.clone(), vec![list]].concat());
-        let loaded = Loaded::build(current.material.clone(), kept)
+        let loaded = TlsConfigs::build(current.material.clone(), kept)
             .map_err(|_| "it is malformed, or uses an unsupported extension")?;
         self.save(&loaded.kept);
         self.install(Arc::new(loaded));
