@@ -9,6 +9,7 @@ use bailiwick_api::request::{
 };
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::authorisation::Action;
+use bailiwick_envelope::case::RecallReason;
 use bailiwick_envelope::certificate::{Member, VerifiedCertificate};
 use bailiwick_envelope::found::{FOUND_FILE, FoundAccounts};
 use bailiwick_envelope::order::{
@@ -297,7 +298,7 @@ impl Intake {
             for summary in found.requests.iter().filter(releasing) {
                 let earlier = read_request(&self.cluster, jurisdiction, summary.id).await?;
                 if is_replaced(&earlier, later) {
-                    let reason = format!("superseded by generation {}", later.generation);
+                    let reason = RecallReason::Superseded(later.generation).to_string();
                     self.recall(jurisdiction, summary.id, &reason).await?;
                 }
             }
