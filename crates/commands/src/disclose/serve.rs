@@ -366,7 +366,7 @@ fn problem(failure: &Failure, code: &str) -> Problem {
         _ => StatusCode::CONFLICT,
     };
     let reason = format!("{}: {}; {}", failure.what, failure.why, failure.remedy);
-    Problem::new(status, "request", code, &reason)
+    Problem::new(status, "request", code, &reason).because(failure.cause)
 }
 
 /// Lists the answers in the calling clerk's jurisdictions, except those to recalled requests. If
