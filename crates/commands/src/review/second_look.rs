@@ -14,7 +14,7 @@ use bailiwick_client::auditor::VerifiedLog;
 use bailiwick_client::named::RequestName;
 use bailiwick_client::reviewer::ReviewError;
 use bailiwick_client::{JurisdictionTrust, TrustFile};
-use bailiwick_console::second_look::{LoggedDecision, Standing};
+use bailiwick_console::second_look::{DecisionStatus, LoggedDecision};
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::approval::{Approval, ApprovalStatement, Decision};
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
@@ -306,9 +306,9 @@ fn decision_status(
     log: &[(u64, OpenedLeaf)],
     trust: &JurisdictionTrust,
     now: Timestamp,
-) -> Standing {
+) -> DecisionStatus {
     if !decision.is_by_passkey() {
-        return Standing::Final;
+        return DecisionStatus::Final;
     }
     let role = decision.statement.role;
     let slot = decision.statement.slot;
@@ -331,20 +331,20 @@ fn decision_status(
     let until = leaf.logged_at.plus(trust.second_look.duration());
     let waits = decision.statement.decision == Decision::Approve && now < until;
     match (looks.iter().any(|look| look.takes_back()), looks.len()) {
-        (true, _) => Standing::TakenBack,
-        (false, 0) if waits => Standing::CountsFrom(until),
-        (false, 0) => Standing::ByPasskey,
-        (false, _) => Standing::Confirmed,
+        (true, _) => DecisionStatus::TakenBack,
+        (false, 0) if waits => DecisionStatus::CountsFrom(until),
+        (false, 0) => DecisionStatus::ByPasskey,
+        (false, _) => DecisionStatus::Confirmed,
     }
 }
 
-fn status(standing: Standing) -> String {
+fn status(standing: DecisionStatus) -> String {
     match standing {
-        Standing::Final => "final, by your key file".to_owned(),
-        Standing::TakenBack => "taken back".to_owned(),
-        Standing::CountsFrom(until) => format!("by a passkey; counts from {until}"),
-        Standing::ByPasskey => "by a passkey".to_owned(),
-        Standing::Confirmed => "by a passkey, and confirmed".to_owned(),
+        DecisionStatus::Final => "final, by your key file".to_owned(),
+        DecisionStatus::TakenBack => "taken back".to_owned(),
+        DecisionStatus::CountsFrom(until) => format!("by a passkey; counts from {until}"),
+        DecisionStatus::ByPasskey => "by a passkey".to_owned(),
+        DecisionStatus::Confirmed => "by a passkey, and confirmed".to_owned(),
     }
 }
 

@@ -68,7 +68,7 @@ pub struct LoggedDecision {
     /// The request whose hash was signed, or the reason why it cannot be shown.
     pub about: Result<RequestView, String>,
     /// Whether the decision counts, is still waiting, or was taken back.
-    pub standing: Standing,
+    pub standing: DecisionStatus,
 }
 
 impl LoggedDecision {
@@ -80,10 +80,14 @@ impl LoggedDecision {
     }
 }
 
+#[doc(hidden)]
+#[deprecated(note = "use `DecisionStatus`")]
+pub type Standing = DecisionStatus;
+
 /// The status of a logged decision, which determines whether it counts and whether it can be taken
 /// back.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Standing {
+pub enum DecisionStatus {
     /// The decision was signed with a key file, and is final.
     Final,
     /// The decision was signed with a passkey, and the reviewer has taken it back.
@@ -197,11 +201,11 @@ fn row(language: Language, decided: &LoggedDecision, now: Timestamp) -> Row {
     let (can_take_back, can_confirm) =
         allowed_actions(decided.standing, view.map(|view| view.state));
     let (standing, counts_from) = match decided.standing {
-        Standing::Final => (language.of(second_look::BY_KEY_FILE), None),
-        Standing::TakenBack => (language.of(case::TAKEN_BACK), None),
-        Standing::CountsFrom(at) => (language.of(case::COUNTS_FROM), Some(at)),
-        Standing::Confirmed => (language.of(second_look::CONFIRMED), None),
-        Standing::ByPasskey => (language.of(second_look::BY_PASSKEY), None),
+        DecisionStatus::Final => (language.of(second_look::BY_KEY_FILE), None),
+        DecisionStatus::TakenBack => (language.of(case::TAKEN_BACK), None),
+        DecisionStatus::CountsFrom(at) => (language.of(case::COUNTS_FROM), Some(at)),
+        DecisionStatus::Confirmed => (language.of(second_look::CONFIRMED), None),
+        DecisionStatus::ByPasskey => (language.of(second_look::BY_PASSKEY), None),
     };
     let request = statement.request.to_string();
     Row {
@@ -222,9 +226,9 @@ fn row(language: Language, decided: &LoggedDecision, now: Timestamp) -> Row {
 ///
 /// A request that is not shown cannot be confirmed. Taking back ignores `state`, so that a vault
 /// cannot prevent it.
-fn allowed_actions(standing: Standing, state: Option<RequestState>) -> (bool, bool) {
-    let is_settled = matches!(standing, Standing::Final | Standing::TakenBack);
-    let waits = matches!(standing, Standing::CountsFrom(_));
+fn allowed_actions(standing: DecisionStatus, state: Option<RequestState>) -> (bool, bool) {
+    let is_settled = matches!(standing, DecisionStatus::Final | DecisionStatus::TakenBack);
+    let waits = matches!(standing, DecisionStatus::CountsFrom(_));
     let is_open = state.is_some_and(RequestState::is_open);
     (!is_settled, waits && is_open)
 }
@@ -288,7 +292,7 @@ mod tests {
             logged_at: Timestamp(0),
             approval: Approval::sign(statement, &SigningKey::from_bytes(&[1; 32])),
             about: Err("no vault answers".to_owned()),
-            standing: Standing::ByPasskey,
+            standing: DecisionStatus::ByPasskey,
         };
         let copy = LoggedDecision {
             jurisdiction: "FR".parse().expect("a code"),
@@ -304,16 +308,16 @@ mod tests {
     /// decision that a console had signed.
     #[test]
     fn the_log_says_what_can_be_taken_back() {
-        let waits = Standing::CountsFrom(Timestamp(1));
+        let waits = DecisionStatus::CountsFrom(Timestamp(1));
         let open = RequestState::InReview;
         let ended = RequestState::Refused;
         for (standing, state, expected) in [
             (waits, Some(open), (true, true)),
             (waits, Some(ended), (true, false)),
             (waits, None, (true, false)),
-            (Standing::ByPasskey, Some(open), (true, false)),
-            (Standing::TakenBack, Some(open), (false, false)),
-            (Standing::Final, Some(open), (false, false)),
+            (DecisionStatus::ByPasskey, Some(open), (true, false)),
+            (DecisionStatus::TakenBack, Some(open), (false, false)),
+            (DecisionStatus::Final, Some(open), (false, false)),
         ] {
             assert_eq!(
                 allowed_actions(standing, state),
