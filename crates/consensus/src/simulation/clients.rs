@@ -198,7 +198,7 @@ pub(super) async fn read(cluster: Arc<Cluster>, group: Group) {
         match answer {
             Ok(view) => {
                 // The node's disk may have lost power since the read.
-                let Ok(place) = Place::of(&view) else {
+                let Ok(place) = Place::read(&view) else {
                     continue;
                 };
                 cluster.history.read(node.0, group.shard, known, place);

@@ -47,7 +47,7 @@ pub(super) struct Place {
 }
 
 impl Place {
-    pub(super) fn of(store: &dyn ReadStore) -> Result<Self, StoreError> {
+    pub(super) fn read(store: &dyn ReadStore) -> Result<Self, StoreError> {
         let Some(row) = store.get(CHAIN, &[])? else {
             let link = Digest::default();
             return Ok(Self { commands: 0, link });
@@ -197,7 +197,7 @@ impl StateMachine for CheckedStateMachine {
             return Err(StoreError("the process has ended".to_owned()));
         }
         let outcome = self.machine.apply(store, stamp, command)?;
-        let Place { commands, link } = Place::of(store)?;
+        let Place { commands, link } = Place::read(store)?;
         let link = [
             &link.0[..],
             &stamp.micros().to_be_bytes(),

@@ -317,7 +317,7 @@ impl Cluster {
         for node in self.members(group) {
             let host = node.host().unwrap();
             let view = host.read_local(group.id).unwrap();
-            let place = Place::of(&view).unwrap();
+            let place = Place::read(&view).unwrap();
             let id = node.id.0;
             let shard = group.shard;
             self.history.check(id, shard, place);

@@ -179,7 +179,7 @@ impl RaftLogReader<Types> for LogStore {
         &mut self,
         range: R,
     ) -> io::Result<Vec<Entry>> {
-        let mut range = Self::bounds(&range);
+        let mut range = Self::to_range(&range);
         let state = self.log.state();
         range.start = range.start.max(state.first.unwrap_or(range.start));
         range.end = range
@@ -204,7 +204,7 @@ impl RaftLogReader<Types> for LogStore {
     where
         R: RangeBounds<u64> + Clone + Debug + OptionalSend,
     {
-        let mut range = Self::bounds(&range);
+        let mut range = Self::to_range(&range);
         range.end = range.end.min(
             self.log
                 .state()

@@ -209,7 +209,12 @@ pub(crate) fn log_all(machine: &mut Machine<'_>) -> Result<(), StoreError> {
         .iter()
         .map(|enrolled| enrolment_digest("enrol", |e| encode_enrolment(e, enrolled)))
         .collect();
-    digests.extend(machine.state.policy.map(policy_digest));
+    digests.extend(
+        machine
+            .state
+            .policy
+            .map(|(digest, version)| policy_digest(digest, version)),
+    );
     for digest in digests {
         machine.log(LeafContent::Enrolment { digest })?;
     }

@@ -511,7 +511,7 @@ pub(crate) fn link(
     row.request = Some(request);
     // Limiting the hold's duration does not endanger the linked request, which protects its own
     // records while it is open.
-    let asked_until = guard::request_until(&asked).min(row.longest());
+    let asked_until = guard::request_until(&asked).min(row.latest_possible_end());
     row.until = row.until.max(asked_until);
     log_phase(machine, id, &row)?;
     save(machine, &id, Some(&before), &row)?;

@@ -9,7 +9,7 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use super::{certificates, live_periods};
 use crate::log::leaf;
 use crate::state::rows::{CertificateRow, corrupt, parse, tail_u32};
-use crate::state::tables::CERTIFICATES;
+use crate::state::tables::{CERTIFICATES, LEAVES};
 use crate::view::CertificateView;
 
 /// The approximate size limit of a page, which is half a message. A single certificate takes at
@@ -253,17 +253,9 @@ mod tests {
             assert!(bytes(found.iter()) <= PAGE_BYTES + PAGE_BYTES / 2);
             found.iter().map(number).collect()
         };
-        assert_eq!(newest_certificate_number(63), [61, 62, 63, 64]);
-        assert_eq!(
-            newest_certificate_number(9),
-            [10, 61, 62, 63, 64],
-            "54 were made ahead"
-        );
-        assert_eq!(
-            newest_certificate_number(99),
-            [61, 62, 63, 64],
-            "nothing covers it"
-        );
+        assert_eq!(newest(63), [61, 62, 63, 64]);
+        assert_eq!(newest(9), [10, 61, 62, 63, 64], "54 were made ahead");
+        assert_eq!(newest(99), [61, 62, 63, 64], "nothing covers it");
         let none = newest_certificates(&MemoryStore::default(), Timestamp(0));
         assert!(none.expect("memory").is_empty());
     }

@@ -37,11 +37,7 @@ pub struct SignedHold {
 impl SignedHold {
     /// Returns the proof that partitions need of a hold at `now`. There is none if the hold was
     /// never placed, or if the time that reviewers signed for has passed.
-    fn proof_for_hold(
-        row: HoldRow,
-        logged: Vec<SignedHoldDecision>,
-        now: Timestamp,
-    ) -> Option<Self> {
+    fn from_row(row: HoldRow, logged: Vec<SignedHoldDecision>, now: Timestamp) -> Option<Self> {
         let is_released = row.phase == PreservationPhase::Released;
         let end = logged
             .iter()
@@ -88,7 +84,7 @@ pub fn signed_hold(
         return Ok(None);
     };
     let logged = holds::signers::signed_decisions(store, &row)?;
-    Ok(SignedHold::of(row, logged, now))
+    Ok(SignedHold::from_row(row, logged, now))
 }
 
 /// Returns the proofs that partitions need of the holds whose ids follow `after`, and the id from
@@ -107,7 +103,7 @@ pub fn signed_holds(
     let mut signed = Vec::new();
     for (_, row) in rows {
         let logged = holds::signers::signed_decisions(store, &row)?;
-        signed.extend(SignedHold::of(row, logged, now));
+        signed.extend(SignedHold::from_row(row, logged, now));
     }
     Ok((signed, next))
 }

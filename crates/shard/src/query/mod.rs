@@ -206,7 +206,7 @@ pub fn drafts(store: &dyn ReadStore) -> Result<Vec<DraftView>, StoreError> {
         draft,
         called_at: row.called_at,
         offered: row.offers.iter().map(|(r, s, _)| (*r, *s)).collect(),
-        body: certificate_rows::body_of(&row, state.shard.jurisdiction),
+        body: certificate_rows::assemble_body(&row, state.shard.jurisdiction),
         signed: row.signatures.iter().map(|(r, s, _)| (*r, *s)).collect(),
         plan: row.plan,
     };

@@ -62,7 +62,7 @@ pub fn next_timer(store: &dyn ReadStore) -> Result<Option<Timestamp>, StoreError
 /// # Errors
 /// [`StoreError`] when the disk fails.
 pub fn is_due(store: &dyn ReadStore, now: Timestamp) -> Result<Option<bool>, StoreError> {
-    let Some(next_timer) = next_timer(store)? else {
+    let Some(next) = next_timer(store)? else {
         return Ok(None);
     };
     Ok(Some(next <= clock_jump::deletion_time(store, now)?))

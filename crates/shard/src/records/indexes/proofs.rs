@@ -66,7 +66,7 @@ pub(crate) fn prove_entries(
     let bounds = bucket_bounds(&index, at);
     let rows = rows_within(store, period, &bounds, &mut Sids::new())?;
     let records = rows_covered_by(&index, &rows);
-    let Some((bucket, _)) = bucket_entries(store, (period, &index), at, &records)? else {
+    let Some((bucket, _)) = bucket_entries(store, period, &index, at, &records)? else {
         return Ok(None);
     };
     shown.bucket = bucket;
