@@ -177,12 +177,12 @@ impl ApproverMetrics {
 
     /// Adds the series of a jurisdiction that the approver begins to serve.
     pub(super) fn add(&self, jurisdiction: Jurisdiction) {
-        self.attending.set_value(jurisdiction, false);
+        self.attending.set(jurisdiction, false);
         self.mark_forked(jurisdiction, None);
-        self.keys_due.set_value(jurisdiction, 0);
-        self.keyless.set_value(jurisdiction, false);
-        self.unsupplied.set_value(jurisdiction, 0);
-        self.over_budget.set_value(jurisdiction, 0);
+        self.keys_due.set(jurisdiction, 0);
+        self.keyless.set(jurisdiction, false);
+        self.unsupplied.set(jurisdiction, 0);
+        self.over_budget.set(jurisdiction, 0);
     }
 
     /// Sets the metric for the number of further members whose keys an attacker needs for a
@@ -207,7 +207,7 @@ impl ApproverMetrics {
     /// Marks a log as forked, with the path of the evidence. `None` clears the mark after an
     /// operator has acted.
     pub(super) fn mark_forked(&self, jurisdiction: Jurisdiction, evidence: Option<PathBuf>) {
-        self.forked.set_value(jurisdiction, evidence.is_some());
+        self.forked.set(jurisdiction, evidence.is_some());
         let mut paths = self
             .evidence
             .lock()

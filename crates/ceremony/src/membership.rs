@@ -81,7 +81,7 @@ impl Organisation {
         }
         let key = new.passkey.identity();
         require!(
-            (roster.former.iter().flat_map(|one| &one.reviewers)).all(|old| old.key != key),
+            (roster.former.iter().flat_map(|former| &former.reviewers)).all(|old| old.key != key),
             "this {new} was removed earlier, and cannot be admitted again"
         );
         let replaced: Vec<TrustedReviewer> = roster
@@ -165,7 +165,7 @@ impl Organisation {
     pub fn stop_serving(&mut self, jurisdiction: Jurisdiction) -> Result<(), CeremonyError> {
         let served = &mut self.state.roster.jurisdictions;
         require!(
-            served.iter().any(|one| one.code == jurisdiction),
+            served.iter().any(|entry| entry.code == jurisdiction),
             "{jurisdiction} is not in your roster"
         );
         served.retain(|entry| entry.code != jurisdiction);

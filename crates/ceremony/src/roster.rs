@@ -316,7 +316,7 @@ impl Roster {
         } = self;
         require!(
             (self.former.iter())
-                .all(|one| one.role == *committee && one.organisation == *organisation),
+                .all(|former| former.role == *committee && former.organisation == *organisation),
             "{organisation} lists a former approver of another committee"
         );
         if self.is_provider() {

@@ -525,7 +525,7 @@ fn removal_revokes_every_certificate_and_keeps_old_records_readable() {
     for certificate in [first, second] {
         let (_, block) = parse_x509_pem(certificate.as_bytes()).unwrap();
         let serial = block.parse_x509().unwrap().serial.clone();
-        assert!((list.iter_revoked_certificates()).any(|one| *one.serial() == serial));
+        assert!((list.iter_revoked_certificates()).any(|revoked| *revoked.serial() == serial));
     }
     assert!(unpack(&bundle, "gus").is_err());
     let trusts_edge = |bundle: &Bundle| {

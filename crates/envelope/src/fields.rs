@@ -197,20 +197,20 @@ macro_rules! codes {
             }
 
             fn take(decoder: &mut Decoder<'_>, name: &'static str) -> Result<Self, DecodeError> {
-                let known = <Option<$kind> as Field>::take(decoder, name)?;
-                known.ok_or(DecodeError::value(name, $unknown))
+                let variant = <Option<$kind> as Field>::take(decoder, name)?;
+                variant.ok_or(DecodeError::value(name, $unknown))
             }
         }
 
         impl Field for Option<$kind> {
             fn put(&self, encoder: &mut Encoder) {
-                encoder.u8(self.map_or(0, |known| known as u8));
+                encoder.u8(self.map_or(0, |variant| variant as u8));
             }
 
             fn take(decoder: &mut Decoder<'_>, name: &'static str) -> Result<Self, DecodeError> {
                 let code = decoder.u8(name)?;
-                let known = <$kind>::ALL.into_iter().find(|known| *known as u8 == code);
-                if code == 0 || known.is_some() {Ok(known)} else {Err(DecodeError::value(name, $unknown))}
+                let variant = <$kind>::ALL.into_iter().find(|variant| *variant as u8 == code);
+                if code == 0 || variant.is_some() {Ok(variant)} else {Err(DecodeError::value(name, $unknown))}
             }
         }
     )+};
@@ -239,7 +239,7 @@ macro_rules! choices {
                 let code = decoder.u8(name)?;
                 [$(Self::$value),+]
                     .into_iter()
-                    .find(|known| *known as u8 == code)
+                    .find(|variant| *variant as u8 == code)
                     .ok_or(DecodeError::value(name, $unknown))
             }
         }

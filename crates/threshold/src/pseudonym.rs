@@ -153,7 +153,7 @@ mod tests {
         assert_eq!(format!("{phone:?}"), "Identifier(phone, redacted)");
         assert_eq!(Identifier::parse("+33 6 12 34 56 78"), Some(phone));
         assert_eq!(
-            Identifier::parse("::ffff:203.0.113.7").map(|one| one.pseudonym(&key)),
+            Identifier::parse("::ffff:203.0.113.7").map(|identifier| identifier.pseudonym(&key)),
             Some(plain.pseudonym(&key))
         );
         assert_eq!(Identifier::parse("33612345678"), None);

@@ -24,7 +24,7 @@ macro_rules! worded_enum {
 
             /// Returns the variant with this name.
             pub fn from_word(word: &str) -> Option<Self> {
-                Self::ALL.into_iter().find(|known| known.as_str() == word)
+                Self::ALL.into_iter().find(|variant| variant.as_str() == word)
             }
         }
     };

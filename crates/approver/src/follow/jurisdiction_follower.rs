@@ -244,7 +244,7 @@ impl JurisdictionFollower {
                 () = stop.cancelled() => return,
             };
             let attending = &self.approver.metrics.attending;
-            attending.set_value(self.shard.jurisdiction, false);
+            attending.set(self.shard.jurisdiction, false);
             // Record the latest cosigned tree now, so that a fork or the next leader's log is
             // checked against it.
             self.record_agreed_tree();
@@ -402,7 +402,7 @@ impl JurisdictionFollower {
             let event: Event =
                 codec::decode(&bytes).map_err(|_| self.undecodable_event_error(&bytes))?;
             let attending = &self.approver.metrics.attending;
-            attending.set_value(self.shard.jurisdiction, true);
+            attending.set(self.shard.jurisdiction, true);
             match event {
                 Event::Checkpoint { note, leaves } => {
                     self.fold_and_cosign(link, &note, leaves, &mut sender)
@@ -538,7 +538,7 @@ impl JurisdictionFollower {
         let signature = self.trust.cosign(&self.log, &keys, clock::now());
         drop(keys);
         let size = self.log.follower().size();
-        self.approver.metrics.followed.set_value(jurisdiction, size);
+        self.approver.metrics.followed.set(jurisdiction, size);
         let line = match signature {
             Ok(signature) => signature.to_line(),
             Err(CosignError::FoldedAnew { .. }) => return Ok(()),

@@ -98,10 +98,7 @@ impl JurisdictionFollower {
         if before == Some(has_key) {
             return Ok(());
         }
-        self.approver
-            .metrics
-            .keyless
-            .set_value(jurisdiction, !has_key);
+        self.approver.metrics.keyless.set(jurisdiction, !has_key);
         match (has_key, kid) {
             (false, Some(period)) => {
                 tracing::error!(

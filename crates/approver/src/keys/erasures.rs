@@ -311,7 +311,7 @@ impl JurisdictionFollower {
             .count();
         drop(keys);
         let keys_due = &self.approver.metrics.keys_due;
-        keys_due.set_value(self.shard.jurisdiction, with_keys);
+        keys_due.set(self.shard.jurisdiction, with_keys);
         Ok(())
     }
 

@@ -96,12 +96,12 @@ pub fn reveal_disputed_key(
         header,
     };
     let follower = keystore.load_follower(jurisdiction, trust.origin())?;
-    let known = (trust, &follower);
+    let trust_and_log = (trust, &follower);
     let revelation = keys.reveal(
         &mut bailiwick_random::rng(),
         dispute,
         session,
-        known,
+        trust_and_log,
         auditor,
     )?;
     let request = dispute.selection.request;

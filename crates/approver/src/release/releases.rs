@@ -175,8 +175,8 @@ impl JurisdictionFollower {
         };
         let unsupplied = &metrics.unsupplied;
         let over_budget = &metrics.over_budget;
-        unsupplied.set_value(jurisdiction, waiting(Release::is_unsupplied));
-        over_budget.set_value(jurisdiction, waiting(Release::is_over_budget));
+        unsupplied.set(jurisdiction, waiting(Release::is_unsupplied));
+        over_budget.set(jurisdiction, waiting(Release::is_over_budget));
         self.approver
             .reasons
             .retain_waiting(jurisdiction, |request| {

@@ -329,7 +329,7 @@ fn cosignatures_needed(trust: &JurisdictionTrust, role: Role) -> usize {
     majority.max(usize::from(committee.needed)).max(2)
 }
 
-/// Checks that a role has at least `asked` fresh cosignatures, and no fewer than `needed_of`
+/// Checks that a role has at least `asked` fresh cosignatures, and no fewer than `cosignatures_needed`
 /// requires. Returns the time of the oldest. Cosignatures that were verified before are counted
 /// first, and no more are verified once there are enough.
 fn count_role(

@@ -324,7 +324,10 @@ fn a_successor_releases_old_records_with_what_it_was_given() {
     let checks = world.run_checks(&case, seat).unwrap();
     let keys = &world.member(seat).keys;
     let dealt = checks.dealt_to_another(keys);
-    assert!(dealt.iter().map(|one| one.sid).eq([sid]), "{dealt:?}");
+    assert!(
+        dealt.iter().map(|session| session.sid).eq([sid]),
+        "{dealt:?}"
+    );
     let material = StoredMaterial {
         parts,
         ..StoredMaterial::default()

@@ -186,7 +186,11 @@ fn panel_passkey_belongs_to_one_person() {
     let file = TrustFile::parse(&accepted).unwrap();
     let panel = file.jurisdiction(france()).unwrap().panel();
     let ritas_entries = panel.iter().filter(|member| member.person == name("rita"));
-    assert!(ritas_entries.map(|one| one.is_passkey).eq([true, false]));
+    assert!(
+        ritas_entries
+            .map(|member| member.is_passkey)
+            .eq([true, false])
+    );
     for (entries, field) in [
         (entry("rita", 2), "panel"),
         (entry("rita", 1) + &worker("otto"), "caseworkers"),

@@ -385,10 +385,13 @@ fn a_reviewers_entry_has_a_key_or_a_passkey() {
     let read = |entry: Value| serde_json::from_value::<TrustedReviewer>(entry).ok();
     let key = IdentityKey([7; 32]);
     let parsed = read(json!({ "person": "ada", "key": key }));
-    assert_eq!(parsed.map(|one| one.key), Some(key));
+    assert_eq!(parsed.map(|reviewer| reviewer.key), Some(key));
     let passkey = passkey();
     let parsed = read(json!({ "person": "ada", "passkey": passkey }));
-    assert_eq!(parsed.map(|one| one.key), Some(passkey.identity()));
+    assert_eq!(
+        parsed.map(|reviewer| reviewer.key),
+        Some(passkey.identity())
+    );
     let form = json!({
         "rp_id": "decide.example.org", "origin": "https://decide.example.org",
         "algorithm": "ES256", "public_key": hex::encode(passkey.key().as_bytes()),

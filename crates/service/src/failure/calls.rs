@@ -135,10 +135,10 @@ impl ToFailure for CheckpointError {
     }
 }
 
-fn untrusted_jurisdiction_failure(jurisdiction: &str, code: impl std::fmt::Display) -> Failure {
+fn untrusted_jurisdiction_failure(what: &str, jurisdiction: impl std::fmt::Display) -> Failure {
     Failure::usage(
-        jurisdiction,
-        format!("the profile's trust file does not list {code}"),
+        what,
+        format!("the profile's trust file does not list {jurisdiction}"),
         "add the jurisdiction, with the keys that its members gave you in person",
     )
 }

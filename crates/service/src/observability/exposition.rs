@@ -75,7 +75,7 @@ impl From<Jurisdiction> for OfJurisdiction {
 /// A gauge with one value for each jurisdiction.
 pub trait JurisdictionGauge {
     /// Sets a jurisdiction's value, which may be a number or a boolean.
-    fn set_value(&self, of: Jurisdiction, value: impl TryInto<i64>);
+    fn set(&self, jurisdiction: Jurisdiction, value: impl TryInto<i64>);
 }
 
 impl JurisdictionGauge for Family<OfJurisdiction, Gauge> {

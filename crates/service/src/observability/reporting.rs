@@ -188,7 +188,7 @@ fn home_voter_addresses(
     served: &[JurisdictionReport],
 ) -> BTreeMap<String, BTreeSet<Jurisdiction>> {
     let mut vaults: BTreeMap<String, BTreeSet<Jurisdiction>> = BTreeMap::new();
-    for jurisdiction in served.iter().map(|jurisdiction| jurisdiction.jurisdiction) {
+    for jurisdiction in served.iter().map(|entry| entry.jurisdiction) {
         let voters = cluster
             .group(ShardId::home(jurisdiction))
             .into_iter()

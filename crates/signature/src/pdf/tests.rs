@@ -466,7 +466,7 @@ proptest! {
             let before = Document::read(&signed.bytes).unwrap();
             let after = Document::read(&file.bytes).unwrap();
             for number in [2, 4, 5, 6, 7, 8, 20] {
-                let [was, now] = [&before, &after].map(|one| one.parse_object(number).unwrap());
+                let [was, now] = [&before, &after].map(|document| document.parse_object(number).unwrap());
                 prop_assert_eq!((was.value, was.body), (now.value, now.body));
             }
         }
