@@ -114,7 +114,7 @@ fn median_verification_time() -> Duration {
 /// Prints the median and the 95th percentile in milliseconds, next to their goals.
 fn print_percentiles(label: &str, durations: &mut [Duration], median: f64, p95: f64) {
     durations.sort();
-    let at = |share: f64| {
+    let percentile = |share: f64| {
         let index = (durations.len() as f64 * share) as usize;
         durations
             .get(index.min(durations.len() - 1))
@@ -122,8 +122,8 @@ fn print_percentiles(label: &str, durations: &mut [Duration], median: f64, p95: 
     };
     println!(
         "{label}: p50 {:.1} ms (at most {median} ms are wanted), p95 {:.1} ms (at most {p95} ms)",
-        at(0.5),
-        at(0.95)
+        percentile(0.5),
+        percentile(0.95)
     );
 }
 

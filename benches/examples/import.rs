@@ -184,14 +184,14 @@ fn write_rows(path: &Path, rows: usize) -> anyhow::Result<()> {
     for row in 0..rows {
         let account = rng.random_range(0..ACCOUNTS);
         let ago = rng.random_range(0..TIME_SPAN.as_micros() as u64);
-        let at = Timestamp(now.0.saturating_sub(ago));
+        let seen_at = Timestamp(now.0.saturating_sub(ago));
         write!(file, "user-{account},{jurisdiction},")?;
         if row % 4 == 0 {
-            writeln!(file, "+336{:08},{at},,,", 10_000_000 + account)?;
+            writeln!(file, "+336{:08},{seen_at},,,", 10_000_000 + account)?;
         } else {
             let address = std::net::Ipv4Addr::from(0x5000_0000 + rng.random_range(0..1 << 24));
             let port = rng.random_range(1024..=u16::MAX);
-            writeln!(file, ",,{address},{port},{at}")?;
+            writeln!(file, ",,{address},{port},{seen_at}")?;
         }
     }
     Ok(file.flush()?)

@@ -118,10 +118,10 @@ fn measure_store(folder: &Path, leaves: u64) -> anyhow::Result<()> {
     })?;
     for (label, mut times) in [("inclusion", inclusion), ("consistency", consistency)] {
         times.sort();
-        let at = |part: usize| times[PROOFS * part / 1000].as_secs_f64() * 1000.0;
-        let median = at(500);
-        let high = at(990);
-        let p999 = at(999);
+        let percentile = |part: usize| times[PROOFS * part / 1000].as_secs_f64() * 1000.0;
+        let median = percentile(500);
+        let high = percentile(990);
+        let p999 = percentile(999);
         println!(
             "{label} proof: median {median:.3} ms, 99 % {high:.3} ms, 99.9 % {p999:.3} ms (goal 1 ms)"
         );

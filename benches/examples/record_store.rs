@@ -96,7 +96,7 @@ fn delete_all_records(store: &RecordStore) -> Result<u64, StoreError> {
         };
         after.clone_from(last);
         deleted += due.len() as u64;
-        store.write(|rows| due.iter().try_for_each(|(at, row)| delete(rows, at, row)))?;
+        store.write(|rows| due.iter().try_for_each(|(key, row)| delete(rows, key, row)))?;
         keep_up(store)?;
     }
     store.checkpoint()?;

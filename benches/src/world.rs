@@ -397,12 +397,13 @@ fn selection(records: &[SelectedRecord]) -> Selection {
 /// Returns all of a block's records as the entries of a selection.
 pub fn selected(header: &VerifiedHeader, block: &SealedBlock) -> Vec<SelectedRecord> {
     let place = block.place(france(), &header.body().edge);
-    let record = |(at, record): (usize, &bailiwick_envelope::block::SealedRecord)| SelectedRecord {
-        index: at as u32,
-        label: record.label(&place, at as u16),
-        alpha: record.alpha,
-        ciphertext: record.ciphertext.clone(),
-        kid: header.body().kid,
-    };
+    let record =
+        |(index, record): (usize, &bailiwick_envelope::block::SealedRecord)| SelectedRecord {
+            index: index as u32,
+            label: record.label(&place, index as u16),
+            alpha: record.alpha,
+            ciphertext: record.ciphertext.clone(),
+            kid: header.body().kid,
+        };
     block.records.iter().enumerate().map(record).collect()
 }

@@ -68,9 +68,9 @@ async fn send_records(
     flow: Arc<watch::Sender<InflowStatistics>>,
 ) -> anyhow::Result<()> {
     for number in 0_u32.. {
-        let at = Timestamp::from_seconds(now().seconds()).to_string();
+        let seen_at = Timestamp::from_seconds(now().seconds()).to_string();
         let account = format!("inflow-{number}");
-        let record = |place| ip(&account, "FR", "192.0.2.7", 1024 + place, &at);
+        let record = |place| ip(&account, "FR", "192.0.2.7", 1024 + place, &seen_at);
         let batch = PutRecords {
             records: (0..BATCH).map(record).collect(),
         };

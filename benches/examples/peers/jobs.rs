@@ -151,10 +151,10 @@ impl Comparison {
         let count = self.systems.len();
         let mut figures = vec![Figures::default(); count];
         for round in 0..rounds {
-            for at in (0..count).map(|place| (place + round) % count) {
-                let system = &mut self.systems[at];
+            for index in (0..count).map(|place| (place + round) % count) {
+                let system = &mut self.systems[index];
                 if takes_part(system.as_ref(), job) {
-                    run_round(system.as_mut(), load, &self.folder, &mut figures[at]).await?;
+                    run_round(system.as_mut(), load, &self.folder, &mut figures[index]).await?;
                 }
             }
         }

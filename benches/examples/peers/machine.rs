@@ -68,7 +68,7 @@ pub(crate) fn free_ports<const COUNT: usize>() -> anyhow::Result<[u16; COUNT]> {
         .take(COUNT)
         .collect();
     ensure!(ports.len() == COUNT, "no free ports on the loopback");
-    Ok(std::array::from_fn(|at| ports[at]))
+    Ok(std::array::from_fn(|index| ports[index]))
 }
 
 /// Returns the value of the first line `name: value` in a file.

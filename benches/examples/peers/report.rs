@@ -139,8 +139,8 @@ fn print_line(cells: &[String]) {
 /// Rounds a number, and separates its thousands with commas.
 fn with_thousands_separators(number: f64) -> String {
     let mut text = format!("{number:.0}");
-    for at in (1..text.len().saturating_sub(2)).rev().step_by(3) {
-        text.insert(at, ',');
+    for offset in (1..text.len().saturating_sub(2)).rev().step_by(3) {
+        text.insert(offset, ',');
     }
     text
 }

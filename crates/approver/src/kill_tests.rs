@@ -110,19 +110,22 @@ impl Scenario {
     fn kill_and_repeat(
         &self,
         is_wrapped: bool,
-        at: ((&str, u32), u32),
+        kill_point: ((&str, u32), u32),
         left: &BTreeMap<PathBuf, u64>,
     ) -> Option<usize> {
         let folder = self.prepare_folder(is_wrapped);
-        let killed = is_killed(self.test, folder.path(), at);
+        let killed = is_killed(self.test, folder.path(), kill_point);
         let progress = (self.progress)(&open(folder.path()));
         if killed {
             (self.work)(&open(folder.path()));
         }
         let later_progress = (self.progress)(&open(folder.path()));
-        assert_eq!(later_progress, self.parts, "{at:?}, wrapped: {is_wrapped}");
+        assert_eq!(
+            later_progress, self.parts,
+            "{kill_point:?}, wrapped: {is_wrapped}"
+        );
         let files = file_lengths(folder.path());
-        assert_eq!(files, *left, "{at:?}, wrapped: {is_wrapped}");
+        assert_eq!(files, *left, "{kill_point:?}, wrapped: {is_wrapped}");
         killed.then_some(progress)
     }
 }

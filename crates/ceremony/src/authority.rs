@@ -119,10 +119,10 @@ impl Authority {
         validity: Range<Timestamp>,
     ) -> Result<String, CeremonyError> {
         let mut revoked_certs = Vec::new();
-        for (serial, at) in revoked {
+        for (serial, revoked_at) in revoked {
             revoked_certs.push(RevokedCertParams {
                 serial_number: serial.into(),
-                revocation_time: to_date_time(at)?,
+                revocation_time: to_date_time(revoked_at)?,
                 reason_code: None,
                 invalidity_date: None,
             });

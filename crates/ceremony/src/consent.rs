@@ -69,8 +69,9 @@ pub(crate) fn recipient_codes(roster: &Roster, earlier: Option<&Roster>) -> Vec<
         .map(|member| &member.card)
         .filter(|card| {
             earlier.is_none_or(|earlier| {
-                earlier.all(Kind::Recipient).all(|known| {
-                    known.card.identity != card.identity || known.card.encryption != card.encryption
+                earlier.all(Kind::Recipient).all(|recipient| {
+                    recipient.card.identity != card.identity
+                        || recipient.card.encryption != card.encryption
                 })
             })
         })

@@ -568,8 +568,8 @@ impl LogFollower {
 
     /// Returns the recomputed root at an earlier size, if it is still remembered.
     pub fn root_at(&self, size: u64) -> Option<Hash> {
-        let at = self.roots.binary_search_by_key(&size, |(size, _)| *size);
-        at.ok().map(|at| self.roots[at].1)
+        let index = self.roots.binary_search_by_key(&size, |(size, _)| *size);
+        index.ok().map(|index| self.roots[index].1)
     }
 
     /// Returns the size of the smallest remembered tree that contains leaf `index`. If only the

@@ -258,10 +258,10 @@ impl MacTag {
     pub const fn bytes(self) -> [u8; 8] {
         let text = self.as_str().as_bytes();
         let mut bytes = [0; 8];
-        let mut at = 0;
-        while at < text.len() {
-            bytes[at] = text[at];
-            at += 1;
+        let mut offset = 0;
+        while offset < text.len() {
+            bytes[offset] = text[offset];
+            offset += 1;
         }
         bytes
     }

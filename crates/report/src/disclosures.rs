@@ -82,7 +82,9 @@ impl LoggedSteps<'_> {
             let of_role = |role: Role| {
                 slots
                     .iter()
-                    .filter(|(round, by, _)| (*round, *by) == (release.round, role))
+                    .filter(|(round, release_role, _)| {
+                        (*round, *release_role) == (release.round, role)
+                    })
                     .count()
             };
             needed

@@ -126,7 +126,7 @@ impl Table {
     /// Returns a row's cell in the named column, or an empty cell if there is no such column.
     pub fn cell<'a>(&self, row: &'a [Cell], name: &str) -> &'a Cell {
         self.column(name)
-            .and_then(|at| row.get(at))
+            .and_then(|index| row.get(index))
             .unwrap_or(&Cell::Nothing)
     }
 

@@ -196,8 +196,8 @@ fn adopt_withheld_rows(
         if cells.len() != table.columns.len() || !is_hidden(cells.get(forum).copied()) {
             continue;
         }
-        let cell = |(at, text): (usize, &&str)| {
-            if at < keys || WORDS.contains(&table.columns[at]) {
+        let cell = |(index, text): (usize, &&str)| {
+            if index < keys || WORDS.contains(&table.columns[index]) {
                 Cell::text(text)
             } else {
                 Cell::parse_number(text)

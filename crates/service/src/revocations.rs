@@ -106,7 +106,7 @@ pub fn load_for_command(
     let now = clock::now();
     let is_current = |list: &RevocationList| {
         let age = match &last_check {
-            Ok(at) => at.elapsed().unwrap_or(Duration::MAX),
+            Ok(time) => time.elapsed().unwrap_or(Duration::MAX),
             Err(_) => now.since(list.made),
         };
         age < COMMAND_PERIOD && now < list.ends

@@ -240,8 +240,8 @@ impl Updates {
             else {
                 continue;
             };
-            let has_just_failed = self.offered.is_some_and(|(number, at)| {
-                number == version.number && at.elapsed() < RETRY_PERIOD
+            let has_just_failed = self.offered.is_some_and(|(number, offered_at)| {
+                number == version.number && offered_at.elapsed() < RETRY_PERIOD
             });
             if is_asked || !has_just_failed {
                 self.offered = Some((version.number, Instant::now()));

@@ -60,7 +60,7 @@ fn record_store(
     let start = Instant::now();
     for transaction in 0..TRANSACTIONS {
         let rows: Vec<_> = (0..ROWS_PER_TRANSACTION)
-            .map(|at| row(&mut rng, transaction * ROWS_PER_TRANSACTION + at))
+            .map(|index| row(&mut rng, transaction * ROWS_PER_TRANSACTION + index))
             .collect();
         store
             .write(|tables| {

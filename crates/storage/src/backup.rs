@@ -365,11 +365,11 @@ mod tests {
     fn every_changed_byte_and_every_cut_is_found() {
         let (_folder, path) = write_sample_backup();
         let whole = std::fs::read(&path).expect("read");
-        for at in 0..whole.len() {
+        for offset in 0..whole.len() {
             let mut damaged = whole.clone();
-            damaged[at] ^= 1;
+            damaged[offset] ^= 1;
             std::fs::write(&path, &damaged).expect("written");
-            assert!(BackupFile::open(&path).is_err(), "byte {at}");
+            assert!(BackupFile::open(&path).is_err(), "byte {offset}");
         }
         for length in 0..whole.len() {
             std::fs::write(&path, &whole[..length]).expect("written");

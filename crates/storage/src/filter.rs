@@ -146,7 +146,7 @@ impl Filter {
             .map(|key| self.0[self.block_and_masks(*key).0].0[0]);
         std::hint::black_box(words.fold(0, |all, word| all ^ word));
         (0..keys.len())
-            .filter(|at| self.has_bits(keys[*at], FIRST_WORDS) && self.may_have(keys[*at]))
+            .filter(|index| self.has_bits(keys[*index], FIRST_WORDS) && self.may_have(keys[*index]))
             .collect()
     }
 }

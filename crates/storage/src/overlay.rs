@@ -138,7 +138,11 @@ impl Layer {
             };
             writes.history.push((sequence, status));
         }
-        if writes.starts.last().is_none_or(|(at, _)| *at != sequence) {
+        if writes
+            .starts
+            .last()
+            .is_none_or(|(write_sequence, _)| *write_sequence != sequence)
+        {
             writes.starts.push((sequence, writes.writes.len() as u32));
             self.bytes += size_of::<(u64, u32)>();
         }
@@ -166,8 +170,13 @@ impl Layer {
     /// Undoes the last transaction, which has this sequence number.
     pub(crate) fn roll_back(&mut self, sequence: u64) {
         self.tables.retain(|_, table| {
-            table.history.retain(|(at, _)| *at < sequence);
-            if let Some((_, first)) = table.starts.pop_if(|(at, _)| *at == sequence) {
+            table
+                .history
+                .retain(|(write_sequence, _)| *write_sequence < sequence);
+            if let Some((_, first)) = table
+                .starts
+                .pop_if(|(write_sequence, _)| *write_sequence == sequence)
+            {
                 table.writes.truncate(first as usize);
                 table.indexes = Mutex::default();
             }
@@ -178,7 +187,10 @@ impl Layer {
 
 impl TableWrites {
     fn status_at(&self, sequence: u64) -> Option<TableStatus> {
-        let seen = self.history.iter().rfind(|(at, _)| *at <= sequence);
+        let seen = self
+            .history
+            .iter()
+            .rfind(|(write_sequence, _)| *write_sequence <= sequence);
         seen.map(|(_, status)| *status)
     }
 
@@ -199,11 +211,15 @@ impl TableWrites {
         sequence: u64,
         status: TableStatus,
     ) -> impl Iterator<Item = u32> {
-        let later = self.starts.partition_point(|(at, _)| *at <= sequence);
+        let later = self
+            .starts
+            .partition_point(|(write_sequence, _)| *write_sequence <= sequence);
         let end = self.starts.get(later).map_or(NONE, |(_, first)| *first);
-        std::iter::successors(Some(newest), move |at| earlier.get(*at as usize).copied())
-            .take_while(move |at| *at != NONE && *at >= status.first_write)
-            .filter(move |at| *at < end)
+        std::iter::successors(Some(newest), move |index| {
+            earlier.get(*index as usize).copied()
+        })
+        .take_while(move |index| *index != NONE && *index >= status.first_write)
+        .filter(move |index| *index < end)
     }
 
     /// Returns the last write of a key that a view sees.
@@ -231,9 +247,9 @@ impl TableWrites {
     fn updated_hash_index(&self) -> MutexGuard<'_, Indexes> {
         let seed = *SEED;
         let mut indexes = lock_ignoring_poison(&self.indexes);
-        for at in indexes.same_hash.len() as u32..self.writes.len() as u32 {
-            let hash = KeyHash::with_seed(seed, self.row(at).0);
-            let earlier = indexes.hashed.insert(hash.0, at);
+        for index in indexes.same_hash.len() as u32..self.writes.len() as u32 {
+            let hash = KeyHash::with_seed(seed, self.row(index).0);
+            let earlier = indexes.hashed.insert(hash.0, index);
             indexes.same_hash.push(earlier.unwrap_or(NONE));
         }
         indexes
@@ -250,7 +266,7 @@ impl TableWrites {
         let newest = *indexes.hashed.get(&KeyHash::with_seed(*SEED, key).0)?;
         let index = self
             .visible_writes(newest, &indexes.same_hash, sequence, status)
-            .find(|at| self.row(*at).0 == key)?;
+            .find(|index| self.row(*index).0 == key)?;
         Some(self.row(index).1.map(<[u8]>::to_vec))
     }
 
@@ -264,8 +280,8 @@ impl TableWrites {
     ) -> Vec<Change> {
         let mut guard = lock_ignoring_poison(&self.indexes);
         let indexes = &mut *guard;
-        for at in indexes.same_key.len() as u32..self.writes.len() as u32 {
-            let earlier = indexes.ordered.insert(self.row(at).0.into(), at);
+        for index in indexes.same_key.len() as u32..self.writes.len() as u32 {
+            let earlier = indexes.ordered.insert(self.row(index).0.into(), index);
             indexes.same_key.push(earlier.unwrap_or(NONE));
         }
         let earlier = &indexes.same_key[..];
@@ -277,16 +293,16 @@ impl TableWrites {
                     .next()
             })
             .take(limit)
-            .map(|at| self.row(at))
+            .map(|index| self.row(index))
             .map(|(key, value)| (key.to_vec(), value.map(<[u8]>::to_vec)))
             .collect()
     }
 
     /// Iterates in key order over the last write of each key since the table was last dropped.
     pub(crate) fn sorted_rows(&self, status: TableStatus) -> impl Iterator<Item = RowVersion<'_>> {
-        let key = |at: u32| self.row(at).0;
+        let key = |index: u32| self.row(index).0;
         let mut order: Vec<(u64, u32)> = (status.first_write..self.writes.len() as u32)
-            .map(|at| (key_prefix_as_number(key(at)), at))
+            .map(|index| (key_prefix_as_number(key(index)), index))
             .collect();
         order.sort_unstable_by_key(|(head, _)| *head);
         for tied in order.chunk_by_mut(|first, next| first.0 == next.0) {
@@ -299,7 +315,7 @@ impl TableWrites {
             .step_by(FETCHED_TOGETHER)
             .flat_map(move |start| {
                 let batch = order[start..].iter().take(FETCHED_TOGETHER);
-                let rows: Vec<RowVersion<'_>> = batch.map(|(_, at)| self.row(*at)).collect();
+                let rows: Vec<RowVersion<'_>> = batch.map(|(_, index)| self.row(*index)).collect();
                 prefetch_rows(&rows);
                 rows
             })

@@ -53,13 +53,13 @@ impl Content {
     /// Splits a byte range by page, and yields each page's number, the offset within it, and the
     /// number of bytes.
     fn split_by_page(offset: usize, length: usize) -> impl Iterator<Item = (usize, usize, usize)> {
-        let mut at = offset;
+        let mut position = offset;
         let end = offset + length;
         std::iter::from_fn(move || {
-            let page = at / PAGE_BYTES;
-            let page_offset = at % PAGE_BYTES;
-            let bytes = (PAGE_BYTES - page_offset).min(end - at);
-            at += bytes;
+            let page = position / PAGE_BYTES;
+            let page_offset = position % PAGE_BYTES;
+            let bytes = (PAGE_BYTES - page_offset).min(end - position);
+            position += bytes;
             (bytes > 0).then_some((page, page_offset, bytes))
         })
     }
@@ -156,14 +156,14 @@ impl Change {
         let Self::Write { offset, bytes } = self else {
             return;
         };
-        let mut at = 0;
-        while at < bytes.len() {
-            let sector_end = SECTOR_BYTES - (offset + at) % SECTOR_BYTES;
-            let piece = &bytes[at..bytes.len().min(at + sector_end)];
+        let mut position = 0;
+        while position < bytes.len() {
+            let sector_end = SECTOR_BYTES - (offset + position) % SECTOR_BYTES;
+            let piece = &bytes[position..bytes.len().min(position + sector_end)];
             if random.next_below(2) == 0 {
-                content.write(offset + at, piece);
+                content.write(offset + position, piece);
             }
-            at += piece.len();
+            position += piece.len();
         }
     }
 }
@@ -265,8 +265,12 @@ impl SimulatedDisk {
     /// [`SimulatedDisk::crash`]. An earlier power failure, planned or past, stays in effect.
     pub fn fail_power_after(&self, count: u64) {
         let mut state = self.lock();
-        let at = state.operations + count;
-        state.power_fails_at = Some(state.power_fails_at.map_or(at, |earlier| earlier.min(at)));
+        let failing_operation = state.operations + count;
+        state.power_fails_at = Some(
+            state
+                .power_fails_at
+                .map_or(failing_operation, |earlier| earlier.min(failing_operation)),
+        );
     }
 
     /// Cancels a planned power failure that has not happened yet.
@@ -321,10 +325,10 @@ impl SimulatedDisk {
         let Some(inode) = state.inode_mut(path) else {
             return false;
         };
-        let at = offset as usize;
+        let offset = offset as usize;
         let mask = 1 << (bit % 8);
-        let durable = inode.durable.flip_bits(at, mask);
-        inode.content.flip_bits(at, mask) || durable
+        let durable = inode.durable.flip_bits(offset, mask);
+        inode.content.flip_bits(offset, mask) || durable
     }
 
     /// Returns a file's content as reads see it, or `None` if the file does not exist.
@@ -367,7 +371,10 @@ impl State {
     }
 
     fn check_power(&self) -> io::Result<()> {
-        if self.power_fails_at.is_some_and(|at| self.operations >= at) {
+        if self
+            .power_fails_at
+            .is_some_and(|failing_operation| self.operations >= failing_operation)
+        {
             return Err(io::Error::other("simulated power cut"));
         }
         Ok(())

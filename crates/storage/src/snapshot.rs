@@ -381,14 +381,14 @@ impl SnapshotReader {
 
     /// Calls `take` for every row in order. The rows can be trusted only if this returns `Ok`.
     fn read_rows(&self, take: &mut TakeRow<'_>) -> Result<SnapshotInfo, SnapshotError> {
-        let mut at = self.first_chunk_at;
+        let mut offset = self.first_chunk_at;
         let mut stream = Vec::new();
         let mut rows = 0;
         let mut chunks = 0;
         loop {
-            let (kind, bytes) = self.read_frame(at, chunks)?;
-            let frame_at = at;
-            at += (FRAME_BYTES + bytes.len()) as u64;
+            let (kind, bytes) = self.read_frame(offset, chunks)?;
+            let frame_at = offset;
+            offset += (FRAME_BYTES + bytes.len()) as u64;
             if kind == TRAILER {
                 if bytes.len() != 16 || u64_at(&bytes, 0) != rows || u64_at(&bytes, 8) != chunks {
                     return Err(self.damage_error(frame_at, "counts do not match"));
@@ -396,10 +396,10 @@ impl SnapshotReader {
                 if !stream.is_empty() {
                     return Err(self.damage_error(frame_at, "last row is cut off"));
                 }
-                if at != self.length {
-                    return Err(self.damage_error(at, "there are bytes after the end"));
+                if offset != self.length {
+                    return Err(self.damage_error(offset, "there are bytes after the end"));
                 }
-                let bytes = at;
+                let bytes = offset;
                 return Ok(SnapshotInfo {
                     rows,
                     chunks,

@@ -355,9 +355,9 @@ impl GroupLog {
         for (index, source) in self.locate_entries(range, max_bytes) {
             let payload = match source {
                 Source::Memory(payload) => payload,
-                Source::Disk(file, at) => {
-                    let path = segment_path(&self.owner.directory, at.segment);
-                    read_entry(&*file, &path, self.group, index, at)?
+                Source::Disk(file, location) => {
+                    let path = segment_path(&self.owner.directory, location.segment);
+                    read_entry(&*file, &path, self.group, index, location)?
                 }
             };
             records.push(LogRecord { index, payload });
@@ -390,8 +390,8 @@ impl GroupLog {
             let Some(slot) = group.slot(index) else { break };
             let source = match (&slot.payload, slot.location) {
                 (Some(payload), _) => Source::Memory(payload.clone()),
-                (None, Some(at)) => match state.segments.get(&at.segment) {
-                    Some(file) => Source::Disk(Arc::clone(file), at),
+                (None, Some(location)) => match state.segments.get(&location.segment) {
+                    Some(file) => Source::Disk(Arc::clone(file), location),
                     None => break,
                 },
                 (None, None) => break,
@@ -516,10 +516,10 @@ fn read_entry(
     path: &str,
     group: GroupId,
     index: u64,
-    at: Location,
+    location: Location,
 ) -> Result<Bytes, WalError> {
-    let mut bytes = vec![0; at.length as usize];
-    file.read_at(at.offset, &mut bytes)
+    let mut bytes = vec![0; location.length as usize];
+    file.read_at(location.offset, &mut bytes)
         .map_err(|error| WalError::io("reading", path, error))?;
     let valid = format::decode_record(&bytes).is_some_and(|record| {
         let is_entry = matches!(record.kind, Kind::Entry | Kind::Moved);
@@ -528,7 +528,7 @@ fn read_entry(
     if !valid {
         return Err(WalError::Damaged {
             file: path.to_owned(),
-            offset: at.offset,
+            offset: location.offset,
             reason: Damage::Record,
         });
     }

@@ -253,8 +253,8 @@ impl Mutator {
             10 => {
                 let other = self.random_sample();
                 let line = line_at(&other, self.random_below(other.len()));
-                let at = line_at(input, start).start;
-                (at..at, other[line].to_vec())
+                let offset = line_at(input, start).start;
+                (offset..offset, other[line].to_vec())
             }
             11 => (start..input.len(), Vec::new()),
             _ => self.random_repetition(input, range, word),
@@ -269,14 +269,14 @@ impl Mutator {
         word: &[u8],
     ) -> (Range<usize>, Vec<u8>) {
         let line = line_at(input, range.start);
-        let (at, piece) = self.pick(&[
+        let (offset, piece) = self.pick(&[
             (range.start, word),
             (range.start, &input[range.clone()]),
             (line.start, &input[line.clone()]),
         ]);
         let room = INPUT_BYTES.saturating_sub(input.len()) / piece.len().max(1);
         let times = self.pick(&[2, 2, 3, 20, 20, 70, 300, room]).min(room);
-        (at..at, piece.repeat(times))
+        (offset..offset, piece.repeat(times))
     }
 }
 

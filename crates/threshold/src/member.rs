@@ -193,7 +193,7 @@ pub fn open_sealed_part(
     })
 }
 
-/// Decrypts this approver's part of the session, and returns whether `shown` contains its own
+/// Decrypts this approver's part of the session, and returns whether `claimed` contains its own
 /// shares for a search input. No share is revealed.
 ///
 /// # Errors
@@ -203,10 +203,10 @@ pub fn confirm_values(
     certificate: &VerifiedCertificate,
     part: &SealedPart,
     key: &DecapsulationKey,
-    (input, shown): (&Digest, &[SearchValue]),
+    (input, claimed): (&Digest, &[SearchValue]),
 ) -> Result<bool, PartError> {
     let part = open_sealed_part(header, certificate, part, key)?;
-    Ok(part.confirms(input, shown))
+    Ok(part.confirms(input, claimed))
 }
 
 /// A session key, the set of approvers that have it, and the hash that binds it to its session.

@@ -220,7 +220,9 @@ fn check_selection(
     selection: &Selection,
     records: &[SelectedRecord],
 ) -> Result<Vec<Digest>, OpeningError> {
-    let numbered = (0..).zip(records).all(|(at, record)| record.index == at);
+    let numbered = (0..)
+        .zip(records)
+        .all(|(index, record)| record.index == index);
     let inputs: Vec<Digest> = records
         .iter()
         .map(|record| record.label.record_input(&record.alpha))
@@ -249,14 +251,14 @@ impl<'a> MemberAnswers<'a> {
     pub(crate) fn get(&self, index: u32) -> Option<Answer<'a>> {
         // The indexes usually have no gaps, and then no search is needed.
         let offset = index.checked_sub(self.0.first()?.0)?;
-        let at = match self.0.get(offset as usize) {
+        let index = match self.0.get(offset as usize) {
             Some((record_index, _)) if *record_index == index => offset as usize,
             _ => self
                 .0
                 .binary_search_by_key(&index, |(record_index, _)| *record_index)
                 .ok()?,
         };
-        Some(self.0[at].1)
+        Some(self.0[index].1)
     }
 }
 

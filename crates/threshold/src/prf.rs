@@ -227,9 +227,9 @@ fn pad(buffer: &mut Vec<u8>, start: usize, before: usize) -> &[Block] {
 #[inline]
 fn absorb_each<const N: usize>(states: &mut [State; N], messages: [&[Block]; N]) {
     let longest = messages.iter().map(|blocks| blocks.len()).max();
-    for at in 0..longest.unwrap_or(0) {
+    for index in 0..longest.unwrap_or(0) {
         for (state, blocks) in states.iter_mut().zip(messages) {
-            if let Some(block) = blocks.get(at) {
+            if let Some(block) = blocks.get(index) {
                 compress256(state, std::slice::from_ref(block));
             }
         }
@@ -252,8 +252,8 @@ fn finish(state: &mut [u32; 8], block: &mut [u8; BLOCK], filled: usize, total: u
 #[inline]
 fn state_to_bytes(state: [u32; 8]) -> [u8; 32] {
     let mut bytes = [0; 32];
-    for (index, word) in state.iter().enumerate() {
-        bytes[4 * index..4 * index + 4].copy_from_slice(&word.to_be_bytes());
+    for (index, position) in state.iter().enumerate() {
+        bytes[4 * index..4 * index + 4].copy_from_slice(&position.to_be_bytes());
     }
     bytes
 }

@@ -201,15 +201,15 @@ impl<'a> BlockSealer<'a> {
         for (label, record) in labels.iter_mut().zip(records) {
             label.set_record(record.index, &record.fields);
         }
-        let plaintext_hashes = hash_each(labels, |label, at| {
-            label.padded_input(HashTag::LabelPlaintext, None, records[at].padded, &[])
+        let plaintext_hashes = hash_each(labels, |label, index| {
+            label.padded_input(HashTag::LabelPlaintext, None, records[index].padded, &[])
         });
         let rhos = Zeroizing::new(self.keys.rho.mac_each(MacTag::Rho, &plaintext_hashes));
-        let alphas = hash_each(labels, |label, at| {
-            label.padded_input(HashTag::Alpha, None, &rhos[at], records[at].padded)
+        let alphas = hash_each(labels, |label, index| {
+            label.padded_input(HashTag::Alpha, None, &rhos[index], records[index].padded)
         });
-        let xs = hash_each(labels, |label, at| {
-            label.padded_input(HashTag::RecordInput, None, &alphas[at], &[])
+        let xs = hash_each(labels, |label, index| {
+            label.padded_input(HashTag::RecordInput, None, &alphas[index], &[])
         });
 
         values.iter_mut().for_each(|list| list.clear());
@@ -224,9 +224,14 @@ impl<'a> BlockSealer<'a> {
             infos.each_ref().map(|info| &info[..]),
         );
 
-        let mut ciphertexts: [Vec<u8>; N] = array::from_fn(|at| {
-            let mut ciphertext = encrypt(&keys[at], &Digest(xs[at]), &rhos[at], records[at].padded);
-            if let Some(token) = records[at].token {
+        let mut ciphertexts: [Vec<u8>; N] = array::from_fn(|index| {
+            let mut ciphertext = encrypt(
+                &keys[index],
+                &Digest(xs[index]),
+                &rhos[index],
+                records[index].padded,
+            );
+            if let Some(token) = records[index].token {
                 ciphertext.extend_from_slice(&token.0);
             }
             ciphertext
@@ -245,9 +250,14 @@ impl<'a> BlockSealer<'a> {
                 ciphertext,
             });
         }
-        hash_each(labels, |label, at| {
-            let index = Some(records[at].index);
-            label.padded_input(HashTag::Leaf, index, &alphas[at], &ciphertext_hashes[at])
+        hash_each(labels, |label, position| {
+            let index = Some(records[position].index);
+            label.padded_input(
+                HashTag::Leaf,
+                index,
+                &alphas[position],
+                &ciphertext_hashes[position],
+            )
         })
     }
 }
@@ -314,7 +324,7 @@ mod tests {
 
     fn keys(seed: u8) -> BlockKeys {
         BlockKeys {
-            values: (0..6).map(|at| Prf::new(&[seed ^ at; 32])).collect(),
+            values: (0..6).map(|index| Prf::new(&[seed ^ index; 32])).collect(),
             rho: Prf::new(&[seed; 32]),
         }
     }

@@ -146,7 +146,8 @@ impl Checkpoint {
     /// The first three lines are not a checkpoint, or the extension lines are malformed.
     pub(crate) fn parse_extended(text: &str) -> Result<Self, CheckpointError> {
         let third = text.match_indices('\n').nth(2);
-        let (standard_lines, extension) = text.split_at(third.map_or(text.len(), |(at, _)| at + 1));
+        let (standard_lines, extension) =
+            text.split_at(third.map_or(text.len(), |(offset, _)| offset + 1));
         let checkpoint = Self::parse(standard_lines)?;
         if extension.is_empty() {
             return Ok(checkpoint);

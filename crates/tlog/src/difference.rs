@@ -152,9 +152,9 @@ fn classify_differences(differences: &[Difference]) -> Vec<Change> {
             .iter()
             .position(|other| other.found == first.expected && other.expected == first.found);
         changes.push(match other {
-            Some(at) => Change::Exchanged {
+            Some(index) => Change::Exchanged {
                 first: first.index,
-                second: left.remove(at).index,
+                second: left.remove(index).index,
             },
             None => Change::Edited { index: first.index },
         });

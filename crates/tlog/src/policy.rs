@@ -190,19 +190,19 @@ impl LogPolicy {
         let mut parser = Parser::default();
         for (number, line) in text.lines().enumerate() {
             let line_number = number + 1;
-            let at = |reason| PolicyError {
+            let error_on_line = |reason| PolicyError {
                 line: line_number,
                 reason,
             };
             if line.chars().any(|c| c.is_ascii_control() && c != '\t') {
-                return Err(at(PolicyFault::Character));
+                return Err(error_on_line(PolicyFault::Character));
             }
             let words: Vec<&str> = line
                 .split([' ', '\t'])
                 .filter(|word| !word.is_empty())
                 .collect();
             if words.first().is_some_and(|word| !word.starts_with('#')) {
-                parser.parse_line(&words).map_err(at)?;
+                parser.parse_line(&words).map_err(error_on_line)?;
             }
         }
         let whole = |reason| PolicyError { line: 0, reason };
@@ -362,9 +362,9 @@ impl LogPolicy {
     fn witnessed_at(&self, member: Member, times: &[Option<u64>]) -> Option<u64> {
         match member {
             Member::Unsupported => None,
-            Member::Witness(at) => times[at],
-            Member::Group(at) => {
-                let group = &self.groups[at];
+            Member::Witness(index) => times[index],
+            Member::Group(index) => {
+                let group = &self.groups[index];
                 let mut cosigned_times: Vec<u64> = group
                     .members
                     .iter()

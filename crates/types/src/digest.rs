@@ -163,7 +163,7 @@ mod tests {
 
     #[test]
     fn a_digest_is_encoded_as_its_bytes() {
-        let bytes: [u8; 32] = std::array::from_fn(|at| at as u8);
+        let bytes: [u8; 32] = std::array::from_fn(|index| index as u8);
         let encoded = crate::codec::encode(&Digest(bytes)).expect("encodes");
         assert_eq!(encoded, bytes);
         let decoded: Digest = crate::codec::decode(&bytes).expect("decodes");

@@ -22,10 +22,10 @@ TO TR TT TV TW TZ UA UG UM US UY UZ VA VC VE VG VI VN VU WF WS YE YT ZA ZM ZW";
 const ASSIGNED: [u32; 26] = {
     let codes = ISO_3166.as_bytes();
     let mut assigned = [0; 26];
-    let mut at = 0;
-    while at < codes.len() {
-        assigned[(codes[at] - b'A') as usize] |= 1 << (codes[at + 1] - b'A');
-        at += 3;
+    let mut offset = 0;
+    while offset < codes.len() {
+        assigned[(codes[offset] - b'A') as usize] |= 1 << (codes[offset + 1] - b'A');
+        offset += 3;
     }
     assigned
 };

@@ -22,7 +22,7 @@ impl Quarter {
     pub fn of(at: Timestamp) -> Self {
         // A `Timestamp` is meant to be before the year 10000. Later values map to the last quarter.
         let seconds = i64::try_from(at.seconds()).unwrap_or(i64::MAX);
-        let date = OffsetDateTime::from_unix_timestamp(seconds).map(|at| at.date());
+        let date = OffsetDateTime::from_unix_timestamp(seconds).map(|time| time.date());
         match date {
             Ok(date) => Self(date.year() as u32 * 4 + u32::from(u8::from(date.month()) - 1) / 3),
             Err(_) => Self(*BOUNDS.end()),
@@ -117,13 +117,13 @@ mod tests {
             ("2027-01-01T00:00:00+01:00", "2026-Q4"),
             ("2028-02-29T12:00:00Z", "2028-Q1"),
         ] {
-            let at = Timestamp::parse_rfc3339(instant).expect("an instant");
-            let containing = Quarter::of(at);
+            let time = Timestamp::parse_rfc3339(instant).expect("an instant");
+            let containing = Quarter::of(time);
             assert_eq!(
                 (containing.to_string().as_str(), quarter.parse()),
                 (quarter, Ok(containing))
             );
-            assert!(containing.begin() <= at && at < containing.end());
+            assert!(containing.begin() <= time && time < containing.end());
             assert_eq!(Quarter::of(containing.end()), containing.next());
         }
     }

@@ -95,8 +95,8 @@ pub(super) fn check(
     person: &Name,
 ) -> Result<(), Problem> {
     let statement = &approval.statement;
-    let at = (statement.role, statement.slot);
-    check_author(at, &approval.reviewer, trust, seat, person)?;
+    let member_seat = (statement.role, statement.slot);
+    check_author(member_seat, &approval.reviewer, trust, seat, person)?;
     if view.request.entered_by == *person {
         let reason = "who entered a request does not decide on it";
         return Err(Problem::input("signed.reviewer", "own_request", reason));
@@ -108,13 +108,13 @@ pub(super) fn check(
 /// Checks that a statement is for this approver's committee and slot, and that its key belongs to
 /// the signed-in reviewer.
 pub(super) fn check_author(
-    at: (Role, Slot),
+    member_seat: (Role, Slot),
     key: &IdentityKey,
     trust: &JurisdictionTrust,
     seat: Seat,
     person: &Name,
 ) -> Result<(), Problem> {
-    if at != (seat.role, seat.slot) {
+    if member_seat != (seat.role, seat.slot) {
         let reason = "another member decides on this";
         return Err(Problem::input("signed.slot", "other_seat", reason));
     }

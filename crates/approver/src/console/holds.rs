@@ -54,9 +54,9 @@ pub(super) async fn submit_hold_decision(
 ) -> Result<HoldCase, Problem> {
     let (trust, _) = console.trust_and_custody(params.jurisdiction)?;
     let decision: SignedHoldDecision = signed(&body)?;
-    let at = (decision.role, decision.slot);
+    let seat = (decision.role, decision.slot);
     check_author(
-        at,
+        seat,
         &decision.reviewer,
         trust,
         console.seat(),

@@ -26,9 +26,9 @@ pub(super) async fn submit_objection(
     let view = read_request(&console.cluster, params.jurisdiction, params.request).await?;
     let refusal = refusal_with(&view, &body.answers)
         .ok_or_else(|| send_error_to_problem(SendError::NotLogged))?;
-    let at = (refusal.statement.role, refusal.statement.slot);
+    let seat = (refusal.statement.role, refusal.statement.slot);
     check_author(
-        at,
+        seat,
         &refusal.reviewer,
         trust,
         console.seat(),

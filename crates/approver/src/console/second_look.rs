@@ -36,8 +36,8 @@ pub(super) fn second_look_effect(
     };
     let looks: &[LoggedLook] = log.second_looks().for_request(request);
     let roster = trust.roster();
-    SecondLookEffect::verify(history, looks, trust, |at, key| {
-        roster.reviewer(at.role, at.slot, key)
+    SecondLookEffect::verify(history, looks, trust, |member_seat, key| {
+        roster.reviewer(member_seat.role, member_seat.slot, key)
     })
 }
 
@@ -133,9 +133,9 @@ pub(super) async fn submit_second_look(
     let (trust, _) = console.trust_and_custody(params.jurisdiction)?;
     let look: SecondLook = signed(&body)?;
     let statement = &look.statement;
-    let at = (statement.role, statement.slot);
+    let seat = (statement.role, statement.slot);
     check_author(
-        at,
+        seat,
         &look.reviewer,
         trust,
         console.seat(),

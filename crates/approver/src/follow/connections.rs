@@ -150,8 +150,8 @@ impl VaultConnections {
         {
             return Ok(link);
         }
-        if let Some((at, error)) = &pool.failed
-            && *at >= asked_at
+        if let Some((failed_at, error)) = &pool.failed
+            && *failed_at >= asked_at
         {
             return Err(error.clone());
         }
@@ -288,11 +288,13 @@ impl VaultConnections {
     ) -> Option<Arc<ClusterDescription>> {
         let asked_at = Instant::now();
         let mut cached = seed.directory.lock().await;
-        if let Some((at, directory)) = &*cached {
+        if let Some((fetched_at, directory)) = &*cached {
             let cached_group = directory
                 .as_ref()
                 .and_then(|description| description.group(shard));
-            if *at >= asked_at || (cached_group.is_none() && asked_at - *at < UNKNOWN) {
+            if *fetched_at >= asked_at
+                || (cached_group.is_none() && asked_at - *fetched_at < UNKNOWN)
+            {
                 return directory.clone();
             }
         }

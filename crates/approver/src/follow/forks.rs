@@ -152,8 +152,8 @@ impl JurisdictionFollower {
 
     /// Returns the checkpoint that a voter reported for its copy of this log, if the voter's
     /// signature on it is valid.
-    fn own_checkpoint(&self, (voter, own): &(Name, OwnReplica)) -> Option<SignedCheckpoint> {
-        let signed = SignedCheckpoint::parse(own.checkpoint.as_ref()?).ok()?;
+    fn own_checkpoint(&self, (voter, replica): &(Name, OwnReplica)) -> Option<SignedCheckpoint> {
+        let signed = SignedCheckpoint::parse(replica.checkpoint.as_ref()?).ok()?;
         let vouched = VouchedCheckpoint::verify(signed, &self.trust, voter).ok()?;
         let is_of_log = vouched.signed().checkpoint().origin == self.trust.origin();
         is_of_log.then(|| vouched.signed().clone())

@@ -405,13 +405,13 @@ fn read_step(step: &[u8]) -> Option<Step> {
 
 fn apply_step(follower: LogFollower, step: &[u8]) -> Option<LogFollower> {
     let (checkpoint, leaves, agreed) = read_step(step)?;
-    let at = checkpoint.checkpoint();
-    if at.origin != follower.origin() || at.size < follower.size() {
+    let tree = checkpoint.checkpoint();
+    if tree.origin != follower.origin() || tree.size < follower.size() {
         // This checkpoint is older than the follower's saved state, so skip it. The saved state may
         // even belong to a new log that continues the checkpoint's log.
         return Some(follower);
     }
-    let fresh = usize::try_from(at.size - follower.size()).ok()?;
+    let fresh = usize::try_from(tree.size - follower.size()).ok()?;
     let Some(already_folded) = leaves.len().checked_sub(fresh) else {
         // A follower that was reset after a fork skips the steps from before the reset.
         return follower.is_restarted().then_some(follower);
@@ -463,15 +463,15 @@ fn entry_length(head: [u8; HEAD]) -> Option<usize> {
 /// false headers, because forgetting a cosigned checkpoint is worse than refusing to start.
 fn has_step(bytes: &[u8]) -> bool {
     let mut left = SEARCHED_BYTES;
-    for at in 0..bytes.len() {
-        let Some((head, rest)) = bytes[at..].split_first_chunk::<HEAD>() else {
+    for offset in 0..bytes.len() {
+        let Some((head, rest)) = bytes[offset..].split_first_chunk::<HEAD>() else {
             break;
         };
         let fits = |length: &usize| length + CHECK <= rest.len();
         let Some(length) = entry_length(*head).filter(fits) else {
             continue;
         };
-        let parsed = parse_step(&bytes[at..]);
+        let parsed = parse_step(&bytes[offset..]);
         if length > left || matches!(parsed, ParsedEntry::Step(step) if read_step(step).is_some()) {
             return true;
         }

@@ -230,11 +230,11 @@ fn torn_last_step_is_ignored() {
 fn a_flipped_bit_is_damage() {
     let (member, ..) = four_steps(&leaves(8, ""));
     let steps = read(&member.steps_path());
-    for at in 0..steps.len() {
+    for offset in 0..steps.len() {
         let mut rotten = steps.clone();
-        rotten[at] ^= 1 << (at % 8);
+        rotten[offset] ^= 1 << (offset % 8);
         write(&member.steps_path(), &rotten);
-        assert!(member.is_damaged(), "byte {at}");
+        assert!(member.is_damaged(), "byte {offset}");
     }
 }
 

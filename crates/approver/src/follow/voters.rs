@@ -215,7 +215,7 @@ impl Voters {
             .places
             .get(&shard)
             .cloned()
-            .filter(|(at, _)| at.elapsed() < REMEMBERED);
+            .filter(|(fetched_at, _)| fetched_at.elapsed() < REMEMBERED);
         let mut places = match fresh {
             Some((_, places)) => places,
             None => {
@@ -233,7 +233,9 @@ impl Voters {
     /// Returns the voters to wait for: those that have not timed out recently.
     fn responsive_voters(&self, places: &VoterAddresses) -> BTreeSet<Name> {
         let mut cache = self.lock_cache();
-        cache.silent.retain(|_, at| at.elapsed() < REMEMBERED);
+        cache
+            .silent
+            .retain(|_, silent_since| silent_since.elapsed() < REMEMBERED);
         places
             .keys()
             .filter(|name| !cache.silent.contains_key(*name))
@@ -487,12 +489,12 @@ mod tests {
                 .is_some_and(|comparison| comparison.is_finished())
         };
         let all = 0..COMPARISONS as u8;
-        let mut releases: BTreeMap<_, _> = all.clone().map(|at| compare(at, true)).collect();
+        let mut releases: BTreeMap<_, _> = all.clone().map(|index| compare(index, true)).collect();
         while !releases.values().all(is_finished) {
             tokio::task::yield_now().await;
         }
         assert!(has_room(&releases));
-        releases.extend(all.map(|at| compare(at, false)));
+        releases.extend(all.map(|index| compare(index, false)));
         assert!(!has_room(&releases));
     }
 }

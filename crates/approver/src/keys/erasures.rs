@@ -283,7 +283,7 @@ impl JurisdictionFollower {
         if !frozen {
             self.erase_document_keys().await?;
         }
-        let is_recent = |at: Instant| at.elapsed() < CONFIRM_AGAIN;
+        let is_recent = |time: Instant| time.elapsed() < CONFIRM_AGAIN;
         let is_too_soon = self.erasure_progress.unconfirmed.is_some_and(is_recent);
         let capsules = self
             .approver
@@ -351,7 +351,7 @@ impl JurisdictionFollower {
         {
             return Ok(Some(certificate.clone()));
         }
-        let is_recent = |at: &Instant| at.elapsed() < LOOK_AGAIN;
+        let is_recent = |time: &Instant| time.elapsed() < LOOK_AGAIN;
         if self
             .erasure_progress
             .foreign

@@ -103,7 +103,7 @@ impl JurisdictionFollower {
             .filter(|(_, release)| matches!(release, Release::Due(_)))
             .filter_map(|(request, _)| next(request))
             .min()
-            .map(|at| at.since(clock::now()))
+            .map(|time| time.since(clock::now()))
     }
 
     /// Drops the secrets in memory that must not outlive keys or capsules about to be destroyed:

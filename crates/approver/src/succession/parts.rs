@@ -129,11 +129,11 @@ impl PartsFolder {
         index.index_new_entries(&file)?;
         let mut parts = BTreeMap::new();
         for sid in sessions {
-            let Some((at, length)) = index.places.get(sid) else {
+            let Some((offset, length)) = index.places.get(sid) else {
                 continue;
             };
             let mut bytes = vec![0; *length];
-            file.read_exact_at(&mut bytes, *at)?;
+            file.read_exact_at(&mut bytes, *offset)?;
             let (entry, _) = read_next_entry(&mut bytes.as_slice())?
                 .ok_or_else(|| io::Error::from(io::ErrorKind::InvalidData))?;
             parts.insert(*sid, entry.part);

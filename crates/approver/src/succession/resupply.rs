@@ -301,7 +301,7 @@ impl Resupplier {
     ) -> Result<bool, FollowerError> {
         let certificate = update.certificate();
         let periods: Vec<KeyId> = (0..certificate.body().periods.len())
-            .filter_map(|at| certificate.kid(at))
+            .filter_map(|index| certificate.kid(index))
             .collect();
         let mut is_complete = true;
         for kid in periods {

@@ -108,9 +108,9 @@ fn period_key_states(
     let id = certificate.body.id();
     // The seeds are read only to see which are erased, and are zeroed afterwards.
     let seeds = std::fs::read(path.with_extension("keys")).map(Zeroizing::new);
-    let plain = |at: u16| {
+    let plain = |index: u16| {
         let (seeds, _) = seeds.as_ref().ok()?.as_chunks::<SEED>();
-        let seed = seeds.get(1 + usize::from(at))?;
+        let seed = seeds.get(1 + usize::from(index))?;
         Some(if is_erased(seed) {
             KeyState::Erased
         } else {
@@ -119,9 +119,9 @@ fn period_key_states(
     };
     let folder = KeyFolder::new(data, jurisdiction);
     let periods = (0u16..).zip(&certificate.body.periods);
-    let rest = |(at, period): (u16, &bailiwick_envelope::certificate::Period)| {
-        let kid = kid(&id, at);
-        let state = plain(at).unwrap_or_else(|| folder.state(Digest(kid.0)));
+    let rest = |(index, period): (u16, &bailiwick_envelope::certificate::Period)| {
+        let kid = kid(&id, index);
+        let state = plain(index).unwrap_or_else(|| folder.state(Digest(kid.0)));
         let is_present = matches!(state, KeyState::Plain | KeyState::Wrapped);
         PeriodKeyStatus {
             jurisdiction,

@@ -23,11 +23,11 @@ pub(crate) fn wipe_seed(path: &Path, number: usize) -> io::Result<()> {
     let Some(mut file) = optional(OpenOptions::new().write(true).open(path))? else {
         return Ok(());
     };
-    let at = (number * SEED) as u64;
-    if file.metadata()?.len() < at + SEED as u64 {
+    let offset = (number * SEED) as u64;
+    if file.metadata()?.len() < offset + SEED as u64 {
         return Ok(());
     }
-    file.seek(SeekFrom::Start(at))?;
+    file.seek(SeekFrom::Start(offset))?;
     file.write_all(&[0; SEED])?;
     file.sync_all()
 }

@@ -152,13 +152,13 @@ fn every_changed_byte_is_noticed() {
         .expect("kept");
     for path in [keys.key_path(ID), keys.wrap_path(ID)] {
         let good = std::fs::read(&path).expect("read");
-        for at in 0..good.len() {
+        for offset in 0..good.len() {
             let mut bad = good.clone();
-            bad[at] ^= 1;
+            bad[offset] ^= 1;
             std::fs::write(&path, &bad).expect("written");
-            assert!(keys.read(&wrapping, ID).is_err(), "byte {at}");
-            std::fs::write(&path, &good[..at]).expect("written");
-            assert!(keys.read(&wrapping, ID).is_err(), "cut at {at}");
+            assert!(keys.read(&wrapping, ID).is_err(), "byte {offset}");
+            std::fs::write(&path, &good[..offset]).expect("written");
+            assert!(keys.read(&wrapping, ID).is_err(), "cut at {offset}");
         }
         std::fs::write(&path, &good).expect("put back");
     }

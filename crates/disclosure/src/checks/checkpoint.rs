@@ -329,14 +329,14 @@ fn cosignatures_needed(trust: &JurisdictionTrust, role: Role) -> usize {
     majority.max(usize::from(committee.needed)).max(2)
 }
 
-/// Checks that a role has at least `asked` fresh cosignatures, and no fewer than `cosignatures_needed`
+/// Checks that a role has at least `required` fresh cosignatures, and no fewer than `cosignatures_needed`
 /// requires. Returns the time of the oldest. Cosignatures that were verified before are counted
 /// first, and no more are verified once there are enough.
 fn count_role(
     signed: &SignedCheckpoint,
     trust: &JurisdictionTrust,
     role: Role,
-    asked: usize,
+    required: usize,
     now: Timestamp,
 ) -> Result<Timestamp, CheckpointRefusal> {
     let cache = &trust.verified_cosignatures;
@@ -347,7 +347,7 @@ fn count_role(
         .map(|cosigner| &cosigner.verifier)
         .collect();
     keys.sort_by_cached_key(|key| !cache.is_cached(key, signed));
-    let needed = cosignatures_needed(trust, role).max(asked);
+    let needed = cosignatures_needed(trust, role).max(required);
     let counted: Vec<Timestamp> = keys
         .into_iter()
         .filter_map(|key| cache.cosigned_at(key, signed))

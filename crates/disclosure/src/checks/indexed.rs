@@ -147,7 +147,7 @@ impl IndexVerifier {
             scope,
             subjects: subjects.into_iter().collect(),
             checked_pairs: 0,
-            listed: records.filter(|at| at.partition == 0).collect(),
+            listed: records.filter(|position| position.partition == 0).collect(),
         })
     }
 
@@ -166,12 +166,14 @@ impl IndexVerifier {
     /// among all pairs. Only subjects in the home group are included.
     fn open(&self) -> impl Iterator<Item = (usize, PeriodIndex, SubjectPseudonym)> {
         let subjects = self.subjects.len();
-        (self.checked_pairs..self.indexes.len() * subjects).filter_map(move |at| {
-            let ((index, partitions), subject) =
-                (self.indexes[at / subjects], self.subjects[at % subjects]);
+        (self.checked_pairs..self.indexes.len() * subjects).filter_map(move |position| {
+            let ((index, partitions), subject) = (
+                self.indexes[position / subjects],
+                self.subjects[position % subjects],
+            );
             let is_asked_for = partition_of(&subject, partitions) == 0
                 && self.relevant_scope_lines(&index, subject).next().is_some();
-            is_asked_for.then_some((at, index, subject))
+            is_asked_for.then_some((position, index, subject))
         })
     }
 
@@ -193,9 +195,9 @@ impl IndexVerifier {
         if let (Some((_, index, _)), []) = (open.first(), page) {
             return Err(IndexRefusal::NotShown(index.kid));
         }
-        for ((at, index, subject), shown_subject) in open.into_iter().zip(page) {
+        for ((position, index, subject), shown_subject) in open.into_iter().zip(page) {
             self.compare(&index, subject, shown_subject)?;
-            self.checked_pairs = at + 1;
+            self.checked_pairs = position + 1;
         }
         Ok(())
     }

@@ -288,7 +288,7 @@ pub struct LabelVerifier<'a> {
 
 impl<'a> LabelVerifier<'a> {
     /// Creates a verifier for the selection that a quorum approved. If a period's keys are due for
-    /// destruction, its records are accepted only if the period is in `kept`.
+    /// destruction, its records are accepted only if the period is in `kept_periods`.
     ///
     /// # Errors
     /// [`LabelRefusal::OtherRequest`] when the approvals belong to another request.
@@ -297,7 +297,7 @@ impl<'a> LabelVerifier<'a> {
         quorum: &'a QuorumCertificate,
         partitions: &'a TouchedPartitions,
         trust: &'a JurisdictionTrust,
-        (now, kept): (Timestamp, KeptPeriods),
+        (now, kept_periods): (Timestamp, KeptPeriods),
     ) -> Result<Self, LabelRefusal> {
         let belong_together = quorum.request() == request.id()
             && quorum.checkpoint() == request.checkpoint()
@@ -312,7 +312,7 @@ impl<'a> LabelVerifier<'a> {
             partitions,
             trust,
             now,
-            kept_periods: kept,
+            kept_periods,
             parts: Vec::new(),
             sessions: BTreeMap::new(),
             blocks: BTreeMap::new(),
@@ -334,7 +334,7 @@ impl<'a> LabelVerifier<'a> {
 
     /// Returns whether all records of a partition's part have been verified.
     pub fn is_complete(&self, partition: u16) -> bool {
-        let Some((at, part)) = self
+        let Some((index, part)) = self
             .parts
             .iter()
             .enumerate()
@@ -342,7 +342,7 @@ impl<'a> LabelVerifier<'a> {
         else {
             return false;
         };
-        self.records_through_part(at) - part.begin == part.selection.count as usize
+        self.records_through_part(index) - part.begin == part.selection.count as usize
     }
 
     /// Returns the total number of records up to the end of the part at position `position`.
@@ -648,11 +648,11 @@ impl<'a> LabelVerifier<'a> {
         let position = label.position(partition);
         self.check_order(position, index)?;
         let leaf = label.manifest_leaf(&record.alpha, &record.ciphertext_hash);
-        let at = u64::from(label.index);
+        let record_index = u64::from(label.index);
         let count = u64::from(manifest.count);
         let proof = record.proof.iter().map(Digest::as_bytes);
         self.proofs
-            .verify(&leaf.0, at, count, &manifest.root.0, proof)
+            .verify(&leaf.0, record_index, count, &manifest.root.0, proof)
             .map_err(|source| LabelRefusal::NotWritten { index, source })?;
         Ok(VerifiedRecord {
             position,

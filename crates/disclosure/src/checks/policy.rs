@@ -193,7 +193,7 @@ impl PolicyPassed {
             .into_iter()
             .flat_map(|facts| [Some(facts.order.valid_until), facts.validate_by])
             .flatten()
-            .filter(|at| *at > now)
+            .filter(|time| *time > now)
             .min();
         Ok(Self {
             request: request.id(),
@@ -405,14 +405,16 @@ pub(crate) fn evaluate_both(
     Ok(evaluations)
 }
 
-fn check_permitted((of, evaluation): &(Jurisdiction, Evaluation)) -> Result<(), PolicyRefusal> {
+fn check_permitted(
+    (jurisdiction, evaluation): &(Jurisdiction, Evaluation),
+) -> Result<(), PolicyRefusal> {
     match evaluation.objection() {
         None => Ok(()),
         Some(_) if evaluation.disposition() == Disposition::HoldForAuthority => {
-            Err(PolicyRefusal::EnforcingAuthority(*of))
+            Err(PolicyRefusal::EnforcingAuthority(*jurisdiction))
         }
         Some((code, reason)) => Err(PolicyRefusal::Rule {
-            jurisdiction: *of,
+            jurisdiction: *jurisdiction,
             code,
             reason,
         }),

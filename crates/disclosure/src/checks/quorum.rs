@@ -152,7 +152,7 @@ impl QuorumCertificate {
         follower: &LogFollower,
         request: &LoggedRequest,
         selection: SelectionId,
-        (certificates, known): (
+        (certificates, all_certificates): (
             &[VerifiedCertificate],
             &BTreeMap<CertificateId, VerifiedCertificate>,
         ),
@@ -173,11 +173,12 @@ impl QuorumCertificate {
             .ok_or(missing.clone())?;
         let (logged, place) = history
             .selection(selection)
-            .filter(|(_, at)| at.index < size)
+            .filter(|(_, place)| place.index < size)
             .ok_or(missing)?;
-        let at = request.place().logged_at;
-        let certificates = verify_involved_certificates(certificates, follower, trust, size, at)?;
-        let newest = newest_certificate_before(request, known, follower, trust);
+        let logged_at = request.place().logged_at;
+        let certificates =
+            verify_involved_certificates(certificates, follower, trust, size, logged_at)?;
+        let newest = newest_certificate_before(request, all_certificates, follower, trust);
         let ballot = Ballot {
             newest: newest.as_ref(),
             request,

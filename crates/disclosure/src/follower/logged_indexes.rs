@@ -28,9 +28,9 @@ impl LoggedIndexes {
         self.0.values()
     }
 
-    /// Folds the leaf at index `at`. Only a period's first index counts, and it is kept until it
+    /// Folds the leaf at index `leaf_index`. Only a period's first index counts, and it is kept until it
     /// expires. Otherwise a leader could replace it with one that omits records.
-    pub(crate) fn fold_leaf(&mut self, at: u64, leaf: &OpenedLeaf) {
+    pub(crate) fn fold_leaf(&mut self, leaf_index: u64, leaf: &OpenedLeaf) {
         let LeafContent::PeriodIndex(index) = &leaf.content else {
             return;
         };
@@ -42,7 +42,7 @@ impl LoggedIndexes {
         let indexes = Arc::make_mut(&mut self.0);
         indexes.retain(|_, (index, _)| leaf.logged_at < index.until);
         if indexes.len() < INDEXES {
-            indexes.insert(key, (*index, at));
+            indexes.insert(key, (*index, leaf_index));
         }
     }
 }

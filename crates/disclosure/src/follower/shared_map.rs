@@ -32,7 +32,7 @@ mod tests {
     /// Approvers have stored state that was written from a `BTreeMap`, so the encodings must match.
     #[test]
     fn shared_map_is_serialised_like_a_btree_map() {
-        let entries = || (0..COUNT).map(|at| (at.wrapping_mul(2_654_435_761), at));
+        let entries = || (0..COUNT).map(|index| (index.wrapping_mul(2_654_435_761), index));
         let map: SharedMap<u32, u32> = entries().collect();
         let expected: BTreeMap<u32, u32> = entries().collect();
         let bytes = codec::encode(&map).expect("encodes");
@@ -43,7 +43,7 @@ mod tests {
     /// A change copies only the path to the changed entry, and leaves the original map intact.
     #[test]
     fn a_copy_shares_what_it_does_not_change() {
-        let before: SharedMap<u32, u32> = (0..COUNT).map(|at| (at, at)).collect();
+        let before: SharedMap<u32, u32> = (0..COUNT).map(|index| (index, index)).collect();
         let mut after = before.clone();
         *get_or_insert_with(&mut after, 1, || 0) = 7;
         assert_eq!(

@@ -22,18 +22,18 @@ impl KeptCapsules {
     /// Adds the capsules of one active hold, as read from disk. A capsule's own fields are verified
     /// only when it is decrypted.
     pub fn add(&mut self, hold: HoldId, key: HoldKey, capsules: Vec<Capsule>) {
-        let at = self.holds.len();
+        let index = self.holds.len();
         self.holds.push((hold, key));
         for capsule in capsules {
             let place = (capsule.place.kid, capsule.place.x);
-            self.records.entry(place).or_insert((at, capsule));
+            self.records.entry(place).or_insert((index, capsule));
         }
     }
 
     /// Returns a record's capsule, with its hold's id and key.
     pub(crate) fn find(&self, kid: KeyId, x: Digest) -> Option<(HoldId, &HoldKey, &Capsule)> {
-        let (at, capsule) = self.records.get(&(kid, x))?;
-        let (hold, key) = self.holds.get(*at)?;
+        let (index, capsule) = self.records.get(&(kid, x))?;
+        let (hold, key) = self.holds.get(*index)?;
         Some((*hold, key, capsule))
     }
 }

@@ -163,7 +163,7 @@ impl MemberKeys {
         let seat = self.seat(trust)?;
         let erase_by = certificate
             .period_of(&kid)
-            .and_then(|at| certificate.body().periods.get(at))
+            .and_then(|index| certificate.body().periods.get(index))
             .ok_or(ErasureError::NoPeriod(kid))?
             .erase_by;
         let key = self.signing_key();

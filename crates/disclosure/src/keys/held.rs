@@ -222,7 +222,7 @@ impl HeldRecords {
         logged: &LoggedHold,
         trust: &JurisdictionTrust,
         certificates: &[VerifiedCertificate],
-        (kid, named): (KeyId, &HeldInPeriod),
+        (kid, summary): (KeyId, &HeldInPeriod),
         pages: &[EvidencePage],
     ) -> Result<Self, HeldRefusal> {
         let mut verifier = HeldRecordsVerifier {
@@ -241,7 +241,7 @@ impl HeldRecords {
         }
         let count = verifier.inputs.len() as u32;
         let root = Digest(MerkleTree::from_leaves(verifier.inputs).root());
-        if (logged.hold().id(), count, root) != (named.hold, named.count, named.root) {
+        if (logged.hold().id(), count, root) != (summary.hold, summary.count, summary.root) {
             return Err(HeldRefusal::OtherRecords);
         }
         let mut sessions = verifier.sessions;

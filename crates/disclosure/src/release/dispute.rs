@@ -293,7 +293,7 @@ impl VerifiedDispute<'_> {
     fn check_log(
         &self,
         follower: &LogFollower,
-        own: Seat,
+        own_seat: Seat,
         identity: IdentityKey,
     ) -> Result<(), DisputeError> {
         let selection = &self.dispute.selection;
@@ -309,7 +309,7 @@ impl VerifiedDispute<'_> {
                     && release.intent.verify(member).is_ok()
             })
         };
-        if !has_released(own, &identity, cosigned) {
+        if !has_released(own_seat, &identity, cosigned) {
             return Err(DisputeError::NotLogged);
         }
         for answer in &self.dispute.answers {

@@ -49,7 +49,10 @@ fn closing_answer(voter: &str, closed: &PeriodClosed, intents: &[Seat]) -> Closi
     ClosingAnswer {
         voter: name(voter),
         closed: closed.clone(),
-        intents: intents.iter().map(|at| (at.role, at.slot)).collect(),
+        intents: intents
+            .iter()
+            .map(|member_seat| (member_seat.role, member_seat.slot))
+            .collect(),
     }
 }
 

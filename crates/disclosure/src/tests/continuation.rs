@@ -48,8 +48,8 @@ fn accept_continuation(world: &World) -> Result<AcceptedContinuation, Continuati
 
 fn continuation_signed_by(world: &World, seats: &[Seat]) -> SignedContinuation {
     let accepted = accept_continuation(world).unwrap();
-    let signed = seats.iter().map(|at| {
-        let keys = &world.member(*at).keys;
+    let signed = seats.iter().map(|member_seat| {
+        let keys = &world.member(*member_seat).keys;
         keys.sign_continuation(&world.trust, &accepted).unwrap()
     });
     SignedContinuation {

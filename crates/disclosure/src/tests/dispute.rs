@@ -108,8 +108,8 @@ impl Scene {
         let mut partials =
             Vec::from([1, 2].map(|slot| release(&mut world, &case, workflow_seat(slot))));
         let early_log = cosigned_log(&mut world);
-        for at in [workflow_seat(3)].into_iter().chain(legal) {
-            partials.push(release(&mut world, &case, at));
+        for member_seat in [workflow_seat(3)].into_iter().chain(legal) {
+            partials.push(release(&mut world, &case, member_seat));
         }
         let honest: Vec<SignedPartial> = partials[..3]
             .iter()

@@ -48,8 +48,8 @@ fn erasure_decisions(
 ) -> Vec<(KeyId, Timestamp, EraseDecision)> {
     let body = certificate.body();
     let thresholds = Role::ALL.map(|role| body.committee(role).threshold);
-    let period = |(at, period): (usize, &Period)| {
-        let kid = certificate.kid(at).unwrap();
+    let period = |(index, period): (usize, &Period)| {
+        let kid = certificate.kid(index).unwrap();
         let erase_by = period.erase_by;
         let decision = decide_erasure(thresholds, erase_by, now, HOUR, holds);
         (kid, erase_by, decision)

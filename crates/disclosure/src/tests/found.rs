@@ -148,14 +148,14 @@ fn a_proof_of_something_else_is_refused() {
     relabelled.label.subject = subject(2);
     assert!(not_written(refused(&relabelled)));
     // Changing or omitting any value is detected.
-    for at in 0..own_record.values.len() {
+    for index in 0..own_record.values.len() {
         let mut changed = own_record.clone();
-        changed.values[at].2[31] ^= 1;
+        changed.values[index].2[31] ^= 1;
         assert_eq!(
             refused(&changed),
             SearchResultRefusal::Record(FoundError::Values)
         );
-        changed.values.remove(at);
+        changed.values.remove(index);
         assert_eq!(
             refused(&changed),
             SearchResultRefusal::Record(FoundError::Values)

@@ -147,9 +147,9 @@ fn members_keep_capsules_and_the_period_may_end() {
     let threshold = world.certificate.body().workflow.threshold;
     let mut statements = Vec::new();
     let dealt = BTreeMap::new();
-    for at in [1, 2, 3].map(|slot| seat(Role::Workflow, slot)) {
+    for member_seat in [1, 2, 3].map(|slot| seat(Role::Workflow, slot)) {
         let key = HoldKey::generate(&mut world.rng);
-        let keys = &world.member(at).keys;
+        let keys = &world.member(member_seat).keys;
         let mut period_capsules = keys
             .make_capsules(
                 &logged,
@@ -165,7 +165,10 @@ fn members_keep_capsules_and_the_period_may_end() {
         assert_eq!(of_period.capsules.len(), 3);
         for capsule in &of_period.capsules {
             let place = CapsulePlace { ..capsule.place };
-            assert_eq!((place.hold, place.role, place.slot), (id, at.role, at.slot));
+            assert_eq!(
+                (place.hold, place.role, place.slot),
+                (id, member_seat.role, member_seat.slot)
+            );
             assert!(open_capsule(&key, &place, capsule, threshold, 0).is_ok());
         }
         statements.push(
@@ -421,12 +424,12 @@ fn held_records_are_released_without_keys() {
         let member = world.members.iter().find(|member| member.seat == seat);
         order.execute(&member.unwrap().keys, &mut world.rng)
     };
-    for (by, capsules, _) in stored {
+    for (member_seat, capsules, _) in stored {
         let mut read = KeptCapsules::default();
         read.add(id, HoldKey::from_bytes(&key.to_bytes()), capsules);
         let released = release(&mut world, read).map(|partials| partials.len());
         // Another approver's capsules cannot be used.
-        let expected = if by == seat {
+        let expected = if member_seat == seat {
             Ok(1)
         } else {
             Err(no_key.clone())

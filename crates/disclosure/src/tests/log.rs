@@ -108,8 +108,8 @@ fn no_cosignature_is_verified_that_is_known_or_not_needed() {
     let before = persist(world.follower.clone());
     let mut signed = world.checkpoint_cosigned_by(&[], NOON);
     let log = persist(world.follower.clone());
-    let cosign = |log: &PersistedFollower, at| {
-        let keys = &world.member(at).keys;
+    let cosign = |log: &PersistedFollower, member_seat| {
+        let keys = &world.member(member_seat).keys;
         let line = world.trust.cosign(log, keys, NOON).unwrap();
         assert_eq!(line, log.cosign(keys, NOON).unwrap());
         line
@@ -130,9 +130,9 @@ fn no_cosignature_is_verified_that_is_known_or_not_needed() {
         seat(Role::LegalReview, 2),
         seat(Role::LegalReview, 3),
     ];
-    for (count, at) in others.into_iter().enumerate() {
+    for (count, member_seat) in others.into_iter().enumerate() {
         assert_eq!(verify(&signed).is_ok(), count > 2, "{count} others");
-        let line = log.cosign(&world.member(at).keys, NOON).unwrap();
+        let line = log.cosign(&world.member(member_seat).keys, NOON).unwrap();
         signed.add_signature(line).unwrap();
     }
     assert_eq!(verify(&signed), Ok(()));

@@ -114,8 +114,8 @@ impl PartitionedWorld {
 
     fn with_evidence(&self, case: &Case, part: u64) -> Case {
         let mut shown_case = case.clone();
-        for (at, block) in (1..).zip(&mut shown_case.pages[0].blocks) {
-            block.logged = Some(self.proven_leaf(at, self.logged_size));
+        for (leaf_index, block) in (1..).zip(&mut shown_case.pages[0].blocks) {
+            block.logged = Some(self.proven_leaf(leaf_index, self.logged_size));
         }
         shown_case.part = Some((HERE, self.proven_leaf(part, self.logged_size)));
         shown_case

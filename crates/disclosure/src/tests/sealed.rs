@@ -99,9 +99,9 @@ fn nothing_is_sent_again_for_a_request_that_has_ended() {
 fn outdated_partials_are_checked_again_before_resending() {
     let story = Story::new();
     let kid = story.world.certificate.kid(0).unwrap();
-    let at = story.seat;
-    let key = story.world.member(at).keys.signing_key();
-    let erased = EraseIntent::sign(kid, at.role, at.slot, NOON, key);
+    let member_seat = story.seat;
+    let key = story.world.member(member_seat).keys.signing_key();
+    let erased = EraseIntent::sign(kid, member_seat.role, member_seat.slot, NOON, key);
     assert!(story.sealed.uses_period_key(kid));
     let suspended = AuthorityChange {
         authority: name("tribunal-paris"),

@@ -181,10 +181,13 @@ fn a_search_is_for_the_orders_numbers_and_addresses_alone() {
         let case = change(&mut world);
         let case = submit_and_approve(&mut world, case);
         let seats = [first_workflow_seat(), seat(Role::LegalReview, 2)];
-        let [first, other] = seats.map(|at| match world.release_refusal(&case, at) {
-            ReleaseRefusal::Subjects(refusal) => refusal,
-            other => panic!("another refusal: {other}"),
-        });
+        let [first, other] =
+            seats.map(
+                |member_seat| match world.release_refusal(&case, member_seat) {
+                    ReleaseRefusal::Subjects(refusal) => refusal,
+                    other => panic!("another refusal: {other}"),
+                },
+            );
         assert_eq!(first, other);
         first
     };

@@ -77,12 +77,12 @@ fn waiting_refusal() -> QuorumRefusal {
 fn release_waits_for_the_second_look() {
     let (mut world, case, _) = approved_case();
     // Approvers whose own reviewers signed with a key file wait too.
-    for at in [
+    for member_seat in [
         passkey_seat(),
         seat(Role::Workflow, 2),
         seat(Role::LegalReview, 1),
     ] {
-        let refused = world.release_refusal(&case, at);
+        let refused = world.release_refusal(&case, member_seat);
         assert_eq!(refused, ReleaseRefusal::Quorum(waiting_refusal()));
         assert!(refused.may_pass_later());
     }
@@ -111,8 +111,8 @@ fn a_member_waits_for_its_own_reviewer_though_others_suffice() {
 #[test]
 fn only_the_persons_key_file_confirms() {
     let (mut world, case, approval) = approved_case();
-    let [person, other] =
-        [passkey_seat(), seat(Role::Workflow, 2)].map(|at| world.member(at).reviewer.clone());
+    let [person, other] = [passkey_seat(), seat(Role::Workflow, 2)]
+        .map(|member_seat| world.member(member_seat).reviewer.clone());
     let statement = SecondLookStatement::about(&approval, LookAction::Confirm, NOON);
     let mut forged = SecondLook::sign(statement, &other);
     forged.reviewer = IdentityKey::of(&person);

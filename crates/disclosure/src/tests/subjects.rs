@@ -96,33 +96,36 @@ fn pseudonym_checked_by_each_role() {
     let mut more = request(&world, &["suspect-1", "dissident-7"], digest);
     more.scope[1].subject = subject(1);
     let mut by_role = [0, 0];
-    for at in all_seats(&world) {
-        let sealed = seal(&mut world, &bytes, digest, at);
-        let confirmed = verify(&world, at, &good, &sealed).unwrap();
-        assert_eq!((confirmed.request(), confirmed.seat()), (good.id(), at));
-        let refused = verify(&world, at, &other, &sealed).unwrap_err();
+    for member_seat in all_seats(&world) {
+        let sealed = seal(&mut world, &bytes, digest, member_seat);
+        let confirmed = verify(&world, member_seat, &good, &sealed).unwrap();
+        assert_eq!(
+            (confirmed.request(), confirmed.seat()),
+            (good.id(), member_seat)
+        );
+        let refused = verify(&world, member_seat, &other, &sealed).unwrap_err();
         assert!(
             matches!(refused, SubjectRefusal::NotNamed { .. }),
             "{refused:?}"
         );
-        let refused = verify(&world, at, &more, &sealed).unwrap_err();
+        let refused = verify(&world, member_seat, &more, &sealed).unwrap_err();
         assert_eq!(refused, SubjectRefusal::NotNamed { line: 1 });
-        let refused = verify(&world, at, &fewer, &sealed).unwrap_err();
+        let refused = verify(&world, member_seat, &fewer, &sealed).unwrap_err();
         assert_eq!(refused, SubjectRefusal::NotAsked(1));
-        by_role[usize::from(at.role == Role::LegalReview)] += 1;
+        by_role[usize::from(member_seat.role == Role::LegalReview)] += 1;
     }
     assert_eq!(by_role, [3, 3]);
 
     // The approvers are sent a forged document that names the neighbour.
     let forged = document(&["neighbour-3", "suspect-1"]);
-    for at in [seat(Role::Workflow, 1), seat(Role::LegalReview, 1)] {
-        let sealed = seal(&mut world, &forged.to_bytes(), digest, at);
-        let refused = verify(&world, at, &other, &sealed).unwrap_err();
+    for member_seat in [seat(Role::Workflow, 1), seat(Role::LegalReview, 1)] {
+        let sealed = seal(&mut world, &forged.to_bytes(), digest, member_seat);
+        let refused = verify(&world, member_seat, &other, &sealed).unwrap_err();
         let expected = digest;
         let got = forged.digest();
         assert_eq!(refused, SubjectRefusal::Digest { expected, got });
-        let naming_forged = seal(&mut world, &forged.to_bytes(), forged.digest(), at);
-        let refused = verify(&world, at, &other, &naming_forged).unwrap_err();
+        let naming_forged = seal(&mut world, &forged.to_bytes(), forged.digest(), member_seat);
+        let refused = verify(&world, member_seat, &other, &naming_forged).unwrap_err();
         assert_eq!(refused, SubjectRefusal::OtherDocument);
     }
 }

@@ -155,9 +155,9 @@ fn departed_reviewer_does_not_count_for_later_requests() {
     let case = world.submit(&request);
     let place = seat(Role::Workflow, 3);
     let signers = signer_seats();
-    for at in [signers[0], signers[2], signers[3], place] {
-        let key = world.member(at).reviewer.clone();
-        approve_by_update(&mut world, &case, at, &key);
+    for member_seat in [signers[0], signers[2], signers[3], place] {
+        let key = world.member(member_seat).reviewer.clone();
+        approve_by_update(&mut world, &case, member_seat, &key);
     }
     let too_few = QuorumRefusal::TooFew {
         role: Role::Workflow,
@@ -236,8 +236,8 @@ fn sign_and_log_update(
     proposed: ProposedUpdate,
     trust: &JurisdictionTrust,
 ) -> Digest {
-    let signatures = signer_seats().map(|at| {
-        let keys = &world.member(at).keys;
+    let signatures = signer_seats().map(|member_seat| {
+        let keys = &world.member(member_seat).keys;
         keys.sign_update(roster, &proposed, trust).unwrap()
     });
     let mut signed = proposed.signed;

@@ -98,7 +98,7 @@ fn a_retired_edge_keeps_its_records_but_opens_no_session_and_signs_no_command() 
 #[test]
 fn duplicate_keys_refused() {
     let world = World::without_records();
-    let [first, second] = [0, 4].map(|at| world.members[at].keys.identity().to_string());
+    let [first, second] = [0, 4].map(|index| world.members[index].keys.identity().to_string());
     let error = parse_error(&world.trust_text.replace(&second, &first));
     assert!(error.contains("a key is listed twice"), "{error}");
 }

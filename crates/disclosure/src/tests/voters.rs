@@ -216,9 +216,9 @@ fn two_members_shown_different_histories_release_nothing_and_come_back() {
     let histories = ["one", "other"].map(|by| with_extra_leaf(&world.leaves, by));
     let mut notes = histories.each_ref().map(|log| world.leader_checkpoint(log));
     let members = [seat(Role::Workflow, 1), seat(Role::LegalReview, 1)];
-    let followers = [0, 1].map(|at| {
-        let vouched = world.verify_leader_checkpoint(&notes[at]);
-        let follower = before.advance(&histories[at][begin..], &vouched, NOON);
+    let followers = [0, 1].map(|index| {
+        let vouched = world.verify_leader_checkpoint(&notes[index]);
+        let follower = before.advance(&histories[index][begin..], &vouched, NOON);
         follower.unwrap()
     });
     for (index, member) in members.into_iter().enumerate() {

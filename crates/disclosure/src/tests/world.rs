@@ -272,10 +272,10 @@ impl World {
         let records: Vec<RecordToSeal> = records
             .iter()
             .enumerate()
-            .map(|(at, (subject_number, kind, minute))| {
+            .map(|(index, (subject_number, kind, minute))| {
                 let mut record = RecordId([*subject_number; 16]);
                 record.0[0] = self.blocks.len() as u8;
-                record.0[1..5].copy_from_slice(&(at as u32).to_be_bytes());
+                record.0[1..5].copy_from_slice(&(index as u32).to_be_bytes());
                 RecordToSeal {
                     record,
                     subject: subject(*subject_number),

@@ -28,7 +28,7 @@ fn collect_sources(under: &Path, paths: &mut Vec<PathBuf>) {
 /// Returns whether the text calls a method `values` with arguments. A map's `values` takes none.
 fn calls_values(text: &str) -> bool {
     text.match_indices(".values(")
-        .any(|(at, matched)| !text[at + matched.len()..].trim_start().starts_with(')'))
+        .any(|(offset, matched)| !text[offset + matched.len()..].trim_start().starts_with(')'))
 }
 
 /// Returns whether the text names any function or type that makes a partial. Only the release order

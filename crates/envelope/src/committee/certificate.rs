@@ -487,7 +487,9 @@ impl VerifiedCertificate {
         let successors = self
             .successors
             .iter()
-            .filter(move |(successor_role, at, _)| (*successor_role, *at) == (role, slot))
+            .filter(move |(successor_role, successor_slot, _)| {
+                (*successor_role, *successor_slot) == (role, slot)
+            })
             .map(|(_, _, identity)| *identity);
         member
             .map(|member| member.identity)

@@ -519,7 +519,7 @@ impl Roster {
             .iter()
             .enumerate()
             .filter(|(_, period)| period.not_before < since)
-            .filter_map(|(at, _)| self.certificate.kid(at))
+            .filter_map(|(index, _)| self.certificate.kid(index))
             .collect()
     }
 }

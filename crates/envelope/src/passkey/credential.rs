@@ -234,7 +234,9 @@ impl Credential {
     /// infeasible.
     pub fn digits_to_compare(&self) -> String {
         let identity = self.identity().to_string();
-        [0, 4, 8, 12, 16].map(|at| &identity[at..at + 4]).join(" ")
+        [0, 4, 8, 12, 16]
+            .map(|index| &identity[index..index + 4])
+            .join(" ")
     }
 
     /// Returns whether the passkey is accepted in the log with origin line `log`. Only development

@@ -49,7 +49,9 @@ impl SessionAcknowledgement {
             verdict,
             signature: Signature::MISSING,
         };
-        answer.signature = sign(key, signature_tag(verdict), |e| answer.signed(e));
+        answer.signature = sign(key, signature_tag(verdict), |e| {
+            answer.encode_signed_fields(e)
+        });
         answer
     }
 
@@ -60,7 +62,7 @@ impl SessionAcknowledgement {
     pub fn verify(&self, member: &IdentityKey) -> Result<(), SignatureError> {
         member.verify(
             signature_tag(self.verdict),
-            |e| self.signed(e),
+            |e| self.encode_signed_fields(e),
             &self.signature,
         )
     }

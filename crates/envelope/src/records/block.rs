@@ -161,9 +161,9 @@ impl BatchManifest {
     /// [`VerifyError`] when the proof does not lead from the leaf to the manifest's root.
     pub fn includes(&self, index: u16, leaf: &Digest, proof: &[Digest]) -> Result<(), VerifyError> {
         let proof: Vec<Hash> = proof.iter().map(|hash| hash.0).collect();
-        let at = u64::from(index);
+        let record_index = u64::from(index);
         let count = u64::from(self.count);
-        verify_inclusion(&leaf.0, at, count, &self.root.0, &proof)
+        verify_inclusion(&leaf.0, record_index, count, &self.root.0, &proof)
     }
 
     /// Computes `H("man", manifest)`.

@@ -111,7 +111,7 @@ mod tests {
     /// independent SHA-256 implementation.
     #[test]
     fn a_subjects_partition_is_fixed() {
-        let counting: [u8; 16] = std::array::from_fn(|at| at as u8);
+        let counting: [u8; 16] = std::array::from_fn(|index| index as u8);
         let vectors = [
             ([0; 16], [0, 0, 1, 3, 28]),
             ([1; 16], [0, 0, 0, 2, 18]),

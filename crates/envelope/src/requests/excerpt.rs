@@ -188,10 +188,14 @@ mod tests {
         assert!(!leads(&|e| e.scope.0[0] ^= 1));
         assert!(!leads(&|e| e.hidden += 64));
         assert!(!leads(&|e| e.hidden = 0));
-        for at in 0..excerpt.rest.len() {
+        for offset in 0..excerpt.rest.len() {
             assert!(!leads(&|e| {
-                let other = if &e.rest[at..=at] == "0" { "1" } else { "0" };
-                e.rest.replace_range(at..=at, other);
+                let other = if &e.rest[offset..=offset] == "0" {
+                    "1"
+                } else {
+                    "0"
+                };
+                e.rest.replace_range(offset..=offset, other);
             }));
         }
     }

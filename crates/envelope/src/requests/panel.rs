@@ -40,7 +40,9 @@ impl PanelDecision {
     /// Signs `unsigned` with a key file, overwriting its `key` and `signature`.
     pub fn sign(mut unsigned: Self, key: &SigningKey) -> Self {
         unsigned.key = IdentityKey::of(key);
-        let signature = sign(key, SignatureTag::Panel, |e| unsigned.signed(e));
+        let signature = sign(key, SignatureTag::Panel, |e| {
+            unsigned.encode_signed_fields(e)
+        });
         unsigned.signature = DecisionSignature::Key(signature);
         unsigned
     }
@@ -48,7 +50,7 @@ impl PanelDecision {
     /// Computes the challenge that a passkey must sign to make this decision. It does not cover
     /// `key` and `signature`.
     pub fn challenge(&self) -> Digest {
-        passkey::challenge(SignatureTag::Panel, |e| self.signed(e))
+        passkey::challenge(SignatureTag::Panel, |e| self.encode_signed_fields(e))
     }
 
     /// Completes `unsigned` with a passkey's response to [`PanelDecision::challenge`].
@@ -69,8 +71,9 @@ impl PanelDecision {
     /// # Errors
     /// [`SignatureError`] when the key did not sign it.
     pub fn verify(&self) -> Result<(), SignatureError> {
-        self.signature
-            .verify(&self.key, SignatureTag::Panel, |e| self.signed(e))
+        self.signature.verify(&self.key, SignatureTag::Panel, |e| {
+            self.encode_signed_fields(e)
+        })
     }
 
     /// Verifies the signature for use in the log with origin line `log`. Outside development
@@ -80,7 +83,9 @@ impl PanelDecision {
     /// As [`PanelDecision::verify`].
     pub fn verify_in(&self, log: &str) -> Result<(), SignatureError> {
         self.signature
-            .verify_in(log, &self.key, SignatureTag::Panel, |e| self.signed(e))
+            .verify_in(log, &self.key, SignatureTag::Panel, |e| {
+                self.encode_signed_fields(e)
+            })
     }
 }
 

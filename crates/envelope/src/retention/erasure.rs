@@ -46,7 +46,9 @@ impl EraseIntent {
             erase_by,
             signature: Signature::MISSING,
         };
-        intent.signature = sign(key, SignatureTag::EraseIntent, |e| intent.signed(e));
+        intent.signature = sign(key, SignatureTag::EraseIntent, |e| {
+            intent.encode_signed_fields(e)
+        });
         intent
     }
 
@@ -57,7 +59,7 @@ impl EraseIntent {
     pub fn verify(&self, member: &IdentityKey) -> Result<(), SignatureError> {
         member.verify(
             SignatureTag::EraseIntent,
-            |e| self.signed(e),
+            |e| self.encode_signed_fields(e),
             &self.signature,
         )
     }
@@ -89,7 +91,9 @@ impl ErasureAttestation {
             slot,
             signature: Signature::MISSING,
         };
-        attestation.signature = sign(key, SignatureTag::Erased, |e| attestation.signed(e));
+        attestation.signature = sign(key, SignatureTag::Erased, |e| {
+            attestation.encode_signed_fields(e)
+        });
         attestation
     }
 
@@ -98,7 +102,11 @@ impl ErasureAttestation {
     /// # Errors
     /// [`SignatureError`] when the key did not sign this attestation.
     pub fn verify(&self, member: &IdentityKey) -> Result<(), SignatureError> {
-        member.verify(SignatureTag::Erased, |e| self.signed(e), &self.signature)
+        member.verify(
+            SignatureTag::Erased,
+            |e| self.encode_signed_fields(e),
+            &self.signature,
+        )
     }
 }
 

@@ -134,7 +134,9 @@ impl HoldDecision {
             reviewer: IdentityKey::of(key),
             signature: Signature::MISSING,
         };
-        decision.signature = sign(key, SignatureTag::Hold, |e| decision.signed(e));
+        decision.signature = sign(key, SignatureTag::Hold, |e| {
+            decision.encode_signed_fields(e)
+        });
         decision
     }
 
@@ -143,8 +145,11 @@ impl HoldDecision {
     /// # Errors
     /// [`SignatureError`] when the key did not sign this decision.
     pub fn verify(&self) -> Result<(), SignatureError> {
-        self.reviewer
-            .verify(SignatureTag::Hold, |e| self.signed(e), &self.signature)
+        self.reviewer.verify(
+            SignatureTag::Hold,
+            |e| self.encode_signed_fields(e),
+            &self.signature,
+        )
     }
 }
 
@@ -486,7 +491,9 @@ impl CapsuleStatement {
     /// # Security
     /// Call this only after the capsules are durable.
     pub fn sign(mut unsigned: Self, key: &SigningKey) -> Self {
-        unsigned.signature = sign(key, SignatureTag::Capsules, |e| unsigned.signed(e));
+        unsigned.signature = sign(key, SignatureTag::Capsules, |e| {
+            unsigned.encode_signed_fields(e)
+        });
         unsigned
     }
 
@@ -495,7 +502,11 @@ impl CapsuleStatement {
     /// # Errors
     /// [`SignatureError`] when the key did not sign this statement.
     pub fn verify(&self, member: &IdentityKey) -> Result<(), SignatureError> {
-        member.verify(SignatureTag::Capsules, |e| self.signed(e), &self.signature)
+        member.verify(
+            SignatureTag::Capsules,
+            |e| self.encode_signed_fields(e),
+            &self.signature,
+        )
     }
 }
 

@@ -137,10 +137,10 @@ fn one_encoding<T: Canonical + PartialEq + std::fmt::Debug>(value: &T) {
     }
     let longer = [bytes.as_slice(), &[0]].concat();
     assert!(T::from_bytes(&longer).is_err());
-    for at in 0..bytes.len() {
+    for offset in 0..bytes.len() {
         let mut changed = bytes.clone();
-        changed[at] ^= 1;
-        assert_ne!(T::from_bytes(&changed).as_ref(), Ok(value), "byte {at}");
+        changed[offset] ^= 1;
+        assert_ne!(T::from_bytes(&changed).as_ref(), Ok(value), "byte {offset}");
     }
 }
 

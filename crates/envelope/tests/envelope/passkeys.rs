@@ -114,11 +114,11 @@ fn every_single_field_made_wrong_is_refused() {
 #[test]
 fn no_byte_of_a_decision_can_be_changed() {
     let bytes = decide(&statement()).to_bytes();
-    for at in 0..bytes.len() {
+    for offset in 0..bytes.len() {
         let mut changed = bytes.clone();
-        changed[at] ^= 1;
+        changed[offset] ^= 1;
         let counts = Approval::from_bytes(&changed).is_ok_and(|approval| approval.verify().is_ok());
-        assert!(!counts, "byte {at} of {}", bytes.len());
+        assert!(!counts, "byte {offset} of {}", bytes.len());
     }
 }
 

@@ -193,8 +193,8 @@ pub fn wrong_signatures(challenge: Digest) -> Vec<(&'static str, DecisionSignatu
     // The counter's value is not checked, but the signature covers it.
     let mut bytes = honest.sign(passkey()).to_bytes();
     let counted = [VERIFIED, 0, 0, 0, 9];
-    let at = bytes.windows(5).position(|five| five == counted).unwrap();
-    bytes[at + 4] ^= 1;
+    let offset = bytes.windows(5).position(|five| five == counted).unwrap();
+    bytes[offset + 4] ^= 1;
     wrong.push((
         "counter",
         by_passkey(Assertion::from_bytes(&bytes).unwrap()),
@@ -242,7 +242,7 @@ fn base64url(bytes: &[u8]) -> String {
             three[1..=chunk.len()].copy_from_slice(chunk);
             let bits = u32::from_be_bytes(three);
             (0..=chunk.len())
-                .map(move |at| char::from(DIGITS[(bits >> (18 - 6 * at)) as usize & 63]))
+                .map(move |index| char::from(DIGITS[(bits >> (18 - 6 * index)) as usize & 63]))
         })
         .collect()
 }

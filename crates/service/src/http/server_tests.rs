@@ -52,12 +52,12 @@ impl Authority {
         params.not_after = date_time_ymd(1970, 1, 1) + now + lasts;
         let key = KeyPair::generate().expect("a key");
         let certificate = params.signed_by(&key, &self.issuer).expect("signed");
-        let at = |end: &str| self.folder.path().join(format!("{role}.{end}"));
-        fs::write(at("pem"), certificate.pem()).expect("written");
-        fs::write(at("key"), key.serialize_pem()).expect("written");
+        let file_path = |end: &str| self.folder.path().join(format!("{role}.{end}"));
+        fs::write(file_path("pem"), certificate.pem()).expect("written");
+        fs::write(file_path("key"), key.serialize_pem()).expect("written");
         let files = TlsFiles {
-            certificate: at("pem"),
-            key: at("key"),
+            certificate: file_path("pem"),
+            key: file_path("key"),
             authorities: self.folder.path().join("authorities.pem"),
             families: Vec::new(),
             revocations: None,

@@ -154,7 +154,7 @@ impl HealthReport {
         } else {
             service.missing()
         };
-        let standing = service.standing(&missing);
+        let state = service.standing(&missing);
         let degraded = if missing.is_empty() {
             all_degradations(service)
         } else {
@@ -164,9 +164,9 @@ impl HealthReport {
             service: service.kind(),
             name: service.name().clone(),
             listen: service.listen().map(str::to_owned),
-            standing,
-            initialized: standing != HealthState::Uninitialised,
-            standby: standing == HealthState::Standby,
+            standing: state,
+            initialized: state != HealthState::Uninitialised,
+            standby: state == HealthState::Standby,
             missing,
             degraded,
             version: env!("CARGO_PKG_VERSION").to_owned(),
@@ -209,8 +209,8 @@ fn deserialize_flag<'de, D: Deserializer<'de>>(deserializer: D) -> Result<bool, 
 impl StatusOverrides {
     /// Returns the status code for a health state, or `None` if the caller asked for a code outside
     /// 200 to 599.
-    fn status_for(&self, standing: HealthState) -> Option<StatusCode> {
-        let (requested, usual) = match standing {
+    fn status_for(&self, state: HealthState) -> Option<StatusCode> {
+        let (requested, usual) = match state {
             HealthState::Active => (self.activecode, 200),
             HealthState::Standby if self.standbyok => (self.activecode, 200),
             HealthState::Standby => (self.standbycode, 429),
@@ -322,8 +322,8 @@ pub type Standing = HealthState;
 mod tests {
     use super::*;
 
-    fn status_code(overrides: &StatusOverrides, standing: HealthState) -> Option<u16> {
-        overrides.status_for(standing).map(|code| code.as_u16())
+    fn status_code(overrides: &StatusOverrides, state: HealthState) -> Option<u16> {
+        overrides.status_for(state).map(|code| code.as_u16())
     }
 
     #[test]

@@ -183,11 +183,11 @@ impl<'a> Document<'a> {
         let mut trailer = None;
         let mut seen = BTreeSet::new();
         let mut next = Some(start);
-        while let Some(at) = next {
-            if seen.len() == SECTIONS || !seen.insert(at) {
+        while let Some(offset) = next {
+            if seen.len() == SECTIONS || !seen.insert(offset) {
                 return None;
             }
-            let mut section = Section::read(file, at)?;
+            let mut section = Section::read(file, offset)?;
             match entry_or_null(&section.trailer, b"XRefStm") {
                 Value::Null => {}
                 hidden => {

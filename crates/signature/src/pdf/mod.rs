@@ -51,9 +51,9 @@ pub(crate) fn find_signatures(file: &[u8]) -> Vec<EmbeddedSignature<'_>> {
         .enumerate()
         .rev()
         .filter(|(_, window)| *window == BYTE_RANGE)
-        .map(|(at, _)| at + BYTE_RANGE.len())
+        .map(|(offset, _)| offset + BYTE_RANGE.len())
         .take(SIGNATURES)
-        .filter_map(|at| extract_signature(file, at))
+        .filter_map(|offset| extract_signature(file, offset))
         .collect();
     signatures.sort_by_key(|embedded| Reverse(embedded.covered_bytes));
     // Two valid signatures cannot cover the same prefix, because each would have to sign the other.

@@ -249,7 +249,7 @@ fn has_hidden_objects(bytes: &[u8], objects: usize, trailers: usize) -> bool {
     let headers = bytes
         .windows(3)
         .enumerate()
-        .filter(|(at, window)| *window == b"obj" && begins_object(&bytes[..*at]))
+        .filter(|(offset, window)| *window == b"obj" && begins_object(&bytes[..*offset]))
         .count();
     headers != objects || count(b"trailer") != trailers || count(b"startxref") != 1
 }

@@ -119,8 +119,8 @@ fn proof_may_follow() {
 /// Returns a sample in which the last occurrence of `old` is replaced by text of the same length.
 fn with_last_replaced(mut file: Sample, old: &str, new: &str) -> Sample {
     let mut windows = file.bytes.windows(old.len());
-    let at = windows.rposition(|text| text == old.as_bytes()).unwrap();
-    file.bytes[at..at + old.len()].copy_from_slice(new.as_bytes());
+    let offset = windows.rposition(|text| text == old.as_bytes()).unwrap();
+    file.bytes[offset..offset + old.len()].copy_from_slice(new.as_bytes());
     file
 }
 
@@ -146,7 +146,7 @@ fn an_offset_may_point_at_the_line_end_before_its_object() {
     let signed = Sample::new().save(&order_objects(""));
     let start = signed.bytes.len();
     let moved = |bytes: usize| {
-        let [old, new] = [start, start - bytes].map(|at| format!("{at:010} 00000 n"));
+        let [old, new] = [start, start - bytes].map(|offset| format!("{offset:010} 00000 n"));
         check_additions(
             &signed,
             &with_last_replaced(signed.clone().save(&security_store_objects()), &old, &new),

@@ -333,10 +333,10 @@ impl World {
         let lost = |error: StoreError| format!("rows were lost: {error}");
         self.store = open(&self.disk).map_err(lost)?;
         self.model = copy_rows(&self.store.read()).map_err(lost)?;
-        let Some(at) = self.possible.iter().position(|rows| *rows == self.model) else {
+        let Some(index) = self.possible.iter().position(|rows| *rows == self.model) else {
             return Err("rows were lost: the state is that of no recent checkpoint".to_owned());
         };
-        self.possible.truncate(at + 1);
+        self.possible.truncate(index + 1);
         Ok(())
     }
 

@@ -77,7 +77,7 @@ fn overlapping_groups(runs: &[Run]) -> Vec<OverlappingSegments<'_>> {
     let mut segments: OverlappingSegments<'_> = runs
         .iter()
         .enumerate()
-        .flat_map(|(at, run)| run.iter().map(move |segment| (at, segment)))
+        .flat_map(|(run_index, run)| run.iter().map(move |segment| (run_index, segment)))
         .collect();
     segments.sort_by(|first, other| first.1.first_key().cmp(other.1.first_key()));
     let mut clusters: Vec<OverlappingSegments<'_>> = Vec::new();

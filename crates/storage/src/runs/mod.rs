@@ -52,7 +52,7 @@ pub(crate) fn get(runs: &[Run], key: &[u8]) -> Result<LookupResult, StoreError> 
     let hash = KeyHash::from_key(key);
     for runs in runs.rchunks(PROBED_TOGETHER) {
         let mut candidates: [Option<&Segment>; PROBED_TOGETHER] =
-            std::array::from_fn(|at| segment_for_key(runs.get(at)?, key));
+            std::array::from_fn(|index| segment_for_key(runs.get(index)?, key));
         Segment::retain_possible_matches(&mut candidates, hash);
         for segment in candidates.into_iter().rev().flatten() {
             if segment.may_have(hash)?
@@ -76,7 +76,7 @@ pub(crate) fn get_many(
         return Ok(());
     }
     let mut wanted: Vec<(&[u8], usize)> = keys.iter().copied().zip(0..).collect();
-    wanted.retain(|(_, at)| results[*at].is_none());
+    wanted.retain(|(_, index)| results[*index].is_none());
     wanted.sort_unstable_by(|first, other| compare(first.0, other.0));
     let hashes: Vec<KeyHash> = wanted
         .iter()
@@ -92,9 +92,9 @@ pub(crate) fn get_many(
             let count = wanted[start..]
                 .partition_point(|(key, _)| compare(key, segment.last_key()).is_le());
             for candidate in segment.possible_matches(&hashes[start..start + count])? {
-                let (key, at) = wanted[start + candidate];
-                if results[at].is_none() {
-                    results[at] = segment.get(key)?;
+                let (key, index) = wanted[start + candidate];
+                if results[index].is_none() {
+                    results[index] = segment.get(key)?;
                 }
             }
             start += count;
@@ -105,8 +105,8 @@ pub(crate) fn get_many(
 
 /// Returns the run's only segment that can have a key.
 fn segment_for_key<'run>(run: &'run [Arc<Segment>], key: &[u8]) -> Option<&'run Segment> {
-    let at = run.partition_point(|segment| compare(segment.last_key(), key).is_lt());
-    let segment: &Segment = run.get(at)?;
+    let index = run.partition_point(|segment| compare(segment.last_key(), key).is_lt());
+    let segment: &Segment = run.get(index)?;
     compare(segment.first_key(), key).is_le().then_some(segment)
 }
 

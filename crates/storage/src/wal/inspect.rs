@@ -32,16 +32,16 @@ pub fn inspect_entries<'a>(
         groups: BTreeMap::new(),
         foreign_bytes: 0,
     };
-    let mut at = HEADER_BYTES;
-    while at < bytes.len() {
+    let mut offset = HEADER_BYTES;
+    while offset < bytes.len() {
         // Check the kind byte first, which avoids nearly all checksum computations.
-        let record = match bytes.get(at + 12) {
-            Some(1..=9) => format::decode_record(&bytes[at..]),
+        let record = match bytes.get(offset + 12) {
+            Some(1..=9) => format::decode_record(&bytes[offset..]),
             _ => None,
         };
         let Some(record) = record else {
-            contents.foreign_bytes += u64::from(bytes[at] != 0);
-            at += 1;
+            contents.foreign_bytes += u64::from(bytes[offset] != 0);
+            offset += 1;
             continue;
         };
         // A group's removal record contains none of its data. The markers for the start of a batch
@@ -52,7 +52,7 @@ pub fn inspect_entries<'a>(
         if matches!(record.kind, Kind::Entry | Kind::Moved) {
             entry(record.group, record.payload);
         }
-        at += record.length();
+        offset += record.length();
     }
     Some(contents)
 }

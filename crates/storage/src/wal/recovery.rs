@@ -261,19 +261,19 @@ fn make_durable(
 /// the last batch.
 fn tail_is_damaged(bytes: &[u8], bad: usize, last_batch: u64) -> bool {
     let mut first_follower = None;
-    for at in bad + 1..bytes.len() {
+    for offset in bad + 1..bytes.len() {
         // Check the kind byte first, which avoids nearly all checksum computations.
-        let Some(1..=9) = bytes.get(at + 12) else {
+        let Some(1..=9) = bytes.get(offset + 12) else {
             continue;
         };
-        let Some(record) = format::decode_record(&bytes[at..]) else {
+        let Some(record) = format::decode_record(&bytes[offset..]) else {
             continue;
         };
         let is_mark = record.kind == Kind::Batch && record.group == GroupId(0);
         if is_mark && record.index > last_batch {
             return true;
         }
-        first_follower.get_or_insert(at);
+        first_follower.get_or_insert(offset);
     }
     first_follower.is_some_and(|follower| !has_unwritten_sector(bytes, bad, follower))
 }

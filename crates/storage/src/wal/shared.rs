@@ -98,13 +98,13 @@ pub(super) struct Group {
 
 impl Group {
     pub(super) fn slot(&self, index: u64) -> Option<&Slot> {
-        let at = index.checked_sub(self.first)?;
-        self.slots.get(usize::try_from(at).ok()?)
+        let index = index.checked_sub(self.first)?;
+        self.slots.get(usize::try_from(index).ok()?)
     }
 
     pub(super) fn slot_mut(&mut self, index: u64) -> Option<&mut Slot> {
-        let at = index.checked_sub(self.first)?;
-        self.slots.get_mut(usize::try_from(at).ok()?)
+        let index = index.checked_sub(self.first)?;
+        self.slots.get_mut(usize::try_from(index).ok()?)
     }
 
     /// Returns the index after the last entry.

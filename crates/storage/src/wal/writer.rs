@@ -349,13 +349,13 @@ impl Writer {
         let mut records = Vec::new();
         let mut bytes = 0;
         for (id, group) in &self.durable.groups {
-            if let Some((vote, at)) = &group.vote
-                && at.segment == segment
+            if let Some((vote, location)) = &group.vote
+                && location.segment == segment
             {
                 records.push(PendingRecord::new(*id, Kind::Vote, 0, vote.clone()));
             }
-            if let Some((committed, at)) = &group.committed
-                && at.segment == segment
+            if let Some((committed, location)) = &group.committed
+                && location.segment == segment
             {
                 records.push(PendingRecord::new(
                     *id,
@@ -364,34 +364,43 @@ impl Writer {
                     committed.clone(),
                 ));
             }
-            if let Some((upto, marker, at)) = &group.purged
-                && at.segment == segment
+            if let Some((upto, marker, location)) = &group.purged
+                && location.segment == segment
             {
                 records.push(PendingRecord::new(*id, Kind::Purge, *upto, marker.clone()));
             }
-            for (index, at) in group.entries.iter().filter(|(_, at)| at.segment == segment) {
+            for (index, location) in group
+                .entries
+                .iter()
+                .filter(|(_, location)| location.segment == segment)
+            {
                 if bytes > MOVE_BYTES {
                     break;
                 }
-                let payload = self.read_entry(*id, *index, *at)?;
+                let payload = self.read_entry(*id, *index, *location)?;
                 let mut record = PendingRecord::new(*id, Kind::Moved, *index, payload);
-                record.moved_from = Some(*at);
+                record.moved_from = Some(*location);
                 records.push(record);
-                bytes += u64::from(at.length);
+                bytes += u64::from(location.length);
             }
         }
         self.moved_records += records.len() as u64;
         self.write(shared, &records)
     }
 
-    fn read_entry(&self, group: GroupId, index: u64, at: Location) -> Result<Bytes, WalError> {
+    fn read_entry(
+        &self,
+        group: GroupId,
+        index: u64,
+        location: Location,
+    ) -> Result<Bytes, WalError> {
         let file = self
             .segments
-            .get(&at.segment)
+            .get(&location.segment)
             .map(|segment| &segment.file)
             .expect("a segment with live records is open");
-        let path = segment_path(&self.options.directory, at.segment);
-        super::read_entry(&**file, &path, group, index, at)
+        let path = segment_path(&self.options.directory, location.segment);
+        super::read_entry(&**file, &path, group, index, location)
     }
 
     /// Erases removed groups from the disk, by copying all live records into new segments and

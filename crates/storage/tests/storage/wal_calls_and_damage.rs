@@ -141,8 +141,8 @@ fn damage_or_a_hole_in_an_older_segment_refuses_to_start() {
     let build = || {
         let disk = SimulatedDisk::new(7);
         let wal = open(&disk, 300).expect("new");
-        for at in 0..9 {
-            append(&wal.group(GroupId(1)), at..at + 1, 1).expect("appended");
+        for index in 0..9 {
+            append(&wal.group(GroupId(1)), index..index + 1, 1).expect("appended");
         }
         wal.close();
         assert!(disk.paths().len() >= 3);
@@ -215,8 +215,8 @@ fn torn_tail_of_the_last_segment_is_cut_and_the_log_goes_on() {
 fn damage_in_the_middle_refuses_to_start_and_names_file_and_offset() {
     let disk = SimulatedDisk::new(6);
     let wal = open(&disk, 1 << 20).expect("new");
-    for at in 0..4 {
-        append(&wal.group(GroupId(1)), at..at + 1, 1).expect("appended");
+    for index in 0..4 {
+        append(&wal.group(GroupId(1)), index..index + 1, 1).expect("appended");
     }
     wal.close();
     let path = "wal/0000000000000001.wal";

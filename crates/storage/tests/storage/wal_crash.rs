@@ -290,8 +290,8 @@ fn truncation_survives_a_kill_before_the_next_append() {
 fn purge_survives_a_kill_and_a_truncation() {
     let disk = SimulatedDisk::new(5);
     let wal = open(&disk, 400).expect("new");
-    for at in 0..10 {
-        append(&wal.group(GroupId(1)), at * 3..at * 3 + 3, 1).expect("appended");
+    for index in 0..10 {
+        append(&wal.group(GroupId(1)), index * 3..index * 3 + 3, 1).expect("appended");
     }
     call_and_wait(|on_done| wal.group(GroupId(1)).purge(20, vote(20), on_done)).expect("purged");
     disk.crash();
@@ -332,10 +332,11 @@ fn lagging_group_is_rewritten_forward_so_that_old_segments_go() {
     append(&slow, 5..8, 1).expect("appended");
     call_and_wait(|on_done| slow.save_vote(vote(7), on_done)).expect("saved");
     call_and_wait(|on_done| slow.purge(5, vote(5), on_done)).expect("purged");
-    for at in 0..300 {
-        append(&busy, at..at + 1, 1).expect("appended");
-        if at > 3 {
-            call_and_wait(|on_done| busy.purge(at - 3, vote(at - 3), on_done)).expect("purged");
+    for index in 0..300 {
+        append(&busy, index..index + 1, 1).expect("appended");
+        if index > 3 {
+            call_and_wait(|on_done| busy.purge(index - 3, vote(index - 3), on_done))
+                .expect("purged");
         }
     }
     let statistics = wal.statistics();
@@ -359,9 +360,9 @@ fn lagging_group_is_rewritten_forward_so_that_old_segments_go() {
 fn group_removal_leaves_no_bytes_of_it() {
     let disk = SimulatedDisk::new(11);
     let wal = open(&disk, 1_000).expect("new");
-    for at in 0..12 {
-        append(&wal.group(GroupId(1)), at..at + 1, 1).expect("appended");
-        append(&wal.group(GroupId(2)), at..at + 1, 1).expect("appended");
+    for index in 0..12 {
+        append(&wal.group(GroupId(1)), index..index + 1, 1).expect("appended");
+        append(&wal.group(GroupId(2)), index..index + 1, 1).expect("appended");
     }
     let holds = |needle: &str| {
         disk.paths()
@@ -390,9 +391,9 @@ fn removal_that_a_crash_cut_short_is_finished_at_the_next_start() {
     for count in 0..200 {
         let disk = SimulatedDisk::new(count);
         let wal = open(&disk, 1_000).expect("new");
-        for at in 0..8 {
-            append(&wal.group(GroupId(1)), at..at + 1, 1).expect("appended");
-            append(&wal.group(GroupId(2)), at..at + 1, 1).expect("appended");
+        for index in 0..8 {
+            append(&wal.group(GroupId(1)), index..index + 1, 1).expect("appended");
+            append(&wal.group(GroupId(2)), index..index + 1, 1).expect("appended");
         }
         disk.fail_power_after(count);
         let removed = call_and_wait(|on_done| wal.group(GroupId(1)).remove(on_done)).is_ok();

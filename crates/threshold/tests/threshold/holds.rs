@@ -136,8 +136,8 @@ fn sign_decisions(
     keys: &BTreeMap<(Role, Slot), SigningKey>,
 ) -> Vec<HoldDecision> {
     let decision = |(role, number): &(Role, u8)| {
-        let at = (*role, slot(*number));
-        let decision = HoldDecision::sign(statement, at.0, at.1, &keys[&at]);
+        let seat = (*role, slot(*number));
+        let decision = HoldDecision::sign(statement, seat.0, seat.1, &keys[&seat]);
         HoldDecision::from_bytes(&decision.to_bytes()).unwrap()
     };
     seats.iter().map(decision).collect()
@@ -226,23 +226,23 @@ fn capsule_survives_period_erase() {
         let seats = seats(&scene.world);
         let mut stored: BTreeMap<(Role, Slot), (HoldKey, Vec<Capsule>)> = BTreeMap::new();
         let mut before = BTreeMap::new();
-        for at in &seats {
+        for seat in &seats {
             let key = HoldKey::generate(&mut scene.world.rng);
-            let capsules = scene.capsules(&hold, &key, *at).unwrap();
-            let part = &mut scene.world.part(&scene.header, at.0, at.1);
-            before.insert(*at, values(part, &scene.records));
-            stored.insert(*at, (key, capsules));
+            let capsules = scene.capsules(&hold, &key, *seat).unwrap();
+            let part = &mut scene.world.part(&scene.header, seat.0, seat.1);
+            before.insert(*seat, values(part, &scene.records));
+            stored.insert(*seat, (key, capsules));
         }
         for member in scene.world.members.values_mut() {
             member.periods.clear();
         }
         let mut partials = Vec::new();
-        for (at, (key, capsules)) in &stored {
+        for (seat, (key, capsules)) in &stored {
             let place = |record: &SelectedRecord| CapsulePlace {
                 hold: hold.id(),
                 kid: scene.header.body().kid,
-                role: at.0,
-                slot: at.1,
+                role: seat.0,
+                slot: seat.1,
                 x: record.label.record_input(&record.alpha),
             };
             let read = |(record, capsule): (&SelectedRecord, &Capsule)| {
@@ -251,9 +251,9 @@ fn capsule_survives_period_erase() {
                 open_capsule(key, &place, &capsule, scene.threshold(), record.index).unwrap()
             };
             let values: Vec<_> = scene.records.iter().zip(capsules).map(read).collect();
-            assert!(values == before[at]);
-            if at.1.number() <= scene.threshold().needed() {
-                partials.push((*at, values));
+            assert!(values == before[seat]);
+            if seat.1.number() <= scene.threshold().needed() {
+                partials.push((*seat, values));
             }
         }
         let selection = scene.world.selection(&scene.records).id();
@@ -294,9 +294,9 @@ fn capsule_survives_period_erase() {
 fn forged_capsule_rejected() {
     let mut scene = scene((2, 3));
     let hold = verified_hold(&scene.world, 1, &scene.records);
-    let at = (Role::Workflow, slot(2));
+    let seat = (Role::Workflow, slot(2));
     let key = HoldKey::generate(&mut scene.world.rng);
-    let capsules = scene.capsules(&hold, &key, at).unwrap();
+    let capsules = scene.capsules(&hold, &key, seat).unwrap();
     let open = |capsule: &Capsule, key: &HoldKey| {
         let place = capsules[0].place;
         open_capsule(key, &place, capsule, scene.threshold(), 0).map(|_| ())
@@ -305,16 +305,24 @@ fn forged_capsule_rejected() {
     let same = HoldKey::from_bytes(&key.to_bytes());
     assert_eq!(open(&capsules[0], &same), Ok(()));
     let other = HoldKey::from_bytes(&[7; 32]);
-    let by_other = scene.capsules(&hold, &other, at).unwrap();
+    let by_other = scene.capsules(&hold, &other, seat).unwrap();
     assert_eq!(open(&by_other[0], &key), Err(CapsuleError::Forged));
     assert_eq!(open(&capsules[0], &other), Err(CapsuleError::Forged));
-    for at in 0..capsules[0].sealed.len() {
+    for offset in 0..capsules[0].sealed.len() {
         let mut changed = capsules[0].clone();
-        changed.sealed[at] ^= 1;
-        assert_eq!(open(&changed, &key), Err(CapsuleError::Forged), "byte {at}");
+        changed.sealed[offset] ^= 1;
+        assert_eq!(
+            open(&changed, &key),
+            Err(CapsuleError::Forged),
+            "byte {offset}"
+        );
         let mut cut = capsules[0].clone();
-        cut.sealed.truncate(at);
-        assert_eq!(open(&cut, &key), Err(CapsuleError::Forged), "cut at {at}");
+        cut.sealed.truncate(offset);
+        assert_eq!(
+            open(&cut, &key),
+            Err(CapsuleError::Forged),
+            "cut at {offset}"
+        );
     }
 }
 
@@ -327,13 +335,13 @@ fn swapped_capsule_rejected() {
     let holds = [1, 2].map(|salt| verified_hold(&scene.world, salt, &scene.records));
     let mut capsules = Vec::new();
     for hold in &holds {
-        for at in [
+        for seat in [
             (Role::Workflow, slot(1)),
             (Role::Workflow, slot(2)),
             (Role::LegalReview, slot(1)),
         ] {
             // All capsules use the same hold key, and must still not be interchangeable.
-            capsules.extend(scene.capsules(hold, &key, at).unwrap());
+            capsules.extend(scene.capsules(hold, &key, seat).unwrap());
         }
     }
     let mut of_other_period = capsules[0].clone();
@@ -367,8 +375,8 @@ fn capsules_are_made_inside_a_live_hold_only() {
     let mut scene = scene((2, 3));
     let hold = verified_hold(&scene.world, 1, &scene.records);
     let key = HoldKey::generate(&mut scene.world.rng);
-    let at = (Role::LegalReview, slot(3));
-    assert_eq!(scene.capsules(&hold, &key, at).unwrap().len(), 3);
+    let seat = (Role::LegalReview, slot(3));
+    assert_eq!(scene.capsules(&hold, &key, seat).unwrap().len(), 3);
     let changes: [fn(&mut Label); 5] = [
         |label| label.subject.0[0] ^= 1,
         |label| label.minute.0 += 60,
@@ -383,11 +391,11 @@ fn capsules_are_made_inside_a_live_hold_only() {
             records: scene.records.clone(),
         };
         change(&mut changed.records[1].label);
-        let refused = changed.capsules(&hold, &key, at).unwrap_err();
+        let refused = changed.capsules(&hold, &key, seat).unwrap_err();
         assert_eq!(refused, CapsuleError::OutOfHold(1));
     }
     scene.world.now = hold.until();
-    let refused = scene.capsules(&hold, &key, at).unwrap_err();
+    let refused = scene.capsules(&hold, &key, seat).unwrap_err();
     assert_eq!(refused, CapsuleError::Ended(hold.id()));
 }
 

@@ -118,13 +118,13 @@ fn every_changed_byte_and_every_other_context_fails_alike() {
     let open = |info: &[u8], sealed: &[u8]| hpke::open(&key, info, sealed).map(|_| ());
     assert_eq!(open(b"info", &sealed), Ok(()));
     assert_eq!(open(b"other", &sealed), Err(OpenError));
-    for at in (0..sealed.len())
+    for offset in (0..sealed.len())
         .step_by(13)
         .chain([0, 1119, 1120, sealed.len() - 1])
     {
         let mut changed = sealed.clone();
-        changed[at] ^= 1;
-        assert_eq!(open(b"info", &changed), Err(OpenError), "byte {at}");
+        changed[offset] ^= 1;
+        assert_eq!(open(b"info", &changed), Err(OpenError), "byte {offset}");
     }
     for length in [0, 1, 1119, 1120, 1135, sealed.len() - 1] {
         assert_eq!(

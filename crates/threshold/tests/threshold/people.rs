@@ -117,10 +117,12 @@ fn holder_keys(
     header: &VerifiedHeader,
     number: u8,
 ) -> (Slot, SigningKey, DecapsulationKey) {
-    let at = slot(number);
-    let identity = world.members[&(Role::Workflow, at)].identity.clone();
-    let key = world.key(header, Role::Workflow, at).to_bytes();
-    (at, identity, DecapsulationKey::from_bytes(&key))
+    let holder_slot = slot(number);
+    let identity = world.members[&(Role::Workflow, holder_slot)]
+        .identity
+        .clone();
+    let key = world.key(header, Role::Workflow, holder_slot).to_bytes();
+    (holder_slot, identity, DecapsulationKey::from_bytes(&key))
 }
 
 /// Builds the re-supply message of an honest holder.
@@ -131,9 +133,9 @@ fn resupply_message(
     header: &VerifiedHeader,
     number: u8,
 ) -> Result<Resupply, ResupplyError> {
-    let (at, identity, key) = holder_keys(world, header, number);
+    let (holder_slot, identity, key) = holder_keys(world, header, number);
     let in_force = roster.in_force(id, world.now).unwrap();
-    let part = header.header().part(Role::Workflow, at).unwrap();
+    let part = header.header().part(Role::Workflow, holder_slot).unwrap();
     resupply(&mut world.rng, &in_force, header, part, &key, &identity)
 }
 
@@ -261,8 +263,8 @@ fn removed_member_still_counts() {
         ErasureAttestation::sign(kid, role, slot, key)
     };
     let of_workflow = |number| {
-        let at = (Role::Workflow, slot(number));
-        (at.0, at.1, &world.members[&at].identity)
+        let seat = (Role::Workflow, slot(number));
+        (seat.0, seat.1, &world.members[&seat].identity)
     };
     let mut attested = vec![
         attest((Role::Workflow, slot(1), &new.identity)),
@@ -406,8 +408,8 @@ fn lying_resupply_detected() {
     let info = by_hand::part_info(header.body(), Role::Workflow, liar);
     let part = hpke::open(&key, &info, part).unwrap();
     let truth = |set: &SlotMask| -> [u8; 32] {
-        let at = own_sets.iter().position(|own_set| own_set == set).unwrap() * (5 + 36) + 9;
-        part[at..at + 32].try_into().unwrap()
+        let offset = own_sets.iter().position(|own_set| own_set == set).unwrap() * (5 + 36) + 9;
+        part[offset..offset + 32].try_into().unwrap()
     };
     let shared: Vec<SlotMask> = own_sets
         .iter()
@@ -491,13 +493,13 @@ fn resupply_without_update_refused() {
         replace_member(&mut other, Departure::Lost)
     };
     let in_force = foreign_roster.in_force(&foreign, later).unwrap();
-    let (at, identity, key) = holder_keys(&world, &header, 2);
-    let part = header.header().part(Role::Workflow, at).unwrap();
+    let (holder_slot, identity, key) = holder_keys(&world, &header, 2);
+    let part = header.header().part(Role::Workflow, holder_slot).unwrap();
     let refused = resupply(&mut world.rng, &in_force, &header, part, &key, &identity)
         .map(|_| ())
         .unwrap_err();
     let expected = [
-        ResupplyError::NotAHolder(at),
+        ResupplyError::NotAHolder(holder_slot),
         ResupplyError::OtherCertificate,
     ];
     assert!(expected.contains(&refused), "{refused:?}");
@@ -587,9 +589,12 @@ fn unsigned_resupply_rejected() {
     }
     assert_eq!(taken.missing(), all);
     // The removed member cannot build a message either, although it still has its keys.
-    let (at, identity, key) = holder_keys(&world, &header, 1);
-    let part = header.header().part(Role::Workflow, at).unwrap();
+    let (holder_slot, identity, key) = holder_keys(&world, &header, 1);
+    let part = header.header().part(Role::Workflow, holder_slot).unwrap();
     let message = resupply(&mut world.rng, &in_force, &header, part, &key, &identity);
-    assert_eq!(message.map(|_| ()), Err(ResupplyError::NotAHolder(at)));
+    assert_eq!(
+        message.map(|_| ()),
+        Err(ResupplyError::NotAHolder(holder_slot))
+    );
     assert_eq!(taken.add_message(&sent, &new.periods[0]), Ok(()));
 }

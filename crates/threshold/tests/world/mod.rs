@@ -353,13 +353,14 @@ pub fn selected_records(
     first: u32,
 ) -> Vec<SelectedRecord> {
     let place = block.place(france(), &header.body().edge);
-    let record = |(at, record): (usize, &bailiwick_envelope::block::SealedRecord)| SelectedRecord {
-        index: first + at as u32,
-        label: record.label(&place, at as u16),
-        alpha: record.alpha,
-        ciphertext: record.ciphertext.clone(),
-        kid: header.body().kid,
-    };
+    let record =
+        |(index, record): (usize, &bailiwick_envelope::block::SealedRecord)| SelectedRecord {
+            index: first + index as u32,
+            label: record.label(&place, index as u16),
+            alpha: record.alpha,
+            ciphertext: record.ciphertext.clone(),
+            kid: header.body().kid,
+        };
     block.records.iter().enumerate().map(record).collect()
 }
 

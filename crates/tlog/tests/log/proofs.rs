@@ -309,14 +309,15 @@ fn remembered_nodes_never_make_a_wrong_proof_pass() {
         let root = tree.root();
         for (index, leaf) in (0..).zip(&all) {
             let proof = tree.prove(index).unwrap();
-            let mut refuse = |claimed: &Hash, at, under: &Hash, altered_proof: &[Hash]| {
+            let mut refuse = |claimed: &Hash, position, under: &Hash, altered_proof: &[Hash]| {
                 let right = verifier.verify(leaf, index, size, &root, proof.iter());
                 assert_eq!(right, Ok(()));
-                let expected = verify_inclusion(claimed, at, size, under, altered_proof);
+                let expected = verify_inclusion(claimed, position, size, under, altered_proof);
                 assert!(expected.is_err());
                 // The second call finds the wrong proof's own nodes remembered.
                 for _ in 0..2 {
-                    let wrong = verifier.verify(claimed, at, size, under, altered_proof.iter());
+                    let wrong =
+                        verifier.verify(claimed, position, size, under, altered_proof.iter());
                     assert_eq!(wrong, expected, "leaf {index} of {size}");
                 }
             };

@@ -184,8 +184,8 @@ fn the_signatures_count_for_one_original_only() {
     let swapped = story.submit_filing(swapped);
     assert_ne!(swapped.request.id(), case.request.id());
     story.world.sync();
-    let at = super::seat(bailiwick_types::Role::Workflow, 1);
-    let (_, known_case) = story.world.assemble_case(&swapped, at).unwrap();
+    let member_seat = super::seat(bailiwick_types::Role::Workflow, 1);
+    let (_, known_case) = story.world.assemble_case(&swapped, member_seat).unwrap();
     let facts = known_case.facts().unwrap();
     let unsigned = bailiwick_policy::case::SignedBy::Transcription { is_signed: false };
     assert_eq!(facts.document.as_ref().unwrap().signed_by, unsigned);

@@ -55,11 +55,11 @@ impl World {
     pub(crate) fn write_findable(&mut self, records: &[(u8, &str, u32)]) {
         let key = pseudonym_key();
         let of_block = 16 * self.blocks.len() as u8;
-        let to_seal = |(at, (subject_number, text, minute)): (u8, &(u8, &str, u32))| {
+        let to_seal = |(index, (subject_number, text, minute)): (u8, &(u8, &str, u32))| {
             let plaintext = plaintext(text, Minute(*minute));
             let identifier = Identifier::from_plaintext(&plaintext).pseudonym(&key);
             let record = RecordToSeal {
-                record: RecordId([of_block + at; 16]),
+                record: RecordId([of_block + index; 16]),
                 subject: subject(*subject_number),
                 plaintext,
             };

@@ -80,9 +80,9 @@ impl Sample {
         let mut count = 0;
         for (number, text) in objects {
             let text = text.as_ref();
-            let at = u32::try_from(self.bytes.len()).unwrap();
+            let offset = u32::try_from(self.bytes.len()).unwrap();
             if text.ends_with(b"endstream") {
-                rows.push((*number, row(1, at, 0)));
+                rows.push((*number, row(1, offset, 0)));
                 self.add_object(*number, text);
             } else {
                 rows.push((*number, row(2, container, count)));
@@ -93,14 +93,14 @@ impl Sample {
         }
         let first = places.len();
         let packed = pack(&[places.as_bytes(), &contents[..]].concat());
-        let at = u32::try_from(self.bytes.len()).unwrap();
-        rows.push((container, row(1, at, 0)));
+        let offset = u32::try_from(self.bytes.len()).unwrap();
+        rows.push((container, row(1, offset, 0)));
         let head = format!("/Type /ObjStm /N {count} /First {first}");
         self.add_compressed_stream(container, &head, &packed);
 
         let start = self.bytes.len();
-        let at = u32::try_from(start).unwrap();
-        rows.push((container + 1, row(1, at, 0)));
+        let offset = u32::try_from(start).unwrap();
+        rows.push((container + 1, row(1, offset, 0)));
         self.size = container + 2;
         let mut index = String::new();
         let mut table = Vec::new();
@@ -125,7 +125,10 @@ impl Sample {
     #[cfg(feature = "tools")]
     pub(crate) fn sign(mut self, sign: impl FnOnce(&[u8]) -> Vec<u8>) -> Self {
         let last = |word: &[u8]| {
-            let place = self.bytes.windows(word.len()).rposition(|at| at == word);
+            let place = self
+                .bytes
+                .windows(word.len())
+                .rposition(|window| window == word);
             place.unwrap() + word.len()
         };
         let range = last(b"/ByteRange [0 ");
