@@ -63,7 +63,7 @@ pub struct AnswerRecord {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub from: Option<String>,
     /// When the account stopped having the phone number. If `from` is set, but neither this field
-    /// nor `at_least_until`, the account still has the number.
+    /// nor `at_least_until`, no end was reported.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub until: Option<String>,
     /// Until when the account is known to have had the number, if its end is not known.
@@ -74,6 +74,11 @@ pub struct AnswerRecord {
 }
 
 impl AnswerRecord {
+    /// Returns whether this is the record of a phone number.
+    pub(crate) fn is_phone(&self) -> bool {
+        self.kind == "phone"
+    }
+
     /// Returns whether this is an IPv4 address without a port, which other people may have used at
     /// the same time.
     pub(crate) fn may_be_shared(&self) -> bool {

@@ -231,6 +231,13 @@ impl AnswerDocument<'_> {
                 "Wo die Tabelle „keine“ nennt, haben wir zu diesem Konto und Zeitraum keine solchen Daten gefunden.",
             ]));
         }
+        if self.records.iter().any(AnswerRecord::is_phone) {
+            document.paragraph(self.say([
+                "Our records show when an account confirmed a phone number, and when an end or a new number was reported. A number can pass to another person without our knowledge.",
+                "Nos données indiquent quand un compte a confirmé un numéro de téléphone, et quand une fin ou un nouveau numéro a été signalé. Un numéro peut être attribué à une autre personne sans que nous le sachions.",
+                "Unsere Daten zeigen, wann ein Konto eine Telefonnummer bestätigt hat und wann ein Ende oder eine neue Nummer gemeldet wurde. Eine Nummer kann ohne unser Wissen auf eine andere Person übergehen.",
+            ]));
+        }
         if let Some(custody) = self.cover.custody {
             let covered = self.say(crate::letter::COVERED);
             document.paragraph(&format!("{covered} {custody}."));
@@ -282,7 +289,8 @@ impl AnswerDocument<'_> {
         document.table([125.0, 160.0, 190.0], heads, rows);
     }
 
-    /// Formats the time until which the account had a phone number.
+    /// Formats what is known about the end of a phone number. A number without a reported end may
+    /// have passed to somebody else, so it is never described as being in use.
     fn format_end(&self, record: &AnswerRecord) -> String {
         match (&record.until, &record.at_least_until, &record.from) {
             (Some(until), ..) => format_instant(until),
@@ -290,9 +298,16 @@ impl AnswerDocument<'_> {
                 let at_least = self.say(["at least", "au moins", "mindestens"]);
                 format!("{at_least} {}", format_instant(until))
             }
-            (None, None, Some(_)) => self
-                .say(["still in use", "toujours utilisé", "weiterhin in Gebrauch"])
-                .to_owned(),
+            (None, None, Some(_)) => {
+                let confirmed = Timestamp::parse_rfc3339(&record.at)
+                    .map_or_else(|_| record.at.clone(), |at| self.language.date(at));
+                self.say([
+                    "confirmed on {}; no end was reported",
+                    "confirmé le {} ; aucune fin n'a été signalée",
+                    "bestätigt am {}; ein Ende wurde nicht gemeldet",
+                ])
+                .replace("{}", &confirmed)
+            }
             (None, None, None) => self.say(["unknown", "inconnu", "unbekannt"]).to_owned(),
         }
     }
@@ -369,9 +384,11 @@ impl AnswerDocument<'_> {
     fn kind_label(&self, kind: Category) -> &'static str {
         self.say(match kind {
             Category::Ip => ["IP addresses", "Adresses IP", "IP-Adressen"],
-            Category::Phone if self.cover.is_current => {
-                ["Current number", "Numéro actuel", "Aktuelle Nummer"]
-            }
+            Category::Phone if self.cover.is_current => [
+                "Number on record",
+                "Numéro enregistré",
+                "Hinterlegte Nummer",
+            ],
             Category::Phone => ["Phone numbers", "Numéros de téléphone", "Telefonnummern"],
         })
     }

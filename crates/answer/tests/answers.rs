@@ -476,8 +476,10 @@ fn a_number_is_listed_once_with_its_start_and_end() {
     assert!(table.contains(&format!(",{start},{change},\n")), "{table}");
     let text = text_of(&files[2].bytes).unwrap();
     let rows = "+33199001214\n2021-03-01 10:00:00\n2026-05-02 11:30:00\n\
-                +33199001215\n2026-05-02 11:30:00\nstill in use\n";
+                +33199001215\n2026-05-02 11:30:00\n";
     assert!(text.contains(rows), "{text}");
+    let end = "11:30:00 confirmed on 1 December 2026; no end was reported";
+    assert!(text.replace('\n', " ").contains(end), "{text}");
 }
 
 /// Every rule that shares its code with another is explained in its own words.
@@ -622,7 +624,11 @@ fn the_first_page_of_an_answer_names_the_number_and_the_time_that_were_asked_abo
         let made = package(&heading(), &cover, language, "25388b61", &salt, records).unwrap();
         let text = text_of(&made.files[2].bytes).unwrap();
         let (letter, _) = text.split_once("Zoë Example").unwrap();
-        let kind = language.of(["Current number", "Numéro actuel", "Aktuelle Nummer"]);
+        let kind = language.of([
+            "Number on record",
+            "Numéro enregistré",
+            "Hinterlegte Nummer",
+        ]);
         let law = language.of(["Regulation (EU)", "règlement (UE)", "Verordnung (EU)"]);
         for said in [
             "\n+33199001214\nzoe\n",

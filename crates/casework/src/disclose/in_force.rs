@@ -15,7 +15,8 @@ use serde::Serialize;
 use super::opened::DisclosedRecord;
 
 /// The period in which an account had a phone number, in whole minutes. If neither `until` nor
-/// `at_least_until` is set, the account still has the number.
+/// `at_least_until` is set, no end was reported, which does not prove that the account still has
+/// the number.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct InForce {
     /// When the account got the phone number.
@@ -46,7 +47,7 @@ impl std::fmt::Display for InForce {
         match (&self.until, &self.at_least_until) {
             (Some(end), _) => write!(formatter, "{} to {end}", self.from),
             (None, Some(end)) => write!(formatter, "{} to at least {end}", self.from),
-            (None, None) => write!(formatter, "since {}", self.from),
+            (None, None) => write!(formatter, "confirmed at {}; no end was reported", self.from),
         }
     }
 }
@@ -197,6 +198,14 @@ mod tests {
 
     fn span(from: u32, end: NumberEnd) -> InForce {
         InForce::new(Minute(from), end)
+    }
+
+    #[test]
+    fn a_number_without_an_end_is_not_said_to_be_in_use() {
+        assert_eq!(
+            span(5, NumberEnd::Open).to_string(),
+            "confirmed at 1970-01-01T00:05:00Z; no end was reported"
+        );
     }
 
     /// A vault cannot tell whether two phone records stored by an earlier version contain the same
