@@ -20,6 +20,7 @@ pub mod questions;
 mod readable;
 mod reasons;
 pub mod reply;
+mod storage;
 pub mod unsearched;
 
 pub use heading::Heading;

@@ -69,6 +69,13 @@ pub struct AnswerRecord {
     /// Until when the account is known to have had the number, if its end is not known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at_least_until: Option<String>,
+    /// The start of the period in which the vaults stored the record, in UTC. Absent if that is
+    /// not known, as for records that an earlier release opened.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stored_from: Option<String>,
+    /// The end of the period in which the vaults stored the record, in UTC.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stored_until: Option<String>,
     /// The record's id.
     pub record: String,
 }
@@ -262,10 +269,13 @@ fn to_csv(records: &[AnswerRecord]) -> Result<Vec<u8>, PackageError> {
     ];
     let has_periods = records.iter().any(|record| record.from.is_some());
     let periods = has_periods.then_some(["from", "until", "at_least_until"]);
+    let has_storage = records.iter().any(|record| record.stored_from.is_some());
+    let storage = has_storage.then_some(["stored_from", "stored_until"]);
     let optional = is_found
         .then_some("found_by")
         .into_iter()
-        .chain(periods.into_iter().flatten());
+        .chain(periods.into_iter().flatten())
+        .chain(storage.into_iter().flatten());
     writer.write_record(heads.into_iter().chain(optional))?;
     for record in records {
         let or_empty = |text: &Option<String>| text.clone().unwrap_or_default();
@@ -286,7 +296,11 @@ fn to_csv(records: &[AnswerRecord]) -> Result<Vec<u8>, PackageError> {
         let found_by = is_found.then(|| escape_cell(&or_empty(&record.found_by)));
         let period = has_periods
             .then(|| [&record.from, &record.until, &record.at_least_until].map(or_empty));
-        let optional = found_by.into_iter().chain(period.into_iter().flatten());
+        let stored = has_storage.then(|| [&record.stored_from, &record.stored_until].map(or_empty));
+        let optional = found_by
+            .into_iter()
+            .chain(period.into_iter().flatten())
+            .chain(stored.into_iter().flatten());
         writer.write_record(cells.into_iter().chain(optional))?;
     }
     writer

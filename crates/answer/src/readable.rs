@@ -12,33 +12,37 @@ use crate::language::Language;
 use crate::letter::Letter;
 use crate::package::{AnswerRecord, ListedFile, NOT_KNOWN};
 use crate::pdf::{Document, PrintedPdf};
+use crate::storage::{self, format_storage};
 
 const ACCOUNT: [&str; 3] = ["Account", "Compte", "Konto"];
 const DATA: [&str; 3] = ["Data", "Données", "Daten"];
+const STORED: [&str; 3] = ["Stored (UTC)", "Stockage (UTC)", "Gespeichert (UTC)"];
 
-/// The statements in the certificate of authenticity. Rules of evidence require them for business
-/// records.
-const CERTIFIED: [[&str; 3]; 4] = [
+/// The first statements in the certificate of authenticity. Rules of evidence require them for
+/// business records. Those about the time of storage follow, and depend on the records.
+const CERTIFIED: [[&str; 3]; 3] = [
     [
         "I am authorised to make this statement for the provider, and I know how it keeps its records.",
         "Je suis habilité(e) à faire cette déclaration au nom du fournisseur et je sais comment il conserve ses données.",
         "Ich bin befugt, diese Erklärung für den Anbieter abzugeben, und weiß, wie er seine Daten aufbewahrt.",
     ],
     [
-        "The provider's systems recorded the data at or near the times stated, and the provider keeps such records in the ordinary course of its business.",
-        "Les systèmes du fournisseur ont enregistré les données aux moments indiqués ou peu après, et le fournisseur conserve de telles données dans le cours normal de son activité.",
-        "Die Systeme des Anbieters haben die Daten zu den angegebenen Zeiten oder kurz danach aufgezeichnet. Der Anbieter bewahrt solche Daten im gewöhnlichen Geschäftsbetrieb auf.",
+        "The provider keeps such records in the ordinary course of its business.",
+        "Le fournisseur conserve de telles données dans le cours normal de son activité.",
+        "Der Anbieter bewahrt solche Daten im gewöhnlichen Geschäftsbetrieb auf.",
     ],
     [
         "The records in this answer are true copies of the records that the provider has stored.",
         "Les données de cette réponse sont des copies conformes de celles que le fournisseur a stockées.",
         "Die Datensätze in dieser Antwort stimmen mit den beim Anbieter gespeicherten überein.",
     ],
-    [
-        "The files below contain the same records. Their SHA-256 hashes show whether they have been changed.",
-        "Les fichiers ci-dessous contiennent les mêmes données. Leur empreinte SHA-256 permet de vérifier qu'ils n'ont pas été modifiés.",
-        "Die folgenden Dateien enthalten dieselben Datensätze. Ihre SHA-256-Prüfsummen zeigen, ob sie verändert wurden.",
-    ],
+];
+
+/// The certificate's last statement, which introduces the list of files.
+const FILES_CERTIFIED: [&str; 3] = [
+    "The files below contain the same records. Their SHA-256 hashes show whether they have been changed.",
+    "Les fichiers ci-dessous contiennent les mêmes données. Leur empreinte SHA-256 permet de vérifier qu'ils n'ont pas été modifiés.",
+    "Die folgenden Dateien enthalten dieselben Datensätze. Ihre SHA-256-Prüfsummen zeigen, ob sie verändert wurden.",
 ];
 
 /// The contents of `answer.pdf`.
@@ -277,6 +281,7 @@ impl AnswerDocument<'_> {
             self.say(["Phone number", "Numéro de téléphone", "Telefonnummer"]),
             self.say(["From (UTC)", "Depuis (UTC)", "Von (UTC)"]),
             self.say(["Until (UTC)", "Jusqu'au (UTC)", "Bis (UTC)"]),
+            self.say(STORED),
         ];
         let rows = records.iter().map(|record| {
             let from = record.from.as_ref().unwrap_or(&record.at);
@@ -284,9 +289,10 @@ impl AnswerDocument<'_> {
                 record.value.clone(),
                 format_instant(from),
                 self.format_end(record),
+                format_storage(record, self.language),
             ]
         });
-        document.table([125.0, 160.0, 190.0], heads, rows);
+        document.table([97.0, 100.0, 158.0, 120.0], heads, rows);
     }
 
     /// Formats what is known about the end of a phone number. A number without a reported end may
@@ -318,6 +324,7 @@ impl AnswerDocument<'_> {
             self.say(["Time (UTC)", "Heure (UTC)", "Zeit (UTC)"]),
             self.say(["Source port", "Port source", "Quellport"]),
             self.say(["Protocol", "Protocole", "Protokoll"]),
+            self.say(STORED),
         ];
         let unknown = self.say(["unknown", "inconnu", "unbekannt"]);
         let rows = records.iter().map(|record| {
@@ -327,9 +334,16 @@ impl AnswerDocument<'_> {
                 format_instant(&record.at),
                 port.unwrap_or_else(|| unknown.to_owned()),
                 record.transport.as_deref().unwrap_or(unknown).to_owned(),
+                format_storage(record, self.language),
             ]
         });
-        document.table([205.0, 140.0, 70.0, 60.0], heads, rows);
+        // An address must never be broken over two lines, so the times make room for IPv6.
+        let widths = if records.iter().any(|record| record.value.contains(':')) {
+            [202.0, 83.0, 55.0, 55.0, 80.0]
+        } else {
+            [90.0, 135.0, 65.0, 60.0, 125.0]
+        };
+        document.table(widths, heads, rows);
     }
 
     fn add_certificate(&self, document: &mut Document, request: &str, files: &[ListedFile]) {
@@ -358,8 +372,13 @@ impl AnswerDocument<'_> {
             "J'atteste ce qui suit :",
             "Ich bescheinige Folgendes:",
         ]));
-        for (number, statement) in (1..).zip(CERTIFIED) {
-            document.paragraph(&format!("{number}. {}", self.say(statement)));
+        let statements = CERTIFIED
+            .map(|statement| self.say(statement).to_owned())
+            .into_iter()
+            .chain(storage::statements(self.records, self.language))
+            .chain([self.say(FILES_CERTIFIED).to_owned()]);
+        for (number, statement) in (1..).zip(statements) {
+            document.paragraph(&format!("{number}. {statement}"));
         }
         let heads = [self.say(["File", "Fichier", "Datei"]), "SHA-256"];
         let rows = files
@@ -403,7 +422,7 @@ fn format_instant(text: &str) -> String {
 }
 
 /// Formats a time for people, without its seconds if they are zero.
-fn format_minute(at: Timestamp) -> String {
+pub(crate) fn format_minute(at: Timestamp) -> String {
     let text = format_instant(&at.to_string());
     text.strip_suffix(":00").unwrap_or(&text).to_owned()
 }

@@ -272,6 +272,8 @@ fn record(account: &str, value: &str, port: Option<u16>) -> AnswerRecord {
         from: None,
         until: None,
         at_least_until: None,
+        stored_from: None,
+        stored_until: None,
         record: "0b1c".to_owned(),
     }
 }
@@ -325,7 +327,7 @@ fn a_package_says_whose_each_record_is_and_can_be_made_again() {
         "4711"
     );
     let page = text_of(file("answer.pdf")).unwrap();
-    let row = "\n192.0.2.7\n2026-12-01 08:00:00\ninconnu\n";
+    let row = "\n192.0.2.7\n2026-12-01\n08:00:00\ninconnu\n";
     assert!(page.contains("\nzoe\n") && page.contains(row), "{page}");
 }
 
@@ -480,6 +482,86 @@ fn a_number_is_listed_once_with_its_start_and_end() {
     assert!(text.contains(rows), "{text}");
     let end = "11:30:00 confirmed on 1 December 2026; no end was reported";
     assert!(text.replace('\n', " ").contains(end), "{text}");
+}
+
+/// Builds an answer, and returns its CSV file and the text of its PDF on one line.
+fn csv_and_text(cover: &Cover, language: Language, records: Vec<AnswerRecord>) -> [String; 2] {
+    let salt = Digest([1; 32]);
+    let files = package(&heading(), cover, language, "25388b61", &salt, records)
+        .unwrap()
+        .files;
+    [
+        String::from_utf8(files[0].bytes.clone()).unwrap(),
+        text_of(&files[2].bytes).unwrap().replace('\n', " "),
+    ]
+}
+
+/// Returns a login of 1 December at 08:00 that was stored between these times of that month.
+fn stored_login(from: &str, until: &str) -> AnswerRecord {
+    AnswerRecord {
+        stored_from: Some(format!("2026-12-{from}:00Z")),
+        stored_until: Some(format!("2026-12-{until}:00Z")),
+        ..record("zoe", "192.0.2.7", Some(4711))
+    }
+}
+
+#[test]
+fn only_a_record_that_was_stored_at_once_is_certified_as_contemporaneous() {
+    let claims = ["at or near", "were stored later", "does not show how soon"];
+    for (record, claim, cell) in [
+        (
+            stored_login("01T07:58", "01T08:10"),
+            0,
+            "2026-12-01 07:58 – 08:10",
+        ),
+        (
+            stored_login("01T09:00", "01T10:00"),
+            0,
+            "2026-12-01 09:00 – 10:00",
+        ),
+        (
+            stored_login("01T09:01", "01T10:01"),
+            1,
+            "09:01 – 10:01 (stored later)",
+        ),
+        (
+            stored_login("20T23:55", "21T00:05"),
+            1,
+            "23:55 – 2026-12-21 00:05 (stored later)",
+        ),
+        (
+            record("zoe", "192.0.2.7", Some(4711)),
+            2,
+            "4711 unknown unknown",
+        ),
+    ] {
+        let [_, text] = csv_and_text(&Cover::default(), Language::English, vec![record]);
+        assert!(text.contains(cell), "{cell}: {text}");
+        assert_eq!(text.contains("(stored later)"), claim == 1, "{text}");
+        for (index, words) in claims.iter().enumerate() {
+            assert_eq!(text.contains(words), index == claim, "{words}: {text}");
+        }
+    }
+}
+
+#[test]
+fn the_certificate_counts_prompt_and_late_records_separately() {
+    let late = stored_login("20T10:00", "20T10:10");
+    let records = vec![stored_login("01T08:00", "01T08:10"), late.clone(), late];
+    for language in Language::ALL {
+        let [table, text] = csv_and_text(&Cover::default(), language, records.clone());
+        let prompt = language.of(["two hours: 1.", "deux heures : 1.", "zwei Stunden: 1."]);
+        let late = language.of(["system: 2.", "système : 2.", "System: 2."]);
+        assert!(text.contains(prompt) && text.contains(late), "{text}");
+        assert!(
+            table.contains(",record,stored_from,stored_until\n"),
+            "{table}"
+        );
+        assert!(
+            table.ends_with(",2026-12-20T10:00:00Z,2026-12-20T10:10:00Z\n"),
+            "{table}"
+        );
+    }
 }
 
 /// Every rule that shares its code with another is explained in its own words.
