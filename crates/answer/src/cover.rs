@@ -1,6 +1,9 @@
 //! The facts with which an answer restates its order, so that a court can read it without the order at hand.
 
+use std::net::IpAddr;
+
 use bailiwick_types::{Category, Jurisdiction, Timestamp};
+use serde::{Deserialize, Serialize};
 
 /// The details of the order that an answer states in addition to its heading and records. Unknown
 /// details are omitted from the answer.
@@ -19,10 +22,34 @@ pub struct Cover {
     pub custody: Option<Jurisdiction>,
     /// The accounts, kinds and periods for which records were looked up.
     pub asked: Vec<Lookup>,
+    /// The order's IP addresses that led to accounts.
+    pub addresses: Vec<AddressSearch>,
     /// The accounts, numbers and addresses that the order names and this answer does not cover.
     pub left_out: Vec<String>,
     /// The means by which the answer is delivered.
     pub delivery: Option<String>,
+}
+
+/// An IP address in an order, and the accounts to which a search for it led.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct AddressSearch {
+    /// The address.
+    pub address: IpAddr,
+    /// The ports and times that the order names with the address, as far as intake entered them.
+    pub ordered: Vec<AddressUse>,
+    /// How many accounts the search found, if that is known.
+    pub accounts_found: Option<usize>,
+    /// The accounts among them that the answer covers, exactly as their records name them.
+    pub accounts: Vec<String>,
+}
+
+/// A use of an IP address that an order asks about.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AddressUse {
+    /// The source port, if the order names one.
+    pub port: Option<u16>,
+    /// The exact time, if the order names one.
+    pub at: Option<Timestamp>,
 }
 
 /// A period of time.

@@ -6,6 +6,7 @@
 //! decisions, sign documents or send them.
 
 pub mod archive;
+mod attribution;
 pub mod cover;
 mod failed_rule;
 pub mod grounds;

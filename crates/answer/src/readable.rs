@@ -89,6 +89,9 @@ impl AnswerDocument<'_> {
         let counts = self.count_records();
         self.add_results(document, &counts);
         self.add_identifiers(document);
+        for search in &self.cover.addresses {
+            search.add_to(document, self.records, self.language);
+        }
         self.add_limits(document, &counts);
         if !document.escaped().is_empty() {
             document.paragraph(self.say([
@@ -190,7 +193,7 @@ impl AnswerDocument<'_> {
             let periods: Vec<String> = periods.into_iter().map(write).collect();
             let count = counts.get(&(account, kind.as_str()));
             [
-                self.format_account(account),
+                format_account(account, self.language),
                 self.kind_label(kind).to_owned(),
                 periods.join("; "),
                 count.map_or(none.to_owned(), usize::to_string),
@@ -219,7 +222,7 @@ impl AnswerDocument<'_> {
         let account = ["Account found", "Compte trouvé", "Gefundenes Konto"];
         let rows = matches
             .into_iter()
-            .map(|(named, account)| [named.to_owned(), self.format_account(account)]);
+            .map(|(named, account)| [named.to_owned(), format_account(account, self.language)]);
         document.table([300.0, 175.0], [self.say(named), self.say(account)], rows);
     }
 
@@ -261,7 +264,7 @@ impl AnswerDocument<'_> {
     fn add_record_tables(&self, document: &mut Document) {
         document.title(self.say(["Records", "Données communiquées", "Datensätze"]));
         for account_records in self.records.chunk_by(|a, b| a.account == b.account) {
-            document.heading(&self.format_account(&account_records[0].account));
+            document.heading(&format_account(&account_records[0].account, self.language));
             if let Some(found_by) = &account_records[0].found_by {
                 let label = self.say(["Found by:", "Trouvé par :", "Gefunden über:"]);
                 document.text(&format!("{label} {found_by}"));
@@ -391,15 +394,6 @@ impl AnswerDocument<'_> {
         document.signature(&self.heading.signature_lines(self.language));
     }
 
-    /// Formats an account for the letter. An unknown account is described in the letter's language.
-    fn format_account(&self, account: &str) -> String {
-        let unknown = self.say(["Account not known", "Compte inconnu", "Konto nicht bekannt"]);
-        match account.strip_prefix(NOT_KNOWN) {
-            Some(person) if person.starts_with(" (") => format!("{unknown}{person}"),
-            _ => account.to_owned(),
-        }
-    }
-
     fn kind_label(&self, kind: Category) -> &'static str {
         self.say(match kind {
             Category::Ip => ["IP addresses", "Adresses IP", "IP-Adressen"],
@@ -416,8 +410,17 @@ impl AnswerDocument<'_> {
 /// The number of records of each account and kind.
 type Counts<'a> = BTreeMap<(&'a str, &'a str), usize>;
 
+/// Formats an account for the letter. An unknown account is described in the letter's language.
+pub(crate) fn format_account(account: &str, language: Language) -> String {
+    let unknown = language.of(["Account not known", "Compte inconnu", "Konto nicht bekannt"]);
+    match account.strip_prefix(NOT_KNOWN) {
+        Some(person) if person.starts_with(" (") => format!("{unknown}{person}"),
+        _ => account.to_owned(),
+    }
+}
+
 /// Formats an RFC 3339 time in UTC for people, without the `T` and the `Z`.
-fn format_instant(text: &str) -> String {
+pub(crate) fn format_instant(text: &str) -> String {
     text.trim_end_matches('Z').replacen('T', " ", 1)
 }
 

@@ -2,7 +2,7 @@
 //! form, and the answer package.
 #![allow(clippy::unwrap_used, reason = "a failed unwrap is a failed test")]
 
-use bailiwick_answer::cover::{Cover, Lookup, Period};
+use bailiwick_answer::cover::{AddressSearch, AddressUse, Cover, Lookup, Period};
 use bailiwick_answer::grounds::Grounds;
 use bailiwick_answer::impossibility::{Certificate, Impossibility};
 use bailiwick_answer::letter::Letter;
@@ -391,6 +391,7 @@ fn an_answer_restates_its_order_and_says_what_was_not_found() {
         asked: ["Иван", "Петр", "محمد", "Łukasz", "王伟𓀀"]
             .map(asked)
             .concat(),
+        addresses: Vec::new(),
         left_out: vec!["Νίκος".to_owned()],
         delivery: None,
     };
@@ -561,6 +562,127 @@ fn the_certificate_counts_prompt_and_late_records_separately() {
             table.ends_with(",2026-12-20T10:00:00Z,2026-12-20T10:10:00Z\n"),
             "{table}"
         );
+    }
+}
+
+/// Returns the cover of an order that names port 52002 of an address that two accounts used.
+fn shared_address(at: &str) -> Cover {
+    Cover {
+        addresses: vec![AddressSearch {
+            address: "192.0.2.7".parse().unwrap(),
+            ordered: vec![AddressUse {
+                port: Some(52002),
+                at: Timestamp::parse_rfc3339(at).ok(),
+            }],
+            accounts_found: Some(2),
+            accounts: vec!["zoe".to_owned()],
+        }],
+        ..Cover::default()
+    }
+}
+
+#[test]
+fn the_letter_compares_the_login_that_matched_with_the_order() {
+    let warnings = [
+        "differs from the one in your order",
+        "does not establish",
+        "at the time in your order",
+    ];
+    let login = |port| record("zoe", "192.0.2.7", port);
+    let same_second = "2026-12-01T08:00:00.7Z";
+    let mut busy = vec![login(Some(41001)); 6];
+    busy.push(login(Some(52002)));
+    let others = vec![
+        record("zoe", "+33199001214", None),
+        record("zoe", "192.0.2.8", Some(52002)),
+        record("alice", "192.0.2.7", Some(52002)),
+    ];
+    for (at, records, row, warning) in [
+        (
+            same_second,
+            vec![login(Some(52002))],
+            "2026-12-01 08:00:00 52002 same port, same second",
+            None,
+        ),
+        (
+            same_second,
+            busy,
+            "your order 2026-12-01 08:00:00 52002 same port",
+            None,
+        ),
+        (
+            same_second,
+            vec![login(Some(41001))],
+            "08:00:00 41001 different port, same second",
+            Some(0),
+        ),
+        (
+            same_second,
+            vec![login(None)],
+            "08:00:00 unknown port not compared",
+            Some(1),
+        ),
+        (
+            same_second,
+            others,
+            "We do not know the port or the second",
+            Some(1),
+        ),
+        (
+            same_second,
+            Vec::new(),
+            "We do not know the port or the second",
+            Some(1),
+        ),
+        (
+            "2026-12-01T08:00:01Z",
+            vec![login(Some(52002))],
+            "52002 same port, different time",
+            Some(2),
+        ),
+    ] {
+        let [_, text] = csv_and_text(&shared_address(at), Language::English, records);
+        let (letter, _) = text.split_once("Zoë Example").unwrap();
+        for said in [
+            row,
+            "Your order names: port 52002, 2026-12-01 08:00:0",
+            "Accounts found: 2 Of these, in this answer: 1",
+        ] {
+            assert!(letter.contains(said), "{said}: {letter}");
+        }
+        for (index, words) in warnings.iter().enumerate() {
+            assert_eq!(
+                letter.contains(words),
+                warning == Some(index),
+                "{words}: {letter}"
+            );
+        }
+    }
+}
+
+#[test]
+fn the_letter_says_what_is_not_known_about_an_address() {
+    let mut cover = shared_address("");
+    cover.addresses[0].ordered.clear();
+    cover.addresses[0].accounts_found = None;
+    let records = vec![record("zoe", "192.0.2.7", Some(41001))];
+    for language in Language::ALL {
+        let [_, text] = csv_and_text(&cover, language, records.clone());
+        for said in [
+            ["found: unknown", "trouvés : inconnu", "Konten: unbekannt"],
+            [
+                "41001 port not compared",
+                "41001 port non comparé",
+                "41001 Port nicht verglichen",
+            ],
+            [
+                "does not establish",
+                "n'établit pas que ce compte",
+                "belegt nicht",
+            ],
+        ] {
+            assert!(text.contains(language.of(said)), "{text}");
+        }
     }
 }
 

@@ -1,0 +1,234 @@
+//! Explains what links an account to an IP address in an order.
+//!
+//! A search compares addresses and minutes, because ports stay encrypted until records are opened.
+//! Behind a carrier's NAT it can therefore find an account that merely shared the address. The
+//! letter compares the opened logins with the order, and says what it could not compare.
+
+use std::time::Duration;
+
+use bailiwick_types::Timestamp;
+
+use crate::cover::{AddressSearch, AddressUse};
+use crate::language::Language;
+use crate::package::AnswerRecord;
+use crate::pdf::Document;
+use crate::readable::{format_account, format_instant};
+
+/// The maximum number of logins of one account that the letter lists. The tables of records have
+/// all of them.
+const LOGINS_LISTED: usize = 5;
+
+/// How a login's port or time compares with the order's. Better agreement sorts first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Agreement {
+    Same,
+    /// Intake has no value from the order.
+    NotOrdered,
+    /// The record has no value.
+    NotRecorded,
+    Different,
+}
+
+impl Agreement {
+    fn between<T: Copy + PartialEq>(ordered: Option<T>, recorded: Option<T>) -> Self {
+        match (ordered, recorded) {
+            (None, _) => Self::NotOrdered,
+            (Some(_), None) => Self::NotRecorded,
+            _ if ordered == recorded => Self::Same,
+            _ => Self::Different,
+        }
+    }
+}
+
+/// How a login compares with one use of the address that the order names. Closer ones sort first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Comparison {
+    port: Agreement,
+    second: Agreement,
+    distance: Duration,
+}
+
+impl Comparison {
+    fn new(ordered: AddressUse, login: &AnswerRecord) -> Self {
+        let at = Timestamp::parse_rfc3339(&login.at).ok();
+        Self {
+            port: Agreement::between(ordered.port, login.port),
+            second: Agreement::between(
+                ordered.at.map(Timestamp::seconds),
+                at.map(Timestamp::seconds),
+            ),
+            distance: ordered.at.zip(at).map_or(Duration::ZERO, |(ordered, at)| {
+                ordered.max(at).since(ordered.min(at))
+            }),
+        }
+    }
+
+    fn describe(self, language: Language) -> String {
+        let port = language.of(match self.port {
+            Agreement::Same => ["same port", "même port", "gleicher Port"],
+            Agreement::Different => ["different port", "port différent", "anderer Port"],
+            Agreement::NotOrdered | Agreement::NotRecorded => [
+                "port not compared",
+                "port non comparé",
+                "Port nicht verglichen",
+            ],
+        });
+        let second = language.of(match self.second {
+            Agreement::Same => ["same second", "même seconde", "gleiche Sekunde"],
+            Agreement::Different => ["different time", "heure différente", "andere Zeit"],
+            Agreement::NotOrdered | Agreement::NotRecorded => [
+                "time not compared",
+                "heure non comparée",
+                "Zeit nicht verglichen",
+            ],
+        });
+        format!("{port}, {second}")
+    }
+
+    /// Returns the warning for an account whose closest login compares like this, if it needs one.
+    fn warning(self) -> Option<[&'static str; 3]> {
+        match (self.port, self.second) {
+            (Agreement::Same, Agreement::Same | Agreement::NotOrdered) => None,
+            (Agreement::Same, _) => Some([
+                "This account used the port in your order, but our records do not show that it did so at the time in your order.",
+                "Ce compte a utilisé le port indiqué dans votre injonction, mais nos données n'établissent pas qu'il l'a fait à l'heure indiquée.",
+                "Dieses Konto hat den Port aus Ihrer Anordnung benutzt. Unsere Daten zeigen aber nicht, dass dies zur dort genannten Zeit geschah.",
+            ]),
+            (Agreement::Different, _) => Some([
+                "The port of each of these logins differs from the one in your order. This account may belong to another person who used the same address.",
+                "Le port de chacune de ces connexions diffère de celui de votre injonction. Ce compte peut appartenir à une autre personne ayant utilisé la même adresse.",
+                "Der Port jeder dieser Anmeldungen weicht von dem in Ihrer Anordnung ab. Dieses Konto kann einer anderen Person gehören, die dieselbe Adresse benutzt hat.",
+            ]),
+            (Agreement::NotOrdered | Agreement::NotRecorded, _) => Some(PORT_NOT_SHOWN),
+        }
+    }
+}
+
+const PORT_NOT_SHOWN: [&str; 3] = [
+    "This answer does not establish that this account used a port that your order names. The account may belong to another person who used the same address.",
+    "Cette réponse n'établit pas que ce compte a utilisé un port indiqué dans votre injonction. Le compte peut appartenir à une autre personne ayant utilisé la même adresse.",
+    "Diese Antwort belegt nicht, dass dieses Konto einen in Ihrer Anordnung genannten Port benutzt hat. Das Konto kann einer anderen Person gehören, die dieselbe Adresse benutzt hat.",
+];
+
+impl AddressSearch {
+    /// Adds the letter's section about this address. `records` are all records of the answer.
+    pub(crate) fn add_to(
+        &self,
+        document: &mut Document,
+        records: &[AnswerRecord],
+        language: Language,
+    ) {
+        let label = language.of(["IP address", "Adresse IP", "IP-Adresse"]);
+        document.heading(&format!("{label} {}", self.address));
+        document.paragraph(language.of([
+            "Our search compared the address and the period, but not the source port. Several people can use one address at the same time.",
+            "Notre recherche a porté sur l'adresse et la période, mais pas sur le port source. Plusieurs personnes peuvent utiliser une même adresse au même moment.",
+            "Unsere Suche hat die Adresse und den Zeitraum verglichen, nicht aber den Quellport. Mehrere Personen können eine Adresse gleichzeitig benutzen.",
+        ]));
+        document.facts(&self.facts(language));
+        for account in &self.accounts {
+            let label = language.of(["Account:", "Compte :", "Konto:"]);
+            document.keep_together(60.0);
+            document.facts(&[(label, format_account(account, language))]);
+            add_logins(document, &self.logins(account, records), language);
+        }
+    }
+
+    fn facts(&self, language: Language) -> Vec<(&'static str, String)> {
+        let unknown = language.of(["unknown", "inconnu", "unbekannt"]);
+        let found = language.of(["Accounts found:", "Comptes trouvés :", "Gefundene Konten:"]);
+        let answered = language.of([
+            "Of these, in this answer:",
+            "Dont dans cette réponse :",
+            "Davon in dieser Antwort:",
+        ]);
+        let ordered = language.of([
+            "Your order names:",
+            "Votre injonction indique :",
+            "Ihre Anordnung nennt:",
+        ]);
+        let count = self
+            .accounts_found
+            .map_or_else(|| unknown.to_owned(), |count| count.to_string());
+        let uses = self.ordered.iter().filter_map(|ordered_use| {
+            let label = language.of(["port", "port", "Port"]);
+            let port = ordered_use.port.map(|port| format!("{label} {port}"));
+            let at = ordered_use
+                .at
+                .map(|at| format!("{} UTC", format_instant(&at.to_string())));
+            let parts: Vec<String> = port.into_iter().chain(at).collect();
+            (!parts.is_empty()).then(|| (ordered, parts.join(", ")))
+        });
+        uses.chain([(found, count), (answered, self.accounts.len().to_string())])
+            .collect()
+    }
+
+    /// Returns an account's logins from this address, those closest to the order first.
+    fn logins<'a>(
+        &self,
+        account: &str,
+        records: &'a [AnswerRecord],
+    ) -> Vec<(Comparison, &'a AnswerRecord)> {
+        let mut logins: Vec<_> = records
+            .iter()
+            .filter(|record| record.account == account && record.value.parse() == Ok(self.address))
+            .map(|login| {
+                let closest = self
+                    .ordered
+                    .iter()
+                    .map(|ordered| Comparison::new(*ordered, login))
+                    .min()
+                    .unwrap_or_else(|| Comparison::new(AddressUse::default(), login));
+                (closest, login)
+            })
+            .collect();
+        logins.sort_by_key(|(comparison, _)| *comparison);
+        logins
+    }
+}
+
+fn add_logins(document: &mut Document, logins: &[(Comparison, &AnswerRecord)], language: Language) {
+    let Some((closest, _)) = logins.first() else {
+        document.text(language.of([
+            "We do not know the port or the second of the login that matched, because that record is encrypted and was not opened for this answer. An order for this account's IP addresses at that time would include it.",
+            "Nous ne connaissons ni le port ni la seconde de la connexion trouvée, car cette donnée est chiffrée et n'a pas été ouverte pour cette réponse. Une injonction portant sur les adresses IP de ce compte à ce moment l'inclurait.",
+            "Port und Sekunde der gefundenen Anmeldung kennen wir nicht, weil dieser Datensatz verschlüsselt ist und für diese Antwort nicht geöffnet wurde. Eine Anordnung zu den IP-Adressen dieses Kontos in dieser Zeit würde ihn umfassen.",
+        ]));
+        document.paragraph(language.of(PORT_NOT_SHOWN));
+        return;
+    };
+    let heads = [
+        ["Login (UTC)", "Connexion (UTC)", "Anmeldung (UTC)"],
+        ["Source port", "Port source", "Quellport"],
+        [
+            "Compared with your order",
+            "Comparaison avec votre injonction",
+            "Vergleich mit Ihrer Anordnung",
+        ],
+    ];
+    let unknown = language.of(["unknown", "inconnu", "unbekannt"]);
+    let rows = logins
+        .iter()
+        .take(LOGINS_LISTED)
+        .map(|(comparison, login)| {
+            [
+                format_instant(&login.at),
+                login
+                    .port
+                    .map_or_else(|| unknown.to_owned(), |port| port.to_string()),
+                comparison.describe(language),
+            ]
+        });
+    let heads = heads.map(|head| language.of(head));
+    document.table([150.0, 85.0, 240.0], heads, rows);
+    if logins.len() > LOGINS_LISTED {
+        document.paragraph(language.of([
+            "The enclosed records have further logins from this address.",
+            "Les données jointes contiennent d'autres connexions depuis cette adresse.",
+            "Die beigefügten Datensätze enthalten weitere Anmeldungen von dieser Adresse.",
+        ]));
+    }
+    if let Some(warning) = closest.warning() {
+        document.paragraph(language.of(warning));
+    }
+}
