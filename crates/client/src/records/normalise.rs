@@ -71,7 +71,7 @@ pub struct NormalisedRecord {
     pub plaintext: Plaintext,
 }
 
-bailiwick_types::debug_as!(NormalisedRecord as one: "NormalisedRecord({:?}, {}, redacted)", one.id, one.custody);
+bailiwick_types::debug_as!(NormalisedRecord as record: "NormalisedRecord({:?}, {}, redacted)", record.id, record.custody);
 
 impl NormalisedRecord {
     /// Converts the record back to input form, with every value canonical. Normalising the result
@@ -137,7 +137,7 @@ pub fn normalise(
     now: Timestamp,
     rng: &mut impl CryptoRng,
 ) -> Result<NormalisedRecord, FieldError> {
-    let (id, mut record) = read(input, rules, now)?;
+    let (id, mut record) = validate(input, rules, now)?;
     match id {
         Some(id) => record.id = id,
         None => rng.fill_bytes(&mut record.id.0),
@@ -157,15 +157,15 @@ pub fn identify(
     now: Timestamp,
     key: &RecordKey,
 ) -> Result<(NormalisedRecord, ContentTag), FieldError> {
-    let (id, mut record) = read(input, rules, now)?;
+    let (id, mut record) = validate(input, rules, now)?;
     let derived = key.id_of(&record);
     record.id = id.unwrap_or(derived);
-    Ok((record, ContentTag::of(&derived)))
+    Ok((record, ContentTag::from_derived_id(&derived)))
 }
 
 /// Validates the input. Returns the caller's id, if any, and the record with an all-zero
 /// placeholder id.
-fn read(
+fn validate(
     input: RecordInput,
     rules: &Rules,
     now: Timestamp,
@@ -185,9 +185,9 @@ fn read(
         .transpose();
     let content = match (phone, ip) {
         (Some(phone), None) => {
-            of_phone(phone, now).map(|(plaintext, number)| (plaintext, Some(number)))
+            phone_plaintext(phone, now).map(|(plaintext, number)| (plaintext, Some(number)))
         }
-        (None, Some(ip)) => of_ip(&ip, rules.ranges, now).map(|plaintext| (plaintext, None)),
+        (None, Some(ip)) => ip_plaintext(&ip, rules.ranges, now).map(|plaintext| (plaintext, None)),
         (Some(_), Some(_)) => Err(fault(
             "record",
             Code::TwoIdentifiers,
@@ -202,7 +202,7 @@ fn read(
     let residence = residence
         .as_deref()
         .filter(|residence| is_given(residence, true));
-    let placed = match content {
+    let content_and_custody = match content {
         // The phone number or address is invalid, so only a residence could decide custody.
         Err(error) if residence.is_none() => Err(error),
         content => {
@@ -210,7 +210,8 @@ fn read(
             both(content, rules.custody(residence, number))
         }
     };
-    let ((account, id), ((plaintext, number), custody)) = both(both(account, id), placed)?;
+    let ((account, id), ((plaintext, number), custody)) =
+        both(both(account, id), content_and_custody)?;
     let Custody {
         jurisdiction: custody,
         basis,
@@ -262,13 +263,13 @@ fn both<A, B>(
     }
 }
 
-fn of_phone(input: PhoneInput, now: Timestamp) -> Result<(Plaintext, Origin), FieldError> {
+fn phone_plaintext(input: PhoneInput, now: Timestamp) -> Result<(Plaintext, Origin), FieldError> {
     let number = Zeroizing::new(input.number);
     let (number, confirmed_at) = both(
         parse_phone("phone.number", written_value::bare_number(&number)),
-        instant::past("phone.confirmed_at", &input.confirmed_at, now),
+        instant::parse_past("phone.confirmed_at", &input.confirmed_at, now),
     )?;
-    let origin = Origin::of(&number);
+    let origin = Origin::from_number(&number);
     Ok((
         Plaintext::Phone(PhoneRecord {
             digits: number.digits,
@@ -278,10 +279,14 @@ fn of_phone(input: PhoneInput, now: Timestamp) -> Result<(Plaintext, Origin), Fi
     ))
 }
 
-fn of_ip(input: &IpInput, ranges: RangePolicy, now: Timestamp) -> Result<Plaintext, FieldError> {
+fn ip_plaintext(
+    input: &IpInput,
+    ranges: RangePolicy,
+    now: Timestamp,
+) -> Result<Plaintext, FieldError> {
     let (Endpoint { address, port }, seen_at) = both(
-        address::observed(&input.address, input.port, ranges),
-        instant::past("ip.seen_at", &input.seen_at, now),
+        address::parse_record_endpoint(&input.address, input.port, ranges),
+        instant::parse_past("ip.seen_at", &input.seen_at, now),
     )?;
     Ok(Plaintext::Ip(IpRecord {
         address,

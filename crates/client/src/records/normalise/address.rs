@@ -65,7 +65,7 @@ pub fn parse_endpoint(
     policy: RangePolicy,
 ) -> Result<Endpoint, FieldError> {
     match may_end_in_port(plain(text)) {
-        Some(_) => Err(ambiguous(field)),
+        Some(_) => Err(ambiguous_error(field)),
         None => read_endpoint(field, text, policy),
     }
 }
@@ -73,7 +73,7 @@ pub fn parse_endpoint(
 /// Parses a record's address together with its separate port field. An IPv6 text whose last group
 /// might be a port is accepted if the field has a different port, because the group is then clearly
 /// part of the address.
-pub(super) fn observed(
+pub(super) fn parse_record_endpoint(
     text: &str,
     port: Option<u32>,
     policy: RangePolicy,
@@ -84,7 +84,7 @@ pub(super) fn observed(
     };
     let (port, written) = both(source_port(port), read_endpoint("ip.address", text, policy))?;
     if may_end_in_port(text) == Some(port) {
-        return Err(ambiguous("ip.address"));
+        return Err(ambiguous_error("ip.address"));
     }
     if written.port.is_some_and(|written| written != port) {
         let message = "the port differs from the one after the address";
@@ -110,7 +110,7 @@ pub(super) fn source_port(port: u32) -> Result<u16, FieldError> {
 fn read_endpoint(field: &str, text: &str, policy: RangePolicy) -> Result<Endpoint, FieldError> {
     let text = plain(text);
     let Some((address, port)) = split(text) else {
-        return Err(malformed(field, text));
+        return Err(malformed_error(field, text));
     };
     let address = match address {
         IpAddr::V6(v6) => embedded_ipv4(v6).map_or(address, IpAddr::V4),
@@ -178,7 +178,7 @@ fn may_end_in_port(text: &str) -> Option<u16> {
     is_both.then_some(port)
 }
 
-fn ambiguous(field: &str) -> FieldError {
+fn ambiguous_error(field: &str) -> FieldError {
     let message = "this may be an address alone, or an address with a port at its end: write \
                    [address]:port, or [address] if there is no port";
     fault(field, Code::Ambiguous, message)
@@ -186,7 +186,7 @@ fn ambiguous(field: &str) -> FieldError {
 
 /// Builds the error for a text that failed to parse, with the most specific reason for the caller's
 /// log.
-fn malformed(field: &str, text: &str) -> FieldError {
+fn malformed_error(field: &str, text: &str) -> FieldError {
     let (code, message) = if text.is_empty() {
         (Code::Empty, "missing address")
     } else if is_list(text) {
@@ -257,7 +257,7 @@ fn malformed_octets(text: &str) -> (Code, &'static str) {
     (Code::Form, "not an IPv4 or IPv6 address")
 }
 
-type Special = Option<(Code, &'static str)>;
+type SpecialRange = Option<(Code, &'static str)>;
 
 const RESERVED: (Code, &str) = (Code::Reserved, "a reserved address: no subscriber has one");
 const LOOPBACK: (Code, &str) = (Code::Loopback, "a loopback address");
@@ -273,7 +273,7 @@ const DOCUMENTED: (Code, &str) = (
     "an address for documentation (allow_documentation is off)",
 );
 
-fn special_v4(address: Ipv4Addr) -> Special {
+fn special_v4(address: Ipv4Addr) -> SpecialRange {
     match address.octets() {
         [0, 0, 0, 0] => Some(UNSPECIFIED),
         [10, ..] | [192, 168, ..] | [172, 16..=31, ..] => Some(PRIVATE),
@@ -293,7 +293,7 @@ fn special_v4(address: Ipv4Addr) -> Special {
     }
 }
 
-fn special_v6(address: Ipv6Addr) -> Special {
+fn special_v6(address: Ipv6Addr) -> SpecialRange {
     match address.segments() {
         [0, 0, 0, 0, 0, 0, 0, 0] => Some(UNSPECIFIED),
         [0, 0, 0, 0, 0, 0, 0, 1] => Some(LOOPBACK),

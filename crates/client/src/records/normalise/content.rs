@@ -43,7 +43,7 @@ impl ContentTag {
     pub const NONE: Self = Self([0; TAG_BYTES]);
 
     /// Returns the tag of the content from which `derived` was derived.
-    pub(super) fn of(derived: &RecordId) -> Self {
+    pub(super) fn from_derived_id(derived: &RecordId) -> Self {
         let mut tag = [0; TAG_BYTES];
         tag.copy_from_slice(&derived.0[..TAG_BYTES]);
         Self(tag)
@@ -71,7 +71,7 @@ impl RecordKey {
 
     /// Computes the tag of a record's content.
     pub fn tag_of(&self, record: &NormalisedRecord) -> ContentTag {
-        ContentTag::of(&self.id_of(record))
+        ContentTag::from_derived_id(&self.id_of(record))
     }
 
     /// Computes a tag that lets a vault see that an account has confirmed the same phone number
@@ -92,7 +92,7 @@ impl RecordKey {
         };
         let key = derive("", "key");
         let pad = derive(&record.account, "number");
-        let number = self.shortened(phone.digits.as_bytes());
+        let number = self.short_hash(phone.digits.as_bytes());
         NumberTag([key[0], key[1], pad[0] ^ number[0], pad[1] ^ number[1]])
     }
 
@@ -107,7 +107,7 @@ impl RecordKey {
             }) => {
                 encoder
                     .u64(confirmed_at.0)
-                    .bytes(&self.shortened(digits.as_bytes()));
+                    .bytes(&self.short_hash(digits.as_bytes()));
             }
             Plaintext::Ip(IpRecord {
                 address,
@@ -128,12 +128,12 @@ impl RecordKey {
                     .u8(*event as u8)
                     .u64(seen_at.0)
                     .u32(*accuracy_ms)
-                    .bytes(&self.shortened(octets));
+                    .bytes(&self.short_hash(octets));
             }
         }
     }
 
-    fn shortened(&self, identifier: &[u8]) -> [u8; IDENTIFIER_BYTES] {
+    fn short_hash(&self, identifier: &[u8]) -> [u8; IDENTIFIER_BYTES] {
         let identifier = hash(HashTag::Identifier, |e| {
             e.bytes(identifier);
         });

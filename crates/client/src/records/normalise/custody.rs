@@ -68,7 +68,7 @@ pub(super) struct Origin {
 }
 
 impl Origin {
-    pub(super) fn of(number: &E164) -> Self {
+    pub(super) fn from_number(number: &E164) -> Self {
         Self {
             region: number.region,
             is_planned: number.is_planned,

@@ -40,10 +40,10 @@ pub fn parse_deletion(body: &[u8], now: Timestamp) -> Result<NormalisedDeletion,
     if body.trim_ascii_start().starts_with(b"[") {
         return Err(fault("body", Code::Form, FORM));
     }
-    let body: Body<'_> = serde_json::from_slice(body).map_err(|error| malformed(&error))?;
+    let body: Body<'_> = serde_json::from_slice(body).map_err(|error| malformed_error(&error))?;
     let written = text("account", body.account)?;
     let deleted_at = body.deleted_at.map_or(Ok(now), |raw| {
-        instant::past("deleted_at", &text("deleted_at", raw)?, now)
+        instant::parse_past("deleted_at", &text("deleted_at", raw)?, now)
     });
     let (_, deleted_at) = both(account::parse_account(&written), deleted_at)?;
     Ok(NormalisedDeletion {
@@ -74,22 +74,22 @@ fn text(field: &str, raw: &RawValue) -> Result<Zeroizing<String>, FieldError> {
 }
 
 /// Describes a JSON error. It repeats a field's name only if that cannot be a user's identifier.
-fn malformed(error: &serde_json::Error) -> FieldError {
-    let said = error.to_string();
+fn malformed_error(error: &serde_json::Error) -> FieldError {
+    let message = error.to_string();
     let is_name = |name: &&str| {
         (1..=32).contains(&name.len())
             && name
                 .bytes()
                 .all(|byte| byte.is_ascii_alphabetic() || byte == b'_')
     };
-    let field = said.split('`').nth(1).filter(is_name).unwrap_or("body");
+    let field = message.split('`').nth(1).filter(is_name).unwrap_or("body");
     [
         ("missing field", Code::Missing),
         ("unknown field", Code::UnknownField),
         ("duplicate field", Code::DuplicateField),
     ]
     .into_iter()
-    .find(|(kind, _)| said.starts_with(kind))
+    .find(|(kind, _)| message.starts_with(kind))
     .map_or_else(
         || {
             fault(

@@ -21,7 +21,7 @@ pub struct NormalisedEnding {
     pub minute: Minute,
 }
 
-bailiwick_types::debug_as!(NormalisedEnding as one: "NormalisedEnding({}, redacted)", one.custody);
+bailiwick_types::debug_as!(NormalisedEnding as ending: "NormalisedEnding({}, redacted)", ending.custody);
 
 /// Validates a backend's report that an account no longer has its phone number, and chooses the
 /// jurisdiction that the report belongs to.
@@ -40,7 +40,7 @@ pub fn normalise_ending(
         rules.custody(Some(&input.residence), None)
     };
     let account = account::parse_account(&Zeroizing::new(input.account));
-    let ended_at = instant::past("ended_at", &input.ended_at, now);
+    let ended_at = instant::parse_past("ended_at", &input.ended_at, now);
     let ((account, custody), ended_at) = both(both(account, custody), ended_at)?;
     Ok(NormalisedEnding {
         account,

@@ -14,7 +14,7 @@ use serde::Deserialize;
 use serde::de::{DeserializeOwned, Deserializer, MapAccess, Visitor};
 use serde_json::value::RawValue;
 
-use super::address::{PORT_RANGE, RangePolicy, observed, source_port};
+use super::address::{PORT_RANGE, RangePolicy, parse_record_endpoint, source_port};
 use super::written_value::bare_number;
 use super::{Code, account, custody, fault, given_id, instant, is_given, parse_phone};
 
@@ -85,8 +85,8 @@ struct Object<'a> {
 impl<'a> Object<'a> {
     /// Returns a field's value, unless it is absent or null.
     fn get(&self, name: &str) -> Option<&'a RawValue> {
-        let (_, value) = self.pairs.iter().find(|(found, _)| found == name)?;
-        Some(unwrapped(value)).filter(|value| value.get() != "null")
+        let (_, value) = self.pairs.iter().find(|(key, _)| key == name)?;
+        Some(strip_type_wrappers(value)).filter(|value| value.get() != "null")
     }
 
     fn path(&self, name: &str) -> String {
@@ -218,7 +218,7 @@ impl Faults {
         let time = self.required(object, name);
         self.check(
             time.as_deref()
-                .map(|time| instant::past(&object.path(name), time, DISTANT)),
+                .map(|time| instant::parse_past(&object.path(name), time, DISTANT)),
         );
         time.unwrap_or_default()
     }
@@ -310,7 +310,7 @@ impl Faults {
             allow_documentation: true,
         };
         match &address {
-            Some(address) => self.check(Some(observed(address, port, any))),
+            Some(address) => self.check(Some(parse_record_endpoint(address, port, any))),
             None => self.check(port.map(source_port)),
         }
         let transport = self.word(&object, "transport", "tcp, udp");
@@ -341,19 +341,19 @@ fn is_number(value: &RawValue) -> bool {
 /// Returns whether a key looks like the name of a field, and may therefore be repeated in a
 /// message. Some systems use ids, phone numbers or addresses as keys.
 fn is_field_name(name: &str) -> bool {
-    let is_of_name = |byte: u8| byte.is_ascii_alphanumeric() || b"_-.$".contains(&byte);
+    let is_name_byte = |byte: u8| byte.is_ascii_alphanumeric() || b"_-.$".contains(&byte);
     name.len() <= NAME_BYTES
         && name
             .strip_prefix('@')
             .unwrap_or(name)
             .bytes()
-            .all(is_of_name)
+            .all(is_name_byte)
         && name.bytes().filter(u8::is_ascii_digit).count() <= 2
 }
 
 /// Removes MongoDB's type wrappers from a value, as in `{"$date": {"$numberLong": "1797753600000"}}`.
 /// They are at most two deep.
-fn unwrapped(mut value: &RawValue) -> &RawValue {
+fn strip_type_wrappers(mut value: &RawValue) -> &RawValue {
     for _ in 0..2 {
         if value.get().starts_with('{')
             && let Ok(Pairs(pairs)) = serde_json::from_str(value.get())

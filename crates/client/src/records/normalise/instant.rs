@@ -36,12 +36,12 @@ pub fn parse_instant(text: &str) -> Result<Timestamp, ParseTimeError> {
 }
 
 /// Parses a timestamp, and checks that it is at most five minutes ahead of `now`.
-pub(super) fn past(field: &str, text: &str, now: Timestamp) -> Result<Timestamp, FieldError> {
+pub(super) fn parse_past(field: &str, text: &str, now: Timestamp) -> Result<Timestamp, FieldError> {
     let text = plain(text);
-    let parsed = parse_instant(text).or_else(|reason| unambiguous(text).ok_or(reason));
+    let parsed = parse_instant(text).or_else(|reason| parse_unambiguous(text).ok_or(reason));
     let instant = parsed.map_err(|reason| {
         let (code, message) = match &reason {
-            ParseTimeError::Form => form(text),
+            ParseTimeError::Form => describe_bad_form(text),
             // The date is not in RFC 3339 form either, so adding only an offset would not help.
             // Describe the whole format instead.
             ParseTimeError::NoOffset(local) if !has_date_of(text, local) => {
@@ -72,7 +72,7 @@ pub(super) fn past(field: &str, text: &str, now: Timestamp) -> Result<Timestamp,
 
 /// Parses a timestamp in one of the further formats that file imports accept. Returns `None` if the
 /// text is ambiguous, for example because it has no UTC offset.
-fn unambiguous(text: &str) -> Option<Timestamp> {
+fn parse_unambiguous(text: &str) -> Option<Timestamp> {
     if let Some(instant) = written_time::since_epoch(text) {
         return Some(instant);
     }
@@ -100,7 +100,7 @@ fn has_date_of(text: &str, local: &str) -> bool {
 }
 
 /// Returns the error code and message for a timestamp in an unsupported format.
-fn form(text: &str) -> (Code, String) {
+fn describe_bad_form(text: &str) -> (Code, String) {
     let date = text.split([' ', 'T', ',']).next().unwrap_or(text);
     let month = |part: &str| {
         part.parse::<u8>()

@@ -20,14 +20,14 @@ pub const RECORD_BYTES: usize = 1024;
 /// The size of a short record's JSON, for estimating the number of records in a body.
 const SHORT_RECORD_BYTES: usize = 128;
 
-type Parsed = Result<RecordInput, FieldError>;
+type ParsedRecord = Result<RecordInput, FieldError>;
 
 /// Parses the body of `POST /v1/records`.
 ///
 /// # Errors
 /// [`FieldError`] of field `body` or `records` when it is not JSON of the call's form, or has no or
 /// too many records.
-pub fn parse_batch(body: &[u8]) -> Result<Vec<Parsed>, FieldError> {
+pub fn parse_batch(body: &[u8]) -> Result<Vec<ParsedRecord>, FieldError> {
     match well_formed_batch(body) {
         Some(records) => Ok(records),
         None => Ok(batch(body)?.into_iter().map(record).collect()),
@@ -36,7 +36,7 @@ pub fn parse_batch(body: &[u8]) -> Result<Vec<Parsed>, FieldError> {
 
 /// Parses the usual body, in which every record has exactly the API's types, in a single pass.
 /// Returns `None` for any other body, which [`batch`] then splits in order to report each fault.
-fn well_formed_batch(body: &[u8]) -> Option<Vec<Parsed>> {
+fn well_formed_batch(body: &[u8]) -> Option<Vec<ParsedRecord>> {
     if body.len() > BODY_BYTES {
         return None;
     }
@@ -89,28 +89,28 @@ fn batch(body: &[u8]) -> Result<Vec<&RawValue>, FieldError> {
         [(_, list)] => serde_json::from_str(list.get()).map_err(|_| wrong("body", Code::Form))?,
         _ => return Err(wrong("records", Code::DuplicateField)),
     };
-    if records.over {
+    if records.has_too_many {
         return Err(fault(
             "records",
             Code::TooMany,
             "a call must have 1 to 1000 records",
         ));
     }
-    if records.found.is_empty() {
+    if records.texts.is_empty() {
         return Err(fault(
             "records",
             Code::Empty,
             "a call must have 1 to 1000 records",
         ));
     }
-    Ok(records.found)
+    Ok(records.texts)
 }
 
 /// Parses the body of `POST /v1/record`.
 ///
 /// # Errors
 /// [`FieldError`] names the field at fault.
-pub fn parse_record(body: &[u8]) -> Parsed {
+pub fn parse_record(body: &[u8]) -> ParsedRecord {
     record(envelope(body)?)
 }
 
@@ -143,7 +143,7 @@ fn envelope<'a, T: Deserialize<'a>>(body: &'a [u8]) -> Result<T, FieldError> {
 
 const FORM: &str = "expected an object with one field, `records`, which is a list of objects; POST /v1/ingest also takes a bare list or JSON Lines";
 
-fn record(raw: &RawValue) -> Parsed {
+fn record(raw: &RawValue) -> ParsedRecord {
     if raw.get().len() > RECORD_BYTES {
         return Err(fault(
             "record",
@@ -157,14 +157,14 @@ fn record(raw: &RawValue) -> Parsed {
 /// The unparsed records of a call. Records beyond the limit for one call are not kept, and set
 /// `over`.
 struct Records<'a> {
-    found: Vec<&'a RawValue>,
-    over: bool,
+    texts: Vec<&'a RawValue>,
+    has_too_many: bool,
 }
 
 impl<'de: 'a, 'a> Deserialize<'de> for Records<'a> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        struct Found;
-        impl<'de> Visitor<'de> for Found {
+        struct RecordsVisitor;
+        impl<'de> Visitor<'de> for RecordsVisitor {
             type Value = Records<'de>;
 
             fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -173,19 +173,19 @@ impl<'de: 'a, 'a> Deserialize<'de> for Records<'a> {
 
             fn visit_seq<A: SeqAccess<'de>>(self, mut list: A) -> Result<Records<'de>, A::Error> {
                 let mut records = Records {
-                    found: Vec::new(),
-                    over: false,
+                    texts: Vec::new(),
+                    has_too_many: false,
                 };
                 while let Some(raw) = list.next_element::<&RawValue>()? {
-                    records.over |= records.found.len() >= BATCH_RECORDS;
-                    if !records.over {
-                        records.found.push(raw);
+                    records.has_too_many |= records.texts.len() >= BATCH_RECORDS;
+                    if !records.has_too_many {
+                        records.texts.push(raw);
                     }
                 }
                 Ok(records)
             }
         }
-        deserializer.deserialize_seq(Found)
+        deserializer.deserialize_seq(RecordsVisitor)
     }
 }
 
@@ -205,9 +205,9 @@ mod tests {
             let space = " ".repeat(length - RECORD.len());
             RECORD.replacen('{', &format!("{{{space}"), 1)
         };
-        let one = body(&[RECORD]);
+        let single = body(&[RECORD]);
         for (body, is_usual) in [
-            (one.clone(), true),
+            (single.clone(), true),
             (body(&[RECORD; BATCH_RECORDS]), true),
             (
                 format!(" {{\r\n\t\"records\" : [ {RECORD} ,\n{RECORD} ] }}\n"),
@@ -220,10 +220,10 @@ mod tests {
             (body(&[RECORD, ""]), false),
             (body(&[RECORD, "{}", RECORD]), false),
             (body(&[&RECORD.repeat(2)]), false),
-            (format!("{one}{one}"), false),
-            (format!("\u{a0}{one}"), false),
-            (one.replace("]}", "],\"more\":1}"), false),
-            (one.replace("]}", "]"), false),
+            (format!("{single}{single}"), false),
+            (format!("\u{a0}{single}"), false),
+            (single.replace("]}", "],\"more\":1}"), false),
+            (single.replace("]}", "]"), false),
         ] {
             let general = batch(body.as_bytes())
                 .map(|records| records.into_iter().map(record).collect::<Vec<_>>());

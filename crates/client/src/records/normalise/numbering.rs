@@ -46,17 +46,21 @@ pub(super) enum Plan {
 /// Looks up a number, given as its digits without the plus sign.
 pub(super) fn plan_of(digits: &str) -> Plan {
     // No calling code is a prefix of another, so the first match is the only one.
-    let found = (1..=3).find_map(|length| {
+    let calling_code = (1..=3).find_map(|length| {
         let (code, national) = digits.split_at_checked(length)?;
-        Some((CallingCode::of(code.parse().ok()?)?, national))
+        Some((CallingCode::look_up(code.parse().ok()?)?, national))
     });
-    let Some((code, national)) = found else {
+    let Some((code, national)) = calling_code else {
         return Plan::NoSuchCode;
     };
     if code.trunk_zero && national.starts_with('0') {
         return Plan::TrunkPrefix;
     }
-    if !code.countries.iter().any(|one| one.has_length(national)) {
+    if !code
+        .countries
+        .iter()
+        .any(|country| country.has_length(national))
+    {
         return Plan::ImpossibleLength;
     }
     code.place(national)
@@ -73,13 +77,13 @@ struct CallingCode {
 
 impl CallingCode {
     /// Returns the plans of a calling code. They are compiled on first use.
-    fn of(code: u16) -> Option<&'static Self> {
+    fn look_up(code: u16) -> Option<&'static Self> {
         static CODES: [OnceLock<Option<CallingCode>>; 1000] = [const { OnceLock::new() }; 1000];
         let compile = || {
             let start = format!("{code}\t");
             let countries: Vec<Country> = PLANS
                 .lines()
-                .filter_map(|line| Country::of(line.strip_prefix(&start)?))
+                .filter_map(|line| Country::parse(line.strip_prefix(&start)?))
                 .collect();
             Some(Self {
                 trunk_zero: countries.first()?.has_trunk_zero,
@@ -90,8 +94,15 @@ impl CallingCode {
     }
 
     fn place(&self, national: &str) -> Plan {
-        let led = self.countries.iter().find(|one| one.leads(national));
-        let planned = || self.countries.iter().find(|one| one.has_range(national));
+        let led = self
+            .countries
+            .iter()
+            .find(|country| country.leads(national));
+        let planned = || {
+            self.countries
+                .iter()
+                .find(|country| country.has_range(national))
+        };
         if let Some(country) = led.or_else(planned) {
             return Plan::Number {
                 country: country.jurisdiction,
@@ -131,7 +142,7 @@ struct Range {
 impl Country {
     /// Parses one country's line of the table of numbering plans. The caller has already removed
     /// the calling code.
-    fn of(line: &str) -> Option<Self> {
+    fn parse(line: &str) -> Option<Self> {
         let mut cells = line.split('\t');
         Some(Self {
             jurisdiction: cells.next()?.parse().ok(),
@@ -140,7 +151,7 @@ impl Country {
                 "" => None,
                 digits => Some(compile(&format!("^(?:{digits})"))?),
             },
-            ranges: cells.map(Range::of).collect::<Option<_>>()?,
+            ranges: cells.map(Range::parse).collect::<Option<_>>()?,
         })
     }
 
@@ -162,7 +173,7 @@ impl Country {
 }
 
 impl Range {
-    fn of(cell: &str) -> Option<Self> {
+    fn parse(cell: &str) -> Option<Self> {
         let (lengths, pattern) = cell.split_once(' ')?;
         Some(Self {
             lengths: lengths
@@ -198,7 +209,10 @@ mod tests {
         assert!(plans.len() > 240, "{} plans", plans.len());
         for line in plans {
             let (_, plan) = line.split_once('\t').expect(line);
-            assert!(!Country::of(plan).expect(line).ranges.is_empty(), "{line}");
+            assert!(
+                !Country::parse(plan).expect(line).ranges.is_empty(),
+                "{line}"
+            );
         }
     }
 }

@@ -42,8 +42,8 @@ impl RecordRow {
     /// # Errors
     /// Returns a [`FieldError`] that names the first invalid column. Its message lists the others.
     pub fn read(self) -> Result<RecordInput, FieldError> {
-        let phone = match some(self.phone) {
-            Some(number) => needed("confirmed_at", self.confirmed_at).map(|confirmed_at| {
+        let phone = match non_empty(self.phone) {
+            Some(number) => required("confirmed_at", self.confirmed_at).map(|confirmed_at| {
                 Some(PhoneInput {
                     number,
                     confirmed_at,
@@ -51,7 +51,7 @@ impl RecordRow {
             }),
             None => Ok(None),
         };
-        let ip = match some(self.address) {
+        let ip = match non_empty(self.address) {
             Some(address) => both(
                 both(
                     number("port", self.port),
@@ -60,7 +60,7 @@ impl RecordRow {
                 both(
                     word("event", self.event, "login"),
                     both(
-                        needed("seen_at", self.seen_at),
+                        required("seen_at", self.seen_at),
                         number("accuracy_ms", self.accuracy_ms),
                     ),
                 ),
@@ -77,23 +77,23 @@ impl RecordRow {
             }),
             None => Ok(None),
         };
-        let ((phone, ip), account) = both(both(phone, ip), needed("account", self.account))?;
+        let ((phone, ip), account) = both(both(phone, ip), required("account", self.account))?;
         Ok(RecordInput {
-            id: some(self.id),
+            id: non_empty(self.id),
             account,
-            residence: some(self.residence),
+            residence: non_empty(self.residence),
             phone,
             ip,
         })
     }
 }
 
-fn some(text: Option<String>) -> Option<String> {
+fn non_empty(text: Option<String>) -> Option<String> {
     text.filter(|text| !plain(text).is_empty())
 }
 
-fn needed(field: &str, text: Option<String>) -> Result<String, FieldError> {
-    some(text).ok_or_else(|| {
+fn required(field: &str, text: Option<String>) -> Result<String, FieldError> {
+    non_empty(text).ok_or_else(|| {
         fault(
             field,
             Code::Missing,
@@ -115,7 +115,7 @@ fn number(field: &str, text: Option<String>) -> Result<Option<u32>, FieldError> 
             .parse()
             .map_err(|_| fault(field, Code::Malformed, "expected a whole number"))
     };
-    some(text).map(parse).transpose()
+    non_empty(text).map(parse).transpose()
 }
 
 fn word<T: serde::de::DeserializeOwned>(
@@ -123,7 +123,8 @@ fn word<T: serde::de::DeserializeOwned>(
     text: Option<String>,
     absent: &str,
 ) -> Result<T, FieldError> {
-    let word = some(text).map_or_else(|| absent.to_owned(), |text| plain(&text).to_lowercase());
+    let word =
+        non_empty(text).map_or_else(|| absent.to_owned(), |text| plain(&text).to_lowercase());
     serde_json::from_value(serde_json::Value::String(word)).map_err(|_| {
         let message = match field {
             "transport" => "expected tcp or udp",

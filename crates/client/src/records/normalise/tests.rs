@@ -19,7 +19,7 @@ fn now() -> Timestamp {
     Timestamp::parse_rfc3339("2026-11-24T08:00:00Z").expect("an instant")
 }
 
-fn code(text: &str) -> Jurisdiction {
+fn jurisdiction(text: &str) -> Jurisdiction {
     text.parse().expect("a code")
 }
 
@@ -28,8 +28,14 @@ fn rules() -> Rules {
         ranges: RangePolicy {
             allow_documentation: false,
         },
-        served: [code("FR"), code("DE"), code("US"), code("IT")].into(),
-        unknown: Some(code("US")),
+        served: [
+            jurisdiction("FR"),
+            jurisdiction("DE"),
+            jurisdiction("US"),
+            jurisdiction("IT"),
+        ]
+        .into(),
+        unknown: Some(jurisdiction("US")),
         ..Rules::default()
     }
 }
@@ -145,7 +151,7 @@ fn phones_and_their_custody() {
     let record = run(phone("+16135550123"), &lenient).expect("goes where the unknown goes");
     assert_eq!(
         (record.custody, record.basis),
-        (code("US"), CustodyBasis::Unserved)
+        (jurisdiction("US"), CustodyBasis::Unserved)
     );
     // A declared residence takes precedence over the number's country.
     let mut moved = phone("+33612345678");
@@ -153,7 +159,7 @@ fn phones_and_their_custody() {
     let record = run(moved, &rules()).expect("a residence");
     assert_eq!(
         (record.custody, record.basis),
-        (code("DE"), CustodyBasis::Residence)
+        (jurisdiction("DE"), CustodyBasis::Residence)
     );
 }
 
@@ -356,9 +362,9 @@ fn an_id_follows_from_every_field_of_the_record() {
         id: Some("0e3f5a1c-9d2b-4c6e-8f70-123456789abc".to_owned()),
         ..ip(address, Some(1))
     };
-    let one = id(named("8.8.8.8"), &key);
+    let first = id(named("8.8.8.8"), &key);
     let other = id(named("8.8.4.4"), &key);
-    assert!(one.0 == other.0 && one.1 != other.1 && one.1 == tag);
+    assert!(first.0 == other.0 && first.1 != other.1 && first.1 == tag);
 }
 
 #[test]

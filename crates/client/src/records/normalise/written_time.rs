@@ -60,12 +60,15 @@ impl WrittenTime {
         if let Some(text) = with_year_in_date(text) {
             return Self::parse(&text);
         }
-        let of_date = |c: char| c.is_ascii_digit() || matches!(c, '.' | '/' | '-');
-        let found = WrittenDate::with_month_name(text).or_else(|| WrittenDate::with_points(text));
-        let (date, rest) = match found {
-            Some(found) => found,
+        let is_date_character = |c: char| c.is_ascii_digit() || matches!(c, '.' | '/' | '-');
+        let named_date =
+            WrittenDate::with_month_name(text).or_else(|| WrittenDate::with_points(text));
+        let (date, rest) = match named_date {
+            Some(date_and_rest) => date_and_rest,
             None => {
-                let end = text.find(|c: char| !of_date(c)).unwrap_or(text.len());
+                let end = text
+                    .find(|c: char| !is_date_character(c))
+                    .unwrap_or(text.len());
                 let (date, rest) = text.split_at(end);
                 (WrittenDate::parse(date)?, rest)
             }

@@ -5,7 +5,7 @@ use bailiwick_api::edge::{FieldError, RecordInput};
 use bailiwick_envelope::record::Plaintext;
 
 use super::super::{CustodyBasis, RangePolicy, Rules, Unplanned, parse_phone};
-use super::{code, ip, phone, rules, run};
+use super::{ip, jurisdiction, phone, rules, run};
 
 /// Returns rules that also accept the documentation address ranges.
 fn demo() -> Rules {
@@ -137,7 +137,7 @@ fn a_residence_in_lower_case() {
     let record = run(record, &rules()).expect("taken");
     assert_eq!(
         (record.custody, record.basis),
-        (code("FR"), CustodyBasis::Residence)
+        (jurisdiction("FR"), CustodyBasis::Residence)
     );
 }
 
@@ -145,7 +145,7 @@ fn a_residence_in_lower_case() {
 fn territories_are_in_their_states_custody() {
     let rules = Rules {
         territories: [("PR", "US"), ("GU", "US"), ("RE", "FR")]
-            .map(|(territory, state)| (code(territory), code(state)))
+            .map(|(territory, state)| (jurisdiction(territory), jurisdiction(state)))
             .into(),
         ..rules()
     };
@@ -170,8 +170,8 @@ fn territories_are_in_their_states_custody() {
         ),
     ] {
         let record = run(record, &rules).expect(territory);
-        assert_eq!(record.custody, code(state), "{territory}");
-        assert_eq!(record.territory, Some(code(territory)));
+        assert_eq!(record.custody, jurisdiction(state), "{territory}");
+        assert_eq!(record.territory, Some(jurisdiction(territory)));
         assert_eq!(record.basis, basis, "{territory}");
     }
     // Without the table of territories, the territory is treated like any country that is not
@@ -199,13 +199,13 @@ fn a_number_of_no_known_range_goes_where_the_operator_says() {
         }
         let record = run(phone(number), &by(Unplanned::Unknown)).expect(number);
         assert_eq!(record.basis, CustodyBasis::Unplanned, "{number}");
-        assert!(record.is_unplanned && record.custody == code("US"));
+        assert!(record.is_unplanned && record.custody == jurisdiction("US"));
     }
     let record = run(french(), &by(Unplanned::WithCustody)).expect("its residence decides");
-    assert!(record.is_unplanned && record.custody == code("FR"));
+    assert!(record.is_unplanned && record.custody == jurisdiction("FR"));
     let refused = run(french(), &by(Unplanned::Refuse));
     assert_eq!(refusal(refused), "phone.number unplanned");
     // Only France uses +33, so the number is French even though its range is unknown.
     let record = run(phone("+33700123456"), &rules()).expect("a code of one country");
-    assert!(record.is_unplanned && record.custody == code("FR"));
+    assert!(record.is_unplanned && record.custody == jurisdiction("FR"));
 }

@@ -57,7 +57,7 @@ fn a_shared_calling_code_is_decided_by_the_full_number() {
         ("+24740123", None),
         ("+2908999", None),
     ] {
-        let expected = expected.map(|code| code.parse().expect("a code"));
+        let expected = expected.map(|country| country.parse().expect("a code"));
         assert_eq!(region(number), expected, "{number}");
     }
 }
