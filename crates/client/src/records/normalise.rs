@@ -36,7 +36,7 @@ pub use custody::{Rules, Unplanned, Unserved};
 pub use deletion::{NormalisedDeletion, parse_deletion};
 pub use ending::{NormalisedEnding, normalise_ending};
 pub use instant::parse_instant;
-pub use json::{RECORD_BYTES, parse_batch, parse_endings, parse_record};
+pub use json::{RECORD_BYTES, parse_batch, parse_ending, parse_endings, parse_record};
 pub use numbering::numbering_plans;
 pub use phone::{E164, may_be_phone, parse_phone};
 pub use row::RecordRow;

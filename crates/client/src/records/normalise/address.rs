@@ -1,8 +1,8 @@
 //! Parses a record's IP address and port into canonical form. Only addresses that are routed on the
 //! public internet are accepted (IANA special-purpose registries, RFC 6890).
 //!
-//! An address may include its port, as in server logs: `192.0.2.1:443`, `[2001:db8::7]:443`. Text
-//! that could be read either as an address or as an address with a port is refused.
+//! An address may include its port, as in server logs: `192.0.2.1:443`, `[2001:db8::7]:443`. In a
+//! record, text that is a valid IPv6 address is always that address, so a port needs the brackets.
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
@@ -44,7 +44,7 @@ const TEXT_BYTES: usize = 53;
 /// Returns a [`FieldError`] for `field` if the address is malformed, or lies in a reserved range
 /// that `policy` refuses.
 pub fn parse_address(field: &str, text: &str, policy: RangePolicy) -> Result<IpAddr, FieldError> {
-    let endpoint = parse_endpoint(field, text, policy)?;
+    let endpoint = read_endpoint(field, text, policy)?;
     match endpoint.port {
         None => Ok(endpoint.address),
         Some(_) => Err(fault(
@@ -70,9 +70,7 @@ pub fn parse_endpoint(
     }
 }
 
-/// Parses a record's address together with its separate port field. An IPv6 text whose last group
-/// might be a port is accepted if the field has a different port, because the group is then clearly
-/// part of the address.
+/// Parses a record's address together with its separate port field.
 pub(super) fn parse_record_endpoint(
     text: &str,
     port: Option<u32>,
@@ -80,12 +78,9 @@ pub(super) fn parse_record_endpoint(
 ) -> Result<Endpoint, FieldError> {
     let text = &bare_address(plain(text));
     let Some(port) = port else {
-        return parse_endpoint("ip.address", text, policy);
+        return read_endpoint("ip.address", text, policy);
     };
     let (port, written) = both(source_port(port), read_endpoint("ip.address", text, policy))?;
-    if may_end_in_port(text) == Some(port) {
-        return Err(ambiguous_error("ip.address"));
-    }
     if written.port.is_some_and(|written| written != port) {
         let message = "the port differs from the one after the address";
         return Err(fault("ip.port", Code::TwoPorts, message));

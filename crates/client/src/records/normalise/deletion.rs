@@ -7,6 +7,7 @@ use serde::Deserialize;
 use serde_json::value::RawValue;
 use zeroize::Zeroizing;
 
+use super::fields::{string_or_number, strip_type_wrappers};
 use super::{Code, account, both, fault, instant};
 
 /// A validated statement that an account was deleted. `Debug` hides the account.
@@ -43,7 +44,14 @@ pub fn parse_deletion(body: &[u8], now: Timestamp) -> Result<NormalisedDeletion,
     let body: Body<'_> = serde_json::from_slice(body).map_err(|error| malformed_error(&error))?;
     let written = text("account", body.account)?;
     let deleted_at = body.deleted_at.map_or(Ok(now), |raw| {
-        instant::parse_past("deleted_at", &text("deleted_at", raw)?, now)
+        let time = string_or_number(strip_type_wrappers(raw)).ok_or_else(|| {
+            fault(
+                "deleted_at",
+                Code::WrongType,
+                "expected a string or a number",
+            )
+        })?;
+        instant::parse_past("deleted_at", &time, now)
     });
     let (_, deleted_at) = both(account::parse_account(&written), deleted_at)?;
     Ok(NormalisedDeletion {
@@ -122,6 +130,19 @@ mod tests {
             read(r#"{"account": 98765432109876543210, "deleted_at": "2027-01-15T08:00:59+01:00"}"#);
         assert_eq!(*deletion.spellings, ["98765432109876543210"]);
         assert_eq!(deletion.minute.0 + 60, NOW.minute().0);
+    }
+
+    #[test]
+    fn the_time_of_a_deletion_can_have_any_form_that_a_records_time_can() {
+        for time in [
+            "1799999880.25",
+            "1.79999988E9",
+            r#"{"$date": 1799999880250}"#,
+        ] {
+            let body = format!(r#"{{"account": "a", "deleted_at": {time}}}"#);
+            let deletion = parse_deletion(body.as_bytes(), NOW).expect(time);
+            assert_eq!(deletion.minute.0 + 2, NOW.minute().0, "{time}");
+        }
     }
 
     /// A deletion cannot be undone, so the edge does not guess which account is meant.

@@ -175,18 +175,7 @@ impl Faults {
     /// Reads a string, or a number with all its digits.
     fn text(&mut self, object: &Object<'_>, name: &str) -> Option<String> {
         let value = object.get(name)?;
-        if is_number(value) {
-            // Java writes a time in seconds as 1.7955036E9.
-            let expanded = value
-                .get()
-                .parse::<f64>()
-                .ok()
-                .filter(|_| value.get().contains(['e', 'E']));
-            return Some(
-                expanded.map_or_else(|| value.get().to_owned(), |number| number.to_string()),
-            );
-        }
-        let text = serde_json::from_str(value.get()).ok();
+        let text = string_or_number(value);
         if text.is_none() {
             self.add(&object.path(name), Code::WrongType, "expected a string");
         }
@@ -332,6 +321,20 @@ impl Faults {
     }
 }
 
+/// Returns the content of a JSON string, or a number with all its digits.
+pub(super) fn string_or_number(value: &RawValue) -> Option<String> {
+    let json = value.get();
+    if !is_number(value) {
+        return serde_json::from_str(json).ok();
+    }
+    // Java writes a time in seconds as 1.7955036E9.
+    let expanded = json
+        .parse::<f64>()
+        .ok()
+        .filter(|_| json.contains(['e', 'E']));
+    Some(expanded.map_or_else(|| json.to_owned(), |number| number.to_string()))
+}
+
 fn is_number(value: &RawValue) -> bool {
     value
         .get()
@@ -353,7 +356,7 @@ fn is_field_name(name: &str) -> bool {
 
 /// Removes MongoDB's type wrappers from a value, as in `{"$date": {"$numberLong": "1797753600000"}}`.
 /// They are at most two deep.
-fn strip_type_wrappers(mut value: &RawValue) -> &RawValue {
+pub(super) fn strip_type_wrappers(mut value: &RawValue) -> &RawValue {
     for _ in 0..2 {
         if value.get().starts_with('{')
             && let Ok(Pairs(pairs)) = serde_json::from_str(value.get())

@@ -20,6 +20,9 @@ use super::{Code, fault};
 
 /// How far a backend's clock may be ahead of the edge's.
 const MAX_CLOCK_LEAD: Duration = Duration::from_secs(5 * 60);
+/// The start of 1990, in Unix seconds. No service has records from before it. Such a time is the
+/// result of a mistake, such as reading seconds as milliseconds, which gives January 1970.
+const EARLIEST_SECONDS: u64 = 631_152_000;
 /// Length of `2026-12-21T08:00:00`.
 const DATE_TIME_LENGTH: usize = 19;
 
@@ -35,7 +38,8 @@ pub fn parse_instant(text: &str) -> Result<Timestamp, ParseTimeError> {
     }
 }
 
-/// Parses a timestamp, and checks that it is at most five minutes ahead of `now`.
+/// Parses a timestamp, and checks that it is not before 1990 and at most five minutes ahead of
+/// `now`.
 pub(super) fn parse_past(field: &str, text: &str, now: Timestamp) -> Result<Timestamp, FieldError> {
     let text = plain(text);
     let parsed = parse_instant(text).or_else(|reason| parse_unambiguous(text).ok_or(reason));
@@ -59,6 +63,10 @@ pub(super) fn parse_past(field: &str, text: &str, now: Timestamp) -> Result<Time
     if instant.seconds() < 86_400 {
         let message = "the time is missing: programs write 1 January 1970 in its place";
         return Err(fault(field, Code::MissingValue, message));
+    }
+    if instant.seconds() < EARLIEST_SECONDS {
+        let message = "this time is before 1990: check whether seconds were read as milliseconds";
+        return Err(fault(field, Code::OutOfRange, message));
     }
     if instant > now.plus(MAX_CLOCK_LEAD) {
         return Err(fault(

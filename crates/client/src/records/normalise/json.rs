@@ -77,6 +77,14 @@ pub fn parse_endings(body: &[u8]) -> Result<Vec<Result<EndingInput, FieldError>>
     Ok(batch(body)?.into_iter().map(fields::ending).collect())
 }
 
+/// Parses a single ending, as it stands in the body of `POST /v1/endings` or `POST /v1/ingest`.
+///
+/// # Errors
+/// [`FieldError`] names the field at fault.
+pub fn parse_ending(text: &[u8]) -> Result<EndingInput, FieldError> {
+    fields::ending(envelope(text)?)
+}
+
 /// Splits a call's body into its unparsed records, and checks their number.
 fn batch(body: &[u8]) -> Result<Vec<&RawValue>, FieldError> {
     let wrong = |field, code| fault(field, code, FORM);

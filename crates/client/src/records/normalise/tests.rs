@@ -266,6 +266,8 @@ fn malformed_times() {
         ("2026-11-24T08:05:01Z", "future"),
         ("yesterday", "form"),
         ("1970-01-01T00:00:00Z", "missing_value"),
+        ("1970-01-21T19:32:49Z", "out_of_range"),
+        ("1989-12-31T23:59:59Z", "out_of_range"),
     ] {
         let mut record = ip("8.8.8.8", Some(1));
         record.ip.as_mut().expect("an address").seen_at = text.to_owned();

@@ -68,19 +68,20 @@ fn addresses_of_web_logs() {
 #[test]
 fn a_port_glued_to_an_address_is_not_guessed_at() {
     for (address, port) in [
-        ("2001:db8::7:5100", None),
-        ("2001:db8::7:5100", Some(5100)),
         ("::ffff:203.0.113.7:5100", None),
         ("2001:db8:1:2:3:4:5:6:5100", None),
         ("2001:db8::7:51008", None),
     ] {
         let refused = refusal(endpoint(address, port));
-        let expected = ["ip.address ambiguous", "ip.address with_port"];
-        assert!(expected.contains(&&*refused), "{address}: {refused}");
+        assert_eq!(refused, "ip.address with_port", "{address}");
     }
-    // An address is unambiguous if its last group cannot be a port, if it is bracketed or written
-    // in full, or if the port is given separately.
+}
+
+#[test]
+fn a_valid_ipv6_address_is_that_address_even_if_it_ends_in_decimal_digits() {
     for (address, port, expected) in [
+        ("2001:db8::7:5100", None, "2001:db8::7:5100 unknown"),
+        ("2001:db8::7:5100", Some(5100), "2001:db8::7:5100 5100"),
         ("2001:db8::1:2", None, "2001:db8::1:2 unknown"),
         ("2001:db8::7:51ab", None, "2001:db8::7:51ab unknown"),
         ("[2001:db8::7:5100]", None, "2001:db8::7:5100 unknown"),
