@@ -50,7 +50,12 @@ struct CodeLabel(FieldErrorCode);
 
 impl CodeLabel {
     fn of(code: &str) -> Self {
-        let is_constant = [FieldErrorCode::PAST_RETENTION, FieldErrorCode::ERASED].contains(&code);
+        let is_constant = [
+            FieldErrorCode::PAST_RETENTION,
+            FieldErrorCode::ERASED,
+            FieldErrorCode::NO_NUMBER,
+        ]
+        .contains(&code);
         match FieldErrorCode::from(code) {
             FieldErrorCode::Other(_) if !is_constant => Self("other".into()),
             known => Self(known),

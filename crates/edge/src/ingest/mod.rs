@@ -1,5 +1,6 @@
 //! `POST /v1/ingest`, the route for log shippers. A shipper looks only at the HTTP status, and then
-//! either forgets a whole batch or sends all of it again.
+//! either forgets a whole batch or sends all of it again. A call can also contain endings and
+//! deletions, which count as records here.
 //!
 //! ```text
 //! 200  every valid record is durable, and at least one is valid
@@ -7,6 +8,7 @@
 //! 503  a valid record may not be stored; the repeated call finds the others as duplicates
 //! ```
 
+mod events;
 mod split;
 
 use std::sync::Arc;
@@ -14,28 +16,42 @@ use std::sync::Arc;
 use axum::Json;
 use axum::body::Bytes;
 use axum::extract::State;
-use axum::http::StatusCode;
+use axum::http::header::CONTENT_TYPE;
+use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse, Response};
 use axum::routing::post;
+use bailiwick_api::account::{DeletionInput, DeletionResult};
 use bailiwick_api::edge::{
-    BATCH_RECORDS, Batch, FieldError, FieldErrorCode, RecordInput, RecordResult, RecordStatus,
+    BATCH_RECORDS, Batch, EndingInput, FieldError, FieldErrorCode, RecordResult, RecordStatus,
 };
 use bailiwick_api::ingest::{INGEST_BODY_BYTES, INGEST_RECORDS, Ingested};
 use bailiwick_api::schema::{Described, Schemas};
-use bailiwick_client::normalise::parse_record;
+use bailiwick_client::normalise::NormalisedDeletion;
+use bailiwick_service::clock;
 use bailiwick_service::http::{Route, refuse};
+use futures::future::join_all;
 use tokio::task::spawn_blocking;
 
 use super::Edge;
 use super::api::stopping;
 use super::refusals::Tally;
+use events::Events;
 
-/// The schema of a body that is a list of records.
+/// The number of a call's deletions that are sent to the vaults at the same time.
+const CONCURRENT_DELETIONS: usize = 16;
+
+/// The schema of a body that is a list of records, endings and deletions.
 struct RecordList;
 
 impl Described for RecordList {
     fn schema(schemas: &mut Schemas) -> serde_json::Value {
         let mut list = Batch::schema(schemas);
+        let kinds = [
+            list["items"].take(),
+            schemas.of::<EndingInput>(),
+            schemas.of::<DeletionInput>(),
+        ];
+        list["items"] = serde_json::json!({ "anyOf": kinds });
         list["maxItems"] = INGEST_RECORDS.into();
         list
     }
@@ -46,15 +62,25 @@ pub(super) fn route() -> Route<Arc<Edge>> {
     Route::raw::<RecordList, Ingested>(
         "/v1/ingest",
         "ingestRecords",
-        "Store up to 16 MiB of records, as a list or as JSON Lines. Status 200 means that every \
-         valid record is stored, 422 that none is valid, and 503 that the call must be sent again.",
+        "Store up to 16 MiB of records, endings and deletions, as a list or as JSON Lines. A deletion \
+         needs `deleted_at`. Status 200 means that every valid one is stored, 422 that none is valid, \
+         415 that the body is protobuf, and 503 that the call must be sent again.",
         &[200, 422],
         post(ingest),
     )
     .with_body_bytes(INGEST_BODY_BYTES)
 }
 
-async fn ingest(State(edge): State<Arc<Edge>>, body: Bytes) -> Result<Response, Response> {
+async fn ingest(
+    State(edge): State<Arc<Edge>>,
+    headers: HeaderMap,
+    body: Bytes,
+) -> Result<Response, Response> {
+    if is_protobuf(&headers) {
+        let reason = "the body must be JSON: protobuf, as OTLP sends it, is not supported";
+        let status = StatusCode::UNSUPPORTED_MEDIA_TYPE;
+        return Err(refuse(status, "content-type", "unsupported", reason));
+    }
     let texts = spawn_blocking(move || split::split(&body, INGEST_RECORDS))
         .await
         .map_err(stopping)?
@@ -62,26 +88,86 @@ async fn ingest(State(edge): State<Arc<Edge>>, body: Bytes) -> Result<Response, 
             let reason = format!("a call can have at most {INGEST_RECORDS} records");
             refuse(StatusCode::PAYLOAD_TOO_LARGE, "body", "too_many", &reason)
         })?;
-    let mut outcome = Outcome::default();
-    for batch in texts.chunks(BATCH_RECORDS) {
-        let batch = batch.to_vec();
-        let records = spawn_blocking(move || batch.iter().map(|text| record(text)).collect())
-            .await
-            .map_err(stopping)?;
-        for result in edge.put(records).await? {
-            outcome.add(result).map_err(send_again)?;
-        }
+    let events = spawn_blocking(move || Events::parse(&texts, clock::now()))
+        .await
+        .map_err(stopping)?;
+    let mut outcomes = Outcomes::default();
+    // Every event states its own time. Records go first, so that an ending finds a number that
+    // comes later in the same call.
+    for (places, records) in batches(events.records, BATCH_RECORDS) {
+        let results = edge.put(records).await?;
+        outcomes.add(places, results).map_err(send_again)?;
+    }
+    for (places, endings) in batches(events.endings, BATCH_RECORDS) {
+        let results = edge.end_numbers(endings).await;
+        outcomes.add(places, results).map_err(send_again)?;
+    }
+    for (places, deletions) in batches(events.deletions, CONCURRENT_DELETIONS) {
+        let calls: Vec<_> = deletions
+            .into_iter()
+            .map(|deletion| delete(&edge, deletion))
+            .collect();
+        let results = join_all(calls).await;
+        outcomes.add(places, results).map_err(send_again)?;
     }
     // Count refusals only now, or a repeated call would count them again.
-    edge.metrics.refusals.report(&outcome.tally);
-    Ok((outcome.status(), Json(outcome.reply)).into_response())
+    edge.metrics.refusals.report(&outcomes.tally);
+    let reply = outcomes.into_reply();
+    Ok((status(&reply), Json(reply)).into_response())
 }
 
-fn record(text: &[u8]) -> Result<RecordInput, FieldError> {
-    parse_record(text).map_err(|error| match error.code {
-        FieldErrorCode::Syntax => FieldError::new("record", error.code, "not valid JSON"),
-        _ => error,
-    })
+/// Returns whether a body is declared as protobuf. Such a body can contain JSON texts, of which
+/// only some would be found.
+fn is_protobuf(headers: &HeaderMap) -> bool {
+    let media_type = headers
+        .get(CONTENT_TYPE)
+        .and_then(|value| value.to_str().ok())
+        .unwrap_or_default()
+        .to_ascii_lowercase();
+    media_type.contains("protobuf") || media_type.starts_with("application/grpc")
+}
+
+/// Splits events into batches of up to `size`, each with its events' places in the call.
+fn batches<T>(events: Vec<(usize, T)>, size: usize) -> Vec<(Vec<usize>, Vec<T>)> {
+    let count = events.len().div_ceil(size);
+    let mut events = events.into_iter();
+    (0..count)
+        .map(|_| events.by_ref().take(size).unzip())
+        .collect()
+}
+
+async fn delete(edge: &Edge, deletion: Result<NormalisedDeletion, FieldError>) -> RecordResult {
+    match deletion {
+        Ok(deletion) => deletion_result(edge.delete_everywhere(&deletion).await),
+        Err(error) => bare_result(RecordStatus::Refused, Some(error)),
+    }
+}
+
+/// Combines the jurisdictions' results of a deletion. A jurisdiction that this edge does not serve
+/// is a refusal, because sending the call again would not help.
+fn deletion_result(results: Vec<DeletionResult>) -> RecordResult {
+    let is_unserved = |error: &FieldError| error.code == FieldErrorCode::Unserved;
+    let error = results
+        .into_iter()
+        .filter_map(|result| result.error)
+        .min_by_key(is_unserved);
+    let status = match &error {
+        None => RecordStatus::Stored,
+        Some(error) if is_unserved(error) => RecordStatus::Refused,
+        Some(_) => RecordStatus::Unknown,
+    };
+    bare_result(status, error)
+}
+
+fn bare_result(status: RecordStatus, error: Option<FieldError>) -> RecordResult {
+    RecordResult {
+        id: None,
+        status,
+        custody: None,
+        basis: None,
+        territory: None,
+        error,
+    }
 }
 
 /// Builds the response to a call of which a valid record may not be stored.
@@ -98,40 +184,68 @@ fn send_again(cause: FieldError) -> Response {
     )
 }
 
-/// The results of a call's records so far.
+/// The final result of one event.
+enum Outcome {
+    Stored,
+    Duplicate,
+    Refused(FieldError),
+}
+
+/// The results of a call's events so far, by their places in the call.
 #[derive(Default)]
-struct Outcome {
-    reply: Ingested,
+struct Outcomes {
+    by_place: Vec<(usize, Outcome)>,
     tally: Tally,
 }
 
-impl Outcome {
-    /// Counts the next record's result. Returns the cause instead if the record must be sent again.
-    fn add(&mut self, result: RecordResult) -> Result<(), FieldError> {
-        match (result.status, result.error) {
-            (RecordStatus::Stored, _) => self.reply.stored += 1,
-            (RecordStatus::Duplicate, _) => self.reply.duplicate += 1,
-            // If the vaults refuse a whole block, its records are not at fault.
-            (RecordStatus::Refused, Some(error)) if error.code != FieldErrorCode::ShardRefused => {
-                self.tally.add(&error);
-                self.reply.refuse(error);
-            }
-            (RecordStatus::Refused | RecordStatus::Unknown, error) => {
-                let unknown = "the vaults did not confirm every record";
-                return Err(
-                    error.unwrap_or_else(|| FieldError::new("body", "outcome_unknown", unknown))
-                );
-            }
+impl Outcomes {
+    /// Adds the results of the events at `places`. Returns the cause instead if an event must be
+    /// sent again.
+    fn add(&mut self, places: Vec<usize>, results: Vec<RecordResult>) -> Result<(), FieldError> {
+        for (place, result) in places.into_iter().zip(results) {
+            let outcome = match (result.status, result.error) {
+                (RecordStatus::Stored, _) => Outcome::Stored,
+                (RecordStatus::Duplicate, _) => Outcome::Duplicate,
+                (RecordStatus::Refused, Some(error)) if !is_temporary(&error) => {
+                    self.tally.add(&error);
+                    Outcome::Refused(error)
+                }
+                (RecordStatus::Refused | RecordStatus::Unknown, error) => {
+                    let unknown = "the vaults did not confirm every record";
+                    return Err(error
+                        .unwrap_or_else(|| FieldError::new("body", "outcome_unknown", unknown)));
+                }
+            };
+            self.by_place.push((place, outcome));
         }
         Ok(())
     }
 
-    fn status(&self) -> StatusCode {
-        if self.reply.stored + self.reply.duplicate == 0 {
-            StatusCode::UNPROCESSABLE_ENTITY
-        } else {
-            StatusCode::OK
+    fn into_reply(mut self) -> Ingested {
+        self.by_place.sort_by_key(|(place, _)| *place);
+        let mut reply = Ingested::default();
+        for (_, outcome) in self.by_place {
+            match outcome {
+                Outcome::Stored => reply.stored += 1,
+                Outcome::Duplicate => reply.duplicate += 1,
+                Outcome::Refused(error) => reply.refuse(error),
+            }
         }
+        reply
+    }
+}
+
+/// Returns whether a refused event is not at fault, because the vaults refused its whole block or
+/// a daily budget is used up.
+fn is_temporary(error: &FieldError) -> bool {
+    error.code == FieldErrorCode::ShardRefused || error.code.as_str() == FieldErrorCode::OVER_BUDGET
+}
+
+fn status(reply: &Ingested) -> StatusCode {
+    if reply.stored + reply.duplicate == 0 {
+        StatusCode::UNPROCESSABLE_ENTITY
+    } else {
+        StatusCode::OK
     }
 }
 
@@ -142,23 +256,82 @@ mod tests {
 
     use super::*;
 
+    fn result(status: RecordStatus, code: Option<&str>) -> RecordResult {
+        bare_result(
+            status,
+            code.map(|code| FieldError::new("record", code, "a reason")),
+        )
+    }
+
     fn status(results: &[(RecordStatus, Option<&str>)]) -> u16 {
-        let mut outcome = Outcome::default();
-        for (status, code) in results {
-            let result = RecordResult {
-                id: None,
-                status: *status,
-                custody: None,
-                basis: None,
-                territory: None,
-                error: code.map(|code| FieldError::new("record", code, "a reason")),
-            };
-            if let Err(response) = outcome.add(result).map_err(send_again) {
-                assert!(response.headers().contains_key(RETRY_AFTER));
-                return response.status().as_u16();
-            }
+        let mut outcomes = Outcomes::default();
+        let places = (0..results.len()).collect();
+        let results = results.iter().map(|(status, code)| result(*status, *code));
+        if let Err(response) = outcomes.add(places, results.collect()).map_err(send_again) {
+            assert!(response.headers().contains_key(RETRY_AFTER));
+            return response.status().as_u16();
         }
-        outcome.status().as_u16()
+        super::status(&outcomes.into_reply()).as_u16()
+    }
+
+    #[test]
+    fn refusals_are_numbered_as_in_the_call_although_endings_are_handled_later() {
+        let mut outcomes = Outcomes::default();
+        let records = vec![result(Stored, None), result(Refused, Some("private"))];
+        outcomes.add(vec![1, 2], records).expect("final results");
+        let endings = vec![result(Refused, Some("no_number"))];
+        outcomes.add(vec![0], endings).expect("a final result");
+        let reply = outcomes.into_reply();
+        let refusals: Vec<_> = reply
+            .refusals
+            .iter()
+            .map(|refusal| (refusal.record, refusal.error.code.as_str()))
+            .collect();
+        assert_eq!(refusals, [(1, "no_number"), (3, "private")]);
+    }
+
+    #[test]
+    fn a_deletion_is_sent_again_until_every_served_jurisdiction_has_it() {
+        for (codes, expected) in [
+            ([None, None], Stored),
+            ([None, Some("unserved")], Refused),
+            ([Some("unserved"), Some("frozen")], Unknown),
+            ([None, Some("over_budget")], Unknown),
+        ] {
+            let results = codes.map(|code| {
+                let answer =
+                    code.map_or(Ok(None), |code| Err(FieldError::new("account", code, "-")));
+                DeletionResult::new("DE".parse().expect("a state"), answer)
+            });
+            assert_eq!(
+                deletion_result(results.into()).status,
+                expected,
+                "{codes:?}"
+            );
+        }
+    }
+
+    #[test]
+    fn only_a_protobuf_body_is_refused_for_its_type() {
+        for (media_type, is_refused) in [
+            ("application/x-protobuf", true),
+            ("Application/Protobuf; proto=otlp", true),
+            ("application/grpc", true),
+            ("application/x-ndjson", false),
+            ("application/x-www-form-urlencoded", false),
+        ] {
+            let value = media_type.parse().expect("a header value");
+            let headers = HeaderMap::from_iter([(CONTENT_TYPE, value)]);
+            assert_eq!(is_protobuf(&headers), is_refused, "{media_type}");
+        }
+        assert!(!is_protobuf(&HeaderMap::new()));
+    }
+
+    #[test]
+    fn batches_keep_every_event_with_its_place() {
+        let events = vec![(0, 'a'), (2, 'b'), (5, 'c')];
+        let expected = [(vec![0, 2], vec!['a', 'b']), (vec![5], vec!['c'])];
+        assert_eq!(batches(events, 2), expected);
     }
 
     #[test]
@@ -172,6 +345,7 @@ mod tests {
             (Unknown, None),
             (Unknown, Some("frozen")),
             (Refused, Some("shard_refused")),
+            (Refused, Some("over_budget")),
         ] {
             assert_eq!(status(&[(Stored, None), lost, invalid]), 503, "{lost:?}");
         }

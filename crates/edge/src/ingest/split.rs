@@ -190,7 +190,7 @@ mod tests {
                 split(&Bytes::copy_from_slice(body), 1000).map_err(|_| "too many".to_owned())?;
             let mut faults = texts
                 .iter()
-                .filter_map(|text| super::super::record(text).err());
+                .filter_map(|text| super::super::events::parse_record_text(text).err());
             faults
                 .next_back()
                 .map_or(Ok(()), |fault| Err(fault.to_string()))
