@@ -23,6 +23,9 @@ mod phone;
 mod row;
 #[cfg(test)]
 mod tests;
+// Shared with `bailiwick-casework`, and not part of the offered library.
+#[doc(hidden)]
+pub mod target;
 // Shared with `bailiwick-import`, and not part of the offered library.
 #[doc(hidden)]
 pub mod written_time;

@@ -207,3 +207,28 @@ pub(crate) const CLOSE_HINT: Text = [
     "Faites-le si ces fichiers ne sont pas une injonction, ou si vous avez répondu autrement. Pour rouvrir le dossier, déposez les mêmes fichiers.",
     "Tun Sie das, wenn die Dateien keine Anordnung sind oder Sie anders geantwortet haben. Um den Vorgang wieder zu öffnen, legen Sie dieselben Dateien ab.",
 ];
+pub(crate) const READ_AS_NUMBER: Text = [
+    "{typed} was read as the phone number {subject}. If it is an account id, type it in double quotes.",
+    "{typed} a été lu comme le numéro de téléphone {subject}. S'il s'agit d'un identifiant de compte, saisissez-le entre guillemets droits.",
+    "{typed} wurde als Telefonnummer {subject} gelesen. Falls es eine Kontokennung ist, setzen Sie sie in gerade Anführungszeichen.",
+];
+pub(crate) const READ_AS_ADDRESS: Text = [
+    "{typed} was read as the IP address {subject}. The search does not compare ports, so it can find another user of that address. The answer shows ports only if the order asks for IP addresses.",
+    "{typed} a été lu comme l'adresse IP {subject}. La recherche ne compare pas les ports et peut donc trouver un autre utilisateur de cette adresse. La réponse n'indique les ports que si l'injonction demande les adresses IP.",
+    "{typed} wurde als IP-Adresse {subject} gelesen. Die Suche vergleicht keine Ports und kann daher einen anderen Nutzer dieser Adresse finden. Die Antwort nennt Ports nur, wenn die Anordnung IP-Adressen verlangt.",
+];
+pub(crate) const READ_AS_ACCOUNT: Text = [
+    "{typed} was read as the account id {subject}.",
+    "{typed} a été lu comme l'identifiant de compte {subject}.",
+    "{typed} wurde als Kontokennung {subject} gelesen.",
+];
+pub(crate) const ACCOUNT_OR_CANDIDATE: Text = [
+    "Is {typed} an account id? Then type it in double quotes. If the order means {subject}, type that instead.",
+    "{typed} est-il un identifiant de compte ? Saisissez-le alors entre guillemets droits. Si l'injonction vise {subject}, saisissez plutôt cela.",
+    "Ist {typed} eine Kontokennung? Dann setzen Sie sie in gerade Anführungszeichen. Wenn die Anordnung {subject} meint, geben Sie stattdessen das ein.",
+];
+pub(crate) const ACCOUNT_OR_NUMBER: Text = [
+    "Is {typed} an account id? Then type it in double quotes. If it is a phone number or an IP address, check its digits, and begin a number with + and its country code.",
+    "{typed} est-il un identifiant de compte ? Saisissez-le alors entre guillemets droits. S'il s'agit d'un numéro de téléphone ou d'une adresse IP, vérifiez les chiffres, et faites précéder un numéro de + et de l'indicatif du pays.",
+    "Ist {typed} eine Kontokennung? Dann setzen Sie sie in gerade Anführungszeichen. Falls es eine Telefonnummer oder IP-Adresse ist, prüfen Sie die Ziffern, und beginnen Sie eine Nummer mit + und der Ländervorwahl.",
+];

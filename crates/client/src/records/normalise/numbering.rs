@@ -24,6 +24,15 @@ pub fn numbering_plans() -> (&'static str, &'static str) {
     )
 }
 
+/// Returns a country's calling code and its trunk prefix, which may be empty.
+pub(super) fn dialling_rules(country: Jurisdiction) -> Option<(&'static str, &'static str)> {
+    PLANS.lines().find_map(|line| {
+        let mut cells = line.split('\t');
+        let (calling_code, region, trunk_prefix) = (cells.next()?, cells.next()?, cells.next()?);
+        (region == country.as_str()).then_some((calling_code, trunk_prefix))
+    })
+}
+
 /// The result of looking up a number in the numbering plans.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Plan {

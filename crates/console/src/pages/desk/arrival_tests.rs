@@ -88,6 +88,38 @@ async fn an_e_mail_is_a_case_from_the_day_it_was_sent() {
 }
 
 #[tokio::test]
+async fn the_page_reads_a_national_number_and_asks_about_bare_digits() {
+    let world = World::at(&desk("accepts_call_backs = true"));
+    let mila = world.cookie();
+    let (order, _) = dropped(&world, &[SCAN], &mila).await;
+    for (typed, said, subject) in [
+        (
+            "0171 3920077",
+            "was read as the phone number +491713920077",
+            Some("+491713920077"),
+        ),
+        (
+            "203.0.113.60, Port 43210",
+            "does not compare ports",
+            Some("203.0.113.60"),
+        ),
+        ("01713920077", "If the order means +491713920077", None),
+        (
+            "\"01713920077\"",
+            "was read as the account id 01713920077",
+            Some("01713920077"),
+        ),
+    ] {
+        let page = type_in(&world, &order, &[("scope.subjects", typed)], &mila).await;
+        assert_says(&page, &[said]);
+        assert_eq!(asks_for(&page, "account"), subject.is_some(), "{typed}");
+        if let Some(subject) = subject {
+            assert_says(&page, &[&format!("name=\"account\" value=\"{subject}\"")]);
+        }
+    }
+}
+
+#[tokio::test]
 async fn a_clerk_chooses_from_lists_and_types_only_what_the_order_needs() {
     let desk = desk("accepts_call_backs = true");
     let world = World::at(&desk);

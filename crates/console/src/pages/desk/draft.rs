@@ -13,6 +13,7 @@ use bailiwick_types::{Digest, Jurisdiction, Name};
 
 use super::lists::Lists;
 use super::preservation;
+use super::targets::{SUBJECTS, TypedTarget};
 
 /// The form field that says whether the authority asks for a disclosure or a preservation. It is
 /// not part of the order itself.
@@ -104,6 +105,8 @@ pub(super) struct DraftStatus {
     pub(super) filled: Draft,
     /// The fields that were typed incorrectly, each with the reason.
     pub(super) wrong: Vec<(String, String)>,
+    /// The subjects that the clerk has typed, and how each was read.
+    pub(super) targets: Vec<TypedTarget>,
     /// The finished order and its JSON text, or `None` while fields are missing.
     pub(super) order: Option<Result<(Order, String), OrderRefusal>>,
 }
@@ -175,6 +178,7 @@ impl OrderDraft {
                     stated: None,
                     filled: Draft::default(),
                     wrong: Vec::new(),
+                    targets: Vec::new(),
                     order: Some(order),
                 };
             }
@@ -183,14 +187,31 @@ impl OrderDraft {
             Source::Received(received) => received.draft(0, &self.files).unwrap_or_default(),
             Source::Paper => self.scan_only(),
         };
-        let (typed, wrong) = self.typed();
+        let (typed, mut wrong) = self.typed();
         let filled = lists.complete(stated.clone().with(&typed));
+        let forum = filled.value("forum").and_then(|forum| forum.parse().ok());
+        let targets: Vec<TypedTarget> = typed
+            .texts(SUBJECTS)
+            .iter()
+            .map(|text| TypedTarget::read(text, forum))
+            .collect();
+        let mut subjects = Draft::default();
+        for target in &targets {
+            subjects
+                .set(SUBJECTS, &target.subject())
+                .expect("a typed subject is not empty");
+        }
+        if targets.iter().any(TypedTarget::is_ambiguous) {
+            wrong.push((SUBJECTS.to_owned(), "a subject is ambiguous".to_owned()));
+        }
+        let filled = filled.with(&subjects);
         let is_whole = filled.missing().is_empty() && wrong.is_empty() && !self.is_preservation();
         DraftStatus {
             order: is_whole.then(|| filled.order()),
             stated: Some(stated),
             filled,
             wrong,
+            targets,
         }
     }
 

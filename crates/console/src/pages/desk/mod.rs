@@ -37,6 +37,7 @@ mod upload;
 
 #[cfg(test)]
 mod arrival_tests;
+mod targets;
 #[cfg(test)]
 mod tests;
 

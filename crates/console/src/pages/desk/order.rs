@@ -55,6 +55,8 @@ struct OrderPage {
     /// The reasons why the order cannot be entered yet.
     problems: Vec<Problem>,
     facts: Vec<Fact>,
+    /// How typed subjects were read, for those that do not enter the order as they were typed.
+    readings: Vec<String>,
     rules: Option<RuleTrial>,
     places: Vec<String>,
     remarks: Vec<LocalisedReason>,
@@ -236,6 +238,11 @@ pub(crate) async fn show(
         has_original: !draft.files.is_empty(),
         problems,
         facts,
+        readings: stand
+            .targets
+            .iter()
+            .filter_map(|target| target.explanation(visit.language))
+            .collect(),
         rules,
         places: if people.is_empty() && !search.is_empty() {
             Vec::new()
@@ -329,9 +336,18 @@ fn problems(
                 is_typed: true,
                 ..problem(desk::missing(visit.language, open))
             };
+            let questions = stand
+                .targets
+                .iter()
+                .filter_map(|target| target.question(visit.language))
+                .map(|question| Problem {
+                    is_typed: true,
+                    ..problem(question)
+                });
             (open > 0)
                 .then(to_type)
                 .into_iter()
+                .chain(questions)
                 .chain(lacks_paper.then(|| problem(visit.say(desk::NO_PAPER))))
                 .collect()
         }
