@@ -153,7 +153,7 @@ async fn compute<T: Send + 'static>(
     }
 }
 
-fn unreadable(error: FieldError) -> Response {
+fn bad_request(error: FieldError) -> Response {
     (StatusCode::BAD_REQUEST, Json(ErrorBody { error })).into_response()
 }
 
@@ -162,24 +162,24 @@ async fn put_one(State(edge): State<Arc<Edge>>, body: Bytes) -> Result<Response,
         let mut tally = Tally::default();
         tally.add(&error);
         edge.metrics.refusals.report(&tally);
-        unreadable(error)
+        bad_request(error)
     })?;
     let results = edge.put(vec![Ok(record)]).await?;
-    edge.metrics.refusals.report(&Tally::of(&results));
+    edge.metrics.refusals.report(&Tally::from_results(&results));
     let [result] = &results[..] else {
         let status = StatusCode::INTERNAL_SERVER_ERROR;
         let reason = "one record gave several results";
         return Err(refuse(status, "record", "internal", reason));
     };
-    Ok(results_response(status_of(result), result, 1))
+    Ok(results_response(http_status(result), result, 1))
 }
 
 async fn put_batch(State(edge): State<Arc<Edge>>, body: Bytes) -> Result<Response, Response> {
     let records = compute(body.len() / USUAL_RECORD_BYTES, move || parse_batch(&body))
         .await?
-        .map_err(unreadable)?;
+        .map_err(bad_request)?;
     let results = edge.put(records).await?;
-    edge.metrics.refusals.report(&Tally::of(&results));
+    edge.metrics.refusals.report(&Tally::from_results(&results));
     let count = results.len();
     Ok(results_response(
         StatusCode::OK,
@@ -207,7 +207,7 @@ async fn check_endings(
     let endings = tokio::task::spawn_blocking(move || parse_endings(&body))
         .await
         .map_err(stopping)?
-        .map_err(unreadable)?;
+        .map_err(bad_request)?;
     let results = endings.into_iter().map(|input| edge.check_ending(input));
     Ok(Json(CheckedRecords {
         cluster: None,
@@ -222,17 +222,17 @@ async fn put_endings(
     let endings = tokio::task::spawn_blocking(move || parse_endings(&body))
         .await
         .map_err(stopping)?
-        .map_err(unreadable)?;
+        .map_err(bad_request)?;
     let results = edge.end_numbers(endings).await;
     Ok(Json(PutRecordsReply { results }))
 }
 
-fn conflict() -> FieldError {
+fn conflict_error() -> FieldError {
     let message = "another record has this id: give each record its own id, or none";
     FieldError::new("id", FieldErrorCode::Conflict, message)
 }
 
-fn erased() -> FieldError {
+fn erased_error() -> FieldError {
     let message =
         "the account was deleted or erased in this minute or later, so the record is not stored";
     FieldError::new("account", FieldErrorCode::ERASED, message)
@@ -245,8 +245,13 @@ async fn check_batch(
     let inputs = tokio::task::spawn_blocking(move || parse_batch(&body))
         .await
         .map_err(stopping)?
-        .map_err(unreadable)?;
-    let results = edge.admit(inputs).await?.into_iter().map(checked).collect();
+        .map_err(bad_request)?;
+    let results = edge
+        .admit(inputs)
+        .await?
+        .into_iter()
+        .map(dry_run_result)
+        .collect();
     let cluster = tokio::time::timeout(DESCRIBED_WITHIN, edge.cluster.describe())
         .await
         .ok()
@@ -257,7 +262,7 @@ async fn check_batch(
 }
 
 /// Returns the HTTP status for a call that stores a single record.
-fn status_of(result: &RecordResult) -> StatusCode {
+fn http_status(result: &RecordResult) -> StatusCode {
     let is_conflict = result
         .error
         .as_ref()
@@ -283,10 +288,10 @@ struct Group {
 }
 
 /// A normalised record with its content tag, or the reason that it is refused.
-type Admitted = Result<(NormalisedRecord, ContentTag), FieldError>;
+type Admission = Result<(NormalisedRecord, ContentTag), FieldError>;
 
 /// Converts a record's validation result to its entry in the reply to a dry run.
-fn checked(identified: Admitted) -> CheckedRecord {
+fn dry_run_result(identified: Admission) -> CheckedRecord {
     let (record, error) = match identified {
         Ok((record, _)) => (Some(record), None),
         Err(error) => (None, Some(error)),
@@ -305,10 +310,10 @@ impl Edge {
     async fn admit(
         self: &Arc<Self>,
         inputs: Vec<Result<RecordInput, FieldError>>,
-    ) -> Result<Vec<Admitted>, Response> {
+    ) -> Result<Vec<Admission>, Response> {
         let now = clock::now();
         let edge = self.clone();
-        let mut records: Vec<Admitted> = compute(inputs.len(), move || {
+        let mut records: Vec<Admission> = compute(inputs.len(), move || {
             let read = |input| {
                 let (record, tag) = identify(input, &edge.rules, now, &edge.record_key)?;
                 super::accounts::check(&record.account, edge.config.opaque_accounts)?;
@@ -370,11 +375,11 @@ impl Edge {
             .map(|(shard, group)| self.store(shard, group));
         let mut overloaded = false;
         let mut frozen = false;
-        let mut done = false;
+        let mut has_stored = false;
         for (places, outcome) in futures::future::join_all(stored).await {
             match outcome {
                 Ok(sealed) => {
-                    done = true;
+                    has_stored = true;
                     for (
                         place,
                         Appended {
@@ -389,16 +394,16 @@ impl Edge {
                             Sealed::Unknown => RecordStatus::Unknown,
                         };
                         results[place].error = if is_erased {
-                            Some(erased())
+                            Some(erased_error())
                         } else {
-                            (sealed == Sealed::Conflict).then(conflict)
+                            (sealed == Sealed::Conflict).then(conflict_error)
                         };
                     }
                 }
                 Err(error) => {
                     overloaded |= matches!(error, SealingError::Overloaded);
                     frozen |= matches!(error, SealingError::Frozen);
-                    let (status, error) = not_sealed(&error);
+                    let (status, error) = sealing_failure(&error);
                     for place in places {
                         results[place].status = status;
                         results[place].error = Some(error.clone());
@@ -411,12 +416,12 @@ impl Edge {
             self.metrics.overloaded.inc();
         }
         // If nothing was stored for a temporary reason, tell the caller to retry the whole call.
-        if !done && overloaded {
+        if !has_stored && overloaded {
             let text = "the cluster cannot keep up with the records that this edge is sending; \
                         nothing was stored: send the same call again later";
             return Err(unavailable("overloaded", text, OVERLOADED_PAUSE));
         }
-        if !done && frozen {
+        if !has_stored && frozen {
             let text = "the records' jurisdiction is frozen; nothing was stored: send the same \
                         call again later";
             return Err(unavailable("frozen", text, FROZEN_PAUSE));
@@ -426,7 +431,7 @@ impl Edge {
     }
 
     /// Pseudonymises the records, and sorts them by custody and partition.
-    fn prepare(&self, inputs: Vec<Admitted>) -> (Vec<RecordResult>, BTreeMap<ShardId, Group>) {
+    fn prepare(&self, inputs: Vec<Admission>) -> (Vec<RecordResult>, BTreeMap<ShardId, Group>) {
         let mut groups: BTreeMap<ShardId, Group> = BTreeMap::new();
         let mut results = Vec::with_capacity(inputs.len());
         let now = clock::now();
@@ -514,7 +519,7 @@ impl Edge {
 
 /// Maps a sealing error to a record's status and error. A temporary failure gives `Unknown`, so
 /// that the backend sends the record again.
-fn not_sealed(error: &SealingError) -> (RecordStatus, FieldError) {
+fn sealing_failure(error: &SealingError) -> (RecordStatus, FieldError) {
     let (status, code) = match error {
         SealingError::Overloaded => (RecordStatus::Unknown, FieldErrorCode::Overloaded),
         SealingError::Frozen => (RecordStatus::Unknown, FieldErrorCode::Frozen),
@@ -543,7 +548,7 @@ mod tests {
         for (status, error, expected) in [
             (RecordStatus::Stored, None, 201),
             (RecordStatus::Duplicate, None, 200),
-            (RecordStatus::Refused, Some(conflict()), 409),
+            (RecordStatus::Refused, Some(conflict_error()), 409),
             (RecordStatus::Refused, Some(too_long), 422),
             (RecordStatus::Unknown, None, 202),
         ] {
@@ -555,7 +560,7 @@ mod tests {
                 territory: None,
                 error,
             };
-            assert_eq!(status_of(&result).as_u16(), expected, "{result:?}");
+            assert_eq!(http_status(&result).as_u16(), expected, "{result:?}");
         }
     }
 }

@@ -107,7 +107,8 @@ impl EdgeConfig {
         if !(1..=3600).contains(&config.session_seconds) {
             return Err(refuse(path, "session_seconds", "outside 1 to 3600"));
         }
-        let writes_to = |code: &Jurisdiction| config.pseudonym_keys.contains_key(code);
+        let writes_to =
+            |jurisdiction: &Jurisdiction| config.pseudonym_keys.contains_key(jurisdiction);
         for (territory, state) in &config.territories {
             if writes_to(territory) {
                 let reason = format!(

@@ -53,11 +53,11 @@ async fn delete(State(edge): State<Arc<Edge>>, body: Bytes) -> Response {
 /// Builds the response. Its status is 200 only if every jurisdiction has recorded the deletion, so
 /// that a caller who reads only the status does not stop too early.
 fn respond(results: Vec<DeletionResult>, now: Timestamp) -> Response {
-    let has = |is_meant: fn(&FieldErrorCode) -> bool| {
+    let has = |matches: fn(&FieldErrorCode) -> bool| {
         results
             .iter()
             .filter_map(|result| result.error.as_ref())
-            .any(|error| is_meant(&error.code))
+            .any(|error| matches(&error.code))
     };
     let (status, pause) = if has(|code| !is_over_budget(code) && *code != FieldErrorCode::Unserved)
     {
@@ -98,25 +98,27 @@ impl Edge {
         let described = match self.cluster.describe().await {
             Ok(described) => described,
             Err(failure) => {
-                let missed = |code| DeletionResult::new(code, Err(not_reached(&failure)));
+                let missed = |jurisdiction| {
+                    DeletionResult::new(jurisdiction, Err(deletion_failure(&failure)))
+                };
                 return served.map(missed).collect();
             }
         };
-        let codes: BTreeSet<Jurisdiction> = described
+        let jurisdictions: BTreeSet<Jurisdiction> = described
             .groups
             .iter()
             .filter_map(|group| Some(group.shard?.jurisdiction))
             .chain(served)
             .collect();
-        let calls: Vec<_> = codes
+        let calls: Vec<_> = jurisdictions
             .iter()
-            .map(|code| self.delete_in(*code, deletion))
+            .map(|jurisdiction| self.delete_in(*jurisdiction, deletion))
             .collect();
         let answers = join_all(calls).await;
-        codes
+        jurisdictions
             .into_iter()
             .zip(answers)
-            .map(|(code, answer)| DeletionResult::new(code, answer))
+            .map(|(jurisdiction, answer)| DeletionResult::new(jurisdiction, answer))
             .collect()
     }
 
@@ -124,10 +126,10 @@ impl Edge {
     /// records, if it does.
     async fn delete_in(
         &self,
-        code: Jurisdiction,
+        jurisdiction: Jurisdiction,
         deletion: &NormalisedDeletion,
     ) -> Result<Option<Timestamp>, FieldError> {
-        let Some(custody) = self.custodies.get(&code) else {
+        let Some(custody) = self.custodies.get(&jurisdiction) else {
             let message =
                 "this edge does not serve the jurisdiction: send the call to one that does";
             return Err(FieldError::new(
@@ -141,25 +143,25 @@ impl Edge {
             .iter()
             .map(|account| {
                 let subject = pseudonym(&custody.pseudonym_key, account);
-                self.delete_subject(code, subject, deletion.minute)
+                self.delete_subject(jurisdiction, subject, deletion.minute)
             })
             .collect();
         match try_join_all(calls).await {
             Ok(kept_until) => Ok(kept_until.into_iter().flatten().max()),
             Err(failure) => {
-                tracing::warn!(jurisdiction = %code, %failure, "cannot record an account's deletion");
-                Err(not_reached(&failure))
+                tracing::warn!(%jurisdiction, %failure, "cannot record an account's deletion");
+                Err(deletion_failure(&failure))
             }
         }
     }
 
     async fn delete_subject(
         &self,
-        code: Jurisdiction,
+        jurisdiction: Jurisdiction,
         subject: SubjectPseudonym,
         last: Minute,
     ) -> Result<Option<Timestamp>, CallFailure> {
-        let shard = shard_of(&self.cluster, code, &subject).await?;
+        let shard = shard_of(&self.cluster, jurisdiction, &subject).await?;
         let message = DeleteAccount::new(shard, subject, last);
         let action = Action::DeleteAccount(subject, last);
         self.cluster
@@ -168,8 +170,8 @@ impl Edge {
     }
 }
 
-fn not_reached(failure: &CallFailure) -> FieldError {
-    let said = failure.to_string();
+fn deletion_failure(failure: &CallFailure) -> FieldError {
+    let message = failure.to_string();
     match (failure, failure.rejection_code()) {
         (CallFailure::Refused(Refusal::NotFound(_)), _) => FieldError::new(
             "account",
@@ -177,13 +179,13 @@ fn not_reached(failure: &CallFailure) -> FieldError {
             "accounts cannot be deleted until all vaults are upgraded",
         ),
         (_, Some(RejectionCode::Frozen)) => {
-            FieldError::new("account", FieldErrorCode::Frozen, &said)
+            FieldError::new("account", FieldErrorCode::Frozen, &message)
         }
         (_, Some(code)) if code.as_str() == RejectionCode::ERASURES_SPENT => {
-            FieldError::new("account", FieldErrorCode::OVER_BUDGET, &said)
+            FieldError::new("account", FieldErrorCode::OVER_BUDGET, &message)
         }
-        (_, Some(_)) => FieldError::new("account", FieldErrorCode::ShardRefused, &said),
-        (_, None) => FieldError::new("account", FieldErrorCode::NOT_REACHED, &said),
+        (_, Some(_)) => FieldError::new("account", FieldErrorCode::ShardRefused, &message),
+        (_, None) => FieldError::new("account", FieldErrorCode::NOT_REACHED, &message),
     }
 }
 
@@ -209,12 +211,12 @@ mod tests {
                 DeletionResult::new(code.parse().expect("a state"), answer)
             });
             let response = respond(results.collect(), eleven_at_night);
-            let said = response
+            let retry_after = response
                 .headers()
                 .get(RETRY_AFTER)
                 .and_then(|value| value.to_str().ok());
             assert_eq!(
-                (response.status().as_u16(), said),
+                (response.status().as_u16(), retry_after),
                 (status, pause),
                 "{errors:?}"
             );

@@ -69,7 +69,7 @@ impl Edge {
                 let result = &mut results[*place];
                 (result.status, result.error) = match &answer {
                     Ok(outcomes) => status(outcomes.get(at).copied()),
-                    Err(failure) => (RecordStatus::Unknown, Some(not_ended(failure))),
+                    Err(failure) => (RecordStatus::Unknown, Some(ending_failure(failure))),
                 };
             }
         }
@@ -130,7 +130,7 @@ fn status(outcome: Option<EndingOutcome>) -> (RecordStatus, Option<FieldError>) 
 
 /// Builds the error for a failed call that tells the vaults that phone numbers are no longer in
 /// use. The input is never at fault, so the backend should send it again.
-fn not_ended(failure: &CallFailure) -> FieldError {
+fn ending_failure(failure: &CallFailure) -> FieldError {
     let (code, message) = match failure {
         CallFailure::Refused(Refusal::NotFound(_)) => (
             FieldErrorCode::ShardRefused,

@@ -29,9 +29,12 @@ impl HighWaterFile {
         let mut marks = BTreeMap::new();
         for line in text.lines() {
             let damaged = || format!("{} is damaged", path.display());
-            let (code, micros) = line.split_once(' ').with_context(damaged)?;
-            let code: Jurisdiction = code.parse().with_context(damaged)?;
-            marks.insert(code, Timestamp(micros.parse().with_context(damaged)?));
+            let (jurisdiction, micros) = line.split_once(' ').with_context(damaged)?;
+            let jurisdiction: Jurisdiction = jurisdiction.parse().with_context(damaged)?;
+            marks.insert(
+                jurisdiction,
+                Timestamp(micros.parse().with_context(damaged)?),
+            );
         }
         Ok(Self {
             path: path.to_owned(),
@@ -58,7 +61,7 @@ impl HighWater for HighWaterFile {
         *mark = begin.max(*mark);
         let lines = raised
             .iter()
-            .map(|(code, mark)| format!("{code} {}\n", mark.0))
+            .map(|(jurisdiction, mark)| format!("{jurisdiction} {}\n", mark.0))
             .collect::<Vec<String>>()
             .concat();
         files::replace(&self.path, lines.as_bytes())?;
@@ -75,7 +78,7 @@ mod tests {
     fn marks_persist_and_never_decrease() {
         let folder = tempfile::tempdir().expect("a folder");
         let path = folder.path().join("high-water");
-        let france = "FR".parse().expect("a code");
+        let france = "FR".parse().expect("a jurisdiction");
         let marks = HighWaterFile::open(&path).expect("opens");
         marks.raise(france, Timestamp(20)).expect("raised");
         marks.raise(france, Timestamp(10)).expect("raised");

@@ -137,9 +137,9 @@ impl Edge {
         })
         .with_signing_key(files::read_signing_key(&config.signing_key)?);
         let high_water = HighWaterFile::open(&config.data.join("high-water"))?;
-        let codes: Vec<Jurisdiction> = config.pseudonym_keys.keys().copied().collect();
+        let jurisdictions: Vec<Jurisdiction> = config.pseudonym_keys.keys().copied().collect();
         let source = TrustSource::open(&config.trust, &config.data, config.trust_signer);
-        let trusted = service::load_trust(&source, &codes)?;
+        let trusted = service::load_trust(&source, &jurisdictions)?;
         let identity = Arc::new(SealingIdentity {
             edge: config.name.clone(),
             key: files::read_signing_key(&config.signing_key)?,
@@ -197,19 +197,23 @@ fn start_custodies(
     let keys = config
         .pseudonym_keys
         .iter()
-        .map(|(code, path)| Ok((*code, files::read_pseudonym_key(path)?)))
+        .map(|(jurisdiction, path)| Ok((*jurisdiction, files::read_pseudonym_key(path)?)))
         .collect::<anyhow::Result<Vec<_>>>()?;
     let lanes = usize::from(config.lanes);
-    let start = |(code, pseudonym_key): (Jurisdiction, PseudonymKey)| {
-        let trusted = identity.trust.jurisdiction(code);
+    let start = |(jurisdiction, pseudonym_key): (Jurisdiction, PseudonymKey)| {
+        let trusted = identity.trust.jurisdiction(jurisdiction);
         let custody = Custody {
             pseudonym_key,
-            retention: RetentionCache::new(cluster.clone(), code),
-            sealing: CustodySealing::start(cluster.clone(), code, identity.clone(), lanes),
-            search: trusted.map(|one| one.search.clone()).unwrap_or_default(),
-            earlier_contradictions: before.get(&code).map_or(0, |one| one.contradictions()),
+            retention: RetentionCache::new(cluster.clone(), jurisdiction),
+            sealing: CustodySealing::start(cluster.clone(), jurisdiction, identity.clone(), lanes),
+            search: trusted
+                .map(|trusted| trusted.search.clone())
+                .unwrap_or_default(),
+            earlier_contradictions: before
+                .get(&jurisdiction)
+                .map_or(0, |custody| custody.contradictions()),
         };
-        (code, Arc::new(custody))
+        (jurisdiction, Arc::new(custody))
     };
     Ok(keys.into_iter().map(start).collect())
 }
@@ -313,14 +317,14 @@ impl Health for Edge {
     }
 
     fn degraded(&self) -> Vec<String> {
-        let awaited = self.awaited.iter().filter_map(|(code, custody)| {
+        let awaited = self.awaited.iter().filter_map(|(jurisdiction, custody)| {
             let reason = if custody.sealing.of(0).is_some() {
                 custody.sealing.fault()?
             } else {
                 "the vaults do not list this jurisdiction".to_owned()
             };
             Some(format!(
-                "{code}: not served yet, because it has no session: {reason}"
+                "{jurisdiction}: not served yet, because it has no session: {reason}"
             ))
         });
         self.source

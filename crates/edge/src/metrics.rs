@@ -171,7 +171,7 @@ impl EdgeMetrics {
 
     /// Counts a call's records by their status.
     pub(super) fn records(&self, results: &[RecordResult]) {
-        for run in results.chunk_by(|one, next| one.status == next.status) {
+        for run in results.chunk_by(|result, next| result.status == next.status) {
             self.records
                 .get_or_create(&by_status(run[0].status))
                 .inc_by(run.len() as u64);
@@ -181,7 +181,7 @@ impl EdgeMetrics {
     /// Counts a call's accepted records, labelled with how their jurisdiction was chosen, such as by
     /// the user's residence.
     pub(super) fn custody(&self, results: &[RecordResult]) {
-        for run in results.chunk_by(|one, next| one.basis == next.basis) {
+        for run in results.chunk_by(|result, next| result.basis == next.basis) {
             if let Some(basis) = run[0].basis {
                 self.custody
                     .get_or_create(&by_basis(basis))

@@ -27,7 +27,7 @@ pub(super) struct Tally(BTreeMap<Reason, u64>);
 
 impl Tally {
     /// Counts the refused records among `results`.
-    pub(super) fn of(results: &[RecordResult]) -> Self {
+    pub(super) fn from_results(results: &[RecordResult]) -> Self {
         let mut tally = Self::default();
         results
             .iter()
@@ -49,7 +49,7 @@ impl Tally {
 struct CodeLabel(FieldErrorCode);
 
 impl CodeLabel {
-    fn of(code: &str) -> Self {
+    fn new(code: &str) -> Self {
         let is_constant = [
             FieldErrorCode::PAST_RETENTION,
             FieldErrorCode::ERASED,
@@ -92,7 +92,7 @@ impl Refusals {
 
     fn count(&self, code: &str, records: u64) {
         self.by_code
-            .get_or_create(&[("code", CodeLabel::of(code))])
+            .get_or_create(&[("code", CodeLabel::new(code))])
             .inc_by(records);
     }
 

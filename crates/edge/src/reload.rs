@@ -40,8 +40,8 @@ pub(super) async fn run(current: Arc<Current<Edge>>, routes: Switch) {
         routes.set(api::router(next.clone()));
         tokio::spawn(retire(current.replace(next.clone())));
         // If keys were certified while the new sessions opened, only the old state has heard of it.
-        for code in next.custodies.keys() {
-            next.clone().certificate_added(*code);
+        for jurisdiction in next.custodies.keys() {
+            next.clone().certificate_added(*jurisdiction);
         }
     };
     loop {
@@ -55,7 +55,7 @@ pub(super) async fn run(current: Arc<Current<Edge>>, routes: Switch) {
                 Err(error) => source.refuse(&error),
             },
             () = edge.until_awaited_is_ready() => {
-                let all = edge.all_custodies().map(|(code, custody)| (*code, custody.clone()));
+                let all = edge.all_custodies().map(|(jurisdiction, custody)| (*jurisdiction, custody.clone()));
                 switch(edge.with(edge.config.clone(), edge.identity.clone(), all.collect()));
             }
         }
@@ -68,7 +68,7 @@ async fn retire(edge: Arc<Edge>) {
     let is_confirmed = || {
         edge.custodies
             .values()
-            .all(|one| one.sealing.unconfirmed().is_zero())
+            .all(|custody| custody.sealing.unconfirmed().is_zero())
     };
     let _ = timeout(SESSION_LIFETIME, until(is_confirmed)).await;
 }
@@ -84,7 +84,12 @@ impl Edge {
         if self.awaited.is_empty() {
             return std::future::pending().await;
         }
-        until(|| self.awaited.values().any(|one| one.sealing.is_ready())).await;
+        until(|| {
+            self.awaited
+                .values()
+                .any(|custody| custody.sealing.is_ready())
+        })
+        .await;
     }
 
     /// Builds the state for a new version of the trust file, with the jurisdictions that the
@@ -99,21 +104,21 @@ impl Edge {
                 config.unknown = on_disk.unknown;
             }
         }
-        let codes: Vec<Jurisdiction> = config.pseudonym_keys.keys().copied().collect();
+        let jurisdictions: Vec<Jurisdiction> = config.pseudonym_keys.keys().copied().collect();
         let identity = Arc::new(SealingIdentity {
             edge: self.identity.edge.clone(),
             key: self.identity.key.clone(),
-            trust: service::check_trust(version.text(), &codes)?,
+            trust: service::check_trust(version.text(), &jurisdictions)?,
             session_lifetime: self.identity.session_lifetime,
             high_water: self.identity.high_water.clone(),
         });
         let all = start_custodies(&config, &self.cluster, &identity, &self.custodies)?;
         self.source.save(version)?;
         let has_caught_up = || {
-            all.iter().all(|(code, new)| {
+            all.iter().all(|(jurisdiction, new)| {
                 let is_working = self
                     .custodies
-                    .get(code)
+                    .get(jurisdiction)
                     .is_some_and(|old| old.sealing.is_ready());
                 !is_working || new.sealing.fault().is_none()
             })
@@ -124,14 +129,15 @@ impl Edge {
 
     /// Builds a state that serves those of `all` that this one serves, and those that have a session.
     fn with(&self, config: EdgeConfig, identity: Arc<SealingIdentity>, all: Custodies) -> Self {
-        let (custodies, awaited): (Custodies, Custodies) = all
-            .into_iter()
-            .partition(|(code, one)| self.custodies.contains_key(code) || one.sealing.is_ready());
-        for code in custodies
+        let (custodies, awaited): (Custodies, Custodies) =
+            all.into_iter().partition(|(jurisdiction, custody)| {
+                self.custodies.contains_key(jurisdiction) || custody.sealing.is_ready()
+            });
+        for jurisdiction in custodies
             .keys()
-            .filter(|code| !self.custodies.contains_key(code))
+            .filter(|jurisdiction| !self.custodies.contains_key(jurisdiction))
         {
-            tracing::info!(jurisdiction = %code, "serving a new jurisdiction");
+            tracing::info!(%jurisdiction, "serving a new jurisdiction");
         }
         // While a jurisdiction is awaited, a territory may still need the state that it had before.
         let before = self
