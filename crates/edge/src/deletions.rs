@@ -92,7 +92,10 @@ fn is_over_budget(code: &FieldErrorCode) -> bool {
 
 impl Edge {
     /// Returns one result for each jurisdiction that this edge serves or the cluster has.
-    async fn delete_everywhere(&self, deletion: &NormalisedDeletion) -> Vec<DeletionResult> {
+    pub(super) async fn delete_everywhere(
+        &self,
+        deletion: &NormalisedDeletion,
+    ) -> Vec<DeletionResult> {
         self.metrics.account_change(AccountChange::Deletion);
         let served = self.custodies.keys().copied();
         let described = match self.cluster.describe().await {
