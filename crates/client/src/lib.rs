@@ -85,7 +85,7 @@ pub use cluster::{CallFailure, Cluster, ClusterOptions, SendError};
 pub use records::{edge_http, leaders, normalise, retention, sealing};
 pub use requests::{
     case, holdings, intake, large_files, named, numbers, office_queue, queue, recipient, related,
-    reviewer, search,
+    reviewer, search, storage_times,
 };
 pub use transparency::history::Forked;
 pub use transparency::{auditor, certificates, checkpoint, mirror, opened, receipt, web};

@@ -399,6 +399,10 @@ operations! {
 
     // Add new operations below this marker.
     @later
+    /// Fetch the headers of the sessions in which a released selection's records were stored. A vault
+    /// of an earlier release does not know this operation, and the answer then states no times of
+    /// storage.
+    ReadSessionHeaders = 0x070e, "read-session-headers", &[Recipient] => Vault;
 }
 
 impl Procedure {

@@ -240,6 +240,7 @@ impl Vault {
             answer(calls::PUT_PARTIAL, |m| self.put_partial(peer, m));
             answer(calls::READ_PARTIALS, |m| self.read_partials(name, m));
             answer(calls::READ_CIPHERTEXT, |m| self.read_ciphertext(name, m));
+            answer(calls::READ_SESSION_HEADERS, |m| self.read_session_headers(name, m));
             answer(calls::READ_SEARCH_GAPS, |m| self.read_search_gaps(m));
             answer(calls::READ_NUMBER_SPANS, |m| self.read_number_spans(name, m));
             answer(calls::FIND_RECORDS, |m| self.find_records(name, m));

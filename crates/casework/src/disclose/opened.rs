@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use bailiwick_client::storage_times::StorageTimes;
 use bailiwick_envelope::record::{IpEvent, IpRecord, Plaintext, TransportProtocol};
 use bailiwick_threshold::{OpenedRecord, Opening};
 use bailiwick_types::{Role, Slot};
@@ -32,9 +33,27 @@ pub struct DisclosedRecord {
     /// When the account had the phone number.
     #[serde(flatten, skip_serializing_if = "Option::is_none")]
     pub in_force: Option<InForce>,
+    /// When the record was stored.
+    #[serde(flatten, skip_serializing_if = "Option::is_none")]
+    pub storage: Option<Storage>,
     /// The record's account. If that is unknown, `subject` followed by the first digits of the
     /// pseudonym.
     pub account: String,
+}
+
+/// The period within which the vaults stored a record, in whole minutes.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Storage {
+    /// The start of the period.
+    pub stored_from: String,
+    /// The end of the period.
+    pub stored_until: String,
+}
+
+impl std::fmt::Display for Storage {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(formatter, "{} to {}", self.stored_from, self.stored_until)
+    }
 }
 
 /// The details of an IP record other than its address and port.
@@ -74,10 +93,23 @@ pub fn disclosed(opening: &Opening) -> Vec<DisclosedRecord> {
             circumstances,
             at: at.to_string(),
             in_force: None,
+            storage: None,
             account: unnamed(&opened.label.subject),
         }
     };
     opening.records.iter().map(record).collect()
+}
+
+/// Converts opened records like [`disclosed`], and adds when each was stored.
+pub fn disclosed_with_storage(opening: &Opening, times: &StorageTimes) -> Vec<DisclosedRecord> {
+    let mut records = disclosed(opening);
+    for (record, opened) in records.iter_mut().zip(&opening.records) {
+        record.storage = times.period(&opened.label).map(|period| Storage {
+            stored_from: period.from.to_string(),
+            stored_until: period.until.to_string(),
+        });
+    }
+    records
 }
 
 /// Removes the records whose indices are not in `kept`, and numbers the others again, so that no gap
@@ -119,4 +151,87 @@ pub fn contradicted(opening: &Opening) -> Vec<(Role, Slot, usize)> {
         .into_iter()
         .map(|((role, slot), count)| (role, slot, count))
         .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_answer::package::AnswerRecord;
+    use bailiwick_envelope::SigningKey;
+    use bailiwick_envelope::header::{HeaderBody, SessionHeader};
+    use bailiwick_envelope::label::Label;
+    use bailiwick_envelope::record::PhoneRecord;
+    use bailiwick_types::{
+        Category, Digest, KeyId, RecordId, SessionNonce, ShardId, SubjectPseudonym, Timestamp,
+    };
+
+    use super::*;
+
+    fn at(time: &str) -> Timestamp {
+        Timestamp::parse_rfc3339(&format!("2026-12-01T{time}Z")).expect("an instant")
+    }
+
+    /// Returns the header of a session that lasts from `opened` until 08:10:45.
+    fn header(opened: &str) -> SessionHeader {
+        let body = HeaderBody {
+            suite: 1,
+            kid: KeyId([1; 32]),
+            shard: ShardId::home("DE".parse().expect("a jurisdiction")),
+            edge: "edge-1".parse().expect("a name"),
+            edge_certificate: Digest::default(),
+            nonce: SessionNonce([1; 16]),
+            opened_at: at(opened),
+            expires_at: at("08:10:45"),
+            max_block: 1,
+            commitments: Vec::new(),
+        };
+        SessionHeader::sign(body, Vec::new(), &SigningKey::from_bytes(&[1; 32]))
+    }
+
+    #[test]
+    fn the_time_of_storage_comes_only_from_the_header_that_the_label_names() {
+        let own = header("08:00:45");
+        let confirmed_at = at("01:00:00");
+        let record = OpenedRecord {
+            index: 0,
+            label: Label {
+                sid: own.id(),
+                block: 0,
+                index: 0,
+                jurisdiction: own.body.shard.jurisdiction,
+                edge: own.body.edge.clone(),
+                record: RecordId([1; 16]),
+                pseudonym_version: 1,
+                subject: SubjectPseudonym([1; 16]),
+                category: Category::Phone,
+                minute: confirmed_at.minute(),
+            },
+            plaintext: Plaintext::Phone(PhoneRecord {
+                digits: "33199001214".to_owned(),
+                confirmed_at,
+            }),
+        };
+        let opening = Opening {
+            records: vec![record],
+            unopened: Vec::new(),
+            contradicted: Vec::new(),
+            unfit: Vec::new(),
+            tried: 1,
+        };
+        for (shown, now, period) in [
+            (&own, "12:00:00", Some(("07:59:00", "08:12:00"))),
+            // The session is still open.
+            (&own, "08:03:10", Some(("07:59:00", "08:05:00"))),
+            // A vault has backdated the header.
+            (&header("01:00:00"), "12:00:00", None),
+        ] {
+            let mut times = StorageTimes::default();
+            times.insert(shown, at(now));
+            let line = lines(&disclosed_with_storage(&opening, &times)).expect("JSON");
+            let saved: AnswerRecord = serde_json::from_str(&line).expect("a record");
+            assert_eq!(
+                saved.stored_from.zip(saved.stored_until),
+                period.map(|(from, until)| (at(from).to_string(), at(until).to_string()))
+            );
+        }
+    }
 }

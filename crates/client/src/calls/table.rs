@@ -9,6 +9,7 @@ use bailiwick_api::{
     session,
 };
 
+use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::leaf::OpenedLeaf;
 use bailiwick_envelope::proposal::RetentionTerms;
 use bailiwick_envelope::search::SearchGap;
@@ -164,6 +165,7 @@ calls! {
     PUT_PARTIAL = PutPartial: Call<evidence::PutPartial, Accepted>;
     READ_PARTIALS = ReadPartials: Call<evidence::ReadPartials, evidence::Partials>;
     READ_CIPHERTEXT = ReadCiphertext: Call<evidence::ReadCiphertext, evidence::Ciphertexts>;
+    READ_SESSION_HEADERS = ReadSessionHeaders: Call<evidence::ReadEvidence, Vec<SessionHeader>>;
     FIND_RECORDS = FindRecords: Call<search::FindRecords, search::FoundRecords>;
     READ_SEARCH_GAPS = ReadSearchGaps: Call<order::ReadOrder, Vec<SearchGap>>;
     READ_NUMBER_SPANS = ReadNumberSpans:

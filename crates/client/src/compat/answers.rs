@@ -2,9 +2,11 @@
 
 use std::time::Duration;
 
+use bailiwick_api::evidence::ReadEvidence;
 use bailiwick_api::numbers::{NumberSpan, ReadNumberSpans};
 use bailiwick_api::order::ReadOrder;
 use bailiwick_api::request::ReadRequest;
+use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::search::SearchGap;
 use bailiwick_types::{Digest, Jurisdiction, RequestId, ShardId};
 use futures::future::BoxFuture;
@@ -90,6 +92,15 @@ pub(crate) async fn read_number_spans(
             .send(message.shard, calls::READ_NUMBER_SPANS, message)
             .await,
     )
+}
+
+/// Reads the session headers of a page of a selection. A vault of an earlier release gives none.
+pub(crate) async fn read_session_headers(
+    cluster: &Cluster,
+    message: &ReadEvidence,
+) -> Result<Vec<SessionHeader>, CallFailure> {
+    let call = calls::READ_SESSION_HEADERS;
+    empty_if_too_old(cluster.send(message.shard, call, message).await)
 }
 
 /// Works like [`Cluster::send`], but returns [`SendError::TooOld`] only if the leader is too old.

@@ -15,3 +15,4 @@ pub mod recipient;
 pub mod related;
 pub mod reviewer;
 pub mod search;
+pub mod storage_times;

@@ -16,7 +16,7 @@ use bailiwick_api::request::RequestView;
 use bailiwick_casework::disclose::answer::{Answer, AnswerOptions, Kept};
 use bailiwick_casework::disclose::in_force::add_spans;
 use bailiwick_casework::disclose::lapse::{patience, too_late};
-use bailiwick_casework::disclose::opened::{keep_only, lines};
+use bailiwick_casework::disclose::opened::{disclosed_with_storage, keep_only, lines};
 use bailiwick_casework::files::write_new;
 use bailiwick_client::named::RequestName;
 use bailiwick_disclosure::release::dispute::Dispute;
@@ -187,7 +187,11 @@ async fn open(
         })?;
     record(&view)?;
     let opened = &disclosure.opening.records;
-    let mut records = disclosed(&disclosure.opening);
+    let storage_times = recipient
+        .storage_times(&disclosure.view, &inputs.records)
+        .await
+        .or_fail("could not read when the records were stored")?;
+    let mut records = disclosed_with_storage(&disclosure.opening, &storage_times);
     if is_subject_access(&view) {
         // The times at which a phone number began and ceased to be in use are left out of the
         // answer too, because they could come from a record that is under a hold.
@@ -366,6 +370,10 @@ fn print_records(records: &[DisclosedRecord], output: Output) {
                     .as_ref()
                     .map(ToString::to_string)
                     .unwrap_or_default()
+            }),
+            ("stored", |record| {
+                let storage = record.storage.as_ref();
+                storage.map_or_else(|| "unknown".to_owned(), ToString::to_string)
             }),
         ],
     );

@@ -10,9 +10,8 @@ use bailiwick_api::numbers::{
 use bailiwick_api::partition::CheckRelease;
 use bailiwick_api::session::RecordsStored;
 use bailiwick_client::calls;
-use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_shard::{CommandBody, CommandVersion, Outcome, Proof, query};
-use bailiwick_types::{Name, ShardId};
+use bailiwick_types::{Name, RequestId, ShardId};
 
 use crate::Vault;
 use crate::proposals::{CallContext, unexpected_outcome};
@@ -73,7 +72,7 @@ impl Vault {
         recipient: &Name,
         message: ReadNumberSpans,
     ) -> Result<Vec<Option<NumberSpan>>, Refusal> {
-        self.check_released(recipient, message.shard, &message.request)
+        self.check_released(recipient, message.shard, message.request.id())
             .await?;
         self.query(message.shard, move |store| {
             query::number_spans(store, &message.request, &message.records)
@@ -86,11 +85,11 @@ impl Vault {
         &self,
         recipient: &Name,
         shard: ShardId,
-        request: &DisclosureRequest,
+        request: RequestId,
     ) -> Result<Accepted, Refusal> {
         let check = CheckRelease {
             shard: ShardId::home(shard.jurisdiction),
-            request: request.id(),
+            request,
             recipient: recipient.clone(),
         };
         if shard == check.shard {

@@ -8,12 +8,13 @@ use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::evidence::{
     AppendRelease, Ciphertexts, MemberAnswer, MemberAnswered, PAGE_RECORDS, Partials,
-    ReadCiphertext, ReadPartials,
+    ReadCiphertext, ReadEvidence, ReadPartials,
 };
 use bailiwick_api::order::ReadOrder;
 use bailiwick_api::request::{AcknowledgeDelivery, Freeze, LogAnswer, RequestView};
 use bailiwick_api::search::{FindRecords, FoundRecords};
 use bailiwick_client::calls;
+use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::search::{SearchGap, SearchToken};
 use bailiwick_service::clock;
 use bailiwick_shard::{
@@ -206,6 +207,24 @@ impl Vault {
         .await?;
         let missing = Refusal::NotFound(format!("request {}", read.request));
         page.ok_or(missing)
+    }
+
+    /// Returns the headers of the sessions that stored a page of a selection that is being released.
+    /// Only the request's recipient may read them.
+    pub(crate) async fn read_session_headers(
+        &self,
+        recipient: &Name,
+        read: ReadEvidence,
+    ) -> Result<Vec<SessionHeader>, Refusal> {
+        self.check_released(recipient, read.shard, read.request)
+            .await?;
+        let page = self
+            .query(read.shard, move |store| {
+                query::frozen_evidence(store, read.request, read.from, read.limit)
+            })
+            .await?;
+        page.map(|evidence| evidence.sessions)
+            .ok_or_else(|| Refusal::NotFound(format!("request {}", read.request)))
     }
 
     /// Returns the records that match the tokens of a search that is being released. Only the

@@ -89,7 +89,7 @@ impl Vault {
         recipient: &Name,
         message: ReadKeptByPolicy,
     ) -> Result<Vec<bool>, Refusal> {
-        self.check_released(recipient, message.shard, &message.request)
+        self.check_released(recipient, message.shard, message.request.id())
             .await?;
         let now = clock::now();
         self.query(message.shard, move |store| {

@@ -1,0 +1,106 @@
+//! Finds out when the records that a recipient has opened were stored.
+//!
+//! A record's key is bound to its label, which names its session by the hash of the session's header.
+//! The header says when the session began and when it expired, and the vaults accept its records
+//! only between those times. A vault can therefore withhold a time of storage, but cannot change it.
+
+use std::collections::BTreeMap;
+
+use bailiwick_api::evidence::{PAGE_RECORDS, ReadEvidence};
+use bailiwick_api::request::RequestView;
+use bailiwick_envelope::header::SessionHeader;
+use bailiwick_envelope::label::Label;
+use bailiwick_envelope::partition::partition_of;
+use bailiwick_threshold::SelectedRecord;
+use bailiwick_types::limits::{HEADER_CLOCK_SKEW, SESSION_GRACE};
+use bailiwick_types::{Minute, SessionId, ShardId, Timestamp};
+use futures::future::BoxFuture;
+
+use crate::cluster::CallFailure;
+use crate::compat::read_session_headers;
+use crate::partitions::count;
+use crate::recipient::Recipient;
+
+/// The whole minutes within which a record was stored.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct StoragePeriod {
+    /// The first minute.
+    pub from: Minute,
+    /// The first minute after the period.
+    pub until: Minute,
+}
+
+/// For each session, the period in which its records were stored.
+#[derive(Clone, Debug, Default)]
+pub struct StorageTimes(BTreeMap<SessionId, StoragePeriod>);
+
+impl StorageTimes {
+    /// Returns when the record with this label was stored, if its session's header is known.
+    pub fn period(&self, label: &Label) -> Option<StoragePeriod> {
+        self.0.get(&label.sid).copied()
+    }
+
+    /// Adds the session of `header`, for records that had been stored by `now`.
+    pub fn insert(&mut self, header: &SessionHeader, now: Timestamp) {
+        let session = &header.body;
+        let earliest = session.opened_at.minus(HEADER_CLOCK_SKEW);
+        let latest = session
+            .expires_at
+            .plus(SESSION_GRACE)
+            .min(now.max(session.opened_at).plus(HEADER_CLOCK_SKEW));
+        let (from, until) = Minute::around(earliest, latest);
+        self.0.insert(header.id(), StoragePeriod { from, until });
+    }
+}
+
+impl Recipient {
+    /// Reads when the records of a request were stored. `selected` is its whole selection, in order.
+    /// Vaults of earlier releases give no times.
+    ///
+    /// # Errors
+    /// [`CallFailure`].
+    pub fn storage_times<'a>(
+        &'a self,
+        view: &'a RequestView,
+        selected: &'a [SelectedRecord],
+    ) -> BoxFuture<'a, Result<StorageTimes, CallFailure>> {
+        Box::pin(async move {
+            let jurisdiction = view.request.jurisdiction;
+            let partitions = count(&self.cluster, jurisdiction).await?;
+            let mut by_partition = BTreeMap::<u16, Vec<&Label>>::new();
+            for record in selected {
+                let partition = partition_of(&record.label.subject, partitions);
+                by_partition
+                    .entry(partition)
+                    .or_default()
+                    .push(&record.label);
+            }
+            let mut times = StorageTimes::default();
+            for (partition, labels) in by_partition {
+                for (from, label) in (0..).zip(labels) {
+                    if times.period(label).is_some() {
+                        continue;
+                    }
+                    let message = ReadEvidence {
+                        shard: ShardId {
+                            jurisdiction,
+                            partition,
+                        },
+                        request: view.id,
+                        from,
+                        limit: PAGE_RECORDS,
+                    };
+                    for header in read_session_headers(&self.cluster, &message).await? {
+                        times.insert(&header, crate::now());
+                    }
+                    // A vault that does not give the first header of a page will not give the others.
+                    if times.period(label).is_none() {
+                        break;
+                    }
+                }
+            }
+            Ok(times)
+        })
+    }
+}
