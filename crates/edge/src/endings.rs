@@ -117,7 +117,8 @@ fn status(outcome: Option<EndingOutcome>) -> (RecordStatus, Option<FieldError>) 
         Some(EndingOutcome::NoNumber) => refused(
             "ended_at",
             FieldErrorCode::NO_NUMBER,
-            "the account had no phone number in this jurisdiction just before that minute",
+            "the account had no phone number in this jurisdiction just before that minute, or it \
+             confirmed one in that minute: to end that one, give the start of the next minute",
         ),
         Some(EndingOutcome::OverBudget) => refused(
             "record",

@@ -74,7 +74,7 @@ pub use crate::retention::view as retention;
 pub use cases::{CasePage, CaseQuery, search_cases};
 pub use holds::{held_evidence, holds, kept_by_holds, urgent_holds};
 pub use labels::{labels, lines_with_records};
-pub use numbers::number_spans;
+pub use numbers::{endings_without_effect, number_spans};
 pub use overview::{ShardOverview, overview};
 pub use requests::{
     ciphertexts, evidence, frozen_evidence, frozen_selection, indexed, order_file_part,

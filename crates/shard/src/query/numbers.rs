@@ -1,13 +1,13 @@
 //! Tells a recipient during which time an account had a phone number that was disclosed to it or
-//! found by a search.
+//! found by a search, and tells an edge whether an ending has left a number in force.
 
 use bailiwick_envelope::numbers::{NumberEnd, NumberSpan};
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_envelope::selection::RecordPosition;
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{RecordId, SubjectPseudonym};
+use bailiwick_types::{Minute, RecordId, SubjectPseudonym};
 
-use crate::records::numbers::spans;
+use crate::records::numbers::{is_confirmed_and_kept, number_periods, spans};
 use crate::state::PAGE;
 
 /// Returns, for each of up to 1,024 phone records, the time span during which the account had that
@@ -39,4 +39,20 @@ pub fn number_spans(
         }
     }
     Ok(found)
+}
+
+/// Returns, for each ending, whether it leaves a number in force that was confirmed in its own
+/// minute. Vaults know only minutes, so they cannot tell which of the two came first.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn endings_without_effect(
+    store: &dyn ReadStore,
+    endings: &[(SubjectPseudonym, Minute)],
+) -> Result<Vec<bool>, StoreError> {
+    let periods = number_periods(store)?;
+    endings
+        .iter()
+        .map(|(subject, minute)| is_confirmed_and_kept(store, &periods, subject, *minute))
+        .collect()
 }

@@ -48,11 +48,25 @@ impl Vault {
     ) -> Result<Vec<EndingOutcome>, Refusal> {
         self.versions
             .serve(NUMBER_STATES, calls::END_NUMBERS.unsigned())?;
+        let reported = endings.clone();
         let body = CommandBody::EndNumbers { shard, endings };
-        match self.propose_repeatable(call, shard, body, proof).await? {
-            Outcome::NumbersEnded(outcomes) => Ok(outcomes),
-            outcome => Err(unexpected_outcome(&outcome)),
+        let mut outcomes = match self.propose_repeatable(call, shard, body, proof).await? {
+            Outcome::NumbersEnded(outcomes) => outcomes,
+            outcome => return Err(unexpected_outcome(&outcome)),
+        };
+        // The backend must not be told that a number has ended if the account still has one from the
+        // same minute. Only the backend knows the seconds, and can send the ending again.
+        let without_effect = self
+            .query(shard, move |store| {
+                query::endings_without_effect(store, &reported)
+            })
+            .await?;
+        for (outcome, leaves_number) in outcomes.iter_mut().zip(without_effect) {
+            if leaves_number && matches!(outcome, EndingOutcome::Ended | EndingOutcome::Repeated) {
+                *outcome = EndingOutcome::NoNumber;
+            }
         }
+        Ok(outcomes)
     }
 
     /// Counts the phone numbers in use that are not in a lasting key period, and so will become

@@ -180,6 +180,19 @@ pub(crate) fn number_records(
     Ok(History::read(store, periods, subject, Minute(u32::MAX))?.number_records())
 }
 
+/// Returns whether a subject confirmed a phone number in `minute` that has not been ended by the
+/// end of that minute.
+pub(crate) fn is_confirmed_and_kept(
+    store: &dyn ReadStore,
+    periods: &[NumberPeriod],
+    subject: &SubjectPseudonym,
+    minute: Minute,
+) -> Result<bool, StoreError> {
+    let history = History::read(store, periods, subject, minute)?;
+    let next = Minute(minute.0.saturating_add(1));
+    Ok(history.in_force(next) == Some(minute))
+}
+
 /// Returns the scope with an extra line for each carried phone number. A number is carried into a
 /// window if it was confirmed before the window and was still in force at its start.
 pub(crate) fn with_carried(
