@@ -43,4 +43,5 @@ pub mod search;
 pub mod submission;
 mod summary;
 
+pub use bailiwick_client::normalise::target;
 pub use summary::summary as order_summary;

@@ -19,6 +19,7 @@ use std::collections::BTreeMap;
 use bailiwick_api::request::RequestView;
 use bailiwick_client::intake::Intake;
 use bailiwick_client::large_files::submit_large_file;
+use bailiwick_client::normalise::target::{Reading, read_target};
 use bailiwick_client::{Cluster, TrustFile};
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_policy::Policy;
@@ -132,6 +133,7 @@ pub fn submit<'a>(
                 .map_err(SubmissionError::Namesake)?;
         }
         warnings.extend(recipient_warning(options.trust, &entered.request));
+        warnings.extend(doubtful_accounts_warning(&entered));
         let attachments = SealedAttachments::seal(&entered, files, options.forum_policy)?;
 
         let intake = Intake::new(cluster.clone());
@@ -218,6 +220,18 @@ fn choose_plan(entered: &mut Entered, same: Option<RequestView>, duplicates: Dup
         }
         _ => Plan::Enter,
     }
+}
+
+/// Warns if subjects that count as account ids look like phone numbers or IP addresses as courts write them.
+fn doubtful_accounts_warning(entered: &Entered) -> Option<Warning> {
+    let forum = Some(entered.request.forum);
+    let count = entered
+        .document
+        .accounts
+        .iter()
+        .filter(|subject| read_target(subject, forum) != Reading::AsWritten)
+        .count();
+    (count > 0).then_some(Warning::DoubtfulAccounts(count))
 }
 
 /// Warns if the trust file does not allow the request's recipient to receive records for its authority.

@@ -132,3 +132,19 @@ fn an_outage_while_sealing_is_not_an_alarm() {
     let failure = Failure::from(SubmissionError::Seal(error));
     assert_eq!(failure.kind, FailureKind::Unreachable, "{failure}");
 }
+
+#[test]
+fn an_account_id_that_looks_like_a_national_number_or_an_address_gets_a_warning() {
+    let mut entered = signed_order();
+    assert!(doubtful_accounts_warning(&entered).is_none());
+    let subjects = ["0171 3920077", "203.0.113.60, Port 43210", "+491713920077"];
+    entered
+        .document
+        .accounts
+        .extend(subjects.map(str::to_owned));
+    let warning = doubtful_accounts_warning(&entered);
+    assert!(
+        matches!(warning, Some(Warning::DoubtfulAccounts(2))),
+        "{warning:?}"
+    );
+}

@@ -23,6 +23,13 @@ pub enum Warning {
         /// The custody jurisdiction.
         jurisdiction: Jurisdiction,
     },
+    /// This many subjects were entered as account ids, although they look like phone numbers or IP addresses.
+    #[error(
+        "subjects that were entered as account ids, but look like phone numbers or IP addresses: {0}. If they are no \
+         account ids, do not answer that you hold no data: enter a search, with each number in international form \
+         (+49 171 3920077) and each address without its port or leading zeros"
+    )]
+    DoubtfulAccounts(usize),
     /// The vaults did not keep the cover note. The text gives the cause and the remedy.
     #[error("{0}")]
     CoverNote(String),
@@ -46,6 +53,7 @@ impl Warning {
         match self {
             Self::ReplacesIncomplete(_) => "replaces_incomplete",
             Self::RecipientNotAllowed { .. } => "recipient_not_allowed",
+            Self::DoubtfulAccounts(_) => "doubtful_accounts",
             Self::CoverNote(_) => "cover_note_missing",
             Self::MissingFiles { .. } => "files_missing",
         }
