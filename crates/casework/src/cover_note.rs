@@ -12,14 +12,18 @@
 //! that was approved. A vault can withhold the note, but the recipient still sees that the answer
 //! must be encrypted. Approvers do not see the note, so only intake vouches for its contents.
 
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+
+use bailiwick_answer::cover::AddressUse;
 use bailiwick_api::request::RequestView;
 use bailiwick_client::Cluster;
 use bailiwick_client::large_files::{read_large_file, submit_large_file};
 use bailiwick_envelope::order::{COVER_NOTE_FILE, OrderDocument, SealedFile};
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
-use bailiwick_envelope::{HashTag, HpkeTag, hash};
+use bailiwick_envelope::{Canonical, HashTag, HpkeTag, hash};
 use bailiwick_intake::Mail;
-use bailiwick_policy::Order;
+use bailiwick_policy::{IntakeFindings, Order};
 use bailiwick_service::failure::{Failure, OrFail};
 use bailiwick_threshold::{DecapsulationKey, Identifier, PseudonymKey, hpke, named_pseudonym};
 use bailiwick_types::account::{stored, unmarked};
@@ -41,6 +45,9 @@ const MUST_ENCRYPT: &[u8; 8] = b"encrypt:";
 pub struct CoverNote {
     /// The subjects of the request.
     pub people: People,
+    /// The order's IP addresses by which subjects were found.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub addresses: BTreeMap<IpAddr, AddressNote>,
     /// The accounts, numbers and addresses that the order names and the request does not.
     pub left_out: Vec<String>,
     /// The authority's name, as it wrote it.
@@ -62,6 +69,25 @@ pub struct CoverNote {
     /// The random salt that the request had before it was bound to this cover note. It prevents
     /// guessing the note's contents from the note's hash.
     salt: Digest,
+}
+
+/// What intake knows about an IP address by which a subject was found.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct AddressNote {
+    /// The ports and times that the order names with the address.
+    pub uses: Vec<AddressUse>,
+    /// How many accounts the search found.
+    pub accounts_found: Option<usize>,
+}
+
+impl AddressNote {
+    fn add_use(&mut self, port: Option<u16>, at: Option<Timestamp>) {
+        let address_use = AddressUse { port, at };
+        if address_use != AddressUse::default() && !self.uses.contains(&address_use) {
+            self.uses.push(address_use);
+        }
+    }
 }
 
 bailiwick_types::debug_as!(CoverNote as note: "CoverNote({} people, redacted)", note.people.len());
@@ -92,6 +118,10 @@ impl CoverNote {
                 Some(earlier) => format!("{earlier}, {subject}"),
                 None => subject.clone(),
             });
+            if let Ok(address) = subject.parse() {
+                note.addresses.entry(address).or_default().accounts_found =
+                    entered.account_counts.get(&address).copied();
+            }
         }
         for file in files {
             match Mail::parse(file) {
@@ -102,7 +132,25 @@ impl CoverNote {
                 None => note.read_file(file),
             }
         }
+        let case = entered.document.case.as_ref();
+        if let Some(Ok(findings)) = case.map(|case| IntakeFindings::from_bytes(&case.findings)) {
+            note.read_findings(&findings);
+        }
         Some(note.bind(&mut entered.request))
+    }
+
+    /// Adds the ports and times from a clerk's findings, unless the authority's own message has
+    /// stated a port for that address.
+    fn read_findings(&mut self, findings: &IntakeFindings) {
+        for (address, noted) in &mut self.addresses {
+            if noted.uses.iter().all(|stated| stated.port.is_none()) {
+                for point in &findings.points {
+                    if point.address.to_canonical() == *address {
+                        noted.add_use(point.port, point.at);
+                    }
+                }
+            }
+        }
     }
 
     /// Builds a note from the accounts and the order in `document`.
@@ -204,6 +252,13 @@ impl CoverNote {
                 .get_or_insert_default()
                 .push(file.to_vec());
         } else if let Ok(received) = bailiwick_intake::read(file) {
+            for identifier in received.parts.iter().flat_map(|part| &part.identifiers) {
+                if let bailiwick_intake::Identifier::Address(stated) = identifier
+                    && let Some(noted) = self.addresses.get_mut(&stated.address)
+                {
+                    noted.add_use(stated.port, stated.at);
+                }
+            }
             let said = OrderSaid::from_received(&received);
             self.authority = self.authority.take().or(said.authority);
             self.address = self.address.take().or(said.address);
@@ -329,6 +384,33 @@ mod tests {
         );
         assert!(open(&forged).is_err());
         assert!(!must_encrypt(&request));
+    }
+
+    #[test]
+    fn the_orders_port_comes_from_its_message_or_else_from_the_findings() {
+        let form = r#"
+            form = "epoc"
+            authority = { state = "BE", issuing = "Tribunal de Liège", issuing_file = "2026/4711" }
+            identifiers = { ip_addresses = ["203.0.113.7:52002 2026-12-01T08:00:00Z"] }
+            data = { subscriber = true }
+            issuing = { kind = "court", date = 2026-12-21 }
+        "#;
+        let findings = r#"{"points": [{"address": "203.0.113.7", "port": 1}, {"address": "203.0.113.8", "port": 2},
+                                      {"address": "203.0.113.9", "port": 3}]}"#;
+        let mut note = CoverNote::default();
+        for address in ["203.0.113.7", "203.0.113.8"] {
+            note.addresses.entry(address.parse().unwrap()).or_default();
+        }
+        note.read_file(form.as_bytes());
+        note.read_findings(&IntakeFindings::parse(findings).unwrap());
+        let note: CoverNote = serde_json::from_slice(&serde_json::to_vec(&note).unwrap()).unwrap();
+        let ports: Vec<Option<u16>> = note
+            .addresses
+            .values()
+            .flat_map(|noted| &noted.uses)
+            .map(|address_use| address_use.port)
+            .collect();
+        assert_eq!(ports, [Some(52002), Some(2)]);
     }
 
     #[test]

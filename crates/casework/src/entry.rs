@@ -27,6 +27,7 @@ use bailiwick_types::account;
 use bailiwick_types::limits::REQUEST_LIFETIME;
 use bailiwick_types::{Category, Digest, Name, SubjectPseudonym, Timestamp};
 
+use super::found::AccountCounts;
 use super::search;
 
 /// The default limit on the number of records that a request may disclose.
@@ -67,6 +68,8 @@ pub struct Entered {
     pub ticket: Option<OrderTicket>,
     /// Proofs for the approvers that link the order's phone numbers and IP addresses to subjects.
     pub found: Option<FoundAccounts>,
+    /// How many accounts the search found for each IP address. Only the answer uses this.
+    pub account_counts: AccountCounts,
 }
 
 /// The part of an order that a request asks for.
@@ -326,6 +329,7 @@ impl Entry<'_> {
             document,
             ticket,
             found: asked.found,
+            account_counts: AccountCounts::new(),
         })
     }
 

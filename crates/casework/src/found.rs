@@ -9,6 +9,7 @@
 //! the proofs by itself.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::net::IpAddr;
 
 use bailiwick_client::numbers::NumberSpans;
 use bailiwick_client::search::SearchResult;
@@ -114,6 +115,26 @@ pub fn accounts_of(records: Vec<(String, FoundRecord)>) -> Result<FoundAccounts,
     } else {
         Err(FoundError::TooMany(records.len()))
     }
+}
+
+/// The number of accounts that a search found for each IP address of an order.
+pub type AccountCounts = BTreeMap<IpAddr, usize>;
+
+/// Counts the accounts that these searches found for each IP address of an order, whether or not
+/// the clerk chooses them.
+pub fn count_accounts(searches: &[FoundFile], order: &Order, key: &PseudonymKey) -> AccountCounts {
+    let window = order.scope.minutes();
+    let count = |subject: &String| {
+        let address = subject.parse().ok()?;
+        let accounts: BTreeSet<SubjectPseudonym> = searches
+            .iter()
+            .filter_map(|search| search.searched_for(subject, key))
+            .flat_map(|searched| searched.during(window).people)
+            .map(|person| person.subject)
+            .collect();
+        Some((address, accounts.len()))
+    };
+    order.scope.subjects.iter().filter_map(count).collect()
 }
 
 impl FoundFile {
@@ -608,6 +629,30 @@ mod tests {
         assert_eq!(subjects(&several, &[]), nobody);
         assert_eq!(subjects(&several, &["02020202"]), Ok(vec![2]));
         assert_eq!(subjects(&several, &["02"]), nobody, "too short to be sure");
+    }
+
+    #[test]
+    fn every_account_that_used_an_address_is_counted_once() {
+        let address = "203.0.113.7";
+        let key = PseudonymKey::new(1, [1; 32]);
+        let order = Order::parse(&ORDER.replace("account-4711", address)).expect("an order");
+        let search = |people: &[u8]| {
+            let mut searched = searched(people);
+            searched.identifier = Identifier::named(address)
+                .expect("no account")
+                .pseudonym(&key);
+            for person in &mut searched.people {
+                person.first = order.scope.from.to_string();
+            }
+            FoundFile {
+                format: FORMAT.to_owned(),
+                request: RequestId([1; 32]),
+                jurisdiction: "DE".parse().expect("a jurisdiction"),
+                searched: vec![searched],
+            }
+        };
+        let counts = count_accounts(&[search(&[1, 2]), search(&[2, 3])], &order, &key);
+        assert_eq!(counts, [(address.parse().expect("an address"), 3)].into());
     }
 
     /// A subject who got the number after the order's window must not be matched.

@@ -12,7 +12,7 @@ use bailiwick_api::desk::{
 };
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::entry::{Entered, Entry, read_package};
-use bailiwick_casework::found::{FoundError, FoundFile, FoundPerson, accounts_of};
+use bailiwick_casework::found::{FoundError, FoundFile, FoundPerson, accounts_of, count_accounts};
 use bailiwick_casework::order_summary;
 use bailiwick_casework::review::views;
 use bailiwick_casework::search::{check_recipient, needs_search, search_places};
@@ -167,9 +167,10 @@ pub(super) async fn enter_found(
     }
     let found = accounts_of(proofs)?;
     desk.check_officer(&desk.caller, &enter.package).await?;
-    let entered = desk.prepare(asked, &desk.caller, enter, &ask, |entry| {
+    let mut entered = desk.prepare(asked, &desk.caller, enter, &ask, |entry| {
         entry.prepare_found(enter, found)
     })?;
+    entered.account_counts = count_accounts(&searches, &order, key);
     let reply = desk
         .enter(&desk.caller, entered, enter, asked.arrival)
         .await?;

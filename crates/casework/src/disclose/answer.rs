@@ -2,9 +2,10 @@
 //! manifest. The input is the recipient's saved records, so a package can be rebuilt later.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 
-use bailiwick_answer::cover::{Cover, Lookup, Period};
+use bailiwick_answer::cover::{AddressSearch, Cover, Lookup, Period};
 use bailiwick_answer::package::{AnswerRecord, File, MANIFEST, NOT_KNOWN, package};
 use bailiwick_answer::{Heading, Language, pdf};
 use bailiwick_api::Refusal;
@@ -22,7 +23,7 @@ use super::encryption::AuthorityCertificate;
 use super::kept_packages::{ABOUT, ENCRYPTED, PackageDetails};
 use crate::correspondence::OrderSaid;
 use crate::correspondence::accounts::{self, People, Person, subjects, unnamed};
-use crate::cover_note::{CoverNote, must_encrypt};
+use crate::cover_note::{AddressNote, CoverNote, must_encrypt};
 use crate::files::write_new;
 use crate::keys::draw;
 use crate::profile::{Profile, recipient_key};
@@ -70,9 +71,11 @@ pub struct Answer {
     request: String,
     heading: Heading,
     language: Language,
-    /// The order's facts. The `asked` list is empty here, and is filled in when the package is
-    /// made.
+    /// The order's facts. The lists `asked` and `addresses` are empty here, and are filled in when
+    /// the package is made.
     cover: Cover,
+    /// What intake has noted about the IP addresses by which subjects were found.
+    addresses: BTreeMap<IpAddr, AddressNote>,
     /// The request's scope.
     scope: Vec<ScopeLine>,
     is_served: bool,
@@ -193,12 +196,14 @@ impl Answer {
                 ordered: note.period.map(|(from, to)| Period { from, to }),
                 is_current,
                 asked: Vec::new(),
+                addresses: Vec::new(),
                 left_out: note.left_out,
                 delivery: options
                     .delivery
                     .clone()
                     .or_else(|| profile.delivery.clone()),
             },
+            addresses: note.addresses,
             scope: view.request.scope.clone(),
             is_served: options.is_served,
             request: view.id.to_string(),
@@ -297,6 +302,38 @@ impl Answer {
         asked
     }
 
+    /// Lists the order's IP addresses that led to accounts which the letter names. That includes
+    /// accounts without records, because naming them also links them to the address.
+    fn address_searches(&self, lookups: &[Lookup], records: &[AnswerRecord]) -> Vec<AddressSearch> {
+        let people = self
+            .people
+            .iter()
+            .map(|(name, person)| (self.display_name(name, false), &person.found_by))
+            .filter(|(account, _)| lookups.iter().any(|lookup| lookup.account == *account));
+        let with_records = records
+            .iter()
+            .map(|record| (record.account.clone(), &record.found_by));
+        let mut accounts = BTreeMap::<IpAddr, BTreeSet<String>>::new();
+        for (account, found_by) in people.chain(with_records) {
+            let identifiers = found_by.as_deref().unwrap_or_default().split(", ");
+            for address in identifiers.filter_map(|identifier| identifier.parse().ok()) {
+                accounts.entry(address).or_default().insert(account.clone());
+            }
+        }
+        accounts
+            .into_iter()
+            .map(|(address, accounts)| {
+                let noted = self.addresses.get(&address).cloned().unwrap_or_default();
+                AddressSearch {
+                    address,
+                    ordered: noted.uses,
+                    accounts_found: noted.accounts_found,
+                    accounts: accounts.into_iter().collect(),
+                }
+            })
+            .collect()
+    }
+
     /// Returns instructions for looking up the accounts, if a subject's account is unknown and is
     /// needed. It is needed in a package for the authority, after a search, and when there are
     /// several subjects.
@@ -333,8 +370,10 @@ impl Answer {
         for record in &mut records {
             self.name(record);
         }
+        let asked = self.lookups(&records);
         let cover = Cover {
-            asked: self.lookups(&records),
+            addresses: self.address_searches(&asked, &records),
+            asked,
             ..self.cover.clone()
         };
         let made = package(
@@ -697,6 +736,47 @@ mod tests {
         assert_eq!(accounts_in(folder, "known"), ["alice"]);
         let table = std::fs::read_to_string(folder.join("known/records.csv")).unwrap();
         assert!(table.ends_with(",'+33612345678\n"), "{table}");
+    }
+
+    #[test]
+    fn an_account_that_an_address_led_to_is_never_named_without_its_port_or_a_warning() {
+        let folder = tempfile::tempdir().unwrap();
+        let profile = profile(folder.path());
+        let subject = SubjectPseudonym([1; 16]);
+        let mut note = CoverNote::default();
+        let person = note.people.entry(subject).or_default();
+        person.account = Some("neighbour".to_owned());
+        person.found_by = Some("+33199001214, 192.0.2.7".to_owned());
+        let noted = note
+            .addresses
+            .entry("192.0.2.7".parse().unwrap())
+            .or_default();
+        noted.accounts_found = Some(2);
+        noted.uses.push(bailiwick_answer::cover::AddressUse {
+            port: Some(52002),
+            at: None,
+        });
+        let options = AnswerOptions {
+            language: Some(Language::English),
+            ..AnswerOptions::default()
+        };
+        let answer = Answer::with_note(&profile, &view_about(&[subject]), &options, note).unwrap();
+        for (text, said) in [
+            (line(Some(&subject)), "08:00:00 4001 different port"),
+            (String::new(), "We do not know the port"),
+        ] {
+            let kept = Kept {
+                file: folder.path(),
+                text: &text,
+            };
+            let package = answer.make(&kept).unwrap();
+            let letter = pdf::text_of(&package.files[2].bytes)
+                .unwrap()
+                .replace('\n', " ");
+            for said in [said, "Accounts found: 2 Of these, in this answer: 1"] {
+                assert!(letter.contains(said), "{said}: {letter}");
+            }
+        }
     }
 
     /// Returns an ETSI order that contains `certificate`.

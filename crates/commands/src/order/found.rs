@@ -8,7 +8,7 @@ use std::path::Path;
 
 use bailiwick_casework::correspondence::found::{load as load_found, not_entered};
 use bailiwick_casework::files;
-use bailiwick_casework::found::accounts_of;
+use bailiwick_casework::found::{AccountCounts, accounts_of, count_accounts};
 use bailiwick_casework::order_file::{order_failure, read_order};
 use bailiwick_casework::profile::{Profile, policies, pseudonym_key};
 use bailiwick_casework::search::needs_search;
@@ -153,24 +153,27 @@ pub(super) fn check_recipient(trust: &JurisdictionTrust, recipient: &Name) -> Re
 }
 
 /// Reads the `--found` files, and returns the subjects that they identify in one jurisdiction, with
-/// the proofs that the approvers will check.
+/// the proofs that the approvers will check. Also returns how many accounts each IP address led to.
 pub(super) fn found_accounts(
     profile: &Profile,
     jurisdiction: Jurisdiction,
     options: &EnterOptions,
-) -> Result<FoundAccounts, Failure> {
+) -> Result<(FoundAccounts, AccountCounts), Failure> {
     let order = read_order(&options.file)?;
     let key = pseudonym_key(profile, jurisdiction)?;
     let asked = (!options.subjects.is_empty()).then_some(options.subjects.as_slice());
     let mut records = Vec::new();
+    let mut searches = Vec::new();
     for file in &options.found {
         let found = load_found(file)?;
         if found.jurisdiction == jurisdiction {
             let proofs = found.proofs(&order, asked, &key, &options.people);
             records.extend(proofs.map_err(|error| not_entered(file, error))?);
+            searches.push(found);
         }
     }
-    accounts_of(records).map_err(|error| not_entered(&options.file, error))
+    let accounts = accounts_of(records).map_err(|error| not_entered(&options.file, error))?;
+    Ok((accounts, count_accounts(&searches, &order, &key)))
 }
 
 /// Enters an order in each jurisdiction in which a search found a subject for its phone numbers or

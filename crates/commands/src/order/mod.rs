@@ -322,7 +322,12 @@ pub(super) fn prepare(
         recipient,
         |entry| match found {
             None => entry.prepare(&ask),
-            Some(found) => entry.prepare_found(&ask, found),
+            Some((found, account_counts)) => {
+                entry.prepare_found(&ask, found).map(|entered| Entered {
+                    account_counts,
+                    ..entered
+                })
+            }
         },
     )
 }
