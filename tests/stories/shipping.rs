@@ -22,6 +22,9 @@ async fn a_backend_and_its_log_shipper_lose_no_record() -> anyhow::Result<()> {
     let mut cluster = cluster(BINARY, &[]).await?;
     first_calls(&cluster).context("the first calls")?;
     one_bad_line(&cluster).await.context("one bad line")?;
+    endings_and_deletions(&cluster)
+        .await
+        .context("endings and deletions")?;
     number_as_account(&cluster)
         .await
         .context("a number as an account id")?;
@@ -111,6 +114,35 @@ async fn one_bad_line(cluster: &Running) -> anyhow::Result<()> {
     // The route takes more than the 2 MiB of the others.
     let (status, answer) = ingest(cluster, &("\n".repeat(3 << 20) + &good)).await?;
     ensure!(status == 200 && answer["duplicate"] == 1, "{answer}");
+    Ok(())
+}
+
+/// A shipper ends a number and deletes an account. An ending that leaves the number in force is refused.
+async fn endings_and_deletions(cluster: &Running) -> anyhow::Result<()> {
+    let start = (bailiwick_client::now().seconds() / 60 - 10) * 60;
+    let number = |second: u64| {
+        let phone = json!({ "number": "+493023125010", "confirmed_at": start + second });
+        json!({ "account": "leaver", "residence": "DE", "phone": phone })
+    };
+    let ending =
+        |second: u64| json!({ "account": "leaver", "residence": "DE", "ended_at": start + second });
+    let lines = format!("{}\n{}\n{}\n", ending(105), number(5), number(65));
+    let (status, answer) = ingest(cluster, &lines).await?;
+    let refusal = &answer["refusals"][0];
+    ensure!(status == 200 && answer["stored"] == 2, "{answer}");
+    ensure!(
+        refusal["record"] == 1 && refusal["error"]["code"] == "no_number",
+        "{answer}"
+    );
+
+    let deletion = json!({ "account": "leaver", "deleted_at": start + 180 });
+    let (status, answer) = ingest(cluster, &format!("{deletion}\n{}\n", ending(120))).await?;
+    ensure!(status == 200 && answer["stored"] == 2, "{answer}");
+    let (_, answer) = ingest(cluster, &number(150).to_string()).await?;
+    ensure!(
+        answer["refusals"][0]["error"]["code"] == "erased",
+        "{answer}"
+    );
     Ok(())
 }
 
