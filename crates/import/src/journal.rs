@@ -6,6 +6,8 @@
 //! all rows again, but stores nothing twice.
 
 use std::collections::BTreeMap;
+use std::fs::File;
+use std::io::BufReader;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
@@ -45,6 +47,14 @@ pub struct Progress {
     pub options: String,
 }
 
+impl Progress {
+    /// Returns whether the import derived its ids from file and line. Only the first release did so
+    /// without being asked, and only it recorded no cluster.
+    fn used_line_ids(&self) -> bool {
+        self.has_line_ids || self.cluster.is_none()
+    }
+}
+
 /// Tracks an import's progress, and writes the progress file.
 pub struct Journal {
     path: PathBuf,
@@ -80,9 +90,7 @@ impl Journal {
             Err(error) => return Err(error),
         }
         .filter(|before| before.digest == digest);
-        let has_line_ids = before
-            .as_ref()
-            .is_some_and(|before| before.has_line_ids || before.cluster.is_none());
+        let has_line_ids = before.as_ref().is_some_and(Progress::used_line_ids);
         let mut progress = before
             .filter(|before| cluster.is_some() && before.cluster == cluster)
             .unwrap_or_default();
@@ -141,6 +149,25 @@ impl Journal {
     /// Returns whether records without an id get one that is derived from the file and line.
     pub fn has_line_ids(&self) -> bool {
         self.progress.has_line_ids
+    }
+
+    /// Returns whether the first release may have imported this file without this import knowing.
+    /// That release left a progress file beside everything that it imported, so the sign is such a
+    /// progress file in the same folder.
+    pub fn may_have_lost_line_ids(&self) -> bool {
+        if self.has_line_ids() || self.answered() > 0 {
+            return false;
+        }
+        let Ok(neighbours) = std::fs::read_dir(self.path.with_file_name(".")) else {
+            return false;
+        };
+        neighbours
+            .filter_map(|neighbour| Some(neighbour.ok()?.path()))
+            .filter(|path| path.extension().is_some_and(|ending| ending == "progress"))
+            .filter(|path| path.is_file())
+            .filter_map(|path| File::open(path).ok())
+            .filter_map(|file| serde_json::from_reader(BufReader::new(file)).ok())
+            .any(|progress: Progress| progress.used_line_ids())
     }
 
     /// Records that all rows of a batch have an answer, and which lines were refused. Batches are
@@ -312,6 +339,25 @@ mod tests {
             journal.end().unwrap();
         }
         assert!(!open(&file, Digest([2; 32]), "a").has_line_ids());
+    }
+
+    #[test]
+    fn line_ids_are_suspected_only_where_the_first_release_has_imported() {
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("renamed.csv");
+        let is_suspected = || open(&file, FILE, "a").may_have_lost_line_ids();
+        assert!(!is_suspected(), "a first import");
+
+        let mut interrupted = open(&folder.path().join("other.csv"), FILE, "a");
+        interrupted.answer(0, 1000, vec![]).unwrap();
+        std::fs::write(folder.path().join("download.progress"), "50 %").unwrap();
+        assert!(!is_suspected(), "other progress files");
+
+        let earlier = format!("{{\"digest\":\"{FILE}\",\"lines\":2000}}");
+        std::fs::write(folder.path().join("records.csv.progress"), earlier).unwrap();
+        assert!(is_suspected());
+        let journal = open(&file, FILE, "a").with_line_ids(true);
+        assert!(!journal.may_have_lost_line_ids());
     }
 
     #[test]
