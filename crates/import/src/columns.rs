@@ -13,6 +13,11 @@ use bailiwick_service::failure::Failure;
 /// The column with the reason in a file of refused rows; an import ignores it.
 pub const REFUSED: &str = "refused";
 
+/// Returns whether a heading is that of the column [`REFUSED`].
+pub(super) fn is_refusal_heading(heading: &str) -> bool {
+    folded(heading) == REFUSED
+}
+
 /// A field of a record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Field {

@@ -780,6 +780,36 @@ async fn refused_rows_have_no_formulas_and_import_as_they_were() {
     assert_eq!((again.stored, again.duplicate), (0, 2));
 }
 
+/// Account ids that differ only in their apostrophes, in sorted order.
+const APOSTROPHE_ACCOUNTS: [&str; 4] = ["''@eve", "'@eve", "@eve", "@eve'"];
+
+fn apostrophe_table(residence: &str) -> String {
+    let rows = APOSTROPHE_ACCOUNTS
+        .map(|account| format!("{account},{residence},'+33199001201,2026-12-21T08:01:00Z\n"));
+    format!("account,residence,phone,confirmed_at\n{}", rows.concat())
+}
+
+#[tokio::test]
+async fn an_account_keeps_its_apostrophes() {
+    let records = stored(apostrophe_table("FR")).await;
+    let accounts: Vec<_> = records.iter().map(|(account, _)| account).collect();
+    assert_eq!(accounts, APOSTROPHE_ACCOUNTS);
+}
+
+#[tokio::test]
+async fn an_account_keeps_its_apostrophes_however_often_it_is_refused() {
+    let world = World::new();
+    let summary = world.import(apostrophe_table("XX")).await.unwrap();
+    assert_eq!(summary.refused, 4);
+    let refused_once = world.folder.path().join("records.refused.csv");
+    assert_eq!(import(&world.edge, &refused_once).await.unwrap().refused, 4);
+    let refused_twice = world.folder.path().join("records.refused-2.csv");
+    let text = std::fs::read_to_string(refused_twice).unwrap();
+    let records = stored(text.replace(",XX,", ",FR,")).await;
+    let accounts: Vec<_> = records.iter().map(|(account, _)| account).collect();
+    assert_eq!(accounts, APOSTROPHE_ACCOUNTS);
+}
+
 #[tokio::test]
 async fn a_prefix_length_shows_that_an_address_has_no_port() {
     let table = "account,residence,address,port,seen_at\n\

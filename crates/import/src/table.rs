@@ -18,7 +18,7 @@ use bailiwick_client::normalise::RecordRow;
 use csv::StringRecord;
 
 use super::cells::{CellForm, CellRows, SEPARATORS, first_row, line_ends};
-use super::columns::{Column, Field, Mapping};
+use super::columns::{Column, Field, Mapping, is_refusal_heading};
 use super::fault::FileFault;
 use super::source::{Line, Written};
 use super::text::PlainEncoding;
@@ -48,6 +48,8 @@ pub struct Layout {
     headings: Vec<String>,
     /// The meaning of each column.
     pub columns: Vec<Column>,
+    /// Whether an import wrote this table, with the rows that it refused.
+    has_refused_rows: bool,
     mapping: Mapping,
 }
 
@@ -103,6 +105,7 @@ impl Layout {
                 .iter()
                 .map(|heading| mapping.column(heading))
                 .collect(),
+            has_refused_rows: headings.iter().any(|heading| is_refusal_heading(heading)),
             headings,
             mapping: mapping.clone(),
         }
@@ -118,6 +121,16 @@ impl Layout {
 
     fn holds(&self, field: Field) -> bool {
         self.columns.contains(&Column::Holds(field))
+    }
+
+    /// Returns a cell without the apostrophe that keeps a spreadsheet from evaluating it. An account
+    /// id may really begin with an apostrophe, so it loses one only if an import has added it.
+    fn unmarked<'a>(&self, cell: &'a str, column: Option<&Column>) -> &'a str {
+        if column == Some(&Column::Holds(Field::Account)) && !self.has_refused_rows {
+            cell
+        } else {
+            without_text_mark(cell)
+        }
     }
 
     fn lacks_columns(&self) -> FileFault {
@@ -465,10 +478,10 @@ impl<R: Read> Rows<R> {
             let Column::Holds(field) = *column else {
                 continue;
             };
+            let cell = self.layout.unmarked(cell, Some(column));
             if field == Field::Account {
                 check_account(cell)?;
             }
-            let cell = without_text_mark(cell);
             if !is_missing(field, cell) {
                 field.put(&mut row, plain_value(field, cell.to_owned())?);
             }
@@ -486,8 +499,8 @@ impl<R: Read> Rows<R> {
         read
     }
 
-    /// Copies the row with its ignored columns emptied. Those can be long, and a batch keeps a
-    /// thousand rows in memory.
+    /// Copies the row without text marks, and with its ignored columns emptied. Those can be long,
+    /// and a batch keeps a thousand rows in memory.
     fn held_cells(&self) -> StringRecord {
         let columns = &self.layout.columns;
         let cells = || {
@@ -496,7 +509,7 @@ impl<R: Read> Rows<R> {
                 .enumerate()
                 .map(move |(at, cell)| match columns.get(at) {
                     Some(Column::LeftOut | Column::Unknown) => "",
-                    Some(Column::Holds(_)) | None => cell,
+                    column @ (Some(Column::Holds(_)) | None) => self.layout.unmarked(cell, column),
                 })
         };
         let bytes: usize = cells().map(str::len).sum();

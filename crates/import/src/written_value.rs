@@ -147,20 +147,22 @@ pub(super) fn saved_as_fraction() -> FieldError {
     FieldError::new("account", FieldErrorCode::Rounded, message)
 }
 
-/// Returns whether a spreadsheet would evaluate a cell as a formula.
-fn is_formula(cell: &str) -> bool {
-    cell.starts_with(['=', '+', '-', '@', '\t', '\r'])
+/// Returns whether a spreadsheet would evaluate a cell as a formula, or the cell looks like such a
+/// formula that already has a mark. Marking both keeps `@eve` and `'@eve` apart.
+fn needs_text_mark(cell: &str) -> bool {
+    cell.trim_start_matches('\'')
+        .starts_with(['=', '+', '-', '@', '\t', '\r'])
 }
 
 /// Puts an apostrophe before a cell that a spreadsheet would otherwise evaluate.
 pub(super) fn with_text_mark(cell: &str) -> String {
-    let mark = if is_formula(cell) { "'" } else { "" };
+    let mark = if needs_text_mark(cell) { "'" } else { "" };
     format!("{mark}{cell}")
 }
 
 /// Removes the apostrophe that [`with_text_mark`] adds.
 pub(super) fn without_text_mark(cell: &str) -> &str {
     cell.strip_prefix('\'')
-        .filter(|rest| is_formula(rest))
+        .filter(|rest| needs_text_mark(rest))
         .unwrap_or(cell)
 }
