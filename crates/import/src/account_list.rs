@@ -116,7 +116,7 @@ pub fn look_in(
     key: &PseudonymKey,
     asked: BTreeSet<SubjectPseudonym>,
 ) -> Result<Looked, FileFault> {
-    let list: Arc<[u8]> = unpacked(list, UNPACKED_BYTES)?.into();
+    let list: Arc<[u8]> = decompress(list, UNPACKED_BYTES)?.into();
     let encoding = std::str::from_utf8(&list).is_err().then_some(WINDOWS_1252);
     let open = || Text::new(Box::new(Cursor::new(list.clone())), encoding);
     let fault = |error| FileFault::of_read(&error, 1);
@@ -125,7 +125,7 @@ pub fn look_in(
 }
 
 /// Unpacks a list if it is compressed, and refuses it if it grows beyond `limit` bytes.
-fn unpacked(list: Vec<u8>, limit: u64) -> Result<Vec<u8>, FileFault> {
+fn decompress(list: Vec<u8>, limit: u64) -> Result<Vec<u8>, FileFault> {
     if !list.starts_with(&text::GZIP) {
         return Ok(list);
     }
@@ -161,7 +161,7 @@ fn search(
         looked.lines = line;
         let account = cells.get(form.column).unwrap_or_default();
         check_value(account, Field::Account, line)?;
-        for spelling in stored_as(account) {
+        for spelling in stored_spellings(account) {
             let subject = pseudonym(key, &spelling);
             if asked.remove(&subject) {
                 looked.accounts.insert(subject, spelling);
@@ -172,7 +172,7 @@ fn search(
 }
 
 /// Returns the spellings of an account id under which its records may be stored.
-fn stored_as(account: &str) -> Vec<String> {
+fn stored_spellings(account: &str) -> Vec<String> {
     // Take a shortcut for plain ASCII ids, which have only one spelling, because a list may have
     // millions.
     if account.is_ascii() && plain(account).len() == account.len() {
@@ -204,10 +204,10 @@ impl ListForm {
                 SEPARATORS
                     .into_iter()
                     .chain(named_separator(head))
-                    .find_map(|separator| Self::headed(line, text, separator, column))
+                    .find_map(|separator| Self::from_heading(line, text, separator, column))
             })
         };
-        if let Some(form) = Self::headed(line, text, NONE, account_column)
+        if let Some(form) = Self::from_heading(line, text, NONE, account_column)
             .or_else(|| table(account_column))
             .or_else(|| table(other_column))
         {
@@ -231,7 +231,7 @@ impl ListForm {
     }
 
     /// Returns the list's format if the first row of `text` is a heading with an account column.
-    fn headed(line: u64, text: &str, separator: u8, column: FindColumn) -> Option<Self> {
+    fn from_heading(line: u64, text: &str, separator: u8, column: FindColumn) -> Option<Self> {
         let (form, cells) = first_row(text, separator);
         Some(Self {
             cells: form,
@@ -249,7 +249,7 @@ mod tests {
     /// Searches for `zoe` and `josé` in a list with this content.
     fn looked(text: &str) -> Result<Vec<String>, Failure> {
         let key = PseudonymKey::new(1, [1; 32]);
-        let asked = ["zoe", "jos\u{e9}"].map(|one| pseudonym(&key, one));
+        let asked = ["zoe", "jos\u{e9}"].map(|account| pseudonym(&key, account));
         let file = tempfile::NamedTempFile::new().unwrap();
         std::fs::write(file.path(), text).unwrap();
         let mut found: Vec<String> = look(file.path(), &key, asked.into())?
@@ -301,8 +301,8 @@ mod tests {
             assert!(looked.accounts.values().eq(["jos\u{e9}"]));
         }
         let length = text.len() as u64;
-        assert!(unpacked(packed.clone(), length).is_ok());
-        assert!(unpacked(packed, length - 1).is_err());
+        assert!(decompress(packed.clone(), length).is_ok());
+        assert!(decompress(packed, length - 1).is_err());
     }
 
     /// A file in the wrong format must cause an error, and not a report that the account is

@@ -147,7 +147,7 @@ pub struct Mapping {
     said: BTreeMap<String, ColumnOverride>,
     ignores_unknown: bool,
     has_endings: bool,
-    ignored: Ignored,
+    ignored: IgnoredColumns,
 }
 
 /// The maximum number of ignored columns that are named. JSON objects can have any number of keys.
@@ -156,21 +156,21 @@ const NAMED_COLUMNS: usize = 50;
 /// The columns that `--ignore-unknown` has dropped so far. All clones of a mapping share them, and
 /// they do not affect whether two mappings are equal.
 #[derive(Clone, Debug, Default)]
-struct Ignored(Arc<Mutex<BTreeSet<String>>>);
+struct IgnoredColumns(Arc<Mutex<BTreeSet<String>>>);
 
-impl Ignored {
+impl IgnoredColumns {
     fn lock(&self) -> MutexGuard<'_, BTreeSet<String>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl PartialEq for Ignored {
+impl PartialEq for IgnoredColumns {
     fn eq(&self, _: &Self) -> bool {
         true
     }
 }
 
-impl Eq for Ignored {}
+impl Eq for IgnoredColumns {}
 
 /// One `--map` option, which gives the meaning of a heading.
 #[derive(Clone, Debug)]

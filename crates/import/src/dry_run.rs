@@ -117,7 +117,7 @@ async fn check_rows(
             let answer = match line.record {
                 Ok(record) if record.id.is_some() => answers.next().map(|answer| ids.check(answer)),
                 Ok(_) => answers.next(),
-                Err(error) => Some(refused(error)),
+                Err(error) => Some(refused_record(error)),
             };
             // There is one answer for each record.
             if let Some(answer) = answer {
@@ -127,7 +127,7 @@ async fn check_rows(
     }
 }
 
-fn refused(error: FieldError) -> CheckedRecord {
+fn refused_record(error: FieldError) -> CheckedRecord {
     CheckedRecord {
         record: None,
         custody: None,
@@ -155,7 +155,7 @@ impl GivenIds {
             Some(known) if *known != record => {
                 let message =
                     "an earlier record of the file has this id: give each record its own, or none";
-                refused(FieldError::new("id", FieldErrorCode::Conflict, message))
+                refused_record(FieldError::new("id", FieldErrorCode::Conflict, message))
             }
             Some(_) => checked,
             None => {

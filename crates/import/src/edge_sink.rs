@@ -37,7 +37,7 @@ impl EdgeSink {
         }
     }
 
-    fn idle(&self) -> std::sync::MutexGuard<'_, Vec<EdgeClient>> {
+    fn lock_idle_clients(&self) -> std::sync::MutexGuard<'_, Vec<EdgeClient>> {
         self.idle
             .lock()
             .expect("nothing panics while it holds the idle connections")
@@ -46,7 +46,7 @@ impl EdgeSink {
 
 impl Sink for EdgeSink {
     async fn put(&self, records: Vec<RecordInput>) -> Result<Vec<RecordResult>, Failure> {
-        let kept = self.idle().pop();
+        let kept = self.lock_idle_clients().pop();
         let edge = kept.unwrap_or_else(|| self.first.clone());
         let put = if self.has_endings {
             let records = records.into_iter().map(ending).collect();
@@ -54,7 +54,7 @@ impl Sink for EdgeSink {
         } else {
             edge.put(&PutRecords { records }).await
         };
-        self.idle().push(edge);
+        self.lock_idle_clients().push(edge);
         put.map(|reply| reply.results)
             .map_err(|error| edge_failure(&error))
     }

@@ -41,7 +41,7 @@ impl Default for FakeEdge {
             ranges: RangePolicy {
                 allow_documentation: true,
             },
-            served: ["FR", "DE", "US"].map(|code| code.parse().unwrap()).into(),
+            served: ["FR", "DE", "US"].map(|name| name.parse().unwrap()).into(),
             unknown: Some("US".parse().unwrap()),
             unserved: Unserved::Refuse,
             ..Rules::default()

@@ -99,12 +99,12 @@ impl RefusedRows {
             Some(_) => "csv",
             None => "ndjson",
         };
-        let original = original(file);
+        let original = original_file(file);
         // The name `<FILE>.refused.csv`, without a number, is reserved for rows refused from the
         // original file. Rows refused again get a numbered name.
         let first = if original.is_some() { 2 } else { 1 };
         let origin = match original {
-            Some(_) => origin(file),
+            Some(_) => origin_comment(file),
             None => String::new(),
         };
         let original = original.as_deref().unwrap_or(file);
@@ -116,9 +116,9 @@ impl RefusedRows {
                 _ => beside(original, &format!(".refused-{number}.{ending}")),
             };
             match delete_unchanged(&path, &origin)? {
-                Earlier::Nothing => free = free.or(Some(path)),
-                Earlier::Changed if path != file => changed.push(path),
-                Earlier::Changed | Earlier::OfAnother => {}
+                NameState::Free => free = free.or(Some(path)),
+                NameState::Changed if path != file => changed.push(path),
+                NameState::Changed | NameState::OtherSource => {}
             }
         }
         let full =
@@ -174,7 +174,7 @@ impl RefusedRows {
         file.write_all(&bytes)?;
         file.sync_data()?;
         self.written.update(&bytes);
-        self.seal()
+        self.save_checksum()
     }
 
     /// Writes the start of a table: its byte order mark, if any, and the heading.
@@ -187,7 +187,7 @@ impl RefusedRows {
             Column::LeftOut | Column::Unknown => None,
         });
         text.extend_from_slice(table.encoding.mark().as_bytes());
-        row(text, table.separator, once(REFUSED).chain(names))
+        write_row(text, table.separator, once(REFUSED).chain(names))
     }
 
     fn write(&self, line: &RefusedLine, text: &mut Vec<u8>) -> std::io::Result<()> {
@@ -203,11 +203,14 @@ impl RefusedRows {
                             Some(Column::LeftOut | Column::Unknown) => None,
                             None => Some(cell),
                         });
-                row(text, table.separator, once(why.as_str()).chain(kept))
+                write_row(text, table.separator, once(why.as_str()).chain(kept))
             }
-            (Written::Cells(cells), None) => row(text, b',', once(why.as_str()).chain(cells)),
+            (Written::Cells(cells), None) => write_row(text, b',', once(why.as_str()).chain(cells)),
             (Written::Json(bytes), _) => {
-                serde_json::to_writer(&mut *text, &object(why, bytes, line, &self.mapping))?;
+                serde_json::to_writer(
+                    &mut *text,
+                    &refused_object(why, bytes, line, &self.mapping),
+                )?;
                 text.push(b'\n');
                 Ok(())
             }
@@ -216,7 +219,7 @@ impl RefusedRows {
 
     /// Saves the checksum of the file of refused rows. If the checksum is lost, a later import
     /// assumes that the user edited the file, and keeps it.
-    fn seal(&self) -> std::io::Result<()> {
+    fn save_checksum(&self) -> std::io::Result<()> {
         let digest = Digest(self.written.clone().finalize().into());
         let name = self.path.file_name().unwrap_or_default().display();
         let mut options = OpenOptions::new();
@@ -231,7 +234,7 @@ const CHECKSUM_SUFFIX: &str = ".sha256";
 
 /// Returns the original file for a file of refused rows. For example, `users.csv.refused.csv` and
 /// `users.csv.refused-2.csv` both give `users.csv`.
-fn original(file: &Path) -> Option<PathBuf> {
+fn original_file(file: &Path) -> Option<PathBuf> {
     let (name, ending) = file.file_name()?.to_str()?.rsplit_once('.')?;
     let (original, number) = name.rsplit_once(".refused")?;
     let is_number = |text: &str| text.parse::<u32>().is_ok();
@@ -242,44 +245,44 @@ fn original(file: &Path) -> Option<PathBuf> {
 }
 
 /// Builds the line that names the source of the refused rows. `sha256sum` treats it as a comment.
-fn origin(file: &Path) -> String {
+fn origin_comment(file: &Path) -> String {
     let name = file.file_name().unwrap_or_default().display();
     format!("# refused rows of {name}\n")
 }
 
 /// The state of a file name that an earlier run may have used.
-enum Earlier {
+enum NameState {
     /// The name is free for a new file of refused rows, because no such file existed or it has been
     /// deleted.
-    Nothing,
+    Free,
     /// The user has edited this file of refused rows since an earlier import wrote it.
     Changed,
     /// The file has the refused rows of a different source file.
-    OfAnother,
+    OtherSource,
 }
 
 /// Deletes an earlier run's file and its checksum, if the file is unchanged and has rows from the
 /// same source.
-fn delete_unchanged(path: &Path, origin: &str) -> std::io::Result<Earlier> {
-    let seal = beside(path, CHECKSUM_SUFFIX);
+fn delete_unchanged(path: &Path, origin: &str) -> std::io::Result<NameState> {
+    let checksum_file = beside(path, CHECKSUM_SUFFIX);
     let missing = |error: &std::io::Error| error.kind() == ErrorKind::NotFound;
     match digest(path) {
         Err(error) if missing(&error) => {}
         Err(error) => return Err(error),
         Ok(digest) => {
-            let sealed = std::fs::read_to_string(&seal).unwrap_or_default();
-            if !sealed.starts_with(&digest.to_string()) {
-                return Ok(Earlier::Changed);
+            let checksum = std::fs::read_to_string(&checksum_file).unwrap_or_default();
+            if !checksum.starts_with(&digest.to_string()) {
+                return Ok(NameState::Changed);
             }
-            if sealed.split_once('\n').map_or("", |(_, origin)| origin) != origin {
-                return Ok(Earlier::OfAnother);
+            if checksum.split_once('\n').map_or("", |(_, origin)| origin) != origin {
+                return Ok(NameState::OtherSource);
             }
             std::fs::remove_file(path)?;
         }
     }
-    match std::fs::remove_file(&seal) {
+    match std::fs::remove_file(&checksum_file) {
         Err(error) if !missing(&error) => Err(error),
-        _ => Ok(Earlier::Nothing),
+        _ => Ok(NameState::Free),
     }
 }
 
@@ -290,7 +293,7 @@ pub(super) fn beside(file: &Path, suffix: &str) -> PathBuf {
     PathBuf::from(path)
 }
 
-fn row<'a>(
+fn write_row<'a>(
     text: &mut Vec<u8>,
     separator: u8,
     cells: impl Iterator<Item = &'a str>,
@@ -303,7 +306,7 @@ fn row<'a>(
     writer.flush()
 }
 
-fn object(why: String, bytes: &[u8], line: &RefusedLine, mapping: &Mapping) -> Value {
+fn refused_object(why: String, bytes: &[u8], line: &RefusedLine, mapping: &Mapping) -> Value {
     let mut object = Map::new();
     object.insert(REFUSED.to_owned(), why.into());
     match serde_json::from_slice(bytes) {

@@ -84,7 +84,7 @@ impl LongIds {
         }
         let number = plain(account);
         let has_all_digits = number.trim_end_matches('0').len() == FLOAT_DIGITS;
-        if !is_of_float(number) {
+        if !survives_float(number) {
             self.has_exact = true;
         } else if has_all_digits
             && number.len() > FLOAT_DIGITS
@@ -129,7 +129,7 @@ fn is_inexact(account: &str) -> bool {
 }
 
 /// Returns whether a number's text is unchanged by a round trip through `f64`.
-fn is_of_float(number: &str) -> bool {
+fn survives_float(number: &str) -> bool {
     number
         .parse::<f64>()
         .is_ok_and(|float| float.to_string() == number)

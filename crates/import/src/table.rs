@@ -71,18 +71,18 @@ impl Layout {
             let Some(layout) = separators
                 .clone()
                 .rev()
-                .map(|separator| Self::of(line, text, separator, mapping))
-                .max_by_key(Self::known)
-                .filter(|layout| layout.known() > 0)
+                .map(|separator| Self::from_heading(line, text, separator, mapping))
+                .max_by_key(Self::count_known_fields)
+                .filter(|layout| layout.count_known_fields() > 0)
             else {
                 continue;
             };
-            if names_records(&layout.columns) {
+            if has_required_columns(&layout.columns) {
                 return layout.check();
             }
             if nearest
                 .as_ref()
-                .is_none_or(|nearest| nearest.known() < layout.known())
+                .is_none_or(|nearest| nearest.count_known_fields() < layout.count_known_fields())
             {
                 nearest = Some(layout);
             }
@@ -94,7 +94,7 @@ impl Layout {
     }
 
     /// Builds the layout that results if the first row of `text` is the heading.
-    fn of(line: u64, text: &str, separator: u8, mapping: &Mapping) -> Self {
+    fn from_heading(line: u64, text: &str, separator: u8, mapping: &Mapping) -> Self {
         let (form, cells) = first_row(text, separator);
         let headings: Vec<String> = cells.iter().map(|cell| cell.trim().to_owned()).collect();
         Self {
@@ -113,13 +113,13 @@ impl Layout {
 
     /// Scores the row as a heading, by its number of recognised fields. `ID` does not count,
     /// because in a data row it may be Indonesia's code.
-    fn known(&self) -> usize {
-        held(&self.columns)
+    fn count_known_fields(&self) -> usize {
+        field_columns(&self.columns)
             .filter(|(_, field)| *field != Field::Id)
             .count()
     }
 
-    fn holds(&self, field: Field) -> bool {
+    fn has_column(&self, field: Field) -> bool {
         self.columns.contains(&Column::Holds(field))
     }
 
@@ -134,7 +134,7 @@ impl Layout {
     }
 
     fn lacks_columns(&self) -> FileFault {
-        let lacks = match self.holds(Field::Account) {
+        let lacks = match self.has_column(Field::Account) {
             true if self.mapping.has_endings() => "ended_at",
             true => "phone and no column address",
             false => "account",
@@ -183,7 +183,7 @@ impl Layout {
             ));
         }
         for (field, time) in IDENTIFIERS {
-            if self.holds(field) && !self.holds(time) {
+            if self.has_column(field) && !self.has_column(time) {
                 let cause = format!(
                     "the heading has a column {}, but no column {}",
                     field.name(),
@@ -207,10 +207,10 @@ impl Layout {
             return Ok(false);
         }
         let columns: Vec<Column> = cells.iter().map(|cell| self.mapping.column(cell)).collect();
-        if !names_records(&columns) {
+        if !has_required_columns(&columns) {
             return Ok(false);
         }
-        if held(&columns).eq(held(&self.columns)) {
+        if field_columns(&columns).eq(field_columns(&self.columns)) {
             Ok(true)
         } else {
             Err(FileFault::new(
@@ -238,7 +238,7 @@ impl Layout {
 
     /// Returns the text in a field's column of `line`, ignoring any quotes.
     fn cell<'a>(&self, line: &'a str, field: Field) -> Option<&'a str> {
-        let (at, _) = held(&self.columns).find(|(_, held)| *held == field)?;
+        let (at, _) = field_columns(&self.columns).find(|(_, held)| *held == field)?;
         line.split(char::from(self.form.separator)).nth(at)
     }
 }
@@ -332,7 +332,7 @@ fn has_year(text: &str) -> bool {
 }
 
 /// Returns the index and field of each column that is mapped to a field.
-fn held(columns: &[Column]) -> impl Iterator<Item = (usize, Field)> {
+fn field_columns(columns: &[Column]) -> impl Iterator<Item = (usize, Field)> {
     columns
         .iter()
         .enumerate()
@@ -366,7 +366,7 @@ fn counts_rows(cells: &StringRecord) -> bool {
 
 /// Returns whether these columns are enough to import a row: an account, and a phone number, an IP
 /// address or the time at which a number was given up.
-fn names_records(columns: &[Column]) -> bool {
+fn has_required_columns(columns: &[Column]) -> bool {
     let holds = |field| columns.contains(&Column::Holds(field));
     holds(Field::Account)
         && [Field::Phone, Field::Address, Field::EndedAt]
@@ -436,7 +436,7 @@ impl<R: Read> Rows<R> {
                 return Ok(Some(Line {
                     number,
                     record: self.record(),
-                    written: Written::Cells(self.held_cells()),
+                    written: Written::Cells(self.copy_used_cells()),
                 }));
             }
         }
@@ -501,7 +501,7 @@ impl<R: Read> Rows<R> {
 
     /// Copies the row without text marks, and with its ignored columns emptied. Those can be long,
     /// and a batch keeps a thousand rows in memory.
-    fn held_cells(&self) -> StringRecord {
+    fn copy_used_cells(&self) -> StringRecord {
         let columns = &self.layout.columns;
         let cells = || {
             self.cells

@@ -187,7 +187,7 @@ impl Text {
     }
 
     /// Builds the fault for invalid input that follows `decoded` valid bytes of the current chunk.
-    fn malformed(&self, decoded: usize) -> FileFault {
+    fn malformed_input_fault(&self, decoded: usize) -> FileFault {
         let before = &self.decoded[..decoded];
         let count = |end| before.iter().filter(|byte| **byte == end).count() as u64;
         let feeds = count(b'\n');
@@ -217,7 +217,7 @@ impl Text {
             );
             self.bytes.consume(read);
             if let DecoderResult::Malformed(..) = result {
-                return Err(self.malformed(written).into());
+                return Err(self.malformed_input_fault(written).into());
             }
             let decoded = &mut self.decoded[..written];
             self.to = if decoded.contains(&MARK[0]) {

@@ -135,7 +135,7 @@ pub(super) enum TimeFault {
 
 impl TimeFault {
     /// Chooses the most specific fault for a text that could not be parsed as a time.
-    fn of(text: &str) -> Self {
+    fn classify(text: &str) -> Self {
         let is_digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
         let (whole, fraction) = text.split_once(['.', ',']).unwrap_or((text, ""));
         let is_number = is_digits(whole) && is_digits(fraction);
@@ -209,7 +209,7 @@ impl Times {
         }
         let Some(written) = WrittenTime::parse(text) else {
             return match fault {
-                ParseTimeError::Form => Err(TimeFault::of(text)),
+                ParseTimeError::Form => Err(TimeFault::classify(text)),
                 _ => Ok(None),
             };
         };
@@ -350,7 +350,7 @@ impl ColumnForms {
         }
         let Some(written) = WrittenTime::parse(text) else {
             self.unreadable
-                .get_or_insert_with(|| (line, TimeFault::of(text)));
+                .get_or_insert_with(|| (line, TimeFault::classify(text)));
             return;
         };
         let order = match written.date {

@@ -155,7 +155,11 @@ fn the_line_that_tells_the_order_is_named() {
     ] {
         std::fs::write(&path, table(&dates)).unwrap();
         let survey = survey(&path, &Reading::default(), &options(None, "UTC")).unwrap();
-        let shown: Vec<String> = survey.times.shown().map(|one| one.to_string()).collect();
+        let shown: Vec<String> = survey
+            .times
+            .shown()
+            .map(|order| order.to_string())
+            .collect();
         assert!(shown.len() == 1 && shown[0].ends_with(said), "{shown:?}");
     }
 }

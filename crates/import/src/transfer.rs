@@ -117,7 +117,7 @@ impl fmt::Display for Places {
         let places: Vec<String> = self
             .0
             .iter()
-            .map(|(code, count)| format!("{code} {count}"))
+            .map(|(jurisdiction, count)| format!("{jurisdiction} {count}"))
             .collect();
         formatter.write_str(&places.join(", "))
     }
@@ -141,13 +141,13 @@ impl Summary {
         self.stored + self.duplicate + self.refused + self.unknown
     }
 
-    fn add(&mut self, batch: &Answered) {
+    fn add(&mut self, batch: &BatchResults) {
         self.stored += batch.stored;
         self.duplicate += batch.duplicate;
         self.unknown += batch.unknown;
         self.fallback += batch.fallback;
-        for (code, count) in &batch.places.0 {
-            *self.places.0.entry(code.clone()).or_default() += count;
+        for (jurisdiction, count) in &batch.places.0 {
+            *self.places.0.entry(jurisdiction.clone()).or_default() += count;
         }
         for line in &batch.refused {
             self.refuse(line.line, &line.error);
@@ -184,19 +184,19 @@ struct Batch {
     /// row's line.
     last: u64,
     /// The rows that have no definite answer yet.
-    pending: Vec<Pending>,
+    pending: Vec<PendingRow>,
     /// The results of the rows that have an answer.
-    answered: Answered,
+    answered: BatchResults,
 }
 
-struct Pending {
+struct PendingRow {
     line: u64,
     record: RecordInput,
     written: Written,
 }
 
 #[derive(Default)]
-struct Answered {
+struct BatchResults {
     stored: u64,
     duplicate: u64,
     refused: Vec<RefusedLine>,
@@ -219,11 +219,10 @@ pub async fn transfer<S: Sink>(
     pace: Pace,
     watch: impl FnMut(&Summary),
 ) -> Result<Summary, Failure> {
-    let kept = (&mut *journal, refused);
-    let moved = send_due(sink, source, digest, kept, pace, watch).await;
+    let result = send_due(sink, source, digest, journal, refused, pace, watch).await;
     // Save the progress even after a failure, so that the next run continues from here.
     let saved = journal.save().map_err(|error| journal_failed(&error));
-    let mut summary = moved?;
+    let mut summary = result?;
     // Sort by line, because batches are answered in any order.
     summary.reasons.sort_by_key(|reason| reason.first_line);
     saved.map(|()| summary)
@@ -233,7 +232,8 @@ async fn send_due<S: Sink>(
     sink: Arc<S>,
     mut source: Source,
     digest: Digest,
-    (journal, refused): (&mut Journal, &mut RefusedRows),
+    journal: &mut Journal,
+    refused: &mut RefusedRows,
     pace: Pace,
     mut watch: impl FnMut(&Summary),
 ) -> Result<Summary, Failure> {
@@ -243,20 +243,20 @@ async fn send_due<S: Sink>(
     let edge = Arc::new(Edge {
         sink,
         pace,
-        takes: AtomicBool::new(false),
-        waits: AtomicBool::new(false),
+        has_answered: AtomicBool::new(false),
+        is_waiting: AtomicBool::new(false),
     });
     let mut ended = false;
     loop {
         while !ended && calls.len() < pace.in_flight {
             let lines = next_lines(&mut source, journal, &mut summary.skipped)
-                .map_err(|fault| changed(&fault))?;
+                .map_err(|fault| file_changed_failure(&fault))?;
             if lines.is_empty() {
                 ended = true;
                 break;
             }
             let file = journal.has_line_ids().then_some(&digest);
-            let batch = Batch::of(batches, lines, file);
+            let batch = Batch::from_lines(batches, lines, file);
             batches += 1;
             calls.spawn(batch.send(Arc::clone(&edge)));
         }
@@ -265,7 +265,7 @@ async fn send_due<S: Sink>(
         };
         let batch = done
             .map_err(|error| anyhow::anyhow!("a transfer task ended: {error}"))?
-            .map_err(|failure| edge.ended_by(failure))?;
+            .map_err(|failure| edge.import_failure(failure))?;
         summary.add(&batch.answered);
         let disk = |error| journal_failed(&error);
         refused.keep(&batch.answered.refused).map_err(disk)?;
@@ -304,7 +304,7 @@ fn next_lines(
 
 /// Builds the failure for a fault in the second pass. The first pass found the file valid, so it
 /// must have changed.
-fn changed(fault: &FileFault) -> Failure {
+fn file_changed_failure(fault: &FileFault) -> Failure {
     let why = format!("the file has changed since it began: {fault}");
     Failure::new(
         FailureKind::Unknown,
@@ -319,23 +319,23 @@ struct Edge<S> {
     sink: Arc<S>,
     pace: Pace,
     /// Whether the edge has ever given a definite answer for a record.
-    takes: AtomicBool,
+    has_answered: AtomicBool,
     /// Whether the user has been told that the import is waiting for the edge.
-    waits: AtomicBool,
+    is_waiting: AtomicBool,
 }
 
 impl<S> Edge<S> {
     fn patience(&self) -> Duration {
-        if self.takes.load(Ordering::Relaxed) {
+        if self.has_answered.load(Ordering::Relaxed) {
             self.pace.patience
         } else {
             self.pace.first_patience
         }
     }
 
-    fn took(&self) {
-        self.takes.store(true, Ordering::Relaxed);
-        if self.waits.swap(false, Ordering::Relaxed) {
+    fn note_answer(&self) {
+        self.has_answered.store(true, Ordering::Relaxed);
+        if self.is_waiting.swap(false, Ordering::Relaxed) {
             note("the edge accepts records again");
         }
     }
@@ -343,8 +343,8 @@ impl<S> Edge<S> {
     /// Converts a batch's failure to the failure of the whole import. If the edge has already
     /// answered for some records, the outcome is `Unknown` whatever the cause, because the import
     /// must be run again.
-    fn ended_by(&self, failure: Failure) -> Failure {
-        if self.takes.load(Ordering::Relaxed) {
+    fn import_failure(&self, failure: Failure) -> Failure {
+        if self.has_answered.load(Ordering::Relaxed) {
             Failure::new(
                 FailureKind::Unknown,
                 "the import stopped before all rows were sent",
@@ -357,8 +357,8 @@ impl<S> Edge<S> {
         }
     }
 
-    fn waits(&self, failure: Option<&Failure>) {
-        if !self.waits.swap(true, Ordering::Relaxed) {
+    fn announce_waiting(&self, failure: Option<&Failure>) {
+        if !self.is_waiting.swap(true, Ordering::Relaxed) {
             let why = failure.map_or(
                 "the edge has given no definite answer for some records",
                 |failure| &failure.why,
@@ -384,19 +384,19 @@ pub fn journal_failed(error: &std::io::Error) -> Failure {
 impl Batch {
     /// Creates a batch from `lines`. If `file` is given, records without an id get one that is
     /// derived from that digest and their line.
-    fn of(number: u64, lines: Vec<Line>, file: Option<&Digest>) -> Self {
+    fn from_lines(number: u64, lines: Vec<Line>, file: Option<&Digest>) -> Self {
         let mut batch = Self {
             number,
             last: lines.last().map_or(0, |line| line.number - 1),
             pending: Vec::new(),
-            answered: Answered::default(),
+            answered: BatchResults::default(),
         };
         for line in lines {
             match line.record {
                 Ok(mut record) => {
                     let of_line = || file.map(|file| record_id(file, line.number));
                     record.id = record.id.or_else(of_line);
-                    batch.pending.push(Pending {
+                    batch.pending.push(PendingRow {
                         line: line.number,
                         record,
                         written: line.written,
@@ -426,9 +426,9 @@ impl Batch {
                 Ok(results) => {
                     sent = true;
                     let before = self.pending.len();
-                    self.take(results)?;
+                    self.record_results(results)?;
                     if self.pending.len() < before {
-                        edge.took();
+                        edge.note_answer();
                     }
                 }
                 Err(error) if error.kind == FailureKind::Unknown => sent = true,
@@ -448,7 +448,7 @@ impl Batch {
                 };
             }
             if pause == PAUSE_CEILING {
-                edge.waits(failure.as_ref());
+                edge.announce_waiting(failure.as_ref());
             }
             tokio::time::sleep(pause).await;
             pause = (2 * pause).min(PAUSE_CEILING);
@@ -458,7 +458,7 @@ impl Batch {
 
     /// Records the rows that the edge has stored or refused. Rows whose outcome is unknown stay in
     /// the batch, to be sent again.
-    fn take(&mut self, results: Vec<RecordResult>) -> Result<(), Failure> {
+    fn record_results(&mut self, results: Vec<RecordResult>) -> Result<(), Failure> {
         if results.len() != self.pending.len() {
             return Err(Failure::refused(
                 "unexpected answer from the edge",

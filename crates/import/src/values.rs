@@ -124,10 +124,14 @@ impl<R: BufRead> Objects<R> {
             if available.is_empty() {
                 return match (depth, self.open.first()) {
                     (0, None) => Ok(None),
-                    (0, Some(line)) => {
-                        Err(broken_off(*line, "an array opens here and never ends").into())
-                    }
-                    _ => Err(broken_off(begin, "an object begins here and never ends").into()),
+                    (0, Some(line)) => Err(truncated_file_fault(
+                        *line,
+                        "an array opens here and never ends",
+                    )
+                    .into()),
+                    _ => Err(
+                        truncated_file_fault(begin, "an object begins here and never ends").into(),
+                    ),
                 };
             }
             for (at, &byte) in available.iter().enumerate() {
@@ -215,7 +219,7 @@ impl<R: BufRead> Iterator for Objects<R> {
     }
 }
 
-fn broken_off(line: u64, cause: &str) -> FileFault {
+fn truncated_file_fault(line: u64, cause: &str) -> FileFault {
     FileFault::new(
         line,
         cause,
@@ -271,7 +275,7 @@ fn read(bytes: &[u8], mapping: &Mapping) -> Result<RecordInput, FieldError> {
     } in leaves
     {
         let Column::Holds(field) = column else {
-            return Err(unknown(&path));
+            return Err(unknown_field_error(&path));
         };
         let text = text_of(field, value)?;
         if is_missing(field, &text) {
@@ -328,7 +332,7 @@ fn shown_path(path: &str) -> Option<String> {
 }
 
 /// Builds the error for an unknown field.
-fn unknown(path: &str) -> FieldError {
+fn unknown_field_error(path: &str) -> FieldError {
     let name = shown_path(path).map_or_else(String::new, |shown| format!(" {shown}"));
     let message = format!(
         "unknown field{name}: ignore it with --ignore-unknown, or say what it contains with --map \
@@ -392,7 +396,7 @@ fn add_leaves(leaves: &mut Vec<Leaf>, within: &str, object: Map<String, Value>, 
         let column = mapping.column(&path);
         // MongoDB's document id is not a record id, so ignore it.
         let is_document_id = column == Column::Holds(Field::Id) && value.get("$oid").is_some();
-        match unwrapped(value) {
+        match without_type_wrappers(value) {
             _ if is_document_id || mapping.leaves_out(&path) => {}
             Value::Object(object) => add_leaves(leaves, &path, object, mapping),
             Value::Null => {}
@@ -413,7 +417,7 @@ fn add_leaves(leaves: &mut Vec<Leaf>, within: &str, object: Map<String, Value>, 
 
 /// Removes MongoDB's type wrappers from a value, as in
 /// `{"$date": {"$numberLong": "1797753600000"}}`.
-fn unwrapped(value: Value) -> Value {
+fn without_type_wrappers(value: Value) -> Value {
     match value {
         Value::Object(object)
             if object.len() == 1 && object.keys().all(|name| name.starts_with('$')) =>
@@ -421,7 +425,7 @@ fn unwrapped(value: Value) -> Value {
             object
                 .into_iter()
                 .next()
-                .map_or(Value::Null, |(_, value)| unwrapped(value))
+                .map_or(Value::Null, |(_, value)| without_type_wrappers(value))
         }
         value => value,
     }

@@ -25,7 +25,7 @@ pub(super) fn is_missing(field: Field, text: &str) -> bool {
 /// Returns [`FieldError`] for an ambiguous number, and for text that a program wrote in place of
 /// the real value.
 pub(super) fn plain_value(field: Field, mut text: String) -> Result<String, FieldError> {
-    if let Some((code, message)) = lost(field, text.trim()) {
+    if let Some((code, message)) = lost_value_reason(field, text.trim()) {
         return Err(FieldError::new(field.name(), code, message));
     }
     match field {
@@ -48,7 +48,7 @@ pub(super) fn plain_value(field: Field, mut text: String) -> Result<String, Fiel
 }
 
 /// Returns an error code and message if a program has lost or garbled the real value.
-fn lost(field: Field, text: &str) -> Option<(FieldErrorCode, &'static str)> {
+fn lost_value_reason(field: Field, text: &str) -> Option<(FieldErrorCode, &'static str)> {
     let is_account = field == Field::Account;
     let is_narrow = text.len() > 1 && text.bytes().all(|byte| byte == b'#');
     Some(if is_account && NO_ACCOUNT.contains(&text) {

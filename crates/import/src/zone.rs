@@ -37,12 +37,12 @@ impl Database {
             .map(PathBuf::from)
             .filter(|folder| folder.is_dir())
         {
-            Some(folder) => Self::of(&folder),
-            None => Self::of(Path::new(SYSTEM)).or_newer(),
+            Some(folder) => Self::from_folder(&folder),
+            None => Self::from_folder(Path::new(SYSTEM)).or_newer(),
         }
     }
 
-    fn of(folder: &Path) -> Self {
+    fn from_folder(folder: &Path) -> Self {
         let first_line = |name| {
             BufReader::new(File::open(folder.join(name)).ok()?)
                 .lines()
@@ -70,7 +70,7 @@ impl Database {
 
     /// Looks up a named time zone, such as `Europe/Berlin`. Falls back to the built-in database,
     /// because some systems leave out older names.
-    fn place(&self, name: &str) -> Option<TimeZone> {
+    fn find_zone(&self, name: &str) -> Option<TimeZone> {
         self.folder
             .as_ref()
             .and_then(|folder| TimeZoneDatabase::from_dir(folder).ok()?.get(name).ok())
@@ -117,7 +117,7 @@ impl FromStr for Zone {
             return Ok(Self::Offset(offset));
         }
         // A run parses one zone, and keeps it until it ends.
-        let place = Database::in_use().place(text).ok_or(UnknownZone)?;
+        let place = Database::in_use().find_zone(text).ok_or(UnknownZone)?;
         Ok(Self::Place(Box::leak(Box::new(place))))
     }
 }
@@ -213,7 +213,7 @@ mod tests {
     #[test]
     fn the_systems_database_is_used_unless_it_is_older() {
         let folder = tempfile::tempdir().unwrap();
-        let chosen = || Database::of(folder.path()).or_newer();
+        let chosen = || Database::from_folder(folder.path()).or_newer();
         assert_eq!(chosen().folder, None, "the system has none");
         std::fs::write(folder.path().join("tzdata.zi"), "# version 2024a\n").unwrap();
         assert!(chosen().to_string().ends_with("(built in)"));
@@ -225,7 +225,14 @@ mod tests {
         std::fs::write(folder.path().join("Europe/Berlin"), tokyo).unwrap();
         assert!(chosen().to_string().starts_with("2099a, released in 2099"));
         let winter = jiff::Timestamp::from_second(1_797_753_600).unwrap();
-        let hours = |name| chosen().place(name).unwrap().to_offset(winter).seconds() / 3600;
+        let hours = |name| {
+            chosen()
+                .find_zone(name)
+                .unwrap()
+                .to_offset(winter)
+                .seconds()
+                / 3600
+        };
         assert_eq!((hours("Europe/Berlin"), hours("Europe/Paris")), (9, 1));
     }
 
