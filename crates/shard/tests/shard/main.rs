@@ -41,6 +41,7 @@ mod passkeys;
 mod people_with_passkeys;
 mod queue;
 mod rejection_codes;
+mod released_logs;
 mod relocate;
 mod replay;
 mod requests;
