@@ -2,15 +2,8 @@
 //!
 //! `fixtures/released/COMMIT.tar.xz` is the folder of `bailiwick dev` as that commit left it,
 //! stopped gracefully in the middle of a request's review. Fixtures are never rewritten. A release
-//! that changes a format adds a new one.
+//! that changes a format adds a new one. The README in that folder lists what each has.
 //!
-//! ```text
-//! dev/              the cluster's folder: data, certificates, keys
-//! records.ndjson    the records that were stored
-//! requests          two ids: the first was disclosed, the second waits for legal review
-//! receipt-1         the first request's receipt
-//! answers           a filled-in checklist
-//! ```
 //! Certificates, keys and retention expire, so the processes run with their clocks set to the
 //! fixture's day. The fixture's addresses are fixed, so they also run in their own network
 //! namespace.
@@ -31,12 +24,9 @@ use bailiwick_tests::namespace::Namespace;
 use bailiwick_types::Timestamp;
 use serde_json::{Value, json};
 
-/// Each release that has a fixture, and when its cluster was stopped, in seconds since the epoch,
-/// rounded up.
-const RELEASES: [(&str, u64); 1] = [("8ef5708", 1_797_915_000)];
 /// The timeout for the cluster's thirteen processes to start and elect leaders.
 const START: Duration = Duration::from_secs(120);
-/// The number of records in each jurisdiction.
+/// The number of records in each jurisdiction of the first release's cluster.
 const RECORDS: u64 = 100;
 
 /// An earlier release's cluster folder, running under the current build.
@@ -59,7 +49,8 @@ impl Drop for Released {
 }
 
 impl Released {
-    async fn open(release: &str, left_at: Timestamp) -> anyhow::Result<Self> {
+    /// Starts a release's cluster at `now`, which must be a few minutes after it was stopped.
+    async fn open(release: &str, now: Timestamp) -> anyhow::Result<Self> {
         bailiwick_tests::places::take_one();
         let folder = tempfile::tempdir()?;
         let archive = format!("fixtures/released/{release}.tar.xz");
@@ -72,7 +63,7 @@ impl Released {
             .context("run tar")?;
         ensure!(unpacked.success(), "tar and xz unpack the folder");
         let (clocks, program) = Clocks::around(env!("CARGO_BIN_EXE_bailiwick-process"))?;
-        clocks.set(left_at)?;
+        clocks.set(now)?;
         let mut released = Self {
             folder,
             program,
@@ -222,14 +213,93 @@ fn lines(text: &str) -> anyhow::Result<Vec<Value>> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_folder_of_every_release_opens_whole() -> anyhow::Result<()> {
-    for (release, left_at) in RELEASES {
-        let released = Released::open(release, Timestamp::from_seconds(left_at)).await?;
-        opens_whole(&released).with_context(|| format!("of {release}"))?;
+async fn the_cluster_of_8ef5708_opens_whole() -> anyhow::Result<()> {
+    let released = Released::open("8ef5708", Timestamp::from_seconds(1_797_915_000)).await?;
+    opens_whole(&released)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_cluster_of_05093598_opens_whole() -> anyhow::Result<()> {
+    let released = Released::open("05093598", Timestamp::from_seconds(1_798_272_400)).await?;
+    continues_where_it_stopped(&released, 3000)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_cluster_of_7386823c_opens_whole() -> anyhow::Result<()> {
+    let released = Released::open("7386823c", Timestamp::from_seconds(1_798_365_000)).await?;
+    // Four phone numbers were stored besides `records.ndjson`.
+    continues_where_it_stopped(&released, 3004)
+}
+
+/// Checks the cluster of a release after the first. Those fixtures have the same records and
+/// requests.
+fn continues_where_it_stopped(released: &Released, record_count: u64) -> anyhow::Result<()> {
+    let names = released.text("names")?;
+    let ids: BTreeMap<&str, &str> = names
+        .lines()
+        .filter_map(|line| line.split_once('='))
+        .collect();
+    let id = |name: &str| ids.get(name).copied().with_context(|| name.to_owned());
+    for (name, jurisdiction, state) in [
+        ("delivered", "FR", "delivered"),
+        ("waiting", "FR", "in-review"),
+        ("unopened", "FR", "disclosed"),
+        ("refused", "US", "refused"),
+        ("closed", "DE", "closed"),
+        ("held", "DE", "held-for-authority"),
+    ] {
+        let show = ["request", "show", id(name)?, "--jurisdiction", jurisdiction];
+        let request = released.done(INTAKE, &show)?;
+        ensure!(request["state"] == state, "{name}: {request}");
+    }
+    let show = ["hold", "show", id("hold")?, "--jurisdiction", "DE"];
+    let hold = released.done(INTAKE, &show)?;
+    ensure!(hold["state"] == "active", "{hold}");
+    released.done(AUDITOR, &["receipt", "verify", "receipt-delivered"])?;
+
+    // The release froze US. Most records have no id, so the edge must derive the same ones.
+    let unfreeze = ["operator", "unfreeze", "US", "--reason", "a test", "--yes"];
+    released.done(OPERATOR, &unfreeze)?;
+    let records = lines(&released.text("records.ndjson")?)?;
+    let import = released.done(BACKEND, &["record", "import", "records.ndjson"])?;
+    ensure!(import["duplicate"] == records.len(), "{import}");
+    let counts = released.leading()?;
+    ensure!(counts.values().sum::<u64>() == record_count, "{counts:?}");
+
+    // The workflow committee has approved this request, and one of its decisions is a passkey's.
+    released.approve(id("waiting")?, &["dora", "emil"])?;
+    let mut opened: Vec<String> = released
+        .open_request(id("waiting")?)?
+        .iter()
+        .map(|record| record["value"].to_string())
+        .collect();
+    let mut expected: Vec<String> = records
+        .iter()
+        .filter(|record| record["account"] == "fr-2")
+        .map(|record| identifier(record).to_string())
+        .collect();
+    opened.sort_unstable();
+    expected.sort_unstable();
+    ensure!(!opened.is_empty() && opened == expected, "{opened:?}");
+    verify_logs(released)
+}
+
+fn verify_logs(released: &Released) -> anyhow::Result<()> {
+    for jurisdiction in ["FR", "DE", "US"] {
+        released.done(AUDITOR, &["log", "verify", jurisdiction])?;
     }
     Ok(())
 }
 
+/// Returns the phone number or IP address of an imported record.
+fn identifier(record: &Value) -> &Value {
+    match &record["phone"] {
+        Value::Null => &record["ip"]["address"],
+        phone => &phone["number"],
+    }
+}
+
+/// Checks the cluster of the first release.
 fn opens_whole(released: &Released) -> anyhow::Result<()> {
     // Every record exists exactly once, so importing the original file again adds nothing.
     let stored = released.records()?;
@@ -260,10 +330,7 @@ fn opens_whole(released: &Released) -> anyhow::Result<()> {
     released.approve(second, &["dora", "emil"])?;
     is_answered(released, &stored, second)?;
     follows_its_policy(released, &stored)?;
-    for code in ["FR", "DE", "US"] {
-        released.done(AUDITOR, &["log", "verify", code])?;
-    }
-    Ok(())
+    verify_logs(released)
 }
 
 /// Checks that the release's policies stay in force until operators change them. Under those, the
@@ -321,20 +388,15 @@ fn is_answered(
     }
     let (first, _) = opened.first_key_value().context("it asks for records")?;
     let subject = stored.get(first).context("a record that went in")?;
-    let same = |one: &Value| {
+    let same = |record: &Value| {
         ["account", "residence"]
             .iter()
-            .all(|key| one[key] == subject[key])
+            .all(|key| record[key] == subject[key])
     };
     let expected = stored
         .iter()
         .filter(|(_, record)| same(record))
-        .map(|(id, record)| {
-            let value = [&record["phone"]["number"], &record["ip"]["address"]]
-                .into_iter()
-                .find(|value| value.is_string());
-            (id.clone(), value.cloned().unwrap_or_default())
-        });
+        .map(|(id, record)| (id.clone(), identifier(record).clone()));
     ensure!(opened == expected.collect(), "{opened:?}");
     Ok(())
 }
