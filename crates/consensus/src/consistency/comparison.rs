@@ -222,7 +222,7 @@ impl State {
 
     /// Records this replica's digests (`mine`) and the other replicas' reports (`said`). Returns
     /// this replica's new verdict, and whether its whole content matches a majority of voters.
-    fn take(
+    fn record_digests(
         &mut self,
         own: NodeId,
         voters: &[NodeId],
@@ -556,7 +556,7 @@ mod tests {
         }
     }
 
-    fn take(
+    fn record_digests(
         state: &mut State,
         mine: &[DigestPoint],
         said: [(u64, ReplicaReport); 2],

@@ -11,7 +11,7 @@ use std::ops::{Bound, Range, RangeBounds};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use bailiwick_storage::{Done, GroupLog, LogRecord, WalError};
+use bailiwick_storage::{Completion, GroupLog, LogRecord, WalError};
 use futures::Stream;
 use openraft::storage::{IOFlushed, LogState, RaftLogReader, RaftLogStorage};
 use openraft::{EntryPayload, OptionalSend};
@@ -30,7 +30,7 @@ pub(crate) const READ_BYTES: usize = 1 << 20;
 const APPLY_BYTES: usize = 4 << 20;
 
 /// Starts a write to the write-ahead log, and waits until it is durable.
-pub(crate) async fn write_durably(begin: impl FnOnce(Done)) -> Result<(), HostError> {
+pub(crate) async fn write_durably(begin: impl FnOnce(Completion)) -> Result<(), HostError> {
     let (sender, receiver) = oneshot::channel();
     begin(Box::new(move |result| {
         // The waiting task may have been cancelled. The write takes effect regardless.
@@ -81,7 +81,7 @@ impl LogStore {
 
     /// Builds a completion callback that passes a write's result to `then`, and first calls the
     /// fatal hook if the write failed.
-    fn done(&self, then: impl FnOnce(io::Result<()>) + Send + 'static) -> Done {
+    fn done(&self, then: impl FnOnce(io::Result<()>) + Send + 'static) -> Completion {
         let fatal = self.fatal.clone();
         Box::new(move |result: Result<(), WalError>| {
             // A log that was closed cleanly has lost nothing, so that error is not fatal.
@@ -95,7 +95,7 @@ impl LogStore {
     }
 
     /// Runs a write and waits until it is durable.
-    async fn durably(&self, write: impl FnOnce(&GroupLog, Done)) -> io::Result<()> {
+    async fn durably(&self, write: impl FnOnce(&GroupLog, Completion)) -> io::Result<()> {
         let (sender, receiver) = oneshot::channel();
         write(
             &self.log,

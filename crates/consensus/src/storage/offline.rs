@@ -11,8 +11,8 @@ use std::path::PathBuf;
 use std::sync::{Arc, mpsc};
 
 use bailiwick_storage::{
-    Disk, Done, GroupLog, LogRecord, OsDisk, RecordStore, RecordStoreOptions, SnapshotReader, Wal,
-    WalError, WalOptions,
+    Completion, Disk, GroupLog, LogRecord, OsDisk, RecordStore, RecordStoreOptions, SnapshotReader,
+    Wal, WalError, WalOptions,
 };
 use bailiwick_types::store::{ReadStore, StoreError, WriteStore};
 use bailiwick_types::{GroupId, NodeId, Timestamp};
@@ -386,7 +386,7 @@ fn store_path(group: GroupId) -> String {
 }
 
 /// Runs a write of the log and waits until it is durable.
-fn durably(write: impl FnOnce(Done)) -> Result<(), OfflineError> {
+fn durably(write: impl FnOnce(Completion)) -> Result<(), OfflineError> {
     let (sender, receiver) = mpsc::channel();
     write(Box::new(move |result| {
         // This cannot fail, because the receiver below waits for the result.
