@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use bailiwick_envelope::approval::RefusalCode;
+use bailiwick_envelope::case::RecallReason;
 use bailiwick_envelope::change::LoggedOrder;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::order::{FILES_BYTES, SealedDocument, SealedFile};
@@ -263,7 +264,7 @@ fn supersede(machine: &mut Machine<'_>, request: &DisclosureRequest) -> Result<(
         if row.request.generation < request.generation && row.apply_event(Event::Superseded) {
             tally::hand_over(machine, &row.request, request)?;
             save(machine, &row)?;
-            let reason = format!("superseded by generation {}", request.generation);
+            let reason = RecallReason::Superseded(request.generation).to_string();
             recall::log(machine, row.request.id(), &reason)?;
         }
     }

@@ -3,6 +3,7 @@
 //! approvers state.
 
 use bailiwick_envelope::assessment::{AssessedDisposition, Assessment, CaseTerms};
+use bailiwick_envelope::case::RecallReason;
 use bailiwick_envelope::notice::NoticeTerms;
 use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
@@ -391,7 +392,7 @@ pub(crate) fn pass_time(
         (
             case.validate_by(row),
             Event::NotValidated,
-            "not validated in time",
+            RecallReason::NOT_VALIDATED,
         ),
         (
             case.correct_by(),
