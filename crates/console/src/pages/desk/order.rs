@@ -122,7 +122,7 @@ impl Evidence {
         };
         let is_sealed = || {
             let card = draft.lists.authority(Some(order.authority.as_str()))?;
-            let trusted = TrustedCertificates::of_signers(card.seals.iter().copied().collect());
+            let trusted = TrustedCertificates::from_signers(card.seals.iter().copied().collect());
             let files: Vec<&[u8]> = draft.small.iter().map(Vec::as_slice).collect();
             find_signed(&files, &trusted, clock::now())
         };
