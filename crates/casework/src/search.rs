@@ -126,7 +126,7 @@ impl Entry<'_> {
         }
         let mut scope = searched
             .iter()
-            .flat_map(|(_, one)| one.forms())
+            .flat_map(|(_, identifier)| identifier.forms())
             .map(|form| self.search_line(&order, ask, &form))
             .collect::<Result<Vec<_>, _>>()?;
         scope.sort();
@@ -153,17 +153,17 @@ impl Entry<'_> {
         &self,
         order: &Order,
         ask: &EnterRequest,
-        one: &Identifier,
+        identifier: &Identifier,
     ) -> Result<ScopeLine, OrderRefusal> {
-        let (from, to) = match one {
+        let (from, to) = match identifier {
             Identifier::Ip(_) => window(order, ask, self.now)?,
             Identifier::Phone(_) => self.reach(ask)?,
         };
-        let subject = one.pseudonym(self.pseudonyms);
-        let line = scope_line(subject, vec![one.category()], from, to);
+        let subject = identifier.pseudonym(self.pseudonyms);
+        let line = scope_line(subject, vec![identifier.category()], from, to);
         let search = self.custody.search();
         let most = search.map_or(0, |search| search.max_minutes);
-        if one.category() == Category::Ip && line.to.0 - line.from.0 > most {
+        if identifier.category() == Category::Ip && line.to.0 - line.from.0 > most {
             let reason = format!(
                 "the policy lets people look for an IP address over {most} minutes: name the time with --from and --to"
             );
@@ -230,7 +230,10 @@ impl Entry<'_> {
     /// Rejects a phone number or IP address that matches more subjects than the policy allows.
     /// Every approver would refuse it too.
     fn check_people(&self, people: u32) -> Result<(), OrderRefusal> {
-        let search = self.custody.search().filter(|one| people > one.max_people);
+        let search = self
+            .custody
+            .search()
+            .filter(|search| people > search.max_people);
         search.map_or(Ok(()), |search| {
             let reason = format!(
                 "one number or address means {people} people, and the policy allows {}: ask the authority whom it means",

@@ -276,7 +276,7 @@ pub(super) async fn place(
     let placed = holds::hold(&desk.cluster, jurisdiction, step).await;
     let is_replayed = matches!(
         &placed,
-        Err(CallFailure::Refused(Refusal::Rejected { jurisdiction, .. })) if *jurisdiction == RejectionCode::HoldReplayed
+        Err(CallFailure::Refused(Refusal::Rejected { code, .. })) if *code == RejectionCode::HoldReplayed
     );
     if is_replayed {
         let known = holds::read_holds(&desk.cluster, jurisdiction).await?;

@@ -95,8 +95,8 @@ fn in_force(
         numbers.sort_by_key(|(_, phone)| phone.confirmed_at);
         // A phone number may be imported again before the keys of its first record are destroyed.
         // It is then stored twice for a while, so drop the duplicate.
-        numbers.dedup_by(|(one, a), (other, b)| {
-            one.label.sid != other.label.sid
+        numbers.dedup_by(|(number, a), (other, b)| {
+            number.label.sid != other.label.sid
                 && (&a.digits, a.confirmed_at) == (&b.digits, b.confirmed_at)
         });
         let mut shown = Vec::new();
