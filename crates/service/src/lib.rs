@@ -2,6 +2,7 @@
 //!
 //! ```text
 //! access         who may use which route and page, and the log of who read what
+//! calls          the calls to a vault whose replies the client library does not offer
 //! config         the parts that all configurations share, and the vault's configuration
 //! joined         a machine's folder, and the bundle from which its configuration is generated
 //! service        how a service starts and listens
@@ -19,6 +20,7 @@
 //! Vaults and approvers also share [`packed_evidence`], a faster encoding of a selection's records.
 
 pub mod access;
+pub mod calls;
 pub mod config;
 pub mod current;
 mod deprecated;

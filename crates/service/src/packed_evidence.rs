@@ -5,17 +5,11 @@
 //! give the same 32 bytes in two steps. Other formats would tell the two forms apart, which is why
 //! [`Digest`] itself does not do this.
 
-use bailiwick_api::evidence::ReadEvidence;
-use bailiwick_client::calls::{Call, READ_EVIDENCE};
 use bailiwick_envelope::evidence::{Evidence, EvidenceBlock, EvidenceRecord};
 use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::label::Label;
 use bailiwick_types::Digest;
 use serde::{Deserialize, Serialize};
-
-/// The call [`READ_EVIDENCE`], with its reply in the faster form.
-pub const READ_PACKED_EVIDENCE: Call<ReadEvidence, PackedEvidence> =
-    Call::new(READ_EVIDENCE.procedure());
 
 /// A page of evidence, for [`bailiwick_types::codec`] only.
 #[derive(Debug, Serialize, Deserialize)]

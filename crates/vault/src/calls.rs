@@ -1,18 +1,16 @@
 //! The calls whose messages are types of the vault's own crates. All other calls are in
-//! [`bailiwick_client::calls`].
+//! [`bailiwick_client::calls`] and [`bailiwick_service::calls`].
 
 use bailiwick_api::cluster::Accepted;
 use bailiwick_client::calls::Call;
 use bailiwick_consensus::{GroupReport, ReplicaComparison};
-use bailiwick_shard::directory::{ClusterView, DirectoryCommandBody};
+use bailiwick_shard::directory::DirectoryCommandBody;
 use bailiwick_transport::Procedure;
 use bailiwick_types::{CommandKey, ShardId};
 
 use crate::access::root::SignerUpdate;
 use crate::placement::reconciler::StepGroup;
 
-/// The call of [`Procedure::ReadDirectory`].
-pub const READ_DIRECTORY: Call<(), ClusterView> = Call::new(Procedure::ReadDirectory);
 /// The call of [`Procedure::ChangeDirectory`].
 pub const CHANGE_DIRECTORY: Call<(CommandKey, DirectoryCommandBody), Accepted> =
     Call::new(Procedure::ChangeDirectory);

@@ -14,8 +14,8 @@ use bailiwick_api::log::SignContinuation;
 use bailiwick_api::session::{AcknowledgeSession, OfferKeys, SignCertificate};
 use bailiwick_client::calls::{self, Call, SignedCall};
 use bailiwick_envelope::authorisation::Authorisation;
+use bailiwick_service::calls::{READ_DIRECTORY, READ_PACKED_EVIDENCE};
 use bailiwick_service::clock;
-use bailiwick_service::packed_evidence::READ_PACKED_EVIDENCE;
 use bailiwick_shard::query::{lasting_certificates, newest_certificates};
 use bailiwick_shard::{CommandBody, Proof};
 use bailiwick_transport::{Handler, Operation, Procedure, StreamReceiver, StreamSender};
@@ -27,9 +27,7 @@ use serde::de::DeserializeOwned;
 use tokio::time::Instant;
 
 use super::Vault;
-use super::calls::{
-    CHANGE_DIRECTORY, COPY_SIGNERS, READ_DIRECTORY, READ_REPLICAS, REPORT_GROUPS, STEP_GROUP,
-};
+use super::calls::{CHANGE_DIRECTORY, COPY_SIGNERS, READ_REPLICAS, REPORT_GROUPS, STEP_GROUP};
 use super::cluster::services::check_report_size;
 use super::proposals::CallContext;
 

@@ -1,5 +1,5 @@
-//! The request and reply type of each call to a vault. The few calls whose messages belong to the
-//! vault's own crates are in `bailiwick_vault::calls`.
+//! The request and reply type of each call to a vault. The few calls whose messages this library
+//! does not offer are in `bailiwick_service::calls` and `bailiwick_vault::calls`.
 
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::request::RequestView;

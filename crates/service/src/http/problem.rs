@@ -7,7 +7,7 @@ use axum::http::{HeaderName, HeaderValue, StatusCode};
 use axum::response::{IntoResponse, Response};
 use bailiwick_api::Refusal;
 use bailiwick_api::edge::FieldError;
-use bailiwick_client::CallFailure;
+use bailiwick_client::{CallFailure, SendError};
 use bailiwick_policy::{ErrorCause, OrderRefusal};
 use bailiwick_types::RejectionCode;
 
@@ -82,6 +82,12 @@ impl IntoResponse for Problem {
 /// Builds an error response directly.
 pub fn refuse(status: StatusCode, field: &str, code: &str, reason: &str) -> Response {
     Problem::new(status, field, code, reason).into_response()
+}
+
+impl From<SendError> for Problem {
+    fn from(error: SendError) -> Self {
+        CallFailure::from(error).into()
+    }
 }
 
 impl From<CallFailure> for Problem {

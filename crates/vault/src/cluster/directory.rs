@@ -7,6 +7,7 @@ use bailiwick_api::Refusal;
 use bailiwick_api::cluster::{
     Accepted, ClusterDescription, CreateJurisdiction, GroupDescription, Initialise,
 };
+use bailiwick_service::calls::READ_DIRECTORY;
 use bailiwick_shard::directory::{
     self, ClusterView, DirectoryCommand, DirectoryCommandBody, DirectoryOutcome,
     DirectoryRejection, GroupEntry,
@@ -14,7 +15,7 @@ use bailiwick_shard::directory::{
 use bailiwick_types::{CommandKey, GroupId, Name, NodeId};
 
 use crate::Vault;
-use crate::calls::READ_DIRECTORY;
+
 use crate::proposals::CallContext;
 use crate::queries::{read_blocking, read_inline, read_refusal};
 
