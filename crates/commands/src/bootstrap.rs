@@ -13,13 +13,12 @@ use bailiwick_api::cluster::{Enrolment, EnrolmentKind, VersionsInForce};
 use bailiwick_ceremony::{Bundle, Kind, Member, Roster, ServedJurisdiction};
 use bailiwick_client::operator::Operator;
 use bailiwick_client::signing::read_root;
-use bailiwick_client::{CallFailure, Cluster};
+use bailiwick_client::{CallFailure, Cluster, calls};
 use bailiwick_envelope::sha256;
 use bailiwick_service::failure::{Failure, ForFile, OrFail, ToFailure};
 use bailiwick_service::files;
 use bailiwick_service::joined::{MemberFolder, POLL_INTERVAL};
 use bailiwick_service::reporting::trust_digest;
-use bailiwick_transport::Operation;
 use bailiwick_types::{Jurisdiction, Name, PeerRole, RejectionCode, ShardId, VaultNode};
 use clap::Args;
 use tokio::time::{Instant, sleep};
@@ -398,7 +397,7 @@ pub async fn wait_for_root(
     let what = format!("could not read the signers of {jurisdiction}");
     loop {
         let versions: VersionsInForce = cluster
-            .call(None, Operation::ReadVersions, &())
+            .send(None, calls::READ_VERSIONS, &())
             .await
             .or_fail(&what)?;
         let is_old = |newest: &Option<u16>| newest.is_some_and(|it| it < SIGNED_COMMANDS);

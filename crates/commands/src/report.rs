@@ -11,14 +11,13 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use bailiwick_api::Refusal;
 use bailiwick_casework::files;
 use bailiwick_casework::profile::Profile;
 use bailiwick_casework::report::{OPENINGS, assemble, display_rule, leaves, parts};
 use bailiwick_client::certificates::{needed, read_certificates};
-use bailiwick_client::intake::read_request;
+use bailiwick_client::intake::find_request;
 use bailiwick_client::mirror::LogFolder;
-use bailiwick_client::{CallFailure, Cluster, TrustFile};
+use bailiwick_client::{Cluster, TrustFile};
 use bailiwick_disclosure::accounting;
 use bailiwick_envelope::leaf::OpenedLeaf;
 use bailiwick_envelope::release::ReleaseIntent;
@@ -242,16 +241,14 @@ async fn searches(
     let mut searches = accounting::searches(log.iter().map(|leaf| &leaf.content));
     let mut deleted = 0;
     for id in searches.clone() {
-        let request = match read_request(cluster, jurisdiction, id).await {
-            Err(CallFailure::Refused(Refusal::NotFound(_))) => {
-                deleted += 1;
-                continue;
-            }
-            read => {
-                read.or_fail(format!("could not read request {id}"))?
-                    .request
-            }
+        let view = find_request(cluster, jurisdiction, id)
+            .await
+            .or_fail(format!("could not read request {id}"))?;
+        let Some(view) = view else {
+            deleted += 1;
+            continue;
         };
+        let request = view.request;
         if request.id() != id || request.purpose != Purpose::Search {
             searches.remove(&id);
         }

@@ -6,14 +6,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::http::StatusCode;
-use bailiwick_api::Refusal;
 use bailiwick_api::desk::{
     ArrivalDetail, ArrivalList, ArrivalNotes, AuthorityCard, AuthorityCards, KeptOrder, NewArrival,
     Nothing, OfArrival, OfArrivalFile, OfOrderFile, OfRequest, OrderFile, RequestDetail,
 };
 use bailiwick_api::request::RequestState;
-use bailiwick_client::CallFailure;
-use bailiwick_client::intake::read_request;
+use bailiwick_client::intake::find_request;
 use bailiwick_envelope::order::{ATTACHMENTS, ORIGINALS_BYTES};
 use bailiwick_envelope::ticket::{DRILL, TicketPriority};
 use bailiwick_policy::vocabulary::{AuthorityStatus, DataCategory};
@@ -198,12 +196,13 @@ impl Desk {
     /// the moment counts as unfinished.
     async fn is_over(&self, entries: &[EnteredOrder]) -> bool {
         for entry in entries {
-            match read_request(&self.cluster, entry.jurisdiction, entry.request).await {
-                Ok(view)
+            match find_request(&self.cluster, entry.jurisdiction, entry.request).await {
+                Ok(Some(view))
                     if view.state == RequestState::Disclosed
                         && view.request.not_after <= clock::now() => {}
-                Ok(view) if !view.state.is_open() && view.state != RequestState::Disclosed => {}
-                Err(CallFailure::Refused(Refusal::NotFound(_))) => {}
+                Ok(Some(view))
+                    if !view.state.is_open() && view.state != RequestState::Disclosed => {}
+                Ok(None) => {}
                 _ => return false,
             }
         }

@@ -7,14 +7,13 @@ use bailiwick_api::desk::{
     OfChange, OfJurisdiction, ProposedChange, RegisterDetail, RegisterPart, SignedObject,
 };
 use bailiwick_api::register::{ChangeByPasskey, HandInChange, RegisteredAuthority, WaitingChange};
-use bailiwick_client::register;
+use bailiwick_client::{calls, register};
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::consent::{ChangeConsent, ChangeStep, PasskeyConsent};
 use bailiwick_envelope::proposal::Change;
 use bailiwick_envelope::schedule::Retention;
 use bailiwick_policy::AuthorityEntry;
 use bailiwick_service::http::{Call, Problem, canonical, check_signature, signed};
-use bailiwick_transport::Operation;
 use bailiwick_types::{Digest, Identity, ShardId, Timestamp};
 
 use super::Desk;
@@ -146,9 +145,7 @@ impl Desk {
             change,
             consent,
         };
-        let taken = self
-            .cluster
-            .call(Some(shard), Operation::HandInChange, &message);
+        let taken = self.cluster.send(shard, calls::HAND_IN_CHANGE, &message);
         let due: Timestamp = taken.await?;
         Ok(ChangeTaken {
             change: consent.change,
@@ -190,7 +187,7 @@ impl Desk {
         let message = ChangeByPasskey::new(shard, change, consent);
         let due: Timestamp = self
             .cluster
-            .call(Some(shard), Operation::ChangeByPasskey, &message)
+            .send(shard, calls::CHANGE_BY_PASSKEY, &message)
             .await?;
         Ok(ChangeTaken {
             change: id,

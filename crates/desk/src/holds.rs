@@ -18,7 +18,7 @@ use bailiwick_casework::review::views;
 use bailiwick_client::holdings::{AskedAccounts, look_for_records};
 use bailiwick_client::intake::{Intake, find_requests, scope_line};
 use bailiwick_client::normalise::may_be_phone;
-use bailiwick_client::{CallFailure, holds};
+use bailiwick_client::{CallFailure, calls, holds};
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::change::PreservationPhase;
 use bailiwick_envelope::hold::{HoldDecision, HoldOrder};
@@ -29,7 +29,6 @@ use bailiwick_service::access::Post;
 use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem, canonical, check_signature, signed};
 use bailiwick_threshold::pseudonym;
-use bailiwick_transport::Operation;
 use bailiwick_types::account::{AccountError, has_mark, marked, number_or_address, plain};
 use bailiwick_types::limits::{ACCOUNT_BYTES, SCOPE_LINES};
 use bailiwick_types::{Category, Identity, Jurisdiction, RejectionCode, Timestamp};
@@ -332,8 +331,6 @@ pub(super) async fn decide(
     let entered_by = &known.order.entered_by;
     desk.refuse_own_decision(asked.jurisdiction, &decision.reviewer, entered_by)?;
     let message = DecideHold { shard, decision };
-    let decided = desk
-        .cluster
-        .call(Some(shard), Operation::DecideHold, &message);
+    let decided = desk.cluster.send(shard, calls::DECIDE_HOLD, &message);
     Ok(hold(&decided.await?))
 }

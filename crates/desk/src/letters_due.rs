@@ -12,9 +12,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use bailiwick_api::Refusal;
 use bailiwick_api::request::{RequestState, RequestView};
-use bailiwick_client::intake::read_request;
+use bailiwick_client::intake::find_request;
 use bailiwick_client::{CallFailure, Cluster};
 use bailiwick_service::files;
 use bailiwick_types::{Jurisdiction, RequestId};
@@ -166,7 +165,7 @@ impl LettersDue {
             .to_read(queue)
             .into_iter()
             .map(|(jurisdiction, request)| async move {
-                let read = read_request(cluster, jurisdiction, request).await;
+                let read = find_request(cluster, jurisdiction, request).await;
                 ((jurisdiction, request), read)
             });
         for (noted, read) in join_all(reads).await {
@@ -179,9 +178,9 @@ impl LettersDue {
             .collect()
     }
 
-    fn record_state(&self, noted: RequestKey, read: Result<RequestView, CallFailure>) {
+    fn record_state(&self, noted: RequestKey, read: Result<Option<RequestView>, CallFailure>) {
         match read {
-            Ok(view) if outcome(view.state) != Outcome::Nothing => {
+            Ok(Some(view)) if outcome(view.state) != Outcome::Nothing => {
                 // A clerk may have marked the letter as sent in the meantime, which removes the
                 // entry.
                 if let Some(read) = self.lock().get_mut(&noted) {
@@ -190,7 +189,7 @@ impl LettersDue {
             }
             // Either no letter is due, or the request ended so long ago that the vaults have
             // deleted it.
-            Ok(_) | Err(CallFailure::Refused(Refusal::NotFound(_))) => {
+            Ok(_) => {
                 self.settle(noted.0, noted.1);
             }
             Err(_) => {}
@@ -240,7 +239,7 @@ mod tests {
         ] {
             assert_eq!(letters.to_read(&nobody), [noted], "before it is {state}");
             view.state = state;
-            letters.record_state(noted, Ok(view.clone()));
+            letters.record_state(noted, Ok(Some(view.clone())));
             assert_eq!(letters.has(noted.0, noted.1), is_left, "{state}");
         }
         assert!(letters.to_read(&nobody).is_empty());

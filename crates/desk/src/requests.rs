@@ -12,6 +12,7 @@ use bailiwick_api::order::{DecidePanel, StateCase};
 use bailiwick_api::request::Decide;
 use bailiwick_casework::review::queue::{categorise, page_size, queue_page};
 use bailiwick_casework::review::views;
+use bailiwick_client::calls;
 use bailiwick_client::intake::{Intake, list_requests, read_request, watch_request};
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::approval::Approval;
@@ -21,7 +22,6 @@ use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::statement::CaseStatement;
 use bailiwick_policy::RuleId;
 use bailiwick_service::http::{Call, Problem, check_signature, signed};
-use bailiwick_transport::Operation;
 use bailiwick_types::limits::TEXT_BYTES;
 use bailiwick_types::{Jurisdiction, Name, RequestId, ShardId};
 
@@ -148,7 +148,7 @@ pub(super) async fn decide(
     let entered_by = &known.request.entered_by;
     desk.refuse_own_decision(asked.jurisdiction, &approval.reviewer, entered_by)?;
     let message = Decide { shard, approval };
-    let decided = desk.cluster.call(Some(shard), Operation::Decide, &message);
+    let decided = desk.cluster.send(shard, calls::DECIDE, &message);
     Ok(views::detail(&decided.await?))
 }
 
@@ -167,9 +167,7 @@ pub(super) async fn state(
     desk.check_statement(asked.jurisdiction, &statement)?;
     let shard = desk.home_shard(asked.jurisdiction).await?;
     let message = StateCase { shard, statement };
-    let stated = desk
-        .cluster
-        .call(Some(shard), Operation::StateCase, &message);
+    let stated = desk.cluster.send(shard, calls::STATE_CASE, &message);
     Ok(views::detail(&stated.await?))
 }
 
@@ -183,9 +181,7 @@ pub(super) async fn decide_panel(
     desk.check_panel_decision(asked.jurisdiction, &decision)?;
     let shard = desk.home_shard(asked.jurisdiction).await?;
     let message = DecidePanel { shard, decision };
-    let decided = desk
-        .cluster
-        .call(Some(shard), Operation::DecidePanel, &message);
+    let decided = desk.cluster.send(shard, calls::DECIDE_PANEL, &message);
     Ok(views::detail(&decided.await?))
 }
 

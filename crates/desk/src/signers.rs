@@ -5,14 +5,12 @@
 use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;
 
-use bailiwick_api::cluster::VersionsInForce;
 use bailiwick_api::desk::{OfJurisdiction, SignerDetail};
-use bailiwick_client::CallFailure;
+use bailiwick_client::calls;
 use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::people::{Caseworker, PanelMember};
 use bailiwick_envelope::statement::CaseStatement;
 use bailiwick_service::http::{Call, Problem};
-use bailiwick_transport::Operation;
 use bailiwick_types::Jurisdiction;
 
 use super::Desk;
@@ -58,8 +56,7 @@ impl Desk {
         }
         // Vaults that run an earlier version refuse to tell a desk their version. Treat that as no
         // support for passkey signatures.
-        let asked: Result<VersionsInForce, CallFailure> =
-            self.cluster.call(None, Operation::ReadVersions, &()).await;
+        let asked = self.cluster.send(None, calls::READ_VERSIONS, &()).await;
         let are_known = asked.is_ok_and(|versions| versions.commands >= BY_PASSKEY);
         self.has_passkeys.store(are_known, Ordering::Relaxed);
         are_known

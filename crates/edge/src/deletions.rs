@@ -10,17 +10,15 @@ use axum::extract::State;
 use axum::http::{StatusCode, header::RETRY_AFTER};
 use axum::response::{IntoResponse, Response};
 use axum::routing::post;
-use bailiwick_api::Refusal;
 use bailiwick_api::account::{DeleteAccount, DeletionInput, DeletionReply, DeletionResult};
 use bailiwick_api::edge::{ErrorBody, FieldError, FieldErrorCode};
-use bailiwick_client::CallFailure;
 use bailiwick_client::normalise::{NormalisedDeletion, parse_deletion};
 use bailiwick_client::partitions::shard_of;
+use bailiwick_client::{SendError, calls};
 use bailiwick_envelope::authorisation::Action;
 use bailiwick_service::clock;
 use bailiwick_service::http::Route;
 use bailiwick_threshold::pseudonym;
-use bailiwick_transport::Operation;
 use bailiwick_types::{Jurisdiction, Minute, RejectionCode, SubjectPseudonym, Timestamp};
 use futures::future::{join_all, try_join_all};
 
@@ -98,7 +96,7 @@ impl Edge {
     ) -> Vec<DeletionResult> {
         self.metrics.account_change(AccountChange::Deletion);
         let served = self.custodies.keys().copied();
-        let described = match self.cluster.describe().await {
+        let described = match self.cluster.describe().await.map_err(SendError::Failed) {
             Ok(described) => described,
             Err(failure) => {
                 let missed = |jurisdiction| {
@@ -163,20 +161,22 @@ impl Edge {
         jurisdiction: Jurisdiction,
         subject: SubjectPseudonym,
         last: Minute,
-    ) -> Result<Option<Timestamp>, CallFailure> {
-        let shard = shard_of(&self.cluster, jurisdiction, &subject).await?;
+    ) -> Result<Option<Timestamp>, SendError> {
+        let shard = shard_of(&self.cluster, jurisdiction, &subject)
+            .await
+            .map_err(SendError::Failed)?;
         let message = DeleteAccount::new(shard, subject, last);
         let action = Action::DeleteAccount(subject, last);
         self.cluster
-            .call_signed(shard, Operation::DeleteAccount, message, action)
+            .send_signed(shard, calls::DELETE_ACCOUNT, message, action)
             .await
     }
 }
 
-fn deletion_failure(failure: &CallFailure) -> FieldError {
+fn deletion_failure(failure: &SendError) -> FieldError {
     let message = failure.to_string();
     match (failure, failure.rejection_code()) {
-        (CallFailure::Refused(Refusal::NotFound(_)), _) => FieldError::new(
+        (SendError::TooOld(_), _) => FieldError::new(
             "account",
             FieldErrorCode::ShardRefused,
             "accounts cannot be deleted until all vaults are upgraded",

@@ -4,17 +4,15 @@
 
 use std::collections::BTreeMap;
 
-use bailiwick_api::Refusal;
 use bailiwick_api::edge::{
     CheckedRecord, EndingInput, FieldError, FieldErrorCode, RecordResult, RecordStatus,
 };
 use bailiwick_api::numbers::{EndNumbers, EndingOutcome};
-use bailiwick_client::CallFailure;
 use bailiwick_client::normalise::normalise_ending;
+use bailiwick_client::{SendError, calls};
 use bailiwick_envelope::authorisation::Action;
 use bailiwick_service::clock;
 use bailiwick_threshold::pseudonym;
-use bailiwick_transport::Operation;
 use bailiwick_types::{Minute, RejectionCode, ShardId, SubjectPseudonym};
 
 use super::Edge;
@@ -94,12 +92,12 @@ impl Edge {
         &self,
         shard: ShardId,
         group: &Group,
-    ) -> Result<Vec<EndingOutcome>, CallFailure> {
+    ) -> Result<Vec<EndingOutcome>, SendError> {
         let endings: Vec<_> = group.iter().map(|(_, ending)| *ending).collect();
         let action = Action::EndNumbers(endings.clone());
         let message = EndNumbers { shard, endings };
         self.cluster
-            .call_signed(shard, Operation::EndNumbers, message, action)
+            .send_signed(shard, calls::END_NUMBERS, message, action)
             .await
     }
 }
@@ -131,9 +129,9 @@ fn status(outcome: Option<EndingOutcome>) -> (RecordStatus, Option<FieldError>) 
 
 /// Builds the error for a failed call that tells the vaults that phone numbers are no longer in
 /// use. The input is never at fault, so the backend should send it again.
-fn ending_failure(failure: &CallFailure) -> FieldError {
+fn ending_failure(failure: &SendError) -> FieldError {
     let (code, message) = match failure {
-        CallFailure::Refused(Refusal::NotFound(_)) => (
+        SendError::TooOld(_) => (
             FieldErrorCode::ShardRefused,
             "phone numbers cannot be ended until all vaults are upgraded".to_owned(),
         ),

@@ -13,15 +13,14 @@ use bailiwick_api::order::CaseView;
 use bailiwick_api::partition::{PartPage, ReadPart};
 use bailiwick_api::request::RequestView;
 use bailiwick_casework::review::views;
-use bailiwick_client::CallFailure;
 use bailiwick_client::intake::read_request;
 use bailiwick_client::related::related_requests;
+use bailiwick_client::{CallFailure, calls};
 use bailiwick_disclosure::{JurisdictionTrust, LogFollower, SubjectRefusal, SubjectsConfirmed};
 use bailiwick_envelope::approval::{Approval, Decision};
 use bailiwick_envelope::partition::partition_of;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_service::http::{Call, Problem};
-use bailiwick_transport::Operation;
 use bailiwick_types::{Category, Minute, RequestId, ShardId};
 use futures::future::BoxFuture;
 use tokio::task::block_in_place;
@@ -213,7 +212,7 @@ impl Console {
             };
             let page: Evidence = self
                 .cluster
-                .call(Some(shard), Operation::ReadEvidence, &read)
+                .send(shard, calls::READ_EVIDENCE, &read)
                 .await?;
             return Ok(page.records);
         }
@@ -224,10 +223,7 @@ impl Console {
             limit,
             size,
         };
-        let page: PartPage = self
-            .cluster
-            .call(Some(shard), Operation::ReadPart, &read)
-            .await?;
+        let page: PartPage = self.cluster.send(shard, calls::READ_PART, &read).await?;
         Ok(page.evidence.records)
     }
 }

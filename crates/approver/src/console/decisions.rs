@@ -6,6 +6,7 @@ use bailiwick_api::console::{Prepared, ToPrepare};
 use bailiwick_api::desk::{OfRequest, RequestDetail, SignedObject};
 use bailiwick_api::request::{Decide, RequestView};
 use bailiwick_casework::review::views;
+use bailiwick_client::calls;
 use bailiwick_client::intake::read_request;
 use bailiwick_client::reviewer::statement_of;
 use bailiwick_disclosure::{JurisdictionTrust, Seat};
@@ -13,7 +14,6 @@ use bailiwick_envelope::approval::{Approval, Decision};
 use bailiwick_envelope::{Canonical, IdentityKey};
 use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem, check_signature, signed};
-use bailiwick_transport::Operation;
 use bailiwick_types::{Name, Role, ShardId, Slot};
 
 use super::Console;
@@ -78,10 +78,7 @@ pub(super) async fn submit_decision(
     check(&approval, &view, trust, console.seat(), &console.caller.id)?;
     let shard = ShardId::home(params.jurisdiction);
     let message = Decide { shard, approval };
-    let decided = console
-        .cluster
-        .call(Some(shard), Operation::Decide, &message)
-        .await?;
+    let decided = console.cluster.send(shard, calls::DECIDE, &message).await?;
     Ok(views::detail(&decided))
 }
 

@@ -4,9 +4,9 @@
 use bailiwick_api::desk::{HoldCase, HoldCases, Nothing, OfHold, Pending, SignedObject};
 use bailiwick_api::hold::{DecideHoldByPasskey, HoldView};
 use bailiwick_casework::holds::cases::{self, Listing};
+use bailiwick_client::calls;
 use bailiwick_envelope::hold::SignedHoldDecision;
 use bailiwick_service::http::{Call, Problem, check_signature, signed};
-use bailiwick_transport::Operation;
 use bailiwick_types::ShardId;
 
 use super::Console;
@@ -68,7 +68,7 @@ pub(super) async fn submit_hold_decision(
     let message = DecideHoldByPasskey::new(shard, decision);
     let view: HoldView = console
         .cluster
-        .call(Some(shard), Operation::DecideHoldByPasskey, &message)
+        .send(shard, calls::DECIDE_HOLD_BY_PASSKEY, &message)
         .await?;
     Ok(hold_case(&console, &view))
 }

@@ -9,6 +9,7 @@ use bailiwick_api::console::{OwnDecision, Prepared};
 use bailiwick_api::desk::{OfRequest, RequestDetail, SignedObject};
 use bailiwick_api::request::{LookAgain, RequestView};
 use bailiwick_casework::review::views;
+use bailiwick_client::calls;
 use bailiwick_client::intake::read_request;
 use bailiwick_disclosure::second_looks::{LoggedLook, SecondLookEffect};
 use bailiwick_disclosure::{JurisdictionTrust, LogFollower, Seat};
@@ -17,7 +18,6 @@ use bailiwick_envelope::approval::{Approval, Decision};
 use bailiwick_envelope::second_look::{LookAction, SecondLook, SecondLookStatement};
 use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem, check_signature, signed};
-use bailiwick_transport::Operation;
 use bailiwick_types::{Name, RequestId, ShardId, Timestamp};
 
 use super::Console;
@@ -151,7 +151,7 @@ pub(super) async fn submit_second_look(
     let message = LookAgain { shard, look };
     let looked = console
         .cluster
-        .call(Some(shard), Operation::LookAgain, &message)
+        .send(shard, calls::LOOK_AGAIN, &message)
         .await?;
     Ok(views::detail(&looked))
 }

@@ -13,6 +13,7 @@ use bailiwick_api::Refusal;
 use bailiwick_api::approver::Attend;
 use bailiwick_api::cluster::ClusterDescription;
 use bailiwick_api::session::{CertificateList, Certificates, ListCertificates, ReadCertificates};
+use bailiwick_client::calls::{self, Call};
 use bailiwick_transport::limits::STREAMS_PER_CONNECTION;
 use bailiwick_transport::{
     CallError, ConnectOptions, Connection, ExpectedPeer, Operation, StreamReceiver, StreamSender,
@@ -308,9 +309,7 @@ impl VaultConnections {
 
     async fn fetch_cluster_description(&self, address: &str) -> Option<ClusterDescription> {
         let link = self.connect(address, false).await.ok()?;
-        link.call_encoded(Operation::Directory, Bytes::new())
-            .await
-            .ok()
+        link.call(calls::DIRECTORY, &()).await.ok()
     }
 
     /// Opens the approver's stream to the shard's leader. `hint` is an address that another vault
@@ -371,17 +370,18 @@ impl Link {
     /// Sends an optional message to the leader, without waiting for the answer. Errors are ignored,
     /// because a vault of an earlier build does not know the message, and a vault that is not the
     /// leader reports that on the stream.
-    pub(crate) fn notify_leader<Message: Serialize>(
+    pub(crate) fn notify_leader<Request: Serialize, Reply: DeserializeOwned>(
         &self,
-        operation: Operation,
-        message: &Message,
+        call: Call<Request, Reply>,
+        request: &Request,
     ) {
-        let Ok(payload) = codec::encode(message) else {
+        let Ok(payload) = call.encode_request(request) else {
             return;
         };
+        let operation = call.procedure();
         let connection = self.connection.clone();
         tokio::spawn(async move {
-            if let Err(error) = connection.call(operation, payload.into(), DEADLINE).await {
+            if let Err(error) = connection.call(operation, payload, DEADLINE).await {
                 tracing::debug!(%operation, %error, "could not notify a node");
             }
         });
@@ -393,11 +393,18 @@ impl Link {
     /// [`LinkError`].
     pub(crate) async fn call<Request: Serialize, Reply: DeserializeOwned>(
         &self,
-        operation: Operation,
+        call: Call<Request, Reply>,
         request: &Request,
     ) -> Result<Reply, LinkError> {
-        let payload = codec::encode(request).map_err(|_| LinkError::Malformed)?;
-        self.call_encoded(operation, payload.into()).await
+        let payload = call
+            .encode_request(request)
+            .map_err(|_| LinkError::Malformed)?;
+        let reply = self
+            .connection
+            .call(call.procedure(), payload, DEADLINE)
+            .await
+            .map_err(link_error)?;
+        call.decode_reply(&reply).map_err(|_| LinkError::Malformed)
     }
 
     /// Fetches one page of a jurisdiction's key certificates, starting after the number `after`. A
@@ -411,31 +418,18 @@ impl Link {
         after: u32,
     ) -> Result<CertificateList, LinkError> {
         let message = ListCertificates { shard, after };
-        match self.call(Operation::ListCertificates, &message).await {
+        match self.call(calls::LIST_CERTIFICATES, &message).await {
             Err(LinkError::NotServed) => {}
             result => return result,
         }
         let message = ReadCertificates { shard };
-        let read: Certificates = self.call(Operation::ReadCertificate, &message).await?;
+        let read: Certificates = self.call(calls::READ_CERTIFICATE, &message).await?;
         Ok(CertificateList {
             valid: read.valid,
             checkpoint: read.checkpoint,
             last: after,
             more: false,
         })
-    }
-
-    async fn call_encoded<Reply: DeserializeOwned>(
-        &self,
-        operation: Operation,
-        payload: Bytes,
-    ) -> Result<Reply, LinkError> {
-        let reply = self
-            .connection
-            .call(operation, payload, DEADLINE)
-            .await
-            .map_err(link_error)?;
-        codec::decode(&reply).map_err(|_| LinkError::Malformed)
     }
 }
 

@@ -5,9 +5,9 @@
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::log::SignContinuation;
+use bailiwick_client::calls;
 use bailiwick_disclosure::{AcceptedContinuation, JurisdictionTrust, PersistedFollower};
 use bailiwick_envelope::IdentityKey;
-use bailiwick_transport::Operation;
 use bailiwick_types::RejectionCode;
 
 use super::connections::{Link, LinkError};
@@ -65,7 +65,7 @@ impl JurisdictionFollower {
             signature,
         };
         let posted = link
-            .call(Operation::SignContinuation, &message)
+            .call(calls::SIGN_CONTINUATION, &message)
             .await
             .map(|Accepted| ());
         // Vaults that have just started need a few seconds to announce which commands they can

@@ -10,6 +10,7 @@ use std::time::Duration;
 use anyhow::Context;
 use bailiwick_api::Refusal;
 use bailiwick_api::approver::{Answer, Attend, Event, NameVoters, unreadable_leaf};
+use bailiwick_client::calls;
 use bailiwick_disclosure::release_state::SEND_AGAIN;
 use bailiwick_disclosure::{
     AcceptedContinuation, CosignError, EarlierRequests, ErasureError, FollowError, ForkEvidence,
@@ -23,7 +24,7 @@ use bailiwick_envelope::leaf::OpenedLeaf;
 use bailiwick_service::clock;
 use bailiwick_service::exposition::JurisdictionGauge;
 use bailiwick_tlog::SignedCheckpoint;
-use bailiwick_transport::{Operation, StreamError, StreamReceiver, StreamSender};
+use bailiwick_transport::{StreamError, StreamReceiver, StreamSender};
 use bailiwick_types::{CertificateId, RejectionCode, RequestId, ShardId, Timestamp, codec};
 use tokio::sync::{Notify, watch};
 use tokio::time::Instant;
@@ -328,7 +329,7 @@ impl JurisdictionFollower {
             slot: self.seat.slot,
             voters: voters.collect(),
         };
-        link.notify_leader(Operation::NameVoters, &message);
+        link.notify_leader(calls::NAME_VOTERS, &message);
     }
 
     async fn serve(

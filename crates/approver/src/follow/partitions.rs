@@ -10,10 +10,11 @@ use std::time::Duration;
 use bailiwick_api::Refusal;
 use bailiwick_api::approver::{Attend, Event};
 use bailiwick_api::partition::{PartPage, ReadPart};
+use bailiwick_client::calls;
 use bailiwick_disclosure::{JurisdictionTrust, Seat};
 use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::header::SessionHeader;
-use bailiwick_transport::{Operation, StreamError, StreamReceiver};
+use bailiwick_transport::{StreamError, StreamReceiver};
 use bailiwick_types::{CertificateId, ShardId, codec};
 use tokio::sync::watch;
 
@@ -175,7 +176,7 @@ impl PartitionLinks {
                 Some(link) => link,
                 None => approver.vaults.to_leader(shard, hint.take()).await?,
             };
-            match link.call(Operation::ReadPart, message).await {
+            match link.call(calls::READ_PART, message).await {
                 Ok(page) => {
                     self.links.insert(shard, link);
                     return Ok(page);

@@ -8,8 +8,8 @@ use std::time::Duration;
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::root::PublishSigners;
+use bailiwick_client::calls;
 use bailiwick_service::clock;
-use bailiwick_transport::Operation;
 use bailiwick_types::RejectionCode;
 use tokio::time::Instant;
 
@@ -59,7 +59,7 @@ impl JurisdictionFollower {
         // The approver's slot was checked when the follower was created.
         let Ok(roster) = signed else { return };
         let message: PublishSigners = (self.shard, vec![roster]);
-        let pause = match link.call(Operation::PublishSigners, &message).await {
+        let pause = match link.call(calls::PUBLISH_SIGNERS, &message).await {
             Ok(Accepted) => return,
             Err(LinkError::Refused(Refusal::Rejected { code, message }))
                 if code != RejectionCode::UpgradeFirst =>

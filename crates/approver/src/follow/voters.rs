@@ -11,12 +11,12 @@ use std::time::Duration;
 
 use bailiwick_api::erasure::{ClosedPeriod, ConfirmClosing};
 use bailiwick_api::evidence::{CompareReplica, Evidence, OwnReplica, ReadEvidence};
+use bailiwick_client::calls::{self, Call};
 use bailiwick_disclosure::JurisdictionTrust;
 use bailiwick_disclosure::checks::{
     ClosingAnswer, ConfirmedSelection, ListComparison, ListedRecords, LoggedRequest, OmittedRecord,
     VerifiedLabels, VoterAnswer,
 };
-use bailiwick_transport::Operation;
 use bailiwick_types::{Name, RequestId, ShardId};
 use futures::StreamExt;
 use futures::future::join_all;
@@ -81,8 +81,7 @@ impl Voters {
         let mut calls: FuturesUnordered<_> = places
             .iter()
             .map(|(voter, addresses)| async move {
-                let answer =
-                    ask_voter(approver, voter, addresses, Operation::CompareReplica, query);
+                let answer = ask_voter(approver, voter, addresses, calls::COMPARE_REPLICA, query);
                 (voter, tokio::time::timeout(PATIENCE, answer).await)
             })
             .collect();
@@ -126,13 +125,7 @@ impl Voters {
         for (voter, addresses) in places {
             let answer = tokio::time::timeout(
                 PATIENCE,
-                ask_voter(
-                    approver,
-                    voter,
-                    addresses,
-                    Operation::ConfirmClosing,
-                    &message,
-                ),
+                ask_voter(approver, voter, addresses, calls::CONFIRM_CLOSING, &message),
             )
             .await;
             let closing: ClosedPeriod = match answer {
@@ -175,7 +168,7 @@ impl Voters {
                 .await;
             let evidence: Option<Evidence> = match places.get_key_value(voter) {
                 Some((voter, addresses)) => {
-                    ask_voter(approver, voter, addresses, Operation::ReadFrozen, &read).await
+                    ask_voter(approver, voter, addresses, calls::READ_FROZEN, &read).await
                 }
                 None => None,
             };
@@ -265,7 +258,7 @@ async fn ask_voter<Message: Serialize, Reply: DeserializeOwned>(
     approver: &Approver,
     voter: &Name,
     addresses: &BTreeSet<String>,
-    operation: Operation,
+    call: Call<Message, Reply>,
     message: &Message,
 ) -> Option<Reply> {
     let mut calls: FuturesUnordered<_> = addresses
@@ -275,7 +268,7 @@ async fn ask_voter<Message: Serialize, Reply: DeserializeOwned>(
             if link.node_name() != voter {
                 return None;
             }
-            link.call(operation, message).await.ok()
+            link.call(call, message).await.ok()
         })
         .collect();
     while let Some(answer) = calls.next().await {

@@ -6,13 +6,13 @@ use std::time::Duration;
 
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::session::{CertificateDraft, OfferKeys, SignCertificate};
+use bailiwick_client::calls;
 use bailiwick_disclosure::{DraftKeys, ErasureError};
 use bailiwick_envelope::certificate::{KeyCertificate, VerifiedCertificate};
 use bailiwick_envelope::schedule::{DAY, check_begin};
 use bailiwick_service::clock;
 use bailiwick_service::exposition::JurisdictionGauge;
 use bailiwick_service::failure::chain;
-use bailiwick_transport::Operation;
 use bailiwick_types::limits::CERTIFICATE_PERIODS;
 use bailiwick_types::{CertificateId, Digest, KeyId, ShardId, Timestamp};
 
@@ -273,7 +273,7 @@ impl JurisdictionFollower {
                     shard: self.shard,
                     offer,
                 };
-                link.call(Operation::OfferKeys, &message).await
+                link.call(calls::OFFER_KEYS, &message).await
             }
             Some(body) => {
                 let begin_check = check_begin(body, clock::now()).map_err(ErasureError::from);
@@ -311,7 +311,7 @@ impl JurisdictionFollower {
                     certificate,
                     signature,
                 };
-                link.call(Operation::SignCertificate, &message).await
+                link.call(calls::SIGN_CERTIFICATE, &message).await
             }
         };
         tolerate_refusal(self.shard, "a key offer or signature", posted.map(|_| ()))

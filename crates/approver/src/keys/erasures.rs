@@ -13,6 +13,7 @@ use std::time::Duration;
 
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::erasure::{ConfirmClosing, ErasurePage, ReadErasures, RecordErasure};
+use bailiwick_client::calls;
 use bailiwick_disclosure::checks::{ClosingRefusal, CommitteesCheckpoint, ConfirmedClosing};
 use bailiwick_disclosure::{
     DestroyedSecret, ErasureAction, ErasureError, KeyLifecycle, MemberKeys, OwnErasures,
@@ -24,7 +25,6 @@ use bailiwick_envelope::closing::PeriodClosed;
 use bailiwick_envelope::erasure::{EraseDecision, ErasureAttestation, ErasureStep};
 use bailiwick_envelope::schedule::{DAY, Retention};
 use bailiwick_service::exposition::JurisdictionGauge;
-use bailiwick_transport::Operation;
 use bailiwick_types::limits::CERTIFICATE_PERIODS;
 use bailiwick_types::{CertificateId, Jurisdiction, KeyId, Timestamp};
 use tokio::time::Instant;
@@ -229,8 +229,7 @@ impl JurisdictionFollower {
                 shard: self.shard,
                 after,
             };
-            let page: Result<ErasurePage, LinkError> =
-                link.call(Operation::ReadErasures, &read).await;
+            let page: Result<ErasurePage, LinkError> = link.call(calls::READ_ERASURES, &read).await;
             let page = match page {
                 Err(LinkError::NotServed) => return Ok(own_erasures),
                 page => page?,
@@ -593,8 +592,7 @@ impl JurisdictionFollower {
             shard: self.shard,
             step,
         };
-        let posted: Result<Accepted, LinkError> =
-            link.call(Operation::RecordErasure, &message).await;
+        let posted: Result<Accepted, LinkError> = link.call(calls::RECORD_ERASURE, &message).await;
         tolerate_refusal(self.shard, "a step of an erasure", posted.map(|_| ()))
     }
 }

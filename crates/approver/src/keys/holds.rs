@@ -6,6 +6,7 @@
 use std::time::Duration;
 
 use bailiwick_api::evidence::{Evidence, PAGE_RECORDS, ReadHeld};
+use bailiwick_client::calls;
 use bailiwick_disclosure::checks::{CommitteesCheckpoint, CosignedCheckpoint, VerifiedLabels};
 use bailiwick_disclosure::{
     DestroyedSecret, EvidencePage, HeldRecords, HeldRefusal, KeptCapsules, KeysError, LoggedHold,
@@ -15,7 +16,6 @@ use bailiwick_envelope::closing::{HeldInPeriod, PeriodClosed};
 use bailiwick_envelope::erasure::ErasureStep;
 use bailiwick_envelope::hold::{CapsuleStatement, HoldQuorum};
 use bailiwick_service::clock;
-use bailiwick_transport::Operation;
 use bailiwick_types::{Digest, KeyId, Timestamp};
 
 use super::hold_store::CapsuleSetId;
@@ -165,7 +165,7 @@ impl JurisdictionFollower {
                 from,
                 limit: PAGE_RECORDS,
             };
-            let page: Result<Evidence, LinkError> = link.call(Operation::ReadHeld, &read).await;
+            let page: Result<Evidence, LinkError> = link.call(calls::READ_HELD, &read).await;
             let refused = match &page {
                 Err(LinkError::Refused(refusal)) => !refusal.is_transient(),
                 Err(error) => matches!(error, LinkError::NotServed),

@@ -3,11 +3,11 @@
 
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::session::AcknowledgeSession;
+use bailiwick_client::calls;
 use bailiwick_disclosure::JurisdictionTrust;
 use bailiwick_envelope::acknowledgement::Verdict;
 use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::header::SessionHeader;
-use bailiwick_transport::Operation;
 use bailiwick_types::ShardId;
 
 use crate::Approver;
@@ -64,7 +64,6 @@ pub(crate) async fn acknowledge_session(
         shard,
         acknowledgement,
     };
-    let posted: Result<Accepted, LinkError> =
-        link.call(Operation::AcknowledgeSession, &message).await;
+    let posted: Result<Accepted, LinkError> = link.call(calls::ACKNOWLEDGE_SESSION, &message).await;
     tolerate_refusal(shard, "an acknowledgement", posted.map(|_| ()))
 }

@@ -6,6 +6,7 @@
 use bailiwick_api::Refusal;
 use bailiwick_api::order::{Assess, OrderForMember, ReadFiles, ReadOrder, SealedFile};
 use bailiwick_api::request::{ReadRequest, RequestView};
+use bailiwick_client::calls;
 use bailiwick_disclosure::checks::PolicyRefusal;
 use bailiwick_disclosure::{
     CaseRefusal, CaseSources, Judgement, KnownCase, OpenedOrder, ReleaseRefusal, SubjectRefusal,
@@ -16,7 +17,6 @@ use bailiwick_envelope::assessment::AssessedDisposition;
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_policy::Register;
 use bailiwick_service::clock;
-use bailiwick_transport::Operation;
 use bailiwick_types::{RejectionCode, RequestId, SelectionId, Timestamp};
 
 use crate::follow::connections::{Link, LinkError};
@@ -75,7 +75,7 @@ impl JurisdictionFollower {
             shard: self.shard,
             request,
         };
-        let order_copy: OrderForMember = link.call(Operation::ReadOrder, &read).await?;
+        let order_copy: OrderForMember = link.call(calls::READ_ORDER, &read).await?;
         if order_copy.request.id() != request {
             return Err(LinkError::Malformed.into());
         }
@@ -127,7 +127,7 @@ impl JurisdictionFollower {
             request,
         };
         let order_copy: Result<OrderForMember, LinkError> =
-            link.call(Operation::ReadOrder, &read).await;
+            link.call(calls::READ_ORDER, &read).await;
         match order_copy {
             Ok(order_copy) => {
                 let judgement = Judgement::refused(request, code);
@@ -187,7 +187,7 @@ impl JurisdictionFollower {
             assessment,
             turn,
         };
-        let _: RequestView = link.call(Operation::Assess, &message).await?;
+        let _: RequestView = link.call(calls::ASSESS, &message).await?;
         Ok(())
     }
 
@@ -219,7 +219,7 @@ impl JurisdictionFollower {
             unless: None,
             wait_ms: 0,
         };
-        link.call(Operation::ReadRequest, &read).await
+        link.call(calls::READ_REQUEST, &read).await
     }
 
     fn judge_case(&self, request: &DisclosureRequest, case: &KnownCase) -> Option<Judgement> {
@@ -327,8 +327,9 @@ impl JurisdictionFollower {
     ) -> Result<Vec<SealedFile>, LinkError> {
         let shard = self.shard;
         let read = ReadFiles { shard, request };
-        match link.call(Operation::ReadFiles, &read).await {
-            Err(LinkError::NotServed | LinkError::Refused(Refusal::NotFound(_))) => Ok(Vec::new()),
+        match link.call(calls::READ_FILES, &read).await {
+            // Vaults of earlier releases store no files.
+            Err(LinkError::NotServed) => Ok(Vec::new()),
             files => files,
         }
     }
@@ -370,7 +371,7 @@ impl JurisdictionFollower {
                 }
                 Err(LinkError::Refused(refusal)) if !refusal.is_transient() => {
                     let follower = self.log.follower();
-                    let is_missing = matches!(refusal, Refusal::NotFound(_));
+                    let is_missing = calls::READ_REQUEST.is_missing_item(&refusal);
                     if !is_missing || !self.earlier.note_missing(follower, earlier) {
                         tracing::error!(shard = %self.shard, request = %earlier, %refusal, "cannot read an earlier request");
                     }

@@ -8,14 +8,13 @@ use anyhow::{Context, ensure};
 use bailiwick_api::Refusal;
 use bailiwick_api::order::{OrderForMember, ReadOrder};
 use bailiwick_client::named::{RequestName, find_request};
-use bailiwick_client::{CallFailure, Cluster, ClusterOptions};
+use bailiwick_client::{CallFailure, Cluster, ClusterOptions, SendError, calls};
 use bailiwick_disclosure::{
     JurisdictionTrust, MemberKeys, OpenedOrder, SubjectRefusal, SubjectsConfirmed, TrustFile,
 };
 use bailiwick_service::access::{ACCESS_LOG, Access, AccessLog};
 use bailiwick_service::files;
 use bailiwick_service::hardening::hide_memory;
-use bailiwick_transport::Operation;
 use bailiwick_types::{Jurisdiction, RequestId, ShardId};
 use futures::future::BoxFuture;
 
@@ -108,9 +107,12 @@ pub(crate) async fn own_copy(
 ) -> anyhow::Result<Option<OrderForMember>> {
     let shard = ShardId::home(jurisdiction);
     let read = ReadOrder { shard, request };
-    let reply = cluster.call(Some(shard), Operation::ReadOrder, &read);
+    let reply = cluster.send(shard, calls::READ_ORDER, &read);
     let order_copy: OrderForMember = match reply.await {
-        Err(CallFailure::Refused(Refusal::NotFound(_) | Refusal::NoSuchShard(_))) => {
+        Err(
+            SendError::NotFound(_)
+            | SendError::Failed(CallFailure::Refused(Refusal::NoSuchShard(_))),
+        ) => {
             return Ok(None);
         }
         reply => reply

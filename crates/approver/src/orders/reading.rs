@@ -7,9 +7,9 @@
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use anyhow::Context;
-use bailiwick_api::Refusal;
 use bailiwick_api::order::{ReadFiles, SealedFile};
-use bailiwick_client::intake::read_request;
+use bailiwick_client::compat::read_files;
+use bailiwick_client::intake::find_request;
 use bailiwick_client::large_files::read_large_file;
 use bailiwick_client::{CallFailure, Cluster};
 use bailiwick_disclosure::{
@@ -22,7 +22,6 @@ use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_policy::Evaluation;
 use bailiwick_service::clock;
 use bailiwick_threshold::open_file;
-use bailiwick_transport::Operation;
 use bailiwick_types::{Jurisdiction, RequestId, SelectionId, ShardId};
 use futures::future::join_all;
 
@@ -182,13 +181,13 @@ impl OrderEvaluator<'_> {
         for chunk in unread.chunks(AT_ONCE) {
             let reads = chunk
                 .iter()
-                .map(|earlier| read_request(self.cluster, jurisdiction, *earlier));
+                .map(|earlier| find_request(self.cluster, jurisdiction, *earlier));
             for (earlier, reply) in chunk.iter().zip(join_all(reads).await) {
                 match reply {
-                    Ok(view) => self
+                    Ok(Some(view)) => self
                         .lock_earlier_requests()
                         .add_fetched(*earlier, &view.request)?,
-                    Err(CallFailure::Refused(Refusal::NotFound(_))) => {
+                    Ok(None) => {
                         self.lock_earlier_requests()
                             .note_missing(self.follower, *earlier);
                     }
@@ -212,11 +211,9 @@ async fn small_files(
 ) -> anyhow::Result<Vec<SealedFile>> {
     let shard = ShardId::home(jurisdiction);
     let read = ReadFiles { shard, request };
-    match cluster.call(Some(shard), Operation::ReadFiles, &read).await {
-        // Vaults of earlier releases store no files.
-        Err(CallFailure::Refused(Refusal::NotFound(_))) => Ok(Vec::new()),
-        reply => reply.context("cannot read the files that came with the order"),
-    }
+    read_files(cluster, read)
+        .await
+        .context("cannot read the files that came with the order")
 }
 
 /// Fetches and decrypts one attachment of an order, whatever its size. Returns `None` if the vaults

@@ -2,9 +2,9 @@
 //! (docs/cryptography.md section 8, steps 1 to 8). The checks are in `bailiwick-disclosure`, and
 //! this module only fetches their inputs in the right order.
 
-use bailiwick_api::Refusal;
 use bailiwick_api::evidence::{Evidence, PAGE_RECORDS, ReadEvidence};
 use bailiwick_api::partition::{PartPage, ReadPart};
+use bailiwick_client::calls;
 use bailiwick_disclosure::checks::{
     CheckpointRefusal, CommitteesCheckpoint, CosignedCheckpoint, LabelVerifier, LoggedRequest,
     NotFrozen, OwnReviewerApproved, PolicyPassed, QuorumCertificate, TouchedPartitions,
@@ -121,7 +121,7 @@ impl JurisdictionFollower {
                 if !refusal.is_transient() =>
             {
                 tracing::warn!(shard = %self.shard, %request, %refusal, "not shown");
-                let is_unknown = matches!(refusal, Refusal::NotFound(_));
+                let is_unknown = calls::READ_EVIDENCE.is_missing_item(&refusal);
                 Ok(ReleaseEvent::Unreadable { is_unknown })
             }
             StepError::Follower(error) => Err(error),

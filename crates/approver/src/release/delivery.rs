@@ -7,11 +7,11 @@ use std::sync::Arc;
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::evidence::PutPartial;
+use bailiwick_client::calls;
 use bailiwick_disclosure::checks::{CommitteesCheckpoint, ReleaseLogged};
 use bailiwick_disclosure::{ApprovableRelease, Outbox, ReleaseEvent, ReleaseOrder};
 use bailiwick_envelope::release::{ReleaseIntent, SealedPartial};
 use bailiwick_service::clock;
-use bailiwick_transport::Operation;
 use bailiwick_types::RequestId;
 use tokio::time::Instant;
 
@@ -129,7 +129,7 @@ impl JurisdictionFollower {
         };
         let partial = self.partial_to_send(intent, partial.clone());
         let message = PutPartial { shard, partial };
-        let put: Result<Accepted, LinkError> = link.call(Operation::PutPartial, &message).await;
+        let put: Result<Accepted, LinkError> = link.call(calls::PUT_PARTIAL, &message).await;
         match put {
             Ok(_) => Ok(ReleaseEvent::Sent {
                 taken: taken + 1,

@@ -3,7 +3,7 @@
 
 use anyhow::Context;
 use bailiwick_api::evidence::{Evidence, PAGE_RECORDS, ReadEvidence};
-use bailiwick_client::{Cluster, partitions};
+use bailiwick_client::{Cluster, calls, partitions};
 use bailiwick_disclosure::MemberKeys;
 use bailiwick_disclosure::release::dispute::{Dispute, DisputedSession, Revelation};
 use bailiwick_envelope::EncapsulationKey;
@@ -12,7 +12,6 @@ use bailiwick_envelope::partition::partition_of;
 use bailiwick_service::access::{ACCESS_LOG, Access, AccessLog};
 use bailiwick_service::data_lock::DataLock;
 use bailiwick_service::files;
-use bailiwick_transport::Operation;
 use bailiwick_types::ShardId;
 use futures::future::BoxFuture;
 
@@ -42,9 +41,7 @@ pub fn read_disputed_header<'a>(
             limit: PAGE_RECORDS,
         };
         while read.from <= dispute.index {
-            let page: Evidence = cluster
-                .call(Some(shard), Operation::ReadFrozen, &read)
-                .await?;
+            let page: Evidence = cluster.send(shard, calls::READ_FROZEN, &read).await?;
             if let Some(header) = page
                 .sessions
                 .into_iter()

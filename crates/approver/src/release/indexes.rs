@@ -5,11 +5,11 @@ use std::time::Duration;
 
 use bailiwick_api::Refusal;
 use bailiwick_api::evidence::{IndexPage, ReadPeriodIndex};
+use bailiwick_client::calls;
 use bailiwick_disclosure::checks::{
     FoldedCheckpoint, IndexRefusal, IndexVerifier, IndexedSelection, LoggedRequest, VerifiedLabels,
 };
 use bailiwick_service::clock;
-use bailiwick_transport::Operation;
 use bailiwick_types::RequestId;
 use tokio::time::Instant;
 
@@ -50,7 +50,7 @@ impl JurisdictionFollower {
                 subjects,
             };
             let page: Result<IndexPage, LinkError> =
-                link.call(Operation::ReadPeriodIndex, &read).await;
+                link.call(calls::READ_PERIOD_INDEX, &read).await;
             let compared = match page {
                 Ok(page) => verifier.verify_page(&page.shown),
                 Err(LinkError::Refused(refusal @ Refusal::Rejected { .. })) => {

@@ -13,12 +13,12 @@ use std::task::Poll;
 
 use bailiwick_api::evidence::{CompareReplica, Evidence, OwnReplica, PAGE_RECORDS, ReadEvidence};
 use bailiwick_api::order::{OrderForMember, ReadOrder};
+use bailiwick_client::calls;
 use bailiwick_disclosure::LogFollower;
 use bailiwick_disclosure::checks::VoterAnswer;
 use bailiwick_envelope::approval::{Decision, RosterReference};
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
-use bailiwick_service::packed_evidence::PackedEvidence;
-use bailiwick_transport::Operation;
+use bailiwick_service::calls::READ_PACKED_EVIDENCE;
 use bailiwick_types::{Name, RequestId, Role, SelectionId, ShardId};
 use tokio::task::JoinError;
 use tokio_util::task::AbortOnDropHandle;
@@ -101,7 +101,7 @@ pub(crate) fn first_page(shard: ShardId, request: RequestId) -> ReadEvidence {
 
 /// Fetches a page of the home group's part of a selection from the leader.
 pub(super) async fn read_evidence(link: &Link, read: &ReadEvidence) -> Result<Evidence, LinkError> {
-    let page: PackedEvidence = link.call(Operation::ReadEvidence, read).await?;
+    let page = link.call(READ_PACKED_EVIDENCE, read).await?;
     Ok(page.into())
 }
 
@@ -178,7 +178,7 @@ impl JurisdictionFollower {
             let page = first_page(shard, request);
             let replicas = voters.ask_replicas(&approver, &trust, link.node_name(), &compared);
             tokio::try_join!(
-                link.call(Operation::ReadOrder, &order),
+                link.call(calls::READ_ORDER, &order),
                 read_evidence(&link, &page),
                 async { Ok(replicas.await) },
             )

@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use bailiwick_api::Refusal;
 use bailiwick_api::evidence::{AppendRelease, MemberAnswer, MemberAnswered};
+use bailiwick_client::calls;
 use bailiwick_disclosure::second_looks::next_to_count;
 use bailiwick_disclosure::{
     ApprovableRelease, DestroyedSecret, DueRelease, ReleaseAction, ReleaseEvent, ReleaseNews,
@@ -17,7 +18,6 @@ use bailiwick_disclosure::{
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_service::clock;
 use bailiwick_service::exposition::JurisdictionGauge;
-use bailiwick_transport::Operation;
 use bailiwick_types::RequestId;
 use tokio::task::{JoinError, JoinSet};
 use tokio::time::Instant;
@@ -365,7 +365,7 @@ impl JurisdictionFollower {
     ) -> Result<MemberAnswered, LinkError> {
         let shard = self.shard;
         let message = AppendRelease { shard, answer };
-        link.call(Operation::AppendRelease, &message).await
+        link.call(calls::APPEND_RELEASE, &message).await
     }
 
     /// Posts the release leaf, which must be logged before any share is sent. It does not wait for
@@ -380,7 +380,7 @@ impl JurisdictionFollower {
         };
         self.posted.spawn(async move {
             let posted: Result<MemberAnswered, LinkError> =
-                link.call(Operation::AppendRelease, &message).await;
+                link.call(calls::APPEND_RELEASE, &message).await;
             (request, posted)
         });
     }

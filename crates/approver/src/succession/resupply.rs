@@ -14,13 +14,13 @@ use bailiwick_api::Refusal;
 use bailiwick_api::resupply::{
     Resupplied, ResupplyCall, ResupplyStep, ResupplyTask, SessionPage, Wanted,
 };
+use bailiwick_client::calls;
 use bailiwick_disclosure::resupply::CollectedPart;
 use bailiwick_disclosure::{JurisdictionTrust, Seat, SeenUpdates};
 use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::resupply::Resupply;
 use bailiwick_envelope::roster::{Roster, UpdateInForce};
 use bailiwick_service::clock;
-use bailiwick_transport::Operation;
 use bailiwick_types::{Digest, KeyId, ShardId, Slot, Timestamp};
 use tokio::sync::{Notify, watch};
 
@@ -121,12 +121,12 @@ impl Resupplier {
             Some(existing) => existing,
             None => vaults.to_leader(self.shard, None).await?,
         };
-        match leader_link.call(Operation::Resupply, &call).await {
+        match leader_link.call(calls::RESUPPLY, &call).await {
             Err(LinkError::Refused(Refusal::NotLeader {
                 leader: Some((_, address)),
             })) => {
                 let leader = vaults.to_leader(self.shard, Some(address)).await?;
-                let answer = leader.call(Operation::Resupply, &call).await?;
+                let answer = leader.call(calls::RESUPPLY, &call).await?;
                 *link = Some(leader);
                 Ok(answer)
             }

@@ -8,10 +8,9 @@ use std::path::{Path, PathBuf};
 use bailiwick_answer::cover::{AddressSearch, Cover, Lookup, Period};
 use bailiwick_answer::package::{AnswerRecord, File, MANIFEST, NOT_KNOWN, package};
 use bailiwick_answer::{Heading, Language, pdf};
-use bailiwick_api::Refusal;
 use bailiwick_api::request::RequestView;
-use bailiwick_client::recipient::log_answer;
-use bailiwick_client::{CallFailure, Cluster};
+use bailiwick_client::Cluster;
+use bailiwick_client::compat::try_log_answer;
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_envelope::{HashTag, hash, sha256};
 use bailiwick_service::failure::{Failure, ForFile, OrFail};
@@ -406,10 +405,9 @@ impl Answer {
     ) -> Result<Written, Failure> {
         let package = self.make(kept)?;
         let jurisdiction = view.request.jurisdiction;
-        let is_logged = match log_answer(cluster, jurisdiction, view.id, package.manifest()).await {
-            Err(CallFailure::Refused(Refusal::NotFound(_))) => false,
-            logged => logged.map(|()| true).or_fail("could not log the answer")?,
-        };
+        let is_logged = try_log_answer(cluster, jurisdiction, view.id, package.manifest())
+            .await
+            .or_fail("could not log the answer")?;
         if self.is_served {
             package.write_served(folder)?;
         } else {

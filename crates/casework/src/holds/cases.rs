@@ -1,7 +1,8 @@
 //! Reads holds for the consoles of clerks and reviewers, and converts them to their JSON forms.
 
 use bailiwick_api::desk::{HoldCase, HoldCases, HoldDetail, HoldSigned};
-use bailiwick_api::hold::{HoldPage, HoldView};
+use bailiwick_api::hold::HoldView;
+use bailiwick_client::compat::read_open_holds;
 use bailiwick_client::holds::{read_hold, read_holds};
 use bailiwick_client::{CallFailure, Cluster};
 use bailiwick_envelope::Canonical;
@@ -9,8 +10,7 @@ use bailiwick_envelope::change::PreservationPhase;
 use bailiwick_envelope::hold::{HoldAction, SignedHoldDecision};
 use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_service::http::Problem;
-use bailiwick_transport::Operation;
-use bailiwick_types::{HoldId, Jurisdiction, Name, Role, ShardId, Slot};
+use bailiwick_types::{HoldId, Jurisdiction, Name, Role, Slot};
 use futures::future::join_all;
 
 use super::statement;
@@ -133,16 +133,7 @@ async fn list_in(
     listing: Listing,
 ) -> Result<Vec<HoldView>, CallFailure> {
     if listing == Listing::Urgent {
-        let shard = ShardId::home(jurisdiction);
-        let read: Result<HoldPage, CallFailure> = cluster
-            .call(Some(shard), Operation::ReadOpenHolds, &shard)
-            .await;
-        match read {
-            Ok(page) => return Ok(page.holds),
-            Err(failure @ CallFailure::Deadline { .. }) => return Err(failure),
-            // A vault of an earlier release can only list all holds.
-            Err(_) => {}
-        }
+        return read_open_holds(cluster, jurisdiction).await;
     }
     read_holds(cluster, jurisdiction).await
 }

@@ -7,10 +7,9 @@ use bailiwick_api::cases::{
     CASES_PAGE, CaseList, CaseSearch, FoundCases, SEARCH_WORDS, SearchCases, StateTotal,
 };
 use bailiwick_api::request::{RequestState, RequestView};
-use bailiwick_client::{CallFailure, Cluster};
+use bailiwick_client::{Cluster, calls};
 use bailiwick_policy::searchable;
 use bailiwick_service::http::Problem;
-use bailiwick_transport::Operation;
 use bailiwick_types::limits::TEXT_BYTES;
 use bailiwick_types::{Jurisdiction, Name, RequestId, ShardId, Timestamp};
 use futures::future::join_all;
@@ -113,9 +112,7 @@ impl Search {
                 ask.from = self.from;
                 ask.newer = self.newer;
                 async move {
-                    let found: Result<FoundCases, CallFailure> = cluster
-                        .call(Some(ask.shard), Operation::SearchCases, &ask)
-                        .await;
+                    let found = cluster.send(ask.shard, calls::SEARCH_CASES, &ask).await;
                     (ask.shard.jurisdiction, found.ok())
                 }
             })

@@ -5,14 +5,13 @@ use bailiwick_api::cases::{CaseEvent, ReadHistory};
 use bailiwick_api::desk::OfRequest;
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::intake::read_request;
-use bailiwick_client::{CallFailure, Cluster};
+use bailiwick_client::{CallFailure, Cluster, calls};
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::case::RecallReason;
 use bailiwick_envelope::certificate::TrustRoster;
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_envelope::people::PanelMember;
 use bailiwick_policy::RuleId;
-use bailiwick_transport::Operation;
 use bailiwick_types::{Name, Role, Slot, Timestamp};
 
 /// The names of the people who sign decisions, by their keys.
@@ -49,9 +48,7 @@ pub async fn events(
     signers: &Signers,
 ) -> Result<Vec<CaseEvent>, CallFailure> {
     let ask = ReadHistory::new(of.jurisdiction, of.request);
-    let leaves: Vec<OpenedLeaf> = cluster
-        .call(Some(ask.shard), Operation::ReadHistory, &ask)
-        .await?;
+    let leaves: Vec<OpenedLeaf> = cluster.send(ask.shard, calls::READ_HISTORY, &ask).await?;
     let view = read_request(cluster, of.jurisdiction, of.request).await?;
     Ok(events_from_leaves(&view, &leaves, signers))
 }

@@ -9,17 +9,16 @@
 //! if the logged refusal has their digest, and an order only if the request's ticket has its
 //! digest. A vault can withhold a reason, but cannot read or change it.
 
-use bailiwick_api::Refusal;
 use bailiwick_api::objection::{ObjectionList, OfObjection, OpenedObjection, SubmitObjection};
 use bailiwick_api::request::RequestView;
-use bailiwick_client::{CallFailure, Cluster, JurisdictionTrust};
+use bailiwick_client::compat::read_objection;
+use bailiwick_client::{CallFailure, Cluster, JurisdictionTrust, calls};
 use bailiwick_envelope::approval::{Approval, Decision, checklist_digest};
 use bailiwick_envelope::order::CaseDocument;
 use bailiwick_envelope::people::PanelKey;
 use bailiwick_envelope::ticket::order_digest;
 use bailiwick_envelope::{EncapsulationKey, HpkeTag};
 use bailiwick_threshold::{DecapsulationKey, SealToError, hpke};
-use bailiwick_transport::Operation;
 use bailiwick_types::{Digest, ShardId};
 use serde::{Deserialize, Serialize};
 
@@ -91,8 +90,9 @@ impl Objection {
         let shard = ShardId::home(view.request.jurisdiction);
         let message = SubmitObjection::new(shard, refusal, sealed);
         let () = cluster
-            .call(Some(shard), Operation::SubmitObjection, &message)
-            .await?;
+            .send(shard, calls::SUBMIT_OBJECTION, &message)
+            .await
+            .map_err(CallFailure::from)?;
         Ok(())
     }
 
@@ -138,12 +138,7 @@ pub async fn read_objections(
     let refusals: Vec<&Approval> = refusals(view).collect();
     for refusal in refusals {
         let of = OfObjection::new(shard, refusal);
-        let asked = cluster.call(Some(shard), Operation::ReadObjection, &of);
-        let sealed: Option<Vec<u8>> = match asked.await {
-            // Vaults of earlier releases store no reasons.
-            Err(CallFailure::Refused(Refusal::NotFound(_))) => None,
-            asked => asked?,
-        };
+        let sealed = read_objection(cluster, &of).await?;
         let code = refusal.statement.decision.as_str();
         let mut entry = OpenedObjection::new(of.role, of.slot, code);
         entry.person = trust.and_then(|trust| trust.reviewer(&refusal.reviewer).cloned());

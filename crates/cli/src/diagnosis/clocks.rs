@@ -6,8 +6,7 @@
 
 use std::time::Duration;
 
-use bailiwick_client::Cluster;
-use bailiwick_transport::Operation;
+use bailiwick_client::{Cluster, calls};
 use bailiwick_types::limits::STAMP_LEAD;
 use bailiwick_types::{Name, Timestamp};
 
@@ -67,7 +66,7 @@ pub(super) async fn check(service: &ServiceFile) -> Vec<Finding> {
 async fn read(cluster: &Cluster, address: &str) -> Option<i64> {
     let asked = bailiwick_client::now();
     let said = cluster
-        .call_node::<(), Timestamp>(address, Operation::ReadClock, None)
+        .send_to_node(address, calls::READ_CLOCK, &())
         .await
         .ok()?;
     Some(clock_offset(asked, said, bailiwick_client::now()))

@@ -2,7 +2,7 @@
 //! Until they do, the node may not be a leader.
 
 use bailiwick_api::approver::Unfollowed;
-use bailiwick_transport::Operation;
+use bailiwick_client::calls;
 
 use super::Finding;
 use super::peers::connect;
@@ -22,9 +22,10 @@ pub(super) async fn check(service: &ServiceFile) -> Vec<Finding> {
     let Some((cluster, described)) = connect(service, seeds.collect()).await else {
         return Vec::new();
     };
-    let asked = described.nodes.iter().map(|node| {
-        cluster.call_node::<(), Vec<Unfollowed>>(&node.address, Operation::ReadFollowers, None)
-    });
+    let asked = described
+        .nodes
+        .iter()
+        .map(|node| cluster.send_to_node(&node.address, calls::READ_FOLLOWERS, &()));
     let own = futures::future::join_all(asked)
         .await
         .into_iter()

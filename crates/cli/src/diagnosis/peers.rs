@@ -4,9 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use bailiwick_api::cluster::{ClusterDescription, NodeStatus};
-use bailiwick_client::{CallFailure, Cluster, ClusterOptions};
-use bailiwick_transport::Operation;
+use bailiwick_api::cluster::ClusterDescription;
+use bailiwick_client::{CallFailure, Cluster, ClusterOptions, calls};
 use tokio::task::JoinSet;
 
 use super::service::{Peer, ServiceFile};
@@ -87,16 +86,14 @@ fn compare(versions: &BTreeSet<String>) -> Option<Finding> {
 async fn ask(cluster: Cluster, peer: Peer, status: bool) -> (Finding, Option<String>) {
     let address = &peer.address;
     let begun = Instant::now();
-    let described: Result<ClusterDescription, CallFailure> = cluster
-        .call_node::<(), _>(address, Operation::Directory, None)
-        .await;
+    let described = cluster.send_to_node(address, calls::DIRECTORY, &()).await;
     let took = begun.elapsed();
     let described = match described {
         Ok(described) => described,
         Err(error) => {
             let remedy = "check that it is running, that its port is reachable from here, and \
                           that both trust each other's certificate authorities";
-            let found = error.of_question(address);
+            let found = CallFailure::from(error).of_question(address);
             return (Finding::fail("peers", found, remedy), None);
         }
     };
@@ -109,7 +106,7 @@ async fn ask(cluster: Cluster, peer: Peer, status: bool) -> (Finding, Option<Str
     let version = match status {
         false => None,
         true => cluster
-            .call_node::<(), NodeStatus>(address, Operation::Status, None)
+            .send_to_node(address, calls::STATUS, &())
             .await
             .ok()
             .map(|status| status.version),

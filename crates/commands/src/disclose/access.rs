@@ -3,14 +3,12 @@
 
 use std::path::PathBuf;
 
-use bailiwick_api::Refusal;
 use bailiwick_api::request::RequestView;
 use bailiwick_casework::profile::Profile;
-use bailiwick_client::{CallFailure, Cluster};
+use bailiwick_client::Cluster;
+use bailiwick_client::compat::{FreezeState, read_freeze};
 use bailiwick_service::access::{ACCESS_LOG, Access, AccessLog};
 use bailiwick_service::failure::{Failure, OrFail, WithRemedy};
-use bailiwick_transport::Operation;
-use bailiwick_types::ShardId;
 
 use crate::output;
 
@@ -29,24 +27,27 @@ pub(super) async fn check_not_stopped(
         return Err(Failure::refused(what, why, remedy));
     }
     let jurisdiction = view.request.jurisdiction;
-    let shard = ShardId::home(jurisdiction);
-    let asked: Result<bool, CallFailure> = cluster
-        .call(Some(shard), Operation::ReadFreeze, &shard)
-        .await;
-    let is_frozen = match asked {
-        // Vaults of earlier releases do not tell a recipient about a freeze.
-        Err(CallFailure::Refused(Refusal::NotFound(_))) => false,
-        asked => asked.or_fail("could not find out whether the jurisdiction is frozen")?,
-    };
-    if is_frozen {
-        let remedy = "try again after an operator has ended the freeze";
-        return Err(Failure::refused(
-            what,
-            format!("{jurisdiction} is frozen"),
-            remedy,
-        ));
+    let freeze = read_freeze(cluster, jurisdiction, view.id)
+        .await
+        .or_fail("could not find out whether the jurisdiction is frozen")?;
+    match freeze {
+        FreezeState::NotFrozen => Ok(()),
+        // Withholding every answer until the upgrade ends would make orders miss their deadlines.
+        FreezeState::LeaderTooOld => {
+            output::note(&format!(
+                "the vault that leads {jurisdiction} is too old to report a freeze: ask an operator before you send this answer"
+            ));
+            Ok(())
+        }
+        _ => {
+            let remedy = "try again after an operator has ended the freeze";
+            Err(Failure::refused(
+                what,
+                format!("{jurisdiction} is frozen"),
+                remedy,
+            ))
+        }
     }
-    Ok(())
 }
 
 /// Records in the profile's access log that the person who runs this command takes `action`.

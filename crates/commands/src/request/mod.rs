@@ -13,11 +13,10 @@ pub mod state;
 
 use bailiwick_api::request::{ReadRequest, RequestState, RequestSummary, RequestView};
 use bailiwick_api::services::Obstacles;
-use bailiwick_client::Cluster;
 use bailiwick_client::intake::{Intake, list_requests, watch_request};
 use bailiwick_client::named::RequestName;
+use bailiwick_client::{Cluster, calls};
 use bailiwick_service::failure::{Failure, OrFail};
-use bailiwick_transport::Operation;
 use bailiwick_types::{Jurisdiction, RequestId, ShardId, Slot};
 use clap::Subcommand;
 use serde::Serialize;
@@ -123,7 +122,7 @@ async fn obstacles(caller: &Caller, view: &RequestView) -> Vec<(&'static str, St
     };
     let asked = caller
         .cluster
-        .call(Some(message.shard), Operation::ReadObstacles, &message);
+        .send(message.shard, calls::READ_OBSTACLES, &message);
     let obstacles: Obstacles = asked.await.unwrap_or_default();
     obstacles
         .into_iter()

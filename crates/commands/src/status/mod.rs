@@ -13,9 +13,8 @@ use bailiwick_api::approver::Unfollowed;
 use bailiwick_api::cluster::{GroupStatus, NodeStatus, VersionsInForce};
 use bailiwick_client::operator::Operator;
 use bailiwick_client::signing::read_root;
-use bailiwick_client::{CallFailure, Cluster, TrustFile};
+use bailiwick_client::{CallFailure, Cluster, TrustFile, calls};
 use bailiwick_service::failure::{Failure, OrFail, ToFailure};
-use bailiwick_transport::Operation;
 use bailiwick_types::{GroupId, Jurisdiction, ShardId, VaultNode};
 use serde::Serialize;
 use tokio::time::Instant;
@@ -365,14 +364,10 @@ async fn read_status(
             Ok(mut status) => {
                 if commands.is_none() {
                     // Nodes of earlier releases do not support this call.
-                    let operation = Operation::ReadVersions;
-                    let asked =
-                        cluster.call_node::<(), VersionsInForce>(&node.address, operation, None);
+                    let asked = cluster.send_to_node(&node.address, calls::READ_VERSIONS, &());
                     commands = asked.await.ok().map(Commands::from);
                 }
-                let operation = Operation::ReadFollowers;
-                let asked =
-                    cluster.call_node::<(), Vec<Unfollowed>>(&node.address, operation, None);
+                let asked = cluster.send_to_node(&node.address, calls::READ_FOLLOWERS, &());
                 may_not_lead.extend(asked.await.unwrap_or_default());
                 let is_shown = |group: &GroupStatus| {
                     only.is_none_or(|jurisdiction| {

@@ -4,13 +4,12 @@
 
 use std::collections::BTreeMap;
 
-use bailiwick_api::Refusal;
 use bailiwick_api::cluster::{ClusterDescription, NodeStatus};
 use bailiwick_api::services::Services;
 use bailiwick_client::operator::Operator;
-use bailiwick_client::{CallFailure, Cluster};
-use bailiwick_topology::{ClusterView, JurisdictionState};
-use bailiwick_transport::Operation;
+use bailiwick_client::{Cluster, SendError, calls};
+use bailiwick_service::calls::READ_DIRECTORY;
+use bailiwick_topology::JurisdictionState;
 use bailiwick_types::{Jurisdiction, Timestamp};
 use serde::Serialize;
 use tokio::time::timeout;
@@ -89,14 +88,14 @@ impl UncheckedJurisdiction {
             return self;
         };
         let answer = cluster
-            .call_node::<(), Services>(&leader.address, Operation::ReadServices, None)
+            .send_to_node(&leader.address, calls::READ_SERVICES, &())
             .await;
-        self.leader_is_older = matches!(answer, Err(CallFailure::Refused(Refusal::NotFound(_))));
+        self.leader_is_older = matches!(answer, Err(SendError::TooOld(_)));
         if !self.leader_is_older {
             return self;
         }
         let operator = Operator::new(cluster.clone());
-        let directory = cluster.call::<(), ClusterView>(None, Operation::ReadDirectory, &());
+        let directory = cluster.send(None, READ_DIRECTORY, &());
         let (certificates, directory) = tokio::join!(
             timeout(MAX_ELECTION_TIME, operator.certificates(jurisdiction)),
             timeout(MAX_ELECTION_TIME, directory)

@@ -2,11 +2,11 @@
 //! the health checks of nodes (the autopilot).
 
 use bailiwick_api::placement::{TransferGroup, Transferred};
+use bailiwick_client::calls;
 use bailiwick_commands::confirmation::ConfirmOptions;
 use bailiwick_commands::output::{listed, yes_or_no};
 use bailiwick_service::failure::{Failure, FailureKind, OrFail};
 use bailiwick_shard::directory::{Autopilot, ClusterView, DirectoryCommandBody};
-use bailiwick_transport::Operation;
 use bailiwick_types::{GroupId, Jurisdiction, NodeId, ShardId};
 use clap::{Args, Subcommand};
 use serde::Serialize;
@@ -163,7 +163,7 @@ impl Admin<'_> {
         let transfer = async || {
             let Transferred { leader } = self
                 .cluster
-                .call(shard, Operation::TransferGroup, &message)
+                .send(shard, calls::TRANSFER_GROUP, &message)
                 .await
                 .or_fail(&what)?;
             Ok(leader)

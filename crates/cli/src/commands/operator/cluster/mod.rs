@@ -16,10 +16,11 @@ use bailiwick_commands::confirmation::{ConfirmOptions, confirm_or_stop};
 use bailiwick_commands::options::GlobalOptions;
 use bailiwick_commands::setup::command_key;
 use bailiwick_consensus::GroupReport;
+use bailiwick_service::calls::READ_DIRECTORY;
 use bailiwick_service::failure::{Failure, OrFail};
 use bailiwick_shard::directory::{ClusterView, DirectoryCommandBody};
-use bailiwick_transport::Operation;
 use bailiwick_types::{GroupId, Jurisdiction, NodeId, ShardId, VaultNode};
+use bailiwick_vault::calls::{CHANGE_DIRECTORY, REPORT_GROUPS};
 use clap::{Args, Subcommand};
 
 use super::admin::Admin;
@@ -164,7 +165,7 @@ impl Admin<'_> {
     /// Reads the directory's current state, confirmed by a quorum of its voters.
     pub(super) async fn view(&self) -> Result<ClusterView, Failure> {
         self.cluster
-            .call(None, Operation::ReadDirectory, &())
+            .send(None, READ_DIRECTORY, &())
             .await
             .or_fail("could not read the directory")
     }
@@ -177,7 +178,7 @@ impl Admin<'_> {
         let message = (command_key()?, body);
         let Accepted = self
             .cluster
-            .call(None, Operation::ChangeDirectory, &message)
+            .send(None, CHANGE_DIRECTORY, &message)
             .await
             .or_fail(what)?;
         Ok(())
@@ -186,13 +187,10 @@ impl Admin<'_> {
     /// Collects the status report of each group from its leader. Nodes that do not answer are
     /// skipped.
     async fn reports(&self, view: &ClusterView) -> BTreeMap<GroupId, GroupReport> {
-        let asked = view.nodes.iter().map(|node| {
-            self.cluster.call_node::<(), Vec<GroupReport>>(
-                &node.address,
-                Operation::ReportGroups,
-                None,
-            )
-        });
+        let asked = view
+            .nodes
+            .iter()
+            .map(|node| self.cluster.send_to_node(&node.address, REPORT_GROUPS, &()));
         let mut reports: BTreeMap<GroupId, GroupReport> = BTreeMap::new();
         for report in futures::future::join_all(asked)
             .await

@@ -2,15 +2,12 @@
 
 use std::time::{Duration, Instant};
 
-use bailiwick_api::cluster::ClusterDescription;
-use bailiwick_api::placement::FolderReport;
-use bailiwick_client::CallFailure;
+use bailiwick_client::{CallFailure, SendError, calls};
 use bailiwick_commands::confirmation::ConfirmOptions;
 use bailiwick_commands::output::note;
 use bailiwick_consensus::GroupReport;
 use bailiwick_service::failure::{Failure, FailureKind};
 use bailiwick_shard::directory::{ClusterView, DirectoryCommandBody};
-use bailiwick_transport::Operation;
 use bailiwick_types::{GroupId, Name, NodeId, Region, VaultNode};
 use clap::Args;
 use serde::Serialize;
@@ -358,10 +355,10 @@ impl Admin<'_> {
         if has_placeholder_address(node) {
             return None;
         }
-        let operation = Operation::CheckPlacement;
+
         let asked = self
             .cluster
-            .call_node::<(), FolderReport>(&node.address, operation, None);
+            .send_to_node(&node.address, calls::CHECK_PLACEMENT, &());
         match asked.await {
             // A different node may have taken over the address.
             Ok(report) if report.node != node.id => None,
@@ -372,10 +369,10 @@ impl Admin<'_> {
                     .map(|shard| format!("files of {shard}"))
                     .collect(),
             ),
-            Err(CallFailure::Deadline {
+            Err(SendError::Failed(CallFailure::Deadline {
                 outcome_unknown: false,
                 ..
-            }) => None,
+            })) => None,
             // The node was reached, but cannot list its files yet, because it is still reading a
             // long log.
             Err(_) => Some(vec!["files that it is still reading".to_owned()]),
@@ -420,10 +417,9 @@ impl Admin<'_> {
 
     /// Returns whether the node still answers at its address.
     async fn is_reachable(&self, node: &VaultNode) -> bool {
-        let operation = Operation::Directory;
-        let asked =
-            self.cluster
-                .call_node::<(), ClusterDescription>(&node.address, operation, None);
+        let asked = self
+            .cluster
+            .send_to_node(&node.address, calls::DIRECTORY, &());
         asked
             .await
             .is_ok_and(|described| described.answered_by == node.id)

@@ -6,14 +6,15 @@ use std::time::Duration;
 
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::placement::{Mend, MendReplica};
+use bailiwick_client::calls;
 use bailiwick_commands::confirmation::ConfirmOptions;
 use bailiwick_commands::output::listed;
 use bailiwick_consensus::{Agreement, ReplicaComparison};
 use bailiwick_service::failure::{Failure, OrFail, chain};
 use bailiwick_shard::directory::ClusterView;
-use bailiwick_transport::Operation;
 use bailiwick_transport::limits::DEADLINE_CEILING;
 use bailiwick_types::{Digest, GroupId, Jurisdiction, NodeId, ShardId, VaultNode};
+use bailiwick_vault::calls::READ_REPLICAS;
 use clap::{Args, Subcommand};
 use serde::Serialize;
 use tokio::time::Instant;
@@ -144,9 +145,9 @@ impl Admin<'_> {
     /// Asks every member of a group to compute a digest of its content, and returns the result of
     /// the comparison for each member.
     async fn compare(&self, view: &ClusterView, group: &Group, wait: Duration) -> Vec<ReplicaRow> {
-        let begun =
-            self.cluster
-                .call::<_, u64>(group.shard, Operation::CompareReplicas, &group.shard);
+        let begun = self
+            .cluster
+            .send(group.shard, calls::COMPARE_REPLICAS, &group.shard);
         let index = match begun.await {
             Ok(index) => Some(index),
             Err(error) => {
@@ -218,11 +219,7 @@ impl Admin<'_> {
             .map(|node| async move {
                 let mut found = self
                     .cluster
-                    .call_node::<(), Vec<ReplicaComparison>>(
-                        &node.address,
-                        Operation::ReadReplicas,
-                        None,
-                    )
+                    .send_to_node(&node.address, READ_REPLICAS, &())
                     .await
                     .ok()?
                     .into_iter();
@@ -267,12 +264,7 @@ impl Admin<'_> {
         let message = MendReplica { shard, mend };
         let Accepted = self
             .cluster
-            .call_node_within::<_, Accepted>(
-                address,
-                Operation::MendReplica,
-                Some(&message),
-                DEADLINE_CEILING,
-            )
+            .send_to_node_within(address, calls::MEND_REPLICA, &message, DEADLINE_CEILING)
             .await
             .or_fail(what)?;
         self.output.fields(&[

@@ -6,8 +6,8 @@ use std::path::PathBuf;
 
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::{Accepted, CreateJurisdiction, NodeStatus};
-use bailiwick_client::CallFailure;
 use bailiwick_client::signing::consent_to_deletion;
+use bailiwick_client::{CallFailure, calls};
 use bailiwick_commands::confirmation::ConfirmOptions;
 use bailiwick_commands::options::GlobalOptions;
 use bailiwick_commands::setup::{command_key, read_new_policy};
@@ -15,7 +15,6 @@ use bailiwick_service::failure::{Failure, OrFail};
 use bailiwick_shard::directory::{
     ChangeJurisdiction, ClusterView, DirectoryCommandBody, JurisdictionEntry, JurisdictionState,
 };
-use bailiwick_transport::Operation;
 use bailiwick_types::{Jurisdiction, Region, RejectionCode, ShardId};
 use clap::{Args, Subcommand};
 use serde::Serialize;
@@ -200,7 +199,7 @@ impl Admin<'_> {
         };
         let _: Accepted = self
             .cluster
-            .call(None, Operation::CreateJurisdiction, &command)
+            .send(None, calls::CREATE_JURISDICTION, &command)
             .await
             .or_fail(format!("could not create {jurisdiction}"))?;
         self.output.fields(&[
@@ -385,10 +384,10 @@ impl Admin<'_> {
 
     /// Collects the status of every node that answers.
     async fn statuses(&self, view: &ClusterView) -> Vec<NodeStatus> {
-        let asked = view.nodes.iter().map(|node| {
-            self.cluster
-                .call_node::<(), NodeStatus>(&node.address, Operation::Status, None)
-        });
+        let asked = view
+            .nodes
+            .iter()
+            .map(|node| self.cluster.send_to_node(&node.address, calls::STATUS, &()));
         futures::future::join_all(asked)
             .await
             .into_iter()
