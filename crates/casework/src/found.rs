@@ -638,7 +638,7 @@ mod tests {
         let order = Order::parse(&ORDER.replace("account-4711", address)).expect("an order");
         let search = |people: &[u8]| {
             let mut searched = searched(people);
-            searched.identifier = Identifier::named(address)
+            searched.identifier = Identifier::parse(address)
                 .expect("no account")
                 .pseudonym(&key);
             for person in &mut searched.people {

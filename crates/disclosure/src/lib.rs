@@ -14,8 +14,8 @@
 //!
 //! ```text
 //! FoldedCheckpoint -> LoggedRequest -> QuorumCertificate, NotFrozen -> OwnReviewerApproved
-//!   -> SubjectsConfirmed -> KnownCase -> PolicyPassed -> VerifiedLabels -> VerifiedSelection -> Approvable -> (leaf) ->
-//!   CosignedCheckpoint -> ReleaseLogged -> ReleaseOrder -> SealedRelease -> sealed partials
+//!   -> SubjectsConfirmed -> KnownCase -> PolicyPassed -> VerifiedLabels -> VerifiedSelection ->
+//!   ApprovableRelease -> (leaf) -> CosignedCheckpoint -> ReleaseLogged -> ReleaseOrder -> SealedRelease -> sealed partials
 //! ```
 //! [`ReleaseState`] tracks the progress of each release, and tells the *driver* what to do next.
 //! The driver is the approver service, which does all persistence and networking.
@@ -60,7 +60,7 @@ pub use evidence::{EvidenceBlock, EvidencePage, EvidenceRecord, ProvenLeaf};
 pub use facts::{LeafPlace, LogFacts, RequestHistory};
 pub use follower::ended_requests::EndedRequests;
 pub use follower::{AgreedTree, CosignError, FollowError, LogFollower, PersistedFollower};
-pub use found::{FoundRefusal, FoundSources};
+pub use found::{SearchResultRefusal, SearchResultSources};
 pub use held::{HeldRecords, HeldRefusal, LoggedHold, PeriodCapsules};
 pub use key_lifecycle::{KeptPeriods, KeyLifecycle};
 pub use keys::{DraftKeys, KeysError, MemberKeys};
@@ -74,11 +74,11 @@ pub use release::{
     StoredMaterial,
 };
 pub use release_state::{
-    Destroyed, DueRelease, LogSizes, Outbox, ReleaseAction, ReleaseEvent, ReleaseNews,
+    DestroyedSecret, DueRelease, LogSizes, Outbox, ReleaseAction, ReleaseEvent, ReleaseNews,
     ReleaseState, RequestEnd,
 };
 pub use sealed::SealedRelease;
-pub use second_looks::{Reconsidered, SecondLooks};
+pub use second_looks::{SecondLookEffect, SecondLooks};
 pub use subjects::{OpenedOrder, SubjectRefusal, SubjectsConfirmed};
 pub use succession::SeenUpdates;
 pub use trust::{

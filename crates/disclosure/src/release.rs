@@ -2,7 +2,7 @@
 //! way to make a *partial*, the message in which an approver sends its shares to the recipient.
 //!
 //! ```text
-//! Checks (all values of section 8's steps 1 to 7) -> Approvable -> signed intent -> leaf
+//! Checks (all values of section 8's steps 1 to 7) -> ApprovableRelease -> signed intent -> leaf
 //!   -> ReleaseLogged -> ReleaseOrder -> execute -> sealed partials
 //! ```
 //! Each step consumes the result of the one before, and executing an order consumes it. The steps

@@ -462,7 +462,8 @@ impl Edge {
                     };
                     let is_searched = served.search.contains(&record.plaintext.category());
                     let identifier = is_searched.then(|| {
-                        Identifier::of(&record.plaintext).pseudonym(&served.pseudonym_key)
+                        Identifier::from_plaintext(&record.plaintext)
+                            .pseudonym(&served.pseudonym_key)
                     });
                     let number = self.record_key.number_tag(&record);
                     let record = record.pseudonymised(&served.pseudonym_key);

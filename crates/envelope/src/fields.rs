@@ -94,7 +94,7 @@ macro_rules! canonical_fields {
     ) => {
         impl $kind {
             /// Appends the fields that the signature covers.
-            fn encode_signed_fields(&self, encoder: &mut $crate::Encoder) {
+            fn signed(&self, encoder: &mut $crate::Encoder) {
                 $($crate::canonical_fields!(@put encoder, &self.$signed $(, [$signed_limit])? $(, $signed_fields)?);)+
             }
         }

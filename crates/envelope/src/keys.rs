@@ -38,7 +38,7 @@ impl IdentityKey {
         fill: impl FnOnce(&mut Encoder),
         signature: &Signature,
     ) -> Result<(), SignatureError> {
-        let key = self.to_verifying_key().ok_or(SignatureError { tag })?;
+        let key = self.decompress().ok_or(SignatureError { tag })?;
         let digest = signature_hash(tag, fill);
         key.verify_strict(
             &digest.0,
@@ -49,7 +49,7 @@ impl IdentityKey {
 
     /// Returns the key as a curve point, or `None` if it is not one. Decompressing takes a tenth of
     /// a verification, and a few keys sign nearly everything, so each thread caches recent keys.
-    fn to_verifying_key(&self) -> Option<VerifyingKey> {
+    fn decompress(&self) -> Option<VerifyingKey> {
         const SLOTS: usize = 16;
         thread_local! {
             static RECENT: [Cell<Option<VerifyingKey>>; SLOTS] =

@@ -56,7 +56,7 @@ impl KeyOffer {
             member,
             signature: Signature::MISSING,
         };
-        offer.signature = sign(key, SignatureTag::Offer, |e| offer.encode_signed_fields(e));
+        offer.signature = sign(key, SignatureTag::Offer, |e| offer.signed(e));
         offer
     }
 
@@ -65,11 +65,7 @@ impl KeyOffer {
     /// # Errors
     /// [`SignatureError`] when the key did not sign this offer.
     pub fn verify(&self, identity: &IdentityKey) -> Result<(), SignatureError> {
-        identity.verify(
-            SignatureTag::Offer,
-            |e| self.encode_signed_fields(e),
-            &self.signature,
-        )
+        identity.verify(SignatureTag::Offer, |e| self.signed(e), &self.signature)
     }
 }
 

@@ -49,9 +49,7 @@ impl SessionAcknowledgement {
             verdict,
             signature: Signature::MISSING,
         };
-        answer.signature = sign(key, signature_tag(verdict), |e| {
-            answer.encode_signed_fields(e)
-        });
+        answer.signature = sign(key, signature_tag(verdict), |e| answer.signed(e));
         answer
     }
 
@@ -62,7 +60,7 @@ impl SessionAcknowledgement {
     pub fn verify(&self, member: &IdentityKey) -> Result<(), SignatureError> {
         member.verify(
             signature_tag(self.verdict),
-            |e| self.encode_signed_fields(e),
+            |e| self.signed(e),
             &self.signature,
         )
     }

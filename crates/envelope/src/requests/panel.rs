@@ -40,9 +40,7 @@ impl PanelDecision {
     /// Signs `unsigned` with a key file, overwriting its `key` and `signature`.
     pub fn sign(mut unsigned: Self, key: &SigningKey) -> Self {
         unsigned.key = IdentityKey::of(key);
-        let signature = sign(key, SignatureTag::Panel, |e| {
-            unsigned.encode_signed_fields(e)
-        });
+        let signature = sign(key, SignatureTag::Panel, |e| unsigned.signed(e));
         unsigned.signature = DecisionSignature::Key(signature);
         unsigned
     }
@@ -50,7 +48,7 @@ impl PanelDecision {
     /// Computes the challenge that a passkey must sign to make this decision. It does not cover
     /// `key` and `signature`.
     pub fn challenge(&self) -> Digest {
-        passkey::challenge(SignatureTag::Panel, |e| self.encode_signed_fields(e))
+        passkey::challenge(SignatureTag::Panel, |e| self.signed(e))
     }
 
     /// Completes `unsigned` with a passkey's response to [`PanelDecision::challenge`].
@@ -71,9 +69,8 @@ impl PanelDecision {
     /// # Errors
     /// [`SignatureError`] when the key did not sign it.
     pub fn verify(&self) -> Result<(), SignatureError> {
-        self.signature.verify(&self.key, SignatureTag::Panel, |e| {
-            self.encode_signed_fields(e)
-        })
+        self.signature
+            .verify(&self.key, SignatureTag::Panel, |e| self.signed(e))
     }
 
     /// Verifies the signature for use in the log with origin line `log`. Outside development
@@ -83,9 +80,7 @@ impl PanelDecision {
     /// As [`PanelDecision::verify`].
     pub fn verify_in(&self, log: &str) -> Result<(), SignatureError> {
         self.signature
-            .verify_in(log, &self.key, SignatureTag::Panel, |e| {
-                self.encode_signed_fields(e)
-            })
+            .verify_in(log, &self.key, SignatureTag::Panel, |e| self.signed(e))
     }
 }
 

@@ -39,7 +39,7 @@ impl SignedRefusal {
         while self.reason.len() > TEXT_BYTES {
             self.reason.pop();
         }
-        self.signature = sign(key, SignatureTag::Refuse, |e| self.encode_signed_fields(e));
+        self.signature = sign(key, SignatureTag::Refuse, |e| self.signed(e));
         self
     }
 
@@ -48,11 +48,7 @@ impl SignedRefusal {
     /// # Errors
     /// [`SignatureError`] when the key did not sign this refusal.
     pub fn verify(&self, member: &IdentityKey) -> Result<(), SignatureError> {
-        member.verify(
-            SignatureTag::Refuse,
-            |e| self.encode_signed_fields(e),
-            &self.signature,
-        )
+        member.verify(SignatureTag::Refuse, |e| self.signed(e), &self.signature)
     }
 }
 

@@ -59,7 +59,7 @@ impl ReleaseIntent {
 
     fn encode_fields(&self, encoder: &mut Encoder) {
         encoder.text("intent");
-        self.encode_signed_fields(encoder);
+        self.signed(encoder);
     }
 }
 

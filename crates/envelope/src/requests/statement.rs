@@ -163,9 +163,7 @@ impl CaseStatement {
         key: &SigningKey,
     ) -> Self {
         let mut statement = Self::unsigned(request, what, by, at);
-        let signature = sign(key, SignatureTag::Statement, |e| {
-            statement.encode_signed_fields(e)
-        });
+        let signature = sign(key, SignatureTag::Statement, |e| statement.signed(e));
         statement.key = IdentityKey::of(key);
         statement.signature = DecisionSignature::Key(signature);
         statement
@@ -186,7 +184,7 @@ impl CaseStatement {
     /// Computes the challenge that a passkey must sign to make this statement. It does not cover
     /// `key` and `signature`.
     pub fn challenge(&self) -> Digest {
-        passkey::challenge(SignatureTag::Statement, |e| self.encode_signed_fields(e))
+        passkey::challenge(SignatureTag::Statement, |e| self.signed(e))
     }
 
     /// Completes `unsigned` with a passkey's response to [`CaseStatement::challenge`].
@@ -219,9 +217,7 @@ impl CaseStatement {
     /// [`SignatureError`] when the key did not sign it.
     pub fn verify(&self) -> Result<(), SignatureError> {
         self.signature
-            .verify(&self.key, SignatureTag::Statement, |e| {
-                self.encode_signed_fields(e)
-            })
+            .verify(&self.key, SignatureTag::Statement, |e| self.signed(e))
     }
 
     /// Verifies the signature for use in the log with origin line `log`. Outside development
@@ -231,9 +227,7 @@ impl CaseStatement {
     /// As [`CaseStatement::verify`].
     pub fn verify_in(&self, log: &str) -> Result<(), SignatureError> {
         self.signature
-            .verify_in(log, &self.key, SignatureTag::Statement, |e| {
-                self.encode_signed_fields(e)
-            })
+            .verify_in(log, &self.key, SignatureTag::Statement, |e| self.signed(e))
     }
 }
 

@@ -123,7 +123,7 @@ impl OrderTicket {
     }
 
     fn encode_fields(&self, encoder: &mut Encoder, signed_at: Timestamp) {
-        self.encode_signed_fields(encoder);
+        self.signed(encoder);
         encoder.u64(signed_at.0);
     }
 }
@@ -155,9 +155,7 @@ impl OrderValidation {
             signed_at,
             signature: Signature::MISSING,
         };
-        validation.signature = sign(key, SignatureTag::Validate, |e| {
-            validation.encode_signed_fields(e)
-        });
+        validation.signature = sign(key, SignatureTag::Validate, |e| validation.signed(e));
         validation
     }
 
@@ -166,11 +164,8 @@ impl OrderValidation {
     /// # Errors
     /// [`SignatureError`] when the key did not sign it.
     pub fn verify(&self) -> Result<(), SignatureError> {
-        self.key.verify(
-            SignatureTag::Validate,
-            |e| self.encode_signed_fields(e),
-            &self.signature,
-        )
+        self.key
+            .verify(SignatureTag::Validate, |e| self.signed(e), &self.signature)
     }
 }
 

@@ -62,9 +62,7 @@ impl ChangeConsent {
             key: IdentityKey::of(key),
             signature: Signature::MISSING,
         };
-        consent.signature = sign(key, SignatureTag::Change, |e| {
-            consent.encode_signed_fields(e)
-        });
+        consent.signature = sign(key, SignatureTag::Change, |e| consent.signed(e));
         consent
     }
 
@@ -73,11 +71,8 @@ impl ChangeConsent {
     /// # Errors
     /// [`SignatureError`] when the key did not sign it.
     pub fn verify(&self) -> Result<(), SignatureError> {
-        self.key.verify(
-            SignatureTag::Change,
-            |e| self.encode_signed_fields(e),
-            &self.signature,
-        )
+        self.key
+            .verify(SignatureTag::Change, |e| self.signed(e), &self.signature)
     }
 }
 
@@ -122,7 +117,7 @@ impl PasskeyConsent {
 
     /// Computes the challenge that a passkey must sign to give this consent.
     pub fn challenge(&self) -> Digest {
-        passkey::challenge(SignatureTag::Change, |e| self.encode_signed_fields(e))
+        passkey::challenge(SignatureTag::Change, |e| self.signed(e))
     }
 
     /// Completes the consent with a passkey's response to [`PasskeyConsent::challenge`].
@@ -143,7 +138,7 @@ impl PasskeyConsent {
             return Err(SignatureError { tag });
         }
         self.signature
-            .verify_in(log, &self.key, tag, |e| self.encode_signed_fields(e))
+            .verify_in(log, &self.key, tag, |e| self.signed(e))
     }
 }
 

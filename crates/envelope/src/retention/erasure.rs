@@ -46,9 +46,7 @@ impl EraseIntent {
             erase_by,
             signature: Signature::MISSING,
         };
-        intent.signature = sign(key, SignatureTag::EraseIntent, |e| {
-            intent.encode_signed_fields(e)
-        });
+        intent.signature = sign(key, SignatureTag::EraseIntent, |e| intent.signed(e));
         intent
     }
 
@@ -59,7 +57,7 @@ impl EraseIntent {
     pub fn verify(&self, member: &IdentityKey) -> Result<(), SignatureError> {
         member.verify(
             SignatureTag::EraseIntent,
-            |e| self.encode_signed_fields(e),
+            |e| self.signed(e),
             &self.signature,
         )
     }
@@ -91,9 +89,7 @@ impl ErasureAttestation {
             slot,
             signature: Signature::MISSING,
         };
-        attestation.signature = sign(key, SignatureTag::Erased, |e| {
-            attestation.encode_signed_fields(e)
-        });
+        attestation.signature = sign(key, SignatureTag::Erased, |e| attestation.signed(e));
         attestation
     }
 
@@ -102,11 +98,7 @@ impl ErasureAttestation {
     /// # Errors
     /// [`SignatureError`] when the key did not sign this attestation.
     pub fn verify(&self, member: &IdentityKey) -> Result<(), SignatureError> {
-        member.verify(
-            SignatureTag::Erased,
-            |e| self.encode_signed_fields(e),
-            &self.signature,
-        )
+        member.verify(SignatureTag::Erased, |e| self.signed(e), &self.signature)
     }
 }
 

@@ -134,9 +134,7 @@ impl HoldDecision {
             reviewer: IdentityKey::of(key),
             signature: Signature::MISSING,
         };
-        decision.signature = sign(key, SignatureTag::Hold, |e| {
-            decision.encode_signed_fields(e)
-        });
+        decision.signature = sign(key, SignatureTag::Hold, |e| decision.signed(e));
         decision
     }
 
@@ -145,11 +143,8 @@ impl HoldDecision {
     /// # Errors
     /// [`SignatureError`] when the key did not sign this decision.
     pub fn verify(&self) -> Result<(), SignatureError> {
-        self.reviewer.verify(
-            SignatureTag::Hold,
-            |e| self.encode_signed_fields(e),
-            &self.signature,
-        )
+        self.reviewer
+            .verify(SignatureTag::Hold, |e| self.signed(e), &self.signature)
     }
 }
 
@@ -491,9 +486,7 @@ impl CapsuleStatement {
     /// # Security
     /// Call this only after the capsules are durable.
     pub fn sign(mut unsigned: Self, key: &SigningKey) -> Self {
-        unsigned.signature = sign(key, SignatureTag::Capsules, |e| {
-            unsigned.encode_signed_fields(e)
-        });
+        unsigned.signature = sign(key, SignatureTag::Capsules, |e| unsigned.signed(e));
         unsigned
     }
 
@@ -502,11 +495,7 @@ impl CapsuleStatement {
     /// # Errors
     /// [`SignatureError`] when the key did not sign this statement.
     pub fn verify(&self, member: &IdentityKey) -> Result<(), SignatureError> {
-        member.verify(
-            SignatureTag::Capsules,
-            |e| self.encode_signed_fields(e),
-            &self.signature,
-        )
+        member.verify(SignatureTag::Capsules, |e| self.signed(e), &self.signature)
     }
 }
 

@@ -45,7 +45,7 @@ impl SignedHoldDecision {
 
     /// Computes the challenge that a passkey must sign to make this decision.
     pub fn challenge(&self) -> Digest {
-        passkey::challenge(SignatureTag::Hold, |e| self.encode_signed_fields(e))
+        passkey::challenge(SignatureTag::Hold, |e| self.signed(e))
     }
 
     /// Completes the decision with a passkey's response to [`SignedHoldDecision::challenge`].
@@ -68,9 +68,7 @@ impl SignedHoldDecision {
     /// [`SignatureError`] when the key did not sign this decision.
     pub fn verify(&self) -> Result<(), SignatureError> {
         self.signature
-            .verify(&self.reviewer, SignatureTag::Hold, |e| {
-                self.encode_signed_fields(e)
-            })
+            .verify(&self.reviewer, SignatureTag::Hold, |e| self.signed(e))
     }
 
     /// Verifies the signature for use in the log with origin line `log`. Outside development
@@ -80,9 +78,7 @@ impl SignedHoldDecision {
     /// As [`SignedHoldDecision::verify`].
     pub fn verify_in(&self, log: &str) -> Result<(), SignatureError> {
         self.signature
-            .verify_in(log, &self.reviewer, SignatureTag::Hold, |e| {
-                self.encode_signed_fields(e)
-            })
+            .verify_in(log, &self.reviewer, SignatureTag::Hold, |e| self.signed(e))
     }
 
     /// Returns the decision as a hold's state lists it. A passkey's signature does not fit into that

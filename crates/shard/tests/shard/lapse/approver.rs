@@ -48,7 +48,7 @@ impl Approver {
         let keys = MemberKeys::new(member_name(role, seat.slot), identity(role, seat.slot));
         Self {
             seat,
-            log: LogFollower::new(trust.origin()).of_member(keys.identity()),
+            log: LogFollower::new(trust.origin()).with_member(keys.identity()),
             trust,
             keys,
             offered: None,
@@ -108,7 +108,7 @@ impl Approver {
         let persisted = self
             .log
             .clone()
-            .persisted(|_| Ok::<(), Infallible>(()))
+            .persist_with(|_| Ok::<(), Infallible>(()))
             .unwrap();
         let mut signed = self.log.last_checkpoint().unwrap().clone();
         for (role, at) in members().into_iter().filter(|(_, at)| at.number() <= 2) {
@@ -127,7 +127,7 @@ impl Approver {
         let due: Vec<KeyId> = self
             .log
             .key_lifecycle()
-            .due()
+            .due_periods()
             .map(|closed| closed.kid)
             .collect();
         for kid in due {
@@ -157,7 +157,7 @@ impl Approver {
         self.certificates.retain(|certificate| {
             (0..certificate.body().periods.len())
                 .filter_map(|period| certificate.kid(period))
-                .any(|kid| keys.holds(here, kid))
+                .any(|kid| keys.has_period_key(here, kid))
         });
     }
 
@@ -197,7 +197,7 @@ impl Approver {
 
     /// Returns whether the approver still has its key for a period.
     pub fn holds(&self, kid: KeyId) -> bool {
-        self.keys.holds(jurisdiction(), kid)
+        self.keys.has_period_key(jurisdiction(), kid)
     }
 
     /// Counts the requests about which the approver remembers more than their ids.
