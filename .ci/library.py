@@ -1,7 +1,11 @@
-"""Fails when the offered library has lost or changed a public item. Additions pass.
+"""Fails when a change to the offered library would break a program that uses a released version.
 
     .ci/library            compares the library with .ci/library.txt
     .ci/library --record   does the same, and then adds the new items to that file; run it for each release
+
+A released item may not be removed or changed. It may move if its old path re-exports it. A released type may gain a
+field or variant only if it was `#[non_exhaustive]`, or had a private field, when it was recorded. A new enum, or a new
+struct whose named fields are all public, must therefore be `#[non_exhaustive]`.
 
 The file has a line for each public path, with the facts that a caller can rely on: `path: fact | fact`. It is made from
 rustdoc's JSON output, and also covers the types of other crates that appear in the library's signatures. It does not
@@ -21,14 +25,17 @@ LISTING = ROOT / ".ci/library.txt"
 OFFERED = ["api", "client", "envelope", "report", "tlog", "types"]
 # The other crates of the workspace on which the offered ones depend.
 BELOW = ["threshold", "transport"]
+# New types that need not be `#[non_exhaustive]`, because they can never grow or were released in another crate. Give the
+# reason for each. Once a type is recorded, it can leave this list.
+EXHAUSTIVE = set()
 # The compiler implements these traits, and callers do not rely on them.
 IGNORED_TRAITS = {"Freeze", "RefUnwindSafe", "StructuralPartialEq", "TrivialClone", "Unpin", "UnsafeUnpin", "UnwindSafe"}
 
 Item = collections.namedtuple("Item", "crate json")
 
 
-def document():
-    """Runs rustdoc, and returns its output for each crate."""
+def document(crate_names, target, cargo_options):
+    """Runs `cargo doc` with these options, and returns rustdoc's output for each of the named crates."""
     with tempfile.TemporaryDirectory() as folder:
         # Only rustdoc gets RUSTC_BOOTSTRAP. Build scripts watch that variable, so Cargo would rebuild their crates.
         wrapper = pathlib.Path(folder, "rustdoc")
@@ -37,14 +44,18 @@ def document():
             "--document-hidden-items --cap-lints allow\n"
         )
         wrapper.chmod(0o755)
-        target = ROOT / os.environ.get("CARGO_TARGET_DIR", "target")
-        files = {f"bailiwick_{name}": target / f"doc/bailiwick_{name}.json" for name in OFFERED + BELOW}
+        files = {name: target / f"doc/{name}.json" for name in crate_names}
         for file in files.values():
             file.unlink(missing_ok=True)
-        packages = [f"--package=bailiwick-{name}" for name in OFFERED + BELOW + ["features"]]
-        command = ["cargo", "doc", "--quiet", "--locked", "--no-deps", "--lib", *packages]
+        command = [os.environ.get("CARGO", "cargo"), "doc", "--quiet", "--no-deps", "--lib", *cargo_options]
         subprocess.run(command, cwd=ROOT, env={**os.environ, "RUSTDOC": str(wrapper)}, check=True)
     return {name: json.loads(file.read_text()) for name, file in files.items()}
+
+
+def document_library():
+    crate_names = [f"bailiwick_{name}" for name in OFFERED + BELOW]
+    packages = [f"--package=bailiwick-{name}" for name in OFFERED + BELOW + ["features"]]
+    return document(crate_names, ROOT / os.environ.get("CARGO_TARGET_DIR", "target"), ["--locked", *packages])
 
 
 def variant(value):
@@ -153,8 +164,8 @@ class Library:
             has_private = None in numbers or isinstance(fields, dict) and fields["has_stripped_fields"]
             if is_exhaustive and not has_private:
                 facts.add("constructible")
-            if shape == "tuple" and not has_private:
-                facts.add(f"of {len(numbers)}")
+                if shape == "tuple":
+                    facts.add(f"of {len(numbers)}")
             for field in (self.find(item.crate, number).json for number in numbers if number is not None):
                 facts.add(f".{field['name']}: {show.type(field['inner']['struct_field'])}")
         elif kind == "enum":
@@ -256,7 +267,7 @@ class Printer:
         if kind == "impl_trait":
             return f"impl {self.bounds(inner)}"
         if kind == "dyn_trait":
-            traits = [self.path(one["trait"]) for one in inner["traits"]]
+            traits = [self.path(bound["trait"]) for bound in inner["traits"]]
             return "dyn " + " + ".join(traits + [inner["lifetime"]] * bool(inner["lifetime"]))
         if kind == "function_pointer":
             return self.function(inner, None)
@@ -288,7 +299,7 @@ class Printer:
             if kind == "trait_bound":
                 return ("?" if inner["modifier"] == "maybe" else "") + self.path(inner["trait"])
             if kind == "use":
-                return f"use<{', '.join(variant(one)[1] for one in inner)}>"
+                return f"use<{', '.join(variant(parameter)[1] for parameter in inner)}>"
             return inner
 
         return " + ".join(sorted(text(*variant(bound)) for bound in bounds))
@@ -309,29 +320,72 @@ class Printer:
 
     def function(self, function, generics):
         words = [word for word in ("async", "unsafe") if function["header"][f"is_{word}"]]
-        inputs = ", ".join(("self: " if name == "self" else "") + self.type(one) for name, one in function["sig"]["inputs"])
+        inputs = ", ".join(("self: " if name == "self" else "") + self.type(value) for name, value in function["sig"]["inputs"])
         return " ".join([*words, f"fn{self.generics(generics)}({inputs}){self.result(function['sig']['output'])}"])
+
+
+def changed_items(recorded, current):
+    """Yields the path of each released item that has lost a fact, with a description."""
+    for path, facts in recorded.items():
+        now = current.get(path, set())
+        if facts - now:
+            lines = [f"  - {fact}" for fact in sorted(facts - now)] + [f"  + {fact}" for fact in sorted(now - facts)]
+            yield path, "\n".join([f"was {'changed' if now else 'removed'}", *lines])
+
+
+def grown_types(recorded, current):
+    """Yields the path of each released type that callers can build or match in full and that has grown."""
+    for path, facts in current.items():
+        if "constructible" in recorded.get(path, ()):
+            for field in sorted(field_names(facts) - field_names(recorded[path])):
+                yield path, f"has the new field {field}"
+        parent, _, name = path.rpartition("::")
+        is_variant = any(fact.endswith(" variant") for fact in facts)
+        if is_variant and path not in recorded and "exhaustive" in recorded.get(parent, ()):
+            yield parent, f"has the new variant {name}"
+
+
+def field_names(facts):
+    return {fact[1:].split(":")[0] for fact in facts if fact.startswith(".")}
+
+
+def new_exhaustive_types(recorded, current):
+    """Yields the path of each new type that could not grow once it is released. Markers and tuple structs pass."""
+    for path, facts in current.items():
+        is_open_struct = "constructible" in facts and any(fact.startswith("plain struct") for fact in facts)
+        if (is_open_struct or "exhaustive" in facts) and path not in recorded and path not in EXHAUSTIVE:
+            yield path, "is new: mark it #[non_exhaustive], or add it to EXHAUSTIVE in .ci/library.py"
+
+
+def violations(recorded, current):
+    checks = changed_items, grown_types, new_exhaustive_types
+    return sorted(violation for check in checks for violation in check(recorded, current))
+
+
+def read_listing():
+    lines = (line.split(": ", 1) for line in LISTING.read_text().splitlines())
+    return {path: set(facts.split(" | ")) for path, facts in lines}
+
+
+def write_listing(facts):
+    LISTING.write_text("".join(f"{path}: {' | '.join(sorted(facts[path]))}\n" for path in sorted(facts)))
 
 
 def main():
     if sys.argv[1:] not in ([], ["--record"]):
         sys.exit(__doc__)
-    lines = (line.split(": ", 1) for line in LISTING.read_text().splitlines())
-    recorded = {path: set(facts.split(" | ")) for path, facts in lines}
-    found = Library(document(), recorded).facts
-    broken = [path for path, facts in recorded.items() if facts - found[path]]
-    for path in broken:
-        print(f"{path} was {'changed' if found[path] else 'removed'}", file=sys.stderr)
-        for sign, facts in (("-", recorded[path] - found[path]), ("+", found[path] - recorded[path])):
-            for fact in sorted(facts):
-                print(f"  {sign} {fact}", file=sys.stderr)
-    if broken:
-        sys.exit("Programs that use a released version of the library would break. Keep these items, and add new ones.")
-    if sys.argv[1:]:
-        LISTING.write_text("".join(f"{path}: {' | '.join(sorted(found[path]))}\n" for path in sorted(found)))
-    elif not recorded:
+    recorded = read_listing()
+    if not recorded:
         sys.exit(f"{LISTING} is empty")
-    print(f"The library has all {len(recorded)} recorded paths, and {len(found) - len(recorded)} new ones.")
+    current = Library(document_library(), recorded).facts
+    if problems := violations(recorded, current):
+        for path, description in problems:
+            print(path, description, file=sys.stderr)
+        sys.exit("These changes would break programs that use the library. Keep released items as they are, and add new ones.")
+    if sys.argv[1:]:
+        write_listing(current)
+    print(f"The library has all {len(recorded)} recorded paths, and {len(current) - len(recorded)} new ones.")
 
 
-main()
+if __name__ == "__main__":
+    main()
