@@ -62,7 +62,7 @@ Example:
   bailiwick record import users.csv --time-zone Europe/Berlin
 
 Refused rows are kept beside the file, each with the reason. Correct them there and import that file. An apostrophe before \
-=, +, - or @ keeps a spreadsheet from evaluating a cell, and is not imported. A file that you \
+=, +, - or @ keeps a spreadsheet from evaluating a cell, and is not imported as long as the file has its column refused. A file that you \
 have changed is never replaced: later refusals go to a new one. The checksum beside it (.sha256) tells the next import \
 whether you have changed the file; delete both when you are done.
 
@@ -249,15 +249,15 @@ fn warnings(
             survey.guessable_accounts
         ));
     }
-    // The earlier version 8ef5708 of Bailiwick chose an imported file's format by its name, and had
-    // no options for reading it.
+    // The first release chose an imported file's format by its name, and had no options for reading it.
     let ending = options.file.extension().and_then(|ending| ending.to_str());
     let was_readable = matches!(ending, Some("csv" | "ndjson" | "jsonl"))
         && options.reading().is_empty()
         && !options.ignore_unknown;
-    if was_readable && survey.without_id > 0 && !journal.has_line_ids() && journal.answered() == 0 {
+    if was_readable && survey.without_id > 0 && journal.may_have_lost_line_ids() {
         warnings.push(
-            "if release 8ef5708 has imported this file, its records would be stored twice: stop, and add --line-ids"
+            "the first release of Bailiwick has imported files from this folder. If it imported this one too, \
+             its records would be stored twice: stop, and add --line-ids"
                 .to_owned(),
         );
     }
