@@ -224,11 +224,11 @@ pub(crate) const READ_AS_ACCOUNT: Text = [
 ];
 pub(crate) const ACCOUNT_OR_CANDIDATE: Text = [
     "Is {typed} an account id? Then type it in double quotes. If the order means {subject}, type that instead.",
-    "{typed} est-il un identifiant de compte ? Saisissez-le alors entre guillemets droits. Si l'injonction vise {subject}, saisissez plutôt cela.",
+    "{typed} est-il un identifiant de compte ? Saisissez-le alors entre guillemets droits. Si l'injonction vise {subject}, saisissez plutôt cela.",
     "Ist {typed} eine Kontokennung? Dann setzen Sie sie in gerade Anführungszeichen. Wenn die Anordnung {subject} meint, geben Sie stattdessen das ein.",
 ];
 pub(crate) const ACCOUNT_OR_NUMBER: Text = [
     "Is {typed} an account id? Then type it in double quotes. If it is a phone number or an IP address, check its digits, and begin a number with + and its country code.",
-    "{typed} est-il un identifiant de compte ? Saisissez-le alors entre guillemets droits. S'il s'agit d'un numéro de téléphone ou d'une adresse IP, vérifiez les chiffres, et faites précéder un numéro de + et de l'indicatif du pays.",
+    "{typed} est-il un identifiant de compte ? Saisissez-le alors entre guillemets droits. S'il s'agit d'un numéro de téléphone ou d'une adresse IP, vérifiez les chiffres, et faites précéder un numéro de + et de l'indicatif du pays.",
     "Ist {typed} eine Kontokennung? Dann setzen Sie sie in gerade Anführungszeichen. Falls es eine Telefonnummer oder IP-Adresse ist, prüfen Sie die Ziffern, und beginnen Sie eine Nummer mit + und der Ländervorwahl.",
 ];
