@@ -22,7 +22,7 @@ use flate2::bufread::MultiGzDecoder;
 
 use crate::cells::{CellForm, CellRows, SEPARATORS, first_row, line_ends};
 use crate::columns::{Column, Field, Mapping, folded};
-use crate::fault::FileFault;
+use crate::fault::{FaultKind, FileFault};
 use crate::table::{check_value, first_lines, named_separator};
 use crate::text::{self, Text};
 
@@ -215,12 +215,14 @@ impl ListForm {
         }
         let first = text.lines().next().unwrap_or_default();
         if first.contains(SEPARATORS.map(char::from)) {
-            Err(FileFault::new(
+            let fault = FileFault::new(
                 line,
                 "there is no column `account`",
                 "save it with one account per line below the heading `account`, or as CSV with a \
                  column `account`",
-            ))
+            );
+            let kind = FaultKind::NoAccountColumn;
+            Err(FileFault { kind, ..fault })
         } else {
             Ok(Self {
                 cells: first_row(text, NONE).0,
@@ -321,6 +323,18 @@ mod tests {
         ] {
             let refused = looked(list).unwrap_err();
             assert!(refused.why.starts_with(why), "{refused}");
+        }
+    }
+
+    #[test]
+    fn a_missing_column_is_told_apart_from_other_faults() {
+        let key = PseudonymKey::new(1, [1; 32]);
+        for (list, kind) in [
+            ("id,name\n1,zoe\n", FaultKind::NoAccountColumn),
+            ("", FaultKind::Other),
+        ] {
+            let fault = look_in(list.into(), &key, BTreeSet::new()).unwrap_err();
+            assert_eq!(fault.kind, kind);
         }
     }
 }
