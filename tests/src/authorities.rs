@@ -17,7 +17,7 @@ use crate::{Running, failed};
 /// Fails if an authority is not in that file, or the cluster refuses.
 pub async fn enrol(
     cluster: &Running,
-    code: Jurisdiction,
+    jurisdiction: Jurisdiction,
     authorities: &[&str],
 ) -> anyhow::Result<()> {
     let [first, second] = [OPERATOR, SECOND_OPERATOR].map(|who| cluster.stage.cluster(who));
@@ -41,8 +41,8 @@ pub async fn enrol(
             replaces: None,
             callback: Some(callback),
         });
-        let proposed = keeping::propose_change(&first, code, change).await?;
-        keeping::confirm_change(&second, code, proposed.change).await?;
+        let proposed = keeping::propose_change(&first, jurisdiction, change).await?;
+        keeping::confirm_change(&second, jurisdiction, proposed.change).await?;
     }
     Ok(())
 }

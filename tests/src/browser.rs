@@ -63,9 +63,9 @@ const AXE: &str = "target/tools/node/node_modules/axe-core/axe.min.js";
 /// A script that runs axe-core on the whole page, including collapsed `details` elements.
 const RUN_AXE: &str = "
 const folded = [...document.querySelectorAll('details:not([open])')];
-folded.forEach((one) => (one.open = true));
+folded.forEach((details) => (details.open = true));
 return axe.run(document, arguments[0]).then(({ violations }) => {
-  folded.forEach((one) => (one.open = false));
+  folded.forEach((details) => (details.open = false));
   return violations
     .filter(({ impact }) => ['serious', 'critical'].includes(impact))
     .flatMap(({ help, nodes }) => nodes.map(({ target }) => `${help}: ${target.join(' ')}`));
@@ -76,8 +76,8 @@ return axe.run(document, arguments[0]).then(({ violations }) => {
 /// The script returns the number of controls, counting a group of radio buttons once.
 const WATCH_FOCUS: &str = r#"
 const luminance = (colour) => {
-  const [red, green, blue] = colour.match(/[\d.]+/g).map((one) => {
-    const part = one / 255;
+  const [red, green, blue] = colour.match(/[\d.]+/g).map((channel) => {
+    const part = channel / 255;
     return part <= 0.04045 ? part / 12.92 : ((part + 0.055) / 1.055) ** 2.4;
   });
   return 0.2126 * red + 0.7152 * green + 0.0722 * blue + 0.05;
@@ -88,13 +88,13 @@ const isSeen = ({ outlineStyle, outlineColor }) => {
   return outlineStyle !== 'none' && Math.max(ratio, 1 / ratio) >= 3;
 };
 const all = document.querySelectorAll('a[href], button, input, select, textarea, summary, [tabindex="0"]');
-window.unreached = new Set([...all].filter((one) => !one.disabled && one.type !== 'hidden' && one.checkVisibility()));
+window.unreached = new Set([...all].filter((control) => !control.disabled && control.type !== 'hidden' && control.checkVisibility()));
 addEventListener('focusin', ({ target }) => {
   // Tab stops once in a group of radio buttons, and the arrow keys reach the others.
   const group = target.type === 'radio' ? document.getElementsByName(target.name) : [target];
-  if (isSeen(getComputedStyle(target))) group.forEach((one) => unreached.delete(one));
+  if (isSeen(getComputedStyle(target))) group.forEach((control) => unreached.delete(control));
 });
-return new Set([...unreached].map((one) => (one.type === 'radio' ? one.name : one))).size;"#;
+return new Set([...unreached].map((control) => (control.type === 'radio' ? control.name : control))).size;"#;
 const UNREACHED: &str = "return [...unreached].map((one) => one.outerHTML.slice(0, 100));";
 
 /// A running browser with one page. Dropping it ends the browser.

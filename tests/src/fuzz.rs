@@ -208,7 +208,7 @@ impl Fuzzer {
         }
         let choices = ["anyOf", "oneOf", "enum"]
             .into_iter()
-            .find_map(|one| schema[one].as_array());
+            .find_map(|keyword| schema[keyword].as_array());
         if let Some(choices) = choices {
             let choice = choices[self.rng.random_range(0..choices.len())].clone();
             return if schema["enum"].is_null() {

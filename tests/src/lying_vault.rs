@@ -392,7 +392,7 @@ pub fn releases_of(view: &RequestView, role: Role) -> usize {
     view.releases.iter().filter(|(of, ..)| *of == role).count()
 }
 
-fn refused(error: &dyn std::fmt::Display) -> Refusal {
+fn to_refusal(error: &dyn std::fmt::Display) -> Refusal {
     // No client knows this code, so to the caller the lying vault looks unreachable.
     Refusal::new(u16::MAX, error.to_string().into_bytes())
 }
@@ -410,12 +410,12 @@ impl Relay {
         let tls = self
             .callers
             .get(&peer.id)
-            .ok_or_else(|| refused(&"this caller is not lied to"))?;
+            .ok_or_else(|| to_refusal(&"this caller is not lied to"))?;
         let leader = self.leader();
         let options = ConnectOptions::default();
         Connection::connect(&leader, tls, ExpectedPeer::vault(), options)
             .await
-            .map_err(|error| refused(&error))
+            .map_err(|error| to_refusal(&error))
     }
 
     /// Rewrites a description of the cluster, so that the impersonated vaults have the lying
@@ -483,10 +483,10 @@ impl Relay {
                     Ok(bailiwick_api::Refusal::NotLeader { leader }) => self.redirect(leader).await,
                     _ => return Err(Refusal::new(code, message)),
                 },
-                Err(error) => return Err(refused(&error)),
+                Err(error) => return Err(to_refusal(&error)),
             }
         }
-        Err(refused(&"no leader"))
+        Err(to_refusal(&"no leader"))
     }
 
     async fn redirect<Node>(&self, leader: Option<(Node, String)>) {
@@ -519,18 +519,18 @@ impl Relay {
         let (mut to_leader, mut from_leader) = connection
             .open(operation, header)
             .await
-            .map_err(|error| refused(&error))?;
+            .map_err(|error| to_refusal(&error))?;
         let down = async {
             loop {
                 match from_leader.recv().await {
                     Ok(Some(message)) => {
                         let message = match &self.mask {
-                            Mask::Leader(voter) => {
-                                voter.resign(&peer.id, message).map_err(|e| refused(&e))?
-                            }
+                            Mask::Leader(voter) => voter
+                                .resign(&peer.id, message)
+                                .map_err(|e| to_refusal(&e))?,
                             _ => message,
                         };
-                        sender.send(message).await.map_err(|e| refused(&e))?;
+                        sender.send(message).await.map_err(|e| to_refusal(&e))?;
                     }
                     Ok(None) => return Ok(()),
                     Err(bailiwick_transport::StreamError::Refused(CallError::Refused {
@@ -542,9 +542,9 @@ impl Relay {
                         {
                             self.redirect(leader).await;
                         }
-                        return Err(refused(&"not the leader"));
+                        return Err(to_refusal(&"not the leader"));
                     }
-                    Err(error) => return Err(refused(&error)),
+                    Err(error) => return Err(to_refusal(&error)),
                 }
             }
         };

@@ -56,7 +56,7 @@ pub fn assigned(wanted: usize) -> Vec<Jurisdiction> {
     let letters = || 'A'..='Z';
     letters()
         .flat_map(|first| letters().map(move |second| format!("{first}{second}")))
-        .filter_map(|code| code.parse().ok())
+        .filter_map(|jurisdiction| jurisdiction.parse().ok())
         .take(wanted)
         .collect()
 }
@@ -101,8 +101,8 @@ async fn rotate(
     let rotate = [&["key", "rotate", "--days", &days][..], &wait].concat();
     operated(cluster, binary, &rotate).await?;
     let logged = begun.elapsed();
-    for code in codes {
-        has_a_month(&reach, &trust, *code).await?;
+    for jurisdiction in codes {
+        has_a_month(&reach, &trust, *jurisdiction).await?;
     }
     let verified = begun.elapsed();
     Ok(NextMonth { logged, verified })
@@ -120,14 +120,14 @@ async fn settle_all(
     let reach = cluster.stage.cluster(OPERATOR).map_err(failed)?;
     let layout = cluster.stage.layout.clone();
     let created = futures::stream::iter(codes)
-        .map(|code| create(&layout, &reach, &operator, code.as_str(), REGION))
+        .map(|jurisdiction| create(&layout, &reach, &operator, jurisdiction.as_str(), REGION))
         .buffer_unordered(AT_ONCE);
     created.try_collect::<Vec<()>>().await.map_err(failed)?;
     for member in members {
         cluster.stage.start_one(member).map_err(failed)?;
     }
     let settled = futures::stream::iter(codes)
-        .map(|code| settle(&layout, &operator, *code))
+        .map(|jurisdiction| settle(&layout, &operator, *jurisdiction))
         .buffer_unordered(AT_ONCE);
     settled.try_collect::<Vec<()>>().await.map_err(failed)?;
     for member in members {
@@ -137,11 +137,19 @@ async fn settle_all(
 }
 
 /// Waits for the new certificate, which becomes valid once a checkpoint with its leaf is cosigned.
-async fn has_a_month(reach: &Cluster, trust: &TrustFile, code: Jurisdiction) -> anyhow::Result<()> {
-    eventually(&format!("a month of keys in {code}"), PATIENCE, || async {
-        let held = read_certificates(reach, trust, code, now()).await?;
-        Ok(held.iter().any(is_of_a_month).then_some(()))
-    })
+async fn has_a_month(
+    reach: &Cluster,
+    trust: &TrustFile,
+    jurisdiction: Jurisdiction,
+) -> anyhow::Result<()> {
+    eventually(
+        &format!("a month of keys in {jurisdiction}"),
+        PATIENCE,
+        || async {
+            let held = read_certificates(reach, trust, jurisdiction, now()).await?;
+            Ok(held.iter().any(is_of_a_month).then_some(()))
+        },
+    )
     .await
 }
 
@@ -157,9 +165,9 @@ fn prepare(root: &Path, codes: &[Jurisdiction]) -> anyhow::Result<()> {
     let french = std::fs::read_to_string(root.join("policies/FR.toml"))?;
     for path in files(root)? {
         if path.ends_with("policies/FR.toml") {
-            for code in codes {
-                let own = french.replace("\"FR\"", &format!("\"{code}\""));
-                std::fs::write(path.with_file_name(format!("{code}.toml")), own)?;
+            for jurisdiction in codes {
+                let own = french.replace("\"FR\"", &format!("\"{jurisdiction}\""));
+                std::fs::write(path.with_file_name(format!("{jurisdiction}.toml")), own)?;
             }
         }
     }
@@ -185,11 +193,18 @@ fn serve(config: &mut Table, codes: &[Jurisdiction]) -> anyhow::Result<()> {
         public.insert("period_seconds".to_owned(), PUBLISHED_SECONDS.into());
     }
     if let Some(Value::Array(served)) = config.get_mut("jurisdictions") {
-        *served = codes.iter().map(|code| code.as_str().into()).collect();
+        *served = codes
+            .iter()
+            .map(|jurisdiction| jurisdiction.as_str().into())
+            .collect();
     }
     if let Some(Value::Table(keys)) = config.get_mut("pseudonym_keys") {
         let key = keys.get("FR").context("the French key")?.clone();
-        keys.extend(codes.iter().map(|code| (code.to_string(), key.clone())));
+        keys.extend(
+            codes
+                .iter()
+                .map(|jurisdiction| (jurisdiction.to_string(), key.clone())),
+        );
     }
     Ok(())
 }
@@ -208,14 +223,17 @@ fn believe(trust: &mut Table, root: &Path, codes: &[Jurisdiction]) -> anyhow::Re
         .strip_suffix("FR")
         .context("a French log")?;
     let mut all = Vec::new();
-    for code in codes {
-        let path = format!("policies/{code}.toml");
+    for jurisdiction in codes {
+        let path = format!("policies/{jurisdiction}.toml");
         let digest = Policy::parse(&std::fs::read_to_string(root.join(&path))?)?.digest();
         let mut own = french.clone();
-        own.insert("jurisdiction".to_owned(), code.as_str().into());
-        own.insert("origin".to_owned(), format!("{domain}{code}").into());
+        own.insert("jurisdiction".to_owned(), jurisdiction.as_str().into());
+        own.insert(
+            "origin".to_owned(),
+            format!("{domain}{jurisdiction}").into(),
+        );
         let policy = &mut own["policies"][0];
-        policy["jurisdiction"] = code.as_str().into();
+        policy["jurisdiction"] = jurisdiction.as_str().into();
         policy["path"] = path.into();
         policy["digest"] = digest.to_string().into();
         all.push(Value::Table(own));

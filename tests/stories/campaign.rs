@@ -151,8 +151,14 @@ async fn campaign(plan: &Plan) -> anyhow::Result<()> {
     let over = Over::default();
     let mut tasks = Vec::new();
     for number in 0..=SERVICES {
-        let code = codes[usize::from(number == SERVICES)];
-        tasks.push(Service::begin(number, code, &people, &memory, &over)?);
+        let jurisdiction = codes[usize::from(number == SERVICES)];
+        tasks.push(Service::begin(
+            number,
+            jurisdiction,
+            &people,
+            &memory,
+            &over,
+        )?);
     }
     let reader = Reader::new(&people, &codes)?;
     tasks.push(tokio::spawn(reader.watch(

@@ -63,7 +63,7 @@ fn write_file(folder: &Path, name: &str) -> anyhow::Result<PathBuf> {
 }
 
 /// Returns the highest number of French records that any vault reports.
-async fn stored(cluster: &Running) -> anyhow::Result<u64> {
+async fn count_records(cluster: &Running) -> anyhow::Result<u64> {
     let operator = cluster.stage.operator().map_err(failed)?;
     let mut records = 0;
     for (_, status) in operator.status().await? {
@@ -96,11 +96,11 @@ async fn ids(cluster: &Running, account: &str) -> anyhow::Result<usize> {
 /// once.
 async fn kill_and_go_on(cluster: &mut Running, name: &str, victim: &str) -> anyhow::Result<()> {
     let file = write_file(cluster.root(), name)?;
-    let before = stored(cluster).await?;
+    let before = count_records(cluster).await?;
     let mut import = Import::start(binary(), cluster, &file)?;
     let midst = before + RECORDS as u64 / 6;
     eventually("the midst of the import", PATIENCE, || async {
-        Ok((stored(cluster).await? >= midst).then_some(()))
+        Ok((count_records(cluster).await? >= midst).then_some(()))
     })
     .await?;
     ensure!(import.runs()?, "{name} was over before {victim} was killed");
@@ -111,7 +111,7 @@ async fn kill_and_go_on(cluster: &mut Running, name: &str, victim: &str) -> anyh
             let there = before + sixth * RECORDS as u64 / 6;
             let import = Import::start(binary(), cluster, &file)?;
             eventually("more of the import", PATIENCE, || async {
-                Ok((stored(cluster).await? >= there).then_some(()))
+                Ok((count_records(cluster).await? >= there).then_some(()))
             })
             .await?;
             drop(import);
@@ -123,7 +123,7 @@ async fn kill_and_go_on(cluster: &mut Running, name: &str, victim: &str) -> anyh
         // The import may give up while the cluster or edge is down. It is resumed below.
         import.end(Duration::from_secs(60)).await?;
     }
-    let at_rest = stored(cluster).await?;
+    let at_rest = count_records(cluster).await?;
     ensure!(at_rest >= midst, "{victim}: acknowledged records are gone");
     let again = || async {
         let done = Import::start(binary(), cluster, &file)?
@@ -136,7 +136,7 @@ async fn kill_and_go_on(cluster: &mut Running, name: &str, victim: &str) -> anyh
         .await
         .with_context(|| std::fs::read_to_string(log).unwrap_or_default())?;
 
-    let now = stored(cluster).await?;
+    let now = count_records(cluster).await?;
     let new = now - before;
     ensure!(
         new == RECORDS as u64,

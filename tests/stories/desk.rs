@@ -169,7 +169,7 @@ async fn entered(cluster: &Running) -> anyhow::Result<()> {
     let (status, next) = team.json("POST", "/v1/requests/DE", &body).await?;
     let known = next["elsewhere"]["requests"]
         .as_array()
-        .is_some_and(|found| found.iter().any(|one| one["id"] == first["id"]));
+        .is_some_and(|found| found.iter().any(|request| request["id"] == first["id"]));
     ensure!(status == 200 && known, "{status}: {next}");
     body["generation"] = json!(2);
     body["kinds"] = json!(["ip"]);

@@ -86,7 +86,7 @@ fn level<'a>(lines: &'a [Line], check: &str, words: &str) -> Option<&'a str> {
 }
 
 /// Writes a changed copy of a service's configuration next to the original, and returns its path.
-fn changed(
+fn write_changed_config(
     cluster: &Running,
     name: &str,
     change: impl FnOnce(&str) -> String,
@@ -225,7 +225,7 @@ fn leader_settings_are_checked_at_startup(cluster: &Running) -> anyhow::Result<(
     let key = SigningKey::from_bytes(&[1; 32]).verifying_key();
     let key = NoteVerifier::cosigner("witness.example", key)?;
     let data = tempfile::tempdir()?;
-    let unusable = changed(cluster, "vault-1", |text| {
+    let unusable = write_changed_config(cluster, "vault-1", |text| {
         let text = text.replace("data = \"data\"", &format!("data = {:?}", data.path()));
         format!("{text}\n[[witnesses]]\nurl = \"nowhere\"\nkey = \"{key}\"\n")
     })?;
@@ -247,7 +247,7 @@ async fn a_wrong_configuration_is_not_run() -> anyhow::Result<()> {
     CLUSTER
         .story(binary(), async |cluster| {
             // The configuration uses another vault's certificate.
-            let other = changed(cluster, "vault-1", |text| {
+            let other = write_changed_config(cluster, "vault-1", |text| {
                 text.replace("tls/vault-1.", "tls/vault-2.")
             })?;
             let (code, said) = check(&other)?;
@@ -258,10 +258,11 @@ async fn a_wrong_configuration_is_not_run() -> anyhow::Result<()> {
             );
 
             // The configuration has an unknown key, or names a missing file.
-            let unknown = changed(cluster, "edge-1", |text| format!("lane = 3\n{text}"))?;
+            let unknown =
+                write_changed_config(cluster, "edge-1", |text| format!("lane = 3\n{text}"))?;
             let (code, said) = check(&unknown)?;
             ensure!(code == Some(2) && said.contains("lane"), "{code:?}: {said}");
-            let missing = changed(cluster, "workflow-1", |text| {
+            let missing = write_changed_config(cluster, "workflow-1", |text| {
                 text.replace("trust.toml", "no-such-trust.toml")
             })?;
             let (code, said) = check(&missing)?;
@@ -274,7 +275,8 @@ async fn a_wrong_configuration_is_not_run() -> anyhow::Result<()> {
             let taken = std::net::TcpListener::bind("127.0.0.1:0")?;
             let port = taken.local_addr()?.to_string();
             let listen = format!("127.0.0.1:{}", cluster.stage.layout.ports().edge());
-            let busy = changed(cluster, "edge-1", |text| text.replace(&listen, &port))?;
+            let busy =
+                write_changed_config(cluster, "edge-1", |text| text.replace(&listen, &port))?;
             let (code, said) = check(&busy)?;
             ensure!(
                 code == Some(1) && said.contains("another program"),
@@ -345,7 +347,7 @@ async fn no_canary_in_a_bundle() -> anyhow::Result<()> {
             let copy = cluster.root().join("edge-1-copy.log");
             let text = std::fs::read_to_string(&log)?;
             std::fs::write(&copy, format!("{text}{FOREIGN}\n"))?;
-            let vault = changed(cluster, "vault-1", |text| {
+            let vault = write_changed_config(cluster, "vault-1", |text| {
                 format!("# password: {COMMENT}\n{text}")
             })?;
             let bundle = cluster.root().join("bundle");

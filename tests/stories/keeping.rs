@@ -358,7 +358,7 @@ async fn a_subject_is_answered(cluster: &Running, [due, held]: [&str; 2]) -> any
 /// when it is named.
 async fn each_custody_answers_a_subject(cluster: &Running) -> anyhow::Result<()> {
     let at = inside(window(), 1);
-    let record = |code, port| ip("moved", code, "192.0.2.45", port, &at);
+    let record = |jurisdiction, port| ip("moved", jurisdiction, "192.0.2.45", port, &at);
     cluster
         .put(vec![record("DE", 4501), record("FR", 4502)])
         .await?;
@@ -373,7 +373,7 @@ async fn each_custody_answers_a_subject(cluster: &Running) -> anyhow::Result<()>
             .as_array()
             .context("receipts")?
             .iter()
-            .map(|one| json!([one["jurisdiction"], one["erased"], one["kept"]]));
+            .map(|receipt| json!([receipt["jurisdiction"], receipt["erased"], receipt["kept"]]));
         ensure!(expected == each.collect::<Value>(), "{answer}");
     }
     Ok(())

@@ -232,7 +232,7 @@ impl Story {
                     .as_array()
                     .context("periods")?
                     .iter()
-                    .find(|one| one["jurisdiction"] == "FR")
+                    .find(|entry| entry["jurisdiction"] == "FR")
                     .context("a French period")?;
                 Ok(text(french, "state")?)
             }
@@ -259,9 +259,9 @@ async fn create_france(cluster: &Running) -> anyhow::Result<()> {
     let nodes = NodesFile::load(&cluster.root().join("nodes.toml")).map_err(failed)?;
     operator.initialise(nodes.nodes).await?;
     let reach = cluster.stage.cluster(OPERATOR).map_err(failed)?;
-    let (code, region, _) = JURISDICTIONS[0];
+    let (jurisdiction, region, _) = JURISDICTIONS[0];
     let layout = &cluster.stage.layout;
-    create(layout, &reach, &operator, code, region)
+    create(layout, &reach, &operator, jurisdiction, region)
         .await
         .map_err(failed)?;
     enrol(layout, &operator, home()).await.map_err(failed)

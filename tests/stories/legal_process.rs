@@ -34,7 +34,7 @@ mod report;
 mod world;
 
 use countries::{COUNTRIES, Country};
-use people::{Ask, People};
+use people::{OrderParameters, People};
 use world::officer_key;
 
 /// A number of hours that exceeds every policy's deadline for a later validation.
@@ -65,8 +65,8 @@ fn records(country: &Country, window: Window) -> Vec<RecordInput> {
 }
 
 /// Returns the parameters of an ordinary order about fraud.
-fn fraud(story: &'static str, window: Window) -> Ask {
-    Ask {
+fn fraud(story: &'static str, window: Window) -> OrderParameters {
+    OrderParameters {
         story,
         offence: "fraud",
         emergency: None,
@@ -133,14 +133,14 @@ async fn narrowed(people: &People<'_>, window: Window) -> anyhow::Result<()> {
 /// rights panel refuses another.
 async fn refused(people: &People<'_>, window: Window) -> anyhow::Result<()> {
     let (offence, code) = people.country.refused;
-    let order = people.order(&Ask {
+    let order = people.order(&OrderParameters {
         offence,
         ..fraud("political", window)
     })?;
     let request = people.enter(&order, None).await?.id;
     people.is_refused(request, code).await?;
 
-    let order = people.order(&Ask {
+    let order = people.order(&OrderParameters {
         offence: people.country.speech,
         ..fraud("speech", window)
     })?;
@@ -158,7 +158,7 @@ async fn emergency(
     window: Window,
     turn: usize,
 ) -> anyhow::Result<(RequestId, OrderPackage)> {
-    let order = people.order(&Ask {
+    let order = people.order(&OrderParameters {
         emergency: Some(turn),
         ..fraud(["urgent-0", "urgent-1"][turn], window)
     })?;
@@ -232,7 +232,9 @@ async fn every_shipped_policy_from_order_to_end() -> anyhow::Result<()> {
             country,
         })
         .collect();
-    let known = all.iter().flat_map(|one| records(one.country, window));
+    let known = all
+        .iter()
+        .flat_map(|people| records(people.country, window));
     cluster.put(known.collect()).await?;
     let told = all.iter().map(|people| tell(people, window));
     let urgent = futures::future::try_join_all(told).await?;

@@ -378,7 +378,7 @@ async fn every_partition_erases_without_a_retention(cluster: &Running) -> anyhow
             .put(vec![ip(account, "FR", "203.0.113.2", 5000, &at)])
             .await?;
         let receipts = erase_subject(&intake, home(), subject).await?;
-        let erased: u32 = receipts.iter().map(|one| one.erased).sum();
+        let erased: u32 = receipts.iter().map(|receipt| receipt.erased).sum();
         ensure!(erased == 1, "{receipts:?}");
     }
     Ok(())

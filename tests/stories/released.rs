@@ -30,7 +30,7 @@ const START: Duration = Duration::from_secs(120);
 const RECORDS: u64 = 100;
 
 /// An earlier release's cluster folder, running under the current build.
-struct Released {
+struct ReleasedCluster {
     folder: tempfile::TempDir,
     program: String,
     network: Namespace,
@@ -38,7 +38,7 @@ struct Released {
     _clocks: Clocks,
 }
 
-impl Drop for Released {
+impl Drop for ReleasedCluster {
     fn drop(&mut self) {
         if let Some(mut cluster) = self.cluster.take() {
             // Its child processes exit with it.
@@ -48,7 +48,7 @@ impl Drop for Released {
     }
 }
 
-impl Released {
+impl ReleasedCluster {
     /// Starts a release's cluster at `now`, which must be a few minutes after it was stopped.
     async fn open(release: &str, now: Timestamp) -> anyhow::Result<Self> {
         bailiwick_tests::places::take_one();
@@ -214,26 +214,28 @@ fn lines(text: &str) -> anyhow::Result<Vec<Value>> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_cluster_of_8ef5708_opens_whole() -> anyhow::Result<()> {
-    let released = Released::open("8ef5708", Timestamp::from_seconds(1_797_915_000)).await?;
+    let released = ReleasedCluster::open("8ef5708", Timestamp::from_seconds(1_797_915_000)).await?;
     opens_whole(&released)
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_cluster_of_05093598_opens_whole() -> anyhow::Result<()> {
-    let released = Released::open("05093598", Timestamp::from_seconds(1_798_272_400)).await?;
+    let released =
+        ReleasedCluster::open("05093598", Timestamp::from_seconds(1_798_272_400)).await?;
     continues_where_it_stopped(&released, 3000)
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_cluster_of_7386823c_opens_whole() -> anyhow::Result<()> {
-    let released = Released::open("7386823c", Timestamp::from_seconds(1_798_365_000)).await?;
+    let released =
+        ReleasedCluster::open("7386823c", Timestamp::from_seconds(1_798_365_000)).await?;
     // Four phone numbers were stored besides `records.ndjson`.
     continues_where_it_stopped(&released, 3004)
 }
 
 /// Checks the cluster of a release after the first. Those fixtures have the same records and
 /// requests.
-fn continues_where_it_stopped(released: &Released, record_count: u64) -> anyhow::Result<()> {
+fn continues_where_it_stopped(released: &ReleasedCluster, record_count: u64) -> anyhow::Result<()> {
     let names = released.text("names")?;
     let ids: BTreeMap<&str, &str> = names
         .lines()
@@ -284,7 +286,7 @@ fn continues_where_it_stopped(released: &Released, record_count: u64) -> anyhow:
     verify_logs(released)
 }
 
-fn verify_logs(released: &Released) -> anyhow::Result<()> {
+fn verify_logs(released: &ReleasedCluster) -> anyhow::Result<()> {
     for jurisdiction in ["FR", "DE", "US"] {
         released.done(AUDITOR, &["log", "verify", jurisdiction])?;
     }
@@ -300,7 +302,7 @@ fn identifier(record: &Value) -> &Value {
 }
 
 /// Checks the cluster of the first release.
-fn opens_whole(released: &Released) -> anyhow::Result<()> {
+fn opens_whole(released: &ReleasedCluster) -> anyhow::Result<()> {
     // Every record exists exactly once, so importing the original file again adds nothing.
     let stored = released.records()?;
     let again = released.done(BACKEND, &["record", "import", "records.ndjson"])?;
@@ -336,7 +338,10 @@ fn opens_whole(released: &Released) -> anyhow::Result<()> {
 /// Checks that the release's policies stay in force until operators change them. Under those, the
 /// provider notifies the enforcing authority of a German order, and the review waits for that
 /// authority. No single person can state its answer.
-fn follows_its_policy(released: &Released, stored: &BTreeMap<String, Value>) -> anyhow::Result<()> {
+fn follows_its_policy(
+    released: &ReleasedCluster,
+    stored: &BTreeMap<String, Value>,
+) -> anyhow::Result<()> {
     let subject = stored
         .values()
         .rev()
@@ -377,7 +382,7 @@ fn follows_its_policy(released: &Released, stored: &BTreeMap<String, Value>) -> 
 
 /// Checks that the recipient opens exactly the stored records of one account in one jurisdiction.
 fn is_answered(
-    released: &Released,
+    released: &ReleasedCluster,
     stored: &BTreeMap<String, Value>,
     request: &str,
 ) -> anyhow::Result<()> {

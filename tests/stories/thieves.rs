@@ -44,8 +44,8 @@ async fn ask(cluster: &Running, place: usize, account: &str) -> anyhow::Result<u
     let stage = &cluster.stage;
     let intake = stage.caller(INTAKE).map_err(failed)?;
     let order = stage.order(place, account, window(), &format!("theft-{account}"));
-    let code = JURISDICTIONS[place].0.parse()?;
-    let view = enter(&intake, &order, code).await.map_err(failed)?;
+    let jurisdiction = JURISDICTIONS[place].0.parse()?;
+    let view = enter(&intake, &order, jurisdiction).await.map_err(failed)?;
     Ok(view.selection.count)
 }
 
@@ -86,10 +86,10 @@ fn steal_all(root: &Path) -> anyhow::Result<Vec<StolenShard>> {
             }
         }
     }
-    for (code, region, _) in JURISDICTIONS {
-        let shard = ShardId::home(code.parse()?);
+    for (jurisdiction, region, _) in JURISDICTIONS {
+        let shard = ShardId::home(jurisdiction.parse()?);
         let lies = places.get(&shard).context("each shard is stolen")?;
-        ensure!(lies == &[region; 3], "{code} lies in {lies:?}");
+        ensure!(lies == &[region; 3], "{jurisdiction} lies in {lies:?}");
     }
     Ok(shards.into_values().collect())
 }

@@ -65,7 +65,7 @@ impl Token {
             .arg(&self.module)
             .output()
             .context("make a token")?;
-        ensure!(output.status.success(), "{}", said(&output));
+        ensure!(output.status.success(), "{}", output_text(&output));
         Ok(())
     }
 
@@ -75,7 +75,7 @@ impl Token {
         command.args(["approver", "--config"]).arg(config);
         let ended = command.output()?;
         ensure!(!ended.status.success(), "it starts without its key");
-        Ok((ended.status.code(), said(&ended)))
+        Ok((ended.status.code(), output_text(&ended)))
     }
 
     fn write_pin(&self, pin: &str) -> anyhow::Result<()> {
@@ -130,7 +130,7 @@ fn binary() -> &'static str {
     env!("CARGO_BIN_EXE_bailiwick-process")
 }
 
-fn said(output: &Output) -> String {
+fn output_text(output: &Output) -> String {
     let text = [&output.stdout[..], &output.stderr[..]].concat();
     String::from_utf8_lossy(&text).into_owned()
 }
@@ -168,9 +168,9 @@ async fn story(folder: PathBuf) -> anyhow::Result<()> {
 
     refuses_wrong_pin_and_label(&token, &data)?;
     let wrapped = token.wrap(&data, &["--yes"])?;
-    ensure!(wrapped.status.success(), "{}", said(&wrapped));
+    ensure!(wrapped.status.success(), "{}", output_text(&wrapped));
     ensure!(
-        said(&wrapped).contains("never leaves the token"),
+        output_text(&wrapped).contains("never leaves the token"),
         "says what it protects"
     );
 
@@ -242,9 +242,9 @@ fn refuses_wrong_pin_and_label(token: &Token, data: &Path) -> anyhow::Result<()>
     let refused = token.wrap(data, &["--yes"])?;
     ensure!(!refused.status.success(), "a wrong PIN wraps");
     ensure!(
-        said(&refused).contains("refused the PIN"),
+        output_text(&refused).contains("refused the PIN"),
         "{}",
-        said(&refused)
+        output_text(&refused)
     );
     ensure!(!data.join("wrapping").exists(), "a note of no master");
     token.write_pin("4321-token")

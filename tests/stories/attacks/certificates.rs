@@ -141,7 +141,7 @@ fn a_certificate_of_other_members_is_refused() {
 
     // One of the attacker's approvers sits among the real ones, in either committee.
     for role in Role::ALL {
-        let one = certificate(
+        let single_member = certificate(
             |of, slot| {
                 if (of, slot) == (role, 3) {
                     key(200)
@@ -151,7 +151,9 @@ fn a_certificate_of_other_members_is_refused() {
             },
             2,
         );
-        let refused = one.verify(&trust()).expect_err("one member is not trusted");
+        let refused = single_member
+            .verify(&trust())
+            .expect_err("one member is not trusted");
         let slot = Some(Slot::new(3).expect("a slot"));
         assert_eq!(refused, CertificateError::NotTrusted { role, slot });
     }

@@ -69,10 +69,13 @@ async fn records(people: &Stage, codes: &[Jurisdiction], memory: &Memory) -> any
 async fn disclosures(people: &Stage, memory: &Memory) -> anyhow::Result<()> {
     let cluster = people.cluster(INTAKE).map_err(failed)?;
     let (finished, _) = memory.disclosures();
-    for one in &finished {
-        let state = read(&cluster, home(), *one).await.map_err(failed)?.state;
+    for request in &finished {
+        let state = read(&cluster, home(), *request)
+            .await
+            .map_err(failed)?
+            .state;
         if !matches!(state, RequestState::Delivered | RequestState::Closed) {
-            memory.violation(format!("{} was delivered and is {state:?}", *one));
+            memory.violation(format!("{request} was delivered and is {state:?}"));
         }
     }
     disclose_one(people, memory, "after-all").await

@@ -65,7 +65,7 @@ pub(super) enum Fault {
 }
 
 /// The time span of an injected fault.
-pub(super) struct Struck {
+pub(super) struct FaultSpan {
     /// When the fault began.
     pub(super) begun: Instant,
     /// When the fault was fully repaired.
@@ -152,8 +152,11 @@ impl Fault {
         leader: &str,
         lasts: Duration,
         rng: &mut StdRng,
-    ) -> anyhow::Result<Struck> {
-        let mut followers: Vec<&str> = MEMBERS.into_iter().filter(|one| *one != leader).collect();
+    ) -> anyhow::Result<FaultSpan> {
+        let mut followers: Vec<&str> = MEMBERS
+            .into_iter()
+            .filter(|member| *member != leader)
+            .collect();
         followers.shuffle(rng);
         let first = followers[0];
         let second = followers[1];
@@ -213,7 +216,7 @@ impl Fault {
             }
         }
         let mended = Instant::now();
-        Ok(Struck { begun, mended })
+        Ok(FaultSpan { begun, mended })
     }
 
     /// Returns the (sender, receiver) pairs of machines between which packets are dropped.

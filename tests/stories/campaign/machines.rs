@@ -118,7 +118,7 @@ impl Machines {
         let size = format!("size={NORMAL_DISK_SIZE},mode=700");
         let mut mount = Command::new("mount");
         mount.args(["-t", "tmpfs", "-o", &size, "tmpfs"]);
-        done(mount.arg(&small))?;
+        run_to_success(mount.arg(&small))?;
         copy_folder(&aside, &small)
     }
 
@@ -197,7 +197,7 @@ impl Machines {
 
     fn resize(&self, size: &str) -> anyhow::Result<()> {
         let mut mount = Command::new("mount");
-        done(
+        run_to_success(
             mount
                 .args(["-o", &format!("remount,size={size}")])
                 .arg(self.small()),
@@ -293,7 +293,7 @@ fn services() -> Vec<String> {
     [vaults, approvers, vec!["edge-1".to_owned()]].concat()
 }
 
-fn done(command: &mut Command) -> anyhow::Result<()> {
+fn run_to_success(command: &mut Command) -> anyhow::Result<()> {
     let ran = command.output().with_context(|| format!("{command:?}"))?;
     let said = String::from_utf8_lossy(&ran.stderr);
     ensure!(ran.status.success(), "{command:?}: {said}");

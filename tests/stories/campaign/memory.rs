@@ -41,7 +41,7 @@ impl Records {
 }
 
 #[derive(Default)]
-struct Known {
+struct Observations {
     accounts: BTreeMap<Account, Records>,
     /// The times at which records were acknowledged, by jurisdiction.
     answers: BTreeMap<Jurisdiction, Vec<Instant>>,
@@ -55,17 +55,17 @@ struct Known {
 /// The knowledge that all of the campaign's clients share.
 #[derive(Default)]
 pub(super) struct Memory {
-    known: Mutex<Known>,
+    known: Mutex<Observations>,
 }
 
 impl Memory {
-    fn known(&self) -> MutexGuard<'_, Known> {
+    fn observations(&self) -> MutexGuard<'_, Observations> {
         self.known.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Notes that these records are about to be sent.
     pub(super) fn send(&self, account: &Account, ids: impl Iterator<Item = String>) {
-        let mut known = self.known();
+        let mut known = self.observations();
         known
             .accounts
             .entry(account.clone())
@@ -77,7 +77,7 @@ impl Memory {
     /// Notes that these records have just been acknowledged.
     pub(super) fn acknowledge(&self, account: &Account, ids: impl Iterator<Item = String>) {
         let now = Instant::now();
-        let mut known = self.known();
+        let mut known = self.observations();
         let records = known.accounts.entry(account.clone()).or_default();
         records.acknowledged.extend(ids);
         known.answers.entry(account.0).or_default().push(now);
@@ -86,22 +86,22 @@ impl Memory {
     /// Prints and records a violation, which makes the campaign fail.
     pub(super) fn violation(&self, what: String) {
         println!("VIOLATION: {what}");
-        self.known().violations.push(what);
+        self.observations().violations.push(what);
     }
 
     /// Returns all violations so far.
     pub(super) fn violations(&self) -> Vec<String> {
-        self.known().violations.clone()
+        self.observations().violations.clone()
     }
 
     /// Returns all accounts with their records.
     pub(super) fn accounts(&self) -> BTreeMap<Account, Records> {
-        self.known().accounts.clone()
+        self.observations().accounts.clone()
     }
 
     /// Returns the current knowledge of one account's records.
     pub(super) fn records(&self, account: &Account) -> Records {
-        self.known()
+        self.observations()
             .accounts
             .get(account)
             .cloned()
@@ -110,27 +110,27 @@ impl Memory {
 
     /// Returns an account of this jurisdiction that was written to recently.
     pub(super) fn latest_account(&self, of: Jurisdiction) -> Option<(Account, Records)> {
-        let known = self.known();
+        let known = self.observations();
         known
             .accounts
             .iter()
-            .rfind(|((code, _), _)| *code == of)
+            .rfind(|((jurisdiction, _), _)| *jurisdiction == of)
             .map(|(account, records)| (account.clone(), records.clone()))
     }
 
     /// Notes that a disclosure was opened and acknowledged.
     pub(super) fn finish(&self, request: RequestId) {
-        self.known().finished.push(request);
+        self.observations().finished.push(request);
     }
 
     /// Notes that a fault kept a disclosure from finishing.
     pub(super) fn interrupt(&self) {
-        self.known().interrupted += 1;
+        self.observations().interrupted += 1;
     }
 
     /// Returns all finished disclosures, and the number of interrupted ones.
     pub(super) fn disclosures(&self) -> (Vec<RequestId>, usize) {
-        let known = self.known();
+        let known = self.observations();
         (known.finished.clone(), known.interrupted)
     }
 
@@ -142,12 +142,12 @@ impl Memory {
             .iter()
             .map(|(_, leaf)| leaf.report_salt)
             .collect();
-        let mut known = self.known();
+        let mut known = self.observations();
         let other = known
             .leaves
             .iter()
             .zip(&seen)
-            .position(|(one, other)| one != other);
+            .position(|(left, right)| left != right);
         if let Some(index) = other {
             known
                 .violations
@@ -159,12 +159,12 @@ impl Memory {
 
     /// Returns the number of leaves in the longest audit log seen.
     pub(super) fn leaves(&self) -> usize {
-        self.known().leaves.len()
+        self.observations().leaves.len()
     }
 
     /// Returns the number of acknowledged records.
     pub(super) fn acknowledged(&self) -> usize {
-        let known = self.known();
+        let known = self.observations();
         known
             .accounts
             .values()
@@ -174,7 +174,7 @@ impl Memory {
 
     /// Returns when a record of this jurisdiction was last acknowledged.
     pub(super) fn last_answer(&self, of: Jurisdiction) -> Option<Instant> {
-        self.known()
+        self.observations()
             .answers
             .get(&of)
             .and_then(|answers| answers.last().copied())
@@ -183,7 +183,7 @@ impl Memory {
     /// Returns the longest gap between `since` and now in which no record of this jurisdiction was
     /// acknowledged.
     pub(super) fn longest_pause(&self, of: Jurisdiction, since: Instant) -> Duration {
-        let known = self.known();
+        let known = self.observations();
         let answers = known
             .answers
             .get(&of)
@@ -229,13 +229,16 @@ mod tests {
     #[test]
     fn a_pause_counts_from_the_fault_and_until_now() {
         let memory = Memory::default();
-        let code = "FR".parse().expect("a code");
+        let jurisdiction = "FR".parse().expect("a code");
         let begun = Instant::now();
         std::thread::sleep(Duration::from_millis(30));
-        assert!(memory.longest_pause(code, begun) >= Duration::from_millis(30));
-        memory.acknowledge(&(code, "anna".to_owned()), ["a".to_owned()].into_iter());
-        assert!(memory.longest_pause(code, begun) >= Duration::from_millis(30));
+        assert!(memory.longest_pause(jurisdiction, begun) >= Duration::from_millis(30));
+        memory.acknowledge(
+            &(jurisdiction, "anna".to_owned()),
+            ["a".to_owned()].into_iter(),
+        );
+        assert!(memory.longest_pause(jurisdiction, begun) >= Duration::from_millis(30));
         let later = Instant::now();
-        assert!(memory.longest_pause(code, later) <= later.elapsed());
+        assert!(memory.longest_pause(jurisdiction, later) <= later.elapsed());
     }
 }

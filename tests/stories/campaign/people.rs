@@ -118,7 +118,7 @@ impl Service {
                     }
                     let unknown = left
                         .into_iter()
-                        .filter(|(_, one)| one.status == RecordStatus::Unknown);
+                        .filter(|(_, result)| result.status == RecordStatus::Unknown);
                     open = unknown.map(|(record, _)| record).collect();
                 }
                 Err(error) if error.is_transient() || error.outcome_unknown() => {}
@@ -162,8 +162,12 @@ impl Reader {
     /// Creates a reader for these jurisdictions, with the intake service's identity.
     pub(super) fn new(people: &Stage, codes: &[Jurisdiction]) -> anyhow::Result<Self> {
         let profile = people.profile(INTAKE).map_err(failed)?;
-        let key =
-            |code: &Jurisdiction| Ok((*code, pseudonym_key(&profile, *code).map_err(failed)?));
+        let key = |jurisdiction: &Jurisdiction| {
+            Ok((
+                *jurisdiction,
+                pseudonym_key(&profile, *jurisdiction).map_err(failed)?,
+            ))
+        };
         Ok(Self {
             intake: Intake::new(people.cluster(INTAKE).map_err(failed)?),
             keys: codes.iter().map(key).collect::<anyhow::Result<_>>()?,
@@ -171,13 +175,13 @@ impl Reader {
     }
 
     /// Returns the ids of an account's stored records.
-    pub(super) async fn list(&self, (code, name): &Account) -> anyhow::Result<Vec<String>> {
-        let key = self.keys.get(code).context("a key")?;
+    pub(super) async fn list(&self, (jurisdiction, name): &Account) -> anyhow::Result<Vec<String>> {
+        let key = self.keys.get(jurisdiction).context("a key")?;
         let from = Minute(0);
         let to = Minute(u32::MAX);
         let page = self
             .intake
-            .look_up(*code, pseudonym(key, name), (from, to), PAGE, None)
+            .look_up(*jurisdiction, pseudonym(key, name), (from, to), PAGE, None)
             .await?;
         ensure!(!page.more, "{name} has more than {PAGE} records");
         Ok(page

@@ -47,12 +47,12 @@ pub(crate) struct Desk {
 }
 
 /// The exit code and output of a command.
-pub(crate) struct Said {
+pub(crate) struct CommandOutput {
     code: Option<i32>,
     pub(crate) text: String,
 }
 
-impl Said {
+impl CommandOutput {
     pub(crate) fn done(&self) -> anyhow::Result<&str> {
         ensure!(self.code == Some(0), "{}", self.text);
         Ok(&self.text)
@@ -85,11 +85,11 @@ impl Desk {
     }
 
     /// Runs the named block of docs/backup.md.
-    pub(crate) fn run(&self, name: &str) -> anyhow::Result<Said> {
+    pub(crate) fn run(&self, name: &str) -> anyhow::Result<CommandOutput> {
         self.shell(&block(name)?)
     }
 
-    pub(crate) fn shell(&self, script: &str) -> anyhow::Result<Said> {
+    pub(crate) fn shell(&self, script: &str) -> anyhow::Result<CommandOutput> {
         let path = std::env::var("PATH").unwrap_or_default();
         let output = Command::new("sh")
             .args(["-euc", script])
@@ -103,7 +103,7 @@ impl Desk {
             .output()
             .context("run sh")?;
         let text = [output.stdout, output.stderr].concat();
-        Ok(Said {
+        Ok(CommandOutput {
             code: output.status.code(),
             text: String::from_utf8_lossy(&text).into_owned(),
         })

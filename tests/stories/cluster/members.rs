@@ -57,7 +57,7 @@ fn shortfall(put: Result<PutRecordsReply, EdgeFailure>) -> Option<String> {
     };
     let other = results
         .into_iter()
-        .find(|one| one.status != RecordStatus::Stored)?;
+        .find(|result| result.status != RecordStatus::Stored)?;
     let status = other.status;
     let why = other.error.map(|error| format!(": {error}"));
     Some(format!("{status:?}{}", why.unwrap_or_default()))
@@ -171,8 +171,14 @@ impl Inflow {
 }
 
 /// Returns the node ids of the voters of a jurisdiction's group, including its leader.
-async fn voters(cluster: &Running, code: &str) -> anyhow::Result<Vec<u64>> {
-    let verb = ["operator", "raft", "list-peers", "--jurisdiction", code];
+async fn voters(cluster: &Running, jurisdiction: &str) -> anyhow::Result<Vec<u64>> {
+    let verb = [
+        "operator",
+        "raft",
+        "list-peers",
+        "--jurisdiction",
+        jurisdiction,
+    ];
     let peers = operated(cluster, binary(), &verb).await?;
     let peers = peers.as_array().context("a list")?;
     let votes = |peer: &&Value| peer["role"] != "learner";
@@ -183,9 +189,13 @@ async fn voters(cluster: &Running, code: &str) -> anyhow::Result<Vec<u64>> {
         .collect())
 }
 
-pub(crate) async fn votes(cluster: &Running, code: &str, expected: &[u64]) -> anyhow::Result<()> {
-    let look = || async { Ok((voters(cluster, code).await? == expected).then_some(())) };
-    eventually(&format!("{code} on {expected:?}"), PATIENCE, look).await
+pub(crate) async fn votes(
+    cluster: &Running,
+    jurisdiction: &str,
+    expected: &[u64],
+) -> anyhow::Result<()> {
+    let look = || async { Ok((voters(cluster, jurisdiction).await? == expected).then_some(())) };
+    eventually(&format!("{jurisdiction} on {expected:?}"), PATIENCE, look).await
 }
 
 /// Shortens the autopilot's stabilisation time, so that tests need not wait.

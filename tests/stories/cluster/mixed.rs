@@ -36,7 +36,7 @@ fn play(root: &Path, name: &str, build: &str) -> anyhow::Result<()> {
 
 /// Sets up the cluster with the basic steps of docs/operations.md, all of which the earlier release
 /// supports.
-async fn found(cluster: &Running) -> anyhow::Result<()> {
+async fn set_up_cluster(cluster: &Running) -> anyhow::Result<()> {
     let layout = &cluster.stage.layout;
     let nodes = layout.root().join("nodes.toml").display().to_string();
     operated(cluster, binary(), &["operator", "init", "--nodes", &nodes]).await?;
@@ -102,7 +102,7 @@ async fn an_upgrade_is_whole_when_the_last_node_has_it() -> anyhow::Result<()> {
             .try_for_each(|name| play(root, &name, if name == LAST { "earlier" } else { "later" }))
     };
     let mut cluster = prepared_blank_cluster(binary(), prepare).await?;
-    found(&cluster).await?;
+    set_up_cluster(&cluster).await?;
     in_force(&cluster, 1, &[LAST]).await?;
     let file = import_file(&cluster.root().join("mixed.ndjson"), RECORDS)?;
     let mut import = Import::start(binary(), &cluster, &file)?;
@@ -202,7 +202,7 @@ async fn replicas_are_equal(cluster: &mut Running) -> anyhow::Result<()> {
         let table = first
             .iter()
             .zip(&other)
-            .find(|(one, other)| one != other)
+            .find(|(first, other)| first != other)
             .map(|((table, ..), _)| table);
         ensure!(
             first == other,

@@ -87,7 +87,11 @@ async fn log_time_ahead(cluster: &Running) -> anyhow::Result<f64> {
         .context("the metric")
 }
 
-async fn stored(cluster: &Running, account: &str, patience: Duration) -> anyhow::Result<()> {
+async fn wait_until_stored(
+    cluster: &Running,
+    account: &str,
+    patience: Duration,
+) -> anyhow::Result<()> {
     let at = inside(window(), 5);
     eventually("an acknowledged record", patience, || async {
         let put = cluster.put(vec![ip(account, "FR", "192.0.2.1", 1024, &at)]);
@@ -109,25 +113,25 @@ async fn disclosed(cluster: &Running, account: &str) -> anyhow::Result<()> {
 async fn service_continues_while_log_time_is_ahead() -> anyhow::Result<()> {
     let folder = tempfile::tempdir()?;
     let (mut cluster, clock) = cluster_with_two_wrong_clocks(folder.path()).await?;
-    stored(&cluster, "before", PATIENCE).await?;
+    wait_until_stored(&cluster, "before", PATIENCE).await?;
 
     clock.ahead(AHEAD)?;
     eventually("a log that is ahead", BY_LOG_TIME, || async {
         lead_with_the_movable_clock(&cluster).await?;
-        stored(&cluster, "meanwhile", BY_LOG_TIME).await?;
+        wait_until_stored(&cluster, "meanwhile", BY_LOG_TIME).await?;
         let ahead = log_time_ahead(&cluster).await?;
         Ok((ahead > AHEAD as f64 / 2.0).then_some(()))
     })
     .await?;
 
     clock.ahead(0)?;
-    stored(&cluster, "after", PATIENCE).await?;
+    wait_until_stored(&cluster, "after", PATIENCE).await?;
     disclosed(&cluster, "after").await?;
 
     for (number, _) in VAULTS {
         cluster.restart(&vault(number)).await?;
     }
-    stored(&cluster, "restarted", PATIENCE).await?;
+    wait_until_stored(&cluster, "restarted", PATIENCE).await?;
     disclosed(&cluster, "restarted").await?;
     let ahead = log_time_ahead(&cluster).await?;
     ensure!(ahead > AHEAD as f64 / 2.0, "the log is {ahead} s ahead");

@@ -20,7 +20,7 @@ const ACCOUNT: &str = "example-";
 /// URLs that it leads to.
 const HISTORY: &str = "
 const { href } = location;
-const links = [...document.querySelectorAll('a, form')].map((one) => one.getAttribute('href') ?? one.getAttribute('action'));
+const links = [...document.querySelectorAll('a, form')].map((element) => element.getAttribute('href') ?? element.getAttribute('action'));
 return [document.title, href, ...links].join('\\n');";
 
 /// Returns the defects of the page that the browser shows.
@@ -31,14 +31,14 @@ pub(crate) async fn faults(browser: &Browser, page: &str) -> anyhow::Result<Vec<
     faults.extend(
         beyond
             .iter()
-            .map(|one| format!("the keyboard does not reach {one}")),
+            .map(|control| format!("the keyboard does not reach {control}")),
     );
 
     let bytes = browser.script(LOADED, json!([])).await?;
     if bytes.as_u64().is_none_or(|bytes| bytes >= PAGE_BYTES) {
         faults.push(format!("{bytes} bytes are loaded"));
     }
-    faults.extend(named(browser).await?);
+    faults.extend(find_exposed_identifier(browser).await?);
     browser.resize(PHONE, WINDOW.1).await?;
     let width = browser.script(WIDTH, json!([])).await?;
     browser.resize(WINDOW.0, WINDOW.1).await?;
@@ -52,7 +52,7 @@ pub(crate) async fn faults(browser: &Browser, page: &str) -> anyhow::Result<Vec<
 }
 
 /// Reports a URL or title on the page that contains an account id or phone number.
-async fn named(browser: &Browser) -> anyhow::Result<Option<String>> {
+async fn find_exposed_identifier(browser: &Browser) -> anyhow::Result<Option<String>> {
     let history = browser.script(HISTORY, json!([])).await?;
     let history = history.as_str().context("a text")?;
     let is_named = |line: &&str| line.contains(ACCOUNT) || line.contains(&NUMBER[1..]);

@@ -42,7 +42,7 @@ pub(super) const FILL_IN: &str = "
 for (const [name, value] of Object.entries(arguments[0])) {
   const fields = [...document.getElementsByName(name)];
   if (!fields.length) throw new Error(`the form does not ask for ${name}`);
-  if (Array.isArray(value)) fields.forEach((one) => (one.checked = value.includes(one.value)));
+  if (Array.isArray(value)) fields.forEach((field) => (field.checked = value.includes(field.value)));
   else fields[0].value = value;
 }";
 /// A script that returns the text of the frame with the original, and the SHA-256 of each file in
@@ -265,7 +265,7 @@ impl Story<'_> {
             Ok(shown.as_str().map(str::to_owned))
         })
         .await?;
-        ensure!(expected.iter().all(|one| shown.contains(one)), "{shown}");
+        ensure!(expected.iter().all(|text| shown.contains(text)), "{shown}");
         Ok(())
     }
 }
@@ -358,7 +358,7 @@ fn check_answer(text: &str, order: &MailedOrder, arrived: Timestamp) -> anyhow::
         .lines()
         .filter_map(|line| line.split_whitespace().next())
     {
-        if order.accounts.iter().any(|one| one == first) {
+        if order.accounts.iter().any(|account| account == first) {
             account = first;
         } else if first.starts_with("+49") || first.starts_with("192.") {
             listed.push((account, first));

@@ -100,7 +100,7 @@ fn difference(shown: &str, text: &str) -> String {
 
 /// Returns `text` with numbers, times and digests replaced by `#`.
 fn masked(text: &str) -> String {
-    let ends = |one: char| !one.is_alphanumeric();
+    let ends = |character: char| !character.is_alphanumeric();
     let lines = text.lines().map(|line| {
         let words = line.trim_end().split_inclusive(ends).map(|word| {
             let bare = word.trim_end_matches(ends);

@@ -40,7 +40,7 @@ return field.nextElementSibling.textContent;";
 /// A script that counts the visible controls, print footers, and normally collapsed order texts.
 const SHOWN: &str = "
 return ['button, nav, header', 'footer', '.order pre'].map(
-  (css) => [...document.querySelectorAll(css)].filter((one) => one.checkVisibility()).length);";
+  (css) => [...document.querySelectorAll(css)].filter((element) => element.checkVisibility()).length);";
 /// The selector of a problem that must be fixed before an order can be entered.
 const PROBLEM: &str = ".problem";
 /// The selector of the links to an order's missing fields.

@@ -32,7 +32,7 @@ const STATE: &str = "h1 + .lead .tag";
 /// first digits of its id.
 const SHOWN: &str = "
 const all = [...document.querySelectorAll('section')];
-return all.find((one) => one.textContent.includes(arguments[0]))?.textContent ?? '';";
+return all.find((element) => element.textContent.includes(arguments[0]))?.textContent ?? '';";
 /// The selectors of the other device's two actions. Each expands to an explanation and a button.
 const TO_CONFIRM: &str = "details:has(.yes) summary";
 const TO_TAKE_BACK: &str = "details:has(.no) summary";
@@ -187,8 +187,11 @@ fn other_device(layout: &Layout) -> anyhow::Result<PathBuf> {
     std::fs::copy(layout.root().join("trust.toml"), &trust)?;
     rewrite(&trust, |trust| {
         let jurisdictions = trust["jurisdictions"].as_array_mut().context("a list")?;
-        for one in jurisdictions {
-            one.as_table_mut().context("a table")?.remove("second_look");
+        for jurisdiction in jurisdictions {
+            jurisdiction
+                .as_table_mut()
+                .context("a table")?
+                .remove("second_look");
         }
         Ok(())
     })?;
@@ -209,7 +212,10 @@ async fn in_a_terminal(layout: &Layout, case: &str) -> anyhow::Result<()> {
     let signed = eventually("the decision in the log", PATIENCE, || async {
         let listed = review(layout, &decisions).await?;
         let listed = listed.as_array().context("a list")?;
-        Ok(listed.iter().find(|one| one["request"] == id).cloned())
+        Ok(listed
+            .iter()
+            .find(|decision| decision["request"] == id)
+            .cloned())
     })
     .await?;
     ensure!(signed["decision"] == "approved", "{signed}");

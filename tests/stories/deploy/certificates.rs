@@ -87,9 +87,9 @@ impl Authorities {
 }
 
 /// A handler that answers every call that the role permissions let through.
-struct Answering;
+struct PermissiveHandler;
 
-impl Handler for Answering {
+impl Handler for PermissiveHandler {
     fn call(
         &self,
         _: Arc<Identity>,
@@ -117,7 +117,7 @@ async fn serve(tls: Arc<TlsIdentity>) -> anyhow::Result<bailiwick_transport::Ser
     Ok(Server::serve(
         listener,
         tls,
-        Arc::new(Answering),
+        Arc::new(PermissiveHandler),
         ServerOptions::default(),
     )?)
 }

@@ -61,7 +61,7 @@ fn the_recipe_has_no_fault_that_its_linter_knows() -> anyhow::Result<()> {
 #[test]
 fn every_service_has_what_the_script_prepares() -> anyhow::Result<()> {
     let folder = tempfile::tempdir()?;
-    let root = prepared(folder.path())?;
+    let root = prepare_folder(folder.path())?;
     let compose = compose()?;
     let services = compose["services"].as_object().context("services")?;
     let mut regions = std::collections::BTreeSet::new();
@@ -100,7 +100,7 @@ fn every_service_has_what_the_script_prepares() -> anyhow::Result<()> {
 }
 
 /// Runs `prepare.sh` with the program that was just built, and returns the folder that it fills.
-fn prepared(folder: &Path) -> anyhow::Result<std::path::PathBuf> {
+fn prepare_folder(folder: &Path) -> anyhow::Result<std::path::PathBuf> {
     let programs = folder.join("programs");
     let root = folder.join("made");
     std::fs::create_dir_all(&programs)?;

@@ -27,12 +27,12 @@ const ROOTS: [&str; 3] = ["cluster", "committees/workflow", "committees/legal-re
 const DRILL: &str = "drill";
 
 /// The resources that a kustomize root renders to.
-struct Rendered {
+struct Manifests {
     folder: tempfile::TempDir,
     resources: Vec<Value>,
 }
 
-impl Rendered {
+impl Manifests {
     /// Renders a shipped root only once for all tests. Each test gets a folder of its own.
     fn new(root: &'static str) -> anyhow::Result<Self> {
         static KNOWN: Mutex<BTreeMap<&str, (String, Vec<Value>)>> = Mutex::new(BTreeMap::new());
@@ -98,7 +98,7 @@ fn validate(file: &Path) -> anyhow::Result<std::process::Output> {
 #[test]
 fn every_manifest_is_of_its_schema() -> anyhow::Result<()> {
     for root in ROOTS.into_iter().chain([DRILL]) {
-        let rendered = Rendered::new(root)?;
+        let rendered = Manifests::new(root)?;
         let output = validate(&rendered.file())?;
         let text = String::from_utf8_lossy(&output.stdout).into_owned();
         let errors = String::from_utf8_lossy(&output.stderr).into_owned();
@@ -119,7 +119,7 @@ fn invalid_manifest_fails_validation() -> anyhow::Result<()> {
             "apiVersion: v1\nkind: Pod\nmetadata:\n  name: bad\nspec:\n  {key}: {value}\n  \
              containers:\n    - name: bad\n      image: bad\n"
         );
-        let rendered = Rendered::unparsed(&yaml)?;
+        let rendered = Manifests::unparsed(&yaml)?;
         let output = validate(&rendered.file())?;
         ensure!(!output.status.success(), "{key} passed");
     }
@@ -130,7 +130,7 @@ fn invalid_manifest_fails_validation() -> anyhow::Result<()> {
 #[test]
 fn every_container_is_confined_probed_and_limited() -> anyhow::Result<()> {
     for root in ROOTS {
-        for set in Rendered::new(root)?.of_kind("StatefulSet") {
+        for set in Manifests::new(root)?.of_kind("StatefulSet") {
             let pod = &set["spec"]["template"]["spec"];
             let at = name(set);
             let context = &pod["securityContext"];
@@ -196,7 +196,7 @@ fn confined(at: &str, container: &Value) -> anyhow::Result<()> {
 #[test]
 fn disruption_budgets_allow_one_eviction() -> anyhow::Result<()> {
     for root in ROOTS {
-        let rendered = Rendered::new(root)?;
+        let rendered = Manifests::new(root)?;
         for budget in rendered.of_kind("PodDisruptionBudget") {
             let spec = &budget["spec"];
             let pods: u64 = rendered
@@ -230,7 +230,7 @@ fn disruption_budgets_allow_one_eviction() -> anyhow::Result<()> {
 #[test]
 fn network_policies_allow_only_listed_connections() -> anyhow::Result<()> {
     for root in ROOTS {
-        let rendered = Rendered::new(root)?;
+        let rendered = Manifests::new(root)?;
         let policies: Vec<_> = rendered.of_kind("NetworkPolicy").collect();
         let denies = |policy: &&&Value| {
             let spec = &policy["spec"];
@@ -270,7 +270,7 @@ fn network_policies_allow_only_listed_connections() -> anyhow::Result<()> {
 
 /// Checks that a CronJob's pod is confined like the services. Returns the pod, and the ports to
 /// which it may connect.
-fn job<'a>(rendered: &'a Rendered, wanted: &str) -> anyhow::Result<(&'a Value, Vec<String>)> {
+fn job<'a>(rendered: &'a Manifests, wanted: &str) -> anyhow::Result<(&'a Value, Vec<String>)> {
     let job = rendered
         .of_kind("CronJob")
         .find(|job| name(job) == wanted)
@@ -304,7 +304,7 @@ fn volume<'a>(pod: &'a Value, wanted: &str) -> anyhow::Result<&'a Value> {
 }
 
 /// Returns a file from the ConfigMap that a pod mounts as its configuration.
-fn configuration<'a>(rendered: &'a Rendered, pod: &Value, file: &str) -> anyhow::Result<&'a str> {
+fn configuration<'a>(rendered: &'a Manifests, pod: &Value, file: &str) -> anyhow::Result<&'a str> {
     let map = &volume(pod, "configuration")?["configMap"]["name"];
     let map = rendered
         .of_kind("ConfigMap")
@@ -317,7 +317,7 @@ fn configuration<'a>(rendered: &'a Rendered, pod: &Value, file: &str) -> anyhow:
 
 /// Parses a pod's profile, and checks that it names the identity for which the volume `tls` has a
 /// certificate.
-fn profile(rendered: &Rendered, pod: &Value, (file, tls): (&str, &str)) -> anyhow::Result<Profile> {
+fn profile(rendered: &Manifests, pod: &Value, file: &str, tls: &str) -> anyhow::Result<Profile> {
     let certified = &volume(pod, tls)?["csi"]["volumeAttributes"]["csi.cert-manager.io/uri-sans"];
     let certified: Identity = certified.as_str().context("a URI name")?.parse()?;
     let text = configuration(rendered, pod, file)?;
@@ -352,10 +352,10 @@ fn mounted(pod: &Value, file: &Path, volume: &str) -> anyhow::Result<()> {
 /// the operator certificate that its profile names.
 #[test]
 fn the_key_rotation_is_an_operator_of_its_own() -> anyhow::Result<()> {
-    let rendered = Rendered::new("cluster")?;
+    let rendered = Manifests::new("cluster")?;
     let (pod, dials) = job(&rendered, "key-rotate")?;
     ensure!(dials == ["53", "53", "7411"], "it dials {dials:?}");
-    let profile = profile(&rendered, pod, ("operator.toml", "tls"))?;
+    let profile = profile(&rendered, pod, "operator.toml", "tls")?;
     ensure!(profile.trust.is_some() && profile.policies.is_some());
     Ok(())
 }
@@ -364,7 +364,7 @@ fn the_key_rotation_is_an_operator_of_its_own() -> anyhow::Result<()> {
 /// plan is mounted.
 #[test]
 fn drill_job_has_every_identity_in_its_plan() -> anyhow::Result<()> {
-    let rendered = Rendered::new(DRILL)?;
+    let rendered = Manifests::new(DRILL)?;
     let (pod, dials) = job(&rendered, "drill")?;
     ensure!(dials == ["7400", "7411"], "it dials {dials:?}");
     let plan = configuration(&rendered, pod, "drill.toml")?;
@@ -380,7 +380,7 @@ fn drill_job_has_every_identity_in_its_plan() -> anyhow::Result<()> {
     .map(|(path, role)| {
         mounted(pod, path, "configuration")?;
         let file = path.file_name().and_then(|file| file.to_str());
-        profile(&rendered, pod, (file.context("a file")?, role))
+        profile(&rendered, pod, file.context("a file")?, role)
     });
     let backend = backend?;
     let intake = intake?;
@@ -400,7 +400,7 @@ fn drill_job_has_every_identity_in_its_plan() -> anyhow::Result<()> {
 /// also keeps snapshots on a second volume.
 #[test]
 fn every_vault_is_a_set_of_its_own_and_keeps_snapshots() -> anyhow::Result<()> {
-    let rendered = Rendered::new("cluster")?;
+    let rendered = Manifests::new("cluster")?;
     let mut vaults = 0;
     for set in rendered.of_kind("StatefulSet") {
         let spec = &set["spec"];
@@ -436,7 +436,7 @@ fn every_vault_is_a_set_of_its_own_and_keeps_snapshots() -> anyhow::Result<()> {
 /// no StatefulSet may wait for another.
 #[test]
 fn vaults_find_each_other_before_they_are_ready() -> anyhow::Result<()> {
-    let rendered = Rendered::new("cluster")?;
+    let rendered = Manifests::new("cluster")?;
     for set in rendered.of_kind("StatefulSet") {
         let labels = &set["spec"]["template"]["metadata"]["labels"];
         if labels["app.kubernetes.io/component"] != "vault" {
@@ -457,7 +457,7 @@ fn vaults_find_each_other_before_they_are_ready() -> anyhow::Result<()> {
 /// a moment, for callers that do not yet know that it is going away.
 #[test]
 fn an_edge_has_its_name_and_ends_after_a_pause() -> anyhow::Result<()> {
-    let rendered = Rendered::new("cluster")?;
+    let rendered = Manifests::new("cluster")?;
     let edge = rendered
         .of_kind("StatefulSet")
         .find(|set| name(set) == "edge")
@@ -477,9 +477,9 @@ fn an_edge_has_its_name_and_ends_after_a_pause() -> anyhow::Result<()> {
         );
     let names: Vec<&str> = names.split(',').collect();
 
-    let drill = Rendered::new(DRILL)?;
+    let drill = Manifests::new(DRILL)?;
     let (job, _) = job(&drill, "drill")?;
-    let called = profile(&drill, job, ("backend.toml", "backend"))?
+    let called = profile(&drill, job, "backend.toml", "backend")?
         .edge
         .context("the edge that the drill calls")?;
     let host = called.trim_start_matches("https://").split(':').next();
@@ -512,14 +512,14 @@ fn a_lost_node_is_replaced_by_the_commands_of_the_page() -> anyhow::Result<()> {
     shell.args(["-euo", "pipefail", "-c", &script]);
     told(shell.current_dir(&copy), "apt-get install bash")?;
 
-    let sets = |of: &Rendered| -> BTreeMap<String, Value> {
+    let sets = |of: &Manifests| -> BTreeMap<String, Value> {
         of.of_kind("StatefulSet")
             .map(|set| (name(set).to_owned(), set.clone()))
             .collect()
     };
-    let mut before = sets(&Rendered::new("cluster")?);
+    let mut before = sets(&Manifests::new("cluster")?);
     before.remove("vault-3").context("the old node")?;
-    let rendered = Rendered::at(&copy.join("cluster"))?;
+    let rendered = Manifests::at(&copy.join("cluster"))?;
     let mut after = sets(&rendered);
     let new = after.remove("vault-7").context("the new node")?;
     ensure!(before == after, "another set has changed");
@@ -561,7 +561,7 @@ fn ports(rules: &Value) -> Vec<String> {
 fn pod_configuration_matches_its_certificate() -> anyhow::Result<()> {
     let mut identities = BTreeMap::new();
     for root in ROOTS {
-        let rendered = Rendered::new(root)?;
+        let rendered = Manifests::new(root)?;
         for set in rendered.of_kind("StatefulSet") {
             let replicas = set["spec"]["replicas"].as_u64().context("replicas")?;
             for ordinal in 0..replicas {
@@ -577,7 +577,7 @@ fn pod_configuration_matches_its_certificate() -> anyhow::Result<()> {
     Ok(())
 }
 
-fn identity_of(rendered: &Rendered, set: &Value, pod: &str) -> anyhow::Result<Identity> {
+fn identity_of(rendered: &Manifests, set: &Value, pod: &str) -> anyhow::Result<Identity> {
     let template = &set["spec"]["template"]["spec"];
     let names = &volume(template, "tls")?["csi"]["volumeAttributes"];
     let names = &names["csi.cert-manager.io/uri-sans"];

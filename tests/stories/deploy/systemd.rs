@@ -239,12 +239,17 @@ fn watched(folder: &Path, allowed: &BTreeSet<String>) -> anyhow::Result<PathBuf>
 
 /// Returns the name of the call in a line such as `71 mount(..) = 0` or `71 <... mount resumed>) = 0`.
 fn call_in(line: &str) -> &str {
-    let call = line.trim_start_matches(|one: char| one.is_ascii_digit() || " <.".contains(one));
+    let call = line.trim_start_matches(|character: char| {
+        character.is_ascii_digit() || " <.".contains(character)
+    });
     call.split(['(', ' ']).next().unwrap_or(call)
 }
 
 /// Returns the number of processes whose calls were recorded, and the calls that are not `allowed`.
-fn seen(folder: &Path, allowed: &BTreeSet<String>) -> anyhow::Result<(usize, Vec<String>)> {
+fn forbidden_calls(
+    folder: &Path,
+    allowed: &BTreeSet<String>,
+) -> anyhow::Result<(usize, Vec<String>)> {
     // `strace` writes `???` if a process ends while it is reading the call of one of its threads.
     let is_forbidden = |line: &&str| call_in(line) != "???" && !allowed.contains(call_in(line));
     let mut files = 0;
@@ -286,7 +291,7 @@ async fn no_service_needs_a_system_call_that_its_unit_forbids() -> anyhow::Resul
             .await?;
         ensure!(cluster.values(request).await? == ["192.0.2.7"], "opened");
     }
-    let (files, calls) = seen(folder.path(), &allowed)?;
+    let (files, calls) = forbidden_calls(folder.path(), &allowed)?;
     ensure!(files >= 13, "{files} services were watched");
     ensure!(calls.is_empty(), "forbidden calls were made: {calls:#?}");
     Ok(())

@@ -28,12 +28,12 @@ fn statuses(reply: &DeletionReply) -> Vec<String> {
     reply
         .jurisdictions
         .iter()
-        .map(|one| format!("{} {}", one.jurisdiction, one.status.as_str()))
+        .map(|result| format!("{} {}", result.jurisdiction, result.status.as_str()))
         .collect()
 }
 
 /// Counts an account's records in DE, FR and US.
-async fn stored(cluster: &Running, account: &str) -> anyhow::Result<Vec<usize>> {
+async fn count_records(cluster: &Running, account: &str) -> anyhow::Result<Vec<usize>> {
     let intake = Intake::new(cluster.stage.cluster(INTAKE).map_err(failed)?);
     let profile = cluster.stage.profile(INTAKE).map_err(failed)?;
     let mut counts = Vec::new();
@@ -94,7 +94,7 @@ pub(super) async fn an_account_is_deleted_everywhere(cluster: &Running) -> anyho
         "{reply:?}"
     );
     eventually("the deletion of the records", FORGOTTEN, || async {
-        Ok((stored(cluster, "del-1").await? == [0, 1, 0]).then_some(()))
+        Ok((count_records(cluster, "del-1").await? == [0, 1, 0]).then_some(()))
     })
     .await?;
 
@@ -126,7 +126,7 @@ pub(super) async fn an_account_is_deleted_everywhere(cluster: &Running) -> anyho
         &hours_ago(0).to_string(),
     );
     cluster.put(vec![of_new_account]).await?;
-    ensure!(stored(cluster, "del-1").await? == [0, 1, 1]);
+    ensure!(count_records(cluster, "del-1").await? == [0, 1, 1]);
 
     // A clerk's erasure needs no retention in the policy either.
     let erase =
@@ -136,7 +136,7 @@ pub(super) async fn an_account_is_deleted_everywhere(cluster: &Running) -> anyho
         .as_array()
         .context("receipts")?
         .iter()
-        .map(|one| json!([one["jurisdiction"], one["erased"], one["kept"]]))
+        .map(|receipt| json!([receipt["jurisdiction"], receipt["erased"], receipt["kept"]]))
         .collect();
     ensure!(
         each == [

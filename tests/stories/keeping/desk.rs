@@ -30,7 +30,8 @@ fn signed(
     cluster: &Running,
     person: &str,
     shown: &Value,
-    (action, until): (HoldAction, Timestamp),
+    action: HoldAction,
+    until: Timestamp,
 ) -> anyhow::Result<Value> {
     let order = hex::decode(shown["to_sign"].as_str().context("an order")?)?;
     let order = HoldOrder::from_bytes(&order)?;
@@ -58,7 +59,7 @@ async fn refuse(cluster: &Running, team: &mut HttpsClient, placed: &Value) -> an
     );
     let until = Timestamp::parse_rfc3339(placed["until"].as_str().context("an end")?)?;
     for (person, state) in [("ben", "received"), ("emil", "rejected")] {
-        let word = signed(cluster, person, placed, (HoldAction::Refuse, until))?;
+        let word = signed(cluster, person, placed, HoldAction::Refuse, until)?;
         let (status, decided) = team.json("POST", &path, &word).await?;
         ensure!(status == 200 && decided["state"] == state, "{decided}");
     }
@@ -98,13 +99,13 @@ async fn holds(cluster: &Running, team: &mut HttpsClient) -> anyhow::Result<()> 
         (HoldAction::Release, later, "released"),
     ] {
         let before = team.json("GET", &path, &Value::Null).await?.1;
-        let anna = signed(cluster, "anna", &placed, (action, until))?;
+        let anna = signed(cluster, "anna", &placed, action, until)?;
         let (status, first) = team.json("POST", &decisions, &anna).await?;
         ensure!(
             status == 200 && first["state"] == before["state"],
             "one person is no quorum: {first}"
         );
-        let dora = signed(cluster, "dora", &placed, (action, until))?;
+        let dora = signed(cluster, "dora", &placed, action, until)?;
         let (status, second) = team.json("POST", &decisions, &dora).await?;
         ensure!(status == 200 && second["state"] == state, "{second}");
         let text = dora["signed"].as_str().context("hexadecimal")?;
@@ -172,7 +173,7 @@ async fn changes(cluster: &Running, team: &mut HttpsClient, policy: &Policy) -> 
         .as_array()
         .context("changes")?
         .iter()
-        .find(|one| one["id"] == json!(change.id()))
+        .find(|proposal| proposal["id"] == json!(change.id()))
         .context("the change")?;
     ensure!(
         found["proposed_by"] == "gina" && found["confirmed_by"] == "hugo",

@@ -140,8 +140,8 @@ fn trusted_voters<'a>(
         .as_array_mut()
         .context("a list")?
         .iter_mut()
-        .find(|one| one["jurisdiction"].as_str() == Some(code))
-        .and_then(|one| one["voters"].as_array_mut())
+        .find(|group| group["jurisdiction"].as_str() == Some(code))
+        .and_then(|group| group["voters"].as_array_mut())
         .with_context(|| format!("the voters of {code}"))
 }
 

@@ -62,7 +62,7 @@ pub(super) fn keep_france(root: &Path) -> anyhow::Result<()> {
                 }
             }
             if let Some(Value::Table(keys)) = config.get_mut("pseudonym_keys") {
-                keys.retain(|code, _| code == FRANCE);
+                keys.retain(|jurisdiction, _| jurisdiction == FRANCE);
             }
             Ok(())
         })?;
@@ -120,14 +120,14 @@ impl Story {
 }
 
 /// The recipient's data for a request: its one record, and every approver's partial.
-struct Received {
+struct Delivery {
     certificate: VerifiedCertificate,
     selection: Selection,
     records: Vec<SelectedRecord>,
     partials: Vec<VerifiedPartial>,
 }
 
-impl Received {
+impl Delivery {
     /// Reads and verifies all approvers' partials, using the processes' clock.
     async fn of_all(story: &Story, request: RequestId) -> anyhow::Result<Self> {
         let stage = &story.cluster.stage;
@@ -215,7 +215,10 @@ impl Received {
             members.contains(place.slot)
         };
         let given: Vec<_> = self.partials.iter().filter(is_given).cloned().collect();
-        let periods = self.records.iter().map(|one| (one.kid, &self.certificate));
+        let periods = self
+            .records
+            .iter()
+            .map(|record| (record.kid, &self.certificate));
         let periods = BTreeMap::from_iter(periods);
         let request = self.selection.request;
         let opened = open_records(&periods, request, &self.selection, &self.records, &given)?;
@@ -255,7 +258,7 @@ async fn every_quorum_of_three_of_five_opens_live_records() -> anyhow::Result<()
     story.approve(&asked, &OTHERS)?;
     story.is_released_by(request, 10).await?;
 
-    let received = Received::of_all(&story, request).await?;
+    let received = Delivery::of_all(&story, request).await?;
     for workflow in groups(NEEDED) {
         for legal_review in groups(NEEDED) {
             let opened = received

@@ -92,7 +92,7 @@ async fn the_first_day(story: &mut Story) -> anyhow::Result<[Loot; 2]> {
     story.cluster.stage.start_one("vault-1").map_err(failed)?;
     story.cluster.ready("vault-1").await?;
     let mut loot: Vec<Loot> = disk.into_iter().flat_map(|shard| shard.loot).collect();
-    loot.sort_by_key(|one| requests.iter().position(|id| *id == one.request));
+    loot.sort_by_key(|stolen| requests.iter().position(|id| *id == stolen.request));
     loot.try_into().ok().context("two requests on the disk")
 }
 
@@ -136,7 +136,7 @@ fn replace_every_reviewer(story: &Story) -> anyhow::Result<()> {
                 entry["caseworkers"]
                     .as_array_mut()
                     .context("a list")?
-                    .retain(|one| one["person"].as_str() != Some(person));
+                    .retain(|caseworker| caseworker["person"].as_str() != Some(person));
                 let former = entry.entry("former").or_insert(Value::Array(Vec::new()));
                 former.as_array_mut().context("a list")?.push(before.into());
                 Ok(())

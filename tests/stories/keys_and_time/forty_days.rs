@@ -138,7 +138,8 @@ async fn back_up(story: &mut Story, disks: &Path) -> anyhow::Result<Vec<[u8; 32]
 async fn days_pass(
     story: &Story,
     inflow: &mut Inflow,
-    (first, mut certified): (Timestamp, Timestamp),
+    first: Timestamp,
+    mut certified: Timestamp,
 ) -> anyhow::Result<()> {
     let operator = story.cluster.stage.operator().map_err(failed)?;
     story.pass(&operator, first).await?;
@@ -168,7 +169,7 @@ fn live_records_open(story: &Story, inflow: &Inflow) -> anyhow::Result<()> {
         story.approve(&request, people)?;
         let opened = match story.open(&request, "60")? {
             Ok(Value::String(lines)) => lines,
-            Ok(one) => one.to_string(),
+            Ok(record) => record.to_string(),
             Err(failure) => {
                 let shown = story.done(INTAKE, &["request", "show", &request])?;
                 bail!("{people:?} do not open day {day}: {failure}; {shown}")
@@ -228,7 +229,8 @@ fn restore(backup: &Path, disk: &Path) -> anyhow::Result<()> {
 /// day.
 fn shredded_records_open_for_nobody(
     story: &Story,
-    (first, last): (&Path, &Path),
+    first: &Path,
+    last: &Path,
 ) -> anyhow::Result<()> {
     let loot = story.loot(&first.join(VAULT))?;
     let [shredded] = &loot[..] else {
@@ -246,10 +248,10 @@ fn shredded_records_open_for_nobody(
     let known = shredded.opens_nothing(&keys)?;
     ensure!(known == 0, "{known} values of shredded records are known");
     let left = story.loot(&last.join(VAULT))?;
-    let same = left.iter().find(|one| one.request == shredded.request);
-    ensure!(same.is_none_or(|one| one.records.is_empty()));
+    let same = left.iter().find(|loot| loot.request == shredded.request);
+    ensure!(same.is_none_or(|loot| loot.records.is_empty()));
     left.iter()
-        .find(|one| !one.records.is_empty())
+        .find(|loot| !loot.records.is_empty())
         .context("a live request")?
         .opens(&keys)
         .context("live records")
@@ -260,7 +262,8 @@ fn shredded_records_open_for_nobody(
 /// again. The restore also loses the last days' keys, so nothing can be opened afterwards.
 async fn backups_bring_nothing_back(
     story: &mut Story,
-    (first, last): (&Path, &Path),
+    first: &Path,
+    last: &Path,
     keys: &[[u8; 32]],
 ) -> anyhow::Result<()> {
     copy_disk(story, VAULT, last).await?;
@@ -273,7 +276,7 @@ async fn backups_bring_nothing_back(
         copy(&first.join(member), &data)?;
         ensure!(story.keys(&data)?.contains(key), "{member}: no backup");
     }
-    shredded_records_open_for_nobody(story, (first, last)).context("thieves")?;
+    shredded_records_open_for_nobody(story, first, last).context("thieves")?;
     for member in USUAL_MEMBERS {
         story.cluster.stage.start_one(member).map_err(failed)?;
     }
@@ -304,7 +307,7 @@ async fn forty_days_of_keys_end_on_time_under_records() -> anyhow::Result<()> {
     let evening = midnight(now).plus(Duration::from_secs(HOUR * 3600));
     let is_past = u64::from(evening < now);
     let evening = evening.plus(Duration::from_secs(is_past * DAY));
-    days_pass(&story, &mut inflow, (evening, certified)).await?;
+    days_pass(&story, &mut inflow, evening, certified).await?;
     inflow.end().await?;
 
     live_records_open(&story, &inflow).context("live records")?;
@@ -312,7 +315,7 @@ async fn forty_days_of_keys_end_on_time_under_records() -> anyhow::Result<()> {
     shredded_records_are_gone(&story, &inflow)
         .await
         .context("shredded records")?;
-    backups_bring_nothing_back(&mut story, (&first, &last), &keys)
+    backups_bring_nothing_back(&mut story, &first, &last, &keys)
         .await
         .context("backups")
 }

@@ -98,12 +98,12 @@ async fn many_sessions(story: &mut Story, count: usize) -> anyhow::Result<Vec<Se
     let live = live_certificate(&reach, &trust, home(), now).await?;
     let edge_key = read_signing_key(&story.cluster.stage.layout.key(EDGE))?;
     let half = count / 2;
-    let (one, other) = thread::scope(|scope| {
-        let one = scope.spawn(|| deal(&live, &edge_key, now, half));
-        let other = deal(&live, &edge_key, now, count - half);
-        (one.join().expect("no session panics"), other)
+    let (first_half, second_half) = thread::scope(|scope| {
+        let first_half = scope.spawn(|| deal(&live, &edge_key, now, half));
+        let second_half = deal(&live, &edge_key, now, count - half);
+        (first_half.join().expect("no session panics"), second_half)
     });
-    let sessions = [one?, other?].concat();
+    let sessions = [first_half?, second_half?].concat();
     story
         .change_stores(None, |records| store(records, &sessions))
         .await?;
@@ -111,7 +111,11 @@ async fn many_sessions(story: &mut Story, count: usize) -> anyhow::Result<Vec<Se
 }
 
 /// Returns how many of these sessions' parts the successor has.
-fn kept(parts: &PartsFolder, folder: &Path, sessions: &[SessionId]) -> anyhow::Result<usize> {
+fn count_parts(
+    parts: &PartsFolder,
+    folder: &Path,
+    sessions: &[SessionId],
+) -> anyhow::Result<usize> {
     let mut kept = 0;
     for file in files(folder).unwrap_or_default() {
         let found = parts.find(&file, sessions)?;
@@ -151,7 +155,7 @@ async fn many_old_sessions_are_resupplied_through_the_leader() -> anyhow::Result
         let parts = &parts;
         let folder = &folder;
         eventually("a session's part", within, move || async move {
-            Ok((kept(parts, folder, &[session])? == 1).then_some(()))
+            Ok((count_parts(parts, folder, &[session])? == 1).then_some(()))
         })
     };
     story.cluster.stage.start_one(LOST).map_err(failed)?;
@@ -165,7 +169,7 @@ async fn many_old_sessions_are_resupplied_through_the_leader() -> anyhow::Result
         taken.as_secs_f64(),
         taken.as_secs_f64() * 1000.0 / count as f64
     );
-    let kept = kept(&parts, &folder, &sessions)?;
+    let kept = count_parts(&parts, &folder, &sessions)?;
     ensure!(kept == count, "{kept} of {count} are there");
     ensure!(taken <= within, "{taken:?} instead of {within:?}");
     Ok(())

@@ -259,8 +259,8 @@ pub(super) fn change_hands(story: &Story, left: &Departure) -> anyhow::Result<()
     let slot = left.slot.to_string();
     story.machine(&["roster", "offer", "--config", &config, "--out", &offers])?;
     let slot = ["--role", left.role, "--slot", &slot];
-    let code = JURISDICTIONS[left.place].0;
-    let why = ["--departure", left.reason, "--jurisdiction", code];
+    let jurisdiction = JURISDICTIONS[left.place].0;
+    let why = ["--departure", left.reason, "--jurisdiction", jurisdiction];
     let paths = ["--offer", &offers, "--out", &change];
     let propose = [&["roster", "propose"][..], &slot, &why, &paths].concat();
     story.done(OPERATOR, &propose)?;
@@ -272,7 +272,14 @@ pub(super) fn change_hands(story: &Story, left: &Departure) -> anyhow::Result<()
     for member in others {
         sign(member)?;
     }
-    let apply = ["roster", "apply", &change, "--jurisdiction", code, "--yes"];
+    let apply = [
+        "roster",
+        "apply",
+        &change,
+        "--jurisdiction",
+        jurisdiction,
+        "--yes",
+    ];
     let early = story.ask(OPERATOR, &apply)?;
     ensure!(early.is_err(), "one of legal review has signed: {early:?}");
     sign(last)?;
@@ -434,7 +441,10 @@ async fn members_change_and_old_records_open() -> anyhow::Result<()> {
         .map_err(anyhow::Error::msg)?
         .to_string();
     let both = ["192.0.2.7", "192.0.2.8"];
-    ensure!(both.iter().all(|one| opened.contains(one)), "{opened}");
+    ensure!(
+        both.iter().all(|address| opened.contains(address)),
+        "{opened}"
+    );
 
     remove_for_cause(&mut story).await.context("a removal")?;
     inflow.goes_on(&story, 3).await?;

@@ -44,7 +44,7 @@ const FINDINGS: &str = r#"{"dual_criminality": {"custody": true, "establishment"
     "conflict": "none", "protected": []}"#;
 
 /// The parameters that vary between orders.
-pub(crate) struct Ask {
+pub(crate) struct OrderParameters {
     /// The scenario's name, which is also used in the order's reference and account id.
     pub(crate) story: &'static str,
     /// The offence's code.
@@ -73,7 +73,7 @@ impl People<'_> {
             .expect("codes of the table are assigned")
     }
 
-    fn issuer(&self, ask: &Ask) -> &Authority {
+    fn issuer(&self, ask: &OrderParameters) -> &Authority {
         match ask.emergency {
             Some(turn) => &self.country.urgent[turn],
             None => &self.country.court,
@@ -82,7 +82,7 @@ impl People<'_> {
 
     /// Returns the authority's order, signed by its officer and by any authority that must validate
     /// it first.
-    pub(crate) fn order(&self, ask: &Ask) -> anyhow::Result<OrderPackage> {
+    pub(crate) fn order(&self, ask: &OrderParameters) -> anyhow::Result<OrderPackage> {
         let country = self.country;
         let issuer = self.issuer(ask);
         let now = bailiwick_client::now();

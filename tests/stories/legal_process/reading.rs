@@ -16,7 +16,11 @@ const MEMBERS: [&str; 2] = ["workflow-2", "legal-3"];
 const RULES: usize = 30;
 
 /// Runs the program with an approver's configuration, and returns its output.
-async fn printed(people: &People<'_>, member: &str, arguments: &[&str]) -> anyhow::Result<String> {
+async fn run_as_approver(
+    people: &People<'_>,
+    member: &str,
+    arguments: &[&str],
+) -> anyhow::Result<String> {
     let config = people.cluster.root().join(member);
     let mut command = Command::new(env!("CARGO_BIN_EXE_bailiwick-process"));
     command
@@ -44,7 +48,7 @@ pub(crate) async fn is_read(
         // objection that has been cleared.
         let read = eventually("the order on the member's machine", PATIENCE, || async {
             let json = ["--output", "json", "order", "read", &id];
-            let read: Value = serde_json::from_str(&printed(people, member, &json).await?)?;
+            let read: Value = serde_json::from_str(&run_as_approver(people, member, &json).await?)?;
             let policy = &read["policies"][0];
             ensure!(policy["follows"] == "review", "{policy}");
             Ok(Some(read))
@@ -55,7 +59,7 @@ pub(crate) async fn is_read(
         let rules = read["policies"][0]["rules"].as_array();
         ensure!(rules.is_some_and(|rules| rules.len() == RULES), "{read}");
     }
-    let words = printed(people, MEMBERS[0], &["order", "read", &id]).await?;
+    let words = run_as_approver(people, MEMBERS[0], &["order", "read", &id]).await?;
     ensure!(words.contains(LABEL) && words.contains("R30"), "{words}");
     Ok(())
 }

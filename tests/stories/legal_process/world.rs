@@ -45,7 +45,7 @@ pub(crate) async fn start(binary: &str) -> anyhow::Result<(Running, Clocks)> {
         let code = country.code.parse()?;
         // Before the first key certificate this takes effect at once. Later it would take a day.
         let authorities = country.authorities();
-        let names: Vec<&str> = authorities.iter().map(|one| one.name).collect();
+        let names: Vec<&str> = authorities.iter().map(|authority| authority.name).collect();
         enrol(&cluster, code, &names).await?;
         if known.is_none() {
             settle(layout, &operator, code).await.map_err(failed)?;
@@ -84,7 +84,10 @@ fn prepare(root: &Path) -> anyhow::Result<()> {
             std::fs::write(&path, &register)?;
         } else if path.ends_with("trust.toml") {
             rewrite(&path, |trust| believe(trust, root))?;
-        } else if path.extension().is_some_and(|one| one == "toml") {
+        } else if path
+            .extension()
+            .is_some_and(|extension| extension == "toml")
+        {
             rewrite(&path, serve)?;
         }
     }
@@ -115,7 +118,7 @@ fn believe(trust: &mut Table, root: &Path) -> anyhow::Result<()> {
         listed
             .iter()
             .filter_map(Value::as_table)
-            .find(|one| one["jurisdiction"].as_str() == Some(code))
+            .find(|entry| entry["jurisdiction"].as_str() == Some(code))
     };
     let mut all = Vec::new();
     for country in &COUNTRIES {
@@ -144,7 +147,7 @@ fn believe(trust: &mut Table, root: &Path) -> anyhow::Result<()> {
         let authorities: Value = country
             .authorities()
             .into_iter()
-            .map(|one| Value::from(one.name))
+            .map(|authority| Value::from(authority.name))
             .collect::<Vec<_>>()
             .into();
         own["recipients"][0]["authorities"] = authorities;

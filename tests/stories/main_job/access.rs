@@ -152,7 +152,11 @@ async fn without(
 }
 
 /// Has a clerk enter, read and withdraw an order. The panel may do none of that.
-async fn an_order(cluster: &Running, desk: &Socket, code: Jurisdiction) -> anyhow::Result<()> {
+async fn an_order(
+    cluster: &Running,
+    desk: &Socket,
+    jurisdiction: Jurisdiction,
+) -> anyhow::Result<()> {
     let file = example::file(&cluster.stage.layout).await.map_err(failed)?;
     let package: OrderPackage = serde_json::from_str(&file)?;
     let own_key = SigningKey::from_bytes(&[9; 32]);
@@ -193,7 +197,7 @@ async fn an_order(cluster: &Running, desk: &Socket, code: Jurisdiction) -> anyho
     let trust = cluster.trust(AUDITOR)?;
     let auditor = cluster.stage.cluster(AUDITOR).map_err(failed)?;
     eventually("both names in the audit log", PATIENCE, || async {
-        let log = read_log(&auditor, &trust, code, 0).await?;
+        let log = read_log(&auditor, &trust, jurisdiction, 0).await?;
         let named = log.leaves.iter().filter(|(_, leaf)| match &leaf.content {
             LeafContent::Lookup { case, .. } => case == "access-1 [by noah]",
             LeafContent::Recall { reason, .. } => reason == "entered twice [by mila]",
@@ -231,15 +235,15 @@ async fn only_the_right_people_read_orders_and_answers() -> anyhow::Result<()> {
 
         let view = example::enter(layout).await.map_err(failed)?;
         let id = view.id;
-        let code = view.request.jurisdiction;
-        Box::pin(an_order(cluster, &desk, code)).await?;
-        let case = format!("/v1/cases/{code}/{id}");
+        let jurisdiction = view.request.jurisdiction;
+        Box::pin(an_order(cluster, &desk, jurisdiction)).await?;
+        let case = format!("/v1/cases/{jurisdiction}/{id}");
         approver.get(200, "anna", &case).await?;
         without(&config.trust, "anna", approver.get(403, "anna", &case)).await?;
         ensure!(approver.logged(id)? == ["anna read-order"]);
 
         example::approve(layout, &view).await.map_err(failed)?;
-        let open = json!({"jurisdiction": code, "request": id});
+        let open = json!({"jurisdiction": jurisdiction, "request": id});
         answers.post("mila", "/v1/packages", open).await?;
         let package = format!("/v1/packages/{id}");
         let zip = answers.get(200, "mila", &package).await?;
@@ -248,13 +252,19 @@ async fn only_the_right_people_read_orders_and_answers() -> anyhow::Result<()> {
         without(&trust, "mila", answers.get(403, "mila", &package)).await?;
 
         let operator = cluster.stage.operator().map_err(failed)?;
-        operator.freeze(code, true, "a test of access").await?;
+        operator
+            .freeze(jurisdiction, true, "a test of access")
+            .await?;
         let said = answers.get(409, "mila", &package).await?;
         ensure!(said.contains("is frozen"), "{said}");
-        operator.freeze(code, false, "a test of access").await?;
+        operator
+            .freeze(jurisdiction, false, "a test of access")
+            .await?;
         answers.get(200, "mila", &package).await?;
         let intake = Intake::new(cluster.stage.cluster(INTAKE).map_err(failed)?);
-        intake.recall(code, id, "the order was taken back").await?;
+        intake
+            .recall(jurisdiction, id, "the order was taken back")
+            .await?;
         let said = answers.get(409, "mila", &package).await?;
         ensure!(said.contains("recalled"), "{said}");
         let list = answers.get(200, "mila", "/v1/packages").await?;

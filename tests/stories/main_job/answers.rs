@@ -18,7 +18,7 @@ use serde_json::Value;
 use super::{BOTH_QUORUMS, console, one_record};
 
 /// Returns the form that a clerk fills in for a paper order.
-fn typed(reference: &str) -> String {
+fn paper_order_form(reference: &str) -> String {
     let window = window();
     let issued = bailiwick_client::now();
     let issued = issued.minus(Duration::from_secs(86_400)).to_string();
@@ -75,7 +75,7 @@ impl Desk<'_> {
         let records: Vec<Value> = serde_json::from_str(&text)?;
         let text = |value: &Value| value.as_str().map(str::to_owned).context("a text");
         let each = records.iter();
-        each.map(|one| Ok((text(&one["account"])?, text(&one["value"])?)))
+        each.map(|record| Ok((text(&record["account"])?, text(&record["value"])?)))
             .collect()
     }
 }
@@ -89,7 +89,7 @@ pub(crate) async fn answered(cluster: &Running) -> anyhow::Result<()> {
     let folder = folder.path();
     let desk = Desk { cluster, folder };
     std::fs::write(folder.join("paper.pdf"), "%PDF-1.7")?;
-    std::fs::write(folder.join("order.toml"), typed("2026/77"))?;
+    std::fs::write(folder.join("order.toml"), paper_order_form("2026/77"))?;
     let card = cluster.stage.layout.recipient_card().display().to_string();
 
     let paper = ["--attachment", "paper.pdf"];
@@ -180,9 +180,9 @@ async fn look_again(desk: &Desk<'_>, request: &str) -> anyhow::Result<()> {
     eventually("anna's decision in the log", PATIENCE, || async {
         let decisions = desk.does("anna", &list).await?;
         let mut decisions = decisions.as_array().into_iter().flatten();
-        let waits = |one: &Value| {
-            let status = one["status"].as_str().unwrap_or_default();
-            one["request"] == request[..8] && status.contains("counts from")
+        let waits = |row: &Value| {
+            let status = row["status"].as_str().unwrap_or_default();
+            row["request"] == request[..8] && status.contains("counts from")
         };
         Ok(decisions.any(waits).then_some(()))
     })

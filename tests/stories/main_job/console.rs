@@ -52,9 +52,12 @@ fn config(root: &Path) -> PathBuf {
 
 fn enrol(trust: &mut Table) -> anyhow::Result<()> {
     let jurisdictions = trust["jurisdictions"].as_array_mut().context("a list")?;
-    for one in jurisdictions {
-        one.as_table_mut().context("a table")?.remove("second_look");
-        let member = &mut one["roster"]["workflow"]["members"][0];
+    for jurisdiction in jurisdictions {
+        jurisdiction
+            .as_table_mut()
+            .context("a table")?
+            .remove("second_look");
+        let member = &mut jurisdiction["roster"]["workflow"]["members"][0];
         let reviewers = member["reviewers"].as_array_mut().context("reviewers")?;
         let entry = [
             ("person".to_owned(), Value::from("anna")),
@@ -102,7 +105,10 @@ pub(crate) async fn approve(cluster: &Running, request: RequestId) -> anyhow::Re
     let console = Console { socket };
     let seat: SeatDetail = console.read("/v1/seat").await?;
     let key = Digest(signer::passkey().identity().0);
-    ensure!(seat.reviewers.iter().any(|one| one.key == key), "{seat:?}");
+    ensure!(
+        seat.reviewers.iter().any(|reviewer| reviewer.key == key),
+        "{seat:?}"
+    );
 
     let case = format!("/v1/cases/{}/{request}", home());
     let file = eventually("anna's turn", PATIENCE, || async {
@@ -117,7 +123,7 @@ pub(crate) async fn approve(cluster: &Running, request: RequestId) -> anyhow::Re
     let found: u32 = file.days.iter().map(|day| day.addresses).sum();
     ensure!(found == 2, "{:?}", file.days);
     let queue: QueueReply = console.read("/v1/queue?role=workflow&slot=1").await?;
-    ensure!(queue.requests.iter().any(|one| one.id == request));
+    ensure!(queue.requests.iter().any(|entry| entry.id == request));
 
     let asked = serde_json::to_string(&ToPrepare {
         decision: "approve".to_owned(),

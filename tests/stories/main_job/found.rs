@@ -49,10 +49,10 @@ fn order() -> anyhow::Result<String> {
 /// returns that request.
 async fn checked(cluster: &Running, entered: &Value) -> anyhow::Result<RequestView> {
     let id: RequestId = entered["id"].as_str().context("an id")?.parse()?;
-    let code: Jurisdiction = SEARCHED.parse()?;
+    let jurisdiction: Jurisdiction = SEARCHED.parse()?;
     let reach = cluster.stage.cluster(INTAKE).map_err(failed)?;
     eventually("the members' word", PATIENCE, || async {
-        let view = read_request(&reach, code, id).await?;
+        let view = read_request(&reach, jurisdiction, id).await?;
         ensure!(view.state == RequestState::InReview, "{:?}", view.case);
         Ok(Some(view))
     })
@@ -103,10 +103,10 @@ pub(crate) async fn entered(cluster: &Running) -> anyhow::Result<()> {
 
     let ask = json!({ "package": package, "found": [found] });
     let (status, told) = team.json("POST", "/v1/found/DE", &ask).await?;
-    let one = &told["searched"][0];
-    let people = one["people"].as_array().map(Vec::len);
+    let search = &told["searched"][0];
+    let people = search["people"].as_array().map(Vec::len);
     ensure!(
-        status == 200 && one["subject"] == NUMBER && people == Some(1),
+        status == 200 && search["subject"] == NUMBER && people == Some(1),
         "{told}"
     );
     let ask = json!({ "enter": enter, "found": [found] });

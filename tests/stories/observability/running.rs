@@ -52,7 +52,7 @@ pub(super) async fn sighup_reloads(cluster: &Running) -> anyhow::Result<()> {
     for name in ["vault-1", "legal-1", "edge-1"] {
         let mut services = cluster.stage.layout.services().into_iter();
         let service = services
-            .find(|one| one.name.as_str() == name)
+            .find(|node| node.name.as_str() == name)
             .context("the service")?;
         rewrite(&service.config, |config| {
             config["log"]["filter"] = "info,hyper=warn".into();

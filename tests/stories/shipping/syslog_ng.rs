@@ -68,7 +68,7 @@ fn start(cluster: &Running, log: &Path) -> anyhow::Result<Group> {
 }
 
 /// Returns the number of a jurisdiction's records on the vault that has the most.
-async fn stored(cluster: &Running, code: &str) -> anyhow::Result<usize> {
+async fn count_records(cluster: &Running, jurisdiction: &str) -> anyhow::Result<usize> {
     let statuses = cluster.stage.operator().map_err(failed)?.status().await?;
     let most = statuses
         .into_iter()
@@ -76,7 +76,7 @@ async fn stored(cluster: &Running, code: &str) -> anyhow::Result<usize> {
         .filter(|group| {
             group
                 .shard
-                .is_some_and(|shard| shard.jurisdiction.as_str() == code)
+                .is_some_and(|shard| shard.jurisdiction.as_str() == jurisdiction)
         })
         .map(|group| group.records as usize)
         .max();
@@ -108,14 +108,14 @@ pub(super) async fn ships_through_faults(cluster: &mut Running) -> anyhow::Resul
         }
         log.write_all(text.as_bytes())
     };
-    let before = stored(cluster, "FR").await? + stored(cluster, "US").await?;
+    let before = count_records(cluster, "FR").await? + count_records(cluster, "US").await?;
     let root = cluster.root().to_owned();
     let said = || std::fs::read_to_string(root.join("syslog-ng.log")).unwrap_or_default();
 
     write_quarter(0)?;
     let _shipper = start(cluster, &path)?;
     eventually("the first records", CATCHING_UP, async || {
-        Ok((stored(cluster, "US").await? > 0).then_some(()))
+        Ok((count_records(cluster, "US").await? > 0).then_some(()))
     })
     .await
     .with_context(said)?;
@@ -134,7 +134,7 @@ pub(super) async fn ships_through_faults(cluster: &mut Running) -> anyhow::Resul
     .await
     .with_context(said)?;
     write_quarter(2)?;
-    let at_freeze = stored(cluster, "US").await?;
+    let at_freeze = count_records(cluster, "US").await?;
     operated(
         cluster,
         BINARY,
@@ -142,7 +142,7 @@ pub(super) async fn ships_through_faults(cluster: &mut Running) -> anyhow::Resul
     )
     .await?;
     eventually("records after the freeze", CATCHING_UP, async || {
-        Ok((stored(cluster, "US").await? > at_freeze).then_some(()))
+        Ok((count_records(cluster, "US").await? > at_freeze).then_some(()))
     })
     .await?;
 
@@ -155,7 +155,8 @@ pub(super) async fn ships_through_faults(cluster: &mut Running) -> anyhow::Resul
     let cluster = &*cluster;
     let total = async || {
         anyhow::Ok(
-            (stored(cluster, "FR").await? + stored(cluster, "US").await?).saturating_sub(before),
+            (count_records(cluster, "FR").await? + count_records(cluster, "US").await?)
+                .saturating_sub(before),
         )
     };
     eventually("every record", CATCHING_UP, async || {

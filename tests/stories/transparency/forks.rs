@@ -33,7 +33,7 @@ fn restart(cluster: &mut Running, member: &str) -> anyhow::Result<()> {
 }
 
 /// Returns the hashes of all cosigned leaves.
-async fn logged(cluster: &Running) -> anyhow::Result<Vec<Hash>> {
+async fn cosigned_hashes(cluster: &Running) -> anyhow::Result<Vec<Hash>> {
     let auditor = cluster.as_peer(cluster.tls("auditor-1")?);
     let shard = ShardId::home(home());
     let mut hashes = Vec::new();
@@ -61,12 +61,14 @@ fn proves_a_fork(evidence: &str) -> anyhow::Result<bool> {
         let (_, note) = note.split_once('\n').context("a note")?;
         known.push(SignedCheckpoint::parse(note)?.checkpoint().clone());
     }
-    let excludes = |one: &Checkpoint, other: &Checkpoint| {
-        one.size == other.size && one.root != other.root && one.origin == other.origin
+    let excludes = |checkpoint: &Checkpoint, other: &Checkpoint| {
+        checkpoint.size == other.size
+            && checkpoint.root != other.root
+            && checkpoint.origin == other.origin
     };
     Ok(known
         .iter()
-        .any(|one| known.iter().any(|other| excludes(one, other))))
+        .any(|checkpoint| known.iter().any(|other| excludes(checkpoint, other))))
 }
 
 /// First, a vault with a valid certificate that is not a French voter sends the real log. The
@@ -115,7 +117,7 @@ async fn members_that_were_shown_different_histories_release_nothing_and_come_ba
             before.push(attend_only(cluster, member, &voter.address)?);
             cluster.restart(member).await?;
         }
-        tricks.fork(logged(cluster).await?);
+        tricks.fork(cosigned_hashes(cluster).await?);
         let request = cluster.request("forked", "fork-2").await?.id;
         eventually("two histories, each cosigned", PATIENCE, || async {
             Ok((tricks.cosigned_forks() == 2).then_some(()))

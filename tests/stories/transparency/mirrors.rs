@@ -299,27 +299,30 @@ async fn checkpoints_of_a_copy_are_verified_one_by_one() -> anyhow::Result<()> {
     let found = with(&[(old, "nothing\n".to_owned())])?.findings;
     ensure!(found == [Finding::Unreadable(old.to_owned())], "{found:?}");
     // The copy has no leaves for larger checkpoints, so they are compared with each other.
-    let mut one = TreeEdge::default();
-    let mut two = TreeEdge::default();
+    let mut first_fork = TreeEdge::default();
+    let mut second_fork = TreeEdge::default();
     for index in 0..950_u32 {
-        one.push(leaf_hash(&index.to_be_bytes()));
-        two.push(leaf_hash(&index.to_le_bytes()));
+        first_fork.push(leaf_hash(&index.to_be_bytes()));
+        second_fork.push(leaf_hash(&index.to_le_bytes()));
     }
-    let [one, two] = [checkpoint(&one, 3, NOON)?, checkpoint(&two, 3, NOON)?];
-    let checked = with(&[("offered/950-a", one.to_text())])?;
+    let [first_fork, second_fork] = [
+        checkpoint(&first_fork, 3, NOON)?,
+        checkpoint(&second_fork, 3, NOON)?,
+    ];
+    let checked = with(&[("offered/950-a", first_fork.to_text())])?;
     ensure!(
         checked.findings.is_empty() && checked.unseen == [950],
         "{checked:?}"
     );
     let found = with(&[
-        ("offered/950-a", one.to_text()),
-        ("offered/950-b", two.to_text()),
+        ("offered/950-a", first_fork.to_text()),
+        ("offered/950-b", second_fork.to_text()),
     ])?;
     ensure!(
         found.findings == [Finding::Remembered { size: 950 }],
         "{found:?}"
     );
-    let checked = with(&[("checkpoints/950", one.to_text())])?;
+    let checked = with(&[("checkpoints/950", first_fork.to_text())])?;
     ensure!(checked.verdict() == Verdict::Behind, "{checked:?}");
 
     // One cosignature is invalid, but enough others are valid.

@@ -16,12 +16,12 @@ const LEAVES: usize = 900;
 const EARLIER: usize = 300;
 
 /// The keys that the client trusts: a log's key, and the witnesses that must all have cosigned.
-pub(crate) struct Believed<'a> {
+pub(crate) struct TrustedKeys<'a> {
     pub(crate) log: &'a NoteVerifier,
     pub(crate) witnesses: &'a [NoteVerifier],
 }
 
-impl Believed<'_> {
+impl TrustedKeys<'_> {
     /// Runs an `aics-tlog` command against the log at `address`. Returns whether it succeeded, and
     /// its output.
     pub(crate) async fn ask(
@@ -36,11 +36,11 @@ impl Believed<'_> {
         for witness in self.witnesses {
             command.args(["--witness-key", &witness.to_vkey()]);
         }
-        said(command.args(more)).await
+        run_client(command.args(more)).await
     }
 }
 
-async fn said(command: &mut Command) -> anyhow::Result<(bool, String)> {
+async fn run_client(command: &mut Command) -> anyhow::Result<(bool, String)> {
     let output = command.output().await;
     let output =
         output.context("a client of other logs does not run; install it: bash .ci/tools")?;
@@ -69,7 +69,7 @@ async fn another_client_reads_and_follows_a_log() -> anyhow::Result<()> {
         .iter()
         .map(|witness| witness.verifier.clone())
         .collect();
-    let believed = Believed {
+    let believed = TrustedKeys {
         log: &policy.logs()[0],
         witnesses: &witnesses,
     };
@@ -121,7 +121,7 @@ async fn another_client_asks_our_witness() -> anyhow::Result<()> {
         std::fs::write(at(name), note.to_text())?;
     }
     let port = free_ports()?;
-    let _process = start(&at("witness"), (port, port + 1), &policy()?).await?;
+    let _process = start(&at("witness"), port, port + 1, &policy()?).await?;
     let key = witness_key()?.to_vkey();
     let ask = async |checkpoints: &[&str]| {
         let script =
@@ -130,7 +130,7 @@ async fn another_client_asks_our_witness() -> anyhow::Result<()> {
         client.arg(script).arg(format!("http://127.0.0.1:{port}"));
         client.arg(&key).arg(at("log"));
         client.args(checkpoints.iter().map(|name| at(name)));
-        said(&mut client).await
+        run_client(&mut client).await
     };
     let (_, said) = ask(&["earlier"]).await?;
     ensure!(said == "cosigned\n", "{said}");

@@ -29,7 +29,7 @@ use signed_note::VerifierList;
 use tlog_tiles::tlog;
 
 use super::BOTH_QUORUMS;
-use super::other_client::Believed;
+use super::other_client::TrustedKeys;
 use super::second_implementation::second_implementation;
 use super::witnesses::{OTHER, Process, WITNESS, other_key, start, start_other, witness_key};
 
@@ -114,7 +114,7 @@ fn prepare(root: &Path) -> anyhow::Result<()> {
 
 async fn start_witness(cluster: &Running, policy: &LogPolicy) -> anyhow::Result<Process> {
     let ([port, health], _) = witness_ports(cluster.root())?;
-    start(&cluster.root().join("witness"), (port, health), policy).await
+    start(&cluster.root().join("witness"), port, health, policy).await
 }
 
 fn address(cluster: &Running, vault: u16) -> String {
@@ -203,7 +203,7 @@ async fn another_client_agrees(
     policy: &LogPolicy,
     checkpoint: &SignedCheckpoint,
 ) -> anyhow::Result<()> {
-    let believed = Believed {
+    let believed = TrustedKeys {
         log: policy
             .logs()
             .iter()

@@ -54,7 +54,8 @@ impl Drop for Process {
 /// which is created if it is missing.
 pub(crate) async fn start(
     root: &Path,
-    (port, health): (u16, u16),
+    port: u16,
+    health: u16,
     policy: &LogPolicy,
 ) -> anyhow::Result<Process> {
     if !root.exists() {

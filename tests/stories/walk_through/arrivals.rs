@@ -8,7 +8,7 @@ use bailiwick_tests::window;
 const DAY: Duration = Duration::from_secs(86_400);
 
 /// The identifier by which an order certificate names a person.
-pub(crate) enum Whom {
+pub(crate) enum SubjectIdentifier {
     /// An account id of the messenger.
     Account(&'static str),
     /// A phone number without its plus sign, as the standard writes it.
@@ -62,11 +62,11 @@ fn authorisation(file_number: &str, secret: bool) -> String {
 }
 
 /// Returns the XML for a task that requests one person's subscriber data.
-fn task(id: usize, whom: &Whom) -> String {
+fn task(id: usize, whom: &SubjectIdentifier) -> String {
     let window = window();
     let (format, value) = match whom {
-        Whom::Account(account) => ("ServiceAccessIdentifier", account),
-        Whom::Phone(number) => ("InternationalE164", number),
+        SubjectIdentifier::Account(account) => ("ServiceAccessIdentifier", account),
+        SubjectIdentifier::Phone(number) => ("InternationalE164", number),
     };
     let data = entry("task:Type", "RequestType", "SubscriberData");
     let children = format!(
@@ -81,8 +81,8 @@ fn task(id: usize, whom: &Whom) -> String {
 
 /// Returns a European Production Order Certificate in which the Berlin court asks for these
 /// people's subscriber data.
-pub(crate) fn certificate(file_number: &str, whom: &[Whom], secret: bool) -> String {
-    let tasks = (2..).zip(whom).map(|(id, one)| task(id, one));
+pub(crate) fn certificate(file_number: &str, whom: &[SubjectIdentifier], secret: bool) -> String {
+    let tasks = (2..).zip(whom).map(|(id, subject)| task(id, subject));
     let actions: String = std::iter::once(authorisation(file_number, secret))
         .chain(tasks)
         .collect();
@@ -112,7 +112,13 @@ pub(crate) fn certificate(file_number: &str, whom: &[Whom], secret: bool) -> Str
 
 /// Returns a clerk's form for a paper order: the kind of form and the authority, the extra `lines`,
 /// and the fields that Bailiwick needs in addition.
-fn typed(form: &str, authority: &str, (file_number, account): (&str, &str), lines: &str) -> String {
+fn typed_form(
+    form: &str,
+    authority: &str,
+    file_number: &str,
+    account: &str,
+    lines: &str,
+) -> String {
     let window = window();
     let issued = bailiwick_client::now().minus(DAY).to_string();
     let from = window.from;
@@ -146,7 +152,7 @@ terms_violation = true
 pub(crate) fn emergency(file_number: &str, account: &str) -> String {
     let lines = r#"deadline = { produce = "eight-hours", emergency = ["life"], information = "A child was taken." }
 case = { offence = "Abduction, section 235 of the Criminal Code" }"#;
-    let order = typed("epoc", "Polizei Berlin", (file_number, account), lines);
+    let order = typed_form("epoc", "Polizei Berlin", file_number, account, lines);
     order + "offence = { code = \"abduction\", maximum_years = 10 }\n"
 }
 
@@ -154,7 +160,7 @@ case = { offence = "Abduction, section 235 of the Criminal Code" }"#;
 pub(crate) fn preservation(file_number: &str, account: &str) -> String {
     let lines = r#"case = { offence = "Fraud, section 263 of the Criminal Code" }"#;
     let court = "Amtsgericht Berlin";
-    let order = typed("epoc-pr", court, (file_number, account), lines);
+    let order = typed_form("epoc-pr", court, file_number, account, lines);
     order + "offence = { code = \"fraud\", maximum_years = 5 }\n"
 }
 
@@ -162,6 +168,6 @@ pub(crate) fn preservation(file_number: &str, account: &str) -> String {
 pub(crate) fn requisition(file_number: &str, account: &str) -> String {
     let lines = r#"instrument = { name = "requisition", legal_basis = "CPP 60-1" }
 case = { offence = "sold goods that never existed" }"#;
-    let order = typed("national", "Tribunal Paris", (file_number, account), lines);
+    let order = typed_form("national", "Tribunal Paris", file_number, account, lines);
     order + "offence = { code = \"fraud\", maximum_years = 5 }\n"
 }

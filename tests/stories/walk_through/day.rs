@@ -24,7 +24,7 @@ use bailiwick_tests::{
 use futures::{FutureExt, StreamExt, TryStreamExt};
 use toml::{Table, Value};
 
-use super::arrivals::{Whom, certificate, emergency, preservation, requisition};
+use super::arrivals::{SubjectIdentifier, certificate, emergency, preservation, requisition};
 use super::search;
 use super::team::Case;
 
@@ -113,7 +113,7 @@ fn publish_often(vault: &mut Table) -> anyhow::Result<()> {
 /// Removes the development cluster's entry for the police, which has no key to sign orders with.
 fn remove_keyless_police(register: &mut Table) -> anyhow::Result<()> {
     let authorities = register["authorities"].as_array_mut().context("a list")?;
-    authorities.retain(|one| one["name"].as_str() != Some(POLICE));
+    authorities.retain(|authority| authority["name"].as_str() != Some(POLICE));
     Ok(())
 }
 
@@ -146,28 +146,31 @@ valid_until = "2036-01-01T00:00:00Z"
 /// issuing state. It also lets the recipient receive for the two added authorities.
 fn believe(trust: &mut Table, digests: &[(&str, String); 2]) -> anyhow::Result<()> {
     let listed = trust["jurisdictions"].as_array_mut().context("a list")?;
-    for one in listed.iter_mut().filter_map(Value::as_table_mut) {
-        let code = one["jurisdiction"].as_str().unwrap_or_default().to_owned();
-        let further = match code.as_str() {
+    for entry in listed.iter_mut().filter_map(Value::as_table_mut) {
+        let jurisdiction = entry["jurisdiction"]
+            .as_str()
+            .unwrap_or_default()
+            .to_owned();
+        let further = match jurisdiction.as_str() {
             "FR" => COURT,
             "DE" => POLICE,
             _ => continue,
         };
         if further == COURT {
             let policies: Vec<Value> = digests.iter().map(policy).collect();
-            one.insert("policies".to_owned(), policies.into());
+            entry.insert("policies".to_owned(), policies.into());
         }
-        let authorities = one["recipients"][0]["authorities"].as_array_mut();
+        let authorities = entry["recipients"][0]["authorities"].as_array_mut();
         authorities.context("a list")?.push(further.into());
     }
     Ok(())
 }
 
 /// Returns a trust file's entry for a policy and its digest.
-fn policy((code, digest): &(&str, String)) -> Value {
-    let path = format!("policies/{code}.toml");
+fn policy((jurisdiction, digest): &(&str, String)) -> Value {
+    let path = format!("policies/{jurisdiction}.toml");
     let entries = [
-        ("jurisdiction", (*code).to_owned()),
+        ("jurisdiction", (*jurisdiction).to_owned()),
         ("path", path),
         ("digest", digest.clone()),
     ];
@@ -178,7 +181,8 @@ fn policy((code, digest): &(&str, String)) -> Value {
 /// Runs all cases, several at once as on a busy day.
 pub(crate) async fn of_a_team(cluster: &Running) -> anyhow::Result<()> {
     let at = inside(window(), 5);
-    let records = PEOPLE.map(|(account, code, number)| phone(account, code, number, &at));
+    let records =
+        PEOPLE.map(|(account, jurisdiction, number)| phone(account, jurisdiction, number, &at));
     cluster.put(records.into()).await?;
     cluster.put(search::records()).await?;
     futures::stream::iter([
@@ -203,7 +207,10 @@ pub(crate) async fn of_a_team(cluster: &Running) -> anyhow::Result<()> {
 
 /// One order names two people in different jurisdictions, and gets an answer from each.
 async fn two_countries(cluster: &Running) -> anyhow::Result<()> {
-    let whom = [Whom::Account("clara"), Whom::Account("denis")];
+    let whom = [
+        SubjectIdentifier::Account("clara"),
+        SubjectIdentifier::Account("denis"),
+    ];
     let epoc = certificate("2026/101", &whom, false);
     let case = Case::open(cluster, "2026/101", &[("epoc.xml", epoc)])?;
     let convert = format!("order convert epoc.xml --out order.json {OFFENCE}");
@@ -211,14 +218,14 @@ async fn two_countries(cluster: &Running) -> anyhow::Result<()> {
     case.signs(COURT_OFFICER, "order").await?;
     let enter = format!("order enter order-signed.json {ENTER} epoc.xml");
     case.types(INTAKE, &enter).await?;
-    for (code, whose) in [
+    for (jurisdiction, whose) in [
         ("DE", ["clara", "+33612345601"]),
         ("FR", ["denis", "+33612345602"]),
     ] {
-        if code == "FR" {
+        if jurisdiction == "FR" {
             // The command leaves out another jurisdiction that does not answer within three seconds.
             let show = "request show 2026/101 --jurisdiction FR";
-            case.sees(INTAKE, show, ("also asked", "in DE, 2026/101: delivered"))
+            case.sees(INTAKE, show, "also asked", "in DE, 2026/101: delivered")
                 .await?;
             // The court already has the German answer, so the French letter must not say that
             // nothing is disclosed.
@@ -231,13 +238,18 @@ async fn two_countries(cluster: &Running) -> anyhow::Result<()> {
                 "{letter}"
             );
         }
-        case.is_approved(code).await?;
-        let of = format!("2026/101 --jurisdiction {code} --order epoc.xml");
-        let accounts = format!("request accounts {of} --out accounts-{code}");
+        case.is_approved(jurisdiction).await?;
+        let of = format!("2026/101 --jurisdiction {jurisdiction} --order epoc.xml");
+        let accounts = format!("request accounts {of} --out accounts-{jurisdiction}");
         case.types(INTAKE, &accounts).await?;
-        let open = format!("disclose open {of} --accounts accounts-{code} --package {code}");
+        let open = format!(
+            "disclose open {of} --accounts accounts-{jurisdiction} --package {jurisdiction}"
+        );
         case.types(RECIPIENT, &open).await?;
-        ensure!(case.answer(code)? == [whose.map(str::to_owned)], "{code}");
+        ensure!(
+            case.answer(jurisdiction)? == [whose.map(str::to_owned)],
+            "{jurisdiction}"
+        );
     }
     Ok(())
 }
@@ -285,7 +297,7 @@ async fn a_preservation(cluster: &Running) -> anyhow::Result<()> {
         ("epoc-pr.pdf", "%PDF-1.7".to_owned()),
         (
             "epoc.xml",
-            certificate("2026/104", &[Whom::Account("frieda")], false),
+            certificate("2026/104", &[SubjectIdentifier::Account("frieda")], false),
         ),
     ];
     let case = Case::open(cluster, "2026/104", &files)?;
@@ -342,7 +354,10 @@ async fn a_refusal(cluster: &Running) -> anyhow::Result<()> {
 /// Only one of two people has records. The court gets those, and the form that explains why there
 /// are no others.
 async fn partly_impossible(cluster: &Running) -> anyhow::Result<()> {
-    let whom = [Whom::Account("gustav"), Whom::Account("nobody-here")];
+    let whom = [
+        SubjectIdentifier::Account("gustav"),
+        SubjectIdentifier::Account("nobody-here"),
+    ];
     let epoc = certificate("2026/106", &whom, false);
     let case = Case::open(cluster, "2026/106", &[("epoc.xml", epoc)])?;
     let convert = format!("order convert epoc.xml --out order.json {OFFENCE}");
@@ -374,7 +389,7 @@ async fn partly_impossible(cluster: &Running) -> anyhow::Result<()> {
 
 /// The court gets its answer, and the subject cannot be notified before the gag ends.
 async fn a_secret(cluster: &Running) -> anyhow::Result<()> {
-    let epoc = certificate("2026/107", &[Whom::Account("ida")], true);
+    let epoc = certificate("2026/107", &[SubjectIdentifier::Account("ida")], true);
     let case = Case::open(cluster, "2026/107", &[("epoc.xml", epoc)])?;
     let months = Duration::from_secs(60 * 86_400);
     let until = bailiwick_client::now().plus(months);

@@ -70,7 +70,7 @@ pub(crate) async fn a_number_from_before_the_window(cluster: &Running) -> anyhow
     let records = answer(&case, "2026/120").await?;
     let shown: Vec<_> = records
         .iter()
-        .map(|one| json!([one["value"], one["from"], one["until"]]))
+        .map(|record| json!([record["value"], record["from"], record["until"]]))
         .collect();
     let expected = json!([
         "+4915112345622",
@@ -130,7 +130,7 @@ pub(crate) async fn the_current_number(cluster: &Running) -> anyhow::Result<()> 
     let records = answer(&case, "2026/121").await?;
     let shown: Vec<_> = records
         .iter()
-        .map(|one| json!([one["value"], one["from"], one["until"]]))
+        .map(|record| json!([record["value"], record["from"], record["until"]]))
         .collect();
     ensure!(
         shown == [json!(["+4915112345632", day(now, 100).to_string(), null])],

@@ -15,7 +15,7 @@ use bailiwick_threshold::{Identifier, PseudonymKey, pseudonym};
 use bailiwick_types::Timestamp;
 use serde_json::{Value, json};
 
-use super::arrivals::{Whom, certificate};
+use super::arrivals::{SubjectIdentifier, certificate};
 use super::day::{COURT_OFFICER, ENTER, OFFENCE};
 use super::team::Case;
 
@@ -88,7 +88,11 @@ pub(super) fn order(file_number: &str, subject: &str) -> anyhow::Result<String> 
 /// The clerk is told to run a search first, and the court then gets its answer. In a jurisdiction
 /// whose policy allows no search, the order is refused.
 pub(crate) async fn a_phone_number(cluster: &Running) -> anyhow::Result<()> {
-    let epoc = certificate("2026/102", &[Whom::Phone("33612345601")], false);
+    let epoc = certificate(
+        "2026/102",
+        &[SubjectIdentifier::Phone("33612345601")],
+        false,
+    );
     let case = Case::open(cluster, "2026/102", &[("epoc.xml", epoc)])?;
     let convert = format!("order convert epoc.xml --out order.json {OFFENCE}");
     case.types(INTAKE, &convert).await?;
@@ -161,7 +165,7 @@ pub(crate) async fn an_address(cluster: &Running) -> anyhow::Result<()> {
         .context("nobody has said who is meant")?;
     ensure!(said.contains("only one may be meant"), "{said}");
     let key = key(cluster)?;
-    let [rosa, sven] = ["rosa", "sven"].map(|one| pseudonym(&key, one).to_string());
+    let [rosa, sven] = ["rosa", "sven"].map(|account| pseudonym(&key, account).to_string());
     let meant = format!("{enter} --person {}", &rosa[..8]);
     let both = format!("{meant} --person {}", &sven[..8]);
     let said = case

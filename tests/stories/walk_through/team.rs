@@ -52,7 +52,9 @@ impl<'a> Case<'a> {
         // Add the standard files that every person has on their device.
         keep("findings.json", &page("config/findings.json")?)?;
         let questions = page("config/checklist.txt")?;
-        let answers = questions.lines().map(|one| format!("{one} An example.\n"));
+        let answers = questions
+            .lines()
+            .map(|question| format!("{question} An example.\n"));
         keep("answers.txt", &answers.collect::<String>())?;
         let card = folder.path().join("desk-1.card.toml");
         std::fs::copy(cluster.stage.layout.recipient_card(), card)?;
@@ -95,7 +97,8 @@ impl<'a> Case<'a> {
         &self,
         who: &str,
         line: &str,
-        (field, text): (&str, &str),
+        field: &str,
+        text: &str,
     ) -> anyhow::Result<()> {
         self.count(who, line)?;
         eventually(text, PATIENCE, || async {
@@ -144,13 +147,18 @@ impl<'a> Case<'a> {
 
     /// Waits until the case's request in a jurisdiction is in `state`. This does not count as a
     /// typed command.
-    pub(crate) async fn reaches(&self, code: &str, state: RequestState) -> anyhow::Result<()> {
+    pub(crate) async fn reaches(
+        &self,
+        jurisdiction: &str,
+        state: RequestState,
+    ) -> anyhow::Result<()> {
         let reach = self.cluster.stage.cluster(INTAKE).map_err(failed)?;
-        let (name, code): (RequestName, Jurisdiction) = (self.number.parse()?, code.parse()?);
-        let what = format!("{} in {code} {state}", self.number);
+        let (name, jurisdiction): (RequestName, Jurisdiction) =
+            (self.number.parse()?, jurisdiction.parse()?);
+        let what = format!("{} in {jurisdiction} {state}", self.number);
         eventually(&what, PATIENCE, || async {
-            let (_, id) = find_request(&reach, &name, Some(code), None).await?;
-            let view = read_request(&reach, code, id).await?;
+            let (_, id) = find_request(&reach, &name, Some(jurisdiction), None).await?;
+            let view = read_request(&reach, jurisdiction, id).await?;
             ensure!(view.state == state, "{}: {:?}", view.state, view.case);
             Ok(Some(()))
         })
@@ -158,25 +166,30 @@ impl<'a> Case<'a> {
     }
 
     /// Returns how many records the case's request has selected in a jurisdiction.
-    pub(crate) async fn selected(&self, code: &str) -> anyhow::Result<u32> {
+    pub(crate) async fn selected(&self, jurisdiction: &str) -> anyhow::Result<u32> {
         let reach = self.cluster.stage.cluster(INTAKE).map_err(failed)?;
         let name: RequestName = self.number.parse()?;
-        let (code, id) = find_request(&reach, &name, Some(code.parse()?), None).await?;
-        Ok(read_request(&reach, code, id).await?.selection.count)
+        let (jurisdiction, id) =
+            find_request(&reach, &name, Some(jurisdiction.parse()?), None).await?;
+        Ok(read_request(&reach, jurisdiction, id)
+            .await?
+            .selection
+            .count)
     }
 
     /// Approves the case's request in a jurisdiction with a quorum of both committees.
-    pub(crate) async fn is_approved(&self, code: &str) -> anyhow::Result<()> {
-        self.reaches(code, RequestState::InReview).await?;
-        self.approve(code, &REVIEWERS).await
+    pub(crate) async fn is_approved(&self, jurisdiction: &str) -> anyhow::Result<()> {
+        self.reaches(jurisdiction, RequestState::InReview).await?;
+        self.approve(jurisdiction, &REVIEWERS).await
     }
 
     /// Approves the case's request like `is_approved`, but the first reviewer signs with a passkey.
-    pub(crate) async fn is_approved_by_passkey(&self, code: &str) -> anyhow::Result<()> {
-        self.reaches(code, RequestState::InReview).await?;
+    pub(crate) async fn is_approved_by_passkey(&self, jurisdiction: &str) -> anyhow::Result<()> {
+        self.reaches(jurisdiction, RequestState::InReview).await?;
         let [first, others @ ..] = REVIEWERS;
         let reach = self.cluster.stage.cluster(first).map_err(failed)?;
-        let (name, code_of): (RequestName, Jurisdiction) = (self.number.parse()?, code.parse()?);
+        let (name, code_of): (RequestName, Jurisdiction) =
+            (self.number.parse()?, jurisdiction.parse()?);
         let (_, id) = find_request(&reach, &name, Some(code_of), None).await?;
         let view = read_request(&reach, code_of, id).await?;
         let profile = self.cluster.stage.profile(first).map_err(failed)?;
@@ -191,13 +204,14 @@ impl<'a> Case<'a> {
         let approval = Approval::by_passkey(statement, assertion);
         let message = Decide { shard, approval };
         let _: RequestView = reach.call(Some(shard), Operation::Decide, &message).await?;
-        self.approve(code, &others).await
+        self.approve(jurisdiction, &others).await
     }
 
-    async fn approve(&self, code: &str, people: &[&str]) -> anyhow::Result<()> {
+    async fn approve(&self, jurisdiction: &str, people: &[&str]) -> anyhow::Result<()> {
         let number = self.number;
-        let approve =
-            format!("review approve {number} --jurisdiction {code} --checklist answers.txt --yes");
+        let approve = format!(
+            "review approve {number} --jurisdiction {jurisdiction} --checklist answers.txt --yes"
+        );
         for person in people {
             self.types(person, &approve).await?;
         }
@@ -220,7 +234,7 @@ impl<'a> Case<'a> {
         let records: Vec<Value> =
             serde_json::from_str(&self.text(&format!("{package}/records.json"))?)?;
         let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
-        let whose = |one: &Value| [text(&one["account"]), text(&one["value"])];
+        let whose = |record: &Value| [text(&record["account"]), text(&record["value"])];
         Ok(records.iter().map(whose).collect())
     }
 }

@@ -19,15 +19,19 @@ const ENTER: &str =
 /// Opens a case's request in one jurisdiction, and returns these fields of each record.
 async fn answer(
     case: &Case<'_>,
-    (number, code): (&str, &str),
+    (number, jurisdiction): (&str, &str),
     fields: &[&str],
 ) -> anyhow::Result<Value> {
-    case.is_approved(code).await?;
-    let open =
-        format!("disclose open {number} --jurisdiction {code} --out {code}.jsonl --package {code}");
+    case.is_approved(jurisdiction).await?;
+    let open = format!(
+        "disclose open {number} --jurisdiction {jurisdiction} --out {jurisdiction}.jsonl --package {jurisdiction}"
+    );
     case.types(RECIPIENT, &open).await?;
-    let lines = case.text(&format!("{code}.jsonl"))?;
-    ensure!(case.answer(code)?.len() == lines.lines().count(), "{lines}");
+    let lines = case.text(&format!("{jurisdiction}.jsonl"))?;
+    ensure!(
+        case.answer(jurisdiction)?.len() == lines.lines().count(),
+        "{lines}"
+    );
     lines
         .lines()
         .map(|line| {
@@ -61,12 +65,17 @@ pub(crate) async fn an_order_finds_a_user_who_moved(cluster: &Running) -> anyhow
         .await?;
     case.signs(COURT_OFFICER, "order").await?;
     case.types(INTAKE, ENTER).await?;
-    for (code, expected) in [
+    for (jurisdiction, expected) in [
         ("DE", json!([[number, joined, moved]])),
         ("FR", json!([[number, moved, null]])),
     ] {
-        let shown = answer(&case, ("2026/130", code), &["value", "from", "until"]).await?;
-        ensure!(shown == expected, "{code}: {shown}");
+        let shown = answer(
+            &case,
+            ("2026/130", jurisdiction),
+            &["value", "from", "until"],
+        )
+        .await?;
+        ensure!(shown == expected, "{jurisdiction}: {shown}");
     }
     Ok(())
 }
