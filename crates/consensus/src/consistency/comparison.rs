@@ -575,16 +575,16 @@ mod tests {
         let other = report(&[point(127, 2)], None);
         let mine = [point(63, 1), point(127, 1)];
         let said = [(2, lags), (3, other)];
-        let (agreement, _) = take(&mut state, &mine, said.clone(), Agreement::Agrees);
+        let (agreement, _) = record_digests(&mut state, &mine, said.clone(), Agreement::Agrees);
         assert_eq!(agreement, Agreement::Agrees);
         // The lagging voter does not catch up in time, so the two that differ stop serving.
         state.open_since = Instant::now().checked_sub(LAGGING_VOTER_TIMEOUT);
-        let (agreement, _) = take(&mut state, &[], said.clone(), Agreement::Agrees);
+        let (agreement, _) = record_digests(&mut state, &[], said.clone(), Agreement::Agrees);
         assert_eq!(agreement, Agreement::Disputed { index: 127 });
         // The lagging voter catches up and resolves the dispute.
         let [(_, _), other] = said;
         let said = [(2, report(&[point(127, 1)], None)), other];
-        let (agreement, _) = take(&mut state, &[], said, agreement);
+        let (agreement, _) = record_digests(&mut state, &[], said, agreement);
         assert_eq!(agreement, Agreement::Agrees);
     }
 
@@ -602,11 +602,12 @@ mod tests {
         };
         let mine = [point(63, 1)];
         // The other replicas are still computing their content digests.
-        let (agreement, is_whole) = take(&mut state, &mine, said(None, None), Agreement::Agrees);
+        let (agreement, is_whole) =
+            record_digests(&mut state, &mine, said(None, None), Agreement::Agrees);
         assert_eq!((agreement, is_whole), (differs, false), "other entries");
-        let settled = take(&mut state, &[], said(Some(1), Some(2)), differs);
+        let settled = record_digests(&mut state, &[], said(Some(1), Some(2)), differs);
         assert_eq!(settled, (Agreement::Agrees, true), "and yet the same rows");
-        let against = take(&mut state, &[], said(Some(2), Some(2)), Agreement::Agrees);
+        let against = record_digests(&mut state, &[], said(Some(2), Some(2)), Agreement::Agrees);
         assert_eq!(against, (Agreement::Differs { index: 70 }, false));
     }
 }
