@@ -123,13 +123,13 @@ pub type AccountCounts = BTreeMap<IpAddr, usize>;
 /// Counts the accounts that these searches found for each IP address of an order, whether or not
 /// the clerk chooses them.
 pub fn count_accounts(searches: &[FoundFile], order: &Order, key: &PseudonymKey) -> AccountCounts {
-    let window = order.scope.minutes();
+    let (start, end) = order.scope.minutes();
     let count = |subject: &String| {
         let address = subject.parse().ok()?;
         let accounts: BTreeSet<SubjectPseudonym> = searches
             .iter()
             .filter_map(|search| search.searched_for(subject, key))
-            .flat_map(|searched| searched.during(window).people)
+            .flat_map(|searched| searched.within_window(start, end).people)
             .map(|person| person.subject)
             .collect();
         Some((address, accounts.len()))
