@@ -132,8 +132,8 @@ pub(crate) fn check_any_seat(
     let may_act = seats.is_empty() || seats.iter().any(is_own);
     refuse_unless(may_act, RejectionCode::NoMember, || {
         let member = &peer.id;
-        let code = shard.jurisdiction;
-        format!("{member} is not a member of the committees of {code}")
+        let jurisdiction = shard.jurisdiction;
+        format!("{member} is not a member of the committees of {jurisdiction}")
     })
 }
 

@@ -241,12 +241,12 @@ impl Vault {
         };
         let by: Vec<&str> = found.by.iter().map(Name::as_str).collect();
         let name = &found.name;
-        let code = found.shard.jurisdiction;
+        let jurisdiction = found.shard.jurisdiction;
         let by = by.join(", ");
         Err(Refusal::Rejected {
             code: RejectionCode::NotFollowed,
             message: format!(
-                "{name} may not lead {code}: its note key is missing from the trust files of {by}"
+                "{name} may not lead {jurisdiction}: its note key is missing from the trust files of {by}"
             ),
         })
     }
