@@ -6,6 +6,7 @@ use std::time::Duration;
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::custody::{check_is_account, custodies};
 use bailiwick_casework::entry::Entered;
+use bailiwick_casework::found::AccountCounts;
 use bailiwick_casework::keys::{RecipientCard, draw};
 use bailiwick_casework::order_file::attachment;
 use bailiwick_casework::profile::{Profile, pseudonym_key};
@@ -214,6 +215,7 @@ async fn make_and_submit(
         document,
         ticket: None,
         found: None,
+        account_counts: AccountCounts::new(),
     };
     // The approvers get only the digest of `--document`, and `run` has its own check of `--subject`.
     submit_request(caller, entered, &[], duplicates, None).await
