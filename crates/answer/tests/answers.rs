@@ -491,9 +491,15 @@ fn csv_and_text(cover: &Cover, language: Language, records: Vec<AnswerRecord>) -
     let files = package(&heading(), cover, language, "25388b61", &salt, records)
         .unwrap()
         .files;
+    let text = text_of(&files[2].bytes).unwrap();
+    // A page's foot can interrupt a sentence.
+    let lines: Vec<&str> = text
+        .lines()
+        .filter(|line| *line != heading().reference && !line.contains(" / "))
+        .collect();
     [
         String::from_utf8(files[0].bytes.clone()).unwrap(),
-        text_of(&files[2].bytes).unwrap().replace('\n', " "),
+        lines.join(" "),
     ]
 }
 
