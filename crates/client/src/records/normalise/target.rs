@@ -21,6 +21,7 @@ const INTERNATIONAL_AREA_DIGITS: usize = 9;
 
 /// What the text of a target stands for.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub enum Reading {
     /// An order reads the text correctly as it is.
     AsWritten,

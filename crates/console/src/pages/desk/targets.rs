@@ -44,9 +44,7 @@ impl TypedTarget {
         match &self.reading {
             Reading::Phone(number) => number.clone(),
             Reading::Address { address, .. } => address.to_string(),
-            Reading::AsWritten | Reading::Ambiguous { .. } => {
-                self.quoted_account.as_ref().unwrap_or(&self.typed).clone()
-            }
+            _ => self.quoted_account.as_ref().unwrap_or(&self.typed).clone(),
         }
     }
 
@@ -60,7 +58,7 @@ impl TypedTarget {
             Reading::Phone(_) => arrival::READ_AS_NUMBER,
             Reading::Address { .. } => arrival::READ_AS_ADDRESS,
             Reading::AsWritten if self.quoted_account.is_some() => arrival::READ_AS_ACCOUNT,
-            Reading::AsWritten | Reading::Ambiguous { .. } => return None,
+            _ => return None,
         };
         Some(self.fill_in(text, &self.subject(), language))
     }
