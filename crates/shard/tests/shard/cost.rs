@@ -90,24 +90,26 @@ fn a_record_costs_three_puts_and_one_get() {
     let elapsed = begin.elapsed();
     let outcome = Outcome::from_bytes(&outcome).unwrap();
     assert_eq!(outcome, Outcome::BlockStored(BlockStored::default()));
-    // Each block also writes 4 rows: the state, session, manifest and statistics. It reads 10: the
+    // Each block also writes 4 rows: the state, session, manifest and statistics. It reads 12: the
     // state, the session's place and row, the edge, the partitions, the statistics, the digest of
-    // earlier blocks, the adopted version, the key period and the latest tombstone.
-    assert_eq!((store.puts, store.gets.get()), (3 * 4096 + 4, 4096 + 10));
+    // earlier blocks, the adopted version (twice), the key period, the latest tombstone and the
+    // group's size at the start of the day.
+    assert_eq!((store.puts, store.gets.get()), (3 * 4096 + 4, 4096 + 12));
     let bytes = store.bytes as f64 / 4096.0;
     assert!(bytes < 230.0, "{bytes} bytes of keys and values a record");
     let micros = elapsed.as_secs_f64() * 1e6 / 4096.0;
     eprintln!("apply: {micros:.2} us a record, {bytes:.0} B of keys and values");
 
     // Once the table of phone numbers is in use, each phone record (every third one here) costs
-    // another row, and the block updates their count.
+    // another row, and the block updates their count. The day's first block also stores the
+    // group's size.
     world.adopt();
     let mut store = CountingStore {
         inner: world.store.clone(),
         ..CountingStore::default()
     };
     bailiwick_shard::apply(&mut store, world.now, &command).unwrap();
-    assert_eq!(store.puts, 3 * 4096 + 4 + 4096 / 3 + 1);
+    assert_eq!(store.puts, 3 * 4096 + 4 + 4096 / 3 + 2);
 }
 
 /// In a partition other than the home group, a block also costs a log leaf, the row with that
