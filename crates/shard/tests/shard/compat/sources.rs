@@ -32,7 +32,12 @@ fn lines_with_version_numbers(source: &str) -> Vec<usize> {
         .match_indices("version")
         .filter(|(start, word)| {
             let before = source[..*start].trim_end_matches(is_separator);
-            let after = source[start + word.len()..]
+            let mut after = &source[start + word.len()..];
+            // A sentence may continue on the next line, but a name such as `CommandVersion` does not.
+            if !source[..*start].ends_with(char::is_whitespace) {
+                after = after.lines().next().unwrap_or_default();
+            }
+            let after = after
                 .trim_start_matches('s')
                 .trim_start_matches(is_separator);
             let operand = ["<=", ">=", "==", "<", ">"]
@@ -51,7 +56,7 @@ fn lines_with_version_numbers(source: &str) -> Vec<usize> {
 fn version_numbers_are_recognised_in_code_names_and_comments() {
     let source = "const SINCE: CommandVersion = CommandVersion(15);
         if has_version_8(store)? && adopted >= VERSION_8 {}
-        /// Builds of versions 9 and 10 differ from command version 14.
+        /// Builds of versions 9 and 10 differ from command version\n/// 14.
         let version = 1; // This is policy version 1.
         let newer = CommandVersion(CommandVersion::NEWEST.0 + 1);
         let is_old = version < 8;";
