@@ -103,10 +103,10 @@ pub(crate) async fn entered(cluster: &Running) -> anyhow::Result<()> {
 
     let ask = json!({ "package": package, "found": [found] });
     let (status, told) = team.json("POST", "/v1/found/DE", &ask).await?;
-    let search = &told["searched"][0];
-    let people = search["people"].as_array().map(Vec::len);
+    let result = &told["searched"][0];
+    let people = result["people"].as_array().map(Vec::len);
     ensure!(
-        status == 200 && search["subject"] == NUMBER && people == Some(1),
+        status == 200 && result["subject"] == NUMBER && people == Some(1),
         "{told}"
     );
     let ask = json!({ "enter": enter, "found": [found] });
