@@ -93,10 +93,10 @@ async fn measure(count: usize, only_blocks: bool) -> anyhow::Result<()> {
         answered.as_secs_f64(),
     );
     let terms = if only_blocks {
-        self::terms(&operator).await?
+        sum_of_raft_terms(&operator).await?
     } else {
         tokio::time::sleep(SETTLE).await;
-        let terms = self::terms(&operator).await?;
+        let terms = sum_of_raft_terms(&operator).await?;
         print_leader_counts(&operator).await?;
         print_idle_usage().await?;
         terms
@@ -108,7 +108,7 @@ async fn measure(count: usize, only_blocks: bool) -> anyhow::Result<()> {
         &jurisdictions[..ACTIVE.min(jurisdictions.len())],
     )
     .await?;
-    let elections = self::terms(&operator).await?.saturating_sub(terms);
+    let elections = sum_of_raft_terms(&operator).await?.saturating_sub(terms);
     println!("elections at rest and under load: {elections}, none is wanted");
     drop(fleet);
     Ok(())

@@ -57,10 +57,7 @@ pub(crate) struct Figures {
 
 impl Figures {
     pub(crate) fn stored_records(&self) -> u64 {
-        self.samples
-            .iter()
-            .map(|sample| sample.stored_records)
-            .sum()
+        self.samples.iter().map(|sample| sample.stored).sum()
     }
 
     pub(crate) fn rates(&self) -> Vec<f64> {

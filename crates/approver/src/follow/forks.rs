@@ -140,7 +140,7 @@ impl JurisdictionFollower {
             let own_name = &self.approver.config.name;
             let replies = self
                 .voters
-                .ask_replicas(&*self.approver, &self.trust, own_name, &query)
+                .ask_replicas(&self.approver, &self.trust, own_name, &query)
                 .await;
             replies
                 .iter()

@@ -285,7 +285,7 @@ impl JurisdictionFollower {
     async fn ask_fixed_selections(&self, except: &Name, query: CompareReplica) -> Vec<VoterAnswer> {
         let replies = self
             .voters
-            .ask_replicas(&*self.approver, &self.trust, except, &query)
+            .ask_replicas(&self.approver, &self.trust, except, &query)
             .await;
         self.extract_fixed_selections(replies, query.shard.partition)
     }

@@ -227,7 +227,7 @@ impl Resupplier {
             .keystore
             .find_supplied_parts(self.shard, kid, &sessions)?;
         let keys = self.approver.keys.blocking_lock();
-        let holder_messages = give_page(&*keys, &self.trust, update, task.sessions, &supplied);
+        let holder_messages = give_page(&keys, &self.trust, update, task.sessions, &supplied);
         drop(keys);
         let count = holder_messages.len();
         let mut messages = Vec::with_capacity(count);
@@ -422,7 +422,7 @@ impl Resupplier {
             return Ok(false);
         }
         let keys = self.approver.keys.blocking_lock();
-        let collected = collect_page(&*keys, &self.trust, update, page.sessions, &page.messages);
+        let collected = collect_page(&keys, &self.trust, update, page.sessions, &page.messages);
         drop(keys);
         let count = collected.len();
         let parts: Vec<SuppliedPart> = collected
