@@ -2,7 +2,10 @@
 //!
 //! An ending has a value in `ended_at`, and a deletion has one in `deleted_at`. Unlike the route for
 //! deletions, this one never deletes an account without that time: a log line that has lost its
-//! other fields must not erase anything, and a shipper may repeat a call much later.
+//! other fields must not erase anything, and a shipper may repeat a call much later. After invalid
+//! JSON, a text may be an object from inside another log line, so it counts only as a whole line.
+
+use std::cell::LazyCell;
 
 use axum::body::Bytes;
 use bailiwick_api::edge::{EndingInput, FieldError, FieldErrorCode, RecordInput};
@@ -30,15 +33,22 @@ struct TimeFields {
 }
 
 impl Events {
-    pub(super) fn parse(texts: &[Bytes], now: Timestamp) -> Self {
+    /// Parses the `texts` into which `body` was split.
+    pub(super) fn parse(body: &[u8], texts: &[Bytes], now: Timestamp) -> Self {
         let mut events = Self::default();
+        let is_broken = LazyCell::new(|| texts.iter().any(|text| !is_object(text)));
         for (place, text) in texts.iter().enumerate() {
             let record = parse_record_text(text);
             let times = match record {
                 Ok(_) => TimeFields::default(),
                 Err(_) => serde_json::from_slice(text).unwrap_or_default(),
             };
-            if times.ended_at.is_some() {
+            let is_removal = times.ended_at.is_some() || times.deleted_at.is_some();
+            if is_removal && *is_broken && !is_whole_line(body, text) {
+                let reason = "an ending or a deletion must be a line of its own if the body has invalid JSON";
+                let error = FieldError::new("record", FieldErrorCode::Syntax, reason);
+                events.records.push((place, Err(error)));
+            } else if times.ended_at.is_some() {
                 events.endings.push((place, parse_ending(text)));
             } else if times.deleted_at.is_some() {
                 events.deletions.push((place, parse_deletion(text, now)));
@@ -48,6 +58,19 @@ impl Events {
         }
         events
     }
+}
+
+fn is_object(text: &[u8]) -> bool {
+    text.starts_with(b"{") && serde_json::from_slice::<IgnoredAny>(text).is_ok()
+}
+
+/// Returns whether `text`, which is a slice of `body`, is a whole line of it.
+fn is_whole_line(body: &[u8], text: &[u8]) -> bool {
+    let start = text.as_ptr().addr().wrapping_sub(body.as_ptr().addr());
+    let is_line_end = |byte: &u8| matches!(byte, b'\n' | b'\r');
+    body.split_at_checked(start).is_some_and(|(before, rest)| {
+        before.last().is_none_or(is_line_end) && rest.get(text.len()).is_none_or(is_line_end)
+    })
 }
 
 pub(super) fn parse_record_text(text: &[u8]) -> Result<RecordInput, FieldError> {
@@ -61,6 +84,12 @@ pub(super) fn parse_record_text(text: &[u8]) -> Result<RecordInput, FieldError> 
 mod tests {
     use super::*;
 
+    fn parse(body: &str) -> Events {
+        let body = Bytes::from(body.to_owned());
+        let texts = crate::ingest::split::split(&body, 100).expect("a few texts");
+        Events::parse(&body, &texts, Timestamp::from_seconds(1_800_000_000))
+    }
+
     fn valid_places<T>(events: &Placed<T>) -> Vec<usize> {
         events
             .iter()
@@ -71,7 +100,7 @@ mod tests {
 
     #[test]
     fn only_a_line_with_nothing_but_an_account_and_its_time_of_deletion_deletes() {
-        let texts = [
+        let lines = [
             r#"{"account":"a","residence":"DE","ended_at":1795503600}"#,
             r#"{"account":"a","ip":{"address":"192.0.2.5","seen_at":1795503600}}"#,
             r#"{"account":"a","deleted_at":1795503600.5}"#,
@@ -81,13 +110,26 @@ mod tests {
             r#"{"account":"a","deleted_at":1795503600,"ended_at":1795503600}"#,
             r#"{"account":"a","deleted_at":1795503600,"ip":{"address":"192.0.2.5"}}"#,
             "-- restarted --",
-        ]
-        .map(Bytes::from);
-        let events = Events::parse(&texts, Timestamp::from_seconds(1_800_000_000));
+        ];
+        let events = parse(&lines.join("\n"));
         assert_eq!(valid_places(&events.endings), [0]);
         assert_eq!(valid_places(&events.deletions), [2]);
         assert!(valid_places(&events.records).contains(&1));
         let count = events.records.len() + events.endings.len() + events.deletions.len();
-        assert_eq!(count, texts.len(), "every text gets a result");
+        assert_eq!(count, lines.len(), "every text gets a result");
+    }
+
+    #[test]
+    fn an_object_from_inside_a_broken_line_deletes_nothing() {
+        for (body, deletions) in [
+            (r#"[{"x":1},D]"#, 1),
+            ("oops\r\nD\r\n", 1),
+            (r#"[{oops, {"event":"audit","rows":[{"x":1},D]}]"#, 0),
+            ("[{\"x\":1}, failed to save, D]", 0),
+            ("{\"a\": oops, \"row\":\n  D\n}", 0),
+        ] {
+            let events = parse(&body.replace('D', r#"{"account":"a","deleted_at":1795503600}"#));
+            assert_eq!(valid_places(&events.deletions).len(), deletions, "{body}");
+        }
     }
 }

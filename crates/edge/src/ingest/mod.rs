@@ -81,16 +81,16 @@ async fn ingest(
         let status = StatusCode::UNSUPPORTED_MEDIA_TYPE;
         return Err(refuse(status, "content-type", "unsupported", reason));
     }
-    let texts = spawn_blocking(move || split::split(&body, INGEST_RECORDS))
+    let parse = move || {
+        split::split(&body, INGEST_RECORDS).map(|texts| Events::parse(&body, &texts, clock::now()))
+    };
+    let events = spawn_blocking(parse)
         .await
         .map_err(stopping)?
         .map_err(|_| {
             let reason = format!("a call can have at most {INGEST_RECORDS} records");
             refuse(StatusCode::PAYLOAD_TOO_LARGE, "body", "too_many", &reason)
         })?;
-    let events = spawn_blocking(move || Events::parse(&texts, clock::now()))
-        .await
-        .map_err(stopping)?;
     let mut outcomes = Outcomes::default();
     // Every event states its own time. Records go first, so that an ending finds a number that
     // comes later in the same call.
