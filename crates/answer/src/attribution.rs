@@ -121,9 +121,9 @@ impl AddressSearch {
         let label = language.of(["IP address", "Adresse IP", "IP-Adresse"]);
         document.heading(&format!("{label} {}", self.address));
         document.paragraph(language.of([
-            "Our search compared the address and the period, but not the source port. Several people can use one address at the same time.",
-            "Notre recherche a porté sur l'adresse et la période, mais pas sur le port source. Plusieurs personnes peuvent utiliser une même adresse au même moment.",
-            "Unsere Suche hat die Adresse und den Zeitraum verglichen, nicht aber den Quellport. Mehrere Personen können eine Adresse gleichzeitig benutzen.",
+            "Our search compared the address and the period, but not the source port. Several people can use one address at the same time. The count below covers only the records that this search examined, so there may have been further users.",
+            "Notre recherche a porté sur l'adresse et la période, mais pas sur le port source. Plusieurs personnes peuvent utiliser une même adresse au même moment. Le nombre ci-dessous ne porte que sur les données examinées par cette recherche, et il peut donc y avoir eu d'autres utilisateurs.",
+            "Unsere Suche hat die Adresse und den Zeitraum verglichen, nicht aber den Quellport. Mehrere Personen können eine Adresse gleichzeitig benutzen. Die folgende Zahl betrifft nur die Daten, die diese Suche erfasst hat; es kann also weitere Nutzer gegeben haben.",
         ]));
         document.facts(&self.facts(language));
         for account in &self.accounts {
