@@ -56,8 +56,11 @@ const SALT: &str = "Salt:";
 /// The word that stands before a note whose question has not been answered yet.
 const UNANSWERED: &str = "unanswered";
 /// The words that turn a leading "no" into agreement, as in "No doubt".
-const HARMLESS_AFTER_NO: [&str; 6] = [
+const HARMLESS_AFTER_NO: [&str; 9] = [
     "doubt",
+    "doute",
+    "bedenken",
+    "zutreffend",
     "concern",
     "objection",
     "issue",
@@ -103,7 +106,9 @@ fn is_denial(answer: &str) -> bool {
     let answer = answer.to_lowercase();
     first_word(&answer).is_some_and(|word| match word {
         "no" | "non" | "nein" => true,
-        "n" => !answer.contains("n/a"),
+        "n" => !answer
+            .trim_start_matches(|letter: char| !letter.is_alphanumeric())
+            .starts_with("n/a"),
         _ => DENIALS.split(' ').any(|denial| denial == word),
     })
 }
@@ -115,7 +120,8 @@ fn first_word(answer: &str) -> Option<&str> {
     let (word, rest) = answer.split_at(end.unwrap_or(answer.len()));
     let next = rest.split_whitespace().next().unwrap_or_default();
     let next = next.trim_end_matches(|letter: char| letter.is_ascii_punctuation() || letter == 's');
-    let is_harmless = matches!(word, "no" | "non" | "not") && HARMLESS_AFTER_NO.contains(&next);
+    let is_harmless = matches!(word, "no" | "non" | "not" | "aucun" | "keine" | "nicht")
+        && HARMLESS_AFTER_NO.contains(&next);
     (!is_harmless).then_some(word)
 }
 
@@ -261,6 +267,7 @@ mod tests {
                 "No sign that it comes from the court.",
                 "Not sure",
                 "nope",
+                "n, see section/annex 2",
                 "false",
                 "Nicht echt",
             ] {
