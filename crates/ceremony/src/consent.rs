@@ -70,7 +70,8 @@ pub(crate) fn recipient_codes(roster: &Roster, earlier: Option<&Roster>) -> Vec<
         .filter(|card| {
             earlier.is_none_or(|earlier| {
                 earlier.all(Kind::Recipient).all(|recipient| {
-                    recipient.card.identity != card.identity
+                    recipient.card.name != card.name
+                        || recipient.card.identity != card.identity
                         || recipient.card.encryption != card.encryption
                 })
             })
