@@ -27,7 +27,7 @@ use crate::state::tables::sessions;
 /// deletion of a number whose end was reported at once.
 const DELAY_DAYS: u32 = 7;
 
-/// Returns the minute from which `max_days` counts for the record `one`, whose number ended in the
+/// Returns the minute from which `max_days` counts for the record `phone`, whose number ended in the
 /// minute `end`. That is later than `end` if the record itself or its replacement arrived late.
 ///
 /// # Security
@@ -49,16 +49,22 @@ pub(super) fn retention_start(
     Ok(end.max(arrived.minus(passed).minute()))
 }
 
-/// Returns whether a number that ended in the minute `end` was replaced by a record that arrived
-/// long after its date. Deleting that number counts against a daily budget.
+/// Returns whether the number of `phone`, which ended in the minute `end`, was replaced by a record
+/// that arrived long after its date. Deleting that number counts against a daily budget.
+///
+/// Records that arrive within a day of each other do not count, so that the budget does not keep the
+/// former numbers of an imported history beyond their retention.
 pub(super) fn has_backdated_replacement(
     store: &dyn ReadStore,
     history: &[NumberRecord],
+    phone: &NumberRecord,
     end: Minute,
 ) -> Result<bool, StoreError> {
     match find_replacement(history, end) {
-        Some(record) if has_feature(store, Feature::FirmBudgets)? => {
-            Ok(end.end().plus(DAY * DELAY_DAYS) < arrival_time(store, record)?)
+        Some(replacement) if has_feature(store, Feature::FirmBudgets)? => {
+            let arrived = arrival_time(store, replacement)?;
+            Ok(end.end().plus(DAY * DELAY_DAYS) < arrived
+                && arrival_time(store, phone)?.plus(DAY) < arrived)
         }
         _ => Ok(false),
     }

@@ -159,6 +159,9 @@ fn examine(
                 outermost.entry(phone.span.from).or_insert([place; 2])[1] = place;
             }
         }
+        // Once a record waits for the budget, the later ones wait too. Its replacement would
+        // otherwise be deleted first, and it would then look as if it had never been replaced.
+        let mut is_over_budget = false;
         for phone in &history {
             let place = (phone.period, phone.position);
             let end = phone.span.end.minute();
@@ -182,10 +185,10 @@ fn examine(
                     findings.again.push((start, place));
                     continue;
                 }
-                is_charged = backdated::has_backdated_replacement(store, &history, end)?;
+                is_charged = backdated::has_backdated_replacement(store, &history, phone, end)?;
             }
             let record = record_at(store, place)?.ok_or_else(|| corrupt(records(phone.period)))?;
-            let is_over_budget = is_charged
+            is_over_budget |= is_charged
                 && findings.replaced.len() >= budget
                 && !findings.replaced.contains(&subject);
             if is_over_budget || guard.keeps(&record)? {

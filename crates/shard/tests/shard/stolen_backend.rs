@@ -123,10 +123,27 @@ fn a_deletion_just_before_a_false_number_counts_against_the_budget() {
 #[test]
 fn numbers_that_backdated_ones_replace_are_deleted_within_a_daily_budget() {
     let victims = accounts(0..2200);
-    let mut world = established(&victims);
-    store_numbers(&mut world, &victims, ago(400));
-    let lost = [16, 18, 20, 22].map(|day| lost_on(&mut world, day, &victims));
-    assert_eq!(lost, [0, BUDGET, 2 * BUDGET, 2200]);
+    // A second false number ends the first, which could then be deleted before the real one.
+    for false_numbers in [&[400][..], &[400, 300]] {
+        let mut world = established(&victims);
+        for days in false_numbers {
+            store_numbers(&mut world, &victims, ago(*days));
+        }
+        let lost = [16, 18, 20, 22].map(|day| lost_on(&mut world, day, &victims));
+        assert_eq!(lost, [0, BUDGET, 2 * BUDGET, 2200], "{false_numbers:?}");
+    }
+}
+
+#[test]
+fn the_former_numbers_of_an_import_need_no_budget() {
+    let users = accounts(0..1200);
+    let mut world = ready();
+    store_numbers(&mut world, &users, ago(REAL));
+    store_numbers(&mut world, &users, ago(400));
+    assert_eq!(
+        [6, 8].map(|day| lost_on(&mut world, day, &users)),
+        [0, 1200]
+    );
 }
 
 #[test]
