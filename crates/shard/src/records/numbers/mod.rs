@@ -3,8 +3,8 @@
 //! Each key period has a table of its phone records, so that an account's numbers can be found
 //! without reading its IP records. A row has the number's tag, and its end if no later record shows
 //! that. The row with the empty key counts the others. If that count is below the period's number
-//! of phone records, some were stored before [`NUMBER_STATES`], and the table of subjects is read
-//! instead.
+//! of phone records, some were stored before [`Feature::NumberStates`], and the table of subjects
+//! is read instead.
 
 pub(crate) mod checks;
 pub(crate) mod endings;
