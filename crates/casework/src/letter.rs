@@ -4,6 +4,7 @@
 //! the state of the request and from what a clerk has stated.
 
 use bailiwick_answer::grounds::Grounds;
+use bailiwick_answer::heading::BLANK;
 use bailiwick_answer::impossibility::{Certificate, Impossibility};
 use bailiwick_answer::letter::{self, only_for_part};
 use bailiwick_answer::reply::{is_unsearchable, is_wrongly_entered};
@@ -18,9 +19,10 @@ use bailiwick_envelope::search::SearchGap;
 use bailiwick_policy::Policy;
 use bailiwick_policy::vocabulary::DataCategory;
 use bailiwick_service::failure::Failure;
-use bailiwick_types::{Name, Timestamp};
+use bailiwick_types::{Category, Name, Timestamp};
 
-use super::correspondence::OrderSaid;
+use super::correspondence::coverage::Coverage;
+use super::correspondence::{OrderSaid, scope_words};
 use crate::limits::RequestPolicies;
 use crate::profile::Profile;
 
@@ -66,8 +68,8 @@ pub struct Draft<'a> {
     pub order: &'a OrderSaid,
     /// The request, if the order was entered.
     pub view: Option<&'a RequestView>,
-    /// Whether the request covers only part of its order.
-    pub is_part: bool,
+    /// The part of the order that the request covers.
+    pub coverage: &'a Coverage,
     /// The records that the request could not look at, if it is a search.
     pub gaps: &'a [SearchGap],
     /// The writer's policies. A refusal states its limit if the request was entered under them.
@@ -86,6 +88,62 @@ impl Draft<'_> {
             .view
             .is_some_and(|view| view.state == RequestState::Refused && !is_unsearchable(view));
         found_nothing && !is_refused && self.reply.questions.is_empty() && !self.gaps.is_empty()
+    }
+
+    /// Returns whether the reply says that records do not exist, or that none were found.
+    fn denies_records(&self) -> bool {
+        let is_not_held =
+            self.reply.code == RefusalCode::DataNotHeld && self.reply.questions.is_empty();
+        is_not_held || self.is_incomplete_search()
+    }
+
+    /// Returns whether the reply must not speak of the whole order.
+    fn is_part(&self) -> bool {
+        self.view.is_some_and(was_answered) || self.coverage.is_part(self.denies_records())
+    }
+
+    /// Returns the sentences that say what the reply is about. Those of a refusal depend neither on
+    /// the records nor on the jurisdiction.
+    fn scope_sentences(&self) -> Vec<String> {
+        let is_part = self.is_part();
+        let denies_records = self.denies_records();
+        // If the request was answered, only the clerk knows which of its targets the reply is about.
+        let Some(view) = self
+            .view
+            .filter(|view| !was_answered(view) && (is_part || denies_records))
+        else {
+            return Vec::new();
+        };
+        let language = self.language;
+        let coverage = self.coverage;
+        let request = &view.request;
+        let is_search = request.purpose == Purpose::Search;
+        let mut sentences = vec![scope_words::name_targets(&coverage.targets, language)];
+        let has_looked =
+            view.state == RequestState::NoData || (is_search && view.state.is_disclosed());
+        if denies_records && has_looked {
+            sentences.push(scope_words::name_place(request.jurisdiction, language));
+            // The window of a search for a phone number is a time of storage, and not of use.
+            let line = request
+                .scope
+                .iter()
+                .find(|line| !is_search || line.categories.contains(&Category::Ip))
+                .filter(|_| coverage.is_narrowed || self.order.scope.is_none());
+            sentences.extend(line.map(|line| scope_words::name_period(line, language)));
+        }
+        let is_refusal = !denies_records && self.reply.questions.is_empty();
+        let remarks = [
+            (is_refusal, scope_words::NO_INFERENCE),
+            (is_part, scope_words::SAME_TARGETS),
+            (coverage.has_other_targets, scope_words::OTHER_TARGETS),
+        ];
+        sentences.extend(
+            remarks
+                .into_iter()
+                .filter(|(applies, _)| *applies)
+                .map(|(_, texts)| language.of(texts).to_owned()),
+        );
+        sentences
     }
 
     /// Collects the facts from which the reasons and the legal basis of a refusal are written.
@@ -113,7 +171,8 @@ impl Draft<'_> {
             certificate: entered
                 .or(self.order.instrument.as_ref())
                 .and_then(Certificate::of),
-            custody: self.view.map(|view| view.request.jurisdiction),
+            // Citing the law of the custody jurisdiction would reveal where the records are.
+            custody: None,
             rules: rules.collect(),
             limits: applied
                 .as_ref()
@@ -143,16 +202,35 @@ impl Draft<'_> {
             .and_then(|view| Reply::nobody_found(view, self.language))
             .is_some_and(|reply| reply == self.reply);
         let grounds = self.grounds();
+        let is_part = self.is_part();
+        let mut scope = self.scope_sentences();
         let letter = if self.is_incomplete_search() {
             letter::Letter::NotSearched(self.gaps.to_vec())
-        } else if found_nobody && !self.is_part {
+        } else if found_nobody && !is_part {
             letter::Letter::NobodyFound
         } else {
-            self.reply.letter(has_no_data || found_nobody, self.is_part)
+            self.reply.letter(has_no_data || found_nobody, is_part)
         };
+        let is_silent_about_part = matches!(
+            letter,
+            letter::Letter::Questions(_) | letter::Letter::NotSearched(_)
+        );
+        if is_part && is_silent_about_part {
+            scope.insert(0, only_for_part(self.language).to_owned());
+        }
+        let text = letter.write_with(&self.heading, &grounds, self.language);
+        let (mut body, ending) = split_after_body(&text);
+        // The last paragraph of a refusal says that nothing was disclosed on the whole order.
+        if self.coverage.has_unchecked_places && matches!(letter, letter::Letter::Refusal(_)) {
+            body = without_last_paragraph(body);
+        }
         LetterText {
             subject: letter.subject(self.language).to_owned(),
-            text: letter.write_with(&self.heading, &grounds, self.language),
+            text: if scope.is_empty() {
+                format!("{body}{ending}")
+            } else {
+                format!("{body}\n\n{}{ending}", scope.join(" "))
+            },
         }
     }
 
@@ -164,6 +242,8 @@ impl Draft<'_> {
             Some(state) if state.is_open() => Some(true),
             // A refused request may have records, whichever code its reviewers chose.
             Some(RequestState::Refused) => None,
+            // Another part of the order may have records.
+            _ if self.is_part() => None,
             _ => (self.reply.code == RefusalCode::DataNotHeld).then_some(false),
         }
     }
@@ -175,6 +255,8 @@ impl Draft<'_> {
         explanation: Option<&str>,
         is_preserved: bool,
     ) -> LetterText {
+        let is_part = self.is_part();
+        let scope = self.scope_sentences();
         let mut unsearched = None;
         if self.is_incomplete_search() {
             self.reply.code = RefusalCode::InsufficientInformation;
@@ -184,7 +266,8 @@ impl Draft<'_> {
         let explanation: Vec<&str> = explanation
             .into_iter()
             .chain(unsearched.as_deref())
-            .chain(self.is_part.then(|| only_for_part(self.language)))
+            .chain(is_part.then(|| only_for_part(self.language)))
+            .chain(scope.iter().map(String::as_str))
             .collect();
         let form = Impossibility {
             certificate,
@@ -205,7 +288,20 @@ impl Draft<'_> {
     }
 }
 
-/// Writes the letter or the form that a clerk asks for. `is_part` says that the request covers only part of its order.
+/// Returns a text without its last paragraph.
+fn without_last_paragraph(text: &str) -> &str {
+    text.trim_end()
+        .rsplit_once("\n\n")
+        .map_or(text, |(rest, _)| rest)
+}
+
+/// Splits a letter after its body. The rest is the closing phrase, the line for the signature, and the signatory.
+fn split_after_body(text: &str) -> (&str, &str) {
+    let signature = text.rfind(&BLANK.repeat(5)).unwrap_or(text.len());
+    text.split_at(without_last_paragraph(&text[..signature]).len())
+}
+
+/// Writes the letter or the form that a clerk asks for.
 ///
 /// # Errors
 /// [`Failure`] when the order and the request do not belong together, or there is nothing to tell the authority.
@@ -214,7 +310,7 @@ pub fn write(
     request: &LetterRequest,
     order: &OrderSaid,
     view: Option<&RequestView>,
-    is_part: bool,
+    coverage: &Coverage,
 ) -> Result<Letter, Failure> {
     if let Some(view) = view {
         order.check_is_of(view)?;
@@ -237,7 +333,7 @@ pub fn write(
         reply,
         order,
         view,
-        is_part,
+        coverage,
         gaps: &request.gaps,
         policies: &policies,
     };
@@ -385,6 +481,7 @@ mod tests {
     use bailiwick_types::{Digest, Role, Slot, SubjectPseudonym, Timestamp};
 
     use super::*;
+    use crate::correspondence::coverage::OtherParts;
 
     fn profile() -> Profile {
         let text = "name = \"intake-1\"\ntrust_domain = \"bailiwick.example\"\n\
@@ -400,7 +497,7 @@ mod tests {
         order: &OrderSaid,
         view: Option<&RequestView>,
     ) -> Result<String, Failure> {
-        super::write(profile, options, order, view, false).map(|letter| letter.text)
+        super::write(profile, options, order, view, &Coverage::default()).map(|letter| letter.text)
     }
 
     fn order() -> OrderSaid {
@@ -540,7 +637,7 @@ mod tests {
         refused.refusal = Some(RefusalCode::NotReachableUseMla);
         for view in [refused, view(RequestState::NoData)] {
             let about = |options: &LetterRequest| {
-                super::write(&profile(), options, &order(), Some(&view), true)
+                super::write(&profile(), options, &order(), Some(&view), &part())
                     .unwrap()
                     .text
             };
@@ -557,6 +654,97 @@ mod tests {
             form.explanation = Some("Konto: zoe.".to_owned());
             assert!(about(&form).contains("Konto: zoe. Das betrifft nur einen Teil"));
         }
+    }
+
+    /// Returns the coverage of a request for two of an order's accounts, beside an answered request.
+    fn part() -> Coverage {
+        Coverage {
+            targets: vec!["ada".to_owned(), "bob".to_owned()],
+            has_other_targets: true,
+            other_parts: OtherParts::Answerable,
+            ..Coverage::default()
+        }
+    }
+
+    fn text_about(view: &RequestView, options: &LetterRequest, coverage: &Coverage) -> String {
+        super::write(&profile(), options, &order(), Some(view), coverage)
+            .unwrap()
+            .text
+    }
+
+    #[test]
+    fn every_letter_about_a_part_names_its_targets() {
+        let mut refused = view(RequestState::Refused);
+        refused.refusal = Some(RefusalCode::Overbroad);
+        let mut search = view(RequestState::NoData);
+        search.request.purpose = Purpose::Search;
+        let line = &search.request.scope[0];
+        let gap = SearchGap::new(Category::Ip, GapCause::NoTokens, line.from, line.to);
+        let no_data = view(RequestState::NoData);
+        for view in [refused, search, no_data, incomplete([8, 27])] {
+            let is_search = view.request.purpose == Purpose::Search;
+            for language in Language::ALL {
+                for annex_iii in [false, true] {
+                    let options = LetterRequest {
+                        language: Some(language),
+                        annex_iii,
+                        gaps: is_search.then_some(gap).into_iter().collect(),
+                        ..LetterRequest::default()
+                    };
+                    let text = text_about(&view, &options, &part());
+                    for said in [
+                        ": ada, bob.",
+                        language.of(scope_words::OTHER_TARGETS),
+                        language.of(["part of your", "partie de votre", "Teil Ihrer"]),
+                    ] {
+                        assert!(text.contains(said), "{said}: {text}");
+                    }
+                    let closing =
+                        language.of([".\n\nYours", ".\n\nVeuillez agr", ".\n\nMit freund"]);
+                    let (_, rest) = text.split_once(": ada, bob.").unwrap();
+                    assert!(annex_iii || rest.contains(closing), "{text}");
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn a_refusal_is_the_same_wherever_the_records_are() {
+        let [german, american] = [("DE", 1), ("US", 7)].map(|(place, count)| {
+            let mut view = view(RequestState::Refused);
+            view.refusal = Some(RefusalCode::Overbroad);
+            view.request.jurisdiction = place.parse().unwrap();
+            view.selection.count = count;
+            text_about(&view, &LetterRequest::default(), &part())
+        });
+        assert_eq!(german, american);
+        assert!(german.contains("besagt nicht, ob oder wo"), "{german}");
+    }
+
+    #[test]
+    fn a_letter_denies_only_what_its_writer_can_know() {
+        let options = LetterRequest::default();
+        let beside_refusal = Coverage {
+            other_parts: OtherParts::Ended,
+            ..Coverage::default()
+        };
+        let text = text_about(&view(RequestState::NoData), &options, &beside_refusal);
+        let is_limited = text.contains("einem Teil Ihrer") && text.contains("aufbewahren: DE.");
+        assert!(is_limited, "{text}");
+
+        let mut refused = view(RequestState::Refused);
+        refused.refusal = Some(RefusalCode::Overbroad);
+        let checked = text_about(&refused, &options, &beside_refusal);
+        let unchecked = Coverage {
+            has_unchecked_places: true,
+            ..beside_refusal
+        };
+        let claim = "Auf diese Anordnung haben wir keine Daten herausgegeben.\n\n";
+        assert!(checked.contains(claim), "{checked}");
+        assert_eq!(
+            text_about(&refused, &options, &unchecked),
+            checked.replace(claim, "")
+        );
     }
 
     /// Records may exist that were stored before searching was supported, and that a search cannot
@@ -676,7 +864,7 @@ mod tests {
 
     #[test]
     fn an_incomplete_search_names_what_was_not_searched() {
-        use bailiwick_types::{Category, Minute};
+        use bailiwick_types::Minute;
 
         let gap = SearchGap::new(Category::Ip, GapCause::NoTokens, Minute(60), Minute(120));
         let mut search = view(RequestState::Delivered);
@@ -702,7 +890,7 @@ mod tests {
 
     #[test]
     fn a_search_that_could_examine_nothing_names_its_gaps() {
-        use bailiwick_types::{Category, Minute};
+        use bailiwick_types::Minute;
 
         let gap = SearchGap::new(Category::Ip, GapCause::NoTokens, Minute(60), Minute(120));
         let options = LetterRequest {
@@ -808,7 +996,7 @@ mod tests {
             reply: reply.or(Reply::about(view, language)).unwrap(),
             order: &order,
             view: Some(view),
-            is_part: false,
+            coverage: &Coverage::default(),
             gaps: &[],
             policies: &[&policy],
         };

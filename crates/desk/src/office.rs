@@ -16,11 +16,11 @@ use bailiwick_api::moment::Moment;
 use bailiwick_api::queue::{QueueEntry, Urgency};
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::correspondence::OrderSaid;
+use bailiwick_casework::correspondence::coverage::Coverage;
 use bailiwick_casework::letter::Draft;
 use bailiwick_casework::review::views;
 use bailiwick_client::intake::{Intake, read_request, scope_line};
 use bailiwick_client::office_queue::office_queue;
-use bailiwick_client::related::is_for_part;
 use bailiwick_client::search::search_gaps;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
 use bailiwick_policy::{ErrorCause, Policy, Register};
@@ -317,7 +317,9 @@ async fn write_letter(
         Problem::new(StatusCode::CONFLICT, "request", "no_letter", reason)
     })?;
     let places: Vec<Jurisdiction> = desk.custodies.keys().copied().collect();
-    let is_part = is_for_part(&desk.cluster, &view, &places).await?;
+    let custody = desk.custodies.get(&asked.jurisdiction);
+    let key = custody.map(|custody| &custody.pseudonyms);
+    let coverage = Coverage::find(&desk.cluster, &view, &order, key, &places).await?;
     let gaps = search_gaps(&desk.cluster, &view).await?;
     let policies: Vec<&Policy> = desk.policies.values().map(|file| &file.policy).collect();
     let draft = Draft {
@@ -326,7 +328,7 @@ async fn write_letter(
         reply,
         order: &order,
         view: Some(&view),
-        is_part,
+        coverage: &coverage,
         gaps: &gaps,
         policies: &policies,
     };

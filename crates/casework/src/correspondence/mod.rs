@@ -2,7 +2,9 @@
 //! supported format, and builds a letter heading from them and from the request.
 
 pub mod accounts;
+pub mod coverage;
 pub mod found;
+pub(crate) mod scope_words;
 
 use std::path::Path;
 
@@ -10,6 +12,7 @@ use bailiwick_answer::heading::BLANK;
 use bailiwick_answer::{Heading, Language};
 use bailiwick_api::request::RequestView;
 use bailiwick_intake::{Authority, Identifier, Mail, ReadError, Received};
+use bailiwick_policy::order::OrderScope;
 use bailiwick_policy::{Order, is_same_reference};
 use bailiwick_service::failure::{Failure, ForFile};
 use bailiwick_types::account::{escaped, named};
@@ -51,6 +54,10 @@ pub struct OrderSaid {
     /// The phone numbers and IP addresses that the order names. Empty unless the order's subjects
     /// are all accounted for here or in `accounts`.
     pub identifiers: Vec<String>,
+    /// All accounts, phone numbers and IP addresses that the order names.
+    pub targets: Vec<String>,
+    /// What the order asks for, if it is a valid order in Bailiwick's own format.
+    pub scope: Option<OrderScope>,
     /// The certificates that came with the order, if it asks for an encrypted answer.
     pub certificates: Option<Vec<Vec<u8>>>,
 }
@@ -100,6 +107,8 @@ impl OrderSaid {
             issued_at: entered.issued_at.or(said.issued_at),
             offence: said.offence.clone().or(entered.offence),
             validated_by: said.validated_by.clone().or(entered.validated_by),
+            targets: entered.targets,
+            scope: entered.scope,
             ..said
         }
     }
@@ -115,6 +124,7 @@ impl OrderSaid {
         let people = || order.parts.iter().flat_map(|part| &part.identifiers);
         let accounts: Option<Vec<_>> = people().map(account).collect();
         let identifiers: Option<Vec<_>> = people().map(number_or_address).collect();
+        let targets = people().filter_map(|person| account(person).or(number_or_address(person)));
         Self {
             authority: issuing.name.clone(),
             address: issuing
@@ -135,6 +145,8 @@ impl OrderSaid {
             enforcing_reference: reference(order.enforcing.as_ref()),
             accounts: distinct(accounts.unwrap_or_default()),
             identifiers: distinct(identifiers.unwrap_or_default()),
+            targets: distinct(targets.collect()),
+            scope: None,
             certificates: order.encryption.clone().map(|asked| asked.certificates),
         }
     }
@@ -162,6 +174,10 @@ impl OrderSaid {
             validating_reference: None,
             enforcing_authority: None,
             enforcing_reference: None,
+            targets: distinct(subjects.clone().map(str::to_owned).collect()),
+            scope: Order::parse(&order.to_string())
+                .ok()
+                .map(|valid| valid.scope),
             accounts: distinct(
                 subjects
                     .filter_map(|subject| named(subject).ok())
@@ -347,6 +363,10 @@ issuing = { kind = "court", date = 2026-12-21, address = "Rue Exemple 1, Liège"
         assert_eq!(said.authority.as_deref(), Some("amtsgericht-berlin"));
         assert_eq!(said.language, Some(Language::German));
         assert_eq!(said.accounts, ["account-4711"]);
-        assert_eq!(read(order), said);
+        let valid = OrderSaid {
+            scope: None,
+            ..read(order)
+        };
+        assert_eq!(valid, said);
     }
 }

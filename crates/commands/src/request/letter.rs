@@ -6,10 +6,11 @@ use std::path::PathBuf;
 
 use bailiwick_answer::{Language, pdf};
 use bailiwick_casework::correspondence::OrderSaid;
+use bailiwick_casework::correspondence::coverage::Coverage;
 use bailiwick_casework::files::write_new;
 use bailiwick_casework::letter::{Letter, LetterRequest, write};
+use bailiwick_casework::profile::pseudonym_key;
 use bailiwick_client::named::RequestName;
-use bailiwick_client::related::is_for_part;
 use bailiwick_client::search::search_gaps;
 use bailiwick_service::failure::{Failure, OrFail};
 use bailiwick_types::Jurisdiction;
@@ -95,11 +96,14 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
         None => None,
     };
     let places: Vec<Jurisdiction> = caller.profile.keyed_jurisdictions().collect();
-    let is_part = match &view {
-        Some(view) => is_for_part(&caller.cluster, view, &places)
-            .await
-            .or_fail("could not find out whether the letter is about the whole order")?,
-        None => false,
+    let coverage = match &view {
+        Some(view) => {
+            let key = pseudonym_key(&caller.profile, view.request.jurisdiction).ok();
+            Coverage::find(&caller.cluster, view, &order, key.as_ref(), &places)
+                .await
+                .or_fail("could not find out whether the letter is about the whole order")?
+        }
+        None => Coverage::default(),
     };
     let mut request = options.request()?;
     if let Some(view) = &view {
@@ -108,7 +112,7 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
             .or_fail("could not find out which records the search covered")?;
     }
     let Letter { text, warnings } =
-        write(&caller.profile, &request, &order, view.as_ref(), is_part)?;
+        write(&caller.profile, &request, &order, view.as_ref(), &coverage)?;
     for warning in warnings {
         output::note(warning);
     }

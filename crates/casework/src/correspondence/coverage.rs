@@ -1,0 +1,310 @@
+//! Finds out how much of its order a request covers, so that a letter about the request says nothing about the rest.
+//!
+//! The targets of a request come from its scope, and never from the records that it selected. Naming only the accounts
+//! with records would tell an authority what a refusal withholds.
+
+use bailiwick_answer::heading::BLANK;
+use bailiwick_api::request::{FindNamed, RequestState, RequestView};
+use bailiwick_client::intake::read_request;
+use bailiwick_client::related::was_answered;
+use bailiwick_client::{CallFailure, Cluster, SendError, calls};
+use bailiwick_envelope::request::{Purpose, ScopeLine};
+use bailiwick_policy::is_same_reference;
+use bailiwick_policy::order::OrderScope;
+use bailiwick_threshold::{Identifier, PseudonymKey, named_pseudonym};
+use bailiwick_types::account::{named, plain, unmarked};
+use bailiwick_types::{Category, Jurisdiction, RejectionCode, ShardId, SubjectPseudonym};
+
+use super::OrderSaid;
+use super::accounts::subjects;
+
+/// The part of an order that a request covers. The default stands for an order that was never entered.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Coverage {
+    /// The accounts, phone numbers and IP addresses of the request, as the order names them. It is empty if they are
+    /// not known, and ends in a blank if only some are.
+    pub targets: Vec<String>,
+    /// Whether the order has targets that the request leaves out.
+    pub has_other_targets: bool,
+    /// Whether the request leaves out a kind of record or some of the order's period.
+    pub is_narrowed: bool,
+    /// The other requests for the same order.
+    pub other_parts: OtherParts,
+    /// Whether the cluster has a jurisdiction whose requests the writer cannot see.
+    pub has_unchecked_places: bool,
+}
+
+/// What the other requests for an order mean for a letter. A later variant restricts the letter more.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum OtherParts {
+    /// There are none, or only earlier versions of this request.
+    #[default]
+    Absent,
+    /// They disclosed nothing, but concerned other records, which may exist.
+    Ended,
+    /// One of them was answered, or still may be.
+    Answerable,
+}
+
+impl Coverage {
+    /// Compares a request with its order and with the order's other requests in `places`. `key` is the pseudonym key
+    /// of the request's jurisdiction.
+    ///
+    /// Requests are matched by their authority and file number. An order that no officer has signed has another digest
+    /// in each jurisdiction.
+    ///
+    /// # Errors
+    /// Returns [`CallFailure`] if one of `places` does not answer.
+    pub async fn find(
+        cluster: &Cluster,
+        view: &RequestView,
+        order: &OrderSaid,
+        key: Option<&PseudonymKey>,
+        places: &[Jurisdiction],
+    ) -> Result<Self, CallFailure> {
+        let mut coverage = Self::within_order(view, order, key);
+        let request = &view.request;
+        let jurisdictions = cluster.describe().await?.jurisdictions();
+        for jurisdiction in jurisdictions {
+            if !places.contains(&jurisdiction) {
+                coverage.has_unchecked_places = true;
+                continue;
+            }
+            let shard = ShardId::home(jurisdiction);
+            let name = request.reference.clone();
+            let find = FindNamed { shard, name };
+            let list = match cluster.send(shard, calls::FIND_NAMED, &find).await {
+                Ok(list) => list,
+                Err(error) if is_out_of_reach(&error) => {
+                    coverage.has_unchecked_places = true;
+                    continue;
+                }
+                Err(error) => return Err(error.into()),
+            };
+            coverage.has_unchecked_places |= list.more;
+            for summary in list.requests {
+                if summary.id != view.id
+                    && summary.authority == request.authority
+                    && is_same_reference(&summary.reference, &request.reference)
+                {
+                    let other = read_request(cluster, jurisdiction, summary.id).await?;
+                    coverage.other_parts = coverage.other_parts.max(classify(view, &other));
+                }
+            }
+        }
+        Ok(coverage)
+    }
+
+    /// Compares a request with its order alone.
+    fn within_order(view: &RequestView, order: &OrderSaid, key: Option<&PseudonymKey>) -> Self {
+        let request = &view.request;
+        let is_search = request.purpose == Purpose::Search;
+        let is_narrowed = order.scope.as_ref().is_some_and(|scope| {
+            request
+                .scope
+                .iter()
+                .any(|line| is_narrower(line, scope, is_search))
+        });
+        let mut unnamed = subjects(view);
+        let Some(key) = key else {
+            return Self {
+                has_other_targets: unnamed.len() < order.targets.len(),
+                is_narrowed,
+                ..Self::default()
+            };
+        };
+        let mut targets = Vec::new();
+        let mut omitted = Vec::new();
+        for target in &order.targets {
+            let before = unnamed.len();
+            for pseudonym in pseudonyms(key, target) {
+                unnamed.remove(&pseudonym);
+            }
+            if unnamed.len() < before {
+                targets.push(unmarked(plain(target)).to_owned());
+            } else {
+                omitted.push(target);
+            }
+        }
+        // The request that follows a search names the accounts that were found, and not what was searched for.
+        if !is_search && !unnamed.is_empty() {
+            let (identifiers, accounts): (Vec<&String>, Vec<&String>) = omitted
+                .iter()
+                .copied()
+                .partition(|target| Identifier::parse(target).is_some());
+            if identifiers.len() == 1 {
+                targets.push(identifiers[0].clone());
+            } else if !targets.is_empty() {
+                targets.push(BLANK.to_owned());
+            }
+            if identifiers.len() <= unnamed.len() {
+                omitted = accounts;
+            }
+        }
+        Self {
+            targets,
+            has_other_targets: !omitted.is_empty(),
+            is_narrowed,
+            ..Self::default()
+        }
+    }
+
+    /// Returns whether a letter must not speak of the whole order. A letter that `denies_records` is also wrong about
+    /// records that were refused or not asked for.
+    pub fn is_part(&self, denies_records: bool) -> bool {
+        let omits_records = self.is_narrowed || self.other_parts == OtherParts::Ended;
+        self.has_other_targets
+            || self.other_parts == OtherParts::Answerable
+            || (denies_records && omits_records)
+    }
+}
+
+/// Returns whether a jurisdiction will never list its requests to this caller, so that trying again would not help.
+fn is_out_of_reach(error: &SendError) -> bool {
+    matches!(
+        error,
+        SendError::TooOld(_) | SendError::Failed(CallFailure::NotAuthorised(_))
+    ) || error.rejection_code() == Some(&RejectionCode::NotEnrolled)
+}
+
+/// Returns the pseudonyms under which a request can name a target of an order.
+fn pseudonyms(key: &PseudonymKey, target: &str) -> Vec<SubjectPseudonym> {
+    match Identifier::parse(target) {
+        Some(identifier) => vec![identifier.pseudonym(key)],
+        None => named(target)
+            .unwrap_or_default()
+            .iter()
+            .map(|name| named_pseudonym(key, name))
+            .collect(),
+    }
+}
+
+/// Returns whether a line of a request asks for less than the order. A search opens no kind of record, and the window
+/// of a search for a phone number does not come from the order.
+fn is_narrower(line: &ScopeLine, order: &OrderScope, is_search: bool) -> bool {
+    let omits_kind = order
+        .kinds
+        .iter()
+        .any(|kind| !line.categories.contains(kind));
+    let (from, to) = order.minutes();
+    let omits_time = !order.is_current && (line.from > from || line.to < to);
+    if is_search {
+        omits_time && line.categories.contains(&Category::Ip)
+    } else {
+        omits_kind || omits_time
+    }
+}
+
+/// Says what another request for the same order means for a letter about `view`.
+fn classify(view: &RequestView, other: &RequestView) -> OtherParts {
+    if was_answered(other) || other.state.is_open() {
+        return OtherParts::Answerable;
+    }
+    let is_void = matches!(
+        other.state,
+        RequestState::Withdrawn | RequestState::Recalled
+    );
+    let is_search = |view: &RequestView| view.request.purpose == Purpose::Search;
+    let has_other_subjects =
+        is_search(view) == is_search(other) && !subjects(other).is_subset(&subjects(view));
+    let is_elsewhere = other.request.jurisdiction != view.request.jurisdiction;
+    if !is_void && (is_elsewhere || has_other_subjects) {
+        OtherParts::Ended
+    } else {
+        OtherParts::Absent
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_testkit::views::view_about;
+
+    use super::*;
+    use crate::entry::tests::ORDER;
+
+    const NUMBER: &str = "+491713920077";
+
+    fn key() -> PseudonymKey {
+        PseudonymKey::new(1, [1; 32])
+    }
+
+    fn request_for(targets: &[&str]) -> RequestView {
+        let subjects: Vec<SubjectPseudonym> = targets
+            .iter()
+            .flat_map(|target| pseudonyms(&key(), target))
+            .collect();
+        view_about(&subjects)
+    }
+
+    fn compare(view: &RequestView, ordered: &[&str]) -> Coverage {
+        let order = OrderSaid {
+            targets: ordered.iter().map(|target| (*target).to_owned()).collect(),
+            ..OrderSaid::default()
+        };
+        Coverage::within_order(view, &order, Some(&key()))
+    }
+
+    #[test]
+    fn a_request_covers_the_targets_in_its_scope() {
+        for (requested, ordered, targets, has_others) in [
+            (&["ada", "bob"][..], &["ada", "bob"][..], "ada bob", false),
+            (&["bob"], &["ada", "bob"], "bob", true),
+            (
+                &["ada", "found"],
+                &["ada", NUMBER],
+                "ada +491713920077",
+                false,
+            ),
+            (&["ada"], &["ada", NUMBER], "ada", true),
+            (&["found"], &[NUMBER, "192.0.2.1"], "", true),
+            (&["ada"], &[], "", false),
+        ] {
+            let coverage = compare(&request_for(requested), ordered);
+            assert_eq!(coverage.targets.join(" "), targets);
+            assert_eq!(coverage.is_part(false), has_others, "{requested:?}");
+        }
+        let mut search = request_for(&[NUMBER]);
+        search.request.purpose = Purpose::Search;
+        let coverage = compare(&search, &["ada", NUMBER]);
+        assert!(coverage.targets == [NUMBER] && coverage.has_other_targets);
+    }
+
+    #[test]
+    fn a_shorter_period_cannot_deny_the_records_of_the_whole_order() {
+        let order = OrderSaid::of_kept(ORDER, []);
+        let mut view = request_for(&["account-4711"]);
+        let (from, to) = order.scope.as_ref().expect("a valid order").minutes();
+        for (omitted_minutes, is_part) in [(0, false), (1, true)] {
+            let line = &mut view.request.scope[0];
+            (line.from, line.to) = (from, to);
+            line.to.0 -= omitted_minutes;
+            let coverage = Coverage::within_order(&view, &order, Some(&key()));
+            assert_eq!(coverage.is_part(true), is_part);
+            assert!(!coverage.is_part(false));
+        }
+    }
+
+    #[test]
+    fn other_requests_count_unless_they_are_earlier_versions() {
+        use RequestState::{Delivered, InReview, Refused, Withdrawn};
+
+        let view = request_for(&["ada"]);
+        for (place, account, state, expected) in [
+            ("FR", "ada", Delivered, OtherParts::Answerable),
+            ("FR", "ada", InReview, OtherParts::Answerable),
+            ("FR", "ada", Refused, OtherParts::Ended),
+            ("FR", "ada", Withdrawn, OtherParts::Absent),
+            ("DE", "bob", Refused, OtherParts::Ended),
+            ("DE", "ada", Refused, OtherParts::Absent),
+        ] {
+            let mut other = request_for(&[account]);
+            other.request.jurisdiction = place.parse().expect("a state");
+            other.state = state;
+            assert_eq!(
+                classify(&view, &other),
+                expected,
+                "{place} {account} {state}"
+            );
+        }
+    }
+}
