@@ -8,6 +8,7 @@
 //! entered_before  recognising an order that was entered already
 //! search, found   orders that name a phone number or an IP address
 //! custody         choosing the jurisdictions that have records of an account
+//! lookup          the desk's reply on which accounts have records
 //! review          requests under review, as reviewers and clerks see them
 //! holds           preserving records from deletion
 //! erasure         erasing a user's records at their request
@@ -34,6 +35,7 @@ pub mod holds;
 pub mod keys;
 pub mod letter;
 mod limits;
+pub mod lookup;
 pub mod order_file;
 pub mod profile;
 pub mod register;

@@ -10,7 +10,7 @@ use bailiwick_answer::reply::is_wrongly_entered;
 use bailiwick_answer::{Heading, Reply};
 use bailiwick_api::desk::{
     AskedHoldings, EnteredRequest, LetterKind, LetterPart, LetterText, Nothing, OfJurisdiction,
-    OfRequest, OfficeDetail, RecordPlaces, Task, TaskKind, TaskList,
+    OfRequest, OfficeDetail, Task, TaskKind, TaskList,
 };
 use bailiwick_api::moment::Moment;
 use bailiwick_api::queue::{QueueEntry, Urgency};
@@ -18,6 +18,7 @@ use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::correspondence::OrderSaid;
 use bailiwick_casework::correspondence::coverage::Coverage;
 use bailiwick_casework::letter::Draft;
+use bailiwick_casework::lookup::{LookupReply, Spellings};
 use bailiwick_casework::review::views;
 use bailiwick_client::intake::{Intake, read_request, scope_line};
 use bailiwick_client::office_queue::office_queue;
@@ -28,7 +29,6 @@ use bailiwick_service::access::Post;
 use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_threshold::named_pseudonym;
-use bailiwick_types::account;
 use bailiwick_types::limits::{SCOPE_LINES, TEXT_BYTES};
 use bailiwick_types::{Jurisdiction, Name, Timestamp};
 
@@ -376,10 +376,14 @@ pub(super) async fn holdings(
     desk: Call<Desk>,
     asked: OfJurisdiction,
     ask: AskedHoldings,
-) -> Result<RecordPlaces, Problem> {
+) -> Result<LookupReply, Problem> {
     let jurisdiction = asked.jurisdiction;
     desk.home_shard(jurisdiction).await?;
-    let lines = desk.lines(jurisdiction, &ask)?;
+    let spellings = Spellings::new(&ask.accounts).map_err(|error| {
+        Problem::input("accounts", error.code(), &error.to_string())
+            .because(ErrorCause::from(error))
+    })?;
+    let lines = desk.lines(jurisdiction, &ask, &spellings)?;
     let looked = Intake::new(desk.cluster.clone())
         .accounts_with_records(
             jurisdiction,
@@ -387,18 +391,9 @@ pub(super) async fn holdings(
             &attributed(&ask.reference, &desk.caller.id),
         )
         .await;
-    let only = |is_so: bool| {
-        if is_so {
-            vec![jurisdiction]
-        } else {
-            Vec::new()
-        }
-    };
-    let found = looked.map(|accounts| !accounts.is_empty());
-    Ok(RecordPlaces {
-        found: only(matches!(found, Ok(true))),
-        empty: only(matches!(found, Ok(false))),
-        unknown: only(found.is_err()),
+    Ok(match looked {
+        Ok(found) => spellings.reply(jurisdiction, &found),
+        Err(_) => LookupReply::unknown(jurisdiction),
     })
 }
 
@@ -409,6 +404,7 @@ impl Desk {
         &self,
         jurisdiction: Jurisdiction,
         ask: &AskedHoldings,
+        spellings: &Spellings,
     ) -> Result<Vec<ScopeLine>, Problem> {
         let custody = self.custody(jurisdiction)?;
         if ask.kinds.is_empty() {
@@ -422,25 +418,15 @@ impl Desk {
             let reason = "outside 1 to 1,024 bytes";
             return Err(Problem::input("reference", "length", reason));
         }
-        let named = ask
-            .accounts
-            .iter()
-            .map(|account| account::named(account))
-            .collect::<Result<Vec<_>, _>>()
-            .map_err(|error| {
-                Problem::input("accounts", error.code(), &error.to_string())
-                    .because(ErrorCause::from(error))
-            })?
-            .concat();
-        if !(1..=SCOPE_LINES).contains(&named.len()) {
+        if !(1..=SCOPE_LINES).contains(&spellings.ids().count()) {
             return Err(Problem::input("accounts", "length", "outside 1 to 256")
                 .because(ErrorCause::AccountCount));
         }
-        let line = |account: &String| {
+        let line = |account: &str| {
             let subject = named_pseudonym(&custody.pseudonyms, account);
             scope_line(subject, ask.kinds.clone(), ask.from.0, ask.to.0)
         };
-        Ok(named.iter().map(line).collect())
+        Ok(spellings.ids().map(line).collect())
     }
 }
 

@@ -292,6 +292,19 @@ pub fn enter<'a>(
         let as_written = options.accounts_as_written;
         let custodies =
             custodies(&caller.profile, &caller.cluster, named, asked, as_written).await?;
+        if let Some(holdings) = custodies
+            .holdings
+            .as_ref()
+            .filter(|holdings| !holdings.found().is_empty())
+        {
+            for (index, account) in asked.accounts.iter().enumerate() {
+                if !holdings.has_records(index) {
+                    output::note(&format!(
+                        "no such records were found for the account {account}: compare its spelling with the original"
+                    ));
+                }
+            }
+        }
         for custody in &custodies.codes {
             let entered = prepare(&caller.profile, *custody, options)?;
             let files = &options.attachments;

@@ -12,14 +12,15 @@ use bailiwick_api::cases::{ReadRequests, WantedRequests};
 use bailiwick_api::desk::{
     AskedFound, AskedHoldings, AssessmentDetail, EnterFound, EnterRequest, EnteredRequest, FoundBy,
     FoundPeople, HoldDetail, LetterPart, LetterText, Nothing, OfJurisdiction, OfRequest,
-    OfficeDetail, OrderPackage, PanelDetail, PersonFound, PlaceHold, PolicyText, RecordPlaces,
-    RequestDetail, SignedObject, SignerDetail, Task, TaskKind, TaskList, ToSign, Withdrawal,
+    OfficeDetail, OrderPackage, PanelDetail, PersonFound, PlaceHold, PolicyText, RequestDetail,
+    SignedObject, SignerDetail, Task, TaskKind, TaskList, ToSign, Withdrawal,
 };
 use bailiwick_api::edge::{ErrorBody, FieldError};
 use bailiwick_api::objection::{ObjectionList, OpenedObjection};
 use bailiwick_api::packages::{PackageLine, PackageList, ToOpen};
 use bailiwick_casework::entry::read_package;
 use bailiwick_casework::found::FoundFile;
+use bailiwick_casework::lookup::{LookupReply, Spellings};
 use bailiwick_casework::order_summary;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::panel::PanelDecision;
@@ -35,6 +36,9 @@ use super::inbox::Inbox;
 use super::name;
 
 const POLICY: &str = include_str!("../../../../config/policies/EU.toml");
+
+/// The accounts that have no records. All others have some in Germany.
+const WITHOUT_RECORDS: [&str; 1] = ["misspelt"];
 
 /// A request whose records are ready to be opened.
 const DISCLOSED: RequestId = RequestId([2; 32]);
@@ -237,24 +241,19 @@ async fn look(
     State(desk): State<Arc<Desk>>,
     Path(of): Path<OfJurisdiction>,
     Json(asked): Json<AskedHoldings>,
-) -> Json<RecordPlaces> {
+) -> Json<LookupReply> {
     desk.looked
         .lock()
         .expect("unpoisoned")
         .push(asked.reference);
-    let only = |is_so: bool| {
-        if is_so {
-            vec![of.jurisdiction]
-        } else {
-            Vec::new()
-        }
-    };
-    let has_records = of.jurisdiction == germany();
-    Json(RecordPlaces {
-        found: only(has_records),
-        empty: only(!has_records),
-        unknown: Vec::new(),
-    })
+    let spellings = Spellings::new(&asked.accounts).expect("accounts");
+    let found = spellings
+        .ids()
+        .enumerate()
+        .filter(|(_, id)| of.jurisdiction == germany() && !WITHOUT_RECORDS.contains(id))
+        .map(|(index, _)| index)
+        .collect();
+    Json(spellings.reply(of.jurisdiction, &found))
 }
 
 async fn enter(

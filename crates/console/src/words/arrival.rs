@@ -232,3 +232,23 @@ pub(crate) const ACCOUNT_OR_NUMBER: Text = [
     "{typed} est-il un identifiant de compte ? Saisissez-le alors entre guillemets droits. S'il s'agit d'un numéro de téléphone ou d'une adresse IP, vérifiez les chiffres, et faites précéder un numéro de + et de l'indicatif du pays.",
     "Ist {typed} eine Kontokennung? Dann setzen Sie sie in gerade Anführungszeichen. Falls es eine Telefonnummer oder IP-Adresse ist, prüfen Sie die Ziffern, und beginnen Sie eine Nummer mit + und der Ländervorwahl.",
 ];
+pub(crate) const HAS_RECORDS: Text = [
+    "{target} has records in {places}.",
+    "Données trouvées pour {target} : {places}.",
+    "Zu {target} gibt es Datensätze in {places}.",
+];
+pub(crate) const HAS_NO_RECORDS: Text = [
+    "{target} has no such records. Compare its spelling with the original, including capital letters.",
+    "Aucune donnée de ce type pour {target}. Comparez son orthographe à l'original, majuscules comprises.",
+    "Zu {target} gibt es keine solchen Datensätze. Vergleichen Sie die Schreibweise mit dem Original, auch die Großschreibung.",
+];
+pub(crate) const MAY_HAVE_RECORDS: Text = [
+    "{target} may have records in {places}, where it could not be checked.",
+    "Il peut y avoir des données pour {target} là où la vérification a échoué : {places}.",
+    "Zu {target} kann es Datensätze in {places} geben. Dort ließ sich das nicht prüfen.",
+];
+pub(crate) const NEEDS_SEARCH: Text = [
+    "{target} needs a search.",
+    "{target} nécessite une recherche.",
+    "{target} erfordert eine Suche.",
+];

@@ -104,7 +104,7 @@ pub(super) async fn load(visit: &Visit, id: Digest) -> Result<Arc<OrderDraft>, P
         .map(|field| (field.name.clone(), field.value.clone()))
         .collect();
     if typed != draft.typed {
-        draft.places = None;
+        draft.lookup = None;
     }
     draft.typed = typed;
     draft.arrival = Some(kept);

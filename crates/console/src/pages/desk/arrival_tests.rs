@@ -500,3 +500,31 @@ async fn an_order_in_a_text_file_is_shown_in_the_usual_encodings() {
         assert_eq!(frame.text.contains(text), is_text, "{}", frame.text);
     }
 }
+
+#[tokio::test]
+async fn the_page_says_for_each_target_whether_it_has_records() {
+    let subjects = ("scope.subjects", "ada\nmisspelt");
+    let with_number = ("scope.subjects", "ada\nmisspelt\n+491713920077");
+    for more in [
+        &[subjects][..],
+        &[with_number],
+        &[with_number, ("aim", "preserve")],
+    ] {
+        let desk = desk("accepts_call_backs = true");
+        let world = World::at(&desk);
+        let mila = world.cookie();
+        let (order, _) = dropped(&world, &[SCAN], &mila).await;
+        let page = type_in(&world, &order, more, &mila).await;
+        assert_says(
+            &page,
+            &["ada has records in DE.", "misspelt has no such records."],
+        );
+        assert_eq!(
+            page.text.contains("+491713920077 needs a search."),
+            more[0] == with_number
+        );
+        // Each of the two jurisdictions is asked once, however often the page is loaded.
+        world.get(&order, &mila).await;
+        assert_eq!(desk.looked.lock().expect("unpoisoned").len(), 2);
+    }
+}

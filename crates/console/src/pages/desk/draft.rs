@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use bailiwick_api::desk::{ArrivalDetail, OfHold, OfRequest, OrderPackage, RecordPlaces};
+use bailiwick_api::desk::{ArrivalDetail, OfHold, OfRequest, OrderPackage};
 use bailiwick_envelope::order::{FILES_BYTES, attachments_digest};
 use bailiwick_envelope::sha256;
 use bailiwick_intake::{Aim, Draft, Input, Missing, ReadError, Received, input};
@@ -12,6 +12,7 @@ use bailiwick_policy::{Order, OrderRefusal};
 use bailiwick_types::{Digest, Jurisdiction, Name};
 
 use super::lists::Lists;
+use super::lookup::Lookup;
 use super::preservation;
 use super::targets::{SUBJECTS, TypedTarget};
 
@@ -53,7 +54,7 @@ pub(crate) struct OrderDraft {
     /// The hold that this order follows, if it was uploaded on that hold's page.
     pub(super) follows: Option<OfHold>,
     /// The jurisdictions in which the accounts have records, once they have been looked up.
-    pub(super) places: Option<RecordPlaces>,
+    pub(super) lookup: Option<Lookup>,
     /// The results of searches for the order's phone numbers and IP addresses: each jurisdiction
     /// with the text of its result file.
     pub(super) found: Arc<Vec<(Jurisdiction, String)>>,

@@ -20,8 +20,8 @@ use super::arrival;
 use super::draft::OrderDraft;
 use super::fields::{Choice, Field, local};
 use super::found::{SearchResults, about_found, choices};
+use super::lookup::place_lines;
 use super::office::holds::link_entered;
-use super::order::place_lines;
 use crate::page_error::PageError;
 use crate::pages::case::facts::describe_selection;
 use crate::pages::standing::{Reader, RequestStatus};
@@ -470,7 +470,7 @@ fn success_result(visit: &Visit, detail: &RequestDetail) -> EntryResult {
     let places = detail
         .records
         .as_ref()
-        .map(|places| place_lines(visit.language, Some(places)));
+        .map(|places| place_lines(visit.language, places));
     let first = [
         format!("{}: {records}", visit.say(case::FOUND)),
         format!("{}: {}", state.name, state.meaning),

@@ -21,6 +21,7 @@ mod find_order;
 mod found;
 mod letter;
 mod lists;
+mod lookup;
 mod objections;
 pub(crate) mod office;
 mod order;

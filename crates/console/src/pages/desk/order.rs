@@ -6,8 +6,7 @@ use askama::Template;
 use axum::http::StatusCode;
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::{IntoResponse, Redirect, Response};
-use bailiwick_answer::Language;
-use bailiwick_api::desk::{AskedHoldings, OfficeDetail, OrderSummary, RecordPlaces};
+use bailiwick_api::desk::{AskedHoldings, OfficeDetail, OrderSummary};
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_intake::input;
 use bailiwick_policy::vocabulary::Priority;
@@ -15,19 +14,20 @@ use bailiwick_policy::{Order, is_same_reference};
 use bailiwick_service::clock;
 use bailiwick_signature::{TrustedCertificates, find_signed};
 use bailiwick_types::{Digest, Jurisdiction, Name};
-use futures::future::join_all;
 
 use super::arrival;
 use super::draft::{AIM, DraftStatus, OrderDraft, ReplacedRequest};
 use super::entry::{EntryForm, EntryKind, entry_form};
 use super::fields::{Field, OrderForm};
 use super::found::{self, SearchResults};
+use super::lookup::Lookup;
+use super::preservation;
 use super::rules::{self, RuleTrial};
 use super::said;
 use crate::moments;
 use crate::page_error::PageError;
 use crate::pages::case::facts::{Fact, Value, instant};
-use crate::pages::{Shell, jurisdiction_sentence, page};
+use crate::pages::{Shell, page};
 use crate::visit::{Fields, PathParameters, Visit};
 use crate::words::errors::{self, Explanation};
 use crate::words::reasons::LocalisedReason;
@@ -181,21 +181,28 @@ pub(crate) async fn show(
     let (places, entry) = match order {
         Some(order) => {
             let office: OfficeDetail = visit.get("/v1/office").await?;
-            let places = match search.is_empty() {
-                true => Some(places(&visit, &office, id, &draft, order).await),
-                // The order's accounts are unknown or known only by pseudonym, so their records
-                // cannot be looked up.
-                false => None,
-            };
-            let entering = match &places {
-                Some(places) => EntryKind::Accounts(places),
-                None if people.is_empty() => EntryKind::Search(&search),
-                None => EntryKind::Found(&people),
+            let lookup = Lookup::for_order(&visit, &office, id, &draft, lookup_for(order)).await;
+            let places = lookup.places();
+            let entering = if search.is_empty() {
+                EntryKind::Accounts(&places)
+            } else if people.is_empty() {
+                EntryKind::Search(&search)
+            } else {
+                EntryKind::Found(&people)
             };
             let entry = entry_form(visit.language, &draft, order, &office, &entering);
-            (places, Some(entry))
+            let mut lines = lookup.lines(visit.language, &order.scope.subjects, !people.is_empty());
+            lines.extend(found::lines(visit.language, &people));
+            (lines, Some(entry))
         }
-        None => (None, None),
+        None if draft.is_preservation() && problems.is_empty() => {
+            let office: OfficeDetail = visit.get("/v1/office").await?;
+            let ask = preservation::lookup_for(&stand.filled)?;
+            let targets = ask.accounts.clone();
+            let lookup = Lookup::for_order(&visit, &office, id, &draft, ask).await;
+            (lookup.lines(visit.language, &targets, false), None)
+        }
+        None => (Vec::new(), None),
     };
     let facts = said::facts(&visit, &draft, &stand);
     let would_fail = rules
@@ -244,13 +251,7 @@ pub(crate) async fn show(
             .filter_map(|target| target.explanation(visit.language))
             .collect(),
         rules,
-        places: if people.is_empty() && !search.is_empty() {
-            Vec::new()
-        } else if people.is_empty() {
-            place_lines(visit.language, places.as_ref())
-        } else {
-            found::lines(visit.language, &people)
-        },
+        places,
         remarks: said::remarks(visit.language, &draft),
         fields,
         is_to_sign: matches!(&stand.order, Some(Ok(_))) && evidence == Evidence::Missing,
@@ -402,80 +403,17 @@ fn headline(visit: &Visit, draft: &OrderDraft, facts: &[Fact], stand: &DraftStat
     }
 }
 
-/// Looks up the jurisdictions in which the order's accounts have records. The result is cached,
-/// because every lookup is logged with its case reference. Call this only for an order that can be
-/// entered.
-async fn places(
-    visit: &Visit,
-    office: &OfficeDetail,
-    id: Digest,
-    draft: &OrderDraft,
-    order: &Order,
-) -> RecordPlaces {
-    if let Some(known) = &draft.places {
-        return known.clone();
-    }
+/// Builds the lookup of an order's targets.
+fn lookup_for(order: &Order) -> AskedHoldings {
     let scope = &order.scope;
     let (from, to) = scope.window_at(clock::now());
-    let ask = AskedHoldings {
+    AskedHoldings {
         accounts: scope.subjects.clone(),
         kinds: scope.kinds.iter().copied().collect(),
         from: from.into(),
         to: to.into(),
         reference: order.reference.clone(),
-    };
-    let places = look_everywhere(visit, office, &ask).await;
-    let known = OrderDraft {
-        places: Some(places.clone()),
-        ..draft.clone()
-    };
-    visit.session.keep_order(id, known);
-    places
-}
-
-/// Looks up accounts in each of the clerk's jurisdictions.
-pub(super) async fn look_everywhere(
-    visit: &Visit,
-    office: &OfficeDetail,
-    ask: &AskedHoldings,
-) -> RecordPlaces {
-    let looks = office
-        .jurisdictions
-        .iter()
-        .copied()
-        .map(|jurisdiction| look(visit, jurisdiction, ask));
-    let mut places = RecordPlaces::default();
-    for looked in join_all(looks).await {
-        places.found.extend(looked.found);
-        places.empty.extend(looked.empty);
-        places.unknown.extend(looked.unknown);
     }
-    places
-}
-
-async fn look(visit: &Visit, jurisdiction: Jurisdiction, ask: &AskedHoldings) -> RecordPlaces {
-    let looked = visit
-        .post(&format!("/v1/holdings/{jurisdiction}"), ask)
-        .await;
-    looked.unwrap_or_else(|_| RecordPlaces {
-        unknown: vec![jurisdiction],
-        ..RecordPlaces::default()
-    })
-}
-
-/// Describes which jurisdictions have records, have none, or could not be checked.
-pub(super) fn place_lines(language: Language, places: Option<&RecordPlaces>) -> Vec<String> {
-    let Some(places) = places else {
-        return vec![language.of(desk::NOT_LOOKED).to_owned()];
-    };
-    [
-        jurisdiction_sentence(language, &places.found, desk::found_in),
-        jurisdiction_sentence(language, &places.empty, desk::none_in),
-        jurisdiction_sentence(language, &places.unknown, desk::unknown_in),
-    ]
-    .into_iter()
-    .flatten()
-    .collect()
 }
 
 /// `POST /orders/{order}`: saves the typed fields, and redirects to the order's page.

@@ -3,13 +3,14 @@
 
 use axum::http::StatusCode;
 use axum::response::Response;
-use bailiwick_api::desk::{HoldDetail, OfficeDetail, PlaceHold};
+use bailiwick_api::desk::{AskedHoldings, HoldDetail, OfficeDetail, PlaceHold};
 use bailiwick_api::edge::FieldError;
 use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
 use bailiwick_envelope::{Canonical, sha256};
 use bailiwick_intake::Draft;
+use bailiwick_service::clock;
 use bailiwick_types::account::{has_mark, plain, unmarked};
-use bailiwick_types::{Digest, Jurisdiction, RejectionCode};
+use bailiwick_types::{Digest, Jurisdiction, RejectionCode, Timestamp};
 
 use super::entry::{EntryResult, entered_page, not_done};
 use super::office::holds;
@@ -36,6 +37,21 @@ const INSTRUMENT: &str = "preservation-request";
 const HOLDS_OF_ORDER: usize = 16;
 /// The states of a hold that had records to protect, and has ended.
 const ENDED: [&str; 4] = ["cancelled", "rejected", "released", "expired"];
+
+/// Builds the lookup of the records that a preservation order would protect.
+pub(super) fn lookup_for(order: &Draft) -> Result<AskedHoldings, PageError> {
+    let kinds = order
+        .texts("scope.kinds")
+        .iter()
+        .map(|kind| parse_field(kind));
+    Ok(AskedHoldings {
+        accounts: order.texts("scope.subjects").to_vec(),
+        kinds: kinds.collect::<Result<_, _>>()?,
+        from: Timestamp(0).into(),
+        to: clock::now().into(),
+        reference: order.value("reference").unwrap_or_default().to_owned(),
+    })
+}
 
 /// Builds the hold for a preservation order. The arrival's id serves as the order's digest, so
 /// entering the same files twice yields only one hold per jurisdiction.

@@ -159,11 +159,6 @@ pub(crate) const WOULD_ASK: Text = [
     "Une personne décide",
     "Ein Mensch entscheidet",
 ];
-pub(crate) const NOT_LOOKED: Text = [
-    "Not looked up yet: that is done once the order can be entered.",
-    "Pas encore recherché : cela se fait dès que l'injonction peut être saisie.",
-    "Noch nicht nachgesehen: Das geschieht, sobald die Anordnung eingetragen werden kann.",
-];
 
 pub(crate) const NEXT: Text = [
     "What to do next",

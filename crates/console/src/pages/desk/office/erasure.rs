@@ -18,7 +18,7 @@ use crate::page_error::PageError;
 use crate::pages::case::facts::{Fact, Value, fact};
 use crate::pages::desk::fields::Field;
 use crate::pages::desk::letter::Editor;
-use crate::pages::desk::order::look_everywhere;
+use crate::pages::desk::lookup::Lookup;
 use crate::visit::{Fields, Visit};
 use crate::words::office::{erasure as w, forms};
 
@@ -103,7 +103,7 @@ pub(super) async fn review(
         to: now.into(),
         reference: CASE.to_owned(),
     };
-    let looked = look_everywhere(&visit, &office, &ask).await;
+    let looked = Lookup::everywhere(&visit, &office, &ask).await.places();
     // Erasing a phone number as if it were an account would erase nothing, and yet yield a letter.
     if looked.found.is_empty() && account::number_or_address(&id).is_some() {
         typed.reject("account", w::IS_NUMBER);

@@ -1,0 +1,184 @@
+//! Looks up where the accounts of an order have records, and describes the result for each of its targets.
+
+use bailiwick_answer::Language;
+use bailiwick_api::desk::{AskedHoldings, OfficeDetail, RecordPlaces};
+use bailiwick_casework::lookup::LookupReply;
+use bailiwick_types::account::number_or_address;
+use bailiwick_types::{Digest, Jurisdiction};
+use futures::future::join_all;
+
+use super::draft::OrderDraft;
+use crate::pages::jurisdiction_sentence;
+use crate::visit::Visit;
+use crate::words::{Text, arrival, desk};
+
+/// The result of looking up some accounts in each of a clerk's jurisdictions.
+#[derive(Clone, Default)]
+pub(super) struct Lookup {
+    replies: Vec<(Jurisdiction, LookupReply)>,
+}
+
+impl Lookup {
+    /// Looks up accounts in each of the clerk's jurisdictions.
+    pub(super) async fn everywhere(
+        visit: &Visit,
+        office: &OfficeDetail,
+        ask: &AskedHoldings,
+    ) -> Self {
+        let looks = office
+            .jurisdictions
+            .iter()
+            .copied()
+            .map(|jurisdiction| look(visit, jurisdiction, ask));
+        Self {
+            replies: join_all(looks).await,
+        }
+    }
+
+    /// Looks up the accounts among the targets in `ask`, for the order `id`. The result is cached, because every lookup
+    /// is logged and counts towards a daily limit. Call this only for an order that can be entered.
+    pub(super) async fn for_order(
+        visit: &Visit,
+        office: &OfficeDetail,
+        id: Digest,
+        draft: &OrderDraft,
+        mut ask: AskedHoldings,
+    ) -> Self {
+        if let Some(known) = &draft.lookup {
+            return known.clone();
+        }
+        ask.accounts.retain(|target| is_account(target));
+        if ask.accounts.is_empty() {
+            return Self::default();
+        }
+        let lookup = Self::everywhere(visit, office, &ask).await;
+        let known = OrderDraft {
+            lookup: Some(lookup.clone()),
+            ..draft.clone()
+        };
+        visit.session.keep_order(id, known);
+        lookup
+    }
+
+    /// Returns the result for all accounts together.
+    pub(super) fn places(&self) -> RecordPlaces {
+        let mut places = RecordPlaces::default();
+        for (_, reply) in &self.replies {
+            places.found.extend(&reply.places.found);
+            places.empty.extend(&reply.places.empty);
+            places.unknown.extend(&reply.places.unknown);
+        }
+        places
+    }
+
+    /// Describes the result for all accounts together, and then for each of `targets`. Phone numbers and IP addresses
+    /// are left out once they have been searched for.
+    pub(super) fn lines(
+        &self,
+        language: Language,
+        targets: &[String],
+        is_searched: bool,
+    ) -> Vec<String> {
+        let places = self.places();
+        let mut lines = place_lines(language, &places);
+        // The first lines say everything about a single account that has records.
+        let is_described = targets.len() == 1 && !places.found.is_empty();
+        for target in targets {
+            if is_account(target) {
+                lines.extend((!is_described).then(|| self.account_line(language, target)));
+            } else if !is_searched {
+                lines.push(fill_in(language, arrival::NEEDS_SEARCH, target, &[]));
+            }
+        }
+        lines
+    }
+
+    fn account_line(&self, language: Language, account: &str) -> String {
+        let found = self.places_with_records(account);
+        // An earlier release of the desk says only whether any of the accounts has records.
+        let unchecked: Vec<Jurisdiction> = self
+            .replies
+            .iter()
+            .filter(|(_, reply)| reply.with_records.is_none() && reply.places.empty.is_empty())
+            .map(|(jurisdiction, _)| *jurisdiction)
+            .collect();
+        if !found.is_empty() {
+            fill_in(language, arrival::HAS_RECORDS, account, &found)
+        } else if unchecked.is_empty() {
+            fill_in(language, arrival::HAS_NO_RECORDS, account, &[])
+        } else {
+            fill_in(language, arrival::MAY_HAVE_RECORDS, account, &unchecked)
+        }
+    }
+
+    fn places_with_records(&self, account: &str) -> Vec<Jurisdiction> {
+        self.replies
+            .iter()
+            .filter(|(_, reply)| {
+                reply
+                    .with_records
+                    .iter()
+                    .flatten()
+                    .any(|name| name == account)
+            })
+            .map(|(jurisdiction, _)| *jurisdiction)
+            .collect()
+    }
+}
+
+async fn look(
+    visit: &Visit,
+    jurisdiction: Jurisdiction,
+    ask: &AskedHoldings,
+) -> (Jurisdiction, LookupReply) {
+    let reply = visit
+        .post(&format!("/v1/holdings/{jurisdiction}"), ask)
+        .await
+        .unwrap_or_else(|_| LookupReply::unknown(jurisdiction));
+    (jurisdiction, reply)
+}
+
+fn is_account(target: &str) -> bool {
+    number_or_address(target).is_none()
+}
+
+fn fill_in(language: Language, text: Text, target: &str, places: &[Jurisdiction]) -> String {
+    let places: Vec<&str> = places.iter().map(Jurisdiction::as_str).collect();
+    language
+        .of(text)
+        .replace("{places}", &places.join(", "))
+        .replace("{target}", target)
+}
+
+/// Describes which jurisdictions have records, have none, or could not be checked.
+pub(super) fn place_lines(language: Language, places: &RecordPlaces) -> Vec<String> {
+    [
+        jurisdiction_sentence(language, &places.found, desk::found_in),
+        jurisdiction_sentence(language, &places.empty, desk::none_in),
+        jurisdiction_sentence(language, &places.unknown, desk::unknown_in),
+    ]
+    .into_iter()
+    .flatten()
+    .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_account_is_not_called_empty_while_a_jurisdiction_is_unchecked() {
+        let germany: Jurisdiction = "DE".parse().expect("a state");
+        let from_older_desk = r#"{"found": ["DE"], "empty": [], "unknown": []}"#;
+        let from_older_desk = serde_json::from_str(from_older_desk).expect("a reply");
+        for reply in [LookupReply::unknown(germany), from_older_desk] {
+            let lookup = Lookup {
+                replies: vec![(germany, reply)],
+            };
+            assert_eq!(
+                lookup.account_line(Language::English, "ada"),
+                "ada may have records in DE, where it could not be checked."
+            );
+        }
+    }
+}
