@@ -11,6 +11,7 @@ use bailiwick_casework::submission::{
 };
 use bailiwick_envelope::request::Purpose;
 use bailiwick_service::failure::{Failure, ForFile};
+use bailiwick_types::RejectionCode;
 
 use crate::caller::Caller;
 use crate::output::note;
@@ -59,18 +60,34 @@ pub(crate) async fn submit_request(
         duplicates,
         namesake_check,
     };
+    let purpose = entered.request.purpose;
     let submission = submit(&caller.cluster, entered, options)
         .await
         .inspect_err(|error| {
             if let SubmissionError::Unfinished { warnings, .. } = error {
                 print_warnings(warnings);
             }
-        })?;
+        })
+        .map_err(|error| failure_of(error, purpose))?;
     print_warnings(&submission.warnings);
     if submission.was_entered_before {
         print_entered_before(&submission.view);
     }
     Ok(submission.view)
+}
+
+/// Converts the error, and names the option that raises the limit if too many records match. A search has no such option.
+fn failure_of(error: SubmissionError, purpose: Purpose) -> Failure {
+    let is_over_cap = matches!(&error, SubmissionError::Submit(failure)
+        if failure.rejection_code() == Some(&RejectionCode::RequestOverCap));
+    let mut failure = Failure::from(error);
+    if is_over_cap && purpose != Purpose::Search {
+        failure.remedy = format!(
+            "raise --cap, at most to the policy's max_records, or {}",
+            failure.remedy
+        );
+    }
+    failure
 }
 
 fn print_warnings(warnings: &[Warning]) {
@@ -96,4 +113,24 @@ fn print_entered_before(view: &RequestView) {
         "{by} already entered this {what} at {at}: see the request below. Nothing was entered \
          now; --again enters a second request"
     ));
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_api::Refusal;
+    use bailiwick_client::CallFailure;
+
+    use super::*;
+
+    #[test]
+    fn too_many_records_lead_to_the_option_that_raises_the_limit() {
+        for (purpose, has_option) in [(Purpose::History, true), (Purpose::Search, false)] {
+            let error = SubmissionError::Submit(CallFailure::Refused(Refusal::Rejected {
+                code: RejectionCode::RequestOverCap,
+                message: String::new(),
+            }));
+            let remedy = failure_of(error, purpose).remedy;
+            assert_eq!(remedy.contains("--cap"), has_option, "{remedy}");
+        }
+    }
 }

@@ -74,6 +74,8 @@ pub(crate) struct Desk {
     pub(crate) hold_refusal: Mutex<Option<&'static str>>,
     /// A line of TOML that is added to the policy's instrument.
     pub(crate) accepts: Mutex<&'static str>,
+    /// The number of records that an order matches in Germany.
+    pub(crate) matches: Mutex<u32>,
     /// Every order that was entered.
     pub(crate) entered: Mutex<Vec<(Jurisdiction, EnterRequest)>>,
     /// Every order that was entered for the subjects found by a search.
@@ -260,7 +262,14 @@ async fn enter(
     State(desk): State<Arc<Desk>>,
     Path(of): Path<OfJurisdiction>,
     Json(ask): Json<EnterRequest>,
-) -> Json<RequestDetail> {
+) -> Response {
+    let found = *desk.matches.lock().expect("unpoisoned");
+    let cap = ask.cap.unwrap_or(100);
+    if of.jurisdiction == germany() && found > cap {
+        let message = format!("the scope selects {found} records, more than the cap of {cap}");
+        let error = FieldError::new("request", "request-over-cap", &message);
+        return (StatusCode::CONFLICT, Json(ErrorBody { error })).into_response();
+    }
     let mut entered = desk.entered.lock().expect("unpoisoned");
     let is_known = entered
         .iter()
@@ -273,6 +282,7 @@ async fn enter(
         entered_before: Some(is_known || !is_own),
         ..request()
     })
+    .into_response()
 }
 
 /// Interprets a search result file. The mock has no pseudonym keys, so it assumes that the first

@@ -252,3 +252,14 @@ pub(crate) const NEEDS_SEARCH: Text = [
     "{target} nécessite une recherche.",
     "{target} erfordert eine Suche.",
 ];
+pub(crate) const OVER_CAP: Text = [
+    "At least {matched} records match, which is more than the limit in the form. If the order asks for all of them, raise the limit.",
+    "Au moins {matched} enregistrements correspondent, soit plus que la limite du formulaire. Si l'injonction les demande tous, relevez la limite.",
+    "Mindestens {matched} Datensätze passen, also mehr als die Höchstzahl im Formular. Verlangt die Anordnung sie alle, erhöhen Sie die Höchstzahl.",
+];
+pub(crate) const OVER_POLICY: Text = [
+    "At least {matched} records match, and the policy allows {allowed} for one request. Go back to the order, and ask for fewer accounts or a shorter period.",
+    "Au moins {matched} enregistrements correspondent, et les règles en permettent {allowed} par demande. Revenez à l'injonction, et demandez moins de comptes ou une période plus courte.",
+    "Mindestens {matched} Datensätze passen, und die Regeln erlauben {allowed} je Ersuchen. Gehen Sie zurück zur Anordnung, und verlangen Sie weniger Konten oder einen kürzeren Zeitraum.",
+];
+pub(crate) const RAISE_CAP: Text = ["Raise the limit", "Relever la limite", "Höchstzahl erhöhen"];

@@ -22,6 +22,7 @@ use super::fields::{Choice, Field, local};
 use super::found::{SearchResults, about_found, choices};
 use super::lookup::place_lines;
 use super::office::holds::link_entered;
+use super::over_cap::{self, CAP_FIELD, RaiseForm, cap_field};
 use crate::page_error::PageError;
 use crate::pages::case::facts::describe_selection;
 use crate::pages::standing::{Reader, RequestStatus};
@@ -33,7 +34,7 @@ use crate::words::{self, case, desk, page_errors};
 
 /// The default limit on the number of records that a request may disclose. It matches the intake
 /// desk's default.
-const CAP: &str = "100";
+const CAP: u32 = 100;
 /// The form value with which a clerk states that they checked, and that the order concerns no
 /// specially protected person, such as a journalist.
 const NO_PROTECTED_PERSON: &str = "none";
@@ -81,7 +82,7 @@ pub(super) fn entry_form(
         EntryKind::Search(jurisdictions) => {
             // A search covers all kinds of identifier in the order and opens no records, so it
             // needs no kinds and no record limit.
-            less.retain(|field| !["kind", "cap"].contains(&field.name.as_str()));
+            less.retain(|field| !["kind", CAP_FIELD].contains(&field.name.as_str()));
             (
                 Some(SEARCH),
                 language.of(desk::SEARCH),
@@ -227,13 +228,7 @@ fn less(language: Language, order: &Order) -> Vec<Field> {
         ),
         instant("from", field("scope.from"), scope.from),
         instant("to", field("scope.to"), scope.to),
-        Field::typed(
-            "cap",
-            language.of(desk::CAP),
-            language.of(desk::CAP_HINT),
-            "number",
-            CAP.to_owned(),
-        ),
+        cap_field(language, CAP),
     ]
 }
 
@@ -317,7 +312,7 @@ impl EntryFields {
             attachments: draft.files.clone(),
             findings: Some(self.findings()),
             recipient: parse_field(recipient)?,
-            cap: self.first_value("cap").map(parse_field).transpose()?,
+            cap: self.first_value(CAP_FIELD).map(parse_field).transpose()?,
             generation: draft
                 .replaces
                 .as_ref()
@@ -337,6 +332,7 @@ impl EntryFields {
 struct EnteredPage {
     shell: Shell,
     requests: Vec<EntryResult>,
+    raise: Option<RaiseForm>,
 }
 
 /// The result of entering an order in one jurisdiction.
@@ -361,6 +357,7 @@ pub(super) fn entered_page(
     page(&EnteredPage {
         shell: Shell::for_visit(visit, title),
         requests,
+        raise: None,
     })
 }
 
@@ -389,10 +386,30 @@ pub(crate) async fn enter(
     let is_found = given.first_value(FOUND).is_some();
     let about = |jurisdiction| is_found.then(|| about_found(&draft, jurisdiction, &ask, &given.0));
     let entries = places
-        .into_iter()
+        .iter()
+        .copied()
         .map(|jurisdiction| enter_in(&visit, jurisdiction, id, &draft, &ask, about(jurisdiction)));
-    let requests: Vec<EntryResult> = join_all(entries).await;
-    let is_entered = requests.iter().any(|request| request.link.is_some());
+    let outcomes = join_all(entries).await;
+    let is_entered = outcomes.iter().any(Result::is_ok);
+    let policy = draft.lists.policy.as_ref();
+    let allowed = policy.map_or(u32::MAX, |policy| policy.limits().max_records);
+    let mut requests = Vec::new();
+    let mut raisable = Vec::new();
+    for (jurisdiction, outcome) in places.iter().copied().zip(outcomes) {
+        // The limit of a search counts sessions, and is always the highest that the policy allows.
+        let error = outcome.as_ref().err().filter(|_| ask.search.is_none());
+        let matched = error.and_then(over_cap::matched_records);
+        let mut result = outcome.unwrap_or_else(|error| not_done(&visit, jurisdiction, error));
+        if let Some(matched) = matched {
+            result.reason = Some(over_cap::explain(visit.language, matched, allowed));
+            if matched <= allowed {
+                result.link = Some(format!("#{CAP_FIELD}"));
+                result.link_text = visit.say(words::arrival::RAISE_CAP);
+                raisable.push((jurisdiction, matched));
+            }
+        }
+        requests.push(result);
+    }
     let (entered, again) = match ask.search {
         Some(true) => (
             visit.say(desk::SEARCH_ENTERED),
@@ -405,7 +422,11 @@ pub(crate) async fn enter(
         false if is_entered => again,
         false => visit.say(desk::NOT_READY),
     };
-    Ok(entered_page(&visit, title, requests))
+    Ok(page(&EnteredPage {
+        shell: Shell::for_visit(&visit, title),
+        requests,
+        raise: RaiseForm::new(visit.language, &given.0, &raisable),
+    }))
 }
 
 /// Enters an order in one jurisdiction. If `found` is given, the request is about the subjects that
@@ -417,7 +438,7 @@ async fn enter_in(
     draft: &OrderDraft,
     ask: &EnterRequest,
     found: Option<EnterFound>,
-) -> EntryResult {
+) -> Result<EntryResult, PageError> {
     let entered: Result<RequestDetail, PageError> = match found {
         None => {
             visit
@@ -432,18 +453,14 @@ async fn enter_in(
             visit.post(&path, &found).await
         }
     };
-    match entered {
-        Ok(detail) => {
-            let mut entered = success_result(visit, &detail);
-            if let Some(hold) = draft.follows.as_ref().filter(|_| ask.search.is_none()) {
-                entered
-                    .lines
-                    .extend(link_entered(visit, hold, jurisdiction, detail.id).await);
-            }
-            entered
-        }
-        Err(page_error) => not_done(visit, jurisdiction, page_error),
+    let detail = entered?;
+    let mut result = success_result(visit, &detail);
+    if let Some(hold) = draft.follows.as_ref().filter(|_| ask.search.is_none()) {
+        result
+            .lines
+            .extend(link_entered(visit, hold, jurisdiction, detail.id).await);
     }
+    Ok(result)
 }
 
 fn success_result(visit: &Visit, detail: &RequestDetail) -> EntryResult {

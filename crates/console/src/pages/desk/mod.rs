@@ -25,6 +25,7 @@ mod lookup;
 mod objections;
 pub(crate) mod office;
 mod order;
+mod over_cap;
 mod packages;
 mod panel;
 mod preservation;

@@ -614,3 +614,43 @@ async fn a_task_is_the_next_step_on_its_requests_page() {
         }
     }
 }
+
+#[tokio::test]
+async fn an_order_over_the_limit_leads_to_the_field_that_raises_it() {
+    let desk = Arc::new(Desk::default());
+    let world = World::at(&desk);
+    let mila = world.cookie();
+    let (order, _) = dropped(&world, &[signed_order().as_bytes()], &mila).await;
+    let enter = format!("{order}/enter");
+    let fields = [
+        ("place", "DE"),
+        ("place", "FR"),
+        ("recipient", "desk-1"),
+        ("conflict", "none"),
+        ("account", "account-4711"),
+        ("kind", "ip"),
+        ("cap", "100"),
+    ];
+    *desk.matches.lock().expect("unpoisoned") = 150;
+    let page = world.post(&enter, &fields, &mila).await;
+    assert_says(
+        &page,
+        &[
+            "At least 150 records match",
+            "href=\"#cap\"",
+            &format!("action=\"{enter}\""),
+            r#"id="cap" name="cap" value="150""#,
+            r#"name="conflict" value="none""#,
+            r#"name="place" value="DE""#,
+        ],
+    );
+    // The order was entered in France, and must not be entered there again.
+    for text in [r#"value="FR""#, r#"value="100""#] {
+        assert!(!page.text.contains(text), "{text}: {}", page.text);
+    }
+
+    *desk.matches.lock().expect("unpoisoned") = 10_001;
+    let page = world.post(&enter, &fields, &mila).await;
+    assert_says(&page, &["the policy allows 10000 for one request"]);
+    assert!(!page.text.contains(r#"name="cap""#), "{}", page.text);
+}
