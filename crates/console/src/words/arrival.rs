@@ -263,3 +263,13 @@ pub(crate) const OVER_POLICY: Text = [
     "Mindestens {matched} Datensätze passen, und die Regeln erlauben {allowed} je Ersuchen. Gehen Sie zurück zur Anordnung, und verlangen Sie weniger Konten oder einen kürzeren Zeitraum.",
 ];
 pub(crate) const RAISE_CAP: Text = ["Raise the limit", "Relever la limite", "Höchstzahl erhöhen"];
+pub(crate) const UNTIL_HINT: Text = [
+    "The minute that you type is included. To include a whole day, type 23:59.",
+    "La minute saisie est incluse. Pour inclure un jour entier, saisissez 23:59.",
+    "Die eingegebene Minute zählt mit. Für einen ganzen Tag geben Sie 23:59 ein.",
+];
+pub(crate) const PERIOD_END_HINT: Text = [
+    "The minute that you type is included, unless the period is whole hours, such as 18:00 to 19:00. To include a whole day, type 23:59.",
+    "La minute saisie est incluse, sauf si la période compte des heures entières, comme de 18:00 à 19:00. Pour inclure un jour entier, saisissez 23:59.",
+    "Die eingegebene Minute zählt mit, außer bei vollen Stunden wie von 18:00 bis 19:00. Für einen ganzen Tag geben Sie 23:59 ein.",
+];

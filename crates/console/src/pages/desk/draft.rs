@@ -9,12 +9,13 @@ use bailiwick_envelope::sha256;
 use bailiwick_intake::{Aim, Draft, Input, Missing, ReadError, Received, input};
 use bailiwick_policy::vocabulary::Priority;
 use bailiwick_policy::{Order, OrderRefusal};
-use bailiwick_types::{Digest, Jurisdiction, Name};
+use bailiwick_types::{Digest, Jurisdiction, Name, Timestamp};
 
 use super::lists::Lists;
 use super::lookup::Lookup;
 use super::preservation;
 use super::targets::{SUBJECTS, TypedTarget};
+use super::until;
 
 /// The form field that says whether the authority asks for a disclosure or a preservation. It is
 /// not part of the order itself.
@@ -188,7 +189,7 @@ impl OrderDraft {
             Source::Received(received) => received.draft(0, &self.files).unwrap_or_default(),
             Source::Paper => self.scan_only(),
         };
-        let (typed, mut wrong) = self.typed();
+        let (typed, mut wrong) = self.typed(&stated);
         let filled = lists.complete(stated.clone().with(&typed));
         let forum = filled.value("forum").and_then(|forum| forum.parse().ok());
         let targets: Vec<TypedTarget> = typed
@@ -229,11 +230,18 @@ impl OrderDraft {
     }
 
     /// Parses the typed fields into a draft, and also returns the invalid fields with their errors.
-    fn typed(&self) -> (Draft, Vec<(String, String)>) {
+    fn typed(&self, stated: &Draft) -> (Draft, Vec<(String, String)>) {
+        let start = self
+            .typed
+            .iter()
+            .find(|(key, _)| key == until::PERIOD_START)
+            .map(|(_, text)| text.as_str())
+            .or(stated.value(until::PERIOD_START))
+            .and_then(until::parse_start);
         let mut draft = Draft::default();
         let mut wrong = Vec::new();
         for (key, text) in self.typed.iter().filter(|(key, _)| key != AIM) {
-            for value in values(key, text) {
+            for value in values(key, text, start) {
                 if let Err(error) = draft.set(key, &value) {
                     wrong.push((key.clone(), error.to_string()));
                 }
@@ -283,7 +291,13 @@ impl OrderDraft {
 }
 
 /// Splits a form field's text into its values: none, one, or one per line for a list field.
-fn values(key: &str, text: &str) -> Vec<String> {
+/// `start` is the start of the order's period.
+fn values(key: &str, text: &str, start: Option<Timestamp>) -> Vec<String> {
+    if until::FIELDS.contains(&key)
+        && let Some(end) = until::parse_end(text, start.filter(|_| key == until::PERIOD_END))
+    {
+        return vec![end.to_string()];
+    }
     let is_given = |value: &&str| !value.is_empty();
     match input(key) {
         Some(Input::Texts) => text
@@ -363,6 +377,28 @@ mod tests {
         let stand = draft.stand();
         assert!(stand.order.is_none());
         assert_eq!(stand.wrong[0].0, "scope.to");
+    }
+
+    #[test]
+    fn an_order_until_23_59_includes_that_minute() {
+        let mut typed = pairs(&TYPED);
+        typed.retain(|(key, _)| !until::FIELDS.contains(&key.as_str()));
+        typed.extend(pairs(&until::FIELDS.map(|key| (key, "2026-12-31T23:59"))));
+        let draft = OrderDraft {
+            files: vec![Digest([1; 32])],
+            typed,
+            ..OrderDraft::default()
+        };
+        let (order, _) = draft.stand().order.expect("whole").expect("accepted");
+        let midnight = Timestamp::parse_rfc3339("2027-01-01T00:00:00Z").ok();
+        assert_eq!(
+            [
+                Some(order.scope.to),
+                Some(order.valid_until),
+                order.gag_until
+            ],
+            [midnight; 3]
+        );
     }
 
     #[test]

@@ -23,6 +23,7 @@ use super::found::{SearchResults, about_found, choices};
 use super::lookup::place_lines;
 use super::office::holds::link_entered;
 use super::over_cap::{self, CAP_FIELD, RaiseForm, cap_field};
+use super::until;
 use crate::page_error::PageError;
 use crate::pages::case::facts::describe_selection;
 use crate::pages::standing::{Reader, RequestStatus};
@@ -30,7 +31,7 @@ use crate::pages::{Shell, page};
 use crate::visit::{Fields, PathParameters, Visit, parse_field};
 use crate::words::desk::tables;
 use crate::words::errors::Explanation;
-use crate::words::{self, case, desk, page_errors};
+use crate::words::{self, Text, case, desk, page_errors};
 
 /// The default limit on the number of records that a request may disclose. It matches the intake
 /// desk's default.
@@ -201,16 +202,11 @@ fn less(language: Language, order: &Order) -> Vec<Field> {
         Choice::new(kind, text, true)
     });
     let field = |name| tables::field(language, name).unwrap_or_default();
-    let instant = |name, label, at: Timestamp| {
-        let value = local(&at.to_string());
-        Field::typed(
-            name,
-            label,
-            language.of(desk::LESS_HINT),
-            "datetime-local",
-            value,
-        )
+    let instant = |name, label, hint: Text, value| {
+        Field::typed(name, label, language.of(hint), "datetime-local", value)
     };
+    let from = local(&scope.from.to_string());
+    let to = until::format_end(scope.to, Some(scope.from));
     vec![
         Field::chosen(
             "account",
@@ -226,8 +222,8 @@ fn less(language: Language, order: &Order) -> Vec<Field> {
             kinds,
             true,
         ),
-        instant("from", field("scope.from"), scope.from),
-        instant("to", field("scope.to"), scope.to),
+        instant("from", field("scope.from"), desk::LESS_HINT, from),
+        instant("to", field("scope.to"), words::arrival::PERIOD_END_HINT, to),
         cap_field(language, CAP),
     ]
 }
@@ -277,14 +273,9 @@ impl EntryFields {
         Value::Object(findings).to_string()
     }
 
-    /// Parses the time in the field `name`. Returns `None` if it is empty or still shows the
-    /// order's own time, `own`.
-    fn instant(&self, name: &str, own: Timestamp) -> Result<Option<Moment>, PageError> {
-        match self.first_value(name) {
-            None => Ok(None),
-            Some(given) if given == local(&own.to_string()) => Ok(None),
-            Some(given) => typed_instant(given).map(Some),
-        }
+    /// Returns the text of the field `name`, unless it is empty or still has its `prefilled` value.
+    fn changed_value(&self, name: &str, prefilled: &str) -> Option<&str> {
+        self.first_value(name).filter(|given| *given != prefilled)
     }
 
     /// Builds the request for the part of the order that the clerk selected.
@@ -307,6 +298,15 @@ impl EntryFields {
             // interpret an empty list as all kinds.
             return Err(PageError::Malformed);
         }
+        let from = self
+            .changed_value("from", &local(&scope.from.to_string()))
+            .map(typed_instant)
+            .transpose()?;
+        let start = from.map_or(scope.from, |from| from.0);
+        let to = self
+            .changed_value("to", &until::format_end(scope.to, Some(scope.from)))
+            .map(|given| until::parse_end(given, Some(start)).ok_or(PageError::Malformed))
+            .transpose()?;
         Ok(EnterRequest {
             package: package.clone(),
             attachments: draft.files.clone(),
@@ -319,8 +319,8 @@ impl EntryFields {
                 .map(|earlier| earlier.generation.saturating_add(1)),
             subjects: (subjects.len() < scope.subjects.len()).then_some(subjects),
             kinds: (!is_search && kinds.len() < scope.kinds.len()).then_some(kinds),
-            from: self.instant("from", scope.from)?,
-            to: self.instant("to", scope.to)?,
+            from,
+            to: to.map(Moment),
             again: None,
             search: is_search.then_some(true),
         })
@@ -589,12 +589,15 @@ mod tests {
             ("recipient", "desk-1"),
             ("kind", "ip"),
             ("from", "2026-11-20T18:30"),
+            ("to", "2026-11-20T18:44"),
         ];
         let ask = given(&later)
             .request(&draft, &package, &order)
             .expect("a request");
         let from = ask.from.map(|from| from.to_string());
         assert_eq!(from.as_deref(), Some("2026-11-20T18:30:00Z"));
+        let to = ask.to.map(|to| to.to_string());
+        assert_eq!(to.as_deref(), Some("2026-11-20T18:45:00Z"));
         assert_eq!(ask.subjects, Some(Vec::new()), "nobody was left");
         let nothing = given(&later[..1]).request(&draft, &package, &order);
         assert!(nothing.is_err());

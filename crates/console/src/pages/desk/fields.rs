@@ -7,11 +7,11 @@ use bailiwick_answer::Language;
 use bailiwick_answer::impossibility::Certificate;
 use bailiwick_intake::{Input, input};
 use bailiwick_policy::vocabulary::{IssuerKind, Priority};
-use bailiwick_types::Name;
+use bailiwick_types::{Name, Timestamp};
 
 use super::draft::{AIM, DraftStatus, OrderDraft, PRESERVE, Source};
 use super::lists::asks_for_numbers_only;
-use super::preservation;
+use super::{preservation, until};
 use crate::capitalised;
 use crate::pages::case::facts::NOT_LISTED;
 use crate::words::desk::tables;
@@ -362,7 +362,16 @@ impl OrderForm<'_> {
             }
             Input::Instant => {
                 field.kind = "datetime-local";
-                field.value = local(&value);
+                let start = self.stand.filled.value(until::PERIOD_START);
+                let start = start
+                    .filter(|_| key == until::PERIOD_END)
+                    .and_then(until::parse_start);
+                field.value = match Timestamp::parse_rfc3339(&value) {
+                    Ok(end) if typed.is_empty() && until::FIELDS.contains(&key) => {
+                        until::format_end(end, start)
+                    }
+                    _ => local(&value),
+                };
             }
             Input::Texts => {
                 field.is_list = true;
@@ -384,6 +393,14 @@ impl OrderForm<'_> {
                 Language::English => capitalised(&format!("{why}.")),
                 _ => language.of(cases::ASSUMED).to_owned(),
             };
+        }
+        if until::FIELDS.contains(&key) {
+            let hint = if key == until::PERIOD_END {
+                arrival::PERIOD_END_HINT
+            } else {
+                arrival::UNTIL_HINT
+            };
+            field.hint = format!("{} {}", field.hint, language.of(hint));
         }
         Some(field)
     }

@@ -35,6 +35,7 @@ mod said;
 mod signer;
 mod statement;
 mod tasks;
+mod until;
 mod upload;
 
 #[cfg(test)]
