@@ -23,6 +23,7 @@ use bailiwick_types::{Category, Name, Timestamp};
 
 use super::correspondence::coverage::Coverage;
 use super::correspondence::{OrderSaid, scope_words};
+use crate::letter_case::other_cases;
 use crate::limits::RequestPolicies;
 use crate::profile::Profile;
 
@@ -123,6 +124,13 @@ impl Draft<'_> {
             view.state == RequestState::NoData || (is_search && view.state.is_disclosed());
         if denies_records && has_looked {
             sentences.push(scope_words::name_place(request.jurisdiction, language));
+            let targets = &coverage.targets;
+            if targets
+                .iter()
+                .any(|target| !other_cases(target, targets).is_empty())
+            {
+                sentences.push(language.of(scope_words::LETTER_CASE).to_owned());
+            }
             // The window of a search for a phone number is a time of storage, and not of use.
             let line = request
                 .scope
@@ -745,6 +753,24 @@ mod tests {
             text_about(&refused, &options, &unchecked),
             checked.replace(claim, "")
         );
+    }
+
+    #[test]
+    fn no_data_for_a_uuid_says_that_the_letter_case_matters() {
+        use crate::letter_case::tests::{LOWER, UPPER};
+
+        for (targets, is_limited) in [(&[LOWER][..], true), (&[LOWER, UPPER], false)] {
+            let coverage = Coverage {
+                targets: targets.iter().map(|target| (*target).to_owned()).collect(),
+                ..Coverage::default()
+            };
+            let text = text_about(
+                &view(RequestState::NoData),
+                &LetterRequest::default(),
+                &coverage,
+            );
+            assert_eq!(text.contains("Kleinschreibung"), is_limited, "{text}");
+        }
     }
 
     /// Records may exist that were stored before searching was supported, and that a search cannot

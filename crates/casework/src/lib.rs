@@ -9,6 +9,7 @@
 //! search, found   orders that name a phone number or an IP address
 //! custody         choosing the jurisdictions that have records of an account
 //! lookup          the desk's reply on which accounts have records
+//! letter_case     records under a UUID in another letter case
 //! review          requests under review, as reviewers and clerks see them
 //! holds           preserving records from deletion
 //! erasure         erasing a user's records at their request
@@ -34,6 +35,7 @@ pub mod found;
 pub mod holds;
 pub mod keys;
 pub mod letter;
+pub mod letter_case;
 mod limits;
 pub mod lookup;
 pub mod order_file;

@@ -9,13 +9,16 @@ use bailiwick_types::account::{AccountError, named};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use crate::letter_case::other_cases;
+
 /// Says whether a jurisdiction has records of some accounts, and of which. It has no `Debug`, because it names them.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct LookupReply {
     /// The jurisdiction, under the heading that applies to all accounts together.
     #[serde(flatten)]
     pub places: RecordPlaces,
-    /// The accounts that have records. It is absent if the lookup failed, or if the desk runs release 1.0.0.
+    /// The accounts that have records, and the other letter cases of UUIDs that have some. It is absent if the lookup
+    /// failed, or if the desk runs release 1.0.0.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub with_records: Option<Vec<String>>,
 }
@@ -38,7 +41,8 @@ impl Described for LookupReply {
     fn schema(schemas: &mut Schemas) -> Value {
         let mut accounts = schemas.of::<Vec<String>>();
         accounts["description"] =
-            "The accounts that have records. Absent if the jurisdiction could not be checked."
+            "The accounts that have records, and the other letter cases of UUIDs that have some. \
+             Absent if the jurisdiction could not be checked."
                 .into();
         let mut schema = schemas.of::<RecordPlaces>();
         schema["properties"] = json!({ "with_records": accounts });
@@ -50,6 +54,8 @@ impl Described for LookupReply {
 pub struct Spellings {
     /// Each id under which records may be stored, after the name under which the reply reports it.
     ids: Vec<(String, String)>,
+    /// The number of ids that a request for the accounts would cover. The other letter cases of UUIDs follow them.
+    pub covered: usize,
 }
 
 impl Spellings {
@@ -62,7 +68,12 @@ impl Spellings {
         for account in accounts {
             ids.extend(named(account)?.into_iter().map(|id| (account.clone(), id)));
         }
-        Ok(Self { ids })
+        let covered = ids.len();
+        let others = accounts
+            .iter()
+            .flat_map(|account| other_cases(account, accounts));
+        ids.extend(others.map(|id| (id.clone(), id)));
+        Ok(Self { ids, covered })
     }
 
     /// Returns the ids, in the sequence in which [`Self::reply`] counts them.
@@ -79,10 +90,10 @@ impl Spellings {
             .collect();
         names.dedup();
         let mut places = RecordPlaces::default();
-        if names.is_empty() {
-            places.empty.push(jurisdiction);
-        } else {
+        if found.iter().any(|index| *index < self.covered) {
             places.found.push(jurisdiction);
+        } else {
+            places.empty.push(jurisdiction);
         }
         LookupReply {
             places,
@@ -94,6 +105,7 @@ impl Spellings {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::letter_case::tests::{LOWER, UPPER};
 
     fn germany() -> Jurisdiction {
         "DE".parse().expect("a state")
@@ -111,5 +123,14 @@ mod tests {
         assert_eq!(older.found, [germany()]);
         let nothing = spellings.reply(germany(), &BTreeSet::new());
         assert_eq!(nothing.places.empty, [germany()]);
+    }
+
+    #[test]
+    fn the_other_case_of_a_uuid_is_reported_under_its_own_name() {
+        let spellings = Spellings::new(&[LOWER.to_owned()]).expect("an account");
+        assert!(spellings.ids().eq([LOWER, UPPER]));
+        let reply = spellings.reply(germany(), &[1].into());
+        assert_eq!(reply.with_records, Some(vec![UPPER.to_owned()]));
+        assert_eq!(reply.places.empty, [germany()]);
     }
 }

@@ -418,7 +418,7 @@ impl Desk {
             let reason = "outside 1 to 1,024 bytes";
             return Err(Problem::input("reference", "length", reason));
         }
-        if !(1..=SCOPE_LINES).contains(&spellings.ids().count()) {
+        if !(1..=SCOPE_LINES).contains(&spellings.covered) {
             return Err(Problem::input("accounts", "length", "outside 1 to 256")
                 .because(ErrorCause::AccountCount));
         }

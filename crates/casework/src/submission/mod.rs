@@ -17,6 +17,7 @@ mod warning;
 use std::collections::BTreeMap;
 
 use bailiwick_api::request::RequestView;
+use bailiwick_client::holdings::AskedAccounts;
 use bailiwick_client::intake::Intake;
 use bailiwick_client::large_files::submit_large_file;
 use bailiwick_client::normalise::target::{Reading, read_target};
@@ -31,6 +32,7 @@ use crate::cover_note::CoverNote;
 use crate::custody::check_marks;
 use crate::entered_before::{EnteredBefore, complete, withdraw_unsigned};
 use crate::entry::Entered;
+use crate::letter_case::letter_case_warning;
 use attachments::{SealedAttachments, missing_files_warning};
 
 pub use error::{ClosingStep, SubmissionError};
@@ -50,7 +52,8 @@ pub struct Options<'a> {
     pub received_at: Option<Timestamp>,
     /// What to do if the order was entered before.
     pub duplicates: Duplicates,
-    /// The lookup that rejects ambiguous subjects. A caller leaves it out if it has checked the subjects itself.
+    /// The lookups that reject ambiguous subjects, and find UUIDs in another letter case. A caller leaves them out if it
+    /// has checked the subjects itself.
     pub namesake_check: Option<NamesakeCheck<'a>>,
 }
 
@@ -131,6 +134,14 @@ pub fn submit<'a>(
             check_marks(cluster, &check.keys, &entered, check.case)
                 .await
                 .map_err(SubmissionError::Namesake)?;
+            if let Some(line) = entered.request.scope.first() {
+                let asked = AskedAccounts {
+                    accounts: &entered.document.accounts,
+                    line,
+                    case: check.case,
+                };
+                warnings.extend(letter_case_warning(cluster, &check.keys, asked).await);
+            }
         }
         warnings.extend(recipient_warning(options.trust, &entered.request));
         warnings.extend(doubtful_accounts_warning(&entered));

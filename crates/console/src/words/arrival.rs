@@ -273,3 +273,8 @@ pub(crate) const PERIOD_END_HINT: Text = [
     "La minute saisie est incluse, sauf si la période compte des heures entières, comme de 18:00 à 19:00. Pour inclure un jour entier, saisissez 23:59.",
     "Die eingegebene Minute zählt mit, außer bei vollen Stunden wie von 18:00 bis 19:00. Für einen ganzen Tag geben Sie 23:59 ein.",
 ];
+pub(crate) const OTHER_LETTER_CASE: Text = [
+    "The same UUID in another letter case, {target}, has records in {places}. Do not answer that you hold no data. Add this spelling to what you typed, or ask the authority to add it to its order.",
+    "Le même UUID dans une autre casse, {target}, a des données : {places}. Ne répondez pas que vous n'en détenez aucune. Ajoutez cette graphie à votre saisie, ou demandez à l'autorité de l'ajouter à son injonction.",
+    "Zur selben UUID in anderer Schreibweise, {target}, gibt es Datensätze in {places}. Antworten Sie nicht, dass keine Daten vorliegen. Ergänzen Sie diese Schreibweise in Ihrer Eingabe, oder bitten Sie die Behörde, sie in die Anordnung aufzunehmen.",
+];

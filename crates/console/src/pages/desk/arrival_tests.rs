@@ -528,3 +528,14 @@ async fn the_page_says_for_each_target_whether_it_has_records() {
         assert_eq!(desk.looked.lock().expect("unpoisoned").len(), 2);
     }
 }
+
+#[tokio::test]
+async fn the_page_finds_a_uuid_in_the_other_letter_case() {
+    let world = World::at(&desk("accepts_call_backs = true"));
+    let mila = world.cookie();
+    let (order, _) = dropped(&world, &[SCAN], &mila).await;
+    let uuid = "f81d4fae-7dec-11d0-a765-00a0c91e6bf6";
+    let page = type_in(&world, &order, &[("scope.subjects", uuid)], &mila).await;
+    let other = format!("{}, has records in DE.", uuid.to_uppercase());
+    assert_says(&page, &[&format!("{uuid} has no such records."), &other]);
+}

@@ -2,6 +2,7 @@
 
 use bailiwick_answer::Language;
 use bailiwick_api::desk::{AskedHoldings, OfficeDetail, RecordPlaces};
+use bailiwick_casework::letter_case::other_cases;
 use bailiwick_casework::lookup::LookupReply;
 use bailiwick_types::account::number_or_address;
 use bailiwick_types::{Digest, Jurisdiction};
@@ -86,6 +87,17 @@ impl Lookup {
         for target in targets {
             if is_account(target) {
                 lines.extend((!is_described).then(|| self.account_line(language, target)));
+                for other in other_cases(target, targets) {
+                    let found = self.places_with_records(&other);
+                    if !found.is_empty() {
+                        lines.push(fill_in(
+                            language,
+                            arrival::OTHER_LETTER_CASE,
+                            &other,
+                            &found,
+                        ));
+                    }
+                }
             } else if !is_searched {
                 lines.push(fill_in(language, arrival::NEEDS_SEARCH, target, &[]));
             }
