@@ -327,7 +327,7 @@ fn a_package_says_whose_each_record_is_and_can_be_made_again() {
         "4711"
     );
     let page = text_of(file("answer.pdf")).unwrap();
-    let row = "\n192.0.2.7\n2026-12-01\n08:00:00\ninconnu\n";
+    let row = "\n192.0.2.7\n2026-12-01\ninconnu\ninconnu\ninconnu\n08:00:00\n";
     assert!(page.contains("\nzoe\n") && page.contains(row), "{page}");
 }
 
@@ -478,10 +478,11 @@ fn a_number_is_listed_once_with_its_start_and_end() {
     );
     assert!(table.contains(&format!(",{start},{change},\n")), "{table}");
     let text = text_of(&files[2].bytes).unwrap();
-    let rows = "+33199001214\n2021-03-01 10:00:00\n2026-05-02 11:30:00\n\
+    let rows = "+33199001214\n2021-03-01 10:00:00\n2026-05-02 11:30:00\nunknown\n\
                 +33199001215\n2026-05-02 11:30:00\n";
     assert!(text.contains(rows), "{text}");
-    let end = "11:30:00 confirmed on 1 December 2026; no end was reported";
+    // The cell has two lines, and the next column's text comes between them.
+    let end = "11:30:00 confirmed on 1 December 2026; unknown no end was reported";
     assert!(text.replace('\n', " ").contains(end), "{text}");
 }
 

@@ -5,11 +5,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::evidence::Partials;
 use bailiwick_api::log::ReadLog;
 use bailiwick_api::request::{RequestState, RequestView};
+use bailiwick_client::calls::unknown_operation;
 use bailiwick_client::intake::{is_replaced, scope_line};
 use bailiwick_client::recipient::{
     DiscloseError, Disclosure, Recipient, ReleaseError, acknowledge_later,
@@ -316,7 +316,7 @@ async fn opening_a_delivered_request_fails_at_once() {
             partials: Vec::new(),
             held: 0,
         }),
-        _ => Err(Refusal::NotFound("this operation".to_owned())),
+        _ => Err(unknown_operation(operation.into())),
     });
     let cluster = cluster(&[&vault], "recipient", SOON);
     let recipient = Recipient::new(cluster, world.trust(), recipient_key(5));
