@@ -168,7 +168,8 @@ impl Story<'_> {
         let incomplete = self.address(HOLD).await?;
         self.inspect("preservation entered").await?;
 
-        let both = json!({"scope.subjects": format!("{}\n{}", PRESERVED.0, ABROAD.0)});
+        // The quotes tell the page that the digits are an account id, and not a phone number.
+        let both = json!({"scope.subjects": format!("{}\n\"{}\"", PRESERVED.0, ABROAD.0)});
         self.preserve_again(desk, &scan, Some(both)).await?;
         let corrected = self.address(HOLD).await?;
         ensure!(corrected != incomplete, "the second account has no hold");
