@@ -575,17 +575,17 @@ tests:
   - name: UnusualAccountChanges fires
     interval: 1m
     input_series:
-      - series: 'bailiwick_edge_account_changes_total{instance="edge-1:7481",job="bailiwick-edge",kind="backdated_number"}'
+      - series: 'bailiwick_edge_account_changes_total{instance="edge-1:7481",job="bailiwick-edge",kind="backdated-number"}'
         values: '0x10 1200x10'
     alert_rule_test:
       - alertname: BailiwickUnusualAccountChanges
         eval_time: 15m
         exp_alerts:
           - exp_labels:
-              kind: 'backdated_number'
+              kind: 'backdated-number'
               severity: 'page'
             exp_annotations:
-              summary: 'backends send far more changes of the kind backdated_number than they did in the last week'
+              summary: 'backends send far more changes of the kind backdated-number than they did in the last week'
               runbook_url: docs/runbooks.md#alert-BailiwickUnusualAccountChanges
   - name: UnusualAccountChanges is quiet after busier hours, and for a few changes
     interval: 1m

@@ -24,12 +24,13 @@ use bailiwick_tests::{
 const PROMETHEUS_BUILT_INS: [&str; 1] = ["up"];
 /// The allowed label names. Their values are numbers, jurisdiction codes, and fixed words of the
 /// program.
-const LABELS: [&str; 14] = [
+const LABELS: [&str; 15] = [
     "code",
     "answered",
     "basis",
     "group",
     "jurisdiction",
+    "kind",
     "le",
     "member",
     "operation",

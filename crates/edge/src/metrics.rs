@@ -57,7 +57,7 @@ impl AccountChange {
     fn label(self) -> WordLabel {
         let kind = match self {
             Self::Number => "number",
-            Self::BackdatedNumber => "backdated_number",
+            Self::BackdatedNumber => "backdated-number",
             Self::Ending => "ending",
             Self::Deletion => "deletion",
         };
@@ -216,7 +216,7 @@ mod tests {
         }
         let mut page = String::new();
         prometheus_client::encoding::text::encode(&mut page, &registry).expect("a page");
-        for (kind, count) in [("number", 2), ("backdated_number", 1), ("deletion", 0)] {
+        for (kind, count) in [("number", 2), ("backdated-number", 1), ("deletion", 0)] {
             let line = format!("bailiwick_edge_account_changes_total{{kind=\"{kind}\"}} {count}");
             assert!(page.contains(&line), "{line} is missing in {page}");
         }
