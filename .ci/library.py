@@ -45,8 +45,10 @@ def document(crate_names, target, cargo_options):
         )
         wrapper.chmod(0o755)
         files = {name: target / f"doc/{name}.json" for name in crate_names}
-        for file in files.values():
+        for name, file in files.items():
             file.unlink(missing_ok=True)
+            # Cargo skips a crate whose HTML page is up to date.
+            (target / f"doc/{name}/index.html").unlink(missing_ok=True)
         command = [os.environ.get("CARGO", "cargo"), "doc", "--quiet", "--no-deps", "--lib", *cargo_options]
         subprocess.run(command, cwd=ROOT, env={**os.environ, "RUSTDOC": str(wrapper)}, check=True)
     return {name: json.loads(file.read_text()) for name, file in files.items()}
