@@ -243,9 +243,10 @@ fn to_json<T: Serialize + ?Sized>(value: &T) -> Result<Vec<u8>, serde_json::Erro
     Ok(bytes)
 }
 
-/// Escapes a CSV cell with an apostrophe if a spreadsheet would otherwise treat it as a formula.
+/// Escapes a CSV cell with an apostrophe if a spreadsheet would otherwise treat it as a formula. A
+/// text that begins with an apostrophe gets one too, or `'@eve` and `@eve` would look the same.
 fn escape_cell(text: &str) -> String {
-    if text.starts_with(['=', '+', '-', '@', '\t', '\r']) {
+    if text.starts_with(['=', '+', '-', '@', '\t', '\r', '\'']) {
         format!("'{text}")
     } else {
         text.to_owned()
@@ -306,4 +307,15 @@ fn to_csv(records: &[AnswerRecord]) -> Result<Vec<u8>, PackageError> {
     writer
         .into_inner()
         .map_err(|error| csv::Error::from(error.into_error()).into())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn two_accounts_never_share_a_cell() {
+        let cells = ["eve", "@eve", "'@eve", "''@eve"].map(escape_cell);
+        assert_eq!(cells, ["eve", "'@eve", "''@eve", "'''@eve"]);
+    }
 }
