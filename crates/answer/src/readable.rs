@@ -240,9 +240,9 @@ impl AnswerDocument<'_> {
         }
         if self.records.iter().any(AnswerRecord::is_phone) {
             document.paragraph(self.say([
-                "The times of a phone number are those that our service gave for a confirmation, an end or a new number. Where no end was reported, we have none on record, which does not prove that the account still has the number. A number can pass to another person without our knowledge.",
-                "Les dates d'un numéro de téléphone sont celles que notre service a indiquées pour une confirmation, une fin ou un nouveau numéro. Lorsqu'aucune fin n'a été signalée, nous n'en avons enregistré aucune, ce qui ne prouve pas que le compte a encore ce numéro. Un numéro peut être attribué à une autre personne sans que nous le sachions.",
-                "Die Zeiten einer Telefonnummer sind die, die unser Dienst für eine Bestätigung, ein Ende oder eine neue Nummer angegeben hat. Wo ein Ende nicht gemeldet wurde, haben wir keines verzeichnet; das beweist nicht, dass das Konto die Nummer noch hat. Eine Nummer kann ohne unser Wissen auf eine andere Person übergehen.",
+                "The times of a phone number are those that our service gave for a confirmation, an end or a new number. The start and the end of a period are known only to the minute. Where no end was reported, we have none on record, which does not prove that the account still has the number. A number can pass to another person without our knowledge.",
+                "Les dates d'un numéro de téléphone sont celles que notre service a indiquées pour une confirmation, une fin ou un nouveau numéro. Le début et la fin d'une période ne sont connus qu'à la minute près. Lorsqu'aucune fin n'a été signalée, nous n'en avons enregistré aucune, ce qui ne prouve pas que le compte a encore ce numéro. Un numéro peut être attribué à une autre personne sans que nous le sachions.",
+                "Die Zeiten einer Telefonnummer sind die, die unser Dienst für eine Bestätigung, ein Ende oder eine neue Nummer angegeben hat. Beginn und Ende eines Zeitraums sind nur auf die Minute genau bekannt. Wo ein Ende nicht gemeldet wurde, haben wir keines verzeichnet; das beweist nicht, dass das Konto die Nummer noch hat. Eine Nummer kann ohne unser Wissen auf eine andere Person übergehen.",
             ]));
         }
         if let Some(custody) = self.cover.custody {
