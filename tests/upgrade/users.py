@@ -50,7 +50,9 @@ class Backend:
             number = f"{PHONE_PREFIXES[record['residence']]}{serial % 97:02}"
             return record | {"phone": {"number": number, "confirmed_at": timestamp(seconds)}}
         address = f"198.51.100.{serial % 250 + 1}" if serial % 2 else f"2001:db8::{serial % 0xFFFF + 1:x}"
-        return record | {"ip": {"address": address, "port": 1024 + serial % 64_000, "seen_at": timestamp(seconds)}}
+        login = {"address": address, "port": 1024 + serial % 64_000, "seen_at": timestamp(seconds)}
+        # Releases before 1.0.0 require the transport and the event.
+        return record | {"ip": login | {"transport": "tcp", "event": "login"}}
 
     def fill(self, account, count):
         """Stores records from ten hours ago to one hour ago. One in 25 is a phone number."""
