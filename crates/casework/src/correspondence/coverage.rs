@@ -34,7 +34,7 @@ pub struct Coverage {
     pub has_unchecked_places: bool,
 }
 
-/// What the other requests for an order mean for a letter. A later variant restricts the letter more.
+/// The state of an order's other requests. A later variant restricts the letter more.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum OtherParts {
     /// There are none, or only earlier versions of this request.

@@ -50,14 +50,14 @@ pub struct Options<'a> {
     pub files: &'a [Vec<u8>],
     /// When the order arrived, if that was recorded.
     pub received_at: Option<Timestamp>,
-    /// What to do if the order was entered before.
+    /// The handling of an order that was entered before.
     pub duplicates: Duplicates,
     /// The lookups that reject ambiguous subjects, and find UUIDs in another letter case. A caller leaves them out if it
     /// has checked the subjects itself.
     pub namesake_check: Option<NamesakeCheck<'a>>,
 }
 
-/// What [`submit`] does about an open request for the same order.
+/// The ways in which [`submit`] can handle an open request for the same order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Duplicates {
     /// Return that request. Replace it instead if it lacks the order's signature or findings, and the new one has them.

@@ -1,4 +1,4 @@
-//! What a clerk should know about a request that was entered successfully.
+//! Warnings for a clerk about a request that was entered successfully.
 
 use bailiwick_client::CallFailure;
 use bailiwick_types::{Jurisdiction, Name, RequestId};
