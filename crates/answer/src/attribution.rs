@@ -110,12 +110,63 @@ const PORT_NOT_SHOWN: [&str; 3] = [
     "Diese Antwort belegt nicht, dass dieses Konto einen in Ihrer Anordnung genannten Port benutzt hat. Das Konto kann einer anderen Person gehören, die dieselbe Adresse benutzt hat.",
 ];
 
+const PORT_NOT_STORED: [&str; 3] = [
+    "Where the source port is given as unknown, our service did not store one for that login.",
+    "Lorsque le port source est indiqué comme inconnu, notre service n'en a enregistré aucun pour cette connexion.",
+    "Wo der Quellport als unbekannt angegeben ist, hat unser Dienst zu dieser Anmeldung keinen gespeichert.",
+];
+
+const NOBODY_NAMED: [&str; 3] = [
+    "Others used this address, but none of the logins that we compared has a port that your order names. We therefore name nobody and disclose no data for this address.",
+    "D'autres personnes ont utilisé cette adresse, mais aucune des connexions que nous avons comparées n'a un port indiqué dans votre injonction. Nous ne désignons donc personne et ne communiquons aucune donnée au titre de cette adresse.",
+    "Andere haben diese Adresse benutzt, aber keine der verglichenen Anmeldungen hat einen in Ihrer Anordnung genannten Port. Wir benennen deshalb zu dieser Adresse niemanden und geben zu ihr keine Daten heraus.",
+];
+
+const OTHERS_NOT_NAMED: [&str; 3] = [
+    "Others also used this address, but not with a port that your order names. We do not name them and disclose none of their data for this address.",
+    "D'autres personnes ont aussi utilisé cette adresse, mais pas avec un port indiqué dans votre injonction. Nous ne les désignons pas et ne communiquons aucune de leurs données au titre de cette adresse.",
+    "Auch andere haben diese Adresse benutzt, aber nicht mit einem in Ihrer Anordnung genannten Port. Wir benennen sie zu dieser Adresse nicht und geben dazu keine ihrer Daten heraus.",
+];
+
+const OTHERS_NOT_COMPARED: [&str; 3] = [
+    "We did not open the logins of the remaining accounts that were found. One of them may have used a port that your order names.",
+    "Nous n'avons pas ouvert les connexions des autres comptes trouvés. L'un d'eux peut avoir utilisé un port indiqué dans votre injonction.",
+    "Die Anmeldungen der übrigen gefundenen Konten haben wir nicht geöffnet. Eines von ihnen kann einen in Ihrer Anordnung genannten Port benutzt haben.",
+];
+
 impl AddressSearch {
-    /// Adds the letter's section about this address. `records` are all records of the answer.
+    /// Returns whether the order names a port for every use of the address, and none of the
+    /// account's logins from the address can have had such a port. A login without a stored port
+    /// can. `records` must include all of the account's logins in the period searched.
+    pub fn rules_out(&self, account: &str, records: &[AnswerRecord]) -> bool {
+        // A clerk's findings can add the port to a time that the authority's message states.
+        let has_port = |ordered: &AddressUse| {
+            self.ordered
+                .iter()
+                .any(|other| other.port.is_some() && other.at == ordered.at && other.at.is_some())
+                || ordered.port.is_some()
+        };
+        let may_match = |login: &AnswerRecord| {
+            login.port.is_none() || self.ordered.iter().any(|used| used.port == login.port)
+        };
+        !self.ordered.is_empty()
+            && self.ordered.iter().all(has_port)
+            && !records
+                .iter()
+                .any(|record| self.is_login_of(account, record) && may_match(record))
+    }
+
+    fn is_login_of(&self, account: &str, record: &AnswerRecord) -> bool {
+        record.account == account && record.value.parse() == Ok(self.address)
+    }
+
+    /// Adds the letter's section about this address. `records` are all records of the answer, and
+    /// `ruled_out` is the number of accounts that it leaves out because of their ports.
     pub(crate) fn add_to(
         &self,
         document: &mut Document,
         records: &[AnswerRecord],
+        ruled_out: usize,
         language: Language,
     ) {
         let label = language.of(["IP address", "Adresse IP", "IP-Adresse"]);
@@ -125,7 +176,20 @@ impl AddressSearch {
             "Notre recherche a porté sur l'adresse et la période, mais pas sur le port source. Plusieurs personnes peuvent utiliser une même adresse au même moment. Le nombre ci-dessous ne porte que sur les données examinées par cette recherche, et il peut donc y avoir eu d'autres utilisateurs.",
             "Unsere Suche hat die Adresse und den Zeitraum verglichen, nicht aber den Quellport. Mehrere Personen können eine Adresse gleichzeitig benutzen. Die folgende Zahl betrifft nur die Daten, die diese Suche erfasst hat; es kann also weitere Nutzer gegeben haben.",
         ]));
-        document.facts(&self.facts(language));
+        document.facts(&self.facts(ruled_out, language));
+        if ruled_out > 0 {
+            document.paragraph(language.of(if self.accounts.is_empty() {
+                NOBODY_NAMED
+            } else {
+                OTHERS_NOT_NAMED
+            }));
+        }
+        let examined = self.accounts.len() + ruled_out;
+        if self.accounts_found.is_some_and(|found| found > examined)
+            && self.ordered.iter().any(|ordered| ordered.port.is_some())
+        {
+            document.paragraph(language.of(OTHERS_NOT_COMPARED));
+        }
         for account in &self.accounts {
             let label = language.of(["Account:", "Compte :", "Konto:"]);
             document.keep_together(60.0);
@@ -134,7 +198,7 @@ impl AddressSearch {
         }
     }
 
-    fn facts(&self, language: Language) -> Vec<(&'static str, String)> {
+    fn facts(&self, ruled_out: usize, language: Language) -> Vec<(&'static str, String)> {
         let unknown = language.of(["unknown", "inconnu", "unbekannt"]);
         let found = language.of(["Accounts found:", "Comptes trouvés :", "Gefundene Konten:"]);
         let answered = language.of([
@@ -159,7 +223,13 @@ impl AddressSearch {
             let parts: Vec<String> = port.into_iter().chain(at).collect();
             (!parts.is_empty()).then(|| (ordered, parts.join(", ")))
         });
+        let other_ports = language.of([
+            "Of these, with other ports:",
+            "Dont avec d'autres ports :",
+            "Davon mit anderen Ports:",
+        ]);
         uses.chain([(found, count), (answered, self.accounts.len().to_string())])
+            .chain((ruled_out > 0).then(|| (other_ports, ruled_out.to_string())))
             .collect()
     }
 
@@ -171,7 +241,7 @@ impl AddressSearch {
     ) -> Vec<(Comparison, &'a AnswerRecord)> {
         let mut logins: Vec<_> = records
             .iter()
-            .filter(|record| record.account == account && record.value.parse() == Ok(self.address))
+            .filter(|record| self.is_login_of(account, record))
             .map(|login| {
                 let closest = self
                     .ordered
@@ -221,6 +291,10 @@ fn add_logins(document: &mut Document, logins: &[(Comparison, &AnswerRecord)], l
         });
     let heads = heads.map(|head| language.of(head));
     document.table([150.0, 85.0, 240.0], heads, rows);
+    let mut listed = logins.iter().take(LOGINS_LISTED);
+    if listed.any(|(_, login)| login.port.is_none()) {
+        document.paragraph(language.of(PORT_NOT_STORED));
+    }
     if logins.len() > LOGINS_LISTED {
         document.paragraph(language.of([
             "The enclosed records have further logins from this address.",

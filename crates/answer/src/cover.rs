@@ -1,5 +1,6 @@
 //! The facts with which an answer restates its order, so that a court can read it without the order at hand.
 
+use std::collections::BTreeMap;
 use std::net::IpAddr;
 
 use bailiwick_types::{Category, Jurisdiction, Timestamp};
@@ -42,6 +43,10 @@ pub struct AddressSearch {
     /// The accounts among them that the answer covers, exactly as their records name them.
     pub accounts: Vec<String>,
 }
+
+/// For each IP address, the number of accounts that an answer leaves out because they used other
+/// ports than the order names.
+pub type RuledOut = BTreeMap<IpAddr, usize>;
 
 /// A use of an IP address that an order asks about.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -16,7 +16,7 @@ use bailiwick_envelope::tags::sha256;
 use bailiwick_types::Digest;
 use serde::{Deserialize, Serialize};
 
-use crate::cover::Cover;
+use crate::cover::{Cover, RuledOut};
 use crate::heading::Heading;
 use crate::language::Language;
 use crate::readable::AnswerDocument;
@@ -176,6 +176,24 @@ pub fn package(
     language: Language,
     request: &str,
     salt: &Digest,
+    records: Vec<AnswerRecord>,
+) -> Result<Package, PackageError> {
+    let nobody = RuledOut::new();
+    package_without(heading, cover, &nobody, language, request, salt, records)
+}
+
+/// Builds a package like [`package`], whose letter also says how many accounts were ruled out by
+/// their ports. The caller has removed those accounts from `cover` and `records`.
+///
+/// # Errors
+/// Returns [`PackageError`] if a file cannot be serialised.
+pub fn package_without(
+    heading: &Heading,
+    cover: &Cover,
+    ruled_out: &RuledOut,
+    language: Language,
+    request: &str,
+    salt: &Digest,
     mut records: Vec<AnswerRecord>,
 ) -> Result<Package, PackageError> {
     records.sort_by_cached_key(|record| {
@@ -202,6 +220,7 @@ pub fn package(
     let document = AnswerDocument {
         heading,
         cover,
+        ruled_out,
         language,
         records: &records,
     };

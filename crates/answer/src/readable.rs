@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_types::{Category, Timestamp};
 
-use crate::cover::{Cover, Lookup, Period};
+use crate::cover::{Cover, Lookup, Period, RuledOut};
 use crate::grounds::{Grounds, translate_citation};
 use crate::heading::{BLANK, CLOSING, GREETING, Heading};
 use crate::language::Language;
@@ -49,6 +49,7 @@ const FILES_CERTIFIED: [&str; 3] = [
 pub(crate) struct AnswerDocument<'a> {
     pub(crate) heading: &'a Heading,
     pub(crate) cover: &'a Cover,
+    pub(crate) ruled_out: &'a RuledOut,
     pub(crate) language: Language,
     /// The records, sorted by account, kind and time.
     pub(crate) records: &'a [AnswerRecord],
@@ -90,7 +91,8 @@ impl AnswerDocument<'_> {
         self.add_results(document, &counts);
         self.add_identifiers(document);
         for search in &self.cover.addresses {
-            search.add_to(document, self.records, self.language);
+            let ruled_out = self.ruled_out.get(&search.address).copied().unwrap_or(0);
+            search.add_to(document, self.records, ruled_out, self.language);
         }
         self.add_limits(document, &counts);
         if !document.escaped().is_empty() {

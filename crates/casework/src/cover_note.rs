@@ -12,7 +12,7 @@
 //! that was approved. A vault can withhold the note, but the recipient still sees that the answer
 //! must be encrypted. Approvers do not see the note, so only intake vouches for its contents.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
 use bailiwick_answer::cover::AddressUse;
@@ -34,6 +34,7 @@ use crate::correspondence::OrderSaid;
 use crate::correspondence::accounts::People;
 use crate::disclose::encryption::is_for_encryption;
 use crate::entry::Entered;
+use crate::target::{Reading, read_target};
 
 /// The prefix of a request's salt if its answer must be encrypted.
 const MUST_ENCRYPT: &[u8; 8] = b"encrypt:";
@@ -107,6 +108,18 @@ impl CoverNote {
         files: &[Vec<u8>],
         received_at: Option<Timestamp>,
     ) -> Option<BoundNote> {
+        Self::attach_typed(entered, key, files, received_at, "")
+    }
+
+    /// Works like [`Self::attach`], and also notes the ports in `typed`, which has the order's
+    /// subjects as a clerk typed them, one on each line.
+    pub(crate) fn attach_typed(
+        entered: &mut Entered,
+        key: &PseudonymKey,
+        files: &[Vec<u8>],
+        received_at: Option<Timestamp>,
+        typed: &str,
+    ) -> Option<BoundNote> {
         if entered.request.purpose == Purpose::Search {
             return None;
         }
@@ -136,7 +149,29 @@ impl CoverNote {
         if let Some(Ok(findings)) = case.map(|case| IntakeFindings::from_bytes(&case.findings)) {
             note.read_findings(&findings);
         }
+        note.read_typed(typed);
         Some(note.bind(&mut entered.request))
+    }
+
+    /// Adds the ports that a clerk typed with an address, unless a port is already known for it.
+    fn read_typed(&mut self, typed: &str) {
+        let read = |line: &str| match read_target(line, None) {
+            Reading::Address { address, port } => Some((address, port)),
+            _ => Some((line.parse::<IpAddr>().ok()?.to_canonical(), None)),
+        };
+        let typed: BTreeSet<_> = typed.lines().map(str::trim).filter_map(read).collect();
+        for (address, noted) in &mut self.addresses {
+            // A line without a port is kept beside those with one, because it asks for every user.
+            let uses: Vec<AddressUse> = typed
+                .iter()
+                .filter(|(other, _)| other == address)
+                .map(|&(_, port)| AddressUse { port, at: None })
+                .collect();
+            let has_port = |uses: &[AddressUse]| uses.iter().any(|used| used.port.is_some());
+            if has_port(&uses) && !has_port(&noted.uses) {
+                noted.uses.extend(uses);
+            }
+        }
     }
 
     /// Adds the ports and times from a clerk's findings, unless the authority's own message has
@@ -411,6 +446,31 @@ mod tests {
             .map(|address_use| address_use.port)
             .collect();
         assert_eq!(ports, [Some(52002), Some(2)]);
+    }
+
+    #[test]
+    fn a_typed_port_is_noted_unless_the_order_has_stated_one() {
+        let address: IpAddr = "203.0.113.7".parse().unwrap();
+        for (stated, typed, expected) in [
+            (
+                None,
+                "eve\r\n203.0.113.7, Port 52002\r\n",
+                vec![Some(52002)],
+            ),
+            (None, "203.0.113.7:2\n203.0.113.7:1", vec![Some(1), Some(2)]),
+            (None, "203.0.113.7:2\n203.0.113.7", vec![None, Some(2)]),
+            (None, "203.0.113.7\n203.0.113.8:2", vec![]),
+            (None, "\"203.0.113.7:2\"", vec![]),
+            (Some(1), "203.0.113.7:2", vec![Some(1)]),
+        ] {
+            let mut note = CoverNote::default();
+            let noted = note.addresses.entry(address).or_default();
+            noted.add_use(stated, None);
+            note.read_typed(typed);
+            let uses = &note.addresses[&address].uses;
+            let ports: Vec<_> = uses.iter().map(|used| used.port).collect();
+            assert_eq!(ports, expected, "{typed}");
+        }
     }
 
     #[test]

@@ -16,7 +16,7 @@ use bailiwick_casework::found::{FoundError, FoundFile, FoundPerson, accounts_of,
 use bailiwick_casework::order_summary;
 use bailiwick_casework::review::views;
 use bailiwick_casework::search::{check_recipient, needs_search, search_places};
-use bailiwick_casework::submission::{Duplicates, NamesakeCheck, Options, submit};
+use bailiwick_casework::submission::{Duplicates, NamesakeCheck, Options, submit_typed};
 use bailiwick_client::holdings::{AskedAccounts, look_for_records};
 use bailiwick_client::intake::find_requests;
 use bailiwick_envelope::request::Purpose;
@@ -37,6 +37,8 @@ use super::{Custody, Desk};
 /// How long to wait for other jurisdictions' related requests. It is short because the request has
 /// already been entered.
 const LOOKUP_TIMEOUT: Duration = Duration::from_secs(2);
+/// The field of an arrival's notes in which a clerk types the order's subjects.
+const TYPED_SUBJECTS: &str = "scope.subjects";
 
 pub(super) async fn check(
     desk: Call<Desk>,
@@ -276,19 +278,25 @@ impl Desk {
         };
         let case = attributed(&entered.request.reference, &caller.id);
         let forum = self.policies.get(&entered.request.forum);
+        let kept = arrival.and_then(|id| self.inbox.get(id));
+        let typed = kept
+            .iter()
+            .flat_map(|kept| &kept.notes.typed)
+            .find(|field| field.name == TYPED_SUBJECTS)
+            .map_or("", |field| field.value.as_str());
         let options = Options {
             trust: &self.trust,
             pseudonyms: &self.custody(jurisdiction)?.pseudonyms,
             forum_policy: forum.map(|file| &file.policy),
             files: &files,
-            received_at: arrival.and_then(|id| Some(self.inbox.get(id)?.received_at)),
+            received_at: kept.as_ref().map(|kept| kept.received_at),
             duplicates: Duplicates::from_again(ask.again == Some(true)),
             namesake_check: Some(NamesakeCheck {
                 keys: self.pseudonym_keys(),
                 case: &case,
             }),
         };
-        let submission = submit(&self.cluster, entered, options)
+        let submission = submit_typed(&self.cluster, entered, options, typed)
             .await
             .map_err(submission_problem)?;
         let warnings = warning_lines(&submission.warnings)?;

@@ -6,7 +6,7 @@ use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 
 use bailiwick_answer::cover::{AddressSearch, Cover, Lookup, Period};
-use bailiwick_answer::package::{AnswerRecord, File, MANIFEST, NOT_KNOWN, package};
+use bailiwick_answer::package::{AnswerRecord, File, MANIFEST, NOT_KNOWN, package_without};
 use bailiwick_answer::{Heading, Language, pdf};
 use bailiwick_api::request::RequestView;
 use bailiwick_client::Cluster;
@@ -20,6 +20,7 @@ use clap::Args;
 
 use super::encryption::AuthorityCertificate;
 use super::kept_packages::{ABOUT, ENCRYPTED, PackageDetails};
+use super::other_ports;
 use crate::correspondence::OrderSaid;
 use crate::correspondence::accounts::{self, People, Person, subjects, unnamed};
 use crate::cover_note::{AddressNote, CoverNote, must_encrypt};
@@ -83,6 +84,8 @@ pub struct Answer {
     salt: Digest,
     /// The request's subjects, keyed by their pseudonymous display names.
     people: BTreeMap<String, Person>,
+    /// The accounts that the order itself names, as far as the cover note says.
+    named: BTreeSet<String>,
     /// Whether the subjects were found by phone number or IP address, rather than named by account
     /// in the order.
     is_found: bool,
@@ -152,6 +155,11 @@ impl Answer {
             Some(file) => accounts::open(file, view.id, &recipient_key(profile)?)?,
             None => People::new(),
         };
+        let named = note
+            .people
+            .values()
+            .filter_map(|noted| noted.account.clone())
+            .collect();
         for (subject, noted) in note.people {
             let person = sealed.entry(subject).or_default();
             person.account = noted.account.or(person.account.take());
@@ -208,6 +216,7 @@ impl Answer {
             request: view.id.to_string(),
             salt: salt(profile, view.id)?,
             people: people.collect(),
+            named,
             is_found,
             language: order.language(options.language, Some(view)),
             heading,
@@ -333,6 +342,17 @@ impl Answer {
             .collect()
     }
 
+    /// Returns the phone numbers and IP addresses that led to the account which the package lists
+    /// as `account`, unless the order names that account itself.
+    fn targets(&self, account: &str) -> Option<&str> {
+        let (_, person) = self
+            .people
+            .iter()
+            .find(|(name, _)| self.display_name(name, false) == account)?;
+        let found_by = person.found_by.as_deref();
+        found_by.filter(|_| !self.named.contains(account))
+    }
+
     /// Returns instructions for looking up the accounts, if a subject's account is unknown and is
     /// needed. It is needed in a package for the authority, after a search, and when there are
     /// several subjects.
@@ -370,14 +390,17 @@ impl Answer {
             self.name(record);
         }
         let asked = self.lookups(&records);
-        let cover = Cover {
+        let mut cover = Cover {
             addresses: self.address_searches(&asked, &records),
             asked,
             ..self.cover.clone()
         };
-        let made = package(
+        let ruled_out =
+            other_ports::remove(&mut cover, &mut records, |account| self.targets(account));
+        let made = package_without(
             &self.heading,
             &cover,
+            &ruled_out,
             self.language,
             &self.request,
             &self.salt,
@@ -522,7 +545,9 @@ impl Kept<'_> {
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
+    use bailiwick_answer::cover::AddressUse;
     use bailiwick_testkit::views::{recipient, view_about};
+    use bailiwick_types::Category;
     use bailiwick_types::SubjectPseudonym;
 
     use super::*;
@@ -736,44 +761,130 @@ mod tests {
         assert!(table.ends_with(",'+33612345678\n"), "{table}");
     }
 
-    #[test]
-    fn an_account_that_an_address_led_to_is_never_named_without_its_port_or_a_warning() {
+    const SHARED: &str = "192.0.2.7";
+    const NUMBER: &str = "+491713920078";
+
+    /// Prepares the answer to an order for these ports of an address that two accounts used. The
+    /// request is about one of them, `neighbour`, and for these kinds of records.
+    fn about_neighbour(ports: &[Option<u16>], found_by: &str, kinds: &[Category]) -> Answer {
         let folder = tempfile::tempdir().unwrap();
-        let profile = profile(folder.path());
         let subject = SubjectPseudonym([1; 16]);
+        let mut view = view_about(&[subject]);
+        view.request.scope[0].categories = kinds.to_vec();
         let mut note = CoverNote::default();
-        let person = note.people.entry(subject).or_default();
-        person.account = Some("neighbour".to_owned());
-        person.found_by = Some("+33199001214, 192.0.2.7".to_owned());
-        let noted = note
-            .addresses
-            .entry("192.0.2.7".parse().unwrap())
-            .or_default();
+        note.people.entry(subject).or_default().found_by = Some(found_by.to_owned());
+        let noted = note.addresses.entry(SHARED.parse().unwrap()).or_default();
         noted.accounts_found = Some(2);
-        noted.uses.push(bailiwick_answer::cover::AddressUse {
-            port: Some(52002),
-            at: None,
-        });
+        noted.uses = ports
+            .iter()
+            .map(|&port| AddressUse { port, at: None })
+            .collect();
+        let file = folder.path().join("accounts");
+        let people = People::from([(subject, Person::named("neighbour".to_owned()))]);
+        std::fs::write(&file, accounts::seal(&view, &people).unwrap()).unwrap();
         let options = AnswerOptions {
             language: Some(Language::English),
+            accounts: Some(file),
             ..AnswerOptions::default()
         };
-        let answer = Answer::with_note(&profile, &view_about(&[subject]), &options, note).unwrap();
-        for (text, said) in [
-            (line(Some(&subject)), "08:00:00 4001 different port"),
-            (String::new(), "We do not know the port"),
+        Answer::with_note(&profile(folder.path()), &view, &options, note).unwrap()
+    }
+
+    /// Returns the saved records of `neighbour`: a phone number, and a login from each port.
+    fn neighbours_records(ports: &[Option<u16>]) -> String {
+        let record = |kind: &str, value: &str, port: Option<u16>| {
+            serde_json::json!({
+                "account": "neighbour", "record": "0b1c", "at": "2026-12-01T08:00:00Z",
+                "kind": kind, "value": value, "port": port,
+            })
+        };
+        let logins = ports.iter().map(|port| record("ip", SHARED, *port));
+        let records: Vec<_> = logins.chain([record("phone", NUMBER, None)]).collect();
+        serde_json::to_string(&records).unwrap()
+    }
+
+    /// Returns the texts of `records.csv`, `records.json` and `answer.pdf`.
+    fn texts(answer: &Answer, text: &str) -> [String; 3] {
+        let file = Path::new("records");
+        let files = answer.make(&Kept { file, text }).unwrap().files;
+        let plain = |index: usize| String::from_utf8(files[index].bytes.clone()).unwrap();
+        let letter = pdf::text_of(&files[2].bytes).unwrap();
+        [plain(0), plain(1), letter.replace('\n', " ")]
+    }
+
+    #[test]
+    fn an_account_that_used_another_port_is_in_no_file_even_after_a_rebuild() {
+        let answer = about_neighbour(&[Some(52002)], SHARED, &[Category::Phone, Category::Ip]);
+        let made = texts(&answer, &neighbours_records(&[Some(41001), Some(41002)]));
+        for secret in ["neighbour", NUMBER, "41001"] {
+            assert!(!made.concat().contains(secret), "{secret}: {made:?}");
+        }
+        for said in [
+            "Your order names: port 52002",
+            "Accounts found: 2 Of these, in this answer: 0 Of these, with other ports: 1",
+            "Others used this address",
+            "We therefore name nobody",
+            "We did not open the logins of the remaining accounts",
         ] {
-            let kept = Kept {
-                file: folder.path(),
-                text: &text,
-            };
-            let package = answer.make(&kept).unwrap();
-            let letter = pdf::text_of(&package.files[2].bytes)
-                .unwrap()
-                .replace('\n', " ");
-            for said in [said, "Accounts found: 2 Of these, in this answer: 1"] {
+            assert!(made[2].contains(said), "{said}: {}", made[2]);
+        }
+        assert_eq!(texts(&answer, &made[1]), made);
+    }
+
+    #[test]
+    fn an_account_is_named_unless_its_opened_logins_rule_it_out() {
+        let (ordered, other) = (Some(52002), Some(41001));
+        let both = [Category::Phone, Category::Ip];
+        for (ports, logins, kinds, said) in [
+            (
+                vec![ordered],
+                vec![other, ordered],
+                &both[..],
+                "52002 same port",
+            ),
+            (
+                vec![ordered, other],
+                vec![other],
+                &both[..],
+                "41001 same port",
+            ),
+            (
+                vec![ordered],
+                vec![other, None],
+                &both[..],
+                "did not store one",
+            ),
+            (
+                vec![ordered, None],
+                vec![other],
+                &both[..],
+                "does not establish",
+            ),
+            (vec![], vec![other], &both[..], "does not establish"),
+            (vec![ordered], vec![], &both[..1], "We do not know the port"),
+        ] {
+            let answer = about_neighbour(&ports, SHARED, kinds);
+            let [table, _, letter] = texts(&answer, &neighbours_records(&logins));
+            assert!(table.contains(NUMBER), "{said}: {table}");
+            for said in [said, "in this answer: 1", "Account: neighbour"] {
                 assert!(letter.contains(said), "{said}: {letter}");
             }
+            assert!(!letter.contains("with other ports"), "{letter}");
+        }
+    }
+
+    #[test]
+    fn an_account_that_the_order_also_asks_for_otherwise_loses_only_its_link_to_the_address() {
+        let both = [Category::Phone, Category::Ip];
+        let by_number = about_neighbour(&[Some(52002)], &format!("{NUMBER}, {SHARED}"), &both);
+        let mut by_name = about_neighbour(&[Some(52002)], SHARED, &both);
+        by_name.named.insert("neighbour".to_owned());
+        for (answer, found_by) in [(by_number, Some(NUMBER)), (by_name, None)] {
+            let [_, json, letter] = texts(&answer, &neighbours_records(&[Some(41001)]));
+            let records: Vec<AnswerRecord> = serde_json::from_str(&json).unwrap();
+            let links: Vec<_> = records.iter().map(|one| one.found_by.as_deref()).collect();
+            assert_eq!(links, [found_by; 2]);
+            assert!(letter.contains("We therefore name nobody"), "{letter}");
         }
     }
 

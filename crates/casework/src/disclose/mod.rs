@@ -8,3 +8,4 @@ pub mod in_force;
 pub mod kept_packages;
 pub mod lapse;
 pub mod opened;
+mod other_ports;

@@ -100,12 +100,32 @@ pub struct Submission {
 /// Returns a [`SubmissionError`]. After [`SubmissionError::Unfinished`], the request is entered.
 pub fn submit<'a>(
     cluster: &'a Cluster,
+    entered: Entered,
+    options: Options<'a>,
+) -> BoxFuture<'a, Result<Submission, SubmissionError>> {
+    submit_typed(cluster, entered, options, "")
+}
+
+/// Enters a request like [`submit`]. `typed` has the order's subjects as a clerk typed them, one on each line. An order has no
+/// field for the port of an IP address, so the cover note takes it from these lines.
+///
+/// # Errors
+/// Returns the same errors as [`submit`].
+pub fn submit_typed<'a>(
+    cluster: &'a Cluster,
     mut entered: Entered,
     options: Options<'a>,
+    typed: &'a str,
 ) -> BoxFuture<'a, Result<Submission, SubmissionError>> {
     Box::pin(async move {
         let files = options.files;
-        let note = CoverNote::attach(&mut entered, options.pseudonyms, files, options.received_at);
+        let note = CoverNote::attach_typed(
+            &mut entered,
+            options.pseudonyms,
+            files,
+            options.received_at,
+            typed,
+        );
         let before = if options.duplicates == Duplicates::Ignore {
             EnteredBefore::default()
         } else {

@@ -217,6 +217,16 @@ pub(crate) const READ_AS_ADDRESS: Text = [
     "{typed} a été lu comme l'adresse IP {subject}. La recherche ne compare pas les ports et peut donc trouver un autre utilisateur de cette adresse. La réponse n'indique les ports que si l'injonction demande les adresses IP.",
     "{typed} wurde als IP-Adresse {subject} gelesen. Die Suche vergleicht keine Ports und kann daher einen anderen Nutzer dieser Adresse finden. Die Antwort nennt Ports nur, wenn die Anordnung IP-Adressen verlangt.",
 ];
+pub(crate) const READ_WITH_PORT: Text = [
+    "{typed} was read as the IP address {subject} with the port {port}. The search does not compare ports. If the order asks for IP addresses, the answer compares them and leaves out users of other ports. Otherwise it can name another user of that address, with a warning: ask the authority to order the IP addresses too.",
+    "{typed} a été lu comme l'adresse IP {subject} avec le port {port}. La recherche ne compare pas les ports. Si l'injonction demande les adresses IP, la réponse les compare et écarte les utilisateurs d'autres ports. Sinon, elle peut désigner un autre utilisateur de cette adresse, avec un avertissement : invitez l'autorité à demander aussi les adresses IP.",
+    "{typed} wurde als IP-Adresse {subject} mit dem Port {port} gelesen. Die Suche vergleicht keine Ports. Wenn die Anordnung IP-Adressen verlangt, vergleicht die Antwort die Ports und lässt Nutzer anderer Ports aus. Sonst kann sie, mit einer Warnung, einen anderen Nutzer dieser Adresse nennen: Bitten Sie die Behörde, auch die IP-Adressen anzuordnen.",
+];
+pub(crate) const ACCOUNT_OR_ADDRESS: Text = [
+    "Is {typed} an account id? Then type it in double quotes. If the order means {subject}, type only that address and its port, if it names one: {subject}, Port 12345.",
+    "{typed} est-il un identifiant de compte ? Saisissez-le alors entre guillemets droits. Si l'injonction vise {subject}, saisissez seulement cette adresse et son port, si elle en indique un : {subject}, port 12345.",
+    "Ist {typed} eine Kontokennung? Dann setzen Sie sie in gerade Anführungszeichen. Wenn die Anordnung {subject} meint, geben Sie nur diese Adresse und, falls genannt, ihren Port ein: {subject}, Port 12345.",
+];
 pub(crate) const READ_AS_ACCOUNT: Text = [
     "{typed} was read as the account id {subject}.",
     "{typed} a été lu comme l'identifiant de compte {subject}.",

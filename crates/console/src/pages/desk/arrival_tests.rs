@@ -100,8 +100,13 @@ async fn the_page_reads_a_national_number_and_asks_about_bare_digits() {
         ),
         (
             "203.0.113.60, Port 43210",
-            "does not compare ports",
+            "203.0.113.60 with the port 43210",
             Some("203.0.113.60"),
+        ),
+        (
+            "203.0.113.60, Port 43210, 21:14:50 MEZ",
+            "type only that address and its port",
+            None,
         ),
         ("01713920077", "If the order means +491713920077", None),
         (

@@ -4,6 +4,8 @@
 //! records. The page shows how it read such a line, and asks about a line that could be two kinds.
 //! Double quotes around such a line say that it is an account id.
 
+use std::net::IpAddr;
+
 use bailiwick_answer::Language;
 use bailiwick_casework::target::{Reading, read_target};
 use bailiwick_types::Jurisdiction;
@@ -56,6 +58,12 @@ impl TypedTarget {
     pub(super) fn explanation(&self, language: Language) -> Option<String> {
         let text = match self.reading {
             Reading::Phone(_) => arrival::READ_AS_NUMBER,
+            Reading::Address {
+                port: Some(port), ..
+            } => {
+                let text = self.fill_in(arrival::READ_WITH_PORT, &self.subject(), language);
+                return Some(text.replace("{port}", &port.to_string()));
+            }
             Reading::Address { .. } => arrival::READ_AS_ADDRESS,
             Reading::AsWritten if self.quoted_account.is_some() => arrival::READ_AS_ACCOUNT,
             _ => return None,
@@ -69,6 +77,9 @@ impl TypedTarget {
             return None;
         };
         Some(match candidate {
+            Some(subject) if subject.parse::<IpAddr>().is_ok() => {
+                self.fill_in(arrival::ACCOUNT_OR_ADDRESS, subject, language)
+            }
             Some(subject) => self.fill_in(arrival::ACCOUNT_OR_CANDIDATE, subject, language),
             None => self.fill_in(arrival::ACCOUNT_OR_NUMBER, "", language),
         })
