@@ -229,11 +229,12 @@ groups:
           summary: "records of {{ $labels.jurisdiction }} should have been deleted {{ $value | humanizeDuration }} ago"
           runbook_url: docs/runbooks.md#alert-BailiwickRetentionBehind
       - alert: BailiwickSnapshotsMissing
-        expr: time() - max by (group, jurisdiction, partition) (bailiwick_snapshot_last_success_timestamp_seconds) > 172800
+        # A vault reports 0 for a group of which it has no snapshot.
+        expr: max by (group, jurisdiction, partition) (bailiwick_snapshot_last_success_timestamp_seconds) == 0 or time() - max by (group, jurisdiction, partition) (bailiwick_snapshot_last_success_timestamp_seconds) > 172800
         for: 1h
         labels: {severity: ticket}
         annotations:
-          summary: "no snapshot of {{ $labels.jurisdiction }} (group {{ $labels.group }}) has been written and verified for {{ $value | humanizeDuration }}"
+          summary: "no snapshot of {{ $labels.jurisdiction }} (group {{ $labels.group }}) has been written and verified {{ if eq $value 0.0 }}yet{{ else }}for {{ $value | humanizeDuration }}{{ end }}"
           runbook_url: docs/runbooks.md#alert-BailiwickSnapshotsMissing
       - alert: BailiwickSnapshotsFail
         expr: sum by (group, jurisdiction, partition) (increase(bailiwick_snapshot_failures_total[3h])) > 0

@@ -778,6 +778,29 @@ tests:
             exp_annotations:
               summary: 'no snapshot of FR (group 3) has been written and verified for 2d 2h 0m 0s'
               runbook_url: docs/runbooks.md#alert-BailiwickSnapshotsMissing
+  - name: SnapshotsMissing fires for a group of which no vault has a snapshot
+    interval: 1m
+    input_series:
+      - series: 'bailiwick_snapshot_last_success_timestamp_seconds{group="3",instance="vault-1:7461",job="bailiwick-vault",jurisdiction="FR",partition="0"}'
+        values: '0x70'
+      - series: 'bailiwick_snapshot_last_success_timestamp_seconds{group="3",instance="vault-2:7461",job="bailiwick-vault",jurisdiction="FR",partition="0"}'
+        values: '0x70'
+      - series: 'bailiwick_snapshot_last_success_timestamp_seconds{group="4",instance="vault-1:7461",job="bailiwick-vault",jurisdiction="DE",partition="0"}'
+        values: '0x70'
+      - series: 'bailiwick_snapshot_last_success_timestamp_seconds{group="4",instance="vault-2:7461",job="bailiwick-vault",jurisdiction="DE",partition="0"}'
+        values: '0 60x70'
+    alert_rule_test:
+      - alertname: BailiwickSnapshotsMissing
+        eval_time: 65m
+        exp_alerts:
+          - exp_labels:
+              group: '3'
+              jurisdiction: 'FR'
+              partition: '0'
+              severity: 'ticket'
+            exp_annotations:
+              summary: 'no snapshot of FR (group 3) has been written and verified yet'
+              runbook_url: docs/runbooks.md#alert-BailiwickSnapshotsMissing
   - name: SnapshotsMissing is quiet
     interval: 1m
     input_series:

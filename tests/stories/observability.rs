@@ -376,9 +376,13 @@ fn check_uses(scrapes: &BTreeMap<&str, (ServiceKind, Scrape)>) -> anyhow::Result
     }
     known.extend(PROMETHEUS_BUILT_INS.map(str::to_owned));
     // These metrics come from processes that this cluster lacks: an outside monitor and witness,
-    // vaults with scheduled snapshots, and the drill's file. Other tests check them.
-    for other in ["log monitor", "witness", "kept snapshots", "drill"] {
+    // and the drill's file. Other tests check them.
+    for other in ["log monitor", "witness", "drill"] {
         known.extend(promised(other)?.into_keys());
+    }
+    // An expression that continued on another line would not be checked.
+    for expression in keyed(&rules, "expr") {
+        ensure!(!words(expression).is_empty(), "no metric in {expression}");
     }
     let named = words(&keyed(&rules, "expr").collect::<Vec<_>>().join(" "));
     ensure!(named.len() > 20, "the rules name metrics: {named:?}");
@@ -417,6 +421,11 @@ fn check_figures(scrapes: &BTreeMap<&str, (ServiceKind, Scrape)>) -> anyhow::Res
     at_least(vault, "bailiwick_committee_threshold", &french, 2.0)?;
     let contact = vault.value("bailiwick_group_last_contact_seconds", &french);
     ensure!(contact.is_some_and(|seconds| seconds < 2.0), "{contact:?}");
+    let saved = vault.value("bailiwick_snapshot_last_success_timestamp_seconds", &french);
+    ensure!(
+        saved == Some(0.0),
+        "this cluster has no snapshot: {saved:?}"
+    );
     let violations = vault.value("bailiwick_placement_violations", &[]);
     ensure!(violations == Some(0.0), "{violations:?}");
     let now = bailiwick_client::now().seconds() as f64;

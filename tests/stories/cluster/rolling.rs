@@ -85,7 +85,10 @@ async fn scheduled_snapshots_are_good(running: &Running, desk: &Desk) -> anyhow:
         || async {
             for (number, _) in VAULTS {
                 let scrape = running.scrape(&vault(number)).await?;
-                if metrics.keys().all(|name| scrape.value(name, &of).is_some()) {
+                let is_set = |name: &str| scrape.value(name, &of).is_some_and(|value| value > 0.0);
+                if metrics.keys().all(|name| is_set(name))
+                    && is_set("bailiwick_snapshot_last_success_timestamp_seconds")
+                {
                     return Ok(Some(()));
                 }
             }

@@ -154,7 +154,8 @@ impl Vault {
     pub(crate) fn read_services(&self) -> Result<Services, Refusal> {
         let mut services = Services::default();
         services.connected = self.services.connected_services();
-        let own = report_of(self, self.peers.tls());
+        let mut own = report_of(self, self.peers.tls());
+        own.degraded.extend(self.snapshot_faults());
         services.connected.push(ConnectedService::new(
             PeerRole::Vault,
             self.name().clone(),

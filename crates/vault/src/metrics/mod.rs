@@ -37,6 +37,7 @@ impl Collector for Scrape {
         encode_times(&mut metrics, &host.group_measures())?;
         encode_log(&mut metrics, &host.log_statistics())?;
         self.encode_jurisdictions(&mut metrics, &statuses)?;
+        self.vault.encode_snapshots(&mut metrics, &statuses)?;
         self.encode_public(&mut metrics)?;
         self.encode_server(&mut metrics)
     }

@@ -15,6 +15,8 @@ use bailiwick_transport::StreamSender;
 use bailiwick_types::store::StoreError;
 use bailiwick_types::{ClusterId, Digest, GroupId, RejectionCode, ShardId, Timestamp};
 
+use super::space;
+use super::temporary::Temporary;
 use crate::Vault;
 use crate::backup::SnapshotHeader;
 use crate::dispatch::decode_message;
@@ -98,7 +100,9 @@ impl Vault {
         if let Some(signed) = &checkpoint {
             check_covers(&facts, signed)?;
         }
+        self.check_room_for_copy(group, view.clone()).await?;
         let number = self.snapshots.number.fetch_add(1, Ordering::Relaxed);
+        let _copy = Temporary::copy_of_group(&self.config.data, group, number);
         let view = Arc::into_inner(view).ok_or(Refusal::Store)?;
         let saved = self
             .host
@@ -110,6 +114,25 @@ impl Vault {
             })?;
         let header = self.header(group, &asked, facts, &saved).await?;
         Ok((saved, header))
+    }
+
+    /// Refuses a snapshot whose temporary copy would fill this vault's disk.
+    async fn check_room_for_copy(
+        &self,
+        group: GroupId,
+        view: Arc<StoreView>,
+    ) -> Result<(), Refusal> {
+        let free = || space::free_bytes(&self.config.data).unwrap_or(u64::MAX);
+        let statuses = self.host.group_status();
+        let status = statuses.into_iter().find(|status| status.id == group);
+        if status.is_some_and(|status| space::is_ample(status.store_bytes, free())) {
+            return Ok(());
+        }
+        let bytes = read_blocking(move || space::measure(&*view)).await?;
+        space::check_room(bytes, free()).map_err(|error| {
+            tracing::error!(group = self.group_name(group), %error, "no room for a snapshot in the data folder");
+            Refusal::Store
+        })
     }
 
     async fn header(

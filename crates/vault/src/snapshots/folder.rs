@@ -17,6 +17,7 @@ use bailiwick_shard::directory::ClusterView;
 use bailiwick_storage::BackupFile;
 use bailiwick_types::{NodeId, Region, ShardId};
 
+use super::temporary::Temporary;
 use crate::Vault;
 use crate::backup::{EXTENSION, SnapshotHeader};
 
@@ -28,6 +29,8 @@ const PAUSE: Duration = Duration::from_secs(24 * 3600);
 /// How far in the future a file's date may be and still count as now, because clocks are sometimes
 /// set back a little.
 const CLOCK_SET_BACK_TOLERANCE: Duration = Duration::from_secs(3600);
+/// The time without a write after which another vault's unfinished file counts as abandoned.
+const ABANDONED_AFTER: Duration = Duration::from_secs(6 * 3600);
 
 /// A snapshot file that should be deleted.
 #[derive(Debug)]
@@ -146,6 +149,22 @@ impl FolderRules<'_> {
         shard.is_none_or(placed)
     }
 
+    /// Returns the unfinished files that nobody is writing, provided that this vault writes none now.
+    /// Other vaults may share the folder, so their files count only after [`ABANDONED_AFTER`].
+    fn abandoned(&self, folder: &Path) -> io::Result<Vec<PathBuf>> {
+        let mut files = snapshot_files(folder)?;
+        files.retain(|path| path.extension().is_some_and(|end| end == UNFINISHED));
+        files.retain(|path| {
+            let is_old = file_age(path).is_some_and(|age| age >= ABANDONED_AFTER);
+            let is_group = |name: &str| name == "directory" || parse_shard(name).is_some();
+            group_name_in(path).is_some_and(is_group)
+                && read_header(path).map_or(is_old, |header| {
+                    header.cluster == self.view.cluster && (is_old || header.node == self.node)
+                })
+        });
+        Ok(files)
+    }
+
     /// Returns the files that are no longer allowed in this region, and those older than `age`. The
     /// newest file of a group that is still placed on this vault does not expire. Files of another
     /// cluster are never returned.
@@ -219,6 +238,29 @@ pub(crate) fn check(folder: &Path, view: &ClusterView, region: &Region, report: 
 }
 
 impl Vault {
+    /// Deletes the unfinished files that a crash has left in the folder.
+    pub(super) async fn delete_abandoned_snapshots(&self, section: &SnapshotsSection) {
+        let Some(view) = self.local_directory() else {
+            return;
+        };
+        let folder = section.folder.clone();
+        let node = self.config.node;
+        let region = self.config.region.clone();
+        let deleting = tokio::task::spawn_blocking(move || {
+            let rules = FolderRules {
+                view: &view,
+                node,
+                region: &region,
+            };
+            // The search for expired files reports an unreadable folder.
+            for path in rules.abandoned(&folder).unwrap_or_default() {
+                tracing::info!(path = %path.display(), "deleting an unfinished snapshot");
+                drop(Temporary::file(&path));
+            }
+        });
+        let _ = deleting.await;
+    }
+
     /// Deletes the files that are expired according to both this vault's replica of the directory
     /// and the directory's leader.
     pub(super) async fn delete_expired_snapshots(
@@ -393,6 +435,43 @@ mod tests {
         let then = SystemTime::now() - DAY * age;
         file.and_then(|file| file.set_modified(then)).expect("aged");
         name
+    }
+
+    #[test]
+    fn unfinished_files_are_abandoned_unless_another_vault_may_be_writing_them() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let at = folder.path();
+        let cut = |name: String, length: Option<u64>| {
+            let part = at.join(&name).with_extension(UNFINISHED);
+            std::fs::rename(at.join(name), &part).expect("renamed");
+            let file = std::fs::File::options().write(true).open(&part);
+            let file = file.expect("opened");
+            let before = file.metadata().expect("read");
+            // Without a given length, the file ends before its digest.
+            let length = length.unwrap_or(before.len() - 32);
+            file.set_len(length).expect("cut");
+            let date = before.modified().expect("a date");
+            file.set_modified(date).expect("dated");
+            part
+        };
+        let fresh = cut(write(at, OURS, Some("DE"), 1, 0), None);
+        let old = cut(write(at, OURS, Some("DE"), 2, 1), None);
+        let old_and_empty = cut(write(at, OURS, None, 3, 1), Some(0));
+        cut(write(at, OURS, Some("DE"), 4, 0), Some(0));
+        cut(write(at, ClusterId([2; 16]), Some("DE"), 5, 1), None);
+        write(at, OURS, Some("DE"), 6, 1);
+        let view = view();
+        let region = region("eu");
+        let abandoned = |node| {
+            let rules = FolderRules {
+                view: &view,
+                node: NodeId(node),
+                region: &region,
+            };
+            rules.abandoned(at).expect("looked through")
+        };
+        assert_eq!(abandoned(5), [old.clone(), old_and_empty.clone()]);
+        assert_eq!(abandoned(4), [fresh, old, old_and_empty]);
     }
 
     /// A file written while the clock was months ahead does not count as the group's newest. The

@@ -8,7 +8,10 @@
 
 mod capture;
 pub(super) mod folder;
+mod progress;
 mod schedule;
+mod space;
+mod temporary;
 
 use std::sync::atomic::AtomicU64;
 
@@ -20,6 +23,7 @@ use prometheus_client::registry::{Registry, Unit};
 use tokio::sync::Semaphore;
 
 use super::metrics::groups::GroupLabels;
+use progress::Progress;
 
 /// The maximum number of snapshots written or streamed at once. Each uses the disk's bandwidth, and
 /// space for a copy of the group.
@@ -29,9 +33,8 @@ const MAX_CONCURRENT: usize = 1;
 pub(super) struct Snapshots {
     permits: Semaphore,
     number: AtomicU64,
-    last_success: Family<GroupLabels, Gauge>,
+    progress: Progress,
     size: Family<GroupLabels, Gauge>,
-    failures: Family<GroupLabels, Counter>,
     streamed: Counter,
 }
 
@@ -42,23 +45,12 @@ impl Snapshots {
         Self {
             permits: Semaphore::new(MAX_CONCURRENT),
             number: AtomicU64::new(0),
-            last_success: measured(
-                own,
-                "snapshot_last_success_timestamp",
-                Unit::Seconds,
-                "When this node last wrote and verified a scheduled snapshot of the group (Unix \
-                 time)",
-            ),
+            progress: Progress::default(),
             size: measured(
                 own,
                 "snapshot_size",
                 Unit::Bytes,
                 "Size of the last scheduled snapshot's file",
-            ),
-            failures: registered(
-                own,
-                "snapshot_failures",
-                "Scheduled snapshots that were not written or not verified",
             ),
             streamed: registered(own, "snapshots_streamed", "Snapshots streamed to operators"),
         }

@@ -10,7 +10,6 @@ use std::time::{Duration, SystemTime};
 use anyhow::Context;
 use bailiwick_api::snapshot::SaveSnapshot;
 use bailiwick_consensus::{GroupKind, SavedSnapshot};
-use bailiwick_service::clock;
 use bailiwick_service::config::SnapshotsSection;
 use bailiwick_service::files::sync_folder;
 use bailiwick_storage::BackupEncoder;
@@ -18,6 +17,8 @@ use bailiwick_types::ShardId;
 
 use super::capture::header_text;
 use super::folder::{ServedFiles, file_age, finished, newest_files, snapshot_files};
+use super::space::{check_room, free_bytes};
+use super::temporary::Temporary;
 use crate::Vault;
 use crate::backup::{SnapshotHeader, verify};
 use crate::metrics::groups::GroupLabels;
@@ -34,12 +35,14 @@ impl Vault {
         let period = Duration::from_secs(section.every_seconds);
         let mut served = ServedFiles::default();
         loop {
+            self.delete_abandoned_snapshots(&section).await;
             self.delete_expired_snapshots(&section, &mut served).await;
             // Ignore an unreadable folder here, because the attempt to write reports the error.
             let files = snapshot_files(&section.folder).unwrap_or_default();
             // A file that a wrong clock has dated in the future does not postpone the next
             // snapshot.
             let newest = newest_files(&files);
+            self.snapshots.progress.found(&newest);
             for status in self.host.group_status() {
                 let shard = match status.kind {
                     GroupKind::Directory => None,
@@ -48,6 +51,8 @@ impl Vault {
                 if self.host.is_leader(status.id) && is_due(&newest, shard, period) {
                     let labels = GroupLabels::of(status.id.0, status.kind);
                     self.snapshot_group(&section, &labels, shard).await;
+                } else {
+                    self.snapshots.progress.not_due(&subject(shard));
                 }
             }
             tokio::select! {
@@ -65,18 +70,15 @@ impl Vault {
     ) {
         let snapshots = &self.snapshots;
         let subject = subject(shard);
-        // Create the counter at zero first, so that the first failure shows as an increase.
-        let failures = snapshots.failures.get_or_create_owned(labels);
-        match self.write_scheduled(section, shard).await {
+        let written = self.write_scheduled(section, shard).await;
+        snapshots.progress.attempted(&subject, written.is_ok());
+        match written {
             Ok((path, bytes)) => {
-                let now = i64::try_from(clock::now().seconds()).unwrap_or(i64::MAX);
-                snapshots.last_success.get_or_create(labels).set(now);
                 let bytes = i64::try_from(bytes).unwrap_or(i64::MAX);
                 snapshots.size.get_or_create(labels).set(bytes);
                 tracing::info!(subject, bytes, path = %path.display(), "snapshot written and verified");
             }
             Err(error) => {
-                failures.inc();
                 tracing::error!(
                     subject,
                     error = format!("{error:#}"),
@@ -119,7 +121,8 @@ fn is_due(newest: &BTreeMap<&str, &PathBuf>, shard: Option<ShardId>, period: Dur
         .is_none_or(|age| age >= period)
 }
 
-fn subject(shard: Option<ShardId>) -> String {
+/// Returns a group's name as it appears in file names.
+pub(super) fn subject(shard: Option<ShardId>) -> String {
     match shard {
         None => "directory".to_owned(),
         Some(shard) if shard.partition == 0 => shard.jurisdiction.to_string(),
@@ -167,8 +170,12 @@ fn write_file(
     use std::os::unix::fs::OpenOptionsExt;
     std::fs::create_dir_all(folder)
         .with_context(|| format!("cannot create {}", folder.display()))?;
+    // The folder may be on the vault's own disk.
+    check_room(saved.length(), free_bytes(folder).unwrap_or(u64::MAX))
+        .with_context(|| format!("no room in {}", folder.display()))?;
     let path = folder.join(header.file_name());
     let part = path.with_extension("part");
+    let _unfinished = Temporary::file(&part);
     let mut file = std::fs::OpenOptions::new()
         .write(true)
         .create(true)

@@ -229,6 +229,16 @@ async fn checkpoint_of(cluster: &Cluster, shard: Option<ShardId>) -> Option<Stri
     }
 }
 
+/// A guard that deletes a file that was not given its final name.
+struct Unfinished<'a>(&'a Path);
+
+impl Drop for Unfinished<'_> {
+    fn drop(&mut self) {
+        // After a success, the file no longer exists.
+        let _ = std::fs::remove_file(self.0);
+    }
+}
+
 async fn save_one(
     cluster: &Cluster,
     options: &SaveOptions,
@@ -249,6 +259,7 @@ async fn save_one(
     let mut private = OpenOptions::new();
     private.write(true).create(true).truncate(true).mode(0o600);
     let mut writer = BufWriter::new(private.open(&part).for_file(&part)?);
+    let _unfinished = Unfinished(&part);
     let node = options.node.map(NodeId);
     let mut received = receive(cluster, &asked, node, |bytes| writer.write_all(bytes)).await;
     if let (Some(node), Err(error)) = (node, &received)
