@@ -38,7 +38,7 @@ pub use assessment::{Objection, assess, assess_order};
 pub use draft::{Assumption, Draft, DraftError, Input, Missing, input};
 pub use error::ReadError;
 pub use form::template::{Template, template};
-pub use mail::{Attachment, Mail};
+pub use mail::{Attachment, Mail, UnreadFormat};
 pub use received::{
     Address, Aim, Authority, Contact, Data, Document, Doubt, Encryption, Identifier, Part,
     Received, Said,

@@ -1,17 +1,28 @@
 //! Extracts the sender, subject, date, text and attachments from a saved e-mail (`.eml`).
 //!
-//! The sender is not authenticated, and is easy to forge.
+//! The sender is not authenticated, and is easy to forge. An S/MIME signature is not verified.
+
+mod arrival;
+mod format;
+mod html;
+mod part;
+mod smime;
+mod tnef;
 
 use bailiwick_envelope::order::ATTACHMENTS;
 use bailiwick_types::Timestamp;
-use mail_parser::{HeaderName, Message, MessageParser, MessagePart, MimeHeaders};
+use mail_parser::Message;
 
-/// The maximum depth to which nested forwarded e-mails are unpacked.
-const MAX_FORWARD_DEPTH: usize = 4;
-/// The maximum number of `Content-Type` headers in an e-mail. This bounds the nesting depth,
-/// because each level needs such a header. The parser drops levels recursively, so deep nesting
-/// could overflow the stack.
-const MAX_TYPED_PARTS: usize = 512;
+pub use self::format::UnreadFormat;
+use self::part::Part;
+
+/// The maximum number of nested forwarded e-mails and signatures that are unpacked. Each holds a
+/// copy of its contents in memory.
+const MAX_LAYERS: usize = 6;
+/// The maximum depth of nested multiparts, which bounds the stack and the passes over the file.
+const MAX_MULTIPART_DEPTH: usize = 32;
+/// The maximum number of parts that are read from an e-mail, including those of forwarded e-mails.
+const MAX_PARTS: usize = 512;
 /// The number of leading bytes that are searched for e-mail headers. Mail servers add several
 /// kilobytes of their own.
 const HEADER_BYTES: usize = 256 << 10;
@@ -25,11 +36,12 @@ pub struct Mail {
     pub subject: String,
     /// The time at which the e-mail claims to have been sent.
     pub sent_at: Option<Timestamp>,
-    /// The body, followed by the bodies of forwarded e-mails. HTML is converted to plain text.
+    /// The body, followed by the bodies of forwarded e-mails and by attached texts in character
+    /// sets that only the e-mail names. HTML is converted to plain text.
     pub text: String,
     /// Up to 64 attachments and pictures, including those of forwarded e-mails.
     pub attachments: Vec<Attachment>,
-    /// The number of further attachments that were left out.
+    /// The number of further attachments and parts that were left out.
     pub left_out: usize,
 }
 
@@ -38,119 +50,159 @@ pub struct Mail {
 pub struct Attachment {
     /// The file name given by the sender, which may be empty.
     pub name: String,
-    /// The file's decoded contents.
+    /// The file's bytes, as the sender attached them.
     pub contents: Vec<u8>,
 }
 
 bailiwick_types::debug_as!(Mail as mail: "Mail({} attachments, redacted)", mail.attachments.len());
 
 impl Mail {
-    /// Parses an e-mail. Returns `None` if the file is not an e-mail, or has more than 512 parts.
+    /// Parses an e-mail. Returns `None` if the file is not an e-mail.
     pub fn parse(file: &[u8]) -> Option<Self> {
-        if !is_mail(file) || typed_parts(file) > MAX_TYPED_PARTS {
+        if !is_mail(file) {
             return None;
         }
-        let file = without_mark(file);
-        // Parse without decoding any MIME part, because an encoded part could hide nested parts
-        // from the limit on their number.
-        let message = MessageParser::new()
-            .with_mime_headers()
-            .header_address(HeaderName::From)
-            .header_text(HeaderName::Subject)
-            .header_date(HeaderName::Date)
-            .ignore_header(HeaderName::ContentTransferEncoding)
-            .parse(file)?;
-        let mut mail = Self {
-            sender: sender(&message),
-            subject: message.subject().unwrap_or_default().to_owned(),
-            sent_at: message
+        let part = Part::parse(without_mark(file));
+        let mut reader = Reader::default();
+        let text = reader.read(&part, Depth::default());
+        let headers = &part.headers;
+        Some(Self {
+            sender: sender(headers),
+            subject: headers.subject().unwrap_or_default().to_owned(),
+            sent_at: headers
                 .date()
                 .filter(|date| date.is_valid())
                 .and_then(|date| u64::try_from(date.to_timestamp()).ok())
                 .map(Timestamp::from_seconds),
-            ..Self::default()
+            text: text + &reader.appendix,
+            attachments: reader.attachments,
+            left_out: reader.left_out,
+        })
+    }
+}
+
+/// How deeply a part is nested.
+#[derive(Clone, Copy, Default)]
+struct Depth {
+    /// The number of multiparts around the part.
+    multiparts: usize,
+    /// The number of forwarded e-mails and signatures around the part.
+    layers: usize,
+}
+
+/// Collects the contents of an e-mail's parts.
+#[derive(Default)]
+struct Reader {
+    /// The text that follows the body of the e-mail.
+    appendix: String,
+    attachments: Vec<Attachment>,
+    left_out: usize,
+    /// The number of parts that have been read from multiparts.
+    parts: usize,
+}
+
+impl Reader {
+    /// Collects the attachments of a part, and returns the text that it adds to the body.
+    fn read(&mut self, part: &Part<'_>, depth: Depth) -> String {
+        let mut children = part.children().peekable();
+        if children.peek().is_none() {
+            return self.read_single(part, depth);
+        }
+        let depth = Depth {
+            multiparts: depth.multiparts + 1,
+            ..depth
         };
-        mail.add_contents(file, &message, MAX_FORWARD_DEPTH);
-        Some(mail)
-    }
-
-    fn add_contents(&mut self, file: &[u8], message: &Message<'_>, depth: usize) {
-        for (at, part) in message.text_bodies().enumerate() {
-            let alone = decode_part(file, part);
-            let text = match &alone {
-                Some(alone) => alone.body_text(0),
-                None => message.body_text(at),
-            };
-            if let Some(text) = text {
-                self.text.push_str(text.trim_end());
-                self.text.push('\n');
+        let mut text = String::new();
+        for child in children {
+            if self.parts == MAX_PARTS || depth.multiparts > MAX_MULTIPART_DEPTH {
+                self.left_out += 1;
+                continue;
+            }
+            self.parts += 1;
+            let more = self.read(&part.child(child), depth);
+            // Alternatives say the same, and the plainest comes first.
+            if text.is_empty() || part.media_type != "multipart/alternative" {
+                text += &more;
             }
         }
-        for part in message.attachments() {
-            match part.message() {
-                Some(forwarded) if depth > 0 => {
-                    let subject = forwarded.subject().unwrap_or_default();
-                    self.text += &format!("\n--- {}: {subject}\n", sender(forwarded));
-                    self.add_contents(file, forwarded, depth - 1);
-                }
-                Some(_) => self.left_out += 1,
-                None if self.attachments.len() == ATTACHMENTS => self.left_out += 1,
-                None => {
-                    let alone = decode_part(file, part);
-                    let contents = alone
-                        .as_ref()
-                        .and_then(|alone| alone.parts.first())
-                        .unwrap_or(part)
-                        .contents();
-                    self.attachments.push(Attachment {
-                        name: part.attachment_name().unwrap_or_default().to_owned(),
-                        contents: contents.to_vec(),
-                    });
-                }
-            }
+        text
+    }
+
+    /// Reads a part that is not a multipart.
+    fn read_single(&mut self, part: &Part<'_>, depth: Depth) -> String {
+        let contents = part.contents();
+        let name = part.name();
+        if part.is_body() {
+            let text = part.text(&contents);
+            return paragraph(&match part.media_type.as_str() {
+                "text/html" => html::to_text(&text),
+                _ => text,
+            });
         }
+        let lower_name = name.to_ascii_lowercase();
+        let inside = Depth {
+            layers: depth.layers + 1,
+            ..depth
+        };
+        let may_open = inside.layers <= MAX_LAYERS;
+        if part.is_message() {
+            if may_open {
+                self.read_forwarded(&contents, inside);
+                return String::new();
+            }
+            self.left_out += 1;
+        }
+        // A signed document, such as `order.pdf.p7m`, stays whole so that it can be verified.
+        if may_open
+            && (depth.multiparts == 0 || ["", "smime.p7m"].contains(&lower_name.as_str()))
+            && let Some(signed) = smime::signed_contents(&contents)
+            && has_header(&signed, b"content-type")
+        {
+            return self.read(&Part::parse(&signed), inside);
+        }
+        self.attach(name, &contents);
+        if may_open && lower_name.ends_with(".eml") && is_mail(&contents) {
+            self.read_forwarded(&contents, inside);
+        } else if let Some(winmail) = tnef::read(&contents) {
+            for file in &winmail.files {
+                self.attach(&file.name, file.contents);
+            }
+            self.left_out += winmail.left_out;
+            return paragraph(&winmail.text);
+        } else if let Some(text) = part.text_in_other_charset(&contents) {
+            // The file's bytes do not say which character set they are in. Only the e-mail does.
+            self.appendix += &format!("\n--- {name}\n{}", paragraph(&text));
+        }
+        String::new()
     }
-}
 
-/// Decodes a MIME part of an e-mail by parsing it separately. Returns `None` unless the part has a
-/// transfer encoding and no nested parts.
-fn decode_part<'a>(file: &'a [u8], part: &MessagePart<'_>) -> Option<Message<'a>> {
-    let is_encoded = part
-        .headers
-        .iter()
-        .any(|header| header.name == HeaderName::ContentTransferEncoding);
-    // Go by the declared MIME type, because the initial parse treats an encoded, forwarded e-mail
-    // as an unstructured part.
-    let has_parts = part
-        .content_type()
-        .is_some_and(|kind| ["message", "multipart"].contains(&kind.ctype()));
-    if !is_encoded || has_parts || part.is_message() {
-        return None;
+    fn read_forwarded(&mut self, file: &[u8], depth: Depth) {
+        let part = Part::parse(without_mark(file));
+        let earlier = std::mem::take(&mut self.appendix);
+        let text = self.read(&part, depth);
+        let later = std::mem::replace(&mut self.appendix, earlier);
+        let subject = part.headers.subject().unwrap_or_default();
+        self.appendix += &format!("\n--- {}: {subject}\n{text}{later}", sender(&part.headers));
     }
-    MessageParser::default().parse(file.get(part.offset_header as usize..part.offset_end as usize)?)
-}
 
-/// Counts the occurrences of `Content-Type:` in a file. Like the parser, it ignores letter case and
-/// whitespace within the name.
-fn typed_parts(file: &[u8]) -> usize {
-    const NAME: &[u8] = b"content-type:";
-    let mut count = 0;
-    let mut matched = 0;
-    for byte in file.iter().filter(|byte| !byte.is_ascii_whitespace()) {
-        let byte = byte.to_ascii_lowercase();
-        // The letter `c` occurs only at the start of `content-type:`, so a mismatch needs no
-        // backtracking.
-        matched = if byte == NAME[matched] {
-            matched + 1
+    fn attach(&mut self, name: &str, contents: &[u8]) {
+        if self.attachments.len() == ATTACHMENTS {
+            self.left_out += 1;
         } else {
-            usize::from(byte == NAME[0])
-        };
-        if matched == NAME.len() {
-            count += 1;
-            matched = 0;
+            self.attachments.push(Attachment {
+                name: name.to_owned(),
+                contents: contents.to_vec(),
+            });
         }
     }
-    count
+}
+
+/// Returns a text with exactly one line break at its end, or nothing if it is blank.
+fn paragraph(text: &str) -> String {
+    match text.trim_end() {
+        "" => String::new(),
+        text => format!("{text}\n"),
+    }
 }
 
 fn sender(message: &Message<'_>) -> String {
@@ -169,6 +221,11 @@ fn without_mark(file: &[u8]) -> &[u8] {
 /// Returns whether a file begins with e-mail headers that include `From`. This check is needed
 /// because the parser accepts any text.
 pub(crate) fn is_mail(file: &[u8]) -> bool {
+    has_header(file, b"from")
+}
+
+/// Returns whether a file begins with headers, of which one has this name.
+fn has_header(file: &[u8], wanted: &[u8]) -> bool {
     let file = without_mark(file);
     let is_name = |name: &[u8]| {
         let is_plain = |byte: &u8| byte.is_ascii_alphanumeric() || b"-_.".contains(byte);
@@ -183,11 +240,13 @@ pub(crate) fn is_mail(file: &[u8]) -> bool {
             let name = &line[..line.iter().position(|byte| *byte == b':')?];
             is_name(name).then_some(name)
         })
-        .any(|name| name.eq_ignore_ascii_case(b"from"))
+        .any(|name| name.eq_ignore_ascii_case(wanted))
 }
 
 #[cfg(test)]
 pub(crate) mod tests {
+    use base64::prelude::{BASE64_STANDARD, Engine};
+
     use super::*;
 
     pub(crate) const COURT: &[u8] = b"Received: from mx.example.org\r\n\tby mail.example.org\r\n\
@@ -225,22 +284,156 @@ Content-Transfer-Encoding: base64\r\n\r\nJVBERi0xLjc=\r\n--b--\r\n";
         assert_eq!(mail.attachments[0].contents, b"%PDF-1.7");
     }
 
+    /// Returns an e-mail with these parts.
+    fn mixed(parts: &[&[u8]]) -> Mail {
+        let mut file =
+            b"From: a@example.org\r\nContent-Type: multipart/mixed; boundary=bb\r\n".to_vec();
+        for part in parts {
+            file.extend([b"\r\n--bb\r\n", *part].concat());
+        }
+        file.extend(b"\r\n--bb--\r\nAn epilogue.");
+        Mail::parse(&file).expect("an e-mail")
+    }
+
+    /// Returns a part in each transfer encoding.
+    fn encoded(media_type: &str, contents: &[u8]) -> [Vec<u8>; 4] {
+        let quoted: String = contents
+            .iter()
+            .map(|byte| format!("={byte:02X}=\r\n"))
+            .collect();
+        let base64 = BASE64_STANDARD.encode(contents);
+        [
+            ("binary", contents),
+            ("Base64", base64.as_bytes()),
+            ("base64", base64.trim_end_matches('=').as_bytes()),
+            ("quoted-printable", quoted.as_bytes()),
+        ]
+        .map(|(encoding, body)| {
+            let head = format!(
+                "Content-Type: {media_type}\r\nContent-Transfer-Encoding: {encoding}\r\n\r\n"
+            );
+            [head.as_bytes(), body].concat()
+        })
+    }
+
+    fn names(mail: &Mail) -> Vec<&str> {
+        mail.attachments
+            .iter()
+            .map(|file| file.name.as_str())
+            .collect()
+    }
+
+    #[test]
+    fn attached_text_keeps_its_bytes() {
+        for media_type in [
+            "text/csv",
+            "text/plain; name=a.txt",
+            "text/xml; charset=iso-8859-1",
+        ] {
+            for contents in [
+                &b"j\xfcrgen; \r\n--bbb\nx --bb\r\n"[..],
+                b"\xff\xfej\0\xfc\0\r\0\n\0",
+            ] {
+                for part in encoded(media_type, contents) {
+                    let mail = mixed(&[&part]);
+                    assert_eq!(mail.attachments[0].contents, contents, "{media_type}");
+                    assert_eq!(mail.text, "");
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn attached_text_in_another_character_set_can_be_read() {
+        let mail = mixed(&[
+            b"Content-Type: text/csv; charset=windows-1251; name=a.csv\n\n\xc8\xe2\xe0\xed",
+        ]);
+        assert_eq!(mail.attachments[0].contents, b"\xc8\xe2\xe0\xed");
+        assert_eq!(mail.text, "\n--- a.csv\nИван\n");
+    }
+
+    #[test]
+    fn a_forwarded_e_mail_is_read_in_every_encoding() {
+        for (media_type, expected) in [
+            ("message/rfc822", &["Beschluss.pdf", "next"][..]),
+            (
+                "application/octet-stream; name=f.EML",
+                &["f.EML", "Beschluss.pdf", "next"],
+            ),
+        ] {
+            for part in encoded(media_type, COURT) {
+                let mail = mixed(&[&part, b"Content-Type: image/png; name=next\n\nx", b"\nBye."]);
+                assert_eq!(names(&mail), expected);
+                assert_eq!(mail.attachments[expected.len() - 2].contents, b"%PDF-1.7");
+                assert!(
+                    mail.text.starts_with("Bye.\n\n--- Amtsgericht"),
+                    "{}",
+                    mail.text
+                );
+                assert!(mail.text.ends_with("Дело-7\nKonto Иван\n"), "{}", mail.text);
+            }
+        }
+    }
+
+    #[test]
+    fn one_alternative_gives_the_text_and_all_give_their_files() {
+        for (plain, expected) in [("Plain", "Plain\n"), (" ", "Rich\n")] {
+            let part = format!(
+                "Content-Type: multipart/alternative; boundary=a\n\n--a\n\n{plain}\n\
+--a\nContent-Type: multipart/related; boundary=r\n\n--r\nContent-Type: text/html\n\n<p>Rich\n\
+--r\nContent-Type: image/png; name=scan\n\nx\n--r--\n--a--"
+            );
+            let mail = mixed(&[part.as_bytes()]);
+            assert_eq!((mail.text.as_str(), names(&mail)), (expected, vec!["scan"]));
+        }
+    }
+
+    #[test]
+    fn a_signed_e_mail_is_opened_and_a_signed_document_stays_whole() {
+        let signed = smime::tests::streamed(COURT);
+        let [_, part, ..] = encoded("application/pkcs7-mime; name=smime.p7m", &signed);
+        let mail =
+            Mail::parse(&[b"From: a@example.org\r\n", &part[..]].concat()).expect("an e-mail");
+        assert_eq!(mail.text, "Konto Иван\n");
+        assert_eq!(names(&mail), ["Beschluss.pdf"]);
+
+        let signed = smime::tests::streamed(b"%PDF-1.7");
+        let [_, part, ..] = encoded("application/pkcs7-mime", &signed);
+        assert_eq!(mixed(&[&part]).attachments[0].contents, signed);
+    }
+
+    #[test]
+    fn the_files_in_winmail_dat_are_offered() {
+        let [_, part, ..] = encoded(
+            "application/ms-tnef; name=winmail.dat",
+            &tnef::tests::winmail(),
+        );
+        let mail = mixed(&[&part]);
+        assert_eq!(names(&mail), ["winmail.dat", "Beschluß.pdf", "B.CSV"]);
+        assert_eq!(mail.attachments[1].contents, b"%PDF-1.7");
+        assert_eq!((mail.text.as_str(), mail.left_out), ("Grüße\n", 1));
+    }
+
     #[test]
     fn endless_nesting_does_not_overflow_the_stack() {
-        use base64::prelude::{BASE64_STANDARD, Engine};
-
-        let levels = |header: &str| {
-            format!("{header}: message/rfc822\n\n").repeat(100_000) + "Subject: a\n\nb"
-        };
-        for header in ["Content-Type", "cONTENT- type"] {
-            let nested = format!("From: a@example.org\n{}", levels(header));
-            assert_eq!(Mail::parse(nested.as_bytes()), None, "{header}");
+        let forwards = "Content-Type: message/rfc822\n\n".repeat(100_000);
+        let multiparts: String = (0..5_000)
+            .map(|at| format!("Content-Type: multipart/mixed; boundary={at}\n\n--{at}\n"))
+            .collect();
+        for nested in [forwards, multiparts] {
+            let [plain, hidden, ..] = encoded("message/rfc822", nested.as_bytes());
+            assert_eq!(mixed(&[&plain]).left_out, 1);
+            assert_eq!(mixed(&[&hidden]).left_out, 1);
         }
-        let hidden = format!(
-            "From: a@example.org\nContent-Type: message/rfc822\nContent-Transfer-Encoding: base64\n\n{}",
-            BASE64_STANDARD.encode(levels("Content-Type")),
+    }
+
+    #[test]
+    fn parts_beyond_the_limits_are_counted() {
+        let mail = mixed(&[&b"Content-Type: image/png\n\nx"[..]; 600]);
+        assert_eq!(
+            (mail.attachments.len(), mail.left_out),
+            (ATTACHMENTS, 600 - ATTACHMENTS)
         );
-        assert!(Mail::parse(hidden.as_bytes()).is_none_or(|mail| mail.subject.is_empty()));
     }
 
     #[test]

@@ -18,7 +18,7 @@ use axum::routing::get;
 use bailiwick_api::desk::{OfRequest, OrderFile};
 use bailiwick_envelope::order::ATTACHMENTS;
 use bailiwick_envelope::sha256;
-use bailiwick_intake::{Attachment, Mail};
+use bailiwick_intake::{Attachment, Mail, UnreadFormat};
 use bailiwick_types::{Digest, Jurisdiction, RequestId};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use encoding_rs::WINDOWS_1252;
@@ -177,6 +177,8 @@ struct Item {
     is_pdf: bool,
     is_picture: bool,
     note: Option<&'static str>,
+    /// The name of the file's format, if the page cannot show it properly.
+    format: Option<&'static str>,
 }
 
 impl Item {
@@ -202,11 +204,17 @@ impl Item {
             }
             (None, None) => as_text(contents),
         };
+        let format = UnreadFormat::of(contents);
+        item.format = format.map(|format| format.name);
         match &text {
+            _ if format.is_some_and(|format| format.is_encrypted) => {
+                item.note = Some(visit.say(words::mail::ENCRYPTED))
+            }
             None => item.note = Some(visit.say(arrival::NOT_SHOWN)),
             Some(text) if text.chars().nth(MAX_TEXT_CHARS).is_some() => {
                 item.note = Some(visit.say(arrival::SHORTENED))
             }
+            Some(_) if format.is_some() => item.note = Some(visit.say(arrival::NOT_SHOWN)),
             Some(_) => {}
         }
         item.text = text.map(|text| text.chars().take(MAX_TEXT_CHARS).collect());

@@ -16,6 +16,7 @@ mod error_table;
 pub(crate) mod errors;
 pub(crate) mod layout;
 pub(crate) mod limits;
+pub(crate) mod mail;
 pub(crate) mod offences;
 pub(crate) mod office;
 pub(crate) mod page_errors;

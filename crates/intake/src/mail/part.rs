@@ -1,0 +1,199 @@
+//! Splits one MIME part into its headers, its body and its child parts, and decodes the body.
+//!
+//! `mail_parser` reads only the headers. Its parser for whole messages converts attached text to
+//! UTF-8, and follows nested parts to any depth.
+
+use std::borrow::Cow;
+
+use mail_parser::decoders::base64::base64_decode;
+use mail_parser::decoders::charsets::map::charset_decoder;
+use mail_parser::decoders::quoted_printable::quoted_printable_decode_char;
+use mail_parser::parsers::MessageStream;
+use mail_parser::{HeaderName, Message, MessageParser, MessagePart, MimeHeaders};
+
+/// An e-mail, or a part of one.
+pub(super) struct Part<'a> {
+    /// The headers, as a message without a body.
+    pub(super) headers: Message<'a>,
+    /// The type and subtype, in lower case.
+    pub(super) media_type: String,
+    /// The body in its transfer encoding.
+    body: &'a [u8],
+}
+
+impl<'a> Part<'a> {
+    pub(super) fn parse(bytes: &'a [u8]) -> Self {
+        let parser = MessageParser::new()
+            .with_mime_headers()
+            .header_address(HeaderName::From)
+            .header_text(HeaderName::Subject)
+            .header_date(HeaderName::Date);
+        let mut stream = MessageStream::new(bytes);
+        let mut part = MessagePart::default();
+        let has_body = stream.parse_headers(&parser, &mut part.headers);
+        let headers = Message {
+            parts: vec![part],
+            ..Message::default()
+        };
+        let body = if has_body {
+            bytes.get(stream.offset()..).unwrap_or_default()
+        } else if headers.content_type().is_none() && headers.from().is_none() {
+            // The sender has left out the empty line before a text without headers.
+            bytes
+        } else {
+            &[]
+        };
+        let media_type = match headers.content_type() {
+            Some(kind) => format!("{}/{}", kind.ctype(), kind.subtype().unwrap_or_default()),
+            None => "text/plain".to_owned(),
+        };
+        Self {
+            headers,
+            media_type,
+            body,
+        }
+    }
+
+    /// Parses one of this part's children. Those of a digest are e-mails unless they say otherwise.
+    pub(super) fn child(&self, bytes: &'a [u8]) -> Self {
+        let mut child = Self::parse(bytes);
+        if self.media_type == "multipart/digest" && child.headers.content_type().is_none() {
+            "message/rfc822".clone_into(&mut child.media_type);
+        }
+        child
+    }
+
+    /// Iterates over the children of a multipart. The last one may lack its closing boundary.
+    pub(super) fn children(&self) -> impl Iterator<Item = &'a [u8]> {
+        let mut rest = self
+            .attribute("boundary")
+            .map(str::trim_end)
+            .filter(|_| self.media_type.starts_with("multipart/"))
+            .and_then(|boundary| Some((boundary, split_at_boundary(self.body, boundary).1?)));
+        std::iter::from_fn(move || {
+            let (boundary, bytes) = rest?;
+            let (child, after) = split_at_boundary(bytes, boundary);
+            rest = after.map(|after| (boundary, after));
+            Some(child)
+        })
+    }
+
+    /// Returns the file name, which may be empty.
+    pub(super) fn name(&self) -> &str {
+        self.headers.attachment_name().unwrap_or_default()
+    }
+
+    /// Returns whether the part is text of the e-mail itself, and not a file.
+    pub(super) fn is_body(&self) -> bool {
+        let disposition = self.headers.content_disposition();
+        ["text/plain", "text/html"].contains(&self.media_type.as_str())
+            && self.name().is_empty()
+            && !disposition.is_some_and(|disposition| disposition.is_attachment())
+    }
+
+    pub(super) fn is_message(&self) -> bool {
+        ["message/rfc822", "message/global"].contains(&self.media_type.as_str())
+    }
+
+    /// Returns the body without its transfer encoding. Damaged base64 is returned as it is.
+    pub(super) fn contents(&self) -> Cow<'a, [u8]> {
+        let encoding = self.headers.content_transfer_encoding().unwrap_or_default();
+        let decoded = match encoding.to_ascii_lowercase().split([' ', ';', '(']).next() {
+            Some("base64") => base64_decode(self.body),
+            Some("quoted-printable") => Some(unquote(self.body)),
+            _ => None,
+        };
+        decoded.map_or(Cow::Borrowed(self.body), Cow::Owned)
+    }
+
+    /// Decodes the part's contents in the character set that it names.
+    pub(super) fn text(&self, contents: &[u8]) -> String {
+        let charset = self.attribute("charset").unwrap_or_default();
+        match charset_decoder(charset.as_bytes()) {
+            Some(decode) => decode(contents),
+            None => guess_text(contents),
+        }
+    }
+
+    /// Decodes a text file, if it would be misread without the character set that the part names.
+    pub(super) fn text_in_other_charset(&self, contents: &[u8]) -> Option<String> {
+        let has_mark = matches!(contents, [0xff, 0xfe, ..] | [0xfe, 0xff, ..]);
+        (self.media_type.starts_with("text/") && !has_mark)
+            .then(|| self.text(contents))
+            .filter(|text| *text != guess_text(contents))
+    }
+
+    fn attribute(&self, name: &str) -> Option<&str> {
+        self.headers.content_type()?.attribute(name)
+    }
+}
+
+/// Decodes text as UTF-8 if it is valid, and as Windows-1252 otherwise.
+pub(super) fn guess_text(bytes: &[u8]) -> String {
+    match (std::str::from_utf8(bytes), charset_decoder(b"windows-1252")) {
+        (Err(_), Some(decode)) => decode(bytes),
+        _ => String::from_utf8_lossy(bytes).into_owned(),
+    }
+}
+
+/// Returns the bytes before the first boundary line, and those after it if another part follows.
+fn split_at_boundary<'a>(bytes: &'a [u8], boundary: &str) -> (&'a [u8], Option<&'a [u8]>) {
+    let mut start = 0;
+    for line in bytes.split_inclusive(|byte| *byte == b'\n') {
+        let end = line
+            .strip_prefix(b"--")
+            .and_then(|line| line.strip_prefix(boundary.as_bytes()))
+            .map(<[u8]>::trim_ascii_end);
+        if let Some(end @ (b"" | b"--")) = end {
+            // The line break before a boundary belongs to the boundary.
+            let before = without_line_break(&bytes[..start]);
+            return (before, end.is_empty().then(|| &bytes[start + line.len()..]));
+        }
+        start += line.len();
+    }
+    (bytes, None)
+}
+
+fn without_line_break(line: &[u8]) -> &[u8] {
+    line.strip_suffix(b"\r\n")
+        .or_else(|| line.strip_suffix(b"\n"))
+        .unwrap_or(line)
+}
+
+/// Decodes quoted-printable. Line breaks stay as they are, and so does an `=` that encodes nothing.
+fn unquote(body: &[u8]) -> Vec<u8> {
+    let mut bytes = Vec::with_capacity(body.len());
+    for line in body.split_inclusive(|byte| *byte == b'\n') {
+        let text = line.trim_ascii_end();
+        let (mut rest, line_break) = match text.strip_suffix(b"=") {
+            Some(continued) => (continued, &[][..]),
+            None => (text, &line[without_line_break(line).len()..]),
+        };
+        while let [first, after @ ..] = rest {
+            if let [b'=', high, low, after @ ..] = rest
+                && let Some(byte) = quoted_printable_decode_char(*high, *low)
+            {
+                bytes.push(byte);
+                rest = after;
+            } else {
+                bytes.push(*first);
+                rest = after;
+            }
+        }
+        bytes.extend_from_slice(line_break);
+    }
+    bytes
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn quoted_printable_keeps_line_breaks_and_stray_signs() {
+        assert_eq!(
+            unquote(b"a=3Db \r\nc = \r\nd=x\n=fc"),
+            b"a=b\r\nc d=x\n\xfc"
+        );
+    }
+}
