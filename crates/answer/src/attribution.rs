@@ -117,27 +117,27 @@ const PORT_NOT_STORED: [&str; 3] = [
 ];
 
 const NOBODY_NAMED: [&str; 3] = [
-    "Others used this address, but none of the logins that we compared has a port that your order names. We therefore name nobody and disclose no data for this address.",
-    "D'autres personnes ont utilisé cette adresse, mais aucune des connexions que nous avons comparées n'a un port indiqué dans votre injonction. Nous ne désignons donc personne et ne communiquons aucune donnée au titre de cette adresse.",
-    "Andere haben diese Adresse benutzt, aber keine der verglichenen Anmeldungen hat einen in Ihrer Anordnung genannten Port. Wir benennen deshalb zu dieser Adresse niemanden und geben zu ihr keine Daten heraus.",
+    "Others used this address, but none of the logins that we compared has a port that your order names. We therefore attribute this address to nobody.",
+    "D'autres personnes ont utilisé cette adresse, mais aucune des connexions que nous avons comparées n'a un port indiqué dans votre injonction. Nous n'attribuons donc cette adresse à personne.",
+    "Andere haben diese Adresse benutzt, aber keine der verglichenen Anmeldungen hat einen in Ihrer Anordnung genannten Port. Wir ordnen diese Adresse deshalb niemandem zu.",
 ];
 
 const OTHERS_NOT_NAMED: [&str; 3] = [
-    "Others also used this address, but not with a port that your order names. We do not name them and disclose none of their data for this address.",
-    "D'autres personnes ont aussi utilisé cette adresse, mais pas avec un port indiqué dans votre injonction. Nous ne les désignons pas et ne communiquons aucune de leurs données au titre de cette adresse.",
-    "Auch andere haben diese Adresse benutzt, aber nicht mit einem in Ihrer Anordnung genannten Port. Wir benennen sie zu dieser Adresse nicht und geben dazu keine ihrer Daten heraus.",
+    "The logins that we compared of other users of this address have other ports. We do not attribute this address to them.",
+    "Les connexions d'autres utilisateurs de cette adresse que nous avons comparées ont d'autres ports. Nous ne leur attribuons pas cette adresse.",
+    "Die von uns verglichenen Anmeldungen anderer Nutzer dieser Adresse haben andere Ports. Wir ordnen ihnen diese Adresse nicht zu.",
 ];
 
 const OTHERS_NOT_COMPARED: [&str; 3] = [
-    "We did not open the logins of the remaining accounts that were found. One of them may have used a port that your order names.",
-    "Nous n'avons pas ouvert les connexions des autres comptes trouvés. L'un d'eux peut avoir utilisé un port indiqué dans votre injonction.",
-    "Die Anmeldungen der übrigen gefundenen Konten haben wir nicht geöffnet. Eines von ihnen kann einen in Ihrer Anordnung genannten Port benutzt haben.",
+    "This answer does not compare the ports of the remaining accounts that were found. One of them may have used a port that your order names.",
+    "Cette réponse ne compare pas les ports des autres comptes trouvés. L'un d'eux peut avoir utilisé un port indiqué dans votre injonction.",
+    "Diese Antwort vergleicht die Ports der übrigen gefundenen Konten nicht. Eines von ihnen kann einen in Ihrer Anordnung genannten Port benutzt haben.",
 ];
 
 impl AddressSearch {
-    /// Returns whether the order names a port for every use of the address, and none of the
-    /// account's logins from the address can have had such a port. A login without a stored port
-    /// can. `records` must include all of the account's logins in the period searched.
+    /// Returns whether the order names a port for every use of the address, and the account has
+    /// logins from the address, none of which can have had such a port. A login without a stored
+    /// port can. `records` must include all of the account's logins in the period ordered.
     pub fn rules_out(&self, account: &str, records: &[AnswerRecord]) -> bool {
         // A clerk's findings can add the port to a time that the authority's message states.
         let has_port = |ordered: &AddressUse| {
@@ -149,11 +149,14 @@ impl AddressSearch {
         let may_match = |login: &AnswerRecord| {
             login.port.is_none() || self.ordered.iter().any(|used| used.port == login.port)
         };
+        let mut logins = records
+            .iter()
+            .filter(|record| self.is_login_of(account, record))
+            .peekable();
         !self.ordered.is_empty()
             && self.ordered.iter().all(has_port)
-            && !records
-                .iter()
-                .any(|record| self.is_login_of(account, record) && may_match(record))
+            && logins.peek().is_some()
+            && !logins.any(may_match)
     }
 
     fn is_login_of(&self, account: &str, record: &AnswerRecord) -> bool {

@@ -89,6 +89,13 @@ impl AddressNote {
             self.uses.push(address_use);
         }
     }
+
+    /// Notes that the order also names the address without a port, and so asks for every user.
+    fn add_every_user(&mut self) {
+        if !self.uses.contains(&AddressUse::default()) {
+            self.uses.push(AddressUse::default());
+        }
+    }
 }
 
 bailiwick_types::debug_as!(CoverNote as note: "CoverNote({} people, redacted)", note.people.len());
@@ -153,7 +160,7 @@ impl CoverNote {
         Some(note.bind(&mut entered.request))
     }
 
-    /// Adds the ports that a clerk typed with an address, unless a port is already known for it.
+    /// Adds the ports that a clerk typed with an address to those that are already known for it.
     fn read_typed(&mut self, typed: &str) {
         let read = |line: &str| match read_target(line, None) {
             Reading::Address { address, port } => Some((address, port)),
@@ -167,22 +174,31 @@ impl CoverNote {
                 .filter(|(other, _)| other == address)
                 .map(|&(_, port)| AddressUse { port, at: None })
                 .collect();
-            let has_port = |uses: &[AddressUse]| uses.iter().any(|used| used.port.is_some());
-            if has_port(&uses) && !has_port(&noted.uses) {
-                noted.uses.extend(uses);
+            if uses.iter().any(|used| used.port.is_some()) {
+                for used in uses {
+                    if used.port.is_none() {
+                        noted.add_every_user();
+                    } else if noted.uses.iter().all(|known| known.port != used.port) {
+                        noted.uses.push(used);
+                    }
+                }
             }
         }
     }
 
-    /// Adds the ports and times from a clerk's findings, unless the authority's own message has
-    /// stated a port for that address.
+    /// Adds the ports and times from a clerk's findings. For a port that the authority's own
+    /// message states, that message's time stands.
     fn read_findings(&mut self, findings: &IntakeFindings) {
         for (address, noted) in &mut self.addresses {
-            if noted.uses.iter().all(|stated| stated.port.is_none()) {
-                for point in &findings.points {
-                    if point.address.to_canonical() == *address {
-                        noted.add_use(point.port, point.at);
-                    }
+            let mut stated = noted.uses.clone();
+            stated.retain(|used| used.port.is_some());
+            for point in &findings.points {
+                let is_stated = stated.iter().any(|used| match point.port {
+                    Some(_) => used.port == point.port,
+                    None => used.at == point.at,
+                });
+                if point.address.to_canonical() == *address && !is_stated {
+                    noted.add_use(point.port, point.at);
                 }
             }
         }
@@ -287,11 +303,20 @@ impl CoverNote {
                 .get_or_insert_default()
                 .push(file.to_vec());
         } else if let Ok(received) = bailiwick_intake::read(file) {
+            let (mut bare, mut with_port) = (BTreeSet::new(), BTreeSet::new());
             for identifier in received.parts.iter().flat_map(|part| &part.identifiers) {
                 if let bailiwick_intake::Identifier::Address(stated) = identifier
                     && let Some(noted) = self.addresses.get_mut(&stated.address)
                 {
                     noted.add_use(stated.port, stated.at);
+                    if stated.port.is_some() {
+                        with_port.insert(stated.address);
+                    } else {
+                        bare.insert(stated.address);
+                    }
+                    if bare.contains(&stated.address) && with_port.contains(&stated.address) {
+                        noted.add_every_user();
+                    }
                 }
             }
             let said = OrderSaid::from_received(&received);
@@ -422,7 +447,7 @@ mod tests {
     }
 
     #[test]
-    fn the_orders_port_comes_from_its_message_or_else_from_the_findings() {
+    fn the_orders_ports_come_from_its_message_and_from_the_findings() {
         let form = r#"
             form = "epoc"
             authority = { state = "BE", issuing = "Tribunal de Liège", issuing_file = "2026/4711" }
@@ -445,11 +470,37 @@ mod tests {
             .flat_map(|noted| &noted.uses)
             .map(|address_use| address_use.port)
             .collect();
-        assert_eq!(ports, [Some(52002), Some(2)]);
+        assert_eq!(ports, [Some(52002), Some(1), Some(2)]);
     }
 
     #[test]
-    fn a_typed_port_is_noted_unless_the_order_has_stated_one() {
+    fn an_address_that_a_message_names_with_and_without_a_port_keeps_both_uses() {
+        let address: IpAddr = "203.0.113.7".parse().unwrap();
+        for (named, expected) in [
+            (r#""203.0.113.7", "203.0.113.7:1""#, vec![Some(1), None]),
+            (r#""203.0.113.7:1", "203.0.113.7""#, vec![Some(1), None]),
+            (r#""203.0.113.7""#, vec![]),
+        ] {
+            let form = format!(
+                r#"
+                form = "epoc"
+                authority = {{ state = "BE", issuing = "Tribunal de Liège", issuing_file = "2026/4711" }}
+                identifiers = {{ ip_addresses = [{named}] }}
+                data = {{ subscriber = true }}
+                issuing = {{ kind = "court", date = 2026-12-21 }}
+                "#
+            );
+            let mut note = CoverNote::default();
+            note.addresses.entry(address).or_default();
+            note.read_file(form.as_bytes());
+            let uses = &note.addresses[&address].uses;
+            let ports: Vec<_> = uses.iter().map(|used| used.port).collect();
+            assert_eq!(ports, expected, "{named}");
+        }
+    }
+
+    #[test]
+    fn a_typed_port_is_noted_beside_those_that_the_order_has_stated() {
         let address: IpAddr = "203.0.113.7".parse().unwrap();
         for (stated, typed, expected) in [
             (
@@ -461,7 +512,13 @@ mod tests {
             (None, "203.0.113.7:2\n203.0.113.7", vec![None, Some(2)]),
             (None, "203.0.113.7\n203.0.113.8:2", vec![]),
             (None, "\"203.0.113.7:2\"", vec![]),
-            (Some(1), "203.0.113.7:2", vec![Some(1)]),
+            (
+                Some(1),
+                "203.0.113.7:1\n203.0.113.7:2",
+                vec![Some(1), Some(2)],
+            ),
+            (Some(1), "203.0.113.7:1\n203.0.113.7", vec![Some(1), None]),
+            (Some(1), "203.0.113.7", vec![Some(1)]),
         ] {
             let mut note = CoverNote::default();
             let noted = note.addresses.entry(address).or_default();

@@ -15,7 +15,7 @@ use bailiwick_envelope::request::ScopeLine;
 use bailiwick_envelope::{HashTag, hash, sha256};
 use bailiwick_service::failure::{Failure, ForFile, OrFail};
 use bailiwick_service::files::create_private_folder;
-use bailiwick_types::{Digest, RequestId};
+use bailiwick_types::{Category, Digest, RequestId};
 use clap::Args;
 
 use super::encryption::AuthorityCertificate;
@@ -86,6 +86,8 @@ pub struct Answer {
     people: BTreeMap<String, Person>,
     /// The accounts that the order itself names, as far as the cover note says.
     named: BTreeSet<String>,
+    /// Whether the request's cover note was read.
+    has_note: bool,
     /// Whether the subjects were found by phone number or IP address, rather than named by account
     /// in the order.
     is_found: bool,
@@ -139,6 +141,7 @@ impl Answer {
             .transpose()?
             .unwrap_or_default();
         order.check_is_of(view)?;
+        let has_note = note != CoverNote::default();
         let is_current = note.is_for_current_number(&view.request);
         order.authority = note.authority.or(order.authority);
         order.address = note.address.or(order.address);
@@ -217,6 +220,7 @@ impl Answer {
             salt: salt(profile, view.id)?,
             people: people.collect(),
             named,
+            has_note,
             is_found,
             language: order.language(options.language, Some(view)),
             heading,
@@ -353,6 +357,16 @@ impl Answer {
         found_by.filter(|_| !self.named.contains(account))
     }
 
+    /// Returns whether `lookup` is for the logins of an account to which only IP addresses led. A
+    /// package leaves such an account out if it used other ports than the order names.
+    fn may_be_left_out(&self, lookup: &Lookup) -> bool {
+        let is_address = |target: &str| target.parse::<IpAddr>().is_ok();
+        lookup.kind == Category::Ip
+            && self
+                .targets(&lookup.account)
+                .is_some_and(|targets| targets.split(", ").all(is_address))
+    }
+
     /// Returns instructions for looking up the accounts, if a subject's account is unknown and is
     /// needed. It is needed in a package for the authority, after a search, and when there are
     /// several subjects.
@@ -383,13 +397,34 @@ impl Answer {
     /// an earlier package.
     ///
     /// # Errors
-    /// Returns a usage [`Failure`] if `kept` cannot be parsed as records.
+    /// Returns a usage [`Failure`] if `kept` cannot be parsed as records, or if it is an earlier
+    /// package's file that may lack the records of an account that was ruled out by its ports.
     pub fn make(&self, kept: &Kept<'_>) -> Result<Package<'_>, Failure> {
         let mut records = kept.records()?;
         for record in &mut records {
             self.name(record);
         }
-        let asked = self.lookups(&records);
+        let mut asked = self.lookups(&records);
+        if kept.is_from_package() {
+            // That package may have left out a user of another port, so an account without records
+            // in its file can still have some.
+            let is_enclosed = |lookup: &Lookup| {
+                records
+                    .iter()
+                    .any(|record| record.account == lookup.account)
+            };
+            let is_lost = |lookup: &Lookup| self.may_be_left_out(lookup) && !is_enclosed(lookup);
+            if asked.iter().any(is_lost) {
+                return Err(Failure::usage(
+                    format!("cannot write the answer again from {}", kept.file.display()),
+                    "it has no record of an account that was found only by an IP address, so the \
+                     earlier package may have left that account out because of its ports",
+                    "give --records the file that `bailiwick disclose open --out` wrote; if there \
+                     is none, use the earlier package",
+                ));
+            }
+            asked.retain(|lookup| self.has_note || is_enclosed(lookup));
+        }
         let mut cover = Cover {
             addresses: self.address_searches(&asked, &records),
             asked,
@@ -532,8 +567,14 @@ pub struct Kept<'a> {
 }
 
 impl Kept<'_> {
+    /// Returns whether this is a package's `records.json`, which is an array. The file of `disclose
+    /// open --out` has one record on each line.
+    fn is_from_package(&self) -> bool {
+        self.text.trim_start().starts_with('[')
+    }
+
     fn records(&self) -> Result<Vec<AnswerRecord>, Failure> {
-        let read: Result<Vec<AnswerRecord>, _> = if self.text.trim_start().starts_with('[') {
+        let read: Result<Vec<AnswerRecord>, _> = if self.is_from_package() {
             serde_json::from_str(self.text)
         } else {
             self.text.lines().map(serde_json::from_str).collect()
@@ -547,8 +588,7 @@ mod tests {
     #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
     use bailiwick_answer::cover::AddressUse;
     use bailiwick_testkit::views::{recipient, view_about};
-    use bailiwick_types::Category;
-    use bailiwick_types::SubjectPseudonym;
+    use bailiwick_types::{Minute, SubjectPseudonym};
 
     use super::*;
 
@@ -772,6 +812,7 @@ mod tests {
         let mut view = view_about(&[subject]);
         view.request.scope[0].categories = kinds.to_vec();
         let mut note = CoverNote::default();
+        note.period = Some((Minute(0).start(), Minute(60).start()));
         note.people.entry(subject).or_default().found_by = Some(found_by.to_owned());
         let noted = note.addresses.entry(SHARED.parse().unwrap()).or_default();
         noted.accounts_found = Some(2);
@@ -799,8 +840,9 @@ mod tests {
             })
         };
         let logins = ports.iter().map(|port| record("ip", SHARED, *port));
-        let records: Vec<_> = logins.chain([record("phone", NUMBER, None)]).collect();
-        serde_json::to_string(&records).unwrap()
+        let records = logins.chain([record("phone", NUMBER, None)]);
+        let lines: Vec<String> = records.map(|record| record.to_string()).collect();
+        lines.join("\n")
     }
 
     /// Returns the texts of `records.csv`, `records.json` and `answer.pdf`.
@@ -813,7 +855,7 @@ mod tests {
     }
 
     #[test]
-    fn an_account_that_used_another_port_is_in_no_file_even_after_a_rebuild() {
+    fn an_account_that_used_another_port_is_in_no_file_and_stops_a_rebuild() {
         let answer = about_neighbour(&[Some(52002)], SHARED, &[Category::Phone, Category::Ip]);
         let made = texts(&answer, &neighbours_records(&[Some(41001), Some(41002)]));
         for secret in ["neighbour", NUMBER, "41001"] {
@@ -823,12 +865,72 @@ mod tests {
             "Your order names: port 52002",
             "Accounts found: 2 Of these, in this answer: 0 Of these, with other ports: 1",
             "Others used this address",
-            "We therefore name nobody",
-            "We did not open the logins of the remaining accounts",
+            "We therefore attribute this address to nobody.",
+            "This answer does not compare the ports of the remaining accounts",
         ] {
             assert!(made[2].contains(said), "{said}: {}", made[2]);
         }
-        assert_eq!(texts(&answer, &made[1]), made);
+        let (file, text) = (Path::new("records.json"), made[1].as_str());
+        let refused = answer.make(&Kept { file, text }).err().unwrap();
+        assert!(refused.remedy.contains("disclose open --out"), "{refused}");
+    }
+
+    #[test]
+    fn nobody_is_ruled_out_unless_the_whole_ordered_period_was_opened() {
+        for (minutes, is_named) in [
+            (Some((1, 60)), false),
+            (Some((0, 60)), true),
+            (Some((1, 61)), true),
+            (None, true),
+        ] {
+            let mut answer = about_neighbour(&[Some(52002)], SHARED, &[Category::Ip]);
+            answer.scope[0].from = Minute(1);
+            answer.cover.ordered = minutes.map(|(from, to)| Period {
+                from: Minute(from).start(),
+                to: Minute(to).start(),
+            });
+            let [_, _, letter] = texts(&answer, &neighbours_records(&[Some(41001)]));
+            assert_eq!(letter.contains("neighbour"), is_named, "{minutes:?}");
+        }
+    }
+
+    #[test]
+    fn a_rebuild_without_the_cover_note_omits_an_account_without_records() {
+        let folder = tempfile::tempdir().unwrap();
+        let people = [1, 2].map(|byte| SubjectPseudonym([byte; 16]));
+        let (profile, view) = (profile(folder.path()), view_about(&people));
+        let mut noted = CoverNote::default();
+        noted.people.entry(people[0]).or_default();
+        for (note, is_listed) in [(noted, true), (CoverNote::default(), false)] {
+            let answer =
+                Answer::with_note(&profile, &view, &AnswerOptions::default(), note).unwrap();
+            let [_, json, _] = texts(&answer, &line(Some(&people[0])));
+            let [_, _, letter] = texts(&answer, &json);
+            assert_eq!(letter.contains(&"02".repeat(8)), is_listed, "{letter}");
+        }
+    }
+
+    #[test]
+    fn a_letter_that_names_one_user_does_not_attribute_the_address_to_the_other() {
+        let mut answer = about_neighbour(&[Some(52002)], SHARED, &[Category::Ip]);
+        let mut scope = answer.scope[0].clone();
+        scope.subject = SubjectPseudonym([2; 16]);
+        let suspect = Person {
+            account: Some("suspect".to_owned()),
+            found_by: Some(SHARED.to_owned()),
+        };
+        answer.people.insert(unnamed(&scope.subject), suspect);
+        answer.scope.push(scope);
+        let suspects = neighbours_records(&[Some(52002)]).replace("neighbour", "suspect");
+        let text = format!("{suspects}\n{}", neighbours_records(&[Some(41001)]));
+        let [_, _, letter] = texts(&answer, &text);
+        for said in [
+            "Account: suspect",
+            "We do not attribute this address to them.",
+        ] {
+            assert!(letter.contains(said), "{said}: {letter}");
+        }
+        assert!(!letter.contains("neighbour"), "{letter}");
     }
 
     #[test]
@@ -862,6 +964,7 @@ mod tests {
             ),
             (vec![], vec![other], &both[..], "does not establish"),
             (vec![ordered], vec![], &both[..1], "We do not know the port"),
+            (vec![ordered], vec![], &both[..], "We do not know the port"),
         ] {
             let answer = about_neighbour(&ports, SHARED, kinds);
             let [table, _, letter] = texts(&answer, &neighbours_records(&logins));
@@ -884,7 +987,10 @@ mod tests {
             let records: Vec<AnswerRecord> = serde_json::from_str(&json).unwrap();
             let links: Vec<_> = records.iter().map(|one| one.found_by.as_deref()).collect();
             assert_eq!(links, [found_by; 2]);
-            assert!(letter.contains("We therefore name nobody"), "{letter}");
+            assert!(
+                letter.contains("We therefore attribute this address to nobody."),
+                "{letter}"
+            );
         }
     }
 

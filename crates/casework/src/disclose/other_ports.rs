@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use bailiwick_answer::cover::{Cover, RuledOut};
+use bailiwick_answer::cover::{Cover, Period, RuledOut};
 use bailiwick_answer::package::AnswerRecord;
 use bailiwick_types::Category;
 
@@ -19,12 +19,16 @@ pub(super) fn remove<'a>(
     records: &mut Vec<AnswerRecord>,
     targets: impl Fn(&str) -> Option<&'a str>,
 ) -> RuledOut {
-    // The request's scope, not the records, says whose logins were opened. A package can be rebuilt
-    // from its own records, which no longer have the logins of an account that was removed.
+    // A request for a shorter period than the order's can miss the login with the ordered port.
+    let covers_order = |searched: Period| {
+        cover
+            .ordered
+            .is_some_and(|ordered| searched.from <= ordered.from && ordered.to <= searched.to)
+    };
     let opened: BTreeSet<&str> = cover
         .asked
         .iter()
-        .filter(|lookup| lookup.kind == Category::Ip)
+        .filter(|lookup| lookup.kind == Category::Ip && covers_order(lookup.period))
         .map(|lookup| lookup.account.as_str())
         .collect();
     let mut ruled_out = RuledOut::new();
