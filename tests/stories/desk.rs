@@ -164,6 +164,15 @@ async fn entered(cluster: &Running) -> anyhow::Result<()> {
         again["id"] == first["id"] && again["entered_before"] == true,
         "{again}"
     );
+    ensure!(again["warnings"] == first["warnings"], "{again}");
+    let mut secret = order();
+    secret["gag_until"] = secret["valid_until"].clone();
+    let changed = json!({ "package": { "order": secret.to_string() }, "recipient": "desk-1" });
+    let (_, kept) = team.json("POST", "/v1/requests/FR", &changed).await?;
+    ensure!(
+        kept["id"] == first["id"] && kept["warnings"][0]["code"] == "not_applied",
+        "a dropped change must be reported: {kept}"
+    );
     // Entering the same order in another jurisdiction reports the first request, because the desk
     // has both pseudonym keys.
     let (status, next) = team.json("POST", "/v1/requests/DE", &body).await?;

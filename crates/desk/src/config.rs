@@ -22,6 +22,10 @@ pub struct DeskConfig {
     /// The maximum size of the inbox in GiB, including closed cases that are still kept. A full inbox refuses new orders.
     #[serde(default = "default_inbox_gib")]
     pub inbox_gib: u32,
+    /// The file with a key of the desk's own that encrypts the inbox. Without it, the inbox's key is derived from a
+    /// pseudonym key, which auditors and approvers also have.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub inbox_key: Option<PathBuf>,
     /// The `host:port` of the HTTPS API.
     pub listen: String,
     /// The `host:port` for health checks and metrics. It has no authentication, so keep it on loopback or a management
@@ -127,6 +131,7 @@ impl DeskConfig {
         rebase(&base, own.into_iter().chain(&mut config.register));
         rebase(&base, &mut config.signing_key);
         rebase(&base, &mut config.panel_key);
+        rebase(&base, &mut config.inbox_key);
         rebase(&base, &mut config.recipients);
         rebase(&base, config.console.iter_mut().map(|it| &mut it.socket));
         rebase(&base, config.pseudonym_keys.values_mut());

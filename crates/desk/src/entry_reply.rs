@@ -37,6 +37,18 @@ pub(super) struct WarningLine {
     message: String,
 }
 
+impl WarningLine {
+    /// Returns the warning that an order was answered with an open request whose order may differ.
+    pub(super) fn not_applied() -> Self {
+        let message = "a request for this order is already open and stays as it is, so changes in this entry were not \
+                       applied; to correct the request, replace it with `bailiwick request narrow`";
+        Self {
+            code: "not_applied",
+            message: message.to_owned(),
+        }
+    }
+}
+
 impl Described for WarningLine {
     const NAME: Option<&'static str> = Some("EntryWarning");
 

@@ -6,13 +6,13 @@
 //! inbox/<arrival>/<number>  each of its files
 //! ```
 //!
-//! Everything is encrypted to a key that is derived from a pseudonym key, so a copy of the data
-//! folder alone reveals no order.
+//! Everything is encrypted, so a copy of the data folder alone reveals no order. The module
+//! `inbox_keys` provides the keys.
 
 use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use arc_swap::ArcSwap;
@@ -54,6 +54,9 @@ pub(super) struct EnteredOrder {
     pub(super) request: RequestId,
     /// The order's JSON.
     pub(super) order: String,
+    /// The subjects as a clerk typed them. They can have ports, which the order's JSON lacks.
+    #[serde(default)]
+    pub(super) typed_subjects: String,
     /// SHA-256 of each of the order's files, in the order in which it lists them.
     pub(super) files: Vec<Digest>,
 }
@@ -83,7 +86,7 @@ impl Arrival {
 pub(super) struct Inbox {
     folder: PathBuf,
     /// The inbox's keys. The first encrypts new data. The others decrypt data that was written
-    /// before the desk served another jurisdiction.
+    /// before the desk's keys changed.
     keys: ArcSwap<Vec<DecapsulationKey>>,
     arrivals: Mutex<BTreeMap<Digest, Arrival>>,
     /// The maximum size of all arrivals, including closed ones that are still kept.
@@ -129,6 +132,10 @@ impl Inbox {
             {
                 Ok(mut arrival) => {
                     arrival.bytes = inbox.size(id, arrival.files.len());
+                    // The files are never encrypted again, so they can have an older key.
+                    if !arrival.files.is_empty() && inbox.read(id, "0").is_err() {
+                        inbox.unreadable += 1;
+                    }
                     inbox.lock().insert(id, arrival);
                 }
                 // The desk stopped before it had stored this arrival completely and confirmed it,
@@ -142,6 +149,10 @@ impl Inbox {
         Ok(inbox)
     }
 
+    pub(super) fn keys(&self) -> Arc<Vec<DecapsulationKey>> {
+        self.keys.load_full()
+    }
+
     /// Replaces the keys, when the desk begins to serve other jurisdictions.
     pub(super) fn set_keys(&self, keys: Vec<DecapsulationKey>) {
         self.keys.store(keys.into());
@@ -152,7 +163,8 @@ impl Inbox {
     }
 
     /// Stores files as a new arrival. If the same files are sent again, in any order, this reopens
-    /// the existing arrival and keeps its original date. Returns `None` if the inbox has no room.
+    /// the existing arrival. Until its order is entered, the earlier of the two dates counts.
+    /// Returns `None` if the inbox has no room.
     pub(super) fn add(
         &self,
         title: String,
@@ -166,7 +178,12 @@ impl Inbox {
                 && files.iter().all(|file| known.files.contains(file))
         };
         if let Some((id, _)) = self.select(is_same).pop() {
-            self.update(id, |arrival| arrival.closed_at = None)?;
+            self.update(id, |arrival| {
+                arrival.closed_at = None;
+                if arrival.entries.is_empty() {
+                    arrival.received_at = arrival.received_at.min(received_at);
+                }
+            })?;
             return Ok(Some(id));
         }
         let used: u64 = self
@@ -292,7 +309,7 @@ impl Inbox {
             .iter()
             .find_map(|key| hpke::open(key, place.as_bytes(), &sealed).ok())
             .map(|opened| opened.to_vec())
-            .ok_or_else(|| io::Error::other("none of the desk's pseudonym keys opens it"))
+            .ok_or_else(|| io::Error::other("none of the inbox's keys opens it"))
     }
 }
 
@@ -358,6 +375,17 @@ mod tests {
             inbox.get(id).map(|arrival| arrival.received_at),
             Some(MONDAY)
         );
+        Ok(())
+    }
+
+    #[test]
+    fn an_earlier_time_of_arrival_corrects_a_waiting_arrival() -> io::Result<()> {
+        let data = tempfile::tempdir()?;
+        let inbox = open(data.path(), &[1]);
+        let id = add(&inbox, b"one").expect("room");
+        let earlier = Timestamp(MONDAY.0 - 1);
+        inbox.add(String::new(), earlier, &[b"one".to_vec()])?;
+        assert_eq!(inbox.get(id).expect("an arrival").received_at, earlier);
         Ok(())
     }
 

@@ -15,6 +15,7 @@ mod entry_reply;
 mod erasures;
 mod holds;
 mod inbox;
+mod inbox_keys;
 mod letters_due;
 mod objections;
 mod office;
@@ -48,7 +49,7 @@ use bailiwick_service::http::local::{LocalCaller, serve_local};
 use bailiwick_service::reporting::{self, Reporting, TrustComparison};
 use bailiwick_service::trust_source::TrustSource;
 use bailiwick_service::{files, http, process, revocations, service};
-use bailiwick_threshold::{DecapsulationKey, PseudonymKey};
+use bailiwick_threshold::PseudonymKey;
 use bailiwick_transport::{Operation, TlsIdentity};
 use bailiwick_types::{Jurisdiction, Name, PeerRole};
 use futures::future::BoxFuture;
@@ -60,6 +61,7 @@ use tokio_util::sync::CancellationToken;
 use zeroize::Zeroizing;
 
 use inbox::Inbox;
+use inbox_keys::InboxKeys;
 use letters_due::LettersDue;
 use others_requests::OthersRequests;
 use sent::SentReplies;
@@ -133,27 +135,11 @@ fn inbox(
     config: &DeskConfig,
     custodies: &BTreeMap<Jurisdiction, Custody>,
 ) -> anyhow::Result<Inbox> {
-    Inbox::open(
-        &config.data,
-        inbox_keys(custodies)?,
-        u64::from(config.inbox_gib) << 30,
-    )
-    .context("cannot read the inbox")
-}
-
-/// Derives one encryption key for the inbox from each pseudonym key.
-fn inbox_keys(
-    custodies: &BTreeMap<Jurisdiction, Custody>,
-) -> anyhow::Result<Vec<DecapsulationKey>> {
-    let mut keys = Vec::new();
-    for custody in custodies.values() {
-        let mut seed = Zeroizing::new([0; 32]);
-        Hkdf::<Sha256>::new(Some(b"bailiwick desk inbox"), custody.salts.as_slice())
-            .expand(&[], seed.as_mut_slice())
-            .map_err(|_| anyhow::anyhow!("derive the inbox's key"))?;
-        keys.push(DecapsulationKey::from_bytes(&seed));
-    }
-    Ok(keys)
+    let keys = InboxKeys::load(config, custodies.values())?;
+    let inbox = Inbox::open(&config.data, keys.all(), u64::from(config.inbox_gib) << 30)
+        .context("cannot read the inbox")?;
+    keys.save(inbox.unreadable)?;
+    Ok(inbox)
 }
 
 fn policies(config: &DeskConfig) -> anyhow::Result<BTreeMap<Jurisdiction, PolicyFile>> {
@@ -363,9 +349,7 @@ impl Health for Desk {
             .map(|jurisdiction| format!("{jurisdiction}: no vault leads its requests"));
         let unreadable = self.inbox.unreadable;
         let inbox = (unreadable > 0).then(|| {
-            format!(
-                "{unreadable} arrivals in the inbox are damaged, or their pseudonym key is gone"
-            )
+            format!("{unreadable} arrivals in the inbox are damaged, or their key is gone")
         });
         self.source
             .fault()

@@ -20,7 +20,7 @@ use bailiwick_casework::submission::{Duplicates, NamesakeCheck, Options, submit_
 use bailiwick_client::holdings::{AskedAccounts, look_for_records};
 use bailiwick_client::intake::find_requests;
 use bailiwick_envelope::request::Purpose;
-use bailiwick_policy::{OrderRefusal, Policy};
+use bailiwick_policy::{Order, OrderRefusal, Policy};
 use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_threshold::{PseudonymKey, named_pseudonym};
@@ -30,7 +30,7 @@ use serde::Serialize;
 use sha2::Sha256;
 
 use super::access::attributed;
-use super::entry_reply::{EntryReply, submission_problem, warning_lines};
+use super::entry_reply::{EntryReply, WarningLine, submission_problem, warning_lines};
 use super::inbox::EnteredOrder;
 use super::{Custody, Desk};
 
@@ -268,6 +268,7 @@ impl Desk {
         let digest = entered.ticket.as_ref().map(|ticket| ticket.order);
         let accounts = entered.document.accounts.clone();
         let document = entered.document.digest();
+        let scope = entered.request.scope.clone();
         let files = match arrival {
             None => Vec::new(),
             Some(id) => {
@@ -299,8 +300,22 @@ impl Desk {
         let submission = submit_typed(&self.cluster, entered, options, typed)
             .await
             .map_err(submission_problem)?;
-        let warnings = warning_lines(&submission.warnings)?;
+        let mut warnings = warning_lines(&submission.warnings)?;
         let view = submission.view;
+        let order = Order::parse(&ask.package.order);
+        // The period of an order for current data depends on the moment of entry.
+        let is_current = order.as_ref().is_ok_and(|order| order.scope.is_current);
+        let is_same_scope = is_current || view.request.scope == scope;
+        let is_same_order = match self.inbox.of_request(jurisdiction, view.id) {
+            Some((_, _, kept)) => {
+                Order::parse(&kept.order) == order
+                    && (kept.typed_subjects.is_empty() || kept.typed_subjects == typed)
+            }
+            None => view.request.documents == document,
+        };
+        if submission.was_entered_before && !(is_same_order && is_same_scope) {
+            warnings.push(WarningLine::not_applied());
+        }
         if let Some(id) = arrival {
             // If an earlier call created the request, its order may have different text. Do not
             // keep this text as that request's order.
@@ -308,6 +323,7 @@ impl Desk {
                 jurisdiction,
                 request: view.id,
                 order: ask.package.order.clone(),
+                typed_subjects: typed.to_owned(),
                 files: ask.attachments.clone(),
             });
             self.in_inbox(move |inbox| {

@@ -16,7 +16,7 @@ use bailiwick_service::trust_source::Version;
 use bailiwick_types::Jurisdiction;
 use tokio::task::spawn_blocking;
 
-use super::{Desk, DeskConfig, custodies, inbox_keys, policies, recipients, register, routes};
+use super::{Desk, DeskConfig, InboxKeys, custodies, policies, recipients, register, routes};
 
 /// The desk's routes for programs, and for its console.
 pub(super) struct Routes {
@@ -81,7 +81,8 @@ impl Desk {
         let policies = policies(&config)?;
         let custodies = custodies(&config)?;
         let sealed: Vec<Jurisdiction> = custodies.keys().copied().collect();
-        let inbox_keys = inbox_keys(&custodies)?;
+        let mut inbox_keys = InboxKeys::load(&config, custodies.values())?;
+        inbox_keys.keep(&self.inbox.keys());
         let next = Self {
             trust: service::check_trust(version.text(), &sealed)?,
             recipients: recipients(&config)?,
@@ -103,8 +104,9 @@ impl Desk {
             policies,
             custodies,
         };
+        inbox_keys.save(self.inbox.unreadable)?;
         self.source.save(version)?;
-        self.inbox.set_keys(inbox_keys);
+        self.inbox.set_keys(inbox_keys.all());
         Ok(next)
     }
 }
