@@ -51,9 +51,9 @@ pub(crate) const ARRIVED_AT: Text = [
     "Zeitpunkt des Eingangs (UTC)",
 ];
 pub(crate) const ARRIVED_HINT: Text = [
-    "The legal deadline runs from then. If you leave this empty, the date of the e-mail counts, or the present moment.",
-    "Le délai légal court à partir de cette date. Si vous ne l'indiquez pas, c'est la date du courriel qui compte, ou le moment présent.",
-    "Ab dann läuft die gesetzliche Frist. Ohne Angabe gilt das Datum der E-Mail oder der jetzige Zeitpunkt.",
+    "The legal deadline runs from then. If you leave this empty, the time at which your mail server received the e-mail counts, or the present moment.",
+    "Le délai légal court à partir de cette date. Si vous ne l'indiquez pas, c'est la réception du courriel par votre serveur qui compte, ou le moment présent.",
+    "Ab dann läuft die gesetzliche Frist. Ohne Angabe gilt der Eingang der E-Mail auf Ihrem Server oder der jetzige Zeitpunkt.",
 ];
 pub(crate) const DUE: Text = ["Answer due", "Réponse attendue le", "Antwort fällig"];
 pub(crate) const TO_ENTER: Text = [

@@ -48,6 +48,7 @@ pub(super) async fn add(
 ) -> Result<Result<Digest, ReadError>, PageError> {
     let read = reading(move || {
         let mail = files.iter().find_map(|file| Mail::parse(file));
+        let delivered_at = files.iter().find_map(|file| Mail::received_at(file));
         let files = with_attachments(files);
         let draft = draft_of(&files)?;
         let mut new = NewArrival::default();
@@ -55,7 +56,7 @@ pub(super) async fn add(
             .as_ref()
             .map_or(name, |mail| format!("{}: {}", mail.sender, mail.subject));
         new.title = title.chars().take(MAX_TITLE_CHARS).collect();
-        new.received_at = received_at.or(mail.and_then(|mail| mail.sent_at).map(Moment));
+        new.received_at = received_at.or(delivered_at.map(Moment));
         new.files = files
             .iter()
             .map(|file| BASE64_STANDARD.encode(file))

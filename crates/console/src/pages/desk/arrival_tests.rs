@@ -18,7 +18,8 @@ use crate::words::arrival;
 const ORDER: &str = include_str!("../../../../../config/order.json");
 const SCAN: &[u8] = b"%PDF-1.7";
 const MAIL: &[u8] = b"From: Amtsgericht <post@court.example.org>\nSubject: Beschluss <7>\n\
-Date: Mon, 21 Dec 2020 10:30:00 +0100\nContent-Type: multipart/mixed; boundary=b\n\n\
+Received: from mx.court.example.org by mx.messenger.example; Mon, 21 Dec 2020 10:30:00 +0100\n\
+Date: Fri, 01 Jan 2016 00:03:00 +0100\nContent-Type: multipart/mixed; boundary=b\n\n\
 --b\n\nAnbei der Beschluss.\n\
 --b\nContent-Type: application/pdf; name=Beschluss.pdf\nContent-Transfer-Encoding: base64\n\nJVBERi0xLjc=\n--b--\n";
 
@@ -62,7 +63,24 @@ fn asks_for(page: &Page, field: &str) -> bool {
 }
 
 #[tokio::test]
-async fn an_e_mail_is_a_case_from_the_day_it_was_sent() {
+async fn a_stale_form_loses_nothing_that_a_colleague_has_typed() {
+    let world = World::at(&desk("accepts_call_backs = true"));
+    let mila = world.cookie();
+    let (order, stale) = dropped(&world, &[SCAN], &mila).await;
+    let seen = stale.value("name=\"seen\" value");
+    type_in(&world, &order, &[], &mila).await;
+    let form = [("seen", seen.as_str()), ("reference", "2 Gs 9/26")];
+    let page = world.post(&order, &form, &mila).await;
+    assert_says(&page, &["Иван", "Дело-7", "“2 Gs 9/26” was not saved"]);
+
+    let seen = page.value("name=\"seen\" value");
+    let again = [("seen", seen.as_str()), ("reference", "2 Gs 9/26")];
+    let page = type_in(&world, &order, &again, &mila).await;
+    assert!(page.text.contains("2 Gs 9/26") && !page.text.contains("Дело-7"));
+}
+
+#[tokio::test]
+async fn an_e_mail_is_a_case_from_the_day_it_arrived() {
     let world = World::at(&desk(""));
     let mila = world.cookie();
     let (order, page) = dropped(&world, &[MAIL], &mila).await;

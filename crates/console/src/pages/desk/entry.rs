@@ -429,6 +429,20 @@ pub(crate) async fn enter(
     }))
 }
 
+/// The desk's reply to entering an order.
+#[derive(serde::Deserialize)]
+struct EntryReply {
+    #[serde(flatten)]
+    detail: RequestDetail,
+    #[serde(default)]
+    warnings: Vec<EntryWarning>,
+}
+
+#[derive(serde::Deserialize)]
+struct EntryWarning {
+    code: String,
+}
+
 /// Enters an order in one jurisdiction. If `found` is given, the request is about the subjects that
 /// a search found.
 async fn enter_in(
@@ -439,7 +453,7 @@ async fn enter_in(
     ask: &EnterRequest,
     found: Option<EnterFound>,
 ) -> Result<EntryResult, PageError> {
-    let entered: Result<RequestDetail, PageError> = match found {
+    let entered: Result<EntryReply, PageError> = match found {
         None => {
             visit
                 .post(
@@ -453,8 +467,9 @@ async fn enter_in(
             visit.post(&path, &found).await
         }
     };
-    let detail = entered?;
-    let mut result = success_result(visit, &detail);
+    let EntryReply { detail, warnings } = entered?;
+    let is_dropped = warnings.iter().any(|it| it.code == "not_applied");
+    let mut result = success_result(visit, &detail, is_dropped);
     if let Some(hold) = draft.follows.as_ref().filter(|_| ask.search.is_none()) {
         result
             .lines
@@ -463,13 +478,15 @@ async fn enter_in(
     Ok(result)
 }
 
-fn success_result(visit: &Visit, detail: &RequestDetail) -> EntryResult {
+/// Describes an entered request. `is_dropped` says that it existed, and lacks the clerk's changes.
+fn success_result(visit: &Visit, detail: &RequestDetail, is_dropped: bool) -> EntryResult {
     let language = visit.language;
     let standing = RequestStatus::new(&Reader::new(visit, None), detail);
     let state = &standing.state;
     let records = describe_selection(language, detail);
     let is_search = detail.purpose == Purpose::Search;
     let before = match detail.entered_by == visit.person {
+        _ if is_dropped => Some(visit.say(desk::NOT_APPLIED).to_owned()),
         false => Some(desk::entered_before(
             visit.language,
             detail.entered_by.as_str(),
@@ -496,7 +513,11 @@ fn success_result(visit: &Visit, detail: &RequestDetail) -> EntryResult {
     EntryResult {
         is_new: before.is_none(),
         jurisdiction: detail.jurisdiction.to_string(),
-        colour: standing.banner(),
+        colour: if is_dropped {
+            "problem"
+        } else {
+            standing.banner()
+        },
         lines: first
             .into_iter()
             .chain(is_search.then(|| visit.say(desk::SEARCH_HINT).to_owned()))

@@ -22,6 +22,7 @@ mod found;
 mod letter;
 mod lists;
 mod lookup;
+mod merge;
 mod objections;
 pub(crate) mod office;
 mod order;

@@ -21,6 +21,7 @@ use super::entry::{EntryForm, EntryKind, entry_form};
 use super::fields::{Field, OrderForm};
 use super::found::{self, SearchResults};
 use super::lookup::Lookup;
+use super::merge::{self, Merged};
 use super::preservation;
 use super::rules::{self, RuleTrial};
 use super::said;
@@ -61,6 +62,8 @@ struct OrderPage {
     places: Vec<String>,
     remarks: Vec<LocalisedReason>,
     fields: Vec<Field>,
+    /// The fingerprints of the saved fields, which the form sends back.
+    seen: String,
     is_to_sign: bool,
     entry: Option<EntryForm>,
 }
@@ -141,6 +144,15 @@ pub(crate) async fn show(
     visit: Visit,
     PathParameters(id): PathParameters<Digest>,
 ) -> Result<Response, PageError> {
+    order_page(visit, id, &[]).await
+}
+
+/// Builds an order's page. `unsaved` has the fields that the clerk has just submitted in vain.
+async fn order_page(
+    visit: Visit,
+    id: Digest,
+    unsaved: &[(String, String)],
+) -> Result<Response, PageError> {
     let draft = arrival::load(&visit, id).await?;
     let stand = draft.stand();
     let (evidence, search) = evidence(&visit, &draft, &stand).await?;
@@ -160,6 +172,14 @@ pub(crate) async fn show(
     } else {
         problems(&visit, &draft, &stand, &evidence)
     };
+    problems.extend(unsaved.iter().map(|(name, value)| {
+        let field = fields.iter().find(|field| field.name == *name);
+        let label = field.map_or(name.as_str(), |field| field.label);
+        Problem {
+            is_typed: true,
+            ..problem(desk::changed_meanwhile(visit.language, label, value))
+        }
+    }));
     let rules = rules::try_rules(&visit, &draft, &stand, !search.is_empty()).unwrap_or_else(
         |jurisdiction| {
             problems.push(problem(desk::no_policy(
@@ -254,6 +274,7 @@ pub(crate) async fn show(
         places,
         remarks: said::remarks(visit.language, &draft),
         fields,
+        seen: merge::fingerprints(&draft.typed),
         is_to_sign: matches!(&stand.order, Some(Ok(_))) && evidence == Evidence::Missing,
         entry,
         shell: Shell::for_visit(&visit, visit.say(desk::AN_ORDER)),
@@ -416,7 +437,8 @@ fn lookup_for(order: &Order) -> AskedHoldings {
     }
 }
 
-/// `POST /orders/{order}`: saves the typed fields, and redirects to the order's page.
+/// `POST /orders/{order}`: saves the typed fields, and redirects to the order's page. If a
+/// colleague has meanwhile changed one of the same fields, it shows the page with a warning.
 pub(crate) async fn fill_in(
     visit: Visit,
     PathParameters(id): PathParameters<Digest>,
@@ -426,11 +448,18 @@ pub(crate) async fn fill_in(
     let is_given = |(key, value): &(String, String)| {
         !value.trim().is_empty() && (key == AIM || input(key).is_some())
     };
+    let seen = typed.iter().find(|(key, _)| key == merge::SEEN);
+    let seen = seen.map_or_else(|| merge::fingerprints(&draft.typed), |(_, it)| it.clone());
+    let submitted: Vec<_> = typed.into_iter().filter(is_given).collect();
+    let Merged { typed, unsaved } = merge::merge(&seen, &draft.typed, &submitted);
     let draft = OrderDraft {
-        typed: typed.into_iter().filter(is_given).collect(),
+        typed,
         ..OrderDraft::clone(&draft)
     };
     arrival::save(&visit, id, draft).await?;
+    if !unsaved.is_empty() {
+        return order_page(visit, id, &unsaved).await;
+    }
     let next = visit.console.address(&format!("/orders/{id}"));
     Ok(Redirect::to(&next).into_response())
 }

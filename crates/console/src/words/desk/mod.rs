@@ -325,6 +325,11 @@ pub(crate) const NOT_ENTERED: Text = [
     "Elle n'a pas été saisie ici.",
     "Hier wurde sie nicht eingetragen.",
 ];
+pub(crate) const NOT_APPLIED: Text = [
+    "A request for this order is already open, so your changes were not applied. To correct it, replace it on the request's page.",
+    "Une demande est déjà ouverte pour cette injonction : vos modifications n'ont pas été appliquées. Pour la corriger, remplacez-la depuis la page de la demande.",
+    "Zu dieser Anordnung ist schon ein Ersuchen offen, daher wurden Ihre Änderungen nicht übernommen. Um es zu berichtigen, ersetzen Sie es auf der Seite des Ersuchens.",
+];
 pub(crate) const ENTERED_YOURSELF: Text = [
     "You have already entered it: this is the same request.",
     "Vous l'avez déjà saisie : c'est la même demande.",
@@ -785,6 +790,20 @@ pub(crate) fn records_from(language: Language, count: u32, first: &str, last: &s
             1 => format!("1 Datensatz, {first}"),
             _ => format!("{count} Datensätze, {first} – {last}"),
         },
+    }
+}
+
+pub(crate) fn changed_meanwhile(language: Language, field: &str, value: &str) -> String {
+    match language {
+        Language::English => format!(
+            "“{field}” was changed after you opened this page, so your entry “{value}” was not saved. The form shows the saved value."
+        ),
+        Language::French => format!(
+            "« {field} » a été modifié après l'ouverture de cette page : votre saisie « {value} » n'a pas été enregistrée. Le formulaire montre la valeur enregistrée."
+        ),
+        Language::German => format!(
+            "„{field}“ wurde geändert, nachdem Sie diese Seite geöffnet haben. Ihre Eingabe „{value}“ wurde deshalb nicht gespeichert. Das Formular zeigt den gespeicherten Wert."
+        ),
     }
 }
 
