@@ -42,8 +42,7 @@ pub(super) async fn status_shows_a_healthy_system(cluster: &Running) -> anyhow::
         let works = status["stores_records"] == true && status["answers_orders"] == true;
         let agrees =
             status["system"]["same_trust"] == true && status["system"]["same_policy"] == true;
-        let lacks_backups = status["system"]["without_snapshots"][0] == "vault-1";
-        Ok((is_whole && works && agrees && lacks_backups).then_some(()))
+        Ok((is_whole && works && agrees).then_some(()))
     })
     .await
 }

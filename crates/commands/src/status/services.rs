@@ -8,15 +8,13 @@ use bailiwick_client::TrustFile;
 use bailiwick_types::{Digest, Jurisdiction, Name, PeerRole, Role, Timestamp};
 use serde::Serialize;
 
-use crate::output::{Output, listed};
+use crate::output::Output;
 
 const DAY_SECONDS: u64 = 24 * 60 * 60;
 /// Keys that end within this many days are reported as a problem.
 const KEY_NOTICE_DAYS: u64 = 5;
 /// Certificates and revocation lists that expire within this many days are reported as a problem.
 const EXPIRY_NOTICE_DAYS: u64 = 7;
-/// The line in the report of a vault that has no `[snapshots]` section.
-const NO_SNAPSHOTS: &str = "no snapshots are scheduled";
 
 /// The part of `bailiwick status` that covers the services' reports.
 #[derive(Debug, Default, Serialize)]
@@ -28,9 +26,6 @@ pub(super) struct Overview {
     same_trust: bool,
     /// Whether all approvers and desks that report have the policy in force.
     same_policy: bool,
-    /// The vaults that save no snapshots. This is not counted as a problem, because an operator may
-    /// save them by other means.
-    without_snapshots: Vec<Name>,
     /// The problems that need an operator, one line each.
     #[serde(skip)]
     pub(super) problems: Vec<String>,
@@ -330,13 +325,8 @@ impl Overview {
             .filter(|line| {
                 only.is_none_or(|jurisdiction| applies_to_jurisdiction(line, jurisdiction))
             });
-        for line in lines {
-            if service.role == PeerRole::Vault && line == NO_SNAPSHOTS {
-                self.without_snapshots.push(name.clone());
-            } else {
-                self.problems.push(format!("{name}: {line}"));
-            }
-        }
+        self.problems
+            .extend(lines.map(|line| format!("{name}: {line}")));
         self.services.push(ServiceRow {
             name: name.clone(),
             role: service.role,
@@ -414,12 +404,6 @@ impl Overview {
                 "trust files: {}; policies: {}",
                 word(self.same_trust),
                 word(self.same_policy)
-            ));
-        }
-        if !self.without_snapshots.is_empty() {
-            output.say(&format!(
-                "no backups: [snapshots] is not configured on {}",
-                listed(&self.without_snapshots, "")
             ));
         }
         let silent: Vec<&str> = self
@@ -552,23 +536,6 @@ mod tests {
         });
         assert_eq!(committee.jurisdictions[0].legal_review.ready, 1);
         assert_eq!(verdict(&committee), (false, false));
-    }
-
-    #[test]
-    fn a_vault_without_snapshots_is_named_and_one_whose_snapshots_fail_is_a_problem() {
-        let failing = "FR: scheduled snapshots fail; its log says why";
-        let overview = judge(|services| {
-            for (name, line) in [("vault-1", NO_SNAPSHOTS), ("vault-2", failing)] {
-                let mut report = ServiceReport::default();
-                report.certificate_expires = day(30);
-                report.degraded.push(line.to_owned());
-                let name = name.parse().unwrap();
-                let vault = ConnectedService::new(PeerRole::Vault, name, Some(report));
-                services.connected.push(vault);
-            }
-        });
-        assert_eq!(listed(&overview.without_snapshots, ""), "vault-1");
-        assert_eq!(overview.problems, [format!("vault-2: {failing}")]);
     }
 
     #[test]

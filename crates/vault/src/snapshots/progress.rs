@@ -16,10 +16,6 @@ use super::schedule::subject;
 use crate::metrics::groups::GroupLabels;
 use crate::{Vault, lock};
 
-/// The line in the report of a vault without `[snapshots]`. `bailiwick status` recognises it by its
-/// exact text.
-const NOT_SCHEDULED: &str = "no snapshots are scheduled";
-
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct GroupProgress {
     /// When the group's newest file was written, in Unix time, or 0 if there is none.
@@ -107,11 +103,8 @@ impl Vault {
         )
     }
 
-    /// Returns the lines about snapshots for `bailiwick status`.
+    /// Returns a line about each group whose snapshots fail, for `bailiwick status`.
     pub(crate) fn snapshot_faults(&self) -> Vec<String> {
-        if self.config.snapshots.is_none() {
-            return vec![NOT_SCHEDULED.to_owned()];
-        }
         let failing = |status: GroupStatus| {
             let name = match status.kind {
                 GroupKind::Directory => "directory".to_owned(),
