@@ -13,8 +13,9 @@ use rcgen::{
     KeyPair, KeyUsagePurpose, PublicKeyData, RevokedCertParams, SanType,
 };
 use time::OffsetDateTime;
-use x509_parser::pem::Pem;
+use x509_parser::pem::{Pem, parse_x509_pem};
 use x509_parser::prelude::{CertificateRevocationList, FromDer};
+use x509_parser::time::ASN1Time;
 use zeroize::Zeroizing;
 
 use crate::error::{CeremonyError, require};
@@ -206,6 +207,25 @@ pub(crate) fn check_lists(lists: &str, authorities: &str) -> Result<(), Ceremony
     Ok(())
 }
 
+/// Returns the time in which a certificate, given as PEM, is valid.
+pub(crate) fn certificate_validity(certificate: &str) -> Result<Range<Timestamp>, CeremonyError> {
+    let (_, block) = parse_x509_pem(certificate.as_bytes()).map_err(certificate_error)?;
+    let certificate = block.parse_x509().map_err(certificate_error)?;
+    let validity = certificate.validity();
+    Ok(to_timestamp(validity.not_before)..to_timestamp(validity.not_after))
+}
+
+/// Returns the date of the latest revocation list in a PEM text.
+pub(crate) fn latest_list_date(lists: &str) -> Result<Timestamp, CeremonyError> {
+    let mut latest = Timestamp::default();
+    for block in parse_pem_blocks(lists, "X509 CRL", LISTS_BYTES)? {
+        let (_, list) =
+            CertificateRevocationList::from_der(&block.contents).map_err(certificate_error)?;
+        latest = latest.max(to_timestamp(list.last_update()));
+    }
+    Ok(latest)
+}
+
 /// Parses a PEM text whose blocks must all have the given label.
 ///
 /// # Security
@@ -238,6 +258,10 @@ fn parse_pem_blocks(text: &str, label: &str, most_bytes: usize) -> Result<Vec<Pe
 
 fn certificate_error(error: impl ToString) -> CeremonyError {
     CeremonyError::Certificate(error.to_string())
+}
+
+fn to_timestamp(at: ASN1Time) -> Timestamp {
+    Timestamp::from_seconds(u64::try_from(at.timestamp()).unwrap_or(0))
 }
 
 fn to_date_time(at: Timestamp) -> Result<OffsetDateTime, CeremonyError> {

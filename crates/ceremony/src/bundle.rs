@@ -12,10 +12,11 @@
 //! ```
 
 use std::collections::BTreeMap;
+use std::time::UNIX_EPOCH;
 
 use bailiwick_envelope::{IdentityKey, SigningKey};
 use bailiwick_threshold::DecapsulationKey;
-use bailiwick_types::{Digest, Name};
+use bailiwick_types::{Digest, Name, Timestamp};
 use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 
@@ -76,10 +77,15 @@ impl Bundle {
     /// Checks that this bundle may replace the one that a machine has accepted.
     ///
     /// # Errors
-    /// Fails if it is another bundle, and its version is not higher.
+    /// Fails if it is another bundle, and its version is not higher or its
+    /// [dates](Self::check_dates) do not fit this machine's clock.
     pub fn check_follows(&self, accepted: &Self) -> Result<(), CeremonyError> {
-        if self.version() > accepted.version() || self == accepted {
+        if self == accepted {
             return Ok(());
+        }
+        if self.version() > accepted.version() {
+            let seconds = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs();
+            return self.check_dates(Some(accepted), Timestamp::from_seconds(seconds));
         }
         Err(CeremonyError::PlayedBack {
             document: Document::Bundle,

@@ -10,8 +10,8 @@
 //! The *provider* is the organisation of the workflow committee. It also runs the vaults and the
 //! other services. The other organisation runs only the legal-review committee.
 //!
-//! This crate uses no file, socket or clock. TLS keys and their signatures take their randomness
-//! from the TLS library, and everything else takes `rng`.
+//! This crate uses no file or socket, and only [`Bundle::check_follows`] reads the clock. TLS keys
+//! and their signatures take their randomness from the TLS library, and everything else takes `rng`.
 
 pub mod authority;
 mod bundle;
@@ -19,6 +19,7 @@ mod card;
 mod code;
 pub mod configuration;
 mod consent;
+mod dates;
 mod deprecated;
 mod error;
 mod facts;

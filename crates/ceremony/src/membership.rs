@@ -173,7 +173,8 @@ impl Organisation {
     }
 
     /// Removes a host or person, and revokes its certificates. An approver that is no longer trusted
-    /// takes its reviewers with it.
+    /// takes its reviewers with it. For an edge that has already left, this corrects the reason, and
+    /// so closes its records or opens them again.
     ///
     /// # Errors
     /// Fails if the roster does not have the name.
@@ -305,20 +306,24 @@ impl Roster {
         }
     }
 
-    /// Removes a console clerk, or stops trusting the records of a retired edge.
+    /// Removes a console clerk, or changes the reason for which an edge has left.
     fn remove_without_card(
         &mut self,
         name: &Name,
         departure: Departure,
     ) -> Result<(), CeremonyError> {
+        let is_clerk = self.clerks.contains(name);
         let edge = (self.departed.iter_mut())
             .rfind(|departed| departed.kind == Kind::Edge && departed.name == *name)
-            .filter(|_| departure.lowers_the_threshold());
+            .filter(|edge| {
+                !is_clerk
+                    && (departure.lowers_the_threshold() || edge.departure.lowers_the_threshold())
+            });
         if let Some(edge) = edge {
             edge.departure = departure;
             return Ok(());
         }
-        require!(self.clerks.contains(name), "{name} is not in your roster");
+        require!(is_clerk, "{name} is not in your roster");
         self.clerks.retain(|clerk| clerk != name);
         self.passkeys.retain(|passkey| passkey.person != *name);
         Ok(())

@@ -31,7 +31,7 @@ pub const LIST_DAYS: u64 = 30;
 /// The validity of an organisation's certificate authority, in days.
 const AUTHORITY_DAYS: u64 = 3650;
 /// How long before its issue a certificate is valid, for machines whose clocks are behind.
-const BACKDATED: Duration = Duration::from_secs(3600);
+pub(crate) const BACKDATED: Duration = Duration::from_secs(3600);
 
 /// The validity of the certificate with which an organisation publishes a revocation list.
 const PUBLISHER_VALIDITY: Duration = Duration::from_secs(600);
@@ -75,7 +75,7 @@ impl State {
     }
 }
 
-/// A certificate that has not expired yet.
+/// A certificate that the organisation has issued.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct IssuedCertificate {
@@ -301,7 +301,7 @@ impl Organisation {
     }
 
     /// Signs the next version of the roster, and builds the bundle. Both have a new revocation list,
-    /// and certificates that are past half their validity are renewed.
+    /// and certificates that are past half their validity, or not valid yet, are renewed.
     ///
     /// # Errors
     /// Fails if the roster breaks a rule or conflicts with the other one. Once the other roster is
@@ -312,12 +312,18 @@ impl Organisation {
         now: Timestamp,
         rng: &mut impl CryptoRng,
     ) -> Result<Publication, CeremonyError> {
-        self.state.issued.retain(|issued| now <= issued.not_after);
+        // Expired certificates are kept, because a fast clock would otherwise erase revocations.
+        let forgotten = now.minus(days(AUTHORITY_DAYS));
+        self.state
+            .issued
+            .retain(|issued| forgotten <= issued.not_after);
         let half = now.plus(days(CERTIFICATE_DAYS / 2));
+        let latest = now.plus(BACKDATED).plus(days(CERTIFICATE_DAYS));
         let due: Vec<Card> = (self.roster().members.iter())
             .map(|member| &member.card)
             .filter(|card| {
-                (self.current_certificate(&card.name)).is_none_or(|issued| issued.not_after < half)
+                (self.current_certificate(&card.name))
+                    .is_none_or(|issued| !(half..=latest).contains(&issued.not_after))
             })
             .cloned()
             .collect();
@@ -386,6 +392,7 @@ impl Organisation {
         self.state.list_number += 1;
         let number = self.state.list_number;
         let revoked = (self.state.issued.iter())
+            .filter(|issued| now <= issued.not_after)
             .filter_map(|issued| Some((issued.serial, issued.revoked_at?)));
         (self.keys.authority.as_ref())
             .map(|authority| {

@@ -406,6 +406,13 @@ impl Roster {
         })
     }
 
+    /// Iterates over the present and retired edges, whose records approvers release.
+    pub fn trusted_edges(&self) -> impl Iterator<Item = (&Name, IdentityKey)> {
+        self.all(Kind::Edge)
+            .map(|edge| (&edge.card.name, edge.card.identity))
+            .chain(self.retired_edges().map(|edge| (&edge.name, edge.identity)))
+    }
+
     /// Iterates over the edges that have left, but whose records can still be opened.
     pub(crate) fn retired_edges(&self) -> impl Iterator<Item = &DepartedMember> {
         self.departed.iter().filter(|departed| {

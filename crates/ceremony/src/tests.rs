@@ -638,3 +638,33 @@ fn an_own_issuer_gets_no_certificates_and_no_key_is_published() {
     );
     assert_eq!(trusted_authority.as_deref(), Some(issuer.certificate()));
 }
+
+/// Signs the provider's next bundle while its clock shows `at`.
+fn bundle_at(side: &mut TestOrganisation, at: Timestamp) -> Bundle {
+    let published = (side.organisation).publish(&side.own_files, at, &mut side.rng);
+    published.unwrap().bundle.unwrap()
+}
+
+#[test]
+fn a_bundle_from_a_wrong_clock_is_refused_and_the_next_one_repairs_it() {
+    let wrong_by = Duration::from_secs(400 * 86_400);
+    for (clock, reason) in [
+        (now().plus(wrong_by), "is not valid before"),
+        (now().plus(Duration::from_secs(7200)), "is in the future"),
+        (now().minus(wrong_by), "expired at"),
+    ] {
+        let (mut provider, _) = set_up_both_organisations();
+        provider.remove("answers", Departure::Stolen);
+        let accepted = provider.publish_bundle();
+        let wrong = bundle_at(&mut provider, clock);
+        let why = wrong.check_dates(Some(&accepted), now()).unwrap_err();
+        assert!(why.to_string().contains(reason), "{why}");
+
+        let repaired = provider.publish_bundle();
+        repaired.check_dates(Some(&accepted), now()).unwrap();
+        let (_, list) =
+            parse_x509_pem(repaired.own.revocations.as_ref().unwrap().as_bytes()).unwrap();
+        let (_, list) = CertificateRevocationList::from_der(&list.contents).unwrap();
+        assert_eq!(list.iter_revoked_certificates().count(), 1);
+    }
+}

@@ -20,6 +20,7 @@ pub mod bootstrap;
 pub mod caller;
 pub mod confirmation;
 pub mod connect;
+pub mod data_folder;
 pub mod disclose;
 pub mod display;
 pub mod dispute;

@@ -65,6 +65,7 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
     if joined.node.organisation.is_none() || options.code.is_some() {
         compare(&bundle, options, &what)?;
     }
+    (bundle.check_dates(None, bailiwick_client::now())).map_err(refusal(&what))?;
     joined.node.organisation = Some(bundle.own.key);
     joined
         .install(&text)

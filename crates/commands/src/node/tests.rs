@@ -254,3 +254,90 @@ fn a_bundle_is_not_unpacked_through_a_link() {
     assert!(command(root, "node join @p/p.bundle --yes --dir @v1").is_err());
     assert!(root.join("c/state.toml").exists());
 }
+
+#[test]
+fn closing_the_records_of_an_edge_needs_its_name_and_can_be_taken_back() {
+    let folder = tempfile::tempdir().unwrap();
+    let root = folder.path();
+    set_up(root);
+    let run = |line: &str| command(root, line).unwrap();
+    let stops = |line: &str| {
+        let why = command(root, line).unwrap_err().why;
+        assert_eq!(why, "the records of e1 would no longer open");
+    };
+    let trusts_edge = |side: &str| {
+        let text = std::fs::read_to_string(root.join(format!("{side}/{side}.bundle"))).unwrap();
+        let bundle = bailiwick_ceremony::Bundle::verify(&text, None).unwrap();
+        bundle.trust.contains("\"e1\"")
+    };
+    for edge in ["e1", "e2"] {
+        run(&format!(
+            "node init edge {edge} --address localhost --dir @{edge} --out @{edge}.card"
+        ));
+    }
+    let accept = "org trust @p/p.roster --yes --dir @c";
+    run("org admit @e1.card --yes --dir @p");
+    run(accept);
+
+    let replace = "org admit @e2.card --replaces e1 --departure stolen --yes --dir @p";
+    for (side, line) in [("p", replace), ("c", accept)] {
+        stops(line);
+        stops(&format!("{line} --close-records e2"));
+        assert!(trusts_edge(side));
+        run(&format!("{line} --close-records e1"));
+        assert!(!trusts_edge(side));
+    }
+
+    run("node init edge e3 --address localhost --dir @e3 --out @e3.card");
+    assert!(command(root, "org admit @e3.card --replaces e1 --yes --dir @p").is_err());
+    assert!(!trusts_edge("p"));
+    run("org remove e1 --departure retired --yes --dir @p");
+    let why = command(root, accept).unwrap_err().why;
+    assert_eq!(why, "the records of e1 would open again");
+    run(&format!("{accept} --open-records e1"));
+    assert!(trusts_edge("p") && trusts_edge("c"));
+    assert!(command(root, "org admit @e1.card --yes --dir @p").is_err());
+}
+
+#[test]
+fn what_a_fast_clock_has_signed_is_refused_and_the_machine_keeps_its_bundle() {
+    let folder = tempfile::tempdir().unwrap();
+    let root = folder.path();
+    set_up(root);
+    command(root, "node join @p/p.bundle --yes --dir @v1").unwrap();
+    let joined = MemberFolder::open(&root.join("v1")).unwrap();
+    let before = joined.accepted().unwrap();
+
+    let mut provider = OrgFolder::open(&root.join("p")).unwrap();
+    let next_year = bailiwick_client::now().plus(std::time::Duration::from_secs(365 * 86_400));
+    let published = (provider.organisation)
+        .publish(&provider.own, next_year, &mut bailiwick_random::rng())
+        .unwrap();
+    let key = &provider.organisation.keys().signing;
+    std::fs::write(
+        &joined.offered,
+        published.bundle.unwrap().sign(key).unwrap(),
+    )
+    .unwrap();
+    std::fs::write(root.join("p/p.roster"), published.roster).unwrap();
+    provider.save().unwrap();
+    drop(provider);
+
+    let why = format!("{:#}", joined.refresh().unwrap_err());
+    assert!(why.contains("is not valid before"), "{why}");
+    assert_eq!(joined.accepted().unwrap(), before);
+    for (line, reason) in [
+        (
+            "node join @v1/organisation.bundle --yes --dir @v2",
+            "is not valid before",
+        ),
+        ("org trust @p/p.roster --yes --dir @c", "is in the future"),
+    ] {
+        let why = command(root, line).unwrap_err().why;
+        assert!(why.contains(reason), "{why}");
+    }
+
+    command(root, "org renew --dir @p").unwrap();
+    std::fs::copy(root.join("p/p.bundle"), &joined.offered).unwrap();
+    assert!(joined.refresh().unwrap().is_some());
+}

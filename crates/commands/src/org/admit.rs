@@ -10,6 +10,7 @@ use bailiwick_service::files::read_secret;
 use bailiwick_types::{Name, Region};
 use clap::Args;
 
+use super::consequences::Consequences;
 use super::folder::{OrgFolder, refusal};
 use super::read;
 use crate::confirmation::{ConfirmOptions, ensure_yes};
@@ -37,6 +38,9 @@ pub struct AdmitOptions {
     /// Why that member leaves.
     #[arg(long, value_enum, default_value = "retired", requires = "replaces")]
     pub departure: Leaving,
+    /// Confirm that the records of this edge will no longer open; may be repeated.
+    #[arg(long, value_name = "EDGE")]
+    pub close_records: Vec<Name>,
     /// The quorum of your committee. The first default is 3 of 4, or 2 of 3.
     #[arg(long, value_name = "COUNT")]
     pub needed: Option<u8>,
@@ -98,10 +102,16 @@ pub(super) fn run(
     for newcomer in &newcomers {
         note(&format!("{}  {}", newcomer.code, newcomer.description));
     }
+    let consequences = Consequences::between(&before, roster);
+    consequences.show();
     if options.confirm.dry_run {
         output.dry_run("the roster would change as shown");
         return Ok(());
     }
+    consequences.ensure_confirmed(&options.close_records, WHAT)?;
+    consequences.ensure_opening_confirmed(&[], WHAT, |name| {
+        format!("{name} has already left, so leave out --replaces")
+    })?;
     compare(&newcomers, options)?;
     folder.write(&signed, output)?;
     if roster.quorum() == (2, 3) && before.quorum() != (2, 3) {

@@ -2,6 +2,7 @@
 //! folder, and only `revocations` needs the cluster.
 
 mod admit;
+mod consequences;
 pub mod folder;
 mod renew;
 mod revocations;
@@ -18,6 +19,7 @@ use crate::confirmation::{ConfirmOptions, ensure_yes};
 use crate::output::{Output, note};
 use crate::roster::succession::Leaving;
 use admit::AdmitOptions;
+use consequences::Consequences;
 use folder::{OrgFolder, refusal};
 use renew::RenewOptions;
 
@@ -93,6 +95,12 @@ pub struct TrustOptions {
     /// The digest that the other organisation has read to you. You are not asked then.
     #[arg(long)]
     pub digest: Option<String>,
+    /// Confirm that the records of this edge will no longer open; may be repeated.
+    #[arg(long, value_name = "EDGE")]
+    pub close_records: Vec<Name>,
+    /// Confirm that the closed records of this edge will open again; may be repeated.
+    #[arg(long, value_name = "EDGE")]
+    pub open_records: Vec<Name>,
     /// Whether to ask first.
     #[command(flatten)]
     pub confirm: ConfirmOptions,
@@ -155,12 +163,14 @@ fn remove(mut folder: OrgFolder, options: &RemoveOptions, output: Output) -> Res
     for line in folder.organisation.roster().changes_since(Some(&before)) {
         note(&line);
     }
+    let consequences = Consequences::between(&before, folder.organisation.roster());
+    consequences.show();
     if options.confirm.dry_run {
         output.dry_run("the roster would change as shown");
         return Ok(());
     }
-    let question = "A removed card cannot be admitted again.";
-    ensure_yes(options.confirm.yes, question, what, "check the names")?;
+    let question = consequences.closing_sentences() + "A removed card cannot be admitted again.";
+    ensure_yes(options.confirm.yes, &question, what, "check the names")?;
     folder.write(&signed, output)
 }
 
@@ -172,15 +182,30 @@ fn trust(mut folder: OrgFolder, options: &TrustOptions, output: Output) -> Resul
         (folder.organisation.examine(&read(&options.roster)?)).map_err(refusal(&what))?;
     let digest = proposal.digest.clone();
     let changes = [&proposal.changes[..], &proposal.details].concat();
+    let before = folder.organisation.peer().cloned();
     folder.organisation.accept(proposal);
+    let after = folder.organisation.peer();
+    if let Some(after) = after {
+        after
+            .check_dates(bailiwick_client::now())
+            .map_err(refusal(&what))?;
+    }
+    let consequences = (before.as_ref().zip(after))
+        .map(|(before, after)| Consequences::between(before, after))
+        .unwrap_or_default();
     let signed = folder.sign()?;
     for line in &changes {
         note(line);
     }
+    consequences.show();
     if options.confirm.dry_run {
         output.fields(&[("digest", digest.to_string())]);
         return Ok(());
     }
+    consequences.ensure_confirmed(&options.close_records, &what)?;
+    consequences.ensure_opening_confirmed(&options.open_records, &what, |name| {
+        format!("if its key was not stolen after all, add --open-records {name}")
+    })?;
     match &options.digest {
         Some(typed) if !digest.matches(typed) => {
             let why = format!("your digest is {digest}, not {typed}");

@@ -39,6 +39,9 @@ pub(super) fn run(mut folder: OrgFolder, output: Output) -> Result<(), Failure> 
     folder.save()?;
     let (tls, vaults) = publisher(&folder, &list, now)?;
     let outcomes = block_on(async { Ok(publish(&tls, &vaults).await) })?;
+    // The timer runs as the folder's owner, and must be able to read what root has kept.
+    let kept = folder.private().join(revocations::KEPT_LISTS);
+    files::optional(files::give_to_folder_owner(&kept)).for_file(&kept)?;
     let mut accepted = Vec::new();
     for (address, outcome) in outcomes {
         match outcome {

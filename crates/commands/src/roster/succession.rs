@@ -27,6 +27,7 @@ use super::{EXPOSED_KEYS, describe_committee};
 use crate::caller::Caller;
 use crate::confirmation::{ConfirmOptions, confirm_or_fail};
 use crate::connect::DEADLINE;
+use crate::data_folder::keeping_owner;
 use crate::output::{self, Output};
 use crate::setup::seat;
 use crate::trust_check::departures_elsewhere;
@@ -173,7 +174,7 @@ pub async fn offer(
         ));
         return Ok(());
     }
-    let offers = offer_keys(&config, &certificates)?;
+    let offers = keeping_owner(&config.data, || Ok(offer_keys(&config, &certificates)?))?;
     if offers.is_empty() {
         output.say("This member already has keys for every certificate. Nothing was written.");
         return Ok(());

@@ -6,6 +6,7 @@ use std::path::PathBuf;
 
 use bailiwick_casework::files;
 use bailiwick_commands::confirmation::ensure_yes;
+use bailiwick_commands::data_folder::keeping_owner;
 use bailiwick_commands::output::{Output, note};
 use bailiwick_service::config::VaultConfig;
 use bailiwick_service::failure::{Failure, ForFile, WithRemedy, chain};
@@ -60,6 +61,17 @@ What this does:
 /// allowed.
 pub fn run(arguments: &RecoverArguments, output: Output) -> Result<(), Failure> {
     let config = VaultConfig::load(&arguments.config).for_file(&arguments.config)?;
+    if arguments.dry_run {
+        return recover(&config, arguments, output);
+    }
+    keeping_owner(&config.data, || recover(&config, arguments, output))
+}
+
+fn recover(
+    config: &VaultConfig,
+    arguments: &RecoverArguments,
+    output: Output,
+) -> Result<(), Failure> {
     let options = RecoveryOptions {
         lost: arguments.lost.clone(),
         jurisdictions: arguments.jurisdictions.clone(),
@@ -72,7 +84,7 @@ pub fn run(arguments: &RecoverArguments, output: Output) -> Result<(), Failure> 
         without_checkpoint: arguments.logs.without_checkpoint,
         new_origins: arguments.logs.new_origins.clone(),
     };
-    let plan = plan_recovery(&config, &options).map_err(|error| recovery_failure(&error))?;
+    let plan = plan_recovery(config, &options).map_err(|error| recovery_failure(&error))?;
     let told: Vec<_> = plan
         .continuations
         .iter()

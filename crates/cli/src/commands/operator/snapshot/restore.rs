@@ -4,6 +4,7 @@
 use std::path::PathBuf;
 
 use bailiwick_commands::confirmation::ensure_yes;
+use bailiwick_commands::data_folder::keeping_owner;
 use bailiwick_commands::output::{Output, note};
 use bailiwick_commands::setup::NodesFile;
 use bailiwick_envelope::continuation::Continuation;
@@ -114,9 +115,10 @@ impl std::fmt::Display for NewOrigin {
         write!(
             formatter,
             "{jurisdiction}: {says}.\n\
-             Nothing happens there until a quorum of each committee has agreed. To agree, a \
-             member puts these two lines into its trust file, in place of the `origin` line of \
-             {jurisdiction}, and restarts its approver:\n\n\
+             Nothing happens there until a quorum of each committee has agreed. To agree, an \
+             organisation puts these two lines under [{jurisdiction}] in its settings.toml, runs \
+             `bailiwick org renew`, hands out the bundle, and restarts its approvers. In a trust \
+             file that is written by hand, they replace the `origin` line of {jurisdiction}:\n\n\
              {trust}"
         )
     }
@@ -132,12 +134,23 @@ struct RestoredGroup {
 }
 
 pub(super) fn run(arguments: &RestoreArguments, output: Output) -> Result<(), Failure> {
-    let what = "nothing was restored";
     let config = VaultConfig::load(&arguments.config).for_file(&arguments.config)?;
+    if arguments.dry_run {
+        return restore(&config, arguments, output);
+    }
+    keeping_owner(&config.data, || restore(&config, arguments, output))
+}
+
+fn restore(
+    config: &VaultConfig,
+    arguments: &RestoreArguments,
+    output: Output,
+) -> Result<(), Failure> {
+    let what = "nothing was restored";
     let options = restore_options(arguments, what)?;
     let plan =
-        backup::plan_restore(&config, options).map_err(|error| restore_failure(what, &error))?;
-    let mut report = report_of(&config, &plan);
+        backup::plan_restore(config, options).map_err(|error| restore_failure(what, &error))?;
+    let mut report = report_of(config, &plan);
     if arguments.dry_run {
         print_plan(&report, output);
         output.say("Dry run: nothing was changed.");
