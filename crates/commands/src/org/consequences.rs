@@ -8,7 +8,7 @@ use bailiwick_types::Name;
 
 use crate::output::note;
 
-/// What a change of the provider's roster does to records.
+/// The effects of a change of the provider's roster on stored records.
 #[derive(Default)]
 pub(super) struct Consequences {
     /// The edges whose records will no longer open.
