@@ -244,7 +244,10 @@ pub const LARGE_SCANNED: &[u16] = &[
     index_erased(0, Category::Ip).kind,
     LEAVES.kind,
 ];
-/// The kinds of large tables in which scattered keys or subjects are looked up.
+/// The kinds of large tables in which scattered keys, subjects or requests are looked up.
+///
+/// An order's copies, files and selection are among them, because an erasure rewrites all small
+/// tables. The only part of them that is ever replaced is the same file, encrypted afresh.
 pub const LARGE_LOOKED_UP: &[u16] = &[
     headers(0).kind,
     manifests(0).kind,
@@ -255,6 +258,9 @@ pub const LARGE_LOOKED_UP: &[u16] = &[
     index_nodes(0, Category::Phone).kind,
     index_nodes(0, Category::Ip).kind,
     LOG_NODES.kind,
+    DOCUMENTS.kind,
+    FILES.kind,
+    SELECTIONS.kind,
     TOMBSTONES.kind,
     NUMBER_REPORTS.kind,
     DELETION_SOURCES.kind,

@@ -69,7 +69,7 @@ fn open(disk: &SimulatedDisk) -> RecordStore {
 
 /// Applies commands in order with a checkpoint after each, until a write fails. Returns how many
 /// are certainly on the disk.
-fn go_on(store: &RecordStore, commands: &Commands) -> usize {
+pub fn go_on(store: &RecordStore, commands: &Commands) -> usize {
     let is_kept = |(stamp, command): &&(Timestamp, Vec<u8>)| {
         let applied = store.write(|rows| apply(rows, *stamp, command));
         applied.and_then(|_| store.checkpoint()).is_ok()
@@ -77,8 +77,8 @@ fn go_on(store: &RecordStore, commands: &Commands) -> usize {
     commands.iter().take_while(is_kept).count()
 }
 
-/// Creates a simulated disk and record store with the rows from just before the period is closed.
-fn prepared(before: &State) -> (SimulatedDisk, RecordStore) {
+/// Creates a simulated disk and record store that has these rows.
+pub fn prepared(before: &State) -> (SimulatedDisk, RecordStore) {
     let disk = SimulatedDisk::new(1);
     let store = open(&disk);
     store.use_files(&layout()).unwrap();

@@ -17,9 +17,9 @@ use bailiwick_types::limits::REQUEST_LIFETIME;
 use bailiwick_types::store::{ReadStore, Table};
 use bailiwick_types::{Name, RequestId, Role, Timestamp};
 
-use crate::holds;
 use crate::orders::stocked;
 use crate::world::*;
+use crate::{crashes, holds};
 
 fn rejected(outcome: Outcome) -> Rejection {
     match outcome {
@@ -221,4 +221,53 @@ fn files_come_and_go_with_the_copies_of_their_order() {
     assert_eq!(read(&world, &member), None);
     let rows = world.store.scan_prefix(Table::new(53), &request.0, 9);
     assert_eq!(rows.unwrap(), []);
+}
+
+#[test]
+fn an_erasure_does_not_rewrite_an_orders_files_and_they_leave_no_trace() {
+    let mut world = stocked();
+    world.adopt();
+    let order = order(&world, "intake-1");
+    let request = entered(&mut world, "intake-1", order);
+    // The second copy of the scan replaces the first, as after a restart of the service.
+    let scans = [[0xa1; 4096], [0xb2; 4096]];
+    for scan in scans {
+        let sealed = scan.to_vec().into();
+        for part in FilePart::of(&SealedFile { number: 0, sealed }) {
+            let kept = world.by("intake-1", CommandBody::KeepFilePart { request, part });
+            assert_eq!(kept, Outcome::Accepted);
+        }
+    }
+    let stored = world.history.len();
+    for _ in 0..3 {
+        world.now = world.now.plus(DAY * 31);
+        world.by("vault-1", CommandBody::Forget);
+    }
+
+    let (disk, store) = crashes::prepared(&Vec::new());
+    let apply_and_erase = |commands: &[(Timestamp, Vec<u8>)]| {
+        assert_eq!(crashes::go_on(&store, commands), commands.len());
+        store.rewrite().unwrap();
+        while store.maintain().unwrap() {}
+    };
+    let files_with = |scan: &[u8]| -> Vec<String> {
+        let has_scan = |path: &String| {
+            let content = disk.content(path).unwrap();
+            content.windows(64).any(|bytes| bytes == &scan[..64])
+        };
+        disk.paths().into_iter().filter(has_scan).collect()
+    };
+    apply_and_erase(&world.history[..stored]);
+    let before = files_with(&scans[1]);
+    assert!(
+        matches!(&before[..], [file] if file.ends_with(".rows")),
+        "{before:?}"
+    );
+    apply_and_erase(&[]);
+    assert_eq!(files_with(&scans[1]), before);
+
+    apply_and_erase(&world.history[stored..]);
+    for scan in scans {
+        assert_eq!(files_with(&scan), Vec::<String>::new());
+    }
 }
