@@ -76,6 +76,12 @@ pub trait Disk: Send + Sync + 'static {
     fn free_bytes(&self) -> Option<u64> {
         None
     }
+
+    /// Returns a number that changes whenever unsynced writes may have been lost, as when the machine
+    /// restarts. Returns `None` if it is unknown, which is the default.
+    fn boot_id(&self) -> Option<u64> {
+        None
+    }
 }
 
 /// An open file of a [`Disk`].
@@ -223,6 +229,11 @@ impl Disk for OsDisk {
     fn free_bytes(&self) -> Option<u64> {
         let disk = rustix::fs::statvfs(self.root.as_path()).ok()?;
         Some(disk.f_bavail.saturating_mul(disk.f_frsize))
+    }
+
+    fn boot_id(&self) -> Option<u64> {
+        let id = fs::read_to_string("/proc/sys/kernel/random/boot_id").ok()?;
+        u64::from_str_radix(id.replace('-', "").get(..16)?, 16).ok()
     }
 }
 

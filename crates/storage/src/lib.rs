@@ -49,7 +49,7 @@ pub use snapshot::{
     write_snapshot_of,
 };
 pub use wal::{
-    Completion, GroupLog, GroupState, LogRecord, LogWriter, SYNC_LATENCY_BOUNDS_US,
+    Completion, GroupLog, GroupState, LogEnd, LogRecord, LogWriter, SYNC_LATENCY_BOUNDS_US,
     SegmentContents, Wal, WalError, WalOptions, WalStatistics, WrittenBatch, inspect_entries,
 };
 

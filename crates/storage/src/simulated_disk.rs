@@ -177,6 +177,7 @@ struct State {
     next_inode: u64,
     /// A counter that increases with every crash, which invalidates earlier handles.
     epoch: u64,
+    power_cuts: u64,
     operations: u64,
     reads: u64,
     /// The operation count at which the power fails, so that all further operations fail.
@@ -353,6 +354,30 @@ impl SimulatedDisk {
         state.durable_names.remove(path);
     }
 
+    /// Returns a separate disk with what would survive a power cut now.
+    pub fn durable_copy(&self) -> Self {
+        let copy = Self::new(0);
+        copy.revert_to(self);
+        copy
+    }
+
+    /// Cuts the power, and replaces all files with the durable ones of another disk.
+    pub fn revert_to(&self, earlier: &Self) {
+        let (mut state, earlier) = (self.lock(), earlier.lock());
+        let inodes = earlier.inodes.iter().map(|(number, inode)| {
+            let copy = Inode {
+                durable: inode.durable.clone(),
+                ..Inode::default()
+            };
+            (*number, copy)
+        });
+        state.inodes = inodes.collect();
+        state.durable_names = earlier.durable_names.clone();
+        state.directories = earlier.directories.clone();
+        state.next_inode = state.next_inode.max(earlier.next_inode);
+        state.crash(false);
+    }
+
     /// Returns a file's content as reads see it, or `None` if the file does not exist.
     pub fn content(&self, path: &str) -> Option<Vec<u8>> {
         self.lock()
@@ -425,6 +450,7 @@ impl State {
 
     fn crash(&mut self, torn: bool) {
         self.epoch += 1;
+        self.power_cuts += 1;
         self.power_fails_at = None;
         self.planned.clear();
         if torn {
@@ -617,6 +643,10 @@ impl Disk for SimulatedDisk {
     fn free_bytes(&self) -> Option<u64> {
         let state = self.lock();
         Some(state.capacity?.saturating_sub(state.total_bytes()))
+    }
+
+    fn boot_id(&self) -> Option<u64> {
+        Some(self.lock().power_cuts + 1)
     }
 }
 

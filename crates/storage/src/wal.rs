@@ -7,9 +7,11 @@
 //!
 //! A call's effect is visible to readers at once, and its `done` callback reports when it is on
 //! disk. After the first disk failure, every call fails with that error and the process should end.
-//! `wal/format.rs` describes the format, and `wal/recovery.rs` the handling of torn writes.
+//! `wal/format.rs` describes the format, `wal/recovery.rs` the handling of torn writes, and
+//! `wal/end_mark.rs` how the loss of synced writes is noticed.
 
 mod durable;
+mod end_mark;
 mod error;
 mod format;
 mod inspect;
@@ -31,10 +33,12 @@ use bytes::Bytes;
 
 use crate::disk::{Disk, DiskFile};
 use durable::Location;
+use end_mark::EndMark;
 use format::Kind;
 use shared::{PendingRecord, SharedState, Slot, State};
 use writer::Writer;
 
+pub use end_mark::LogEnd;
 pub use error::{Damage, WalError};
 pub use format::MAXIMUM_PAYLOAD_BYTES;
 pub use inspect::{SegmentContents, inspect_entries};
@@ -134,16 +138,17 @@ impl Wal {
     /// [`WalError::UnsupportedVersion`], naming the file, if the node must not start with this log.
     /// Returns [`WalError::Io`] if the disk fails.
     pub fn open(disk: Arc<dyn Disk>, options: WalOptions) -> Result<Self, WalError> {
-        let directory = options.directory.clone();
-        let (writer, shared) = Self::recover(disk, options)?;
-        let for_thread = Arc::clone(&shared);
+        let (writer, mut owner) = Self::recover(disk, options)?;
+        let for_thread = Arc::clone(&owner.shared);
         let thread = std::thread::Builder::new()
             .name("wal".to_owned())
             .spawn(move || writer.run(&for_thread))
-            .map_err(|error| WalError::io("starting the thread for", &directory, error))?;
+            .map_err(|error| WalError::io("starting the thread for", &owner.directory, error))?;
         // This cannot fail, because the log has only this one thread.
-        let _ = shared.writer.set(thread.thread().id());
-        Ok(Self::from_parts(shared, directory, Some(thread)))
+        let _ = owner.shared.writer.set(thread.thread().id());
+        owner.thread = Mutex::new(Some(thread));
+        let owner = Arc::new(owner);
+        Ok(Self { owner })
     }
 
     /// Opens the log without a thread: nothing reaches the disk until the [`LogWriter`] is told to write.
@@ -154,37 +159,31 @@ impl Wal {
         disk: Arc<dyn Disk>,
         options: WalOptions,
     ) -> Result<(Self, LogWriter), WalError> {
-        let directory = options.directory.clone();
-        let (writer, shared) = Self::recover(disk, options)?;
-        let wal = Self::from_parts(Arc::clone(&shared), directory, None);
-        Ok((wal, LogWriter::new(writer, shared)))
+        let (writer, owner) = Self::recover(disk, options)?;
+        let writer = LogWriter::new(writer, Arc::clone(&owner.shared));
+        let owner = Arc::new(owner);
+        Ok((Self { owner }, writer))
     }
 
     fn recover(
         disk: Arc<dyn Disk>,
         options: WalOptions,
-    ) -> Result<(Writer, Arc<SharedState>), WalError> {
+    ) -> Result<(Writer, ThreadOwner), WalError> {
         let recovered = recovery::recover(&*disk, &options)?;
-        let cache_bytes = options.cache_bytes;
-        let mut writer = Writer::new(disk, options, recovered);
+        let is_new = recovered.last_batch == 0;
+        let end_mark = Arc::new(EndMark::open(&*disk, &options, recovered.end(), is_new)?);
+        let (directory, cache_bytes) = (options.directory.clone(), options.cache_bytes);
+        let mut writer = Writer::new(Arc::clone(&disk), options, recovered, Arc::clone(&end_mark));
         let shared = Arc::new(writer.initial_shared_state(cache_bytes));
         writer.prepare(&shared)?;
-        Ok((writer, shared))
-    }
-
-    fn from_parts(
-        shared: Arc<SharedState>,
-        directory: String,
-        thread: Option<JoinHandle<()>>,
-    ) -> Self {
         let owner = ThreadOwner {
             shared,
+            disk,
             directory,
-            thread: Mutex::new(thread),
+            end_mark,
+            thread: Mutex::default(),
         };
-        Self {
-            owner: Arc::new(owner),
-        }
+        Ok((writer, owner))
     }
 
     /// Returns a handle to one group's log, which may still be empty.
@@ -258,6 +257,11 @@ impl GroupLog {
     pub fn append(&self, records: Vec<LogRecord>, on_done: Completion) {
         let group = self.group;
         self.submit(on_done, |state| state.append(group, records));
+    }
+
+    /// Calls `on_done` once everything that was queued earlier is durable.
+    pub fn flush(&self, on_done: Completion) {
+        self.submit(on_done, |_| Ok(Vec::new()));
     }
 
     /// Saves the group's vote.
@@ -475,7 +479,9 @@ impl State {
 /// Owns the writer thread, and ends it when the last handle to the log is dropped.
 struct ThreadOwner {
     shared: Arc<SharedState>,
+    disk: Arc<dyn Disk>,
     directory: String,
+    end_mark: Arc<EndMark>,
     thread: Mutex<Option<JoinHandle<()>>>,
 }
 

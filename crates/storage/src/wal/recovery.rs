@@ -18,6 +18,7 @@ use bailiwick_types::GroupId;
 use bytes::Bytes;
 
 use super::durable::{DurableRecords, Location};
+use super::end_mark::Position;
 use super::error::{Damage, WalError};
 use super::format::{self, HEADER_BYTES, Kind};
 use super::repair::SETTING_ASIDE;
@@ -40,6 +41,14 @@ pub(super) struct RecoveredLog {
     pub(super) segments: BTreeMap<u64, Segment>,
     /// The number of the last batch; 0 when there is none.
     pub(super) last_batch: u64,
+}
+
+impl RecoveredLog {
+    /// Returns the position after the last valid record.
+    pub(super) fn end(&self) -> Position {
+        let newest = self.segments.last_key_value();
+        newest.map_or((0, 0), |(sequence, segment)| (*sequence, segment.length))
+    }
 }
 
 /// Reads all segments of a log.
@@ -145,7 +154,7 @@ impl Recovery<'_> {
                 file = path,
                 offset = scanned.end,
                 lost_bytes = bytes.len() - scanned.end,
-                "removed a torn write that was never acknowledged"
+                "removed a torn write from the end of the log"
             );
         }
         if is_last {

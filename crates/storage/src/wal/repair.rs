@@ -4,12 +4,12 @@
 //! node has to begin an empty one, and rejoin its groups as a new member. The old files are kept
 //! until then, because they may have the last copy of an entry.
 
+use std::cmp::Ordering;
 use std::io;
-use std::sync::Arc;
 
 use super::error::{Damage, WalError};
 use super::format::{self, HEADER_BYTES};
-use super::{Wal, WalOptions, segment_path};
+use super::{Wal, WalOptions, end_mark, segment_path};
 use crate::damage::is_loss;
 use crate::disk::Disk;
 
@@ -39,32 +39,24 @@ impl Wal {
     }
 
     /// Reads and verifies a segment, bypassing all caches, and returns the number of bytes read. The
-    /// newest segment is read up to its last entry. Blocks the thread.
+    /// newest segment is read up to its last synced batch. Blocks the thread.
     ///
     /// # Errors
-    /// [`WalError::Damaged`], or [`WalError::Io`] if the disk fails.
+    /// [`WalError::Damaged`], [`WalError::MissingSegment`], or [`WalError::Io`] if the disk fails.
     pub fn scrub(&self, sequence: u64) -> Result<u64, WalError> {
-        let state = self.owner.shared.lock();
-        let Some(file) = state.segments.get(&sequence).map(Arc::clone) else {
-            return Ok(0);
-        };
-        let is_newest = state.segments.keys().next_back() == Some(&sequence);
-        let synced_end = is_newest.then(|| {
-            let last_entries = state.groups.values().filter_map(|group| {
-                let mut slots = group.slots.iter().rev();
-                slots.find_map(|slot| slot.location)
-            });
-            last_entries
-                .filter(|location| location.segment == sequence)
-                .map(|location| location.offset + u64::from(location.length))
-                .fold(HEADER_BYTES as u64, u64::max)
-        });
-        drop(state);
+        let find = || self.owner.shared.lock().segments.get(&sequence).cloned();
+        let Some(file) = find() else { return Ok(0) };
         let path = segment_path(&self.owner.directory, sequence);
         let failed = |error| WalError::io("reading", &path, error);
-        let end = match synced_end {
-            Some(end) => end,
-            None => file.length().map_err(failed)?,
+        // The open file stays readable after its name is gone.
+        if !self.owner.disk.exists(&path).map_err(failed)? && find().is_some() {
+            return Err(WalError::MissingSegment { file: path });
+        }
+        let (newest, synced_bytes) = self.owner.end_mark.synced();
+        let end = match sequence.cmp(&newest) {
+            Ordering::Less => file.length().map_err(failed)?,
+            Ordering::Equal => synced_bytes,
+            Ordering::Greater => HEADER_BYTES as u64,
         };
         let mut bytes = vec![0; end as usize];
         file.drop_cached_pages();
@@ -102,6 +94,7 @@ pub fn set_aside(disk: &dyn Disk, options: &WalOptions) -> io::Result<()> {
         }
     }
     disk.sync_directory(directory)?;
+    end_mark::remove(disk, options)?;
     disk.remove(&marker)?;
     disk.sync_directory(directory)
 }

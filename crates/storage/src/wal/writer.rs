@@ -6,6 +6,7 @@
 //! and never retries.
 
 use std::collections::BTreeMap;
+use std::io::ErrorKind;
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -13,6 +14,7 @@ use bailiwick_types::GroupId;
 use bytes::Bytes;
 
 use super::durable::{DurableRecords, Location};
+use super::end_mark::EndMark;
 use super::error::{Damage, WalError};
 use super::format::{self, HEADER_BYTES, Kind};
 use super::recovery::{RecoveredLog, Segment};
@@ -37,6 +39,7 @@ pub(super) struct Writer {
     durable: DurableRecords,
     segments: BTreeMap<u64, Segment>,
     last_batch: u64,
+    end_mark: Arc<EndMark>,
     /// The number of zeros after the last batch of the newest segment.
     reserved: u64,
     /// The buffer in which batches are encoded, reused to avoid allocations.
@@ -47,13 +50,19 @@ pub(super) struct Writer {
 
 impl Writer {
     /// Creates a writer that continues at the end of the recovered segments.
-    pub(super) fn new(disk: Arc<dyn Disk>, options: WalOptions, recovered: RecoveredLog) -> Self {
+    pub(super) fn new(
+        disk: Arc<dyn Disk>,
+        options: WalOptions,
+        recovered: RecoveredLog,
+        end_mark: Arc<EndMark>,
+    ) -> Self {
         Self {
             disk,
             options,
             durable: recovered.durable,
             segments: recovered.segments,
             last_batch: recovered.last_batch,
+            end_mark,
             reserved: 0,
             buffer: Vec::new(),
             moved_records: 0,
@@ -104,8 +113,8 @@ impl Writer {
                 }
             }
         }
-        // If this fails, the next start removes the zeros.
-        let _ = self.release_reserve();
+        // If this fails, the next start removes the zeros, as it does after a crash.
+        let _ = self.release_reserve().and_then(|()| self.end_mark.close());
         std::mem::forget(guard);
     }
 
@@ -183,6 +192,7 @@ impl Writer {
         let took = before.elapsed();
         segment.length += batch_bytes;
         self.last_batch += 1;
+        self.end_mark.advance((current, segment.length))?;
 
         let mut offset = start + mark as u64;
         let mut state = shared.lock();
@@ -334,11 +344,13 @@ impl Writer {
             let sequence = *entry.key();
             entry.remove();
             let path = segment_path(&self.options.directory, sequence);
-            self.disk
-                .remove(&path)
-                .and_then(|()| self.disk.sync_directory(&self.options.directory))
-                .map_err(|error| WalError::io("removing", &path, error))?;
+            // A scrub takes a listed segment without a file for a lost one.
             shared.lock().segments.remove(&sequence);
+            match self.disk.remove(&path) {
+                Err(error) if error.kind() != ErrorKind::NotFound => Err(error),
+                _ => self.disk.sync_directory(&self.options.directory),
+            }
+            .map_err(|error| WalError::io("removing", &path, error))?;
             self.durable.forget_segment(sequence);
             self.deleted_segments += 1;
         }

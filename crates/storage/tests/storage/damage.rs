@@ -1,6 +1,6 @@
 //! Tests that damage in any file is an error and never a wrong row, and that it can be repaired.
 
-use bailiwick_storage::wal::{set_aside, set_aside_files};
+use bailiwick_storage::wal::{LogEnd, set_aside, set_aside_files};
 use bailiwick_storage::{
     Access, FileList, Layout, RecordStore, RecordStoreOptions, Scrub, SimulatedDisk, is_damage,
 };
@@ -160,7 +160,7 @@ fn a_damaged_log_is_found_while_it_runs_and_never_opens_half_set_aside() {
             segments.try_for_each(|segment| wal.scrub(segment).map(drop))
         };
         scrub().expect("sound");
-        disk.flip_bit(&disk.paths()[1], 60, 0);
+        disk.flip_bit("wal/0000000000000002.wal", 60, 0);
         assert!(scrub().expect_err("damaged").is_damage());
         wal.close();
 
@@ -177,4 +177,67 @@ fn a_damaged_log_is_found_while_it_runs_and_never_opens_half_set_aside() {
             return;
         }
     }
+}
+
+#[test]
+fn a_log_knows_whether_it_has_lost_its_end() {
+    const SEGMENT: &str = "wal/0000000000000001.wal";
+    let disk = SimulatedDisk::new(1);
+    let open = || common::open(&disk, 1 << 20).expect("opens");
+    let append = |wal: &bailiwick_storage::Wal, index| {
+        common::append(&wal.group(GroupId(1)), index..index + 1, 1).expect("written");
+    };
+    let wal = open();
+    append(&wal, 0);
+    assert_eq!(wal.log_end(), LogEnd::Intact, "new");
+    wal.close();
+    disk.crash();
+    let wal = open();
+    assert_eq!(wal.log_end(), LogEnd::Intact, "closed before the power cut");
+    append(&wal, 1);
+    disk.kill_process();
+    assert_eq!(open().log_end(), LogEnd::Intact, "killed");
+
+    // The mark costs no sync, so a power cut leaves a doubt, which a restart does not remove.
+    let wal = open();
+    let operations = disk.operations();
+    append(&wal, 2);
+    assert_eq!(disk.operations() - operations, 3, "two writes and a sync");
+    disk.crash();
+    assert_eq!(open().log_end(), LogEnd::Uncertain);
+    let wal = open();
+    assert_eq!(wal.log_end(), LogEnd::Uncertain);
+    wal.set_log_end(LogEnd::Intact).expect("saved");
+
+    // The last batch disappears without a trace in its segment.
+    append(&wal, 3);
+    let earlier = disk.content(SEGMENT).expect("a segment");
+    append(&wal, 4);
+    disk.kill_process();
+    let length = disk.content(SEGMENT).expect("a segment").len();
+    disk.overwrite(SEGMENT, 0, &[earlier, vec![0; length]].concat());
+    for _ in 0..2 {
+        let wal = open();
+        assert_eq!(wal.group(GroupId(1)).state().last, Some(3));
+        assert_eq!(wal.log_end(), LogEnd::Lost);
+    }
+
+    disk.flip_bit("wal.end", 3, 0);
+    assert_eq!(open().log_end(), LogEnd::Uncertain, "the mark is damaged");
+    disk.lose_file(SEGMENT);
+    assert_eq!(open().log_end(), LogEnd::Lost, "the only segment is gone");
+}
+
+#[test]
+fn a_running_log_replaces_a_segment_that_has_lost_its_name() {
+    let disk = SimulatedDisk::new(2);
+    let wal = common::open(&disk, 1 << 20).expect("opens");
+    common::append(&wal.group(GroupId(1)), 0..5, 1).expect("written");
+    disk.lose_file("wal/0000000000000001.wal");
+    assert!(wal.scrub(1).expect_err("missing").is_damage());
+    common::call_and_wait(|on_done| wal.forget_purged(on_done)).expect("written anew");
+    wal.close();
+    let wal = common::open(&disk, 1 << 20).expect("opens");
+    assert_eq!(wal.log_end(), LogEnd::Intact);
+    assert_eq!(wal.group(GroupId(1)).state().last, Some(4));
 }

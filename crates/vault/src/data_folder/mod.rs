@@ -40,9 +40,10 @@ const CACHE_BYTES: usize = 8 << 20;
 /// deletes it.
 const UNFINISHED_STORE: &str = "records.redb.new";
 /// The files that a vault keeps at the top of its data folder.
-const OWN_FILES: [&str; 6] = [
+const OWN_FILES: [&str; 7] = [
     "note.key",
     "lock",
+    "wal.end",
     super::backup::abandoned_nodes::ABANDONED,
     crate::DISK_FILE,
     crate::PUBLISHED,
