@@ -29,6 +29,7 @@ use crate::network::links::Links;
 use crate::network::wire::{APPEND_ENTRIES, Target};
 use crate::options::{HostOptions, RaftTimings};
 use crate::raft::{Raft, Types, Vote, index_or_zero};
+use crate::repair::inquiry::{Inquirer, Inquiry, Question};
 use crate::repair::log::was_in_damaged_log;
 use crate::repair::store::LogEnds;
 use crate::repair::watch::RepairState;
@@ -65,16 +66,19 @@ pub(crate) struct HostedGroup {
     pub(crate) activity: Activity,
     pub(crate) comparison: Comparison,
     pub(crate) repair: RepairState,
+    pub(crate) inquiry: Arc<Inquiry>,
     /// Lets one caller at a time have this replica's content replaced.
     pub(crate) rebuild_lock: tokio::sync::Mutex<()>,
     /// The nodes with diverged replicas to which this node is currently sending its content.
     rebuilding: Mutex<BTreeSet<NodeId>>,
     watcher: JoinHandle<()>,
+    inquirer: JoinHandle<()>,
 }
 
 impl Drop for HostedGroup {
     fn drop(&mut self) {
         self.watcher.abort();
+        self.inquirer.abort();
     }
 }
 
@@ -174,8 +178,10 @@ impl HostedGroup {
                 member_id::assign(options, &own_log, spec, is_new).await?
             }
         };
+        let is_blank = member_id::is_blank(&own_log.state());
+        let inquiry = Arc::new(Inquiry::new(wal.log_end(), is_blank, &options.timings));
         let log = LogStore::new(
-            own_log,
+            own_log.clone(),
             machine.clone(),
             last_stamp.clone(),
             options.fatal.clone(),
@@ -190,6 +196,7 @@ impl HostedGroup {
             links.clone(),
             target,
             known_members.clone(),
+            inquiry.clone(),
             machine.clone(),
             patience,
         );
@@ -198,6 +205,17 @@ impl HostedGroup {
             .map_err(|error| HostError::Stopped(spec.id, error.to_string()))?;
         let (leadership, watcher) = watch_leadership(&raft, spec.kind, member);
         let further_copies = FurtherCopies::watch(&raft, options.timings.copies_patience);
+        let inquirer = Inquirer {
+            inquiry: inquiry.clone(),
+            question: Question {
+                target,
+                asker: member,
+            },
+            raft: raft.clone(),
+            log: own_log,
+            links: links.clone(),
+            timings: options.timings.clone(),
+        };
         let group = Self {
             id: spec.id,
             kind: spec.kind,
@@ -215,9 +233,11 @@ impl HostedGroup {
             activity: Activity::new(),
             comparison: Comparison::default(),
             repair: RepairState::default(),
+            inquiry,
             rebuild_lock: tokio::sync::Mutex::new(()),
             rebuilding: Mutex::default(),
             watcher,
+            inquirer: tokio::spawn(inquirer.run()),
         };
         group.update_candidacy();
         Ok(group)

@@ -76,6 +76,9 @@ pub struct RaftTimings {
     pub compare_period: Duration,
     /// The least time between two passes over all files in search of damage, and before the first.
     pub scrub_pause: Duration,
+    /// After a power cut, how long a replica waits to hear from all other voters before it trusts
+    /// the end of its log. With zero, it asks them only if it knows of a loss.
+    pub inquiry_patience: Duration,
 }
 
 impl Default for RaftTimings {
@@ -95,6 +98,7 @@ impl Default for RaftTimings {
             keep_for_absent: Duration::from_secs(5 * 60),
             compare_period: Duration::from_secs(5),
             scrub_pause: Duration::from_secs(60),
+            inquiry_patience: Duration::from_secs(60),
         }
     }
 }

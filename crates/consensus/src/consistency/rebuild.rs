@@ -203,6 +203,7 @@ impl Host {
             self.shared_links(),
             group.target(),
             group.known_members.clone(),
+            group.inquiry.clone(),
             group.machine.clone(),
             self.timings().election_min,
         );

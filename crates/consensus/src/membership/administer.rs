@@ -9,7 +9,7 @@ use bailiwick_transport::Operation;
 use bailiwick_types::{GroupId, NodeId};
 use futures::future::BoxFuture;
 use openraft::async_runtime::WatchReceiver;
-use openraft::errors::{ChangeMembershipError, ClientWriteError, RaftError};
+use openraft::errors::{ChangeMembershipError, ClientWriteError, PreconditionFailed, RaftError};
 use openraft::raft::Precondition;
 use openraft::{ChangeMembers, EmptyNode};
 use tokio::time::timeout;
@@ -20,7 +20,7 @@ use crate::hosted_group::HostedGroup;
 use crate::membership::member_id::{MemberId, Seat};
 use crate::membership::steps::Step;
 use crate::network::wire::Presence;
-use crate::raft::{Types, decode, encode, log_id};
+use crate::raft::{LogId, Types, Vote, decode, encode, log_id};
 
 /// The timeout for a leadership transfer, which should take at most one election.
 const TRANSFER_DEADLINE: Duration = Duration::from_secs(5);
@@ -56,7 +56,54 @@ fn check_is_member(group: &HostedGroup) -> Result<(), AdministerError> {
         .ok_or(AdministerError::NotLeader { leader: None })
 }
 
+/// Returns the condition under which the leader with `vote` may change the membership, or `None` if
+/// it has not committed an entry of its own term yet.
+///
+/// Until then an earlier leader's uncommitted change can still win, and the quorums of the two
+/// changes need not overlap (Ongaro, "bug in single-server membership changes", 2015). openraft
+/// checks this for joint changes only from version 0.10.2 on.
+fn change_condition(vote: Vote, committed: Option<LogId>) -> Option<Precondition<Types>> {
+    let own = committed.filter(|entry| entry.leader_id.term == vote.leader_id.term)?;
+    Some(Precondition::CommittedLeaderId {
+        committed_leader_id: own.leader_id,
+    })
+}
+
+/// Waits until this leader may change the membership, and returns the condition for that change.
+async fn wait_for_own_commit(group: &HostedGroup) -> Result<Precondition<Types>, AdministerError> {
+    let mut metrics = group.raft.metrics();
+    loop {
+        let state = group
+            .raft
+            .with_raft_state(|state| (*state.vote_ref(), state.cluster_committed().copied()));
+        let (vote, committed) = state.await.map_err(|_| AdministerError::ShuttingDown)?;
+        if !vote.committed || vote.leader_id.voted_for != group.member.0 {
+            return Err(AdministerError::NotLeader { leader: None });
+        }
+        if let Some(condition) = change_condition(vote, committed) {
+            return Ok(condition);
+        }
+        let changed = metrics.changed().await;
+        changed.map_err(|_| AdministerError::ShuttingDown)?;
+    }
+}
+
 impl Host {
+    /// Proposes a change of the membership, provided that the `expected` condition holds. Replaced
+    /// voters stay learners if `retains` is set.
+    async fn change_members(
+        &self,
+        group: &HostedGroup,
+        change: ChangeMembers<u64, EmptyNode>,
+        retains: bool,
+        expected: Option<Precondition<Types>>,
+    ) -> Result<(), AdministerError> {
+        let conditions = [Some(wait_for_own_commit(group).await?), expected];
+        let conditions = conditions.into_iter().flatten();
+        let changed = group.raft.change_membership_if(change, retains, conditions);
+        self.administer_result(changed.await.map(drop))
+    }
+
     pub(crate) fn administrable_group(
         &self,
         id: GroupId,
@@ -197,11 +244,10 @@ impl Host {
                 last_membership_log_id,
             };
             // A former voter stays a learner until a separate step removes it.
-            let changed = group.raft.change_membership_if(change, true, [expected]);
-            let changed = timeout(STEP_DEADLINE, changed)
+            let changed = self.change_members(&group, change, true, Some(expected));
+            timeout(STEP_DEADLINE, changed)
                 .await
-                .map_err(|_| AdministerError::Unknown)?;
-            self.administer_result(changed.map(drop))
+                .map_err(|_| AdministerError::Unknown)?
         })
     }
 
@@ -219,22 +265,21 @@ impl Host {
                     None => tokio::time::sleep(RETRY_PAUSE).await,
                 }
             };
+            wait_for_own_commit(group).await?;
             // Waits until the new learner has caught up.
             let added = group.raft.add_learner(newcomer.0, EmptyNode {}, true);
             self.administer_result(added.await.map(drop))?;
         }
         for node in learners.iter().filter(|node| !known.contains_key(node)) {
             let newcomer = add(self.learner_id(group, *node).await);
-            let added = group.raft.change_membership(newcomer, true);
-            self.administer_result(added.await.map(drop))?;
+            self.change_members(group, newcomer, true, None).await?;
         }
         let known = seats(group);
         let voting: BTreeSet<u64> = voters.iter().map(|node| member(&known, *node).0).collect();
         let current: BTreeSet<u64> = group.raft.voter_ids().collect();
         if current != voting {
             let change = ChangeMembers::ReplaceAllVoters(voting);
-            let changed = group.raft.change_membership(change, true);
-            self.administer_result(changed.await.map(drop))?;
+            self.change_members(group, change, true, None).await?;
         }
         let gone: BTreeSet<u64> = seats(group)
             .into_iter()
@@ -244,10 +289,8 @@ impl Host {
         if gone.is_empty() {
             return Ok(());
         }
-        let removed = group
-            .raft
-            .change_membership(ChangeMembers::RemoveNodes(gone), false);
-        self.administer_result(removed.await.map(drop))
+        let change = ChangeMembers::RemoveNodes(gone);
+        self.change_members(group, change, false, None).await
     }
 
     /// Asks a node for its member id in the group. Returns `None` if the node is unreachable or has
@@ -310,11 +353,11 @@ impl Host {
             last_membership_log_id: *membership.log_id(),
         };
         let nodes: Vec<NodeId> = former.iter().map(|seat| seat.member.node()).collect();
-        let group = group.clone();
+        let (host, group) = (self.shared(), group.clone());
         tokio::spawn(async move {
-            let changed = group.raft.change_membership_if(change, false, [expected]);
+            let changed = host.change_members(&group, change, false, Some(expected));
             match timeout(STEP_DEADLINE, changed).await {
-                Ok(Ok(_)) => {
+                Ok(Ok(())) => {
                     tracing::warn!(group = %group.kind, ?nodes, "removed members that had lost their logs; their nodes will rejoin")
                 }
                 Ok(Err(error)) => {
@@ -347,6 +390,9 @@ impl Host {
                 }
                 other => AdministerError::Refused(other.to_string()),
             },
+            RaftError::APIError(ClientWriteError::PreconditionFailed(
+                PreconditionFailed::CommittedLeaderIdMismatch { .. },
+            )) => AdministerError::NotLeader { leader: None },
             RaftError::APIError(ClientWriteError::PreconditionFailed(error)) => {
                 AdministerError::Refused(error.to_string())
             }
@@ -390,4 +436,21 @@ pub(crate) fn member(seats: &BTreeMap<NodeId, Seat>, node: NodeId) -> MemberId {
 
 fn add(member: MemberId) -> ChangeMembers<u64, EmptyNode> {
     ChangeMembers::AddNodes(BTreeMap::from([(member.0, EmptyNode {})]))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_leader_changes_no_members_before_it_has_committed_in_its_own_term() {
+        let condition = |committed| change_condition(Vote::new_committed(5, 1), committed);
+        assert_eq!(condition(None), None);
+        assert_eq!(condition(Some(log_id(4, 90))), None);
+        let committed_leader_id = log_id(5, 0).leader_id;
+        let same_term = Precondition::CommittedLeaderId {
+            committed_leader_id,
+        };
+        assert_eq!(condition(Some(log_id(5, 91))), Some(same_term));
+    }
 }

@@ -36,6 +36,7 @@ use crate::network::wire::{
     Addressee, AppendAnswer, Target, Transfer, encode_addressed, encode_append, refusal,
 };
 use crate::raft::{Types, Vote, decode, encode};
+use crate::repair::inquiry::Inquiry;
 use crate::storage::group_machine::{GroupMachine, SnapshotData};
 
 /// The maximum number of unanswered appends from one group to one node. It equals the queue length
@@ -53,6 +54,7 @@ pub(crate) struct Network {
     pub(super) links: Arc<Links>,
     pub(super) target: Target,
     known_members: Arc<KnownMembers>,
+    inquiry: Arc<Inquiry>,
     pub(super) machine: GroupMachine,
     /// The minimum timeout for votes and transfers. openraft would otherwise use its heartbeat
     /// interval.
@@ -64,6 +66,7 @@ impl Network {
         links: Arc<Links>,
         target: Target,
         known_members: Arc<KnownMembers>,
+        inquiry: Arc<Inquiry>,
         machine: GroupMachine,
         patience: Duration,
     ) -> Self {
@@ -71,6 +74,7 @@ impl Network {
             links,
             target,
             known_members,
+            inquiry,
             machine,
             patience,
         }
@@ -151,6 +155,19 @@ impl Peer {
             decode(&reply).map_err(LinkError::Malformed)
         };
         ask.await.map_err(rpc_error)
+    }
+
+    /// Asks for a vote or a pre-vote. A candidate votes for itself, so its own replica must admit it.
+    async fn ask_for_vote(
+        &self,
+        operation: Operation,
+        request: VoteRequest<Types>,
+        option: &RPCOption,
+    ) -> Result<VoteResponse<Types>, RPCError<Types>> {
+        if !self.network.inquiry.admits_candidate(&request) {
+            return Err(rpc_error(LinkError::Inquiring));
+        }
+        self.call(operation, request, option).await
     }
 
     /// Sends one append as a call. Used for heartbeats, and when no stream is free.
@@ -267,7 +284,8 @@ impl RaftNetworkV2<Types> for Peer {
         request: VoteRequest<Types>,
         option: RPCOption,
     ) -> Result<VoteResponse<Types>, RPCError<Types>> {
-        self.call(Operation::RaftVote, request, &option).await
+        self.ask_for_vote(Operation::RaftVote, request, &option)
+            .await
     }
 
     async fn pre_vote(
@@ -275,7 +293,8 @@ impl RaftNetworkV2<Types> for Peer {
         request: VoteRequest<Types>,
         option: RPCOption,
     ) -> Result<VoteResponse<Types>, RPCError<Types>> {
-        self.call(Operation::RaftPreVote, request, &option).await
+        self.ask_for_vote(Operation::RaftPreVote, request, &option)
+            .await
     }
 
     async fn full_snapshot(

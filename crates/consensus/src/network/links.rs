@@ -3,7 +3,7 @@
 //! In production, the `Route` to a vault is a pooled connection. Simulations supply their own
 //! `Route`, which decides which messages arrive and when.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::RwLock;
 use std::time::Duration;
 
@@ -39,6 +39,9 @@ pub(crate) enum LinkError {
     /// This node's replica has diverged from others, so its content must not be sent.
     #[error("this replica differs from others")]
     Differs,
+    /// This node's replica may have lost entries, so it must not be elected yet.
+    #[error("this replica is still checking its log against the others")]
+    Inquiring,
     /// Another snapshot is already being sent to the member.
     #[error("another snapshot is on its way")]
     Sending,
@@ -61,6 +64,7 @@ impl LinkError {
             | Self::Connect(_)
             | Self::Malformed(_)
             | Self::Differs
+            | Self::Inquiring
             | Self::Sending
             | Self::Deposed => true,
             Self::Call(error) | Self::Stream(StreamError::Refused(error)) => !matches!(
@@ -174,6 +178,11 @@ impl Links {
     pub(crate) fn set_peers(&self, peers: Vec<VaultNode>) {
         let peers = peers.into_iter().map(|peer| (peer.id, peer)).collect();
         *write(&self.peers) = peers;
+    }
+
+    /// Returns all known vault nodes, including this one.
+    pub(crate) fn nodes(&self) -> BTreeSet<NodeId> {
+        read(&self.peers).keys().copied().collect()
     }
 
     fn peer(&self, node: NodeId) -> Option<VaultNode> {

@@ -26,6 +26,7 @@ use crate::host::Host;
 use crate::hosted_group::HostedGroup;
 use crate::locks::lock;
 use crate::membership::member_id::MemberId;
+use crate::network::links::LinkError;
 use crate::network::wire::{
     AddressedMessage, Addressee, AppendAnswer, Presence, Target, Transfer, decode_addressed,
     decode_append, refusal, refuse, snapshot_header, split,
@@ -38,6 +39,10 @@ fn malformed(error: &io::Error) -> Refusal {
 
 pub(super) fn stopped(error: &impl std::fmt::Display) -> Refusal {
     refuse(refusal::STOPPED, error.to_string())
+}
+
+fn inquiring() -> Refusal {
+    refuse(refusal::INQUIRING, LinkError::Inquiring.to_string())
 }
 
 pub(super) fn reply(answer: &impl Serialize) -> Result<Bytes, Refusal> {
@@ -82,6 +87,9 @@ impl Host {
                         decode_addressed::<VoteRequest<Types>>(&payload)?;
                     let group = self.addressed_to(from, to)?;
                     check_sender(from, &message.vote)?;
+                    if !group.inquiry.admits_candidate(&message) {
+                        return Err(inquiring());
+                    }
                     if group
                         .clock
                         .distrusts_candidate(from, self.latest_stamp(), Instant::now())
@@ -111,6 +119,9 @@ impl Host {
                     reply(&handled.map_err(|error| stopped(&error))?)
                 }
                 Operation::RaftMember => {
+                    if let Ok(question) = decode(&payload) {
+                        return self.answer_inquiry(question).await;
+                    }
                     let target = decode(&payload).map_err(|error| malformed(&error))?;
                     let member = self.target(from, target)?.member;
                     let clock = self.now();
@@ -170,18 +181,20 @@ impl Host {
 
     /// Returns the group that a message is for, after also checking that the message is addressed
     /// to this node's current member id. A node that lost its log must not vote or acknowledge
-    /// entries under its old id.
+    /// entries under its old id, nor before it has checked its log against the others.
     pub(super) fn addressed_to(
         &self,
         from: NodeId,
         to: Addressee,
     ) -> Result<Arc<HostedGroup>, Refusal> {
         let group = self.target(from, to.target())?;
-        if to.member_on(self.node()) == group.member {
-            Ok(group)
-        } else {
-            Err(refuse(refusal::ADDRESSEE, group.member.0.to_string()))
+        if to.member_on(self.node()) != group.member {
+            return Err(refuse(refusal::ADDRESSEE, group.member.0.to_string()));
         }
+        if !group.inquiry.admits_leaders() {
+            return Err(inquiring());
+        }
+        Ok(group)
     }
 
     fn check_placement(&self, kind: &GroupKind) -> Result<(), Refusal> {

@@ -17,6 +17,7 @@ use crate::network::wire::{Addressee, SnapshotForm, SnapshotHead, refusal, refus
 use crate::raft::{decode, encode};
 use crate::storage::group_machine::{GroupMachine, SnapshotData, run_blocking};
 use crate::storage::incoming::{PartialFile, ROWS_PREFIX};
+use crate::storage::log_store::write_durably;
 
 /// The maximum size of a received snapshot in bytes, enough for a store of two billion records. The
 /// alert `BailiwickGroupLarge` fires at half this size.
@@ -83,6 +84,10 @@ impl Host {
         };
         let installed = group.raft.install_full_snapshot(head.vote, snapshot).await;
         let answer = reply(&installed.map_err(|error| stopped(&error))?)?;
+        // openraft skips a snapshot of entries that it knows as committed, and answers before they
+        // are synced. The leader counts the answer as a durable copy.
+        let flushed = write_durably(|done| self.wal().group(group.id).flush(done)).await;
+        flushed.map_err(|error| stopped(&error))?;
         if sender.send(answer).await.is_ok() {
             let _ = sender.finish().await;
         }

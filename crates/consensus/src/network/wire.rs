@@ -49,6 +49,8 @@ pub(crate) mod refusal {
     /// The message is addressed to a former member id of this node. The refusal's text is the
     /// current id, in decimal.
     pub(crate) const ADDRESSEE: u16 = 11;
+    /// This node's replica has restarted, and is still checking its log against the others.
+    pub(crate) const INQUIRING: u16 = 12;
 }
 
 /// Builds a refusal with a readable reason, for the other node's log messages.

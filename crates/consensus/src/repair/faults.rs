@@ -37,6 +37,9 @@ impl Host {
             let text = "the write-ahead log was damaged, and this replica has not rejoined yet";
             return Some(text.to_owned());
         }
+        if let Some(fault) = group.inquiry.fault() {
+            return Some(fault);
+        }
         if group.repair.is_stuck() {
             return Some(format!(
                 "this replica is behind, and has applied nothing for {seconds} s"

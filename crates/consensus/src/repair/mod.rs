@@ -8,10 +8,11 @@
 //!   snapshot replaces the store. The damaged files stay until then.
 //! - **A damaged write-ahead log** may have lost votes and entries of any group. The node sets it
 //!   aside when it starts, and rejoins its groups under new member ids, with the stores that it has.
-//! - **A log that has lost its end** looks like one that was never written further. The leader
-//!   notices that the member has gone back, and sends the entries again.
+//! - **A log that has lost its end** still has a valid beginning, and the leader sends the rest
+//!   again. [`inquiry`] keeps its replicas from voting for a shorter log meanwhile.
 
 pub(crate) mod faults;
+pub(crate) mod inquiry;
 pub(crate) mod log;
 pub(crate) mod scrub;
 pub(crate) mod store;

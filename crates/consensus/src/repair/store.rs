@@ -28,8 +28,13 @@ impl LogEnds {
         })
     }
 
+    /// Returns the last entry that the log has or has purged.
+    pub(crate) fn end(self) -> Option<LogId> {
+        self.last.or(self.purged)
+    }
+
     /// Says why the log cannot continue a store whose last applied entry is `applied`, if it cannot.
-    fn mismatch(self, applied: Option<LogId>) -> Option<String> {
+    pub(crate) fn mismatch(self, applied: Option<LogId>) -> Option<String> {
         let index = |id: Option<LogId>| id.map(|id| id.index);
         let applied_index = index_or_zero(applied);
         if index(applied) < index(self.purged) {

@@ -83,6 +83,9 @@ pub(crate) async fn watch(host: Weak<Host>) {
                 tokio::spawn(repair(Arc::downgrade(&host), Arc::downgrade(&group)));
             }
         }
+        if let Err(error) = host.save_log_end().await {
+            tracing::debug!(%error, "cannot save the state of the log's end");
+        }
         if host.has_damaged_log() {
             match host.remove_damaged_log().await {
                 Ok(is_gone) => {

@@ -40,7 +40,7 @@ use std::time::Duration;
 use bailiwick_transport::TlsIdentity;
 use bailiwick_types::{GroupId, NodeId, ShardId, Timestamp, VaultNode};
 use tokio::sync::{mpsc, watch};
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout};
 
 use self::chance::SeededRandom;
 use self::directory::Entry;
@@ -59,6 +59,8 @@ const STORM: Duration = Duration::from_secs(5);
 const RECOVERY: Duration = Duration::from_secs(60);
 /// How often to check whether the groups have started or recovered.
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
+/// How often to check whether a damaged disk has been repaired, which reads all its files.
+const REPAIR_POLL_INTERVAL: Duration = Duration::from_secs(5);
 
 /// A simulated Raft group and its initial voters.
 #[derive(Clone, Debug)]
@@ -87,7 +89,12 @@ struct Counts {
     reads: u64,
     kills: u64,
     power_cuts: u64,
-    damaged_files: u64,
+    damaged_logs: u64,
+    damaged_tables: u64,
+    damaged_segments: u64,
+    damaged_others: u64,
+    reverted_disks: u64,
+    compared_reads: u64,
 }
 
 /// The current phase of a simulation run.
@@ -279,6 +286,10 @@ impl Cluster {
         for node in self.nodes.values() {
             let status = node.host().map(|host| host.group_status());
             self.note(|| format!("node {}: {status:#?}", node.id));
+            for group in &self.groups {
+                let fault = node.host().and_then(|host| host.replica_fault(group.id));
+                self.note(|| format!("node {} in {}: {fault:?}", node.id, group.shard));
+            }
         }
         let directory = lock(&self.directory).clone();
         self.note(|| format!("{directory:#?}"));
@@ -310,7 +321,7 @@ impl Cluster {
                     .find(|status| status.id == group.id)?;
                 let is_settled = status.running
                     && status.last_log == status.applied
-                    && (!damage::is_victim(node.id) || damage::is_sound(&host, group.id));
+                    && host.replica_fault(group.id).is_none();
                 is_settled.then_some(status.applied)
             })
             .collect();
@@ -410,7 +421,7 @@ impl Cluster {
                 }
             }
         };
-        tokio::time::timeout(RECOVERY, begun).await.is_ok()
+        timeout(RECOVERY, begun).await.is_ok()
     }
 }
 
@@ -473,6 +484,14 @@ async fn keep_nodes_running(cluster: &Arc<Cluster>) {
     sleep(POLL_INTERVAL).await;
 }
 
+/// Waits until no command is pending, and all replicas have caught up and report no fault.
+async fn catch_up(cluster: &Arc<Cluster>) {
+    let has_caught_up = |group| cluster.has_caught_up(group);
+    while cluster.is_awaited() || !cluster.groups.iter().all(has_caught_up) {
+        keep_nodes_running(cluster).await;
+    }
+}
+
 /// Restarts all nodes, then checks that every group accepts commands and that its replicas converge
 /// to the same content.
 async fn calm_down(cluster: &Arc<Cluster>) {
@@ -492,18 +511,27 @@ async fn calm_down(cluster: &Arc<Cluster>) {
             .values()
             .for_each(|node| node.disk.keep_power());
         cluster.phase.send_replace(Phase::Over);
-        while cluster.is_awaited()
-            || !cluster
-                .groups
-                .iter()
-                .all(|group| cluster.has_caught_up(group))
+        catch_up(cluster).await;
+    };
+    // Damage that nothing reads stays until the node's own scrub finds it.
+    let repaired = async {
+        while damage::is_on()
+            && let Err(damage) = damage::check_disk(cluster)
         {
-            keep_nodes_running(cluster).await;
+            cluster.note(|| format!("not repaired yet: {damage}"));
+            sleep(REPAIR_POLL_INTERVAL).await;
+            catch_up(cluster).await;
         }
     };
-    if tokio::time::timeout(RECOVERY, recovered).await.is_err() {
+    let problem = if timeout(RECOVERY, recovered).await.is_err() {
+        Some("not whole")
+    } else {
+        let repaired = timeout(RECOVERY, repaired).await;
+        repaired.is_err().then_some("not repaired")
+    };
+    if let Some(problem) = problem {
         cluster.describe();
-        let text = format!("not whole {} s after the last fault", RECOVERY.as_secs());
+        let text = format!("{problem} after {} s without a fault", RECOVERY.as_secs());
         cluster.history.record_violation(text);
         cluster.phase.send_replace(Phase::Whole);
         return;

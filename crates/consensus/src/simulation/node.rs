@@ -107,6 +107,8 @@ pub(super) fn timings() -> RaftTimings {
         snapshot_entries: 40,
         keep_entries: 8,
         keep_for_absent: Duration::from_millis(300),
+        // Asking the other voters after a start would hide bugs that lose votes or entries.
+        inquiry_patience: Duration::ZERO,
         ..RaftTimings::default()
     }
 }
@@ -182,6 +184,9 @@ impl Node {
         if damage::is_victim(self.id) {
             options.replaces_damaged_log = true;
             options.timings.scrub_pause = Duration::from_secs(1);
+        }
+        if damage::is_victim(self.id) || (damage::is_on() && cluster.chance.one_in(2)) {
+            options.timings.inquiry_patience = Duration::from_secs(20);
         }
         let node = self.id.0;
         let history = cluster.history.clone();

@@ -46,11 +46,13 @@ pub(crate) enum Fault {
     StaleStore,
     /// A leader does not send entries again to a member that has lost them.
     LostLogEnd,
+    /// A replica that has lost the end of its log votes without asking the others.
+    ForgetfulVoter,
 }
 
 impl Fault {
     /// All deliberate bugs that can be switched on to test the simulation.
-    pub(super) const ALL: [Self; 16] = [
+    pub(super) const ALL: [Self; 17] = [
         Self::RestoredLeader,
         Self::ReturningMember,
         Self::UnsyncedVote,
@@ -67,13 +69,14 @@ impl Fault {
         Self::ServedDamage,
         Self::StaleStore,
         Self::LostLogEnd,
+        Self::ForgetfulVoter,
     ];
 
     /// Returns whether this deliberate bug shows only on a disk that damages files.
     pub(super) fn needs_damage(self) -> bool {
         matches!(
             self,
-            Self::ServedDamage | Self::StaleStore | Self::LostLogEnd
+            Self::ServedDamage | Self::StaleStore | Self::LostLogEnd | Self::ForgetfulVoter
         )
     }
 
@@ -166,6 +169,10 @@ impl Disk for FaultyDisk {
 
     fn create_directory(&self, path: &str) -> io::Result<()> {
         self.0.create_directory(path)
+    }
+
+    fn boot_id(&self) -> Option<u64> {
+        self.0.boot_id()
     }
 }
 

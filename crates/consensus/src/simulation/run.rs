@@ -108,11 +108,18 @@ fn a_seed_holds() {
         reads,
         kills,
         power_cuts,
-        damaged_files,
+        damaged_logs,
+        damaged_tables,
+        damaged_segments,
+        damaged_others,
+        reverted_disks,
+        compared_reads,
     } = report.counts;
     println!(
         "{REPORT}digest={} seconds={} acknowledged={acknowledged} records={records} reads={reads} kills={kills} \
-         power_cuts={power_cuts} damaged_files={damaged_files}",
+         power_cuts={power_cuts} damaged_logs={damaged_logs} damaged_tables={damaged_tables} \
+         damaged_segments={damaged_segments} damaged_others={damaged_others} reverted_disks={reverted_disks} \
+         compared_reads={compared_reads}",
         report.digest,
         report.lasted.as_secs(),
     );

@@ -72,3 +72,47 @@ async fn a_damaged_leader_hands_over_and_waits_for_a_confirmed_copy() {
     assert_eq!(rows.len(), usize::from(COMMANDS) + 1);
     assert_eq!(rows, cluster.local_rows(sound));
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_replica_that_has_lost_the_end_of_its_log_elects_no_leader_without_it() {
+    // Only a known loss makes a replica wait for longer than this.
+    let timings = RaftTimings {
+        inquiry_patience: Duration::from_millis(100),
+        ..quick()
+    };
+    let mut cluster = Cluster::of_three(timings).await;
+    cluster.propose(b"everywhere").await;
+    let (holder, forgetful, absent) = (1, 2, 3);
+    cluster.stop(absent).await;
+    let segment = cluster.data(forgetful).join("wal/0000000000000001.wal");
+    let earlier = std::fs::read(&segment).unwrap();
+    cluster.propose(b"on two disks").await;
+    cluster.stop(holder).await;
+    cluster.stop(forgetful).await;
+    std::fs::write(&segment, earlier).unwrap();
+
+    // These two are a majority, and neither log has the command.
+    for node in [forgetful, absent] {
+        cluster.start(node).await;
+        cluster.ensure(node).await;
+    }
+    until("the replica to name the node that it waits for", || {
+        let fault = cluster.host(forgetful).replica_fault(GROUP)?;
+        (fault.contains("has lost the end of its log") && fault.ends_with("from node 1"))
+            .then_some(())
+    })
+    .await;
+    tokio::time::sleep(3 * quick().election_max).await;
+    assert!(!cluster.host(forgetful).is_leader(GROUP) && !cluster.host(absent).is_leader(GROUP));
+
+    cluster.start(holder).await;
+    cluster.ensure(holder).await;
+    cluster.propose(b"afterwards").await;
+    until("all replicas to have all commands", || {
+        let is_whole = |node| {
+            cluster.local_rows(node).len() == 3 && cluster.host(node).replica_fault(GROUP).is_none()
+        };
+        (1..=3).all(is_whole).then_some(())
+    })
+    .await;
+}
