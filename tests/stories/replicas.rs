@@ -1,6 +1,7 @@
 //! Tests a jurisdiction whose replicas diverged under an earlier release. The current release must
 //! detect and report that at its first start. Following docs/runbooks.md must repair it without
-//! losing the records that only one side had.
+//! losing the records that only one side had. A leader that then loses rows, under correct checksums,
+//! must neither deny those records nor fork the audit log.
 
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -8,10 +9,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::OPERATOR;
+use bailiwick_cli::dev::layout::{INTAKE, OPERATOR};
+use bailiwick_cli::dev::stage::home;
+use bailiwick_client::intake::Intake;
 use bailiwick_storage::{Disk, OsDisk, RecordStore, RecordStoreOptions};
 use bailiwick_tests::importing::{Import, import_file};
-use bailiwick_tests::{Running, cluster, eventually, failed};
+use bailiwick_tests::joiner::operated;
+use bailiwick_tests::{Running, cluster, eventually, failed, inside, ip, window};
 use bailiwick_types::store::{StoreError, Table, WriteStore};
 
 /// The vaults that store the first jurisdiction. The first one ends up differing from the others.
@@ -48,13 +52,18 @@ fn run(cluster: &Running, block: &str, folder: &Path) -> anyhow::Result<(Option<
     ))
 }
 
+/// Opens a stopped vault's store of the first jurisdiction.
+fn open_store(cluster: &Running, vault: &str) -> anyhow::Result<RecordStore> {
+    let folder = cluster.root().join(vault).join("data/groups/1");
+    let disk: Arc<dyn Disk> = Arc::new(OsDisk::new(folder));
+    let options = RecordStoreOptions::default();
+    Ok(RecordStore::open(&disk, "records.redb", &options)?)
+}
+
 /// Makes a vault's store look as an earlier release left it, without digests. With `loses`, it also
 /// removes some records.
 fn as_earlier(cluster: &Running, vault: &str, loses: bool) -> anyhow::Result<()> {
-    let folder = cluster.root().join(vault).join("data/groups/1");
-    let disk: Arc<dyn Disk> = Arc::new(OsDisk::new(folder));
-    let store = RecordStore::open(&disk, "records.redb", &RecordStoreOptions::default())?;
-    store.write_durably(|rows| {
+    open_store(cluster, vault)?.write_durably(|rows| {
         let beside = Table::new(u16::MAX);
         for (key, _) in rows.scan_prefix(beside, b"digest", usize::MAX)? {
             rows.delete(beside, &key)?;
@@ -150,5 +159,71 @@ async fn a_split_jurisdiction_is_named_at_the_first_start_and_mended() -> anyhow
     );
     let (code, said) = run(&cluster, "replicas-check", folder)?;
     ensure!(code == Some(0), "{said}");
+
+    wrong_leader_makes_nothing_final(&mut cluster).await
+}
+
+/// The leader lacks an account's row in its subject index, which no comparison has found yet. Clerks
+/// get an error or the truth, and approvers never see the leader's empty selection.
+async fn wrong_leader_makes_nothing_final(cluster: &mut Running) -> anyhow::Result<()> {
+    const WRONG: &str = "vault-2";
+    let record = ip("hidden", "FR", "192.0.2.171", 4171, &inside(window(), 2));
+    cluster.put(vec![record]).await?;
+    let subject = cluster.subject("hidden")?;
+    let operator = async |cluster: &Running, words: &str| {
+        let words: Vec<&str> = words.split(' ').collect();
+        eventually("the operator's command", PATIENCE, || async {
+            operated(cluster, binary(), &words).await.map(Some)
+        })
+        .await
+    };
+    let transfer = format!("operator transfer --jurisdiction FR --to {WRONG}");
+    let intake = Intake::new(cluster.stage.cluster(INTAKE).map_err(failed)?);
+    let days = (window().from.minute(), window().to.minute());
+    let look_up = || async {
+        let list = intake.look_up(home(), subject, days, 10, Some("hidden-1"));
+        anyhow::Ok(Some(list.await?.labels.len()))
+    };
+
+    // The vault has applied the record once it can answer as the leader.
+    operator(cluster, &transfer).await?;
+    ensure!(eventually("a look-up", PATIENCE, look_up).await? == 1);
+    cluster.stage.stop(WRONG).map_err(failed)?;
+    let found = eventually("a look-up with one vault down", PATIENCE, look_up).await?;
+    ensure!(found == 1);
+    open_store(cluster, WRONG)?.write_durably(|rows| {
+        for table in rows.tables()?.into_iter().filter(|table| table.kind == 25) {
+            for (key, _) in rows.scan_prefix(table, &subject.0[..16], usize::MAX)? {
+                rows.delete(table, &key)?;
+            }
+        }
+        Ok(())
+    })?;
+    cluster.stage.start_one(WRONG).map_err(failed)?;
+    cluster.ready(WRONG).await?;
+    operator(cluster, &transfer).await?;
+
+    let cluster = &*cluster;
+    let order = || async { cluster.request("hidden", "hidden-1").await.map(Some) };
+    let (found, request) = tokio::try_join!(
+        eventually("a confirmed look-up", PATIENCE, look_up),
+        eventually("a confirmed request", PATIENCE, order),
+    )?;
+    ensure!(found == 1, "the look-up found {found} records");
+    ensure!(request.selection.count == 1, "it is {:?}", request.state);
+    let log = std::fs::read_to_string(cluster.root().join(format!("logs/{WRONG}.log")))?;
+    ensure!(log.contains("a voter contradicts"), "it never led");
+    ensure!(lacks(cluster, WRONG).await?.contains("differs from most"));
+
+    cluster
+        .approve(request.id, &["anna", "ben", "dora", "emil"])
+        .await?;
+    ensure!(cluster.values(request.id).await? == ["192.0.2.171"]);
+    for committee in ["workflow", "legal"] {
+        for slot in 1..=3 {
+            let evidence = format!("{committee}-{slot}/data/FR/fork-evidence");
+            ensure!(!cluster.root().join(&evidence).exists(), "{evidence}");
+        }
+    }
     Ok(())
 }

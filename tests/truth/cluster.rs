@@ -1,16 +1,17 @@
 //! Starts `bailiwick dev`, and reaches it as its users do: with the program, and over HTTP.
 
+use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail, ensure};
-use rustix::process::{Pid, Signal, kill_process_group};
+use rustix::process::{Pid, Signal, getpgid, kill_process, kill_process_group};
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use serde_json::Value;
@@ -30,6 +31,8 @@ pub(crate) struct Cluster {
     program: PathBuf,
     port: u16,
     process: Child,
+    /// The vaults that the test has started again, by name.
+    restarted: Mutex<BTreeMap<String, Child>>,
     folder: TempDir,
 }
 
@@ -38,6 +41,11 @@ impl Drop for Cluster {
         // This fails if all processes have already ended.
         let _ = kill_process_group(Pid::from_child(&self.process), Signal::KILL);
         let _ = self.process.wait();
+        if let Ok(restarted) = self.restarted.get_mut() {
+            for vault in restarted.values_mut() {
+                let _ = vault.wait();
+            }
+        }
     }
 }
 
@@ -93,6 +101,7 @@ impl Cluster {
             program: program.to_owned(),
             port,
             process,
+            restarted: Mutex::default(),
             folder,
         };
         let log = || fs::read_to_string(cluster.path("dev.log")).unwrap_or_default();
@@ -108,6 +117,56 @@ impl Cluster {
     /// Returns a path in the folder in which commands run. The cluster's own files are in `dev`.
     pub(crate) fn path(&self, name: &str) -> PathBuf {
         self.folder.path().join(name)
+    }
+
+    pub(crate) fn log_of(&self, service: &str) -> PathBuf {
+        self.path(&format!("dev/logs/{service}.log"))
+    }
+
+    /// Kills one of this cluster's vaults, and waits until it is gone.
+    pub(crate) fn kill_vault(&self, name: &str) -> Result<()> {
+        if let Some(mut vault) = self
+            .restarted
+            .lock()
+            .expect("no panic holds it")
+            .remove(name)
+        {
+            vault.kill()?;
+            vault.wait()?;
+            return Ok(());
+        }
+        let config = format!("{name}.toml");
+        let group = Pid::from_child(&self.process);
+        let folder = |process: Pid| PathBuf::from(format!("/proc/{}", process.as_raw_nonzero()));
+        let vault = fs::read_dir("/proc")?
+            .filter_map(|entry| Pid::from_raw(entry.ok()?.file_name().to_str()?.parse().ok()?))
+            .filter(|process| getpgid(Some(*process)) == Ok(group))
+            .find(|process| {
+                fs::read(folder(*process).join("cmdline"))
+                    .is_ok_and(|arguments| find(&arguments, config.as_bytes()).is_some())
+            })
+            .with_context(|| format!("{name} is not running"))?;
+        kill_process(vault, Signal::KILL)?;
+        wait_for(|| Ok((!folder(vault).exists()).then_some(())))
+    }
+
+    /// Starts a vault that was killed. It ends with the rest of the cluster.
+    pub(crate) fn start_vault(&self, name: &str) -> Result<()> {
+        let log = File::options().append(true).open(self.log_of(name))?;
+        let vault = Command::new(&self.program)
+            .args(["vault", "--config", &format!("dev/{name}/{name}.toml")])
+            .current_dir(self.folder.path())
+            .env_remove("BAILIWICK_PROFILE")
+            .stdin(Stdio::null())
+            .stdout(log.try_clone()?)
+            .stderr(log)
+            .process_group(self.process.id().try_into()?)
+            .spawn()?;
+        self.restarted
+            .lock()
+            .expect("no panic holds it")
+            .insert(name.to_owned(), vault);
+        Ok(())
     }
 
     /// Runs the program as `person`. The arguments are separated by spaces.

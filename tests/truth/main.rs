@@ -8,6 +8,7 @@ mod backend;
 mod browser;
 mod clerk;
 mod cluster;
+mod damage;
 mod generator;
 mod letter;
 mod orders;
@@ -25,11 +26,12 @@ use std::path::PathBuf;
 use std::str::FromStr;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use anyhow::{Result, anyhow};
+use anyhow::{Context, Result, anyhow};
 use serde_json::Value;
 
 use crate::clerk::{Answer, Clerk, Package};
 use crate::cluster::Cluster;
+use crate::damage::BadDisk;
 use crate::generator::WORLDS_PER_CLUSTER;
 use crate::letter::Kind;
 use crate::random::Random;
@@ -59,13 +61,15 @@ fn every_statement_to_a_court_is_true() -> Result<()> {
     let wanted: usize = setting("STATEMENTS")?.unwrap_or(STATEMENTS);
     let program: PathBuf =
         setting("PROGRAM")?.unwrap_or_else(|| env!("CARGO_BIN_EXE_bailiwick-process").into());
+    let damage: Option<u8> = setting("DAMAGE")?;
     let mut total = Tally::default();
     let mut seeds = first_seed..;
     // A cluster has daily budgets, so a long run needs several.
     'run: loop {
         let cluster = Cluster::start(&program.canonicalize()?, setting("PORT")?)?;
         for seed in seeds.by_ref().take(WORLDS_PER_CLUSTER as usize) {
-            let tally = test_world(&cluster, seed)?;
+            let has_damage = damage.map_or(seed == first_seed, |switch| switch > 0);
+            let tally = test_world(&cluster, seed, has_damage)?;
             println!(
                 "seed {seed}: {} statements, faults: {:?}",
                 tally.statements,
@@ -98,12 +102,15 @@ fn every_statement_to_a_court_is_true() -> Result<()> {
     Ok(())
 }
 
-fn test_world(cluster: &Cluster, seed: u64) -> Result<Tally> {
+fn test_world(cluster: &Cluster, seed: u64, has_damage: bool) -> Result<Tally> {
     let mut random = Random::new(seed);
     let start = time::now();
     let mut story = generator::generate(seed, start, &mut random);
     let mut tally = Tally::default();
     backend::deliver(cluster, &story, &mut random, &mut tally)?;
+    let bad_disk = has_damage
+        .then(|| BadDisk::damage_while_stopped(cluster, seed))
+        .transpose()?;
     let preserved =
         preservation::preserve_and_delete(cluster, &mut story, &mut random, &mut tally)?;
     let deleted = backend::delete_and_return(cluster, &mut story, &preserved, &mut tally)?;
@@ -147,6 +154,7 @@ fn test_world(cluster: &Cluster, seed: u64) -> Result<Tally> {
     };
     std::thread::scope(|scope| {
         let clerks: Vec<_> = (0..CLERKS).map(|_| scope.spawn(work)).collect();
+        let repair = bad_disk.map_or(Ok(()), BadDisk::damage_while_running);
         for clerk in clerks {
             tally.add(
                 clerk
@@ -154,6 +162,7 @@ fn test_world(cluster: &Cluster, seed: u64) -> Result<Tally> {
                     .map_err(|_| anyhow!("a check panicked with seed {seed}"))?,
             );
         }
+        repair.with_context(|| format!("with seed {seed}"))?;
         Ok(tally)
     })
 }

@@ -9,6 +9,7 @@ use bailiwick_transport::Procedure;
 use bailiwick_types::{CommandKey, ShardId};
 
 use crate::access::root::SignerUpdate;
+use crate::confirmation::{RepeatReading, VoterResult};
 use crate::placement::reconciler::StepGroup;
 
 /// The call of [`Procedure::ChangeDirectory`].
@@ -18,6 +19,9 @@ pub const CHANGE_DIRECTORY: Call<(CommandKey, DirectoryCommandBody), Accepted> =
 pub const REPORT_GROUPS: Call<(), Vec<GroupReport>> = Call::new(Procedure::ReportGroups);
 /// The call of [`Procedure::ReadReplicas`].
 pub const READ_REPLICAS: Call<(), Vec<ReplicaComparison>> = Call::new(Procedure::ReadReplicas);
+/// The call of [`Procedure::RaftCheckpoint`].
+pub(crate) const REPEAT_READING: Call<RepeatReading, VoterResult> =
+    Call::new(Procedure::RaftCheckpoint);
 /// The call of [`Procedure::StepGroup`].
 pub(crate) const STEP_GROUP: Call<StepGroup, Accepted> = Call::new(Procedure::StepGroup);
 /// The call of [`Procedure::PublishSigners`] by a vault, which sends another message than an

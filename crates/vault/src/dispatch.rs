@@ -19,7 +19,7 @@ use bailiwick_service::clock;
 use bailiwick_shard::query::{lasting_certificates, newest_certificates};
 use bailiwick_shard::{CommandBody, Proof};
 use bailiwick_transport::{Handler, Operation, Procedure, StreamReceiver, StreamSender};
-use bailiwick_types::{Identity, NodeId, PeerRole, ShardId, codec};
+use bailiwick_types::{GroupId, Identity, NodeId, PeerRole, ShardId, codec};
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use serde::Serialize;
@@ -27,7 +27,9 @@ use serde::de::DeserializeOwned;
 use tokio::time::Instant;
 
 use super::Vault;
-use super::calls::{CHANGE_DIRECTORY, COPY_SIGNERS, READ_REPLICAS, REPORT_GROUPS, STEP_GROUP};
+use super::calls::{
+    CHANGE_DIRECTORY, COPY_SIGNERS, READ_REPLICAS, REPEAT_READING, REPORT_GROUPS, STEP_GROUP,
+};
 use super::cluster::services::check_report_size;
 use super::proposals::CallContext;
 
@@ -160,6 +162,7 @@ impl Vault {
             reply(calls::READ_REPLICA_FAULTS, || ready(Ok(self.read_replica_faults())));
             answer(calls::COMPARE_REPLICAS, |m| self.compare_replicas(m));
             answer(calls::MEND_REPLICA, |m| self.mend_replica(m));
+            answer(REPEAT_READING, |m| self.repeat_reading(peer, m));
             answer(calls::OPEN_SESSION, |m| self.open_session(call, m));
             answer(calls::APPEND_BLOCK, |m| self.append_block(call, m));
             answer(calls::APPEND_RECORDS, |m| self.append_records(call, m));
@@ -330,6 +333,16 @@ impl Vault {
         Ok(Accepted)
     }
 
+    /// Makes the caller retry a call that ran into a damaged replica, because another vault takes
+    /// over. The call's command may have been applied before the read failed.
+    fn retry_if_damaged(&self, refusal: Refusal) -> Refusal {
+        let is_damaged = |group: &GroupId| self.host.is_damaged(*group);
+        match refusal {
+            Refusal::Store if self.groups.load().values().any(is_damaged) => Refusal::Unknown,
+            refusal => refusal,
+        }
+    }
+
     fn is_raft(operation: Operation) -> bool {
         matches!(
             operation,
@@ -382,6 +395,7 @@ impl Handler for Vault {
                 return self.host.handle_call(node, operation, payload).await;
             }
             let answered = self.dispatch(&peer, procedure, &payload).await;
+            let answered = answered.map_err(|refusal| self.retry_if_damaged(refusal));
             self.metrics.answered(procedure, answered.is_ok());
             answered.map_err(|refusal| {
                 tracing::debug!(operation = %procedure, peer = %peer, %refusal, "refused");

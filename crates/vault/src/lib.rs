@@ -7,6 +7,7 @@
 //! calls         declares the few calls whose messages are not in `bailiwick-api`
 //! queries       reads from the leader, with or without a quorum, or from this vault's own replica
 //! proposals     turns calls into commands, and shows the whole path of a leaf
+//! confirmation  has a second voter repeat a read before the leader uses its result
 //! cross_checks  answers from this vault's own replica, for callers that check the leader
 //! access        decides which callers may act in a jurisdiction
 //! records       handles incoming records
@@ -28,6 +29,7 @@ mod access;
 pub mod backup;
 pub mod calls;
 mod cluster;
+mod confirmation;
 mod cosigning;
 mod cross_checks;
 pub mod data_folder;
@@ -56,6 +58,7 @@ use bailiwick_envelope::SigningKey;
 use bailiwick_service::config::VaultConfig;
 use bailiwick_shard::directory::DiskId;
 use bailiwick_types::{GroupId, Jurisdiction, Name, Region, ShardId, Timestamp, VaultNode};
+use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 use cluster::relay::Relays;
@@ -87,6 +90,8 @@ pub struct Vault {
     note_key: SigningKey,
     spool: Spool,
     cosigning: Mutex<BTreeMap<ShardId, Arc<Cosigning>>>,
+    /// The time at which a voter's contradiction last raised an alarm about each group.
+    comparisons: Mutex<BTreeMap<GroupId, Instant>>,
     /// The groups that run on this vault, by shard. Only [`Self::follow_directory`] changes them.
     groups: ArcSwap<BTreeMap<ShardId, GroupId>>,
     allowed_regions: AllowedRegions,

@@ -7,7 +7,7 @@
 //!   cluster::versions                proposes it to the group, if every node of the cluster can apply it
 //!   bailiwick-consensus              a quorum of voters has it on disk
 //!   bailiwick-shard                  every replica applies it and appends its leaves
-//!   cosigning::driver                the leader sees the log grow, signs a checkpoint of it and opens a round
+//!   cosigning::driver                a second voter confirms the new leaves, and the leader signs a checkpoint of them
 //!   cosigning::approver_stream       approvers receive leaves and checkpoint, check them, and send cosignatures
 //!   cosigning::rounds                a quorum of each role has signed: the checkpoint is cosigned
 //!   cosigning::witnesses             outside witnesses add their signatures

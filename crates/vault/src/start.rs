@@ -96,6 +96,7 @@ pub fn run(
             services: ServiceBoard::default(),
             relays: Relays::default(),
             cosigning: Mutex::default(),
+            comparisons: Mutex::default(),
             notices: Mutex::default(),
             leaving: ArcSwap::default(),
             groups: ArcSwap::default(),

@@ -5,6 +5,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use bailiwick_api::approver::EVENT_LEAVES;
 use bailiwick_service::clock;
 use bailiwick_shard::query;
 use bailiwick_storage::StoreView;
@@ -20,6 +21,7 @@ use super::cosigners::{
 use super::pending_checkpoint::PendingCheckpoint;
 use super::state::Cosigning;
 use crate::Vault;
+use crate::confirmation::readings::LogRange;
 use crate::queries::read_inline;
 
 /// How often the leader checks the audit log while new leaves are waiting to be sent for cosigning.
@@ -132,6 +134,7 @@ impl Vault {
         };
         let mut before: Option<LogState> = None;
         let mut batching_since: Option<Instant> = None;
+        let mut failed_at: Option<Instant> = None;
         loop {
             applied.borrow_and_update();
             let log = match self.host.read_local(group) {
@@ -158,16 +161,19 @@ impl Vault {
                 let size = published.unwrap_or(log.size);
                 // Only the home group's log is cosigned, because it commits to the logs of the
                 // other partitions.
-                let opens = shard.partition == 0
+                let is_due = shard.partition == 0
                     && (delay.is_zero() || published.is_some())
+                    && failed_at.is_none_or(|at| at.elapsed() >= BUSY_PERIOD)
                     && cosigning.state().rounds.should_open(size);
-                if opens {
-                    self.sign_round(cosigning, shard, group, &log, published);
+                let opens = is_due && self.open_round(cosigning, shard, &log, published).await;
+                if is_due {
+                    failed_at = (!opens).then(Instant::now);
                 }
                 pause = match shard.partition {
                     0 if opens && size < log.size => Duration::ZERO,
                     0 if !delay.is_zero() => delay,
                     0 if cosigning.state().rounds.is_behind(log.size) => BUSY_PERIOD,
+                    0 if failed_at.is_some() => BUSY_PERIOD,
                     _ => IDLE_PERIOD,
                 };
                 let told = before.as_ref().map(|before| before.approver_news(shard));
@@ -201,22 +207,23 @@ impl Vault {
     }
 
     /// Signs a checkpoint at the log's current or `published` size, and starts collecting
-    /// cosignatures for it. If the store cannot provide the Merkle root now, the next check of the
-    /// log tries again.
-    fn sign_round(
+    /// cosignatures for it. Returns `false` if no second voter has confirmed the new leaves and the
+    /// Merkle root. Approvers never drop a leaf, so a wrong one would fork their log.
+    async fn open_round(
         &self,
         cosigning: &Cosigning,
         shard: ShardId,
-        group: GroupId,
         log: &LogState,
         published: Option<u64>,
-    ) {
-        let Ok(store) = self.host.read_local(group) else {
-            return;
-        };
+    ) -> bool {
         let size = published.unwrap_or(log.size);
-        let Ok(Some(root)) = read_inline(|| query::log_root(&store, size)) else {
-            return;
+        let mut confirmed = cosigning.state().confirmed.clone();
+        if !(confirmed.end..=confirmed.end + EVENT_LEAVES as u64).contains(&size) {
+            // The streams have earlier leaves confirmed if an approver lacks them.
+            confirmed = size..size;
+        }
+        let Ok(Some((_, root))) = self.confirm(shard, LogRange(confirmed.end..size)).await else {
+            return false;
         };
         let signed = Checkpoint::new(&log.origin, size, root)
             .map_err(|error| error.to_string())
@@ -226,10 +233,12 @@ impl Vault {
             });
         let cosigners = Cosigners::clone(&log.cosigners);
         let mut state = cosigning.state();
+        state.confirmed = confirmed.start..size;
         match signed {
             Ok(pending) if published.is_some() => state.rounds.open_publication(pending, cosigners),
             Ok(pending) => state.rounds.open(pending, cosigners),
             Err(error) => tracing::error!(%shard, error, "cannot sign a checkpoint"),
         }
+        true
     }
 }

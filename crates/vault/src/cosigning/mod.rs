@@ -1,6 +1,6 @@
-//! Collects the cosignatures for checkpoints of the audit log. The leader signs the committed and
-//! applied log, approvers receive the checkpoint on their streams and cosign it, and outside
-//! witnesses are asked for their signatures.
+//! Collects the cosignatures for checkpoints of the audit log. The leader signs the log as far as a
+//! second voter has confirmed it, approvers receive the checkpoint on their streams and cosign it,
+//! and outside witnesses are asked for their signatures.
 
 mod approver_stream;
 mod batching;

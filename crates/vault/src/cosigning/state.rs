@@ -2,6 +2,7 @@
 //! of cosigning, the busy approvers, and the signals that announce changes.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
@@ -25,6 +26,8 @@ const ASK_AGAIN: Duration = Duration::from_secs(60);
 #[derive(Default)]
 pub(crate) struct CosigningState {
     pub(super) rounds: Rounds,
+    /// The indices of the latest leaves that a second voter has confirmed to this leader.
+    pub(super) confirmed: Range<u64>,
     /// The voters that each approver trusts. Its list of cosigners is empty, and
     /// [`Cosigning::trust`] fills that in.
     pub(crate) trust: VoterTrust,
@@ -106,6 +109,7 @@ impl Cosigning {
     pub(crate) fn reset(&self) {
         let mut state = self.state();
         state.rounds.reset();
+        state.confirmed = 0..0;
         state.trust = VoterTrust::default();
         state.busy = BusyCosigners::default();
         state.wanted.clear();

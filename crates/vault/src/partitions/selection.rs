@@ -22,6 +22,7 @@ use bailiwick_types::{
 };
 
 use crate::Vault;
+use crate::confirmation::readings::Part;
 use crate::proposals::{CallContext, ENTRY_COMMANDS, refuse_unless};
 
 /// The number of attempts to log a request, when other requests keep logging newer partition roots
@@ -51,8 +52,8 @@ impl Vault {
         self.check_enrolled(call.peer, shard).await?;
         let mut attempts = 0;
         loop {
-            if let Some(view) = self.linearizable_request(shard, id).await? {
-                return Ok(view);
+            if self.linearizable_request(shard, id).await?.is_some() {
+                return self.entered_request(shard, id).await;
             }
             attempts += 1;
             let parts = self.collect_parts(shard, &message.request, count).await?;
@@ -60,7 +61,7 @@ impl Vault {
             let entered =
                 self.enter_order(&call.peer.id, message.clone(), files.clone(), Some(parts));
             match entered.await {
-                Ok(_) => return self.request_after_command(shard, id).await,
+                Ok(_) => return self.entered_request(shard, id).await,
                 // Another request has logged a newer Merkle root of a partition's log in the
                 // meantime, so ask the partitions for their portions of the selection again.
                 Err(Refusal::Rejected { code, .. })
@@ -227,6 +228,8 @@ impl Vault {
             })
             .await?;
         let part = part.ok_or(Refusal::NotFound(format!("a part of request {id}")))?;
+        // The home group's replicas take the part from the command, and cannot check it.
+        self.confirm(shard, Part(id)).await?;
         Ok(FrozenPart {
             selection: part.selection,
             leaf_index: part.leaf_index,

@@ -12,13 +12,13 @@ use bailiwick_api::request::{
 use bailiwick_client::calls;
 use bailiwick_envelope::Encoder;
 use bailiwick_service::clock;
-use bailiwick_shard::{CommandBody, CommandVersion, query};
+use bailiwick_shard::{CommandBody, CommandVersion};
 use bailiwick_transport::Operation;
 use bailiwick_types::{CommandKey, Identity, Name, ShardId};
 
 use crate::Vault;
+use crate::confirmation::readings::LinesWithRecords;
 use crate::proposals::command_key;
-use crate::queries::MAX_LIST_ROWS;
 
 /// The command version from which the audit log records look-ups, which ask on which days a subject
 /// has records.
@@ -82,11 +82,7 @@ impl Vault {
                 }
             };
         }
-        let limit = list.limit.min(MAX_LIST_ROWS) as usize;
-        self.query(list.shard, move |store| {
-            query::labels(store, list.subject, list.from, list.to, limit)
-        })
-        .await
+        self.confirmed_query(list.shard, list).await
     }
 
     /// Tells a caller which of an order's accounts have records, and logs the query. The caller
@@ -122,9 +118,7 @@ impl Vault {
             }
             Err(_) => self.call_group(home, calls::LOG_LOOKUPS, &lookups).await?,
         };
-        let lines = self
-            .query(shard, move |store| query::lines_with_records(store, &lines))
-            .await?;
+        let lines = self.confirmed_query(shard, LinesWithRecords(lines)).await?;
         Ok(FoundAccounts { lines })
     }
 

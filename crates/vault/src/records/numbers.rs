@@ -142,10 +142,7 @@ impl Vault {
     ) -> Result<Vec<Option<NumberSpan>>, Refusal> {
         self.check_released(recipient, message.shard, message.request.id())
             .await?;
-        self.query(message.shard, move |store| {
-            query::number_spans(store, &message.request, &message.records)
-        })
-        .await
+        self.confirmed_query(message.shard, message).await
     }
 
     /// Refuses unless a request is being released to this recipient. Only the home group knows that.

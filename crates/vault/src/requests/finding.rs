@@ -42,6 +42,8 @@ impl Vault {
                 query::search_cases(store, &asked, now)
             })
             .await?;
+        self.confirm_empty_requests(ask.shard, &page.requests)
+            .await?;
         let mut found = FoundCases::default();
         found.requests = page.requests;
         found.totals = page.totals;

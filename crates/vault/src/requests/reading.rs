@@ -1,6 +1,8 @@
 //! Handles the calls that read one request, list requests, or search them by subject, order or
 //! name.
 
+use std::slice;
+
 use bailiwick_api::Refusal;
 use bailiwick_api::request::{
     FindNamed, FindRequests, ListRequests, ReadRequest, RequestList, RequestSummary, RequestView,
@@ -9,9 +11,10 @@ use bailiwick_envelope::approval::Decision;
 use bailiwick_service::clock;
 use bailiwick_shard::query;
 use bailiwick_types::limits::{SCOPE_LINES, TEXT_BYTES};
-use bailiwick_types::{Identity, PeerRole, RequestId, Role, ShardId, Slot};
+use bailiwick_types::{Identity, PeerRole, RequestId, RequestState, Role, ShardId, Slot};
 
 use crate::Vault;
+use crate::confirmation::readings::Selections;
 use crate::queries::{MAX_LIST_ROWS, read_inline, wait_deadline};
 
 /// The maximum number of requests returned by a query for those with a given subject, order or
@@ -36,8 +39,56 @@ impl Vault {
         id: RequestId,
     ) -> Result<RequestView, Refusal> {
         let view = self.leader_view(shard).await?;
-        read_inline(|| query::request(&view, id, clock::now()))?
-            .ok_or(Refusal::NotFound(format!("request {id}")))
+        let request = read_inline(|| query::request(&view, id, clock::now()))?
+            .ok_or(Refusal::NotFound(format!("request {id}")))?;
+        self.confirm_empty_requests(shard, slice::from_ref(&request))
+            .await
+            .map_err(|_| Refusal::Unknown)?;
+        Ok(request)
+    }
+
+    /// Works like [`Self::request_after_command`], for a request that has just been entered. A second
+    /// voter confirms its selection even if that has records, because the clerk is told their number.
+    pub(crate) async fn entered_request(
+        &self,
+        shard: ShardId,
+        id: RequestId,
+    ) -> Result<RequestView, Refusal> {
+        let request = self.request_after_command(shard, id).await?;
+        if request.selection.count > 0 {
+            self.confirm_selections(shard, vec![id])
+                .await
+                .map_err(|_| Refusal::Unknown)?;
+        }
+        Ok(request)
+    }
+
+    /// Has a second voter confirm those of the requests that select no record. A letter about such a
+    /// request needs no release, so no approver checks its selection.
+    pub(crate) async fn confirm_empty_requests(
+        &self,
+        shard: ShardId,
+        requests: &[RequestView],
+    ) -> Result<(), Refusal> {
+        let empty: Vec<RequestId> = requests
+            .iter()
+            .filter(|found| found.selection.count == 0 || found.state == RequestState::NoData)
+            .map(|found| found.id)
+            .collect();
+        if empty.is_empty() {
+            return Ok(());
+        }
+        self.confirm_selections(shard, empty).await
+    }
+
+    async fn confirm_selections(
+        &self,
+        shard: ShardId,
+        requests: Vec<RequestId>,
+    ) -> Result<(), Refusal> {
+        let now = clock::now();
+        self.confirm(shard, Selections { requests, now }).await?;
+        Ok(())
     }
 
     pub(crate) async fn read_request(
@@ -64,13 +115,13 @@ impl Vault {
             };
             let missing = Refusal::NotFound(format!("request {}", message.request));
             let view = view.filter(own).ok_or(missing)?;
-            if Some(view.state) != message.unless {
-                return Ok(view);
-            }
-            if tokio::time::timeout_at(until, applied.changed())
-                .await
-                .is_err()
+            if Some(view.state) != message.unless
+                || tokio::time::timeout_at(until, applied.changed())
+                    .await
+                    .is_err()
             {
+                self.confirm_empty_requests(message.shard, slice::from_ref(&view))
+                    .await?;
                 return Ok(view);
             }
         }
@@ -102,6 +153,7 @@ impl Vault {
                 query::requests(store, list.after, limit, list.open_only, now)
             })
             .await?;
+        self.confirm_empty_requests(list.shard, &requests).await?;
         let own = |found: &&RequestView| {
             peer.role != PeerRole::Recipient || found.request.recipient.name == peer.id
         };
@@ -130,6 +182,7 @@ impl Vault {
                 query::requests_about(store, &find.subjects, find.order, MAX_FOUND, now)
             })
             .await?;
+        self.confirm_empty_requests(find.shard, &requests).await?;
         let requests = requests.iter().map(request_summary).collect();
         Ok(RequestList { requests, more })
     }
@@ -154,6 +207,7 @@ impl Vault {
                 query::requests_named(store, &find.name, recipient.as_ref(), MAX_FOUND, now)
             })
             .await?;
+        self.confirm_empty_requests(find.shard, &requests).await?;
         let requests = requests.iter().map(request_summary).collect();
         Ok(RequestList { requests, more })
     }

@@ -16,7 +16,7 @@ use bailiwick_api::search::{FindRecordPage, FindRecords, FoundRecords, RecordOfT
 use bailiwick_client::calls;
 use bailiwick_envelope::details::SealedDetails;
 use bailiwick_envelope::header::SessionHeader;
-use bailiwick_envelope::search::{SearchGap, SearchToken};
+use bailiwick_envelope::search::SearchGap;
 use bailiwick_service::clock;
 use bailiwick_shard::{
     CommandBody, CommandVersion, MemberRefusal, Outcome, Proof, Rejection, query, view,
@@ -28,6 +28,7 @@ use tokio::time::Instant;
 
 use super::spool::{Allowance, SpoolError};
 use crate::Vault;
+use crate::confirmation::readings::SearchGaps;
 use crate::proposals::{CallContext, refuse_unless, shard_rejection, unexpected_outcome};
 use crate::queries::{read_inline, read_records, wait_deadline};
 
@@ -286,19 +287,11 @@ impl Vault {
         recipient: &Name,
         page: FindRecordPage,
     ) -> Result<FoundRecords, Refusal> {
-        let skip = page.skip as usize;
-        let message = page.find;
-        let shard = message.shard;
-        let request = message.request;
+        let FindRecords { shard, request, .. } = page.find;
         self.request_of_recipient(recipient, shard, request).await?;
-        let tokens: Vec<_> = message
-            .tokens
-            .into_iter()
-            .map(|(index, token)| (index, SearchToken(token)))
-            .collect();
         let store = self.linearizable_view(shard).await?;
         check_not_frozen(&store)?;
-        crate::queries::read_blocking(move || query::page_of_tokens(&store, request, &tokens, skip))
+        self.confirm(shard, page)
             .await?
             .ok_or(Refusal::NotFound(format!("search {request}")))
     }
@@ -309,7 +302,7 @@ impl Vault {
         message: ReadOrder,
     ) -> Result<Vec<SearchGap>, Refusal> {
         let ReadOrder { shard, request } = message;
-        self.query(shard, move |store| query::search_gaps(store, request))
+        self.confirmed_query(shard, SearchGaps(request))
             .await?
             .ok_or(Refusal::NotFound(format!("search {request}")))
     }

@@ -68,7 +68,7 @@ impl Vault {
         let id = message.request.id();
         self.enter_order(&call.peer.id, message, files, None)
             .await?;
-        self.request_after_command(shard, id).await
+        self.entered_request(shard, id).await
     }
 
     /// Proposes the command that enters an order. Repeating it gives the same request, because a

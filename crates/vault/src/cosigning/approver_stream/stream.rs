@@ -6,9 +6,10 @@ use std::time::Duration;
 
 use bailiwick_api::Refusal;
 use bailiwick_api::approver::{Answer, Attend, EVENT_LEAVES, EVENT_SESSIONS, Event};
+use bailiwick_envelope::leaf::OpenedLeaf;
 use bailiwick_service::clock;
 use bailiwick_shard::query;
-use bailiwick_tlog::Checkpoint;
+use bailiwick_tlog::{Checkpoint, Hash};
 use bailiwick_transport::{StreamReceiver, StreamSender};
 use bailiwick_types::store::StoreError;
 use bailiwick_types::{Digest, RequestId, Role, SessionId, Slot};
@@ -17,6 +18,7 @@ use tokio::time::Instant;
 
 use super::responsiveness::Responsiveness;
 use crate::Vault;
+use crate::confirmation::readings::LogRange;
 use crate::cosigning::idle_cosigners::IDLE_INTERVAL;
 use crate::cosigning::pending_checkpoint::PendingCheckpoint;
 use crate::cosigning::rounds::OpenRound;
@@ -270,28 +272,31 @@ impl<'a> ApproverStream<'a> {
     /// Builds an intermediate checkpoint, for an approver that lacks more leaves than one event can
     /// hold.
     async fn intermediate(&self, size: u64) -> Result<Event, Refusal> {
-        let leaves = self.leaves(self.sent.leaves, size).await?;
+        let (leaves, root) = self.confirm_leaves(self.sent.leaves, size).await?;
         let store = self.vault.local_view(self.attend.shard)?;
-        let (origin, root) = read_blocking(move || {
-            let origin = query::shard_info(&store)?.map(|info| info.origin);
-            Ok((origin, query::log_root(&store, size)?))
-        })
-        .await?;
-        let (Some(origin), Some(root)) = (origin, root) else {
-            return Err(Refusal::Unavailable);
-        };
-        let checkpoint = Checkpoint::new(&origin, size, root).map_err(|_| Refusal::Store)?;
+        let info = read_inline(|| query::shard_info(&store))?.ok_or(Refusal::Unavailable)?;
+        let checkpoint = Checkpoint::new(&info.origin, size, root).map_err(|_| Refusal::Store)?;
         let note = PendingCheckpoint::sign(self.vault.name(), &self.vault.note_key, checkpoint)
             .map_err(|_| Refusal::Store)?
             .note();
         Ok(Event::Checkpoint { note, leaves })
     }
 
-    async fn leaves(
-        &self,
-        from: u64,
-        to: u64,
-    ) -> Result<Vec<bailiwick_envelope::leaf::OpenedLeaf>, Refusal> {
+    /// Returns leaves and the root hash of the log that ends with them, once a second voter has
+    /// confirmed both.
+    async fn confirm_leaves(&self, from: u64, to: u64) -> Result<(Vec<OpenedLeaf>, Hash), Refusal> {
+        self.vault
+            .confirm(self.attend.shard, LogRange(from..to))
+            .await?
+            .ok_or(Refusal::Unavailable)
+    }
+
+    /// Returns the leaves of an open round. A second voter has already confirmed the latest ones.
+    async fn leaves(&self, from: u64, to: u64) -> Result<Vec<OpenedLeaf>, Refusal> {
+        let confirmed = self.cosigning.state().confirmed.clone();
+        if from < confirmed.start || to > confirmed.end {
+            return Ok(self.confirm_leaves(from, to).await?.0);
+        }
         let store = self.vault.local_view(self.attend.shard)?;
         let limit = to.saturating_sub(from) as usize;
         if limit <= INLINE_LEAVES {

@@ -1,0 +1,111 @@
+//! Decides from the other voters' replies whether the leader's result is confirmed.
+
+use std::time::Duration;
+
+use bailiwick_api::Refusal;
+use bailiwick_types::Digest;
+use futures::{Stream, StreamExt};
+use serde::{Deserialize, Serialize};
+
+use crate::calls::REPEAT_READING;
+
+/// How long to wait for each further reply once a voter has turned out to be too old. It is short,
+/// because one vault is usually down during an upgrade.
+const UPGRADE_PATIENCE: Duration = Duration::from_millis(250);
+
+/// A voter's result of a reading.
+#[derive(Clone, Copy, Serialize, Deserialize)]
+pub(crate) struct VoterResult {
+    pub(super) digest: Digest,
+    /// The index of the last Raft entry that the voter had applied after the reading.
+    pub(super) applied: u64,
+}
+
+/// What the other voters say about the leader's result.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum Verdict {
+    /// A voter has the same result.
+    Confirmed,
+    /// No voter has the same result, and one has another after applying this Raft entry.
+    Contradicted { applied: u64 },
+    /// No voter has a result, and one runs a release that cannot repeat the reading.
+    TooOld,
+    /// No voter has a result.
+    Unanswered,
+}
+
+/// Reads replies until one has the leader's digest, or none is left.
+pub(super) async fn judge_replies(
+    own: Digest,
+    mut replies: impl Stream<Item = Result<VoterResult, Refusal>> + Unpin,
+) -> Verdict {
+    let mut verdict = Verdict::Unanswered;
+    loop {
+        let reply = if verdict == Verdict::TooOld {
+            let reply = tokio::time::timeout(UPGRADE_PATIENCE, replies.next());
+            reply.await.ok().flatten()
+        } else {
+            replies.next().await
+        };
+        match reply {
+            None => return verdict,
+            Some(Ok(result)) if result.digest == own => return Verdict::Confirmed,
+            Some(Ok(VoterResult { applied, .. })) => verdict = Verdict::Contradicted { applied },
+            Some(Err(refusal)) if verdict == Verdict::Unanswered && is_too_old(&refusal) => {
+                verdict = Verdict::TooOld;
+            }
+            Some(Err(_)) => {}
+        }
+    }
+}
+
+/// Returns whether a voter does not know the call, or cannot decode this kind of reading.
+fn is_too_old(refusal: &Refusal) -> bool {
+    REPEAT_READING.is_too_old(refusal) || matches!(refusal, Refusal::Malformed(_))
+}
+
+#[cfg(test)]
+mod tests {
+    use futures::stream;
+
+    use super::*;
+
+    const OWN: Digest = Digest([1; 32]);
+
+    fn result(digest: Digest) -> Result<VoterResult, Refusal> {
+        Ok(VoterResult { digest, applied: 7 })
+    }
+
+    /// The refusal's text is that of release 7386823c.
+    fn old() -> Result<VoterResult, Refusal> {
+        let text = "operation raft-checkpoint on this node";
+        Err(Refusal::NotFound(text.to_owned()))
+    }
+
+    #[tokio::test]
+    async fn only_an_equal_result_confirms_and_an_old_voter_hides_no_contradiction() {
+        let (same, other) = (|| result(OWN), || result(Digest([2; 32])));
+        let down = || Err(Refusal::Unavailable);
+        let contradicted = || Verdict::Contradicted { applied: 7 };
+        for (replies, verdict) in [
+            ([down(), same()], Verdict::Confirmed),
+            ([other(), same()], Verdict::Confirmed),
+            ([old(), same()], Verdict::Confirmed),
+            ([other(), down()], contradicted()),
+            ([old(), other()], contradicted()),
+            ([other(), old()], contradicted()),
+            ([down(), old()], Verdict::TooOld),
+            ([down(), Err(Refusal::Store)], Verdict::Unanswered),
+        ] {
+            assert_eq!(judge_replies(OWN, stream::iter(replies)).await, verdict);
+        }
+    }
+
+    #[tokio::test]
+    async fn a_silent_voter_does_not_hold_up_the_verdict() {
+        for (first, verdict) in [(result(OWN), Verdict::Confirmed), (old(), Verdict::TooOld)] {
+            let replies = stream::iter([first]).chain(stream::pending());
+            assert_eq!(judge_replies(OWN, replies).await, verdict);
+        }
+    }
+}

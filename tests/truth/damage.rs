@@ -1,0 +1,143 @@
+//! Damages the files of one vault while the test goes on, and checks that the cluster notices and
+//! repairs that without an operator. The vault leads each group when its files are damaged.
+
+use std::fs::{self, File};
+use std::io::{self, ErrorKind};
+use std::os::unix::fs::FileExt;
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, Result};
+
+use crate::cluster::{Cluster, wait_for};
+use crate::random::Random;
+
+const PAGE_BYTES: u64 = 4096;
+/// The messages that a vault logs about one of its replicas.
+const NOTICED: &str = "this replica is damaged";
+const REPAIRED: &str = "this replica is repaired";
+
+/// A jurisdiction, and the number of its group in a development cluster.
+type Group = (&'static str, u32);
+const FRANCE: Group = ("FR", 1);
+const GERMANY: Group = ("DE", 2);
+
+/// The bad disk of one vault.
+pub(crate) struct BadDisk<'a> {
+    cluster: &'a Cluster,
+    vault: String,
+    /// The length of the vault's log before any damage.
+    log_start: usize,
+    random: Random,
+}
+
+impl<'a> BadDisk<'a> {
+    /// Kills a vault, damages its replica of DE, and starts it again.
+    pub(crate) fn damage_while_stopped(cluster: &'a Cluster, seed: u64) -> Result<Self> {
+        let vault = format!("vault-{}", 1 + seed % 3);
+        let mut disk = Self {
+            cluster,
+            log_start: fs::read(cluster.log_of(&vault))?.len(),
+            vault,
+            random: Random::new(seed),
+        };
+        disk.take_the_lead(GERMANY)?;
+        let is_segment = |path: &PathBuf| path.extension().is_some_and(|ending| ending == "rows");
+        wait_for(|| Ok(disk.files(GERMANY)?.iter().any(is_segment).then_some(())))
+            .context("the records are in no segment file")?;
+        cluster.kill_vault(&disk.vault)?;
+        disk.damage_files(GERMANY)?;
+        cluster.start_vault(&disk.vault)?;
+        Ok(disk)
+    }
+
+    /// Damages the running vault's replica of FR, and waits until both replicas are sound again.
+    pub(crate) fn damage_while_running(mut self) -> Result<()> {
+        self.take_the_lead(FRANCE)?;
+        self.damage_files(FRANCE)?;
+        for group in [FRANCE, GERMANY] {
+            wait_for(|| {
+                // A check reads every file, which the scrub would do only after a minute. It succeeds
+                // if a merge has replaced the damaged files of the running vault with rows from memory.
+                if !self.has_logged(group, NOTICED)? && self.is_sound(group)? && group == FRANCE {
+                    self.damage_files(group)?;
+                }
+                Ok(self.has_logged(group, NOTICED)?.then_some(()))
+            })
+            .with_context(|| format!("{} never noticed the damage in {}", self.vault, group.0))?;
+        }
+        for group in [GERMANY, FRANCE] {
+            wait_for(|| {
+                Ok((self.has_logged(group, REPAIRED)? && self.is_sound(group)?).then_some(()))
+            })
+            .with_context(|| format!("{} never repaired the damage in {}", self.vault, group.0))?;
+        }
+        Ok(())
+    }
+
+    fn take_the_lead(&self, (code, _): Group) -> Result<()> {
+        let transfer = format!(
+            "operator transfer --jurisdiction {code} --to {}",
+            self.vault
+        );
+        wait_for(|| {
+            let output = self.cluster.run("operator-1", &transfer)?;
+            Ok(output.is_success.then_some(()))
+        })
+        .with_context(|| format!("{} does not lead {code}", self.vault))
+    }
+
+    /// Returns whether the group's replicas have the same content.
+    fn is_sound(&self, (code, _): Group) -> Result<bool> {
+        let check = format!("operator replicas check --jurisdiction {code} --wait-seconds 10");
+        Ok(self.cluster.run("operator-1", &check)?.is_success)
+    }
+
+    fn has_logged(&self, (code, _): Group, message: &str) -> Result<bool> {
+        let log = fs::read(self.cluster.log_of(&self.vault))?;
+        let group = format!("{code}/0");
+        Ok(String::from_utf8_lossy(&log[self.log_start..])
+            .lines()
+            .any(|line| line.contains(message) && line.contains(&group)))
+    }
+
+    fn files(&self, (_, number): Group) -> Result<Vec<PathBuf>> {
+        let folder = format!("dev/{}/data/groups/{number}", self.vault);
+        let mut files = fs::read_dir(self.cluster.path(&folder))?
+            .map(|entry| Ok(entry?.path()))
+            .collect::<Result<Vec<_>>>()?;
+        files.retain(|path| path.is_file());
+        files.sort();
+        Ok(files)
+    }
+
+    /// Damages each file of the group once.
+    fn damage_files(&mut self, group: Group) -> Result<()> {
+        for path in self.files(group)? {
+            match damage_file(&path, &mut self.random) {
+                // The running vault has just removed or shortened the file.
+                Err(error)
+                    if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::UnexpectedEof) => {}
+                damaged => damaged.with_context(|| path.display().to_string())?,
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Flips a bit, zeroes a page or deletes the file. Deletions are rare, because a vault notices them
+/// at its start, and would then never read the other damage.
+fn damage_file(path: &Path, random: &mut Random) -> io::Result<()> {
+    let file = File::options().read(true).write(true).open(path)?;
+    let length = file.metadata()?.len();
+    if length == 0 || random.percent(5) {
+        return fs::remove_file(path);
+    }
+    let offset = random.next() % length;
+    if random.percent(30) {
+        let page = offset - offset % PAGE_BYTES;
+        return file.write_all_at(&vec![0; PAGE_BYTES.min(length - page) as usize], page);
+    }
+    let mut byte = [0];
+    file.read_exact_at(&mut byte, offset)?;
+    file.write_all_at(&[byte[0] ^ (1 << random.index(8))], offset)
+}
