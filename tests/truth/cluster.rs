@@ -11,7 +11,7 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail, ensure};
-use rustix::process::{Pid, Signal, getpgid, kill_process, kill_process_group};
+use rustix::process::{Pid, Signal, kill_process, kill_process_group};
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use serde_json::Value;
@@ -136,11 +136,13 @@ impl Cluster {
             return Ok(());
         }
         let config = format!("{name}.toml");
-        let group = Pid::from_child(&self.process);
+        let own_folder = self.folder.path().canonicalize()?;
         let folder = |process: Pid| PathBuf::from(format!("/proc/{}", process.as_raw_nonzero()));
         let vault = fs::read_dir("/proc")?
             .filter_map(|entry| Pid::from_raw(entry.ok()?.file_name().to_str()?.parse().ok()?))
-            .filter(|process| getpgid(Some(*process)) == Ok(group))
+            .filter(|process| {
+                fs::read_link(folder(*process).join("cwd")).is_ok_and(|cwd| cwd == own_folder)
+            })
             .find(|process| {
                 fs::read(folder(*process).join("cmdline"))
                     .is_ok_and(|arguments| find(&arguments, config.as_bytes()).is_some())
