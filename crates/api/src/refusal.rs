@@ -30,8 +30,12 @@ pub enum Refusal {
     /// The node is overloaded, and did nothing. Try again later.
     #[error("the node is overloaded, so nothing was done; try again later")]
     Overloaded,
-    /// The group has no leader that can commit just now; nothing was done.
-    #[error("the group has no leader that can commit now, so nothing was done; try again later")]
+    /// The group has no leader that can commit just now, or no second voter confirms the leader's
+    /// answer. Nothing was done.
+    #[error(
+        "the group has no leader that can commit now, or no second vault confirms its answer, so \
+         nothing was done; try again later"
+    )]
     Unavailable,
     /// The outcome is unknown: send the same command with the same key again.
     #[error("the outcome is unknown; send the same command again")]

@@ -123,7 +123,7 @@ operations! {
     RaftSnapshot = 0x0103, "raft-snapshot", VAULTS => Vault;
     /// Raft: hand leadership to the callee.
     RaftTransfer = 0x0104, "raft-transfer", VAULTS => Vault;
-    /// Send a voter's signature on a checkpoint, or its alarm about a diverged replica.
+    /// Ask a voter to repeat the leader's read, such as that of a checkpoint, on its own replica.
     RaftCheckpoint = 0x0105, "raft-checkpoint", VAULTS => Vault;
     /// Raft: ask for the callee's member id in a group, and its clock.
     RaftMember = 0x0106, "raft-member", VAULTS => Vault;
