@@ -31,6 +31,9 @@ pub struct Cover {
     /// Whether a thief may have hidden records from the lookups.
     #[serde(default)]
     pub may_lack_records: bool,
+    /// The times of storage whose data may be lost, as far as they can affect the answer.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub losses: Vec<Period>,
 }
 
 /// An IP address in an order, and the accounts to which a search for it led.

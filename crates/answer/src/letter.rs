@@ -44,6 +44,8 @@ pub enum Letter {
     NoDataForPart,
     /// A search for the order's phone numbers and IP addresses found no subject.
     NobodyFound,
+    /// Nothing matched, but a restore or a recovery may have lost records that would have.
+    PossiblyLost,
     /// A search found no subject, but could not examine some stored records. Each `SearchGap`
     /// describes such records.
     NotSearched(Vec<SearchGap>),
@@ -98,6 +100,11 @@ impl Letter {
                 "Answer to part of your order: no data",
                 "Réponse à une partie de votre injonction : aucune donnée",
                 "Antwort auf einen Teil Ihrer Anordnung: keine Daten",
+            ],
+            Self::PossiblyLost => [
+                "Answer to your order: nothing found, but data may have been lost",
+                "Réponse à votre injonction : aucun résultat, mais perte de données possible",
+                "Antwort auf Ihre Anordnung: nichts gefunden, aber Datenverlust möglich",
             ],
             Self::NotSearched(_) => [
                 "Answer to your order: the search was incomplete",
@@ -175,6 +182,11 @@ impl Letter {
                     .map(|jurisdiction| format!("{covers} {jurisdiction}."));
                 std::iter::once(searched).chain(place).collect()
             }
+            Self::PossiblyLost => vec![say([
+                "We have searched the records that we still hold, and found none that match. We cannot confirm that we never had such records.",
+                "Nous avons effectué une recherche dans les données que nous détenons encore, et n'en avons trouvé aucune qui corresponde. Nous ne pouvons pas confirmer que nous n'avons jamais détenu de telles données.",
+                "Wir haben die noch vorhandenen Daten durchsucht und keine passenden gefunden. Wir können nicht bestätigen, dass solche Daten nie bei uns gespeichert waren.",
+            ])],
             Self::NotSearched(gaps) => unsearched::paragraphs(gaps, language),
             Self::Answer {
                 records,

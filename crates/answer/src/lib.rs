@@ -16,6 +16,7 @@ pub mod impossibility;
 pub mod language;
 pub mod letter;
 pub mod limits;
+pub mod loss;
 pub mod order;
 pub mod package;
 pub mod pdf;

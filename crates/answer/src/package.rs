@@ -16,7 +16,7 @@ use bailiwick_envelope::tags::sha256;
 use bailiwick_types::Digest;
 use serde::{Deserialize, Serialize};
 
-use crate::cover::Cover;
+use crate::cover::{Cover, Period};
 use crate::heading::Heading;
 use crate::language::Language;
 use crate::readable::AnswerDocument;
@@ -89,11 +89,34 @@ impl AnswerRecord {
         self.kind == "phone"
     }
 
+    /// Returns whether a lost report could have changed the start or the end of this phone number.
+    pub(crate) fn has_uncertain_period(&self, cover: &Cover) -> bool {
+        self.is_phone() && !cover.losses.is_empty()
+    }
+
     /// Returns whether this is an IPv4 address without a port, which other people may have used at
     /// the same time.
     pub(crate) fn may_be_shared(&self) -> bool {
         self.kind == "ip" && self.port.is_none() && !self.value.contains(':')
     }
+}
+
+/// A record as `records.json` lists it.
+#[derive(Serialize)]
+struct ListedRecord<'a> {
+    #[serde(flatten)]
+    record: &'a AnswerRecord,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    period_uncertain: bool,
+}
+
+/// A time of storage whose data may be lost, as the manifest lists it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ListedLoss {
+    /// The start, in UTC.
+    pub stored_from: String,
+    /// The end, in UTC.
+    pub stored_until: String,
 }
 
 /// A file of the package.
@@ -145,6 +168,9 @@ pub struct Manifest {
     pub salt: String,
     /// The package's files, except for the manifest itself.
     pub files: Vec<ListedFile>,
+    /// The losses because of which the records may be incomplete or out of date.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub possible_losses: Vec<ListedLoss>,
 }
 
 /// An error while building a package.
@@ -199,10 +225,17 @@ pub fn package(
         };
         record.from.as_ref().is_none_or(is_first)
     });
+    let listed: Vec<ListedRecord<'_>> = records
+        .iter()
+        .map(|record| ListedRecord {
+            record,
+            period_uncertain: record.has_uncertain_period(cover),
+        })
+        .collect();
     let file = |name, bytes| File { name, bytes };
     let mut files = vec![
-        file("records.csv", to_csv(&records)?),
-        file("records.json", to_json(&records)?),
+        file("records.csv", to_csv(&records, cover)?),
+        file("records.json", to_json(&listed)?),
     ];
     let certified: Vec<ListedFile> = files.iter().map(manifest_entry).collect();
     let document = AnswerDocument {
@@ -226,6 +259,7 @@ pub fn package(
             .unwrap_or_else(|| DELIVERY.to_owned()),
         salt: salt.to_string(),
         files: files.iter().map(manifest_entry).collect(),
+        possible_losses: cover.losses.iter().map(listed_loss).collect(),
     };
     files.push(file(MANIFEST, to_json(&manifest)?));
     Ok(Package {
@@ -233,6 +267,13 @@ pub fn package(
         records: records.len(),
         escaped: printed.escaped,
     })
+}
+
+fn listed_loss(loss: &Period) -> ListedLoss {
+    ListedLoss {
+        stored_from: loss.from.to_string(),
+        stored_until: loss.to.to_string(),
+    }
 }
 
 fn manifest_entry(file: &File) -> ListedFile {
@@ -259,7 +300,7 @@ fn escape_cell(text: &str) -> String {
     }
 }
 
-fn to_csv(records: &[AnswerRecord]) -> Result<Vec<u8>, PackageError> {
+fn to_csv(records: &[AnswerRecord], cover: &Cover) -> Result<Vec<u8>, PackageError> {
     let mut writer = csv::Writer::from_writer(Vec::new());
     // Optional columns come last, so that the other columns have the same position in every answer.
     let is_found = records.iter().any(|record| record.found_by.is_some());
@@ -279,12 +320,15 @@ fn to_csv(records: &[AnswerRecord]) -> Result<Vec<u8>, PackageError> {
     let has_storage = records.iter().any(|record| record.stored_from.is_some());
     let storage = has_storage.then_some(["stored_from", "stored_until"]);
     let has_suspects = records.iter().any(|record| record.suspect);
+    let is_uncertain = |record: &AnswerRecord| record.has_uncertain_period(cover);
+    let has_uncertain = records.iter().any(is_uncertain);
     let optional = is_found
         .then_some("found_by")
         .into_iter()
         .chain(periods.into_iter().flatten())
         .chain(storage.into_iter().flatten())
-        .chain(has_suspects.then_some("suspect"));
+        .chain(has_suspects.then_some("suspect"))
+        .chain(has_uncertain.then_some("period_uncertain"));
     writer.write_record(heads.into_iter().chain(optional))?;
     for record in records {
         let or_empty = |text: &Option<String>| text.clone().unwrap_or_default();
@@ -310,7 +354,8 @@ fn to_csv(records: &[AnswerRecord]) -> Result<Vec<u8>, PackageError> {
             .into_iter()
             .chain(period.into_iter().flatten())
             .chain(stored.into_iter().flatten())
-            .chain(has_suspects.then(|| record.suspect.to_string()));
+            .chain(has_suspects.then(|| record.suspect.to_string()))
+            .chain(has_uncertain.then(|| is_uncertain(record).to_string()));
         writer.write_record(cells.into_iter().chain(optional))?;
     }
     writer

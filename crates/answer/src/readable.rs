@@ -10,6 +10,7 @@ use crate::grounds::{Grounds, translate_citation};
 use crate::heading::{BLANK, CLOSING, GREETING, Heading};
 use crate::language::Language;
 use crate::letter::{Letter, MAY_LACK_RECORDS};
+use crate::loss::{self, Statements};
 use crate::package::{AnswerRecord, ListedFile, NOT_KNOWN};
 use crate::pdf::{Document, PrintedPdf};
 use crate::storage::{self, format_storage};
@@ -250,6 +251,9 @@ impl AnswerDocument<'_> {
         if self.cover.may_lack_records {
             document.paragraph(self.say(MAY_LACK_RECORDS));
         }
+        if let Some(reservation) = self.loss_reservation() {
+            document.paragraph(&reservation);
+        }
         if self.records.iter().any(AnswerRecord::is_phone) {
             document.paragraph(self.say([
                 "The times of a phone number are those that our service gave for a confirmation, an end or a new number. The start and the end of a period are known only to the minute. Where no end was reported, we have none on record, which does not prove that the account still has the number. A number can pass to another person without our knowledge.",
@@ -271,6 +275,16 @@ impl AnswerDocument<'_> {
             let names: Vec<String> = self.cover.left_out.iter().map(indented).collect();
             document.paragraph(&names.join("\n"));
         }
+    }
+
+    fn loss_reservation(&self) -> Option<String> {
+        let is_found = |record: &AnswerRecord| record.found_by.is_some();
+        let statements = Statements {
+            has_records: !self.records.is_empty(),
+            has_numbers: self.records.iter().any(AnswerRecord::is_phone),
+            has_search: !self.cover.addresses.is_empty() || self.records.iter().any(is_found),
+        };
+        loss::full_reservation(&self.cover.losses, statements, self.language)
     }
 
     fn add_record_tables(&self, document: &mut Document) {
@@ -300,10 +314,14 @@ impl AnswerDocument<'_> {
         ];
         let rows = records.iter().map(|record| {
             let from = record.from.as_ref().unwrap_or(&record.at);
+            let mut end = self.format_end(record);
+            if record.has_uncertain_period(self.cover) {
+                end.push_str(self.say([" (uncertain)", " (incertain)", " (unsicher)"]));
+            }
             [
                 record.value.clone(),
                 format_instant(from),
-                self.format_end(record),
+                end,
                 format_storage(record, self.language),
             ]
         });
@@ -393,6 +411,7 @@ impl AnswerDocument<'_> {
             .into_iter()
             .chain(storage::statements(self.records, self.language))
             .chain(reservation.map(|text| self.say(text).to_owned()))
+            .chain(self.loss_reservation())
             .chain([self.say(FILES_CERTIFIED).to_owned()]);
         for (number, statement) in (1..).zip(statements) {
             document.paragraph(&format!("{number}. {statement}"));

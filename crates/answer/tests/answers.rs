@@ -395,6 +395,7 @@ fn an_answer_restates_its_order_and_says_what_was_not_found() {
         addresses: Vec::new(),
         left_out: vec!["Νίκος".to_owned()],
         may_lack_records: false,
+        losses: Vec::new(),
         delivery: None,
     };
     let heading = Heading {
@@ -936,4 +937,65 @@ fn the_form_ticks_no_box_whose_words_are_untrue() {
         let is_other = text.contains("[x] Other reason") && text.contains("Article 10(8).");
         assert!(is_other, "{text}");
     }
+}
+
+#[test]
+fn every_file_of_an_answer_says_that_a_loss_can_affect_it() {
+    let at = |text| Timestamp::parse_rfc3339(text).unwrap();
+    let (from, until) = ("2026-12-02T10:00:00Z", "2026-12-02T11:30:00Z");
+    let cover = Cover {
+        losses: vec![Period {
+            from: at(from),
+            to: at(until),
+        }],
+        ..Cover::default()
+    };
+    let login = record("zoe", "192.0.2.7", Some(4711));
+    let number = AnswerRecord {
+        kind: "phone".to_owned(),
+        found_by: Some("+33199001214".to_owned()),
+        from: Some("2026-12-01T08:00:00Z".to_owned()),
+        ..record("zoe", "+33199001214", None)
+    };
+    let records = vec![login.clone(), number];
+    for (language, said) in [
+        (
+            Language::English,
+            ["and 2026-12-02 11:30", "lost data. The", "the wrong one"],
+        ),
+        (
+            Language::French,
+            ["et 2026-12-02 11:30", "donc incertains", "mauvais compte"],
+        ),
+        (
+            Language::German,
+            ["und 2026-12-02 11:30", "deshalb unsicher", "falschen Konto"],
+        ),
+    ] {
+        let [table, text] = csv_and_text(&cover, language, records.clone());
+        let marks = table.lines().map(|line| line.rsplit(',').next().unwrap());
+        assert!(marks.eq(["period_uncertain", "false", "true"]), "{table}");
+        // The letter and the certificate each say it.
+        for words in said {
+            assert_eq!(text.matches(words).count(), 2, "{words}: {text}");
+        }
+    }
+    let [_, text] = csv_and_text(&cover, Language::English, records.clone());
+    assert!(text.contains("(uncertain)"), "{text}");
+    let [table, text] = csv_and_text(&cover, Language::English, vec![login]);
+    assert!(text.contains("may have lost") && !text.contains("wrong one"));
+    assert!(!table.contains("uncertain") && !text.contains("uncertain"));
+
+    let json = |cover: &Cover| {
+        let (english, salt) = (Language::English, Digest([1; 32]));
+        let made = package(&heading(), cover, english, "25", &salt, records.clone());
+        let files = made.unwrap().files;
+        [1, 3].map(|file| serde_json::from_slice::<serde_json::Value>(&files[file].bytes).unwrap())
+    };
+    let [listed, manifest] = json(&cover);
+    assert_eq!(listed[1]["period_uncertain"], true);
+    let losses = serde_json::json!([{ "stored_from": from, "stored_until": until }]);
+    assert_eq!(manifest["possible_losses"], losses);
+    let [listed, manifest] = json(&Cover::default());
+    assert!(listed[1]["period_uncertain"].is_null() && manifest["possible_losses"].is_null());
 }

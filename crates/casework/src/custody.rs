@@ -19,6 +19,7 @@ use bailiwick_types::{Category, Jurisdiction, SubjectPseudonym, Timestamp};
 use futures::future::LocalBoxFuture;
 
 use crate::entry::Entered;
+use crate::losses::Inquiry;
 use crate::profile::{Profile, policies, pseudonym_key};
 
 /// The jurisdictions chosen for a request, hold or erasure.
@@ -287,6 +288,17 @@ pub fn fields(holdings: &Holdings) -> Vec<(&'static str, String)> {
         unknown.map(|(jurisdiction, why)| ("not looked in", format!("{jurisdiction}: {why}"))),
     );
     fields
+}
+
+/// Returns a field for display if one of `places` may have lost records that `inquiry` is about.
+pub async fn loss_field(
+    cluster: &Cluster,
+    inquiry: &Inquiry,
+    places: Vec<Jurisdiction>,
+) -> Option<(&'static str, String)> {
+    let places = inquiry.doubtful_places(cluster, places).await;
+    let advice = "a restore or a recovery may have lost such records; see `bailiwick status`";
+    (!places.is_empty()).then(|| ("may be lost in", format!("{}: {advice}", list(&places))))
 }
 
 /// Formats jurisdictions as a comma-separated list.

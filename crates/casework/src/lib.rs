@@ -21,6 +21,7 @@
 //! cover_note      what intake tells the recipient, who writes the answer
 //! comparison      the second person whom a "no data" letter needs
 //! reading         the approvers' assessments that a "no data" letter needs
+//! losses          what a restore may have lost, as far as it affects a result
 //! letter          refusing an order, or asking about it
 //! disclose        the answer: opened records, packages and their encryption
 //! whole_order     the one letter that answers all requests of an order
@@ -46,6 +47,7 @@ pub mod letter;
 pub mod letter_case;
 mod limits;
 pub mod lookup;
+pub mod losses;
 pub mod order_file;
 pub mod profile;
 pub mod reading;

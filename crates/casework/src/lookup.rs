@@ -25,6 +25,9 @@ pub struct LookupReply {
     /// failed, or if the desk runs release 1.0.0.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub with_records: Option<Vec<String>>,
+    /// Whether a restore or a recovery may have lost such records.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub may_be_lost: bool,
 }
 
 impl LookupReply {
@@ -36,6 +39,7 @@ impl LookupReply {
                 ..RecordPlaces::default()
             },
             with_records: None,
+            may_be_lost: false,
         }
     }
 }
@@ -48,9 +52,16 @@ impl Described for LookupReply {
             "The accounts that have records. Absent if the jurisdiction could not be checked."
                 .into();
         let mut schema = schemas.of::<RecordPlaces>();
-        schema["properties"] = json!({ "with_records": accounts });
+        schema["properties"] =
+            json!({ "with_records": accounts, "may_be_lost": loss_schema(schemas) });
         schema
     }
+}
+
+fn loss_schema(schemas: &mut Schemas) -> Value {
+    let mut schema = schemas.of::<bool>();
+    schema["description"] = "True if a restore or a recovery may have lost such records.".into();
+    schema
 }
 
 /// The ids to look up for some accounts.
@@ -105,6 +116,7 @@ impl Spellings {
         LookupReply {
             places,
             with_records: Some(names),
+            may_be_lost: false,
         }
     }
 }
@@ -205,6 +217,9 @@ pub struct CaseReply {
     /// How many accounts used each of the order's IP addresses, as intake states it. No people are listed.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub matches: Vec<bailiwick_api::desk::MatchedBy>,
+    /// Whether a restore or a recovery may have lost records that concern the request.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub may_be_lost: bool,
 }
 
 impl Described for CaseReply {
@@ -216,7 +231,8 @@ impl Described for CaseReply {
         let mut matches = schemas.of::<Vec<bailiwick_api::desk::MatchedBy>>();
         matches["description"] = "How many accounts used each of the order's IP addresses.".into();
         let mut schema = schemas.of::<CaseFile>();
-        schema["properties"] = json!({ "records": records, "matches": matches });
+        schema["properties"] =
+            json!({ "records": records, "matches": matches, "may_be_lost": loss_schema(schemas) });
         schema
     }
 }

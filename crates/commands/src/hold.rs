@@ -8,6 +8,7 @@ use bailiwick_casework::custody::{self, custodies};
 use bailiwick_casework::holds::named::HoldName;
 use bailiwick_casework::holds::{self, NewHold};
 use bailiwick_casework::keys::draw;
+use bailiwick_casework::losses::Inquiry;
 use bailiwick_casework::order_file::signed_part;
 use bailiwick_casework::profile::pseudonym_key;
 use bailiwick_client::holdings::AskedAccounts;
@@ -200,11 +201,17 @@ async fn place(caller: &Caller, options: &PlaceHold) -> Result<(), Failure> {
             .await?;
     }
     let custodies = custodies(&caller.profile, &caller.cluster, &named, asked, true).await?;
-    let looked = custodies
+    let mut looked = custodies
         .holdings
         .as_ref()
         .map(custody::fields)
         .unwrap_or_default();
+    let places = match &custodies.holdings {
+        Some(holdings) => holdings.looked.keys().copied().collect(),
+        None => custodies.codes.clone(),
+    };
+    let inquiry = Inquiry::of_lookup(&first.scope);
+    looked.extend(custody::loss_field(&caller.cluster, &inquiry, places).await);
     let mut orders = Vec::new();
     for jurisdiction in
         custodies.all(|jurisdiction| pseudonym_key(&caller.profile, jurisdiction).is_ok())

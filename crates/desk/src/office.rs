@@ -20,6 +20,7 @@ use bailiwick_casework::correspondence::OrderSaid;
 use bailiwick_casework::correspondence::coverage::Coverage;
 use bailiwick_casework::letter::Draft;
 use bailiwick_casework::lookup::{LookupReply, Spellings};
+use bailiwick_casework::losses::Inquiry;
 use bailiwick_casework::reading::{NOT_READ, wait_for_reading};
 use bailiwick_casework::review::views;
 use bailiwick_client::intake::{Intake, read_request, scope_line};
@@ -416,7 +417,13 @@ pub(super) async fn holdings(
         )
         .await;
     Ok(match looked {
-        Ok(found) => spellings.reply(jurisdiction, &found),
+        Ok(found) => {
+            let inquiry = Inquiry::of_lookup(&lines);
+            LookupReply {
+                may_be_lost: inquiry.is_doubtful(&desk.cluster, jurisdiction).await,
+                ..spellings.reply(jurisdiction, &found)
+            }
+        }
         Err(_) => LookupReply::unknown(jurisdiction),
     })
 }

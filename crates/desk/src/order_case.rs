@@ -7,6 +7,7 @@ use bailiwick_api::cases::{OfOrderCase, OrderCase, OrderPart, SearchToNote};
 use bailiwick_api::desk::{Nothing, OfArrival, OfRequest, RequestDetail};
 use bailiwick_casework::disclose::thefts::may_lack_records;
 use bailiwick_casework::found::FoundFile;
+use bailiwick_casework::losses;
 use bailiwick_casework::reading::wait_for_reading;
 use bailiwick_casework::review::views;
 use bailiwick_casework::whole_order::{OrderRequest, SearchSummary, WholeOrder};
@@ -127,6 +128,7 @@ pub(super) async fn read(desk: Call<Desk>, asked: OfOrderCase) -> Result<OrderCa
             key: &desk.custody(entry.jurisdiction)?.pseudonyms,
             gaps: search_gaps(&desk.cluster, &view).await?,
             may_lack_records: may_lack_records(&desk.cluster, &view).await?,
+            losses: losses::of_result(&desk.cluster, &view).await?,
             is_closed: !desk.letters.has(entry.jurisdiction, entry.request),
             is_unread,
             view,

@@ -15,6 +15,7 @@ use bailiwick_casework::entry::{Entered, Entry, read_package};
 use bailiwick_casework::found::{
     FoundError, FoundFile, FoundPerson, accounts_of, check_somebody_is_meant, count_accounts,
 };
+use bailiwick_casework::losses::Inquiry;
 use bailiwick_casework::order_summary;
 use bailiwick_casework::review::views;
 use bailiwick_casework::search::{check_recipient, needs_search, search_places};
@@ -391,7 +392,8 @@ impl Desk {
     }
 
     /// Looks up where the accounts have records, after their request found none. Only jurisdictions
-    /// whose pseudonym keys the desk has can be checked.
+    /// whose pseudonym keys the desk has can be checked. One that may have lost such records counts
+    /// as unknown.
     async fn record_places(
         &self,
         caller: &Identity,
@@ -409,10 +411,15 @@ impl Desk {
             .await
             .ok()?
             .without(view.request.jurisdiction);
+        let (found, mut empty) = (holdings.found(), holdings.empty());
+        let inquiry = Inquiry::of_lookup(&view.request.scope);
+        let mut unknown = inquiry.doubtful_places(&self.cluster, empty.clone()).await;
+        empty.retain(|place| !unknown.contains(place));
+        unknown.extend(holdings.unknown.into_keys());
         Some(RecordPlaces {
-            found: holdings.found(),
-            empty: holdings.empty(),
-            unknown: holdings.unknown.into_keys().collect(),
+            found,
+            empty,
+            unknown,
         })
     }
 

@@ -34,7 +34,7 @@ pub use fields::Field;
 pub use keys::{EncapsulationKey, IdentityKey, Signature, SigningKey};
 pub use log::{change, continuation, leaf, report, step, tally, total};
 pub use records::{
-    acknowledgement, block, details, ending, header, label, numbers, partition, rank, record,
+    acknowledgement, block, details, ending, header, label, loss, numbers, partition, rank, record,
     search, session_state, theft,
 };
 pub use requests::{

@@ -16,6 +16,7 @@ use crate::continuation;
 use crate::holds;
 use crate::job::Job;
 use crate::keys::{certificates, rosters};
+use crate::losses;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::padding;
@@ -65,6 +66,11 @@ fn apply_command(
     stamp: Timestamp,
     command: Command,
 ) -> Result<Vec<u8>, Stop> {
+    // A survivor that has received nothing, or whose log is closed, has lost writes too.
+    if let CommandBody::RecordLoss { from } = command.body {
+        losses::record(store, from)?;
+        return Ok(Outcome::Accepted.to_bytes());
+    }
     let state = match (read::<ShardState>(store, STATE, &[])?, &command.body) {
         // An initialised shard has no leaves only while its audit log waits to be continued under a
         // new origin.
@@ -117,6 +123,8 @@ fn apply_command(
     };
     let (body, signature) = signed::check(&mut machine, command.body)?;
     let job = into_job(&machine, body)?;
+    // A restore applies this job itself, before the group resumes its work.
+    let is_offline = matches!(job, Job::BeginAnew { .. });
     let outcome = dispatch(&mut machine, command.key, job)?.to_bytes();
     if let Some(signature) = signature {
         signature.spend(&mut machine)?;
@@ -129,6 +137,9 @@ fn apply_command(
     }
     if let Some(jump) = jump {
         jump.save_if_new(store, stamp)?;
+    }
+    if !is_offline {
+        losses::close(store, stamp)?;
     }
     state.last_stamp = stamp;
     write(store, STATE, &[], &state)?;

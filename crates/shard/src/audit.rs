@@ -46,6 +46,8 @@ pub struct ShardFacts {
     pub origin: String,
     /// The log time of the shard's last command.
     pub last_stamp: Timestamp,
+    /// Whether the shard is frozen.
+    pub is_frozen: bool,
     /// The number of sealed records.
     pub records: u64,
     /// The number of leaves in the transparency log.
@@ -153,6 +155,7 @@ impl ShardAudit {
             shard: state.shard,
             origin: state.origin,
             last_stamp: state.last_stamp,
+            is_frozen: state.frozen.is_some(),
             records: self.records,
             leaves,
             root: self.log.root(),

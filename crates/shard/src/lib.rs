@@ -27,6 +27,7 @@ mod holds;
 mod job;
 mod keys;
 mod log;
+mod losses;
 mod machine;
 pub mod outcome;
 pub mod ownership;
@@ -55,6 +56,7 @@ pub use command::{
 pub use holds::{HoldRow, LoggedHoldDecision};
 pub use keys::rosters;
 pub use log::tiles;
+pub use losses::record as record_loss;
 pub use outcome::{BlockStored, Outcome};
 pub use padding::{PADDING_STEP, PaddedLog};
 pub use partitions::proofs::HomeProof;

@@ -295,6 +295,8 @@ async fn every_partition_comes_back() -> anyhow::Result<()> {
     }
     let values = disclose(&running, "person-2", "case-2").await?;
     ensure!(values.len() == 10, "{values:?}");
+    let status = desk.shell("bailiwick status")?.text;
+    ensure!(status.contains("may have lost records in FR/1"), "{status}");
     Ok(())
 }
 
@@ -351,6 +353,9 @@ async fn the_last_voter_is_recovered() -> anyhow::Result<()> {
         put(&running, "after", 1).await.map(Some)
     })
     .await?;
+    ensure!(plan.contains("FR/0: records stored from"), "{plan}");
+    let status = desk.shell("bailiwick status")?.text;
+    ensure!(status.contains("may have lost records in FR/0"), "{status}");
     // Approvers do not release on one voter's confirmation, unless their own trust files list only
     // that voter.
     let alone = running.request("after", "case-3").await?.id;

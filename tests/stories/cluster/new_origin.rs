@@ -1,7 +1,7 @@
 //! Tests recovery, as described in docs/backup.md, when only a snapshot older than the cosigned
 //! audit log is left. A normal restore is refused. Under a new origin, the jurisdiction stays
 //! closed until both committees have agreed. Its records can then be opened again, for new
-//! requests.
+//! requests. Every result that the lost records could have changed says so.
 //!
 //! This is also the way to recover a log whose time has jumped ahead by months.
 
@@ -9,13 +9,13 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::{AUDITOR, EDGE, OPERATOR};
+use bailiwick_cli::dev::layout::{AUDITOR, EDGE, INTAKE, OPERATOR, RECIPIENT};
 use bailiwick_tests::joiner::{operated, refused};
 use bailiwick_tests::{Running, eventually, failed};
 
 use super::binary;
 use super::desk::{
-    Desk, RETURN, at_rest, block, config, cosigned, destroy, disclose, files_of, labels,
+    Desk, QUORUMS, RETURN, at_rest, block, config, cosigned, destroy, disclose, files_of, labels,
     new_note_keys, put, renumber, restore_all,
 };
 use super::wrong_clocks::{cluster_with_two_wrong_clocks, jump_for_months};
@@ -89,6 +89,39 @@ fn alarmed(running: &Running, approver: &str) -> anyhow::Result<bool> {
     Ok(std::fs::read_to_string(log)?.contains("alarm: this log"))
 }
 
+/// Checks what clerks and the authority are told after the records of `late` have been lost.
+async fn the_loss_is_remembered(running: &Running, desk: &mut Desk) -> anyhow::Result<()> {
+    let status = desk.shell("bailiwick status")?.text;
+    ensure!(status.contains("may have lost records in FR/0"), "{status}");
+
+    desk.set(
+        "BAILIWICK_PROFILE",
+        running.stage.layout.profile(INTAKE).display(),
+    );
+    let lost = running.request("late", "case-4").await?.id;
+    let command = format!("bailiwick request letter {lost} --language en");
+    let letter = desk.shell(&command)?;
+    let text = letter.done()?.replace('\n', " ");
+    ensure!(
+        text.contains("but data may have been lost") && !text.contains("We hold no data"),
+        "{text}"
+    );
+    let refusal = desk.shell(&format!("{command} --code overbroad"))?;
+    ensure!(!refusal.done()?.contains("lost"), "{}", refusal.text);
+
+    let found = running.request("early", "case-5").await?.id;
+    running.approve(found, &QUORUMS).await?;
+    desk.set(
+        "BAILIWICK_PROFILE",
+        running.stage.layout.profile(RECIPIENT).display(),
+    );
+    desk.shell(&format!("bailiwick disclose open {found} --package answer"))?
+        .done()?;
+    let manifest = std::fs::read_to_string(desk.folder.join("answer/manifest.json"))?;
+    ensure!(manifest.contains("possible_losses"), "{manifest}");
+    Ok(())
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_log_goes_on_under_a_new_origin_once_both_committees_agree() -> anyhow::Result<()> {
     let folder = tempfile::tempdir()?;
@@ -118,12 +151,15 @@ async fn a_log_goes_on_under_a_new_origin_once_both_committees_agree() -> anyhow
     desk.run("restore")?.refused("were cosigned")?;
     desk.shell("bailiwick operator snapshot restore --config $CONFIG --nodes $NODES --new-origin FR --without-checkpoint --yes $FILES")?
         .refused("no cosigned checkpoint")?;
+    desk.shell("bailiwick operator snapshot restore --config $CONFIG --nodes $NODES --new-origin FR --checkpoint FR.checkpoint --without-checkpoint --stayed-frozen FR --yes $FILES")?
+        .refused("it was not frozen")?;
     let planned = desk.run("new-origin-plan")?;
     let plan = planned.done()?;
     ensure!(
         plan.contains(&format!("{leaves} leaves were cosigned")),
         "{plan}"
     );
+    ensure!(plan.contains("works again may be lost"), "{plan}");
     let lines = trust_lines(plan)?;
     restore_all(&mut running, &mut desk, &saved, &block("new-origin")?).await?;
 
@@ -177,5 +213,5 @@ async fn a_log_goes_on_under_a_new_origin_once_both_committees_agree() -> anyhow
     ensure!(labels(&running, "early").await? == 40 && labels(&running, "late").await? == 0);
     ensure!(running.view(open).await.is_err(), "an open request is void");
     ensure!(disclose(&running, "early", "case-3").await?.len() == 40);
-    Ok(())
+    the_loss_is_remembered(&running, &mut desk).await
 }

@@ -12,7 +12,8 @@ use bailiwick_tests::{PATIENCE, cluster, eventually};
 
 use super::binary;
 use super::desk::{
-    Desk, RETURN, block, cosigned, destroy, labels, new_note_keys, renumber, restore_all, stored,
+    Desk, RETURN, at_rest, block, cosigned, destroy, labels, new_note_keys, renumber, restore_all,
+    stored,
 };
 
 /// The size of the import, large enough that it is still running when the freeze starts.
@@ -39,6 +40,7 @@ async fn an_import_goes_on_through_a_restore_and_loses_nothing() -> anyhow::Resu
     // Freeze first, so that every acknowledged record is in the snapshot.
     let freeze = ["operator", "freeze", "FR", "--reason", "a restore"];
     operated(&running, binary(), &freeze).await?;
+    at_rest(&running).await?;
     let saved = desk.folder.join("saved");
     desk.set("BACKUPS", saved.display());
     desk.run("save")?.done()?;
@@ -49,7 +51,8 @@ async fn an_import_goes_on_through_a_restore_and_loses_nothing() -> anyhow::Resu
     let nodes = renumber(&running, 10)?;
     desk.set("NODES", nodes.display());
     new_note_keys(&mut running, &mut desk)?;
-    restore_all(&mut running, &mut desk, &saved, &block("restore")?).await?;
+    let script = block("restore")?.replace("--yes", "--stayed-frozen FR --yes");
+    restore_all(&mut running, &mut desk, &saved, &script).await?;
 
     let back = eventually("the records on the new nodes", RETURN, async || {
         let records = stored(&running).await?;
@@ -88,5 +91,11 @@ async fn an_import_goes_on_through_a_restore_and_loses_nothing() -> anyhow::Resu
         ensure!(there == 1, "account {number} has {there} records");
     }
     ensure!(cosigned(&running).await? > 0);
+    // Only the jurisdictions that were not frozen remember a loss.
+    let status = desk.shell("bailiwick status")?.text;
+    ensure!(
+        status.contains("lost records in DE/0") && !status.contains("lost records in FR"),
+        "{status}"
+    );
     Ok(())
 }

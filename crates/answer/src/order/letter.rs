@@ -9,6 +9,7 @@ use super::{Enclosure, Outcome, Outline, Status, outcomes, words};
 use crate::cover::Cover;
 use crate::heading::{CLOSING, GREETING};
 use crate::letter::MAY_LACK_RECORDS;
+use crate::loss::{self, Statements};
 use crate::pdf::{Document, PrintedPdf};
 use crate::readable::{AnswerDocument, ESCAPES, format_account, format_period, order_facts};
 use crate::unsearched;
@@ -105,6 +106,9 @@ impl OrderLetter<'_> {
                 Outcome::Open | Outcome::Refused | Outcome::NotSearched
             )
         });
+        if let Some(reservation) = self.loss_reservation().filter(|_| has_result) {
+            document.paragraph(&reservation);
+        }
         for (applies, remark) in [
             (may_lack_records && has_result, MAY_LACK_RECORDS),
             (is_partial, words::PARTIAL),
@@ -123,6 +127,18 @@ impl OrderLetter<'_> {
         document.keep_together(85.0);
         document.text(self.say(CLOSING));
         document.signature(&heading.signature_lines(language));
+    }
+
+    /// Returns the reservation of the table. Each annex has its own about its records.
+    fn loss_reservation(&self) -> Option<String> {
+        let outline = self.outline;
+        let of_annexes = self.annexes.iter().flat_map(|(_, it)| &it.cover.losses);
+        let losses: Vec<_> = outline.losses.iter().chain(of_annexes).copied().collect();
+        let statements = Statements {
+            has_search: outline.targets.iter().any(|target| target.kind.is_some()),
+            ..Statements::default()
+        };
+        loss::full_reservation(&losses, statements, outline.language)
     }
 
     fn add_table(&self, document: &mut Document) {

@@ -49,6 +49,10 @@ pub struct Outline {
     /// set, so an earlier release refuses only the outlines that it would print wrongly.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub may_lack_records: bool,
+    /// The times of storage whose data may be lost, as far as they can affect a result. The list too is
+    /// written only if it has entries.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub losses: Vec<Period>,
 }
 
 /// An account, a phone number or an IP address that an order names.

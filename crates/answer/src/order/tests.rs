@@ -36,6 +36,7 @@ fn outline(parts: Vec<Part>) -> Outline {
         ],
         parts,
         may_lack_records: false,
+        losses: Vec::new(),
     }
 }
 
@@ -370,4 +371,25 @@ fn results_from_the_time_of_a_theft_have_a_reservation() {
     assert_eq!(count(refused(), true, false), 0);
     // The letter, the annex and its certificate each have it.
     assert_eq!(count(Status::Opened, false, true), 3);
+}
+
+#[test]
+fn results_that_a_loss_can_affect_have_a_reservation_and_refusals_have_none() {
+    let count = |status, in_outline: usize, in_package: usize| {
+        let loss = Period {
+            from: Timestamp(0),
+            to: Timestamp::from_seconds(60),
+        };
+        let mut outline = outline(vec![part("DE", &[0, 2], status)]);
+        outline.losses = vec![loss; in_outline];
+        let mut enclosure = enclosure();
+        enclosure.cover.losses = vec![loss; in_package];
+        let letter = text_of(&print(&outline, &[enclosure]).bytes).unwrap();
+        letter.matches("After a failure of our systems").count()
+    };
+    assert_eq!(count(no_data(), 0, 0), 0);
+    assert_eq!(count(no_data(), 1, 0), 1);
+    assert_eq!(count(refused(), 1, 1), 0);
+    // The letter, the annex and its certificate each have it.
+    assert_eq!(count(Status::Opened, 0, 1), 3);
 }

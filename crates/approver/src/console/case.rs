@@ -13,6 +13,7 @@ use bailiwick_api::order::CaseView;
 use bailiwick_api::partition::{PartPage, ReadPart};
 use bailiwick_api::request::RequestView;
 use bailiwick_casework::lookup::{AccountRecords, CaseReply};
+use bailiwick_casework::losses::Inquiry;
 use bailiwick_casework::review::views;
 use bailiwick_client::intake::read_request;
 use bailiwick_client::related::related_requests;
@@ -81,6 +82,12 @@ pub(super) async fn read(console: Call<Console>, params: OfRequest) -> Result<Ca
         }
         _ => Vec::new(),
     };
+    let targets = order.as_ref().map_or(&[][..], |order| &order.accounts);
+    let from = view.request.scope.first().map(|line| line.from.start());
+    let inquiry = Inquiry::of_request(&view.request, view.logged_at).with_targets(targets, from);
+    let may_be_lost = inquiry
+        .is_doubtful(&console.cluster, params.jurisdiction)
+        .await;
     let secret_until = view.case.as_ref().and_then(CaseView::secret_until);
     let log = console.followed_log(params.jurisdiction);
     let log = log.as_deref();
@@ -104,6 +111,7 @@ pub(super) async fn read(console: Call<Console>, params: OfRequest) -> Result<Ca
         file,
         records,
         matches,
+        may_be_lost,
     })
 }
 

@@ -25,6 +25,8 @@ pub struct CheckedOrder {
     pub accounts: Vec<String>,
     /// Where each account has records, if that was looked up.
     pub records: Vec<AccountRecords>,
+    /// Whether a restore or a recovery may have lost records that concern the request.
+    pub may_be_lost: bool,
     /// How many accounts the searches for the order's IP addresses found, as intake states it.
     #[serde(skip)]
     pub searches: Vec<bailiwick_policy::findings::AddressMatches>,

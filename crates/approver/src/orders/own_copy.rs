@@ -9,6 +9,7 @@ use anyhow::{Context, ensure};
 use bailiwick_api::Refusal;
 use bailiwick_api::order::{OrderForMember, ReadOrder};
 use bailiwick_casework::lookup::AccountRecords;
+use bailiwick_casework::losses::Inquiry;
 use bailiwick_client::named::{RequestName, find_request};
 use bailiwick_client::{CallFailure, Cluster, ClusterOptions, SendError, calls};
 use bailiwick_disclosure::{
@@ -207,6 +208,10 @@ impl<'a> MemberFiles<'a> {
             &request.reference,
         )
         .await;
+        let from = request.scope.first().map(|line| line.from.start());
+        let inquiry = Inquiry::of_request(request, bailiwick_client::now())
+            .with_targets(&document.accounts, from);
+        read.may_be_lost = inquiry.is_doubtful(cluster, request.jurisdiction).await;
         Ok(read)
     }
 

@@ -145,6 +145,7 @@ impl OrderEvaluator<'_> {
             reference: document.reference.clone(),
             accounts: document.accounts.clone(),
             records: Vec::new(),
+            may_be_lost: false,
             searches: document
                 .case
                 .iter()

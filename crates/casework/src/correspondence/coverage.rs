@@ -3,11 +3,13 @@
 //! The targets of a request come from its scope, and never from the records that it selected. Naming only the accounts
 //! with records would tell an authority what a refusal withholds.
 
+use bailiwick_answer::cover::Period;
 use bailiwick_answer::heading::BLANK;
 use bailiwick_api::request::{FindNamed, RequestState, RequestView};
 use bailiwick_client::intake::read_request;
 use bailiwick_client::related::was_answered;
 use bailiwick_client::{CallFailure, Cluster, SendError, calls};
+use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::letter_case::other_cases;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
 use bailiwick_policy::is_same_reference;
@@ -19,6 +21,7 @@ use bailiwick_types::{Category, Jurisdiction, RejectionCode, ShardId, SubjectPse
 use super::OrderSaid;
 use super::accounts::subjects;
 use crate::disclose::thefts::may_lack_records;
+use crate::losses::{Inquiry, has_result};
 
 /// The part of an order that a request covers. The default stands for an order that was never entered.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -36,6 +39,8 @@ pub struct Coverage {
     pub has_unchecked_places: bool,
     /// Whether a thief may have hidden records from the request.
     pub may_lack_records: bool,
+    /// The times of storage whose data may be lost, as far as they can make a denial of records false.
+    pub losses: Vec<Period>,
 }
 
 /// The state of an order's other requests. A later variant restricts the letter more.
@@ -69,6 +74,16 @@ impl Coverage {
         let mut coverage = Self::within_order(view, order, key);
         coverage.may_lack_records = may_lack_records(cluster, view).await?;
         let request = &view.request;
+        if has_result(view) {
+            let ordered_from = order.scope.as_ref().map(|scope| scope.from);
+            coverage.losses = Inquiry::of_request(request, view.logged_at)
+                .with_targets(&order.targets, ordered_from)
+                .losses(cluster, request.jurisdiction)
+                .await?;
+        } else if view.refusal == Some(RefusalCode::DataNotHeld) {
+            let inquiry = Inquiry::of_order(order);
+            coverage.losses = inquiry.losses_anywhere(cluster, places).await?;
+        }
         let jurisdictions = cluster.describe().await?.jurisdictions();
         for jurisdiction in jurisdictions {
             if !places.contains(&jurisdiction) {

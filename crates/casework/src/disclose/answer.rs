@@ -23,7 +23,7 @@ use bailiwick_envelope::request::ScopeLine;
 use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_envelope::{HashTag, hash};
 use bailiwick_service::failure::{Failure, ForFile, OrFail};
-use bailiwick_types::{Category, Digest, RequestId};
+use bailiwick_types::{Category, Digest, RequestId, Timestamp};
 
 use super::encryption::AuthorityCertificate;
 use super::other_ports;
@@ -32,6 +32,7 @@ use crate::correspondence::OrderSaid;
 use crate::correspondence::accounts::{self, People, Person, subjects, unnamed};
 use crate::cover_note::{AddressNote, CoverNote, must_encrypt};
 use crate::keys::draw;
+use crate::losses::Inquiry;
 use crate::profile::{Profile, recipient_key};
 use crate::whole_order::enclosures::Findings;
 
@@ -80,7 +81,8 @@ pub struct Answer {
 }
 
 impl Answer {
-    /// Reads the request's cover note and the declared thefts, and prepares the answer with them.
+    /// Reads the request's cover note, the declared thefts and the losses, and prepares the answer
+    /// with them.
     ///
     /// # Errors
     /// [`Failure`] when those cannot be read, or as [`Answer::prepare`].
@@ -99,7 +101,42 @@ impl Answer {
         let declared = read_declared(cluster, view).await?;
         let mut answer = Self::with_note(profile, view, options, note.unwrap_or_default())?;
         answer.set_thefts(declared, view);
+        let inquiry = answer.inquiry(view);
+        answer.cover.losses = inquiry
+            .losses(cluster, view.request.jurisdiction)
+            .await
+            .or_fail("could not find out whether records have been lost")?;
         Ok(answer)
+    }
+
+    /// Describes the stored events on which the answer depends.
+    fn inquiry(&self, view: &RequestView) -> Inquiry {
+        // The end of a number is read when its record is opened, and not when it is selected.
+        let asked_at = match view.selection.phones {
+            0 => view.logged_at,
+            _ => view.logged_at.max(bailiwick_client::now()),
+        };
+        let inquiry = Inquiry::of_request(&view.request, asked_at);
+        if !self.is_found {
+            return inquiry;
+        }
+        let mut targets = (self.people.values())
+            .filter_map(|person| person.found_by.as_deref())
+            .flat_map(|targets| targets.split(", "))
+            .peekable();
+        let is_by_address =
+            targets.peek().is_some() && targets.all(|target| target.parse::<IpAddr>().is_ok());
+        let ordered = self.cover.ordered.filter(|_| is_by_address);
+        inquiry.with_search(ordered.map_or(Timestamp(0), |period| period.from))
+    }
+
+    /// Returns the warnings about records that may have been hidden or lost.
+    pub fn warnings(&self) -> impl Iterator<Item = &'static str> {
+        let loss = (!self.cover.losses.is_empty()).then_some(
+            "a restore or a recovery may have lost records, so this result may be incomplete, and a \
+             phone number may have ended. The answer's package says so",
+        );
+        self.theft_warning().into_iter().chain(loss)
     }
 
     fn set_thefts(&mut self, declared: Vec<DeclaredTheft>, view: &RequestView) {
@@ -215,6 +252,7 @@ impl Answer {
                 addresses: Vec::new(),
                 left_out: note.left_out,
                 may_lack_records: false,
+                losses: Vec::new(),
                 delivery: options
                     .delivery
                     .clone()

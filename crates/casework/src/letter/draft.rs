@@ -6,7 +6,7 @@ use bailiwick_answer::heading::BLANK;
 use bailiwick_answer::impossibility::{Certificate, Impossibility};
 use bailiwick_answer::letter::{self, MAY_LACK_RECORDS, only_for_part};
 use bailiwick_answer::reply::is_unsearchable;
-use bailiwick_answer::{Heading, Language, Reply, unsearched};
+use bailiwick_answer::{Heading, Language, Reply, loss, unsearched};
 use bailiwick_api::desk::LetterText;
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::related::was_answered;
@@ -112,10 +112,16 @@ impl Draft<'_> {
         sentences
     }
 
-    /// Returns the reservation of a reply that denies records which a thief may have hidden.
-    fn reservation(&self) -> Option<String> {
-        (self.coverage.may_lack_records && self.denies_records())
+    /// Returns the reservations of a reply that denies records which may have been hidden or lost.
+    fn reservations(&self) -> Vec<String> {
+        if !self.denies_records() {
+            return Vec::new();
+        }
+        (self.coverage.may_lack_records)
             .then(|| self.language.of(MAY_LACK_RECORDS).to_owned())
+            .into_iter()
+            .chain(loss::reservation(&self.coverage.losses, self.language))
+            .collect()
     }
 
     /// Collects the facts from which the reasons and the legal basis of a refusal are written.
@@ -178,13 +184,16 @@ impl Draft<'_> {
             .view
             .and_then(|view| Reply::nobody_found(view, self.language))
             .is_some_and(|reply| reply == self.reply);
+        let found_nothing = (has_no_data || found_nobody) && self.denies_records();
         let grounds = self.grounds();
         let is_part = self.is_part();
         let mut scope = self.scope_sentences();
         scope.extend_from_slice(sentences);
-        scope.extend(self.reservation());
+        scope.extend(self.reservations());
         let letter = if self.is_incomplete_search() {
             letter::Letter::NotSearched(self.gaps.to_vec())
+        } else if found_nothing && !self.coverage.losses.is_empty() {
+            letter::Letter::PossiblyLost
         } else if found_nobody && !is_part {
             letter::Letter::NobodyFound
         } else {
@@ -192,7 +201,9 @@ impl Draft<'_> {
         };
         let is_silent_about_part = matches!(
             letter,
-            letter::Letter::Questions(_) | letter::Letter::NotSearched(_)
+            letter::Letter::Questions(_)
+                | letter::Letter::NotSearched(_)
+                | letter::Letter::PossiblyLost
         );
         if is_part && is_silent_about_part {
             scope.insert(0, only_for_part(self.language).to_owned());
@@ -236,7 +247,7 @@ impl Draft<'_> {
     ) -> LetterText {
         let is_part = self.is_part();
         let mut scope = self.scope_sentences();
-        scope.extend(self.reservation());
+        scope.extend(self.reservations());
         let mut unsearched = None;
         if self.is_incomplete_search() {
             self.reply.code = RefusalCode::InsufficientInformation;

@@ -670,3 +670,31 @@ fn a_denial_from_the_time_of_a_theft_has_a_reservation() {
         }
     }
 }
+
+#[test]
+fn a_loss_changes_a_denial_and_no_other_letter() {
+    let coverage = Coverage {
+        losses: vec![bailiwick_answer::cover::Period {
+            from: Timestamp(0),
+            to: Timestamp::from_seconds(60),
+        }],
+        ..Coverage::default()
+    };
+    let no_data = view(RequestState::NoData);
+    for annex_iii in [false, true] {
+        let mut options = LetterRequest {
+            annex_iii,
+            ..LetterRequest::default()
+        };
+        let text = text_about(&no_data, &options, &coverage);
+        assert!(text.contains("Nach einem Ausfall"), "{text}");
+        assert!(annex_iii || text.contains("Datenverlust möglich"), "{text}");
+        assert!(!text.contains("keine Daten der verlangten Art"), "{text}");
+
+        // A refusal reads the same whether or not records exist or were lost.
+        options.code = Some("overbroad".to_owned());
+        let [hedged, plain] =
+            [&coverage, &Coverage::default()].map(|it| text_about(&no_data, &options, it));
+        assert_eq!(hedged, plain);
+    }
+}

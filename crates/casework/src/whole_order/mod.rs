@@ -99,6 +99,8 @@ pub struct OrderRequest<'a> {
     pub is_closed: bool,
     /// Whether a thief may have hidden records from it.
     pub may_lack_records: bool,
+    /// The losses that can affect its result.
+    pub losses: Vec<Period>,
     /// Whether it found no records, and the approvers have yet to [read its order](crate::reading).
     pub is_unread: bool,
 }
@@ -140,10 +142,17 @@ impl WholeOrder<'_> {
         let scope = self.order.scope.as_ref().filter(|scope| !scope.is_current);
         let latest = self.requests.last().map(|it| &it.view.request);
         let parts = self.parts(&targets);
-        // A request that another has replaced says nothing in the letter.
-        let may_lack_records = self.requests.iter().any(|request| {
-            request.may_lack_records && parts.iter().any(|part| part.request == request.view.id)
-        });
+        // A request that another has replaced says nothing in the letter. A reservation about a refused
+        // one would show that it had found no records.
+        let has_result = |request: &&OrderRequest<'_>| {
+            parts.iter().any(|part| {
+                part.request == request.view.id
+                    && !matches!(part.status, Status::Open | Status::Refused(_))
+            })
+        };
+        let results = || self.requests.iter().filter(has_result);
+        let may_lack_records = results().any(|request| request.may_lack_records);
+        let losses = results().flat_map(|it| it.losses.clone()).collect();
         Outline {
             heading,
             language: self.language,
@@ -154,6 +163,7 @@ impl WholeOrder<'_> {
                 to: scope.to,
             }),
             may_lack_records,
+            losses,
             parts,
             targets,
         }

@@ -22,6 +22,7 @@ fn request(view: RequestView, key: &PseudonymKey) -> OrderRequest<'_> {
         gaps: Vec::new(),
         is_closed: false,
         may_lack_records: false,
+        losses: Vec::new(),
     }
 }
 

@@ -11,6 +11,7 @@ use bailiwick_api::{
 
 use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::leaf::OpenedLeaf;
+use bailiwick_envelope::loss::Loss;
 use bailiwick_envelope::proposal::RetentionTerms;
 use bailiwick_envelope::search::SearchGap;
 use bailiwick_envelope::theft::{DeclaredTheft, Theft};
@@ -62,6 +63,7 @@ calls! {
     READ_ROOT = ReadRoot: Call<ShardId, root::RootStatus>;
     DECLARE_THEFT = DeclareTheft: SignedCall<(ShardId, Theft), bool>;
     READ_THEFTS = ReadThefts: Call<ShardId, Vec<DeclaredTheft>>;
+    READ_LOSSES = ReadLosses: Call<ShardId, Vec<Loss>>;
     CONSENT_TO_DELETION = ConsentToDeletion: SignedCall<root::ConsentToDeletion, Accepted>;
     CHANGE_POLICY = ChangePolicy: Call<cluster::ChangePolicy, Accepted>;
     PROPOSE_CHANGE = ProposeChange: SignedCall<register::ProposeChange, register::ChangeProposed>;

@@ -182,8 +182,8 @@ async fn open(
     };
     let mut answer = Answer::load(&caller.profile, &caller.cluster, &view, &wanted).await?;
     // With a package, the warning comes when that is written.
-    if let Some(warning) = answer.theft_warning().filter(|_| options.package.is_none()) {
-        output::note(warning);
+    if options.package.is_none() {
+        answer.warnings().for_each(output::note);
     }
     answer.expect_fresh_records();
     check_encryption(options, answer.only_for().is_some())?;
@@ -360,9 +360,7 @@ async fn write_package(
     if let Some(warning) = &written.warning {
         output::note(warning);
     }
-    if let Some(warning) = answer.theft_warning() {
-        output::note(warning);
-    }
+    answer.warnings().for_each(output::note);
     let mut fields = vec![
         ("package", folder.display().to_string()),
         ("records", written.records.to_string()),

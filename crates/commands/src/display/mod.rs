@@ -6,6 +6,7 @@ use bailiwick_answer::reply::is_wrongly_entered;
 use bailiwick_answer::{Language, Reply};
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::custody::{self, Custodies};
+use bailiwick_casework::losses::Inquiry;
 use bailiwick_client::JurisdictionTrust;
 use bailiwick_client::holdings::AskedAccounts;
 use bailiwick_envelope::approval::{Approval, Decision};
@@ -284,6 +285,10 @@ pub(crate) async fn show_entered(
         }
         None => None,
     };
+    let places = match &looked {
+        Some(Ok(holdings)) => holdings.looked.keys().copied().collect(),
+        _ => vec![view.request.jurisdiction],
+    };
     match looked {
         Some(Ok(holdings)) if view.state == RequestState::NoData => {
             shown.extend(custody::fields(
@@ -294,6 +299,8 @@ pub(crate) async fn show_entered(
         Some(Err(failure)) => shown.push(("not looked in", format!("others: {}", failure.why))),
         None => {}
     }
+    let inquiry = Inquiry::of_lookup(&view.request.scope);
+    shown.extend(custody::loss_field(&caller.cluster, &inquiry, places).await);
     caller.output.fields(&shown);
 }
 

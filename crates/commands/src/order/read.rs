@@ -117,6 +117,10 @@ fn describe(read: &CheckedOrder) -> String {
     }
     lines.extend(read.accounts.iter().map(|account| line("account", account)));
     lines.extend(read.records.iter().map(records_line));
+    if read.may_be_lost {
+        let warning = "a restore or a recovery may have lost records that concern this request";
+        lines.push(line("records", warning));
+    }
     lines.extend(read.searches.iter().map(|search| {
         let (address, accounts, others) = (search.address, search.accounts, search.other_ports);
         line(

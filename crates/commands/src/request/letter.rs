@@ -10,6 +10,7 @@ use bailiwick_casework::correspondence::OrderSaid;
 use bailiwick_casework::correspondence::coverage::Coverage;
 use bailiwick_casework::files::write_new;
 use bailiwick_casework::letter::{Letter, LetterRequest, write};
+use bailiwick_casework::losses::{Inquiry, READ_TIMEOUT, has_result};
 use bailiwick_casework::profile::pseudonym_key;
 use bailiwick_casework::reading::{NOT_READ, wait_for_reading};
 use bailiwick_client::named::RequestName;
@@ -122,7 +123,7 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
         .await;
     }
     let places: Vec<Jurisdiction> = caller.profile.keyed_jurisdictions().collect();
-    let coverage = match &view {
+    let mut coverage = match &view {
         Some(view) => {
             let key = pseudonym_key(&caller.profile, view.request.jurisdiction).ok();
             Coverage::find(&caller.cluster, view, &order, key.as_ref(), &places)
@@ -150,6 +151,18 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
             NOT_COMPARED,
             remedy,
         ));
+    }
+    if denies_records && request.code.is_some() && !view.as_ref().is_some_and(has_result) {
+        // A letter about an order that was never entered can be written while the vaults are down.
+        let inquiry = Inquiry::of_order(&order);
+        let reading = inquiry.losses_anywhere(&caller.cluster, &places);
+        match tokio::time::timeout(READ_TIMEOUT, reading).await {
+            Ok(Ok(losses)) => coverage.losses = losses,
+            _ => output::note(
+                "could not find out whether records have been lost: write the letter again when \
+                 the vaults answer, and do not send this one",
+            ),
+        }
     }
     if denies_records && is_unread {
         output::note(&format!(

@@ -9,6 +9,7 @@ use bailiwick_api::request::{FindNamed, RequestView};
 use bailiwick_casework::correspondence::{OrderSaid, found};
 use bailiwick_casework::disclose::thefts::may_lack_records;
 use bailiwick_casework::files::write_new;
+use bailiwick_casework::losses;
 use bailiwick_casework::order_file::read_order;
 use bailiwick_casework::profile::pseudonym_key;
 use bailiwick_casework::reading::wait_for_reading;
@@ -103,6 +104,9 @@ pub(super) async fn run(
             may_lack_records: may_lack_records(&caller.cluster, view)
                 .await
                 .or_fail("could not find out whether a theft has been declared")?,
+            losses: losses::of_result(&caller.cluster, view)
+                .await
+                .or_fail("could not find out whether records have been lost")?,
             is_closed: views.iter().any(|later| {
                 later.request.jurisdiction == jurisdiction
                     && later.request.purpose != Purpose::Search

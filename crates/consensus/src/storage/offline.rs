@@ -266,7 +266,7 @@ impl OfflineNode {
     }
 
     /// Makes this node the group's only member by appending a membership entry to its log, followed
-    /// by `command` if one is given. When the node starts, it leads the group and treats every
+    /// by `commands`. When the node starts, it leads the group and treats every
     /// entry in its log as committed.
     ///
     /// # Errors
@@ -276,7 +276,7 @@ impl OfflineNode {
         &self,
         group: GroupId,
         kind: &GroupKind,
-        command: Option<Vec<u8>>,
+        commands: impl IntoIterator<Item = Vec<u8>>,
     ) -> Result<Survey, OfflineError> {
         let (survey, ()) = self.survey(group, kind, |_| Ok(()))?;
         if !survey.voters.contains(&self.node) {
@@ -303,8 +303,8 @@ impl OfflineNode {
             payload: EntryPayload::Membership(membership(group, &[itself], &[])?),
         };
         let mut entries = vec![alone];
-        entries.extend(command.map(|command| Entry {
-            log_id: log_id(term, index + 1),
+        entries.extend((index + 1..).zip(commands).map(|(index, command)| Entry {
+            log_id: log_id(term, index),
             payload: EntryPayload::Normal(Proposal {
                 // Log time never runs backwards, so a zero timestamp leaves it unchanged.
                 stamp: Timestamp::default(),

@@ -134,9 +134,9 @@ fn texts_of(state: RequestState) -> StateTexts {
             "",
             ["No records", "Aucune donnée", "Keine Daten"],
             [
-                "There are no such records.",
-                "Il n'existe pas de telles données.",
-                "Es gibt keine solchen Datensätze.",
+                "No such records were found.",
+                "Aucune donnée de ce type n'a été trouvée.",
+                "Es wurden keine solchen Datensätze gefunden.",
             ],
         ),
         RequestState::Refused => (

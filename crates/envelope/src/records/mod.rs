@@ -8,6 +8,7 @@ pub mod ending;
 pub mod header;
 pub mod label;
 mod leaf_hasher;
+pub mod loss;
 pub mod numbers;
 pub mod partition;
 pub mod rank;

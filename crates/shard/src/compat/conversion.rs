@@ -235,6 +235,8 @@ pub(crate) fn into_job(machine: &Machine<'_>, body: CommandBody) -> Result<Job, 
         Wire::Unfreeze => Job::Unfreeze,
         Wire::PublishSigners(roster) => Job::PublishSigners(roster),
         Wire::DeclareTheft(theft) => Job::DeclareTheft(theft),
+        // `apply` has already handled this command, unless it came inside a signed one.
+        Wire::RecordLoss { .. } => return Err(Rejection::Malformed.into()),
         Wire::ConsentToDeletion => Job::ConsentToDeletion,
         Wire::Adopt(version) => Job::Adopt(version),
         Wire::CallForKeys(plan) => Job::CallForKeys(plan),

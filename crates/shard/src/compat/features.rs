@@ -234,4 +234,6 @@ features! {
     OrderedEvents = 17,
     /// Two operators can declare a backend or an edge stolen, and deletions name their sender.
     DeclaredThefts = 17,
+    /// A shard remembers the times for which a restore or a recovery may have lost writes.
+    Losses = 17,
 }

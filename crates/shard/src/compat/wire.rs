@@ -600,6 +600,11 @@ pub enum CommandBody {
     },
     /// An operator declares that a backend or an edge has been stolen. It takes two operators.
     DeclareTheft(Theft),
+    /// A recovery may have lost writes. It appends this command to the stopped survivor's log.
+    RecordLoss {
+        /// The last log time that the survivor is known to cover.
+        from: Timestamp,
+    },
 }
 
 impl CommandBody {

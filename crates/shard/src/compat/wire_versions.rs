@@ -160,6 +160,7 @@ impl CommandBody {
             | Self::ReportEndings { .. }
             | Self::DeleteAccountAt { .. } => Feature::OrderedEvents,
             Self::DeclareTheft(_) => Feature::DeclaredThefts,
+            Self::RecordLoss { .. } => Feature::Losses,
             Self::KeepObjection { .. } => Feature::SealedObjections,
         }
     }

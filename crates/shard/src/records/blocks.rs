@@ -8,6 +8,7 @@
 use bailiwick_envelope::DecodeError;
 use bailiwick_envelope::block::{BlockPlace, BorrowedBlock, BorrowedRecord};
 use bailiwick_envelope::leaf::LeafContent;
+pub(crate) use bailiwick_envelope::loss::MINUTE_LEAD;
 use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_envelope::rank::Rank;
 use bailiwick_tlog::MerkleTree;
@@ -37,9 +38,6 @@ use crate::state::tables::{
 /// cost 2 bytes per record, a proof rehashes 16 leaves instead of 4,096. The number is a power of
 /// two, so that the roots are nodes of the block's tree.
 pub(crate) const CHUNK: u16 = 16;
-
-/// How far a record's minute may be ahead of the log time, because the backends' clocks differ.
-pub(crate) const MINUTE_LEAD: std::time::Duration = std::time::Duration::from_secs(10 * 60);
 
 /// The number of new records whose rows are written together. They fit into the processor's
 /// first-level cache.

@@ -109,6 +109,7 @@
 //! 113   -    DAILY_SIZES       day u64                                      SizeRow
 //! 114   -    THEFTS            "declared" or "proposed"                     a list of DeclaredTheft or Proposal
 //! 115   -    DELETION_SOURCES  hash of subject 32                           a list of Deletion
+//! 116   -    LOSSES            "open" or "closed"                           its start, or a list of Loss
 //! 130   -    SIGNER_ROSTERS    role u8 | slot u8                            RosterRow
 //! 131   -    ROOT              (empty)                                      Root
 //! 132   -    USED_SIGNATURES   expiry u64 | hash of the signature 32        (empty)
@@ -221,6 +222,7 @@ pub(crate) const ERASED_TODAY: Table = Table::new(112);
 pub(crate) const DAILY_SIZES: Table = Table::new(113);
 pub(crate) const THEFTS: Table = Table::new(114);
 pub(crate) const DELETION_SOURCES: Table = Table::new(115);
+pub(crate) const LOSSES: Table = Table::new(116);
 pub(crate) const SIGNER_ROSTERS: Table = Table::new(130);
 pub(crate) const ROOT: Table = Table::new(131);
 pub(crate) const USED_SIGNATURES: Table = Table::new(132);

@@ -275,6 +275,7 @@ fn simple(world: &World) -> Vec<(&'static str, CommandBody)> {
             },
         ),
         ("operator", CommandBody::Unfreeze),
+        ("operator", CommandBody::RecordLoss { from: START }),
         ("vault-1", CommandBody::PassTime),
         ("vault-1", CommandBody::Settle),
         ("vault-1", CommandBody::Forget),

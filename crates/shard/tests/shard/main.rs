@@ -30,6 +30,7 @@ mod left_open;
 mod limits;
 mod log;
 mod lookups;
+mod losses;
 mod notices;
 mod number_order;
 mod numbers;

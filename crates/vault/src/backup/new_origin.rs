@@ -42,10 +42,16 @@ pub(super) fn continuation(
 /// [`StoreError`] if the command cannot be encoded, which cannot happen with the reasons that this
 /// crate writes.
 pub(super) fn command(continuation: &Continuation) -> Result<Vec<u8>, StoreError> {
-    let failed = |error: &dyn std::fmt::Display| StoreError(error.to_string());
     let digest = hash(HashTag::CommandKey, |e| {
         e.text("begin anew").text(&continuation.origin);
     });
+    let reason = continuation.before.reason.clone();
+    operator_command(digest, CommandBody::BeginAnew { reason })
+}
+
+/// Encodes a command that the operator gives to a stopped vault. Its key comes from `digest`.
+pub(super) fn operator_command(digest: Digest, body: CommandBody) -> Result<Vec<u8>, StoreError> {
+    let failed = |error: &dyn std::fmt::Display| StoreError(error.to_string());
     let (key, _) = digest.0.split_first_chunk::<16>().expect("32 bytes");
     let by: Name = BY.parse().map_err(|error| failed(&error))?;
     let command = Command {
@@ -53,9 +59,7 @@ pub(super) fn command(continuation: &Continuation) -> Result<Vec<u8>, StoreError
         // No salt is needed, because the command logs no leaf with content to hide.
         salt: [0; 32],
         by,
-        body: CommandBody::BeginAnew {
-            reason: continuation.before.reason.clone(),
-        },
+        body,
     };
     command.to_bytes().map_err(|error| failed(&error))
 }

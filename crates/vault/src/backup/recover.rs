@@ -2,8 +2,8 @@
 //!
 //! The survivor with the longest Raft log becomes the group's only voter. All entries in its log
 //! count as committed, which preserves the most data. Writes that the lost majority acknowledged
-//! but sent to no survivor are gone without a trace. An audit log that is shorter than its last
-//! cosigned size is refused, however.
+//! but sent to no survivor are gone, and the shard remembers the time of that loss. An audit log
+//! that is shorter than its last cosigned size is refused.
 //!
 //! If several voters survive, their reports are compared, because only the longest log is sure to
 //! have everything that any survivor showed to a client.
@@ -15,8 +15,9 @@ use bailiwick_consensus::{GroupKind, OfflineError, OfflineNode, Survey};
 use bailiwick_envelope::continuation::{Continuation, TreeHead};
 use bailiwick_service::config::VaultConfig;
 use bailiwick_service::data_lock::{DataLock, DataLockError};
-use bailiwick_shard::{directory, query};
-use bailiwick_types::{Digest, GroupId, Jurisdiction, NodeId, ShardId};
+use bailiwick_shard::{CommandBody, Feature, directory, query};
+use bailiwick_types::store::StoreError;
+use bailiwick_types::{Digest, GroupId, Jurisdiction, NodeId, ShardId, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use super::abandoned_nodes::abandon;
@@ -108,6 +109,12 @@ pub enum Verdict {
     },
 }
 
+impl Verdict {
+    fn takes_over(&self) -> bool {
+        matches!(self, Self::TakeOver | Self::BeginAnew)
+    }
+}
+
 impl std::fmt::Display for Verdict {
     fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
@@ -160,6 +167,31 @@ pub enum RecoverError {
     },
 }
 
+/// The writes that a recovery may lose in one shard.
+#[derive(Clone, Debug)]
+pub struct PlannedLoss {
+    /// The shard.
+    pub shard: ShardId,
+    /// The time after which its writes may be lost.
+    pub from: Timestamp,
+    /// Whether the cluster may still have vaults of a release that does not remember losses.
+    pub needs_upgrade: bool,
+}
+
+impl PlannedLoss {
+    /// Reads the record store without replaying the Raft log. The end of that log may come from a
+    /// deposed leader, and be later than writes that the others committed instead.
+    fn read(node: &OfflineNode, entry: &directory::GroupEntry) -> Result<Self, OfflineError> {
+        node.read(entry.id, |rows| {
+            Ok(Self {
+                shard: entry.shard,
+                from: query::shard_info(rows)?.map_or(Timestamp(0), |info| info.last_stamp),
+                needs_upgrade: !Feature::Losses.is_in(query::adopted_version(rows)?),
+            })
+        })
+    }
+}
+
 /// A planned recovery of a stopped survivor. The data folder stays locked until this is dropped.
 #[derive(Debug)]
 pub struct Recovery {
@@ -168,6 +200,8 @@ pub struct Recovery {
     /// For each audit log that has lost cosigned leaves, the statement by which it continues under
     /// a new origin.
     pub continuations: Vec<(GroupId, Continuation)>,
+    /// The possible loss of each shard that this vault takes over.
+    pub losses: BTreeMap<GroupId, PlannedLoss>,
     kinds: BTreeMap<GroupId, GroupKind>,
     lost: Vec<NodeId>,
     data: PathBuf,
@@ -212,9 +246,13 @@ pub fn plan_recovery(
     )];
     let mut kinds = BTreeMap::from([(GroupId::DIRECTORY, kind)]);
     let mut continuations = Vec::new();
+    let mut losses = BTreeMap::new();
     for entry in &view.groups {
         if node.has_opened(entry.id)? {
             let (report, continuation) = examine_group(config.node, options, &node, entry)?;
+            if report.verdict.takes_over() {
+                losses.insert(entry.id, PlannedLoss::read(&node, entry)?);
+            }
             groups.push(report);
             continuations.extend(continuation.map(|continuation| (entry.id, continuation)));
             kinds.insert(entry.id, GroupKind::Shard(entry.shard));
@@ -226,6 +264,7 @@ pub fn plan_recovery(
             groups,
         },
         continuations,
+        losses,
         kinds,
         lost: options.lost.clone(),
         data: config.data.clone(),
@@ -279,7 +318,7 @@ struct LogFacts {
 fn log_facts(
     rows: &dyn bailiwick_types::store::ReadStore,
     options: &RecoveryOptions,
-) -> Result<Option<LogFacts>, bailiwick_types::store::StoreError> {
+) -> Result<Option<LogFacts>, StoreError> {
     let Some(info) = query::shard_info(rows)? else {
         return Ok(None);
     };
@@ -381,7 +420,7 @@ impl Recovery {
         self.report
             .groups
             .iter()
-            .filter(|group| matches!(group.verdict, Verdict::TakeOver | Verdict::BeginAnew))
+            .filter(|group| group.verdict.takes_over())
     }
 
     /// Returns whether another survivor will take over one of this vault's groups. This vault must
@@ -406,18 +445,26 @@ impl Recovery {
             source,
         })?;
         for group in self.taken_over() {
-            let command = self
+            let loss = self.losses.get(&group.group).map(|loss| {
+                // A shard does not remember this command's key.
+                let body = CommandBody::RecordLoss { from: loss.from };
+                new_origin::operator_command(Digest::default(), body)
+            });
+            let ending = self
                 .continuations
                 .iter()
                 .find(|(id, _)| *id == group.group)
-                .map(|(_, continuation)| new_origin::command(continuation))
-                .transpose()
+                .map(|(_, continuation)| new_origin::command(continuation));
+            let commands = loss
+                .into_iter()
+                .chain(ending)
+                .collect::<Result<Vec<_>, _>>()
                 .map_err(|error| OfflineError::Storage {
                     group: group.group,
                     reason: error.to_string(),
                 })?;
             if let Some(kind) = self.kinds.get(&group.group) {
-                self.node.take_over(group.group, kind, command)?;
+                self.node.take_over(group.group, kind, commands)?;
             }
         }
         self.node.close();

@@ -9,6 +9,7 @@
 //! A group resumes from its snapshot, and nothing is merged. Writes acknowledged after the snapshot
 //! are lost, so an audit log must not come back below its last cosigned size. If no better snapshot
 //! exists, the log ends there and continues under a new origin, once both committees have agreed.
+//! Every restored shard remembers the loss, so that answers about that time can mention it.
 
 use std::path::{Path, PathBuf};
 
@@ -17,12 +18,16 @@ use bailiwick_envelope::continuation::{Continuation, TreeHead};
 use bailiwick_service::config::VaultConfig;
 use bailiwick_service::data_lock::{DataLock, DataLockError};
 use bailiwick_service::files;
+use bailiwick_shard::audit::ShardAudit;
 use bailiwick_shard::directory::{self, ClusterView, RelocateError, relocate};
-use bailiwick_shard::query;
+use bailiwick_shard::{query, record_loss};
 use bailiwick_types::store::StoreError;
-use bailiwick_types::{ClusterId, Digest, GroupId, Jurisdiction, Name, NodeId, Region, VaultNode};
+use bailiwick_types::{
+    ClusterId, Digest, GroupId, Jurisdiction, Name, NodeId, Region, Timestamp, VaultNode,
+};
 
 use super::checkpoint::{KnownCheckpoints, LogFault};
+use super::header::SnapshotHeader;
 use super::new_origin;
 use super::verify::{VerifiedSnapshot, VerifyError, verify};
 
@@ -44,6 +49,8 @@ pub struct RestoreOptions {
     /// The jurisdictions whose logs have lost cosigned leaves, and are to continue under a new
     /// origin.
     pub new_origins: Vec<Jurisdiction>,
+    /// The jurisdictions that stayed frozen from before their snapshots on, and so lost nothing.
+    pub stayed_frozen: Vec<Jurisdiction>,
 }
 
 /// The reason why a restore failed. The data folder is unchanged unless the error says otherwise.
@@ -107,6 +114,14 @@ pub enum RestoreError {
     /// A new origin was requested for a log that has all its cosigned leaves.
     #[error("{0}: its log is complete, so it keeps its origin")]
     Whole(String),
+    /// The operator says that a jurisdiction stayed frozen, but the files do not support that.
+    #[error("{subject} may have lost records, because {reason}")]
+    NotFrozen {
+        /// The group.
+        subject: String,
+        /// The evidence that is missing.
+        reason: &'static str,
+    },
     /// All vaults were lost, and either the list of new vaults or the directory's snapshot was not
     /// supplied.
     #[error(
@@ -175,6 +190,9 @@ pub struct PlannedGroup {
     /// The continuation of the group's audit log under a new origin, if the log has lost cosigned
     /// leaves.
     pub continuation: Option<Continuation>,
+    /// The time after which the shard's writes may be lost. It is `None` for the directory, and for
+    /// a shard that stayed frozen.
+    pub lost_from: Option<Timestamp>,
 }
 
 /// A planned restore. The data folder stays locked until this is dropped.
@@ -378,8 +396,16 @@ impl RestorePlan {
             self.elsewhere.push((subject, known.voters.clone()));
             return Ok(());
         }
+        let continuation = check_log(&snapshot, options)?;
+        let lost_from = if options.stayed_frozen.contains(&shard.jurisdiction) {
+            check_stayed_frozen(&snapshot, options)?;
+            None
+        } else {
+            Some(covered_until(header))
+        };
         self.groups.push(PlannedGroup {
-            continuation: check_log(&snapshot, options)?,
+            continuation,
+            lost_from,
             voters: known.voters.clone(),
             learners: Vec::new(),
             snapshot,
@@ -393,6 +419,7 @@ impl RestorePlan {
             voters: view.directory_voters.clone(),
             learners: view.directory_learners(),
             continuation: None,
+            lost_from: None,
         });
     }
 
@@ -472,6 +499,9 @@ fn restore_one(
     let voters = &planned.voters;
     let learners = &planned.learners;
     node.restore(header.group, &snapshot, voters, learners, |rows| {
+        if let Some(from) = planned.lost_from {
+            record_loss(rows, from)?;
+        }
         if let Some(continuation) = &planned.continuation {
             return new_origin::end(rows, continuation);
         }
@@ -494,6 +524,43 @@ fn restore_one(
         return Ok(());
     }
     Err(RestoreError::CameOutOther(header.subject()))
+}
+
+/// Returns a time up to which a snapshot has every write. The time at which it was taken is not
+/// enough, because a vault notes that after writing the file, and may have lagged behind its leader.
+/// The log time is the later of the two only if it has jumped ahead.
+fn covered_until(header: &SnapshotHeader) -> Timestamp {
+    Timestamp::parse_rfc3339(&header.taken_at)
+        .map_or(header.log_time, |taken_at| taken_at.min(header.log_time))
+}
+
+/// Checks the evidence that a shard stored nothing after its snapshot. Lifting a freeze adds a leaf
+/// to the audit log, and [`check_log`] has compared that log with the operator's checkpoint.
+fn check_stayed_frozen(
+    snapshot: &VerifiedSnapshot,
+    options: &RestoreOptions,
+) -> Result<(), RestoreError> {
+    let header = &snapshot.header;
+    let mut audit = ShardAudit::new(0);
+    let rows = snapshot.file.snapshot().map_err(VerifyError::from)?;
+    rows.for_each_row(|table, key, value| {
+        audit
+            .take(table, key, value)
+            .map_err(|error| StoreError(error.to_string()))
+    })
+    .map_err(VerifyError::from)?;
+    let cosigned = (snapshot.origin.as_ref()).and_then(|origin| options.checkpoints.of(origin));
+    let reason = if !audit.finish().is_ok_and(|facts| facts.is_frozen) {
+        "it was not frozen when its snapshot was taken"
+    } else if !header.linearizable {
+        "no quorum confirmed that its snapshot was up to date"
+    } else if header.partition == 0 && cosigned.is_none_or(|it| it.size != header.leaves) {
+        "no checkpoint shows that its audit log ends with the snapshot"
+    } else {
+        return Ok(());
+    };
+    let subject = header.subject();
+    Err(RestoreError::NotFrozen { subject, reason })
 }
 
 /// Checks that both the directory and the snapshot's header allow this vault's region. Widening the

@@ -15,7 +15,7 @@ use bailiwick_vault::backup::recover::NodeReport;
 use bailiwick_vault::backup::{RecoverError, Recovery, RecoveryOptions, Verdict, plan_recovery};
 use clap::Args;
 
-use super::snapshot::restore::{LogOptions, NewOrigin};
+use super::snapshot::restore::{LogOptions, NewOrigin, describe_loss};
 
 /// `bailiwick operator recover`.
 #[derive(Debug, Args)]
@@ -92,6 +92,7 @@ fn recover(
         .collect();
     if arguments.dry_run {
         print(&plan.report, output);
+        print_losses(&plan);
         print_new_origins(&told);
         output.say("Dry run: nothing was changed.");
         return Ok(());
@@ -101,6 +102,7 @@ fn recover(
         note(&text(&plan.report));
         note(CONSEQUENCES);
     }
+    print_losses(&plan);
     let question = "Recover on this node?";
     let remedy = "run it again when you are sure";
     ensure_yes(arguments.yes, question, WHAT, remedy)?;
@@ -160,6 +162,18 @@ fn check(plan: &Recovery) -> Result<(), Failure> {
         ));
     }
     Ok(())
+}
+
+/// Prints the loss that each recovered shard will remember.
+fn print_losses(plan: &Recovery) {
+    for loss in plan.losses.values() {
+        note(&format!("{}: {}", loss.shard, describe_loss(loss.from)));
+    }
+    if plan.losses.values().any(|loss| loss.needs_upgrade) {
+        note(
+            "an earlier release does not remember a loss: upgrade every node before you add voters",
+        );
+    }
 }
 
 /// Prints, for each audit log that continues under a new origin, which data is lost and how

@@ -16,7 +16,7 @@ use bailiwick_api::console::CaseFile;
 use bailiwick_api::desk::OfRequest;
 use bailiwick_casework::lookup::CaseReply;
 
-use super::desk::lookup::describe_account;
+use super::desk::lookup::{describe_account, describe_loss};
 use super::{Shell, page};
 use crate::page_error::PageError;
 use crate::visit::{CasePath, Fields, Visit};
@@ -67,6 +67,7 @@ pub(crate) async fn show(visit: Visit, CasePath(of): CasePath) -> Result<Respons
         file,
         records,
         matches,
+        may_be_lost,
     } = visit.read(&of).await?;
     let events = timeline(&visit, &of, &file).await;
     let mut shown = case_page(&visit, &of, &file, events, None);
@@ -83,12 +84,15 @@ pub(crate) async fn show(visit: Visit, CasePath(of): CasePath) -> Result<Respons
         .sections
         .iter_mut()
         .find(|section| section.id == "whom");
-    if let Some(section) = people.filter(|_| !records.is_empty()) {
+    let loss = may_be_lost.then(|| describe_loss(visit.language, &[of.jurisdiction]));
+    if let Some(section) = people.filter(|_| may_be_lost || !records.is_empty()) {
         section.facts.push(facts::Fact {
             name: visit.say(words::desk::FOUND),
             values: records
                 .iter()
-                .map(|account| describe_account(visit.language, account).into())
+                .map(|account| describe_account(visit.language, account))
+                .chain(loss)
+                .map(Into::into)
                 .collect(),
         });
     }

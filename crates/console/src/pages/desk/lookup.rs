@@ -95,6 +95,10 @@ impl Lookup {
                 lines.push(fill_in(language, arrival::NEEDS_SEARCH, target, &[]));
             }
         }
+        let lost: Vec<Jurisdiction> = (self.replies.iter())
+            .filter_map(|(jurisdiction, reply)| reply.may_be_lost.then_some(*jurisdiction))
+            .collect();
+        lines.extend((!lost.is_empty()).then(|| describe_loss(language, &lost)));
         lines
     }
 
@@ -145,6 +149,11 @@ pub(in crate::pages) fn describe_account(language: Language, records: &AccountRe
             &records.unknown,
         )
     }
+}
+
+/// Says that records may have been lost in `places`.
+pub(in crate::pages) fn describe_loss(language: Language, places: &[Jurisdiction]) -> String {
+    fill_in(language, desk::MAY_BE_LOST, "", places)
 }
 
 async fn look(
@@ -200,6 +209,22 @@ mod tests {
                 lookup.account_line(Language::English, "ada"),
                 "ada may have records in DE, where it could not be checked."
             );
+        }
+    }
+
+    #[test]
+    fn a_lookup_names_the_jurisdictions_that_may_have_lost_records() {
+        for may_be_lost in [false, true] {
+            let reply = serde_json::json!({
+                "found": [], "empty": ["DE"], "unknown": [], "may_be_lost": may_be_lost,
+            });
+            let reply = serde_json::from_value(reply).expect("a reply");
+            let lookup = Lookup {
+                replies: vec![("DE".parse().expect("a state"), reply)],
+            };
+            let lines = lookup.lines(Language::English, &["ada".to_owned()], false);
+            let text = lines.join(" ");
+            assert_eq!(text.contains("lost in DE"), may_be_lost, "{text}");
         }
     }
 }

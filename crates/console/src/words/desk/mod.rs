@@ -213,6 +213,12 @@ pub(crate) const SEARCH_HINT: Text = [
     "L'injonction désigne quelqu'un par un numéro de téléphone ou une adresse IP. Les deux comités décident si vous pouvez rechercher de qui il s'agit. La page de la demande vous ramène ensuite à l'injonction.",
     "Die Anordnung nennt jemanden mit einer Telefonnummer oder IP-Adresse. Beide Ausschüsse entscheiden, ob Sie feststellen dürfen, wem sie gehört. Danach führt Sie die Seite des Ersuchens weiter zur Anordnung.",
 ];
+/// The warning that a restore or a recovery may have lost records that concern an order.
+pub(crate) const MAY_BE_LOST: Text = [
+    "After a system failure, such records may have been lost in {places}. An account that seems to have none may have had some, and a phone number may have passed to another account. The answer to the authority says so.",
+    "Après une défaillance du système, de telles données ont pu être perdues ({places}). Un compte qui semble ne pas en avoir en avait peut-être, et un numéro de téléphone a pu passer à un autre compte. La réponse à l'autorité le précise.",
+    "Nach einem Systemausfall können solche Datensätze in {places} verloren gegangen sein. Ein Konto, das keine zu haben scheint, hatte vielleicht welche, und eine Telefonnummer kann auf ein anderes Konto übergegangen sein. Die Antwort an die Behörde weist darauf hin.",
+];
 /// The notice that a search found no subject, which is followed by a command.
 pub(crate) const NOBODY_FOUND: Text = [
     "The search has found nobody. This command writes the letter to the authority, and names any records that could not be searched:",

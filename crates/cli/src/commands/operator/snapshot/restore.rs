@@ -34,6 +34,10 @@ pub struct RestoreArguments {
     /// How far each log must go.
     #[command(flatten)]
     pub logs: LogOptions,
+    /// A jurisdiction that was frozen before its snapshots and never unfrozen, so that no loss is
+    /// recorded; may be repeated. Needs its newest --checkpoint, and must be given on every node.
+    #[arg(long, value_name = "CODE")]
+    pub stayed_frozen: Vec<Jurisdiction>,
     /// Verify the files, show what would happen, and change nothing.
     #[arg(long)]
     pub dry_run: bool,
@@ -131,6 +135,15 @@ struct RestoredGroup {
     records: u64,
     leaves: u64,
     voters: Vec<NodeId>,
+    /// The time after which the group's writes may be lost.
+    lost_from: Option<String>,
+}
+
+/// Describes the loss that a restored or recovered group will remember.
+pub(in crate::commands::operator) fn describe_loss(from: impl std::fmt::Display) -> String {
+    format!(
+        "records stored from {from} until the group works again may be lost, and answers will say so"
+    )
 }
 
 pub(super) fn run(arguments: &RestoreArguments, output: Output) -> Result<(), Failure> {
@@ -181,6 +194,7 @@ fn restore_options(arguments: &RestoreArguments, what: &str) -> Result<RestoreOp
         checkpoints: arguments.logs.read_checkpoints(what)?,
         without_checkpoint: arguments.logs.without_checkpoint,
         new_origins: arguments.logs.new_origins.clone(),
+        stayed_frozen: arguments.stayed_frozen.clone(),
     })
 }
 
@@ -193,6 +207,7 @@ fn report_of(config: &VaultConfig, plan: &RestorePlan) -> RestoreReport {
             records: header.records,
             leaves: header.leaves,
             voters: planned.voters.clone(),
+            lost_from: planned.lost_from.map(|from| from.to_string()),
         }
     };
     RestoreReport {
@@ -227,6 +242,9 @@ fn plan_text(report: &RestoreReport) -> String {
             group.taken_at,
             voters.join(", ")
         ));
+        if let Some(from) = &group.lost_from {
+            text.push_str(&format!("    {}\n", describe_loss(from)));
+        }
     }
     for subject in &report.elsewhere {
         text.push_str(&format!(
@@ -268,6 +286,9 @@ fn restore_failure(what: &str, error: &RestoreError) -> Failure {
             }
         },
         RestoreError::Whole(_) => "leave --new-origin out",
+        RestoreError::NotFrozen { .. } => {
+            "give the newest files and --checkpoint, or leave --stayed-frozen out on every node"
+        }
         RestoreError::Incomplete(_) => "give the directory's file and --nodes",
         RestoreError::DirectoryHere => {
             "leave --nodes and the directory's file out, or empty the folder"

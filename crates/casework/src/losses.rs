@@ -1,0 +1,254 @@
+//! Finds the losses that can affect a request, a letter or a lookup.
+//!
+//! The result depends on what was asked and when, and never on the records. Mentioning a loss
+//! therefore does not reveal whether records exist.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use bailiwick_answer::cover::Period;
+use bailiwick_answer::reply::is_unsearchable;
+use bailiwick_api::request::{RequestState, RequestView};
+use bailiwick_client::{CallFailure, Cluster, SendError, calls, partitions};
+use bailiwick_envelope::loss::Loss;
+use bailiwick_envelope::partition::partition_of;
+use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
+use bailiwick_types::account::number_or_address;
+use bailiwick_types::{Category, Jurisdiction, ShardId, SubjectPseudonym, Timestamp};
+use futures::future::{join_all, try_join_all};
+
+use crate::correspondence::OrderSaid;
+
+/// How long a caller that can go on without the losses waits for them.
+pub const READ_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The stored events on which a result depends.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Inquiry {
+    /// The date of the earliest such event. A phone number lasts until it ends, so an event of any
+    /// date can decide who has it.
+    earliest: Timestamp,
+    /// When the result was fixed.
+    asked_at: Timestamp,
+    /// The subjects whose partitions have the events, or `None` if any partition may have them.
+    subjects: Option<Vec<SubjectPseudonym>>,
+}
+
+impl Inquiry {
+    /// Describes a lookup that is made now. The subjects in `lines` are ignored.
+    pub fn of_lookup(lines: &[ScopeLine]) -> Self {
+        let earliest = |line: &ScopeLine| {
+            if line.categories.contains(&Category::Phone) {
+                Timestamp(0)
+            } else {
+                line.from.start()
+            }
+        };
+        Self::since(lines.iter().map(earliest).min().unwrap_or_default())
+    }
+
+    /// Describes a statement about an order that no request has answered.
+    pub fn of_order(order: &OrderSaid) -> Self {
+        let scope = order.scope.as_ref();
+        let logins = scope.filter(|scope| !scope.kinds.contains(&Category::Phone));
+        Self::since(logins.map_or(Timestamp(0), |scope| scope.from.minute().start()))
+            .with_targets(&order.targets, scope.map(|scope| scope.from))
+    }
+
+    /// Describes the selection of a request that was entered at `logged_at`.
+    pub fn of_request(request: &DisclosureRequest, logged_at: Timestamp) -> Self {
+        let subjects = request.scope.iter().map(|line| line.subject);
+        Self {
+            asked_at: logged_at,
+            subjects: (request.purpose != Purpose::Search).then(|| subjects.collect()),
+            ..Self::of_lookup(&request.scope)
+        }
+    }
+
+    fn since(earliest: Timestamp) -> Self {
+        Self {
+            earliest,
+            asked_at: bailiwick_client::now(),
+            subjects: None,
+        }
+    }
+
+    /// Adds the searches for the phone numbers and IP addresses among an order's `targets`. The
+    /// order's period starts at `ordered_from`, if that is known.
+    #[must_use]
+    pub fn with_targets(self, targets: &[String], ordered_from: Option<Timestamp>) -> Self {
+        targets
+            .iter()
+            .filter_map(|target| number_or_address(target))
+            .fold(self, |inquiry, (kind, _)| {
+                let from = ordered_from.filter(|_| kind == Category::Ip);
+                inquiry.with_search(from.unwrap_or_default())
+            })
+    }
+
+    /// Adds a search among the events that are dated `from` or later.
+    #[must_use]
+    pub(crate) fn with_search(self, from: Timestamp) -> Self {
+        Self {
+            earliest: self.earliest.min(from.minute().start()),
+            subjects: None,
+            ..self
+        }
+    }
+
+    /// Returns the times of storage whose data a jurisdiction may have lost, as far as they can
+    /// affect the result.
+    ///
+    /// # Errors
+    /// [`CallFailure`] when a partition does not answer.
+    pub async fn losses(
+        &self,
+        cluster: &Cluster,
+        jurisdiction: Jurisdiction,
+    ) -> Result<Vec<Period>, CallFailure> {
+        let count = partitions::count(cluster, jurisdiction).await?;
+        let asked: BTreeSet<u16> = match &self.subjects {
+            Some(subjects) => subjects.iter().map(|it| partition_of(it, count)).collect(),
+            None => (0..count).collect(),
+        };
+        let mut reads = Vec::new();
+        for partition in asked {
+            let shard = ShardId {
+                jurisdiction,
+                partition,
+            };
+            reads.push(read(cluster, shard));
+        }
+        let losses = try_join_all(reads).await?.concat();
+        Ok(self.select(&losses, bailiwick_client::now()))
+    }
+
+    /// Like [`Self::losses`], for those of `places` that the cluster has. A letter that must not
+    /// reveal where the records are uses this.
+    ///
+    /// # Errors
+    /// [`CallFailure`] when a partition does not answer.
+    pub async fn losses_anywhere(
+        &self,
+        cluster: &Cluster,
+        places: &[Jurisdiction],
+    ) -> Result<Vec<Period>, CallFailure> {
+        let mut losses = Vec::new();
+        for jurisdiction in cluster.describe().await?.jurisdictions() {
+            if places.contains(&jurisdiction) {
+                losses.extend(self.losses(cluster, jurisdiction).await?);
+            }
+        }
+        Ok(losses)
+    }
+
+    /// Returns whether a jurisdiction has a loss that can affect the result, or does not say in
+    /// time that it has none.
+    pub async fn is_doubtful(&self, cluster: &Cluster, jurisdiction: Jurisdiction) -> bool {
+        let losses = tokio::time::timeout(READ_TIMEOUT, self.losses(cluster, jurisdiction)).await;
+        !matches!(losses, Ok(Ok(losses)) if losses.is_empty())
+    }
+
+    /// Returns those of `places` for which [`Self::is_doubtful`] holds.
+    pub async fn doubtful_places(
+        &self,
+        cluster: &Cluster,
+        places: Vec<Jurisdiction>,
+    ) -> Vec<Jurisdiction> {
+        let mut checks = Vec::new();
+        for place in &places {
+            checks.push(self.is_doubtful(cluster, *place));
+        }
+        let doubts = join_all(checks).await;
+        (places.into_iter().zip(doubts))
+            .filter_map(|(place, is_doubtful)| is_doubtful.then_some(place))
+            .collect()
+    }
+
+    /// Returns the losses that affect the result, each widened to whole minutes.
+    fn select(&self, losses: &[Loss], now: Timestamp) -> Vec<Period> {
+        let periods: BTreeSet<Period> = losses
+            .iter()
+            .filter(|loss| loss.affects(self.earliest, self.asked_at))
+            .map(|loss| Period {
+                from: loss.from.minute().start(),
+                to: loss.until.unwrap_or(now).max(loss.from).minute().end(),
+            })
+            .collect();
+        periods.into_iter().collect()
+    }
+}
+
+/// Reads a group's losses. A vault of an earlier release has recorded none.
+///
+/// # Errors
+/// [`CallFailure`] when the group does not answer.
+pub async fn read(cluster: &Cluster, shard: ShardId) -> Result<Vec<Loss>, CallFailure> {
+    match cluster.send(shard, calls::READ_LOSSES, &shard).await {
+        Err(SendError::TooOld(_)) => Ok(Vec::new()),
+        reply => Ok(reply?),
+    }
+}
+
+/// Returns whether a request has a result: its records, or the finding that there are none.
+pub fn has_result(view: &RequestView) -> bool {
+    view.state == RequestState::NoData || view.state.is_disclosed() || is_unsearchable(view)
+}
+
+/// Returns the losses that can affect a request's result. A request without a result has none.
+///
+/// # Errors
+/// [`CallFailure`] when the vaults do not answer.
+pub async fn of_result(cluster: &Cluster, view: &RequestView) -> Result<Vec<Period>, CallFailure> {
+    if !has_result(view) {
+        return Ok(Vec::new());
+    }
+    Inquiry::of_request(&view.request, view.logged_at)
+        .losses(cluster, view.request.jurisdiction)
+        .await
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_testkit::views::view_about;
+    use bailiwick_types::Minute;
+
+    use super::*;
+
+    fn at(minute: u32) -> Timestamp {
+        Minute(minute).start()
+    }
+
+    /// The loss lasts from minute 100 to minute 200.
+    #[test]
+    fn a_loss_affects_earlier_logins_and_every_later_phone_number() {
+        use Category::{Ip, Phone};
+        let half = Duration::from_secs(30);
+        let losses = [Loss::new(at(100).plus(half), Some(at(199).plus(half)))];
+        let period = Period {
+            from: at(100),
+            to: at(200),
+        };
+        for (kind, from, logged_at, target, ordered_from, is_affected) in [
+            (Ip, 150, 900, "ada", 150, true),
+            (Ip, 10, 900, "ada", 10, true),
+            (Ip, 300, 900, "ada", 10, false),
+            (Phone, 300, 900, "ada", 300, true),
+            (Phone, 10, 50, "ada", 10, false),
+            // The search that led to the account may have been wrong.
+            (Ip, 300, 900, "+491713920077", 300, true),
+            (Ip, 300, 900, "192.0.2.1", 150, true),
+            (Ip, 300, 900, "192.0.2.1", 300, false),
+        ] {
+            let mut request = view_about(&[SubjectPseudonym([1; 16])]).request;
+            let line = &mut request.scope[0];
+            (line.categories, line.from, line.to) = (vec![kind], Minute(from), Minute(from + 5));
+            let inquiry = Inquiry::of_request(&request, at(logged_at))
+                .with_targets(&[target.to_owned()], Some(at(ordered_from)));
+            let expected = Vec::from_iter(is_affected.then_some(period));
+            assert_eq!(inquiry.select(&losses, at(999)), expected, "{inquiry:?}");
+            // A search can find people in any partition.
+            assert_eq!(inquiry.subjects.is_some(), target == "ada");
+        }
+    }
+}
