@@ -424,6 +424,8 @@ operations! {
     DeclareTheft = 0x0260, "declare-theft", OPERATORS => Vault;
     /// Read which backends and edges have been declared stolen.
     ReadThefts = 0x0261, "read-thefts", &[Edge, Intake, ApproverWorkflow, ApproverLegalReview, Reviewer, Recipient, Operator, Auditor] => Vault;
+    /// Read the times for which a restore or a recovery may have lost a group's writes.
+    ReadLosses = 0x0268, "read-losses", &[Intake, ApproverWorkflow, ApproverLegalReview, Reviewer, Recipient, Operator, Auditor] => Vault;
 }
 
 impl Procedure {
