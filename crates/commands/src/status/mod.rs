@@ -3,6 +3,7 @@
 //! if there is any problem that needs an operator.
 
 mod faults;
+mod losses;
 mod margins;
 mod services;
 mod thefts;
@@ -167,6 +168,8 @@ struct Document {
     without_root: Vec<Jurisdiction>,
     #[serde(flatten)]
     thefts: TheftReport,
+    #[serde(flatten)]
+    losses: losses::LossReport,
     /// All problems that need an operator, one line each.
     problems: Vec<String>,
     /// The jurisdictions that lack a working group.
@@ -426,6 +429,7 @@ async fn read_status(
         unreported,
         without_root: Vec::new(),
         thefts: TheftReport::default(),
+        losses: losses::LossReport::default(),
         problems: Vec::new(),
         at_risk: at_risk(&description, &nodes, only),
         can_lose: spare_vaults(&nodes, &faulty_replicas),
@@ -447,18 +451,20 @@ async fn read_status(
         .map(|row| row.jurisdiction)
         .filter(|jurisdiction| !document.stopped.contains(jurisdiction))
         .collect();
-    let shards = description
+    let shards: Vec<ShardId> = description
         .groups
         .iter()
         .filter_map(|group| group.shard)
         .filter(|shard| only.is_none_or(|jurisdiction| shard.jurisdiction == jurisdiction))
         .collect();
-    let (without_root, thefts) = tokio::join!(
+    let (without_root, losses, thefts) = tokio::join!(
         jurisdictions_without_root(cluster, working),
+        losses::LossReport::read(cluster, shards.clone(), &document.stopped),
         TheftReport::read(cluster, shards, &document.stopped)
     );
     document.without_root = without_root;
     document.thefts = thefts;
+    document.losses = losses;
     Ok((document, nodes.len()))
 }
 
@@ -539,7 +545,7 @@ fn print(document: &Document, up: usize, output: Output) {
              erase on its own word. To fix this, run `bailiwick operator signers {jurisdiction}`."
         ));
     }
-    for line in document.thefts.lines() {
+    for line in [document.thefts.lines(), document.losses.lines()].concat() {
         output.say(&line);
     }
     // Lines about vaults are never wrapped, because scripts search them.
