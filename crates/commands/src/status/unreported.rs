@@ -251,6 +251,7 @@ mod tests {
             unreported,
             without_root: Vec::new(),
             thefts: Default::default(),
+            losses: Default::default(),
             problems: Vec::new(),
             stopped: BTreeSet::new(),
         };
