@@ -105,6 +105,7 @@ impl Joiner {
             },
             seeds,
             raft: RaftSection::default(),
+            backup: None,
             snapshots: None,
             public: None,
             witnesses: Vec::new(),

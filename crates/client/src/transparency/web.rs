@@ -1,6 +1,6 @@
-//! A small HTTP client for servers outside the cluster. It fetches files and answers that carry
-//! their own signatures, so the server need not be trusted. `https` is verified against this
-//! machine's certificate authorities.
+//! A small HTTP client for servers outside the cluster. It exchanges files and answers that carry
+//! their own signatures or encryption, so the server need not be trusted. `https` is verified against
+//! this machine's certificate authorities.
 //!
 //! Connections within the cluster authenticate both sides, and are in `cluster` and `edge_http`.
 
@@ -12,7 +12,7 @@ use std::time::Duration;
 use bailiwick_transport::http::{HttpConnection, read_body};
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use hyper::header::{ACCEPT_ENCODING, CONTENT_ENCODING, HOST};
+use hyper::header::{ACCEPT_ENCODING, CONTENT_ENCODING, HOST, IF_NONE_MATCH};
 use hyper::http::HeaderValue;
 use hyper::{Method, Request};
 use rustls::pki_types::CertificateDer;
@@ -54,6 +54,8 @@ pub enum WebError {
 /// reuse.
 pub struct Web {
     address: String,
+    /// The `Host` header, which has a port only if the URL has one.
+    host: String,
     prefix: String,
     tls: Option<TlsConnector>,
     idle: Mutex<Vec<HttpConnection>>,
@@ -88,6 +90,7 @@ impl Web {
         let path = path.trim_end_matches('/');
         Ok(Self {
             address,
+            host: place.to_owned(),
             prefix: if path.is_empty() {
                 String::new()
             } else {
@@ -121,6 +124,20 @@ impl Web {
         most: usize,
     ) -> BoxFuture<'a, Result<(u16, Bytes), WebError>> {
         self.ask(Method::POST, path, body, most)
+    }
+
+    /// Sends a `PUT` that must not replace anything (`If-None-Match: *`), and returns the status and
+    /// the body, which may have at most `most` bytes.
+    ///
+    /// # Errors
+    /// [`WebError::Unreachable`].
+    pub fn create<'a>(
+        &'a self,
+        path: &'a str,
+        body: Bytes,
+        most: usize,
+    ) -> BoxFuture<'a, Result<(u16, Bytes), WebError>> {
+        self.ask(Method::PUT, path, body, most)
     }
 
     fn ask<'a>(
@@ -162,13 +179,17 @@ impl Web {
         body: Bytes,
         most: usize,
     ) -> Result<(u16, Bytes), WebError> {
-        let request = Request::builder()
+        let mut request = Request::builder()
             .method(method)
             .uri(format!("{}/{path}", self.prefix))
-            .header(HOST, &self.address)
+            .header(HOST, &self.host)
             .header(ACCEPT_ENCODING, "gzip, identity")
             .body(body)
             .map_err(|error| self.request_error(&error))?;
+        if method == Method::PUT {
+            let any = HeaderValue::from_static("*");
+            request.headers_mut().insert(IF_NONE_MATCH, any);
+        }
         let answered = async {
             sender
                 .ready()

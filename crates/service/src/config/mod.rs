@@ -5,6 +5,7 @@
 //!
 //! Relative paths are relative to the configuration file. A test parses every sample in `config/`.
 
+mod backup;
 pub mod vault;
 
 use std::path::{Path, PathBuf};
@@ -15,6 +16,7 @@ use serde::{Deserialize, Serialize};
 pub use bailiwick_client::normalise::Unserved;
 
 pub use crate::http::local::ConsoleSection;
+pub use backup::{BackupSection, BucketSection};
 pub use vault::{
     PublicSection, RaftSection, Seed, SnapshotsSection, VaultConfig, WitnessSection,
     default_cache_mib,

@@ -8,7 +8,7 @@ use bailiwick_transport::TlsFiles;
 use bailiwick_types::{Name, NodeId, Region, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use crate::config::{ConfigError, LogSection, parse, refuse};
+use crate::config::{BackupSection, ConfigError, LogSection, parse, refuse};
 
 /// The most records a group may hold. At about 250 bytes each, its snapshot is half of the 1 TiB that a node accepts.
 const MAX_GROUP_RECORDS: u64 = 2_000_000_000;
@@ -50,6 +50,9 @@ pub struct VaultConfig {
     /// Raft's timings.
     #[serde(default)]
     pub raft: RaftSection,
+    /// Continuous, encrypted backups. Without this section, none are made.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub backup: Option<BackupSection>,
     /// Scheduled snapshots. Without this section, none are made.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub snapshots: Option<SnapshotsSection>,
@@ -88,6 +91,10 @@ impl VaultConfig {
                 "must be at most {MAX_GROUP_RECORDS}: a larger group could not replace a lost replica"
             );
             return Err(refuse(path, "max_group_records", &reason));
+        }
+        if let Some(backup) = &mut config.backup {
+            backup.check(path)?;
+            backup.rebase(&base);
         }
         if let Some(snapshots) = &mut config.snapshots {
             snapshots.folder = base.join(&snapshots.folder);

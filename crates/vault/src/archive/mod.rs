@@ -1,0 +1,3 @@
+//! The continuous backup of a vault's groups.
+
+pub mod target;

@@ -1,0 +1,118 @@
+//! The place where backups are kept: a folder, or an S3-compatible bucket. It stores whole objects
+//! by name, and knows nothing of their content.
+
+mod bucket;
+mod folder;
+
+use anyhow::{Context, bail, ensure};
+use bailiwick_service::config::BackupSection;
+use bytes::Bytes;
+
+use bucket::Bucket;
+use folder::Folder;
+
+/// The size of the largest object: 16 MiB of content, and room for its header. It bounds the memory
+/// of every call.
+const OBJECT_BYTES: usize = 17 << 20;
+
+/// A folder or bucket. Every call has a deadline, and none blocks the runtime.
+pub struct Target(Storage);
+
+enum Storage {
+    Folder(Folder),
+    Bucket(Box<Bucket>),
+}
+
+impl Target {
+    /// Prepares a target without contacting it.
+    ///
+    /// # Errors
+    /// Fails if the section names no target, or a bucket's endpoint cannot be used.
+    pub fn open(section: &BackupSection) -> anyhow::Result<Self> {
+        Ok(Self(match (&section.folder, &section.bucket) {
+            (Some(root), None) => Storage::Folder(Folder::new(root.clone())),
+            (None, Some(bucket)) => Storage::Bucket(Box::new(
+                Bucket::new(bucket).context("cannot use backup.bucket.endpoint")?,
+            )),
+            _ => bail!("a backup needs either a folder or a bucket"),
+        }))
+    }
+
+    /// Creates an object atomically and durably. If the name exists, its object stays as it is and
+    /// the call succeeds, so that an upload with an unknown outcome can be repeated.
+    ///
+    /// # Errors
+    /// Fails if the object is too large, or the target refuses it or does not answer.
+    pub async fn put(&self, name: &str, bytes: Bytes) -> anyhow::Result<()> {
+        check_name(name)?;
+        ensure!(bytes.len() <= OBJECT_BYTES, "{name} is too large");
+        match &self.0 {
+            Storage::Folder(folder) => folder.put(name, bytes).await,
+            Storage::Bucket(bucket) => bucket.put(name, bytes).await,
+        }
+        .with_context(|| format!("cannot write to {self}"))
+    }
+
+    /// Reads an object. Returns `None` only if the target says that it has no such object.
+    ///
+    /// # Errors
+    /// Fails if the object is too large, or the target refuses or does not answer.
+    pub async fn get(&self, name: &str) -> anyhow::Result<Option<Bytes>> {
+        check_name(name)?;
+        match &self.0 {
+            Storage::Folder(folder) => folder.get(name).await,
+            Storage::Bucket(bucket) => bucket.get(name).await,
+        }
+        .with_context(|| format!("cannot read {name} from {self}"))
+    }
+
+    /// Returns the sorted names of all objects below `prefix`, which is empty or ends in a slash. A
+    /// folder also lists the temporary files that a crash has left, as `<name>.<suffix>`.
+    ///
+    /// # Errors
+    /// Fails if the target refuses or does not answer.
+    pub async fn list(&self, prefix: &str) -> anyhow::Result<Vec<String>> {
+        if !prefix.is_empty() {
+            check_name(prefix.strip_suffix('/').unwrap_or_default())?;
+        }
+        let mut names = match &self.0 {
+            Storage::Folder(folder) => folder.list(prefix).await,
+            Storage::Bucket(bucket) => bucket.list(prefix).await,
+        }
+        .with_context(|| format!("cannot list {self}"))?;
+        names.sort_unstable();
+        names.dedup();
+        Ok(names)
+    }
+
+    /// Deletes an object from a folder, if it exists.
+    ///
+    /// # Errors
+    /// Fails if the file cannot be deleted, and always for a bucket.
+    pub async fn delete(&self, name: &str) -> anyhow::Result<()> {
+        check_name(name)?;
+        let Storage::Folder(folder) = &self.0 else {
+            bail!("only its lifecycle rule deletes objects from {self}");
+        };
+        (folder.delete(name).await).with_context(|| format!("cannot delete {name} from {self}"))
+    }
+}
+
+impl std::fmt::Display for Target {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match &self.0 {
+            Storage::Folder(folder) => write!(formatter, "the folder {}", folder.root().display()),
+            Storage::Bucket(bucket) => write!(formatter, "the bucket {}", bucket.address()),
+        }
+    }
+}
+
+/// Checks that a name cannot lead out of the folder or bucket.
+fn check_name(name: &str) -> anyhow::Result<()> {
+    let is_inside = name.split('/').all(|part| !matches!(part, "" | "." | ".."));
+    ensure!(is_inside, "invalid object name {name:?}");
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests;
