@@ -25,6 +25,7 @@
 //! ```
 
 mod access;
+pub mod archive;
 pub mod backup;
 pub mod calls;
 mod cluster;
