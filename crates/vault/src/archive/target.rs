@@ -1,7 +1,9 @@
 //! The place where backups are kept: a folder, or an S3-compatible bucket. It stores whole objects
 //! by name, and knows nothing of their content.
 
+#[path = "target_bucket.rs"]
 mod bucket;
+#[path = "target_folder.rs"]
 mod folder;
 
 use anyhow::{Context, bail, ensure};
@@ -53,10 +55,11 @@ impl Target {
         .with_context(|| format!("cannot write to {self}"))
     }
 
-    /// Reads an object. Returns `None` only if the target says that it has no such object.
+    /// Reads an object. Returns `None` only if the target says that it has no such object, or if
+    /// the object is too large to be one that a vault wrote.
     ///
     /// # Errors
-    /// Fails if the object is too large, or the target refuses or does not answer.
+    /// Fails if the target refuses or does not answer.
     pub async fn get(&self, name: &str) -> anyhow::Result<Option<Bytes>> {
         check_name(name)?;
         match &self.0 {
@@ -115,4 +118,5 @@ fn check_name(name: &str) -> anyhow::Result<()> {
 }
 
 #[cfg(test)]
+#[path = "target_tests.rs"]
 mod tests;
