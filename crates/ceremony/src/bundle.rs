@@ -8,6 +8,7 @@
 //! tls/revocations.pem                   their revocation lists
 //! keys/pseudonym-<CODE>.key, record.key the shared keys, for the roles that need them
 //! keys/<recipient>.card.toml            the recipients that a request may name
+//! nodes.toml                            for a vault: all vaults, as a restore needs them
 //! policies/<CODE>.toml, register.toml, trust.toml
 //! ```
 
@@ -16,7 +17,7 @@ use std::time::UNIX_EPOCH;
 
 use bailiwick_envelope::{IdentityKey, SigningKey};
 use bailiwick_threshold::DecapsulationKey;
-use bailiwick_types::{Digest, Name, Timestamp};
+use bailiwick_types::{Digest, Name, Region, Timestamp};
 use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 
@@ -34,6 +35,10 @@ pub struct Bundle {
     pub trust: String,
     /// The text of the organisation's register of authorities.
     pub register: Option<String>,
+    /// The section `[backup]` of each region's vaults, as TOML. A bundle without backups lacks the
+    /// key, so that earlier releases can read it.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub backups: BTreeMap<Region, String>,
     /// Each member's certificate, as PEM. It is empty if the organisation has its own issuer.
     pub certificates: BTreeMap<Name, String>,
     /// The shared keys of each member that needs some, sealed to that member.
@@ -172,6 +177,10 @@ impl Bundle {
         for served in &rosters.provider.jurisdictions {
             let path = format!("policies/{}.toml", served.code);
             add(&path, Some(served.policy.clone()));
+        }
+        if member.card.kind == Kind::Vault {
+            let nodes = toml::to_string(&BTreeMap::from([("nodes", self.own.vaults())]));
+            add("nodes.toml", Some(nodes.map_err(invalid_input_error)?));
         }
         add("register.toml", self.register.clone());
         add("trust.toml", Some(self.trust.clone()));

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use bailiwick_types::{Jurisdiction, Name};
 use serde_json::{Value, json};
 
+use crate::backups::BACKUP_KEY;
 use crate::bundle::Bundle;
 use crate::card::Kind;
 use crate::error::{CeremonyError, invalid_input_error};
@@ -51,7 +52,7 @@ impl Generator<'_> {
     pub fn configuration(self) -> Result<toml::Table, CeremonyError> {
         let card = &self.member.card;
         let (port, role_settings) = match card.kind {
-            Kind::Vault => (7421, self.vault_settings()),
+            Kind::Vault => (7421, self.vault_settings()?),
             Kind::Approver => (7431, self.approver_settings()),
             Kind::Edge => (7401, self.edge_settings()),
             Kind::Desk => (7421, self.desk_settings()),
@@ -155,13 +156,19 @@ impl Generator<'_> {
         tls
     }
 
-    fn vault_settings(self) -> Value {
-        json!({
+    fn vault_settings(self) -> Result<Value, CeremonyError> {
+        let backup: Option<Value> = (self.member.card.region.as_ref())
+            .and_then(|region| self.bundle.backups.get(region))
+            .map(|text| toml::from_str(text))
+            .transpose()
+            .map_err(invalid_input_error)?;
+        Ok(json!({
+            BACKUP_KEY: backup.as_ref().and_then(|file| file.get(BACKUP_KEY)),
             "node": self.member.node,
             "region": self.member.card.region,
             "seeds": self.bundle.own.vaults(),
             "trust": null,
-        })
+        }))
     }
 
     fn approver_settings(self) -> Value {

@@ -14,6 +14,7 @@
 //! and their signatures take their randomness from the TLS library, and everything else takes `rng`.
 
 pub mod authority;
+mod backups;
 mod bundle;
 mod card;
 mod code;

@@ -13,6 +13,7 @@ use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 
 use crate::authority::{Authority, new_tls_key, signing_request};
+use crate::backups::backup_sections;
 use crate::bundle::Bundle;
 use crate::card::{Card, EncryptionKey};
 use crate::code::Code;
@@ -377,6 +378,7 @@ impl Organisation {
         Ok(Bundle {
             trust: trust_file(rosters, own_files)?,
             register: own_files.register.clone(),
+            backups: backup_sections(self.roster(), own_files)?,
             certificates,
             sealed_keys,
             own: self.roster().clone(),

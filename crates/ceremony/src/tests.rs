@@ -207,6 +207,62 @@ fn both_organisations_compute_one_digest_and_keep_their_own_budgets() {
 }
 
 #[test]
+fn backup_settings_reach_only_their_regions_vaults_and_keep_the_digest() {
+    use crate::configuration::{Generator, Paths};
+
+    let (mut provider, mut counsel) = set_up_both_organisations();
+    let mut abroad = card(Kind::Vault, "vault-4");
+    abroad.region = Some("us".parse().unwrap());
+    provider.admit(vec![abroad]);
+    let before = provider.publish_bundle();
+    let key = provider.organisation.keys().signing.clone();
+    assert!(!before.sign(&key).unwrap().contains("[backups]"));
+
+    let settings = "[backup.eu]\nkey = 'backup.writer'\n[backup.eu.bucket]\nname = 'b'\n";
+    provider.own_files.settings += settings;
+    let bundle = Bundle::verify(&provider.publish_bundle().sign(&key).unwrap(), None).unwrap();
+    assert_eq!(bundle.rosters().digest(), before.rosters().digest());
+    assert_eq!(bundle.trust, before.trust);
+    let paths = &Paths {
+        data: "data".into(),
+        unpacked: "bundle".into(),
+        identity_key: "identity.key".into(),
+        encryption_key: "encryption.key".into(),
+        wrapping_key: "wrapping.key".into(),
+        tls_key: "key.pem".into(),
+        own_certificate: "certificate.pem".into(),
+    };
+    let section = |bundle: &Bundle, id: &str| {
+        let member = bundle.own.member(&name(id)).unwrap();
+        let generator = Generator {
+            bundle,
+            member,
+            paths,
+        };
+        generator.configuration().unwrap().remove("backup")
+    };
+    let expected = "key = 'backup.writer'\nregion = 'eu'\nbucket = { name = 'b' }";
+    let expected = toml::Value::Table(expected.parse().unwrap());
+    assert_eq!(section(&bundle, "vault-1"), Some(expected));
+    assert_eq!(section(&bundle, "vault-4"), None);
+    assert_eq!(section(&bundle, "edge-1"), None);
+    assert_eq!(section(&before, "vault-1"), None);
+
+    for (wrong, reason) in [
+        ("[backup.ue]", "provider has no vault in the region ue"),
+        ("[backup.eu]\nregion = 'us'", "must be in eu"),
+        ("[backup]\nfolder = '/mnt'", "[backup.REGION]"),
+    ] {
+        provider.own_files.settings = wrong.to_owned();
+        let refused = provider.publish().unwrap_err().to_string();
+        assert!(refused.contains(reason), "{refused}");
+    }
+    counsel.own_files.settings += settings;
+    let refused = counsel.publish().unwrap_err().to_string();
+    assert!(refused.contains("counsel has no vault"), "{refused}");
+}
+
+#[test]
 fn shared_keys_travel_sealed_and_only_to_those_who_need_them() {
     let (mut provider, mut counsel) = set_up_both_organisations();
     let ours = provider.publish_bundle();

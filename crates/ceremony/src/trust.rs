@@ -5,6 +5,7 @@ use bailiwick_policy::{Policy, describe_toml_error};
 use bailiwick_types::{Jurisdiction, Name};
 use serde_json::{Map, Value, json};
 
+use crate::backups::BACKUP_KEY;
 use crate::card::Kind;
 use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::roster::{Member, Roster, Rosters, ServedJurisdiction};
@@ -20,10 +21,20 @@ pub struct OwnFiles {
     pub revocations: Option<String>,
 }
 
+impl OwnFiles {
+    pub(crate) fn parsed_settings(&self) -> Result<Map<String, Value>, CeremonyError> {
+        toml::from_str(&self.settings).map_err(|error| {
+            let reason = describe_toml_error(&self.settings, &error);
+            invalid_input_error(format!("settings: {reason}"))
+        })
+    }
+}
+
 /// The settings with which a new organisation starts.
 pub const DEFAULT_SETTINGS: &str = "\
 # This organisation's own limits, which go into its trust file. The other organisation cannot change them.
 # docs/trust-files.md explains the keys. A table such as [FR.budget] replaces a key for one jurisdiction.
+# A table such as [backup.eu] turns on the backups of a region's vaults: see docs/backup.md.
 # After a change, run `bailiwick org renew` and copy the new bundle to your machines.
 
 second_look = { minutes = 10 }
@@ -58,10 +69,8 @@ pub(crate) fn trust_file(
     rosters: Rosters<'_>,
     own_files: &OwnFiles,
 ) -> Result<String, CeremonyError> {
-    let settings: Map<String, Value> = toml::from_str(&own_files.settings).map_err(|error| {
-        let reason = describe_toml_error(&own_files.settings, &error);
-        invalid_input_error(format!("settings: {reason}"))
-    })?;
+    let mut settings = own_files.parsed_settings()?;
+    settings.remove(BACKUP_KEY);
     let mut tables = Vec::new();
     for served in &rosters.provider.jurisdictions {
         let mut table = jurisdiction_section(rosters, served)?;

@@ -3,12 +3,13 @@
 //! ```text
 //! private/         organisation.key, encryption.key, authority.key: they never leave this machine
 //! state.toml       the roster, the accepted roster of the other organisation, issued certificates
-//! settings.toml    the organisation's own budgets
+//! settings.toml    the organisation's own budgets, and the places of its backups
 //! register.toml    its own register of authorities, if it has one
 //! revocations.pem  the revocation lists of its own issuer, if it has one
 //! authority.pem    its certificate authority, for programs that call an edge or a desk
 //! <name>.roster    for the other organisation
 //! <name>.bundle    for its own machines
+//! backup-<region>.toml  the place of a region's backups, for a rehearsal
 //! ```
 
 use std::fs::{File, Permissions};
@@ -22,6 +23,7 @@ use bailiwick_ceremony::{
 };
 use bailiwick_disclosure::TrustFile;
 use bailiwick_policy::Register;
+use bailiwick_service::config::BackupSection;
 use bailiwick_service::failure::{Failure, FailureKind, ForFile, WithRemedy};
 use bailiwick_service::files::{self, read_secret, read_signing_key, write_secret};
 use bailiwick_service::signed_trust;
@@ -51,6 +53,8 @@ pub struct OrgFolder {
 pub struct Signed {
     roster: String,
     bundle: Option<String>,
+    /// The name and text of each region's backup file.
+    backups: Vec<(PathBuf, String)>,
 }
 
 impl OrgFolder {
@@ -176,10 +180,17 @@ impl OrgFolder {
         let mut signed = Signed {
             roster: published.roster,
             bundle: None,
+            backups: Vec::new(),
         };
         if let Some(mut bundle) = published.bundle {
             let remedy = format!("correct the change, or {SETTINGS}");
             TrustFile::parse(&bundle.trust).or_usage(what, remedy)?;
+            for (region, text) in &bundle.backups {
+                let remedy = format!("correct [backup.{region}] in {SETTINGS}");
+                BackupSection::check_text(text, Path::new(SETTINGS)).or_usage(what, remedy)?;
+                let name = format!("backup-{region}.toml");
+                signed.backups.push((name.into(), text.clone()));
+            }
             bundle.trust = signed_trust::sign(&bundle.trust, bundle.version(), key);
             signed.bundle = Some(bundle.sign(key).map_err(refusal(what))?);
         }
@@ -193,6 +204,9 @@ impl OrgFolder {
     pub fn write(&self, signed: &Signed, output: Output) -> Result<(), Failure> {
         if let Some(register) = &self.own.register {
             write_public(&self.path.join(REGISTER), register)?;
+        }
+        for (name, text) in &signed.backups {
+            write_public(&self.path.join(name), text)?;
         }
         // The state comes before the signed files, so that no version is ever signed twice.
         self.save()?;
