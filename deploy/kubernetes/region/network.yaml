@@ -43,3 +43,8 @@ spec:
               app.kubernetes.io/component: vault
       ports:
         - {protocol: TCP, port: 7411}
+    # The bucket for backups. Replace this example with the addresses of your storage service.
+    - to:
+        - ipBlock: {cidr: 192.0.2.0/24}
+      ports:
+        - {protocol: TCP, port: 443}

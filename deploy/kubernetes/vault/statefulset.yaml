@@ -57,6 +57,8 @@ spec:
           # Without this limit, glibc keeps 10 to 20 MB of freed memory for each thread of a busy vault.
           env:
             - {name: MALLOC_ARENA_MAX, value: "2"}
+            # The image has no certificate authorities with which to check the bucket.
+            - {name: SSL_CERT_FILE, value: /run/bailiwick/backup/authorities.pem}
           ports:
             - {name: frames, containerPort: 7411}
             - {name: health, containerPort: 7421}
@@ -94,6 +96,9 @@ spec:
             - name: authorities
               mountPath: /run/bailiwick/authorities
               readOnly: true
+            - name: backup-keys
+              mountPath: /run/bailiwick/backup
+              readOnly: true
             - name: data
               mountPath: /var/lib/bailiwick
             - name: backups
@@ -106,6 +111,12 @@ spec:
         - name: authorities
           configMap:
             name: authorities
+        # backup.writer, bucket.credentials and authorities.pem, for [backup]. Each region has its own secret.
+        - name: backup-keys
+          secret:
+            secretName: backup-keys-REGION
+            defaultMode: 0440
+            optional: true
         # The pod's key is generated on its node and never stored. Its certificate has exactly this URI name, and is
         # renewed in place.
         - name: tls

@@ -262,7 +262,11 @@ fn network_policies_allow_only_listed_connections() -> anyhow::Result<()> {
                 _ => &["health"],
             };
             ensure!(into == listens, "{root}: {component} listens on {into:?}");
-            ensure!(out == ["53", "53", "7411"], "{component} dials {out:?}");
+            let dials: &[&str] = match component {
+                "vault" => &["443", "53", "53", "7411"],
+                _ => &["53", "53", "7411"],
+            };
+            ensure!(out == dials, "{component} dials {out:?}");
         }
     }
     Ok(())
@@ -397,10 +401,13 @@ fn drill_job_has_every_identity_in_its_plan() -> anyhow::Result<()> {
 
 /// Each vault needs its own StatefulSet, because a lost vault's id is never reused and a larger set
 /// cannot skip an ordinal. Applying the manifests must not restart all vaults at once. Each vault
-/// also keeps snapshots on a second volume.
+/// also keeps snapshots on a second volume, and has the files for the README's backup settings.
 #[test]
 fn every_vault_is_a_set_of_its_own_and_keeps_snapshots() -> anyhow::Result<()> {
     let rendered = Manifests::new("cluster")?;
+    let readme = page("deploy/kubernetes/README.md")?;
+    let (_, rest) = readme.split_once("```toml").context("the backup's lines")?;
+    let (backup, _) = rest.split_once("```").context("their end")?;
     let mut vaults = 0;
     for set in rendered.of_kind("StatefulSet") {
         let spec = &set["spec"];
@@ -414,8 +421,17 @@ fn every_vault_is_a_set_of_its_own_and_keeps_snapshots() -> anyhow::Result<()> {
         ensure!(spec["replicas"] == 1, "{at}");
         ensure!(spec["updateStrategy"]["type"] == "OnDelete", "{at}");
         let local = rendered.folder.path().join("vault.toml");
-        std::fs::write(&local, configuration(&rendered, pod, "vault.toml")?)?;
+        std::fs::write(
+            &local,
+            configuration(&rendered, pod, "vault.toml")?.to_owned() + backup,
+        )?;
         let config = VaultConfig::load(&local)?;
+        let backup = config.backup.context("backup")?;
+        let bucket = backup.bucket.context("a bucket")?;
+        mounted(pod, &backup.key, "backup-keys")?;
+        mounted(pod, &bucket.credentials, "backup-keys")?;
+        let secret = &volume(pod, "backup-keys")?["secret"]["secretName"];
+        ensure!(*secret == format!("backup-keys-{}", config.region), "{at}");
         mounted(pod, &config.data, "data")?;
         let snapshots = config.snapshots.context("snapshots")?;
         mounted(pod, &snapshots.folder, "backups")?;

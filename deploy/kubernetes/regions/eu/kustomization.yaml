@@ -22,6 +22,12 @@ patches:
       - {op: replace, path: /spec/serviceName, value: vault-eu}
       - {op: add, path: /spec/selector/matchLabels/bailiwick.example~1region, value: eu}
       - {op: add, path: /spec/template/spec/nodeSelector, value: {topology.kubernetes.io/region: eu}}
+  - target: {kind: StatefulSet}
+    patch: |-
+      apiVersion: apps/v1
+      kind: StatefulSet
+      metadata: {name: vault}
+      spec: {template: {spec: {volumes: [{name: backup-keys, secret: {secretName: backup-keys-eu}}]}}}
   # The disruption budget, the service and the network policy are this region's.
   - target: {kind: PodDisruptionBudget}
     patch: |-
