@@ -1,5 +1,6 @@
 //! Follows docs/install.md on separate hosts, from nothing to an opened disclosure, and then through
-//! its changes. `install/follow.py` runs the page's commands and makes the checks.
+//! its changes. It then destroys all vaults under load, and follows docs/backup.md to restore them
+//! from a real S3 server. `install/follow.py` runs the pages' commands and makes the checks.
 
 use std::process::Command;
 

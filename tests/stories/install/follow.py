@@ -1,4 +1,5 @@
-"""Follows docs/install.md: follow.py PROGRAM FOLDER. Run it as root in new network, mount and process namespaces.
+"""Follows docs/install.md, and then docs/backup.md: follow.py PROGRAM FOLDER. Run it as root in new network, mount and process
+namespaces.
 
 Each host in the guide's prompts gets its own network, /etc, /var/lib, /run and /home. Its commands run as written, and must print
 what the guide shows. The guide's codes stand for the real ones, so a code that the guide shows twice must be the same twice.
@@ -7,6 +8,7 @@ scp, systemctl and journalctl are stand-ins: this script copies the files, and r
 
 import collections
 import fnmatch
+import json
 import os
 import pty
 import re
@@ -18,19 +20,26 @@ import threading
 import time
 from pathlib import Path
 
+from bucket import Bucket
+
 REPOSITORY = Path(__file__).resolve().parents[3]
 UNITS = REPOSITORY / "deploy/systemd"
 PROGRAM, WORK = (Path(argument).resolve() for argument in sys.argv[1:3])
+WEED = shutil.which("weed", path=f"{REPOSITORY}/target/tools/seaweedfs/bin:{os.environ['PATH']}")
 
 ADMINS = ["provider", "counsel"]
 SERVERS = [f"{kind}-{n}" for kind, count in [("vault", 3), ("legal", 4), ("workflow", 4)] for n in range(1, count + 1)]
 SERVERS += ["edge-1", "desk-1", "ops-1"]
 PEOPLE = "anna ben chloe dan dora emil fay finn gus olga omar mila answers backend-1".split()
 NAMES = ADMINS + SERVERS + PEOPLE
+VAULTS = SERVERS[:3]
+STORAGE = "s3"
 CODE = r"[0-9A-Z]{5}(?:-[0-9A-Z]{5}){3,5}"
 # Ids and times differ in every run.
 VARYING = r"[0-9a-f-]{36,64}|\d{4}-\d\d-\d\dT[\d:.]+Z"
 PATIENCE = 120
+# The reader repeats these commands until they succeed.
+REPEATED = ("journalctl", "bailiwick log verify", "bailiwick status --check")
 # A user namespace has only root. Otherwise the services run as their own users, which tests the files' owners too.
 HAS_USERS = int(Path("/proc/self/uid_map").read_text().split()[2]) > 1
 USERS = {"root": 0} | {
@@ -51,42 +60,52 @@ def require(condition, message):
         raise AssertionError(message)
 
 
+def wait_for(condition, message):
+    until = time.monotonic() + PATIENCE
+    while not condition():
+        require(time.monotonic() < until, message)
+        time.sleep(0.5)
+
+
 def ip(arguments, prefix=()):
     subprocess.run([*prefix, "ip", *arguments.split()], check=True)
 
 
 def address(name):
-    return f"192.0.2.{10 + NAMES.index(name)}"
+    return f"192.0.2.{10 + [*NAMES, STORAGE].index(name)}"
 
 
 class Host:
     """A machine on which the package is installed."""
 
-    def __init__(self, name):
+    def __init__(self, name, authority="", program=("bailiwick", PROGRAM)):
         self.name, self.root, self.functions, self.services = name, WORK / name, "", {}
         self.home = "/var/lib/bailiwick-org" if name in ADMINS else f"/home/{name}"
-        self.install()
-        mounts = "mount --bind \"$0\" home/bin/bailiwick && for d in etc run var/lib home; do mount --rbind $d /$d || exit; done"
+        self.install(authority, program[0])
+        mounts = f"mount --bind \"$0\" home/bin/{program[0]} && for d in etc run var/lib home; do mount --rbind $d /$d || exit; done"
         self.holder = subprocess.Popen(
-            ["unshare", "--net", "--mount", "sh", "-c", f"{mounts}; echo up; exec cat", PROGRAM],
+            ["unshare", "--net", "--mount", "sh", "-c", f"{mounts}; echo up; exec cat", program[1]],
             cwd=self.root, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
         )
         require(self.holder.stdout.readline() == b"up\n", f"cannot make the namespaces of {name}")
         self.enter = ["nsenter", "--net", "--mount", f"--target={self.holder.pid}", "--"]
-        ip(f"link add {name} type veth peer name eth0 netns {self.holder.pid}")
+        # A machine that replaces another has its hardware address, which the other machines still remember.
+        ip(f"link add {name} type veth peer name eth0 address 02:00:00:00:00:{address(name)[-2:]} netns {self.holder.pid}")
         ip(f"link set dev {name} master hub up")
         for arguments in [f"address add {address(name)}/24 dev eth0", "link set eth0 up", "link set lo up"]:
             ip(arguments, ["nsenter", "--net", f"--target={self.holder.pid}", "--"])
 
-    def install(self):
-        for folder in ["/etc", "/run", "/home/bin", f"/home/{self.name}", "/var/lib"]:
+    def install(self, authority, program):
+        for folder in ["/etc/ssl/certs", "/run", "/home/bin", f"/home/{self.name}", "/var/lib"]:
             self.path(folder).mkdir(parents=True)
-        self.path("/etc/hosts").write_text("127.0.0.1 localhost\n" + "".join(f"{address(n)} {n}.example.org\n" for n in NAMES))
+        hosts = "".join(f"{address(n)} {n}.example.org\n" for n in [*NAMES, STORAGE])
+        self.path("/etc/hosts").write_text("127.0.0.1 localhost\n" + hosts)
+        self.path("/etc/ssl/certs/ca-certificates.crt").write_text(authority)
         self.path("/etc/nsswitch.conf").write_text("hosts: files\npasswd: files\ngroup: files\n")
         self.path("/etc/passwd").write_text("".join(f"{user}:x:{n}:{n}::/:/bin/sh\n" for user, n in USERS.items()))
         for folder, mode, user, group in re.findall(r"^d (\S+) +(\d+) (\S+) +(\S+)", (UNITS / "bailiwick.tmpfiles").read_text(), re.M):
             self.make_folder(folder, int(mode, 8), user, group)
-        for name, script in (STAND_INS | {"bailiwick": ""}).items():
+        for name, script in (STAND_INS | {program: ""}).items():
             self.path(f"/home/bin/{name}").write_text(f"#!/bin/sh\n{script}\n")
             self.path(f"/home/bin/{name}").chmod(0o755)
         shutil.copytree(REPOSITORY / "config/policies", self.path("/home/config/policies"))
@@ -115,6 +134,16 @@ class Host:
         os.close(terminal)
         return done.returncode, done.stdout.replace("to continue: ", "to continue: yes\n")
 
+    def destroy(self):
+        """Ends the machine's processes, and removes its network and its disks."""
+        for process in self.services.values():
+            process.kill()
+            process.wait()
+        ip(f"link delete dev {self.name}")
+        self.holder.kill()
+        self.holder.wait()
+        shutil.rmtree(self.root)
+
     def take(self, path):
         """Returns the lines that a stand-in has written since the last call."""
         lines = self.path(path).read_text().splitlines() if self.path(path).exists() else []
@@ -141,9 +170,9 @@ class Host:
             self.services[unit] = subprocess.Popen(prefix + shlex.split(settings["ExecStart"]), **options)
 
 
-def read_guide():
+def read_guide(page):
     steps, headings, is_inside = [], {}, False
-    for line in (REPOSITORY / "docs/install.md").read_text().splitlines():
+    for line in (REPOSITORY / "docs" / page).read_text().splitlines():
         prompt = re.match(r"([a-z][a-z0-9*,-]*)[#$] (.*)", line)
         if line.startswith("```"):
             is_inside, is_open = line == "```console", False
@@ -177,7 +206,7 @@ class Reader:
                 continue
             began = time.monotonic()
             code, output = host.run(command)
-            while code and command.startswith("journalctl") and time.monotonic() < began + PATIENCE:
+            while code and command.startswith(REPEATED) and time.monotonic() < began + PATIENCE:
                 time.sleep(0.3)
                 code, output = host.run(command)
             print(f"[{time.monotonic() - began:.1f} s] {name}$ {command}\n{output}", end="", flush=True)
@@ -186,10 +215,12 @@ class Reader:
                 self.compare(step.output, output)
             if re.match("bailiwick|systemctl", command):
                 self.counts[step.section, "provider" if "operator bootstrap" in command else name] += 1
-            for unit in host.take("/run/units"):
+            for unit in dict.fromkeys(host.take("/run/units")):
                 host.start(unit)
             for line in host.take("/run/copies"):
-                self.copy(host, *line.split())
+                *sources, target = line.split()
+                for source in sources:
+                    self.copy(host, source, target)
 
     def copy(self, host, source, target):
         name, path = target.split(":")
@@ -212,19 +243,24 @@ class Reader:
 
 
 class Backend(threading.Thread):
-    """Stores records without a pause, and keeps the answers to those that were refused."""
+    """Stores records without a pause, and keeps the time of each acknowledgement and the answer to each refusal."""
 
     def __init__(self, host):
         super().__init__(daemon=True)
-        self.host, self.stored, self.refused, self.done = host, 0, [], threading.Event()
+        self.host, self.stored, self.refused, self.done = host, [], [], threading.Event()
 
     def run(self):
         while not self.done.wait(0.3):
+            account, phone = self.subject(len(self.stored))
             code, output = self.host.run(
-                f"bailiwick record put --account user-{self.stored} --residence FR --phone +33199000000 --at $(date -u +%FT%TZ)"
+                f"bailiwick record put --account {account} --residence FR --phone {phone} --at $(date -u -d '10 minutes ago' +%FT%TZ)"
             )
-            self.stored += code == 0
+            self.stored += [] if code else [time.time()]
             self.refused += [output] if code else []
+
+    @staticmethod
+    def subject(number):
+        return f"user-{number}", f"+3319900{2000 + number}"
 
 
 def check_counts(counts):
@@ -252,37 +288,112 @@ def check_keys(hosts, copied):
 
 
 def check_shut_out(host, colleague):
-    until = time.monotonic() + PATIENCE
-    while host.run("bailiwick request show 2027/2")[0] == 0:
-        require(time.monotonic() < until, f"{host.name} can still read requests")
-        time.sleep(0.5)
+    wait_for(lambda: host.run("bailiwick request show 2027/2")[0], f"{host.name} can still read requests")
     require(colleague.run("bailiwick request show 2027/2")[0] == 0, f"{colleague.name} cannot read requests either")
 
 
+def backups_reach(operator, moment):
+    """Returns whether `status` says that the backups of the directory and both jurisdictions cover a moment."""
+    asked = time.time()
+    status, _ = json.JSONDecoder().raw_decode(operator.run("bailiwick status --output json")[1])
+    delays = [backup["behind_seconds"] for backup in status["backups"]]
+    return len(delays) == 3 and all(delay is not None and asked - delay - 1 > moment for delay in delays)
+
+
+def check_paused_bucket(hosts, bucket, backend):
+    """Checks that the vaults go on while their uploads hang, and that the backups then catch up."""
+    wait_for(bucket.has_unread_request, "no vault has called the paused bucket")
+    moment, count = time.time(), len(backend.stored)
+    wait_for(lambda: len(backend.stored) >= count + 5, "no record is stored while the bucket is paused")
+    for name in VAULTS:
+        code, output = hosts[name].run("curl --silent --fail-with-body http://127.0.0.1:7421/readyz")
+        require(code == 0, f"{name} is not ready while the bucket is paused: {output}")
+    require(not backups_reach(hosts["olga"], moment), "status reports backups that the bucket has not taken")
+    bucket.resume()
+    wait_for(lambda: backups_reach(hosts["olga"], moment), "the backups do not catch up")
+    bucket.check_vaults_cannot_delete()
+
+
+def order_steps(subject, reference):
+    """Returns the installation guide's steps from a request to its opened record, for another account."""
+    steps = [step for step in read_guide("install.md") if step.section == "Check the whole path"][2:]
+    for old, new in [*zip(["alice", "+33199001234"], subject), ("2027/1", reference), ("first.ndjson", "restored.ndjson")]:
+        steps = [
+            step._replace(command=step.command.replace(old, new), output=[line.replace(old, new) for line in step.output])
+            for step in steps
+        ]
+    return steps
+
+
+def destroy_and_restore(hosts, reader, bucket, backend):
+    steps = read_guide("backup.md")
+    for step in (step for step in steps if step.section == "Rehearse a restore"):
+        reader.follow(step)
+
+    # An order that is answered just before the loss makes the cosigned log longer than the backup's.
+    for step in order_steps(backend.subject(0), "2027/3"):
+        reader.follow(step)
+    hosts["answers"].path("/home/answers/restored.ndjson").unlink()
+    require(not backend.refused, f"records were refused: {backend.refused}")
+    lost_at = time.time()
+    for name in VAULTS:
+        hosts[name].services["bailiwick-vault.service"].kill()
+    backend.done.set()
+    for name in VAULTS:
+        hosts[name].destroy()
+        hosts[name] = Host(name, bucket.certificate)
+
+    for step in (step for step in steps if step.section == "Restore all vaults"):
+        reader.follow(step)
+    restored_at = time.time()
+    backend.join()
+    require(not any(list(hosts[name].root.rglob("backup.key")) for name in VAULTS), "a vault has kept the backup's private key")
+
+    # The guide itself stores two records in FR. The order proves that the newest record that the restore counts is really there.
+    kept = int(re.search(r"FR: (\d+) records", hosts["vault-1"].path("/home/vault-1/restored.txt").read_text())[1]) - 2
+    require(0 < kept <= len(backend.stored), f"{kept} of {len(backend.stored)} records were restored")
+    for step in order_steps(backend.subject(kept - 1), "2027/4"):
+        reader.follow(step)
+    lost_seconds = lost_at - backend.stored[kept - 1]
+    print(f"the restore took {restored_at - lost_at:.0f} s, kept {kept} of {len(backend.stored)} records, and lost {lost_seconds:.0f} s")
+    require(lost_seconds <= 300, "more than five minutes were lost")
+    for code in ["FR", "BE"]:
+        put = f"bailiwick record put --account later --residence {code} --phone +33199009999 --at $(date -u +%FT%TZ)"
+        wait_for(lambda: hosts["backend-1"].run(put)[0] == 0, f"{code} stores no record after the restore")
+    wait_for(lambda: backups_reach(hosts["olga"], lost_at), "the new vaults make no backups")
+
+
 def main(hosts):
+    require(WEED, "SeaweedFS is missing: run `bash .ci/tools`")
     os.umask(0o022)
     ip("link add hub type bridge")
     ip("link set hub up")
-    hosts.update({name: Host(name) for name in NAMES})
+    hosts[STORAGE] = Host(STORAGE, program=("weed", WEED))
+    bucket = Bucket(hosts[STORAGE], REPOSITORY / "docs")
+    hosts.update({name: Host(name, bucket.certificate) for name in NAMES})
+    bucket.create(PATIENCE)
     reader, backend = Reader(hosts), Backend(hosts["backend-1"])
-    for step in read_guide():
+    for step in read_guide("install.md"):
         if step.section == "Add a reviewer" and not backend.is_alive():
+            bucket.pause()
             backend.start()
         reader.follow(step)
-    backend.done.set()
-    backend.join()
-    require(backend.stored >= 5 and not backend.refused, f"{backend.stored} records were stored; refused: {backend.refused}")
+    began, stored = time.monotonic(), len(backend.stored)
+    require(stored >= 5 and not backend.refused, f"{stored} records were stored; refused: {backend.refused}")
+    print(f"{stored} records were stored during the changes, with the bucket paused, and none was refused")
+    check_paused_bucket(hosts, bucket, backend)
     check_shut_out(hosts["gus"], hosts["dora"])
     for admin in ADMINS:
         code, output = hosts[admin].run("bailiwick org revocations")
         require(code == 0, output)
     for host in hosts.values():
-        require(bool(host.services) == (host.name in SERVERS), f"{host.name} runs {list(host.services)}")
+        require(bool(host.services) == (host.name in [*SERVERS, STORAGE]), f"{host.name} runs {list(host.services)}")
         for unit, process in host.services.items():
             require(process.poll() is None, f"{unit} on {host.name} has stopped")
     check_counts(reader.counts)
     check_keys(hosts, reader.copied)
-    print(f"{backend.stored} records were stored during the changes, and none was refused")
+    destroy_and_restore(hosts, reader, bucket, backend)
+    print(f"the backups' part took {time.monotonic() - began:.0f} s")
 
 
 if __name__ == "__main__":
@@ -290,7 +401,7 @@ if __name__ == "__main__":
     try:
         main(all_hosts)
     except BaseException:
-        for name in ["vault-1", "legal-1", "workflow-1", "edge-1", "desk-1", "ops-1"]:
+        for name in [STORAGE, *VAULTS, "legal-1", "workflow-1", "edge-1", "desk-1", "ops-1"]:
             for log in sorted((WORK / name / "run").glob("*.log")):
                 print(f"--- {name} {log.name}", *log.read_text().splitlines()[-12:], sep="\n")
         raise
