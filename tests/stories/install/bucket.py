@@ -72,4 +72,4 @@ class Bucket:
 
     def has_unread_request(self):
         """Returns whether a client has sent bytes to the S3 port that the server has not read."""
-        return bool(re.search(r"^[1-9]", self.host.run("ss --no-header --tcp --numeric state established sport = 443")[1], re.M))
+        return bool(re.search(r"^\S+ +[1-9]", self.host.run("ss --no-header --tcp --numeric sport = 443")[1], re.M))
