@@ -7,7 +7,7 @@
 //! because of them.
 
 use bailiwick_types::{
-    Digest, Jurisdiction, Name, PeerRole, RequestId, Role, Threshold, Timestamp,
+    Digest, Jurisdiction, Name, PeerRole, RequestId, Role, ShardId, Threshold, Timestamp,
 };
 use serde::{Deserialize, Serialize};
 
@@ -117,6 +117,20 @@ impl JurisdictionNeeds {
             retired: false,
         }
     }
+}
+
+/// The state of a group's backup, as the group's leader reports it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct BackupStatus {
+    /// The group's shard, or `None` for the directory.
+    pub shard: Option<ShardId>,
+    /// Whether the leader's configuration has a `[backup]` section.
+    pub is_configured: bool,
+    /// The time since the last moment that a restore could reach, or `None` if there is no backup.
+    pub behind_seconds: Option<u64>,
+    /// Why the latest attempt to write the backup failed, if it did.
+    pub error: Option<String>,
 }
 
 /// A service that is connected to a vault.

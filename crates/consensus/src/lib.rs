@@ -47,4 +47,5 @@ pub use raft::command_of_record;
 pub use state_machine::{Machines, StateMachine, machines_up_to, shard_layout, shard_machines};
 pub use storage::incoming::INCOMING_PREFIX;
 pub use storage::offline::{self, OfflineError, OfflineNode, Survey};
+pub use storage::replay::Replay;
 pub use storage::saved::{SaveError, SavedSnapshot, SnapshotPosition, snapshot_log_id};

@@ -2,6 +2,7 @@
 //!
 //! ```text
 //! access         who may use which route and page, and the log of who read what
+//! backup_key     the keys that write and read backups
 //! calls          the calls to a vault whose replies the client library does not offer
 //! config         the parts that all configurations share, and the vault's configuration
 //! joined         a machine's folder, and the bundle from which its configuration is generated
@@ -20,6 +21,7 @@
 //! Vaults and approvers also share [`packed_evidence`], a faster encoding of a selection's records.
 
 pub mod access;
+pub mod backup_key;
 pub mod calls;
 pub mod config;
 pub mod current;

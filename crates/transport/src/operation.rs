@@ -413,6 +413,8 @@ operations! {
     ReadSessionHeaders = 0x070e, "read-session-headers", &[Recipient] => Vault;
     /// Read which of a vault's replicas are damaged, stopped, stuck or waiting for the disk.
     ReadReplicaFaults = 0x023e, "read-replica-faults", &[Operator, Auditor] => Vault;
+    /// Read how far behind the backups of the groups that a vault leads are.
+    ReadBackups = 0x0280, "read-backups", &[Operator, Auditor] => Vault;
     /// Ask whether records may have details. A vault of an earlier release does not know this
     /// operation, and the edge then seals none.
     DetailSupport = 0x0340, "detail-support", EDGES => Vault;

@@ -158,6 +158,7 @@ impl Vault {
             reply(calls::CHECK_PLACEMENT, || self.check_placement());
             reply(READ_REPLICAS, || ready(Ok(self.read_replicas())));
             reply(calls::READ_REPLICA_FAULTS, || ready(Ok(self.read_replica_faults())));
+            reply(calls::READ_BACKUPS, || ready(Ok(self.read_backups())));
             answer(calls::COMPARE_REPLICAS, |m| self.compare_replicas(m));
             answer(calls::MEND_REPLICA, |m| self.mend_replica(m));
             answer(calls::OPEN_SESSION, |m| self.open_session(call, m));

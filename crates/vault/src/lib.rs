@@ -18,7 +18,8 @@
 //! placement     decides which vaults run a group, and which one leads it
 //! cosigning     collects the cosignatures of checkpoints
 //! publication   serves the audit log to the public
-//! snapshots     makes backups of groups
+//! snapshots     makes snapshot files of groups
+//! archive       writes incremental, encrypted backups, and reads them back
 //! metrics       exports metrics to Prometheus
 //! backup        restores and recovers groups on a stopped vault
 //! data_folder   checks that a vault's data is stored only where it may be
@@ -105,6 +106,7 @@ pub struct Vault {
     relays: Relays,
     metrics: VaultMetrics,
     snapshots: Snapshots,
+    backups: archive::Progress,
     published: PublishedLogs,
     witnesses: Vec<OutsideWitness>,
     started_at: Timestamp,

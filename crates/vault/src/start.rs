@@ -101,6 +101,7 @@ pub fn run(
             groups: ArcSwap::default(),
             metrics: VaultMetrics::register(&mut registry),
             snapshots: Snapshots::register(&mut registry),
+            backups: crate::archive::Progress::default(),
             published: PublishedLogs::open(&config.data)
                 .context("cannot read the published checkpoints")?,
             witnesses: config
@@ -161,6 +162,7 @@ pub fn run(
         if entered.is_ok() {
             work.spawn(vault.clone().follow_directory());
             work.spawn(vault.clone().run_snapshot_schedule());
+            work.spawn(vault.clone().run_backups());
             work.spawn(vault.clone().reconcile());
             work.spawn(vault.clone().expire_partials());
             stop.cancelled().await;

@@ -49,6 +49,7 @@ calls! {
     NAME_VOTERS = NameVoters: Call<approver::NameVoters, Accepted>;
     READ_FOLLOWERS = ReadFollowers: Call<(), Vec<approver::Unfollowed>>;
     READ_REPLICA_FAULTS = ReadReplicaFaults: Call<(), Vec<(bailiwick_types::GroupId, String)>>;
+    READ_BACKUPS = ReadBackups: Call<(), Vec<services::BackupStatus>>;
     READ_CLOCK = ReadClock: Call<(), Timestamp>;
     COMPARE_REPLICAS = CompareReplicas: Call<Option<ShardId>, u64>;
     MEND_REPLICA = MendReplica: Call<placement::MendReplica, Accepted>;

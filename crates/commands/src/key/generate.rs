@@ -6,6 +6,7 @@ use bailiwick_casework::keys::{
     RecipientCard, generate_panel_key, generate_recipient_key, generate_signing_key,
 };
 use bailiwick_envelope::sha256;
+use bailiwick_service::backup_key;
 use bailiwick_service::failure::{Failure, ForFile};
 use bailiwick_types::{Digest, Name};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
@@ -40,6 +41,8 @@ pub enum KeyKind {
     Reviewer,
     /// The rights panel's X-Wing key, to which the reasons for objections are sealed.
     Panel,
+    /// The key that reads backups; the vaults' key, which only writes them, is written beside it.
+    Backup,
 }
 
 /// Generates a key pair, and for a recipient also writes its card.
@@ -48,6 +51,14 @@ pub enum KeyKind {
 /// [`Failure`] when a file exists or cannot be written, or a recipient's options are missing.
 pub(super) fn run(options: &GenerateOptions, output: Output) -> Result<(), Failure> {
     let out = options.out.as_path();
+    if options.kind == KeyKind::Backup {
+        let writer = backup_key::generate(out)?;
+        output.fields(&[
+            ("private", out.display().to_string()),
+            ("writer", writer.display().to_string()),
+        ]);
+        return Ok(());
+    }
     if options.kind != KeyKind::Recipient {
         let key = if options.kind == KeyKind::Panel {
             generate_panel_key(out)?

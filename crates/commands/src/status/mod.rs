@@ -2,6 +2,7 @@
 //! the state of the other services. The exit code is 1 if a group does not work, or with `--check`
 //! if there is any problem that needs an operator.
 
+mod backups;
 mod faults;
 mod margins;
 mod services;
@@ -23,6 +24,7 @@ use tokio::time::Instant;
 
 use crate::options::GlobalOptions;
 use crate::output::{Output, listed, printable};
+use backups::{BackupRow, describe_backups};
 use faults::{GroupFault, at_risk, ensure_no_faults, group_name, leaderless_groups};
 use margins::{FaultyReplica, describe_spares, spare_vaults};
 use services::{JurisdictionRow, Overview};
@@ -151,6 +153,7 @@ struct Document {
     /// For each group with a leader, the number of further vaults that it can lose.
     can_lose: BTreeMap<String, usize>,
     faulty_replicas: Vec<FaultyReplica>,
+    backups: Vec<BackupRow>,
     /// Groups that do not work.
     faults: Vec<GroupFault>,
     /// Whether every jurisdiction can store records, or `None` if that is unknown because of the
@@ -369,6 +372,7 @@ async fn read_status(
     let mut down = Vec::new();
     let mut commands = None;
     let mut faulty_replicas = Vec::new();
+    let mut backups = Vec::new();
     let mut may_not_lead = Vec::new();
     for (node, answered) in statuses {
         match answered {
@@ -390,6 +394,7 @@ async fn read_status(
                 let asked = cluster.send_to_node(&node.address, calls::READ_REPLICA_FAULTS, &());
                 let faults = asked.await.unwrap_or_default();
                 faulty_replicas.extend(FaultyReplica::list(&status, faults));
+                backups.extend(BackupRow::read(cluster, &node.address, only).await);
                 nodes.push(status);
             }
             // The nodes are up, but the caller has no permission.
@@ -430,6 +435,7 @@ async fn read_status(
         at_risk: at_risk(&description, &nodes, only),
         can_lose: spare_vaults(&nodes, &faulty_replicas),
         faulty_replicas,
+        backups,
         cluster: description.cluster.map(|id| id.to_string()),
         commands,
         groups: rows(&nodes),
@@ -521,6 +527,9 @@ fn print(document: &Document, up: usize, output: Output) {
         ],
     );
     for line in describe_spares(&document.can_lose) {
+        say_wrapped(output, &line);
+    }
+    for line in describe_backups(&document.backups) {
         say_wrapped(output, &line);
     }
     if let Some(system) = &document.system {

@@ -238,6 +238,7 @@ mod tests {
         let mut document = Document {
             can_lose: Default::default(),
             faulty_replicas: Vec::new(),
+            backups: Vec::new(),
             cluster: None,
             commands: None,
             groups: Vec::new(),

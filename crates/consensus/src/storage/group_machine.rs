@@ -40,6 +40,7 @@ use crate::repair::store::{LogEnds, open_store};
 use crate::state_machine::StateMachine;
 use crate::storage::background::BackgroundWork;
 use crate::storage::incoming::{IncomingFiles, Turn};
+use crate::storage::recent_entries::RecentEntries;
 use crate::storage::snapshot_receivers::SnapshotReceivers;
 
 /// The table for this crate's own rows in every group's record store. The state machines number
@@ -171,6 +172,7 @@ struct Inner {
     checks: Checks,
     receivers: SnapshotReceivers,
     incoming: IncomingFiles,
+    recent_entries: RecentEntries,
 }
 
 /// One group's record store together with the state machine that writes to it. Clones share the
@@ -213,6 +215,7 @@ impl GroupMachine {
             checks,
             receivers: SnapshotReceivers::default(),
             incoming: IncomingFiles::default(),
+            recent_entries: RecentEntries::default(),
         })))
     }
 
@@ -268,6 +271,11 @@ impl GroupMachine {
     /// Returns the state of the snapshots that this node receives.
     pub(crate) fn incoming(&self) -> &IncomingFiles {
         &self.0.incoming
+    }
+
+    /// Returns the applied entries that are kept for backups.
+    pub(crate) fn recent_entries(&self) -> &RecentEntries {
+        &self.0.recent_entries
     }
 
     /// Returns the record store, for writing rows that do not come from applied entries.
@@ -540,6 +548,8 @@ impl GroupMachine {
         entries: &[Entry],
         responders: Vec<Option<ApplyResponder<Types>>>,
     ) -> io::Result<()> {
+        let generation = self.0.checks.generation();
+        self.0.recent_entries.push(generation, entries);
         let outcomes = in_place(self.is_brief(entries), || self.apply_batch(entries))?
             .into_iter()
             .zip(responders);

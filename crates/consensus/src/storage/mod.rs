@@ -8,6 +8,8 @@ pub(crate) mod incoming;
 pub(crate) mod laggards;
 pub(crate) mod log_store;
 pub mod offline;
+pub(crate) mod recent_entries;
+pub(crate) mod replay;
 pub(crate) mod retention;
 pub(crate) mod saved;
 pub(crate) mod snapshot_receivers;

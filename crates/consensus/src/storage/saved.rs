@@ -14,7 +14,6 @@ use futures::future::BoxFuture;
 
 use crate::consistency::replica_checks::write_content;
 use crate::host::Host;
-use crate::hosted_group::HostedGroup;
 use crate::membership::member_id::MemberId;
 use crate::raft::{SnapshotMeta, decode, encode, index_or_zero};
 use crate::storage::group_machine::{AppliedState, run_blocking};
@@ -33,6 +32,14 @@ pub struct SnapshotPosition {
 }
 
 impl SnapshotPosition {
+    /// Returns the position that a snapshot of this view of a group's store would have.
+    ///
+    /// # Errors
+    /// Fails if the store cannot be read.
+    pub fn of(view: &StoreView) -> io::Result<Self> {
+        Ok(Self::from_applied(&AppliedState::load(view)?))
+    }
+
     pub(crate) fn from_applied(applied: &AppliedState) -> Self {
         let mut voters: Vec<NodeId> = applied
             .membership
@@ -110,6 +117,11 @@ impl SavedSnapshot {
         &self.position
     }
 
+    /// Returns the reader of the snapshot's rows.
+    pub fn reader(&self) -> &SnapshotReader {
+        &self.reader
+    }
+
     /// Returns the length of the snapshot file in bytes.
     pub fn length(&self) -> u64 {
         self.reader.length()
@@ -141,7 +153,8 @@ impl Host {
     ) -> BoxFuture<'_, Result<SavedSnapshot, SaveError>> {
         Box::pin(async move {
             let group = self.find_group(id).ok_or(SaveError::NoSuchGroup(id))?;
-            run_blocking(move || save(&group, &view, name))
+            let path = group.machine.path(&format!("saved-{name:016x}.snapshot"));
+            run_blocking(move || save_view(group.machine.disk().clone(), path, &view))
                 .await
                 .map_err(|source| SaveError::Storage { group: id, source })?
                 .ok_or(SaveError::Blank(id))
@@ -149,13 +162,16 @@ impl Host {
     }
 }
 
-fn save(group: &HostedGroup, view: &StoreView, name: u64) -> io::Result<Option<SavedSnapshot>> {
+/// Writes a view to a snapshot file, or returns `None` if the group has applied nothing.
+pub(crate) fn save_view(
+    disk: Arc<dyn Disk>,
+    path: String,
+    view: &StoreView,
+) -> io::Result<Option<SavedSnapshot>> {
     let applied = AppliedState::load(view)?;
     if applied.last.is_none() {
         return Ok(None);
     }
-    let path = group.machine.path(&format!("saved-{name:016x}.snapshot"));
-    let disk = group.machine.disk().clone();
     write_content(&*disk, &path, &encode(&applied.meta())?, view)?;
     let reader = SnapshotReader::open(&*disk, &path).map_err(io::Error::other)?;
     Ok(Some(SavedSnapshot {

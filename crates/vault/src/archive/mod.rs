@@ -1,3 +1,35 @@
-//! The continuous backup of a vault's groups.
+//! Continuous backups: each group's leader writes them to a folder or a bucket, and the restore reads
+//! them back. docs/decisions/0031-incremental-backups.md gives the reasons for the design.
+//!
+//! An *increment* has the Raft log entries that were applied since the one before. A *base* is a
+//! snapshot file. A *chain* is a series of increments without a gap, with the bases that were taken
+//! while it grew. Its *reach* is the last moment whose acknowledged writes it can restore.
+//!
+//! ```text
+//! target      the folder or bucket
+//! name        the names of bases and increments, and the choice of those that reach furthest
+//! objects     encrypts a base or an increment in parts, and decrypts it
+//! increment   the content of an increment
+//! writer      writes increments and bases while this vault leads
+//! progress    the state of each group's backup, for the writer, the metrics and `bailiwick status`
+//! expiry      deletes old objects from a folder
+//! retrieval   turns a backup into snapshot files
+//! ```
 
+mod expiry;
+mod increment;
+mod name;
+mod objects;
+mod progress;
+mod retrieval;
 pub mod target;
+#[cfg(test)]
+mod tests;
+mod writer;
+
+pub(crate) use progress::Progress;
+pub use retrieval::{Retrieval, Scope, Source, WORK_FOLDER};
+
+/// The time by which a backup may be behind before it needs an operator.
+const MAX_BEHIND_SECONDS: u64 = 5 * 60;
+const DAY_SECONDS: u64 = 86_400;

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use bailiwick_consensus::snapshot_log_id;
 use bailiwick_shard::audit::{AuditError, ShardAudit};
 use bailiwick_shard::directory::{self, ClusterView};
-use bailiwick_storage::{BackupError, BackupFile, SnapshotError};
+use bailiwick_storage::{BackupError, BackupFile, SnapshotError, SnapshotReader};
 use bailiwick_tlog::SignedCheckpoint;
 use bailiwick_types::Digest;
 use bailiwick_types::store::{MemoryStore, StoreError, WriteStore};
@@ -88,7 +88,7 @@ impl VerifiedSnapshot {
         if self.directory.is_some() {
             return Ok(None);
         }
-        let facts = audit(&self.file, size)?.0;
+        let facts = audit(self.file.path(), &self.file.snapshot()?, size)?.0;
         Ok(facts.root_then.map(Digest))
     }
 
@@ -97,8 +97,15 @@ impl VerifiedSnapshot {
     /// # Errors
     /// [`VerifyError`] when the file cannot be read again.
     pub fn directory_rows(&self) -> Result<MemoryStore, VerifyError> {
-        directory_rows(&self.file)
+        directory_rows(self.file.path(), &self.file.snapshot()?)
     }
+}
+
+/// The facts about a snapshot that only its rows give.
+pub(crate) struct Contents {
+    origin: Option<String>,
+    directory: Option<ClusterView>,
+    rows: u64,
 }
 
 /// Reads a whole snapshot file, and checks it against its header.
@@ -109,12 +116,28 @@ pub fn verify(path: &Path) -> Result<VerifiedSnapshot, VerifyError> {
     let file = BackupFile::open(path)?;
     let header: SnapshotHeader =
         serde_json::from_slice(file.header()).map_err(|error| malformed(path, &error))?;
-    let found = snapshot_log_id(&file.snapshot()?).map_err(|error| malformed(path, &error))?;
+    let contents = verify_rows(path, &header, &file.snapshot()?)?;
+    Ok(VerifiedSnapshot {
+        header,
+        file,
+        origin: contents.origin,
+        directory: contents.directory,
+        rows: contents.rows,
+    })
+}
+
+/// Checks a snapshot's rows against a header. `path` is used only in errors.
+pub(crate) fn verify_rows(
+    path: &Path,
+    header: &SnapshotHeader,
+    snapshot: &SnapshotReader,
+) -> Result<Contents, VerifyError> {
+    let found = snapshot_log_id(snapshot).map_err(|error| malformed(path, &error))?;
     check_same(path, "term", header.term, found.0)?;
     check_same(path, "index", header.index, found.1)?;
     match header.shard() {
-        Some(_) => verify_shard(path, header, file),
-        None => verify_directory(path, header, file),
+        Some(_) => verify_shard(path, header, snapshot),
+        None => verify_directory(path, header, snapshot),
     }
 }
 
@@ -144,9 +167,9 @@ fn check_same<T: PartialEq + ToString>(
 
 fn verify_shard(
     path: &Path,
-    header: SnapshotHeader,
-    file: BackupFile,
-) -> Result<VerifiedSnapshot, VerifyError> {
+    header: &SnapshotHeader,
+    snapshot: &SnapshotReader,
+) -> Result<Contents, VerifyError> {
     let checkpoint = header
         .checkpoint
         .as_deref()
@@ -154,7 +177,7 @@ fn verify_shard(
         .transpose()
         .map_err(|error| malformed(path, &format!("checkpoint: {error}")))?;
     let cosigned = checkpoint.as_ref().map(|signed| signed.checkpoint());
-    let (facts, rows) = audit(&file, cosigned.map_or(0, |cosigned| cosigned.size))?;
+    let (facts, rows) = audit(path, snapshot, cosigned.map_or(0, |cosigned| cosigned.size))?;
     check_same(path, "cluster", header.cluster, facts.cluster)?;
     let stated = header
         .shard()
@@ -173,9 +196,7 @@ fn verify_shard(
             .map_or("a shorter log".to_owned(), |root| root.to_string());
         check_same(path, "checkpoint", Digest(cosigned.root).to_string(), then)?;
     }
-    Ok(VerifiedSnapshot {
-        header,
-        file,
+    Ok(Contents {
         origin: Some(facts.origin),
         directory: None,
         rows,
@@ -183,12 +204,13 @@ fn verify_shard(
 }
 
 fn audit(
-    file: &BackupFile,
+    path: &Path,
+    snapshot: &SnapshotReader,
     size: u64,
 ) -> Result<(bailiwick_shard::audit::ShardFacts, u64), VerifyError> {
     let mut audit = ShardAudit::new(size);
     let mut wrong = None;
-    let read = file.snapshot()?.for_each_row(|table, key, value| {
+    let read = snapshot.for_each_row(|table, key, value| {
         audit.take(table, key, value).map_err(|error| {
             wrong = Some(error);
             // This error only stops the reading. The caller is given `wrong` instead.
@@ -196,7 +218,7 @@ fn audit(
         })
     });
     let rows = |reason| VerifyError::Rows {
-        path: file.path().to_owned(),
+        path: path.to_owned(),
         reason,
     };
     match (read, wrong) {
@@ -208,10 +230,10 @@ fn audit(
 
 fn verify_directory(
     path: &Path,
-    header: SnapshotHeader,
-    file: BackupFile,
-) -> Result<VerifiedSnapshot, VerifyError> {
-    let rows = directory_rows(&file)?;
+    header: &SnapshotHeader,
+    snapshot: &SnapshotReader,
+) -> Result<Contents, VerifyError> {
+    let rows = directory_rows(path, snapshot)?;
     let view = directory::description(&rows)
         .ok()
         .flatten()
@@ -222,24 +244,21 @@ fn verify_directory(
     let stated = &header.trust_domain;
     let found = &view.trust_domain;
     check_same(path, "trust_domain", stated, found)?;
-    let rows = file.snapshot()?.check()?.rows;
-    Ok(VerifiedSnapshot {
-        header,
-        file,
+    let rows = snapshot.check()?.rows;
+    Ok(Contents {
         origin: None,
         directory: Some(view),
         rows,
     })
 }
 
-fn directory_rows(file: &BackupFile) -> Result<MemoryStore, VerifyError> {
-    if file.snapshot_bytes() > DIRECTORY_BYTES {
+fn directory_rows(path: &Path, snapshot: &SnapshotReader) -> Result<MemoryStore, VerifyError> {
+    if snapshot.length() > DIRECTORY_BYTES {
         return Err(VerifyError::NoDirectory {
-            path: file.path().to_owned(),
+            path: path.to_owned(),
         });
     }
     let mut rows = MemoryStore::default();
-    file.snapshot()?
-        .for_each_row(|table, key, value| rows.put(table, key, value))?;
+    snapshot.for_each_row(|table, key, value| rows.put(table, key, value))?;
     Ok(rows)
 }

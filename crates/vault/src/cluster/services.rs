@@ -156,6 +156,7 @@ impl Vault {
         services.connected = self.services.connected_services();
         let mut own = report_of(self, self.peers.tls());
         own.degraded.extend(self.snapshot_faults());
+        own.degraded.extend(self.backup_faults());
         services.connected.push(ConnectedService::new(
             PeerRole::Vault,
             self.name().clone(),

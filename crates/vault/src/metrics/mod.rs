@@ -38,6 +38,7 @@ impl Collector for Scrape {
         encode_log(&mut metrics, &host.log_statistics())?;
         self.encode_jurisdictions(&mut metrics, &statuses)?;
         self.vault.encode_snapshots(&mut metrics, &statuses)?;
+        self.vault.encode_backups(&mut metrics, &statuses)?;
         self.encode_public(&mut metrics)?;
         self.encode_server(&mut metrics)
     }

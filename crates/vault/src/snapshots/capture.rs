@@ -6,15 +6,16 @@ use std::time::Duration;
 
 use bailiwick_api::Refusal;
 use bailiwick_api::snapshot::SaveSnapshot;
-use bailiwick_consensus::SavedSnapshot;
+use bailiwick_consensus::{SavedSnapshot, SnapshotPosition};
 use bailiwick_service::clock;
 use bailiwick_shard::{directory, query};
-use bailiwick_storage::{BackupEncoder, StoreView};
+use bailiwick_storage::StoreView;
 use bailiwick_tlog::SignedCheckpoint;
 use bailiwick_transport::StreamSender;
 use bailiwick_types::store::StoreError;
 use bailiwick_types::{ClusterId, Digest, GroupId, RejectionCode, ShardId, Timestamp};
 
+use super::file::FilePieces;
 use super::space;
 use super::temporary::Temporary;
 use crate::Vault;
@@ -42,47 +43,50 @@ impl Vault {
             return Err(Refusal::Overloaded);
         };
         let (saved, header) = self.write_snapshot(asked).await?;
-        let text = header_text(&header)?;
-        let (mut encoder, start) =
-            BackupEncoder::begin(&text, saved.length()).map_err(|_| Refusal::Store)?;
-        let mut next = start;
-        let mut offset = 0;
-        let saved = Arc::new(saved);
-        while !next.is_empty() {
-            let sent = tokio::time::timeout(STALL_DEADLINE, sender.send(next.into())).await;
+        let mut pieces =
+            FilePieces::new(saved, &header, MESSAGE_BYTES).map_err(|_| Refusal::Store)?;
+        loop {
+            let next;
+            (next, pieces) = read_blocking(move || {
+                let next = pieces.next().transpose();
+                Ok((next.map_err(|error| StoreError(error.to_string()))?, pieces))
+            })
+            .await?;
+            let Some(next) = next else { break };
+            let sent = tokio::time::timeout(STALL_DEADLINE, sender.send(next)).await;
             if !matches!(sent, Ok(Ok(()))) {
                 // The operator has disconnected or stopped reading, so abandon the rest.
                 return Ok(());
             }
-            let reading = saved.clone();
-            next = read_blocking(move || {
-                reading
-                    .read(offset, MESSAGE_BYTES)
-                    .map_err(|error| StoreError(error.to_string()))
-            })
-            .await?;
-            offset += next.len() as u64;
-            encoder.pass(&next);
         }
-        let digest = encoder.finish().to_vec();
-        if sender.send(digest.into()).await.is_ok() {
-            let _ = sender.finish().await;
-            self.snapshots.streamed.inc();
-        }
+        let _ = sender.finish().await;
+        self.snapshots.streamed.inc();
         Ok(())
     }
 
-    /// Writes a snapshot of a group to this vault's disk, and returns it with the header for its
-    /// file.
-    pub(super) async fn write_snapshot(
+    /// Returns the request for a snapshot that the group's leader makes for itself.
+    pub(crate) fn leader_snapshot(&self, shard: Option<ShardId>) -> SaveSnapshot {
+        SaveSnapshot {
+            shard,
+            linearizable: true,
+            checkpoint: shard
+                .and_then(|shard| self.cosigning(shard).cosigned())
+                .map(|(_, note)| note),
+        }
+    }
+
+    /// Returns a view of a group, and the header that a snapshot of that view has.
+    pub(crate) async fn describe_group(
         &self,
-        asked: SaveSnapshot,
-    ) -> Result<(SavedSnapshot, SnapshotHeader), Refusal> {
+        asked: &SaveSnapshot,
+    ) -> Result<(Arc<StoreView>, SnapshotHeader), Refusal> {
         let group = self.group(asked.shard)?;
-        let view = if asked.linearizable {
-            self.host.read(group).await
+        // The time is read first, so that the view has every write that was acknowledged by then.
+        let (taken_at, view) = if asked.linearizable {
+            let time = self.host.confirmed_time(group).await;
+            (time.ok_or(Refusal::Unavailable)?, self.host.read(group).await)
         } else {
-            self.host.inspect(group)
+            (clock::now(), self.host.inspect(group))
         };
         let view = Arc::new(view.map_err(read_refusal)?);
         let checkpoint = asked
@@ -96,10 +100,27 @@ impl Vault {
             .map_or(0, |signed| signed.checkpoint().size);
         let reading = view.clone();
         let shard = asked.shard;
-        let facts = read_blocking(move || read_facts(&reading, shard, size)).await?;
+        let (facts, position) = read_blocking(move || {
+            let position = SnapshotPosition::of(&reading);
+            let position = position.map_err(|error| StoreError(error.to_string()))?;
+            Ok((read_facts(&reading, shard, size)?, position))
+        })
+        .await?;
         if let Some(signed) = &checkpoint {
             check_covers(&facts, signed)?;
         }
+        let header = self.header(group, asked, facts, &position, taken_at)?;
+        Ok((view, header))
+    }
+
+    /// Writes a snapshot of a group to this vault's disk, and returns it with the header for its
+    /// file.
+    pub(crate) async fn write_snapshot(
+        &self,
+        asked: SaveSnapshot,
+    ) -> Result<(SavedSnapshot, SnapshotHeader), Refusal> {
+        let (view, header) = self.describe_group(&asked).await?;
+        let group = header.group;
         self.check_room_for_copy(group, view.clone()).await?;
         let number = self.snapshots.number.fetch_add(1, Ordering::Relaxed);
         let _copy = Temporary::copy_of_group(&self.config.data, group, number);
@@ -112,7 +133,6 @@ impl Vault {
                 tracing::error!(group = self.group_name(group), %error, "cannot write a snapshot");
                 Refusal::Store
             })?;
-        let header = self.header(group, &asked, facts, &saved).await?;
         Ok((saved, header))
     }
 
@@ -135,17 +155,17 @@ impl Vault {
         })
     }
 
-    async fn header(
+    fn header(
         &self,
         group: GroupId,
         asked: &SaveSnapshot,
         facts: ViewFacts,
-        saved: &SavedSnapshot,
+        position: &SnapshotPosition,
+        taken_at: Timestamp,
     ) -> Result<SnapshotHeader, Refusal> {
         let jurisdiction = asked.shard.map(|shard| shard.jurisdiction);
         let cluster = self.local_directory().ok_or(Refusal::Unavailable)?;
         let rules = jurisdiction.and_then(|of| cluster.jurisdiction(of));
-        let position = saved.position();
         Ok(SnapshotHeader {
             program: env!("CARGO_PKG_VERSION").to_owned(),
             cluster: facts.cluster.ok_or(Refusal::Unavailable)?,
@@ -155,7 +175,7 @@ impl Vault {
             partition: asked.shard.map_or(0, |shard| shard.partition),
             allowed_regions: rules.map_or(Vec::new(), |rules| rules.allowed_regions.clone()),
             node: self.config.node,
-            taken_at: Timestamp::from_seconds(clock::now().seconds()).to_string(),
+            taken_at: Timestamp::from_seconds(taken_at.seconds()).to_string(),
             linearizable: asked.linearizable,
             term: position.term,
             index: position.index,
@@ -170,16 +190,16 @@ impl Vault {
 
 /// The values for a snapshot's header that are read from the group's store.
 #[derive(Default)]
-struct ViewFacts {
+pub(crate) struct ViewFacts {
     cluster: Option<ClusterId>,
-    records: u64,
-    leaves: u64,
-    root: Digest,
+    pub(crate) records: u64,
+    pub(crate) leaves: u64,
+    pub(crate) root: Digest,
     origin: String,
     root_at_checkpoint: Option<Digest>,
 }
 
-fn read_facts(
+pub(crate) fn read_facts(
     view: &StoreView,
     shard: Option<ShardId>,
     checkpoint_size: u64,
@@ -222,10 +242,4 @@ fn check_covers(facts: &ViewFacts, signed: &SignedCheckpoint) -> Result<(), Refu
     refuse_unless(is_same, RejectionCode::Fork, || {
         "checkpoint: this node has another log at that size".to_owned()
     })
-}
-
-pub(super) fn header_text(header: &SnapshotHeader) -> Result<Vec<u8>, Refusal> {
-    let mut text = serde_json::to_vec_pretty(header).map_err(|_| Refusal::Store)?;
-    text.push(b'\n');
-    Ok(text)
 }

@@ -107,7 +107,7 @@ pub(super) fn newest_files(files: &[PathBuf]) -> BTreeMap<&str, &PathBuf> {
 }
 
 /// Parses a group's name from a file name into its shard. Returns `None` for the directory.
-fn parse_shard(subject: &str) -> Option<ShardId> {
+pub(crate) fn parse_shard(subject: &str) -> Option<ShardId> {
     let (jurisdiction, partition) = subject.split_once('-').unwrap_or((subject, "0"));
     Some(ShardId {
         jurisdiction: jurisdiction.parse().ok()?,

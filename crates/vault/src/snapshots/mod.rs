@@ -1,4 +1,4 @@
-//! Makes backups of groups. They are either streamed to an operator, or written on a schedule and
+//! Makes snapshots of groups. They are either streamed to an operator, or written on a schedule and
 //! then verified.
 //!
 //! A snapshot is one consistent state of one group. The leader's snapshot has every acknowledged
@@ -6,11 +6,12 @@
 //! there is no leader. The file is `bailiwick-storage`'s backup format, with the header from
 //! `backup::header`.
 
-mod capture;
+pub(super) mod capture;
+pub(super) mod file;
 pub(super) mod folder;
 mod progress;
-mod schedule;
-mod space;
+pub(super) mod schedule;
+pub(super) mod space;
 mod temporary;
 
 use std::sync::atomic::AtomicU64;
@@ -31,7 +32,7 @@ const MAX_CONCURRENT: usize = 1;
 
 /// A vault's shared state for writing snapshots, and its snapshot metrics.
 pub(super) struct Snapshots {
-    permits: Semaphore,
+    pub(super) permits: Semaphore,
     number: AtomicU64,
     progress: Progress,
     size: Family<GroupLabels, Gauge>,

@@ -8,14 +8,12 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
 use anyhow::Context;
-use bailiwick_api::snapshot::SaveSnapshot;
 use bailiwick_consensus::{GroupKind, SavedSnapshot};
 use bailiwick_service::config::SnapshotsSection;
 use bailiwick_service::files::sync_folder;
-use bailiwick_storage::BackupEncoder;
 use bailiwick_types::ShardId;
 
-use super::capture::header_text;
+use super::file::{FilePieces, PIECE_BYTES};
 use super::folder::{ServedFiles, file_age, finished, newest_files, snapshot_files};
 use super::space::{check_room, free_bytes};
 use super::temporary::Temporary;
@@ -94,17 +92,10 @@ impl Vault {
         shard: Option<ShardId>,
     ) -> anyhow::Result<(PathBuf, u64)> {
         let _permit = self.snapshots.permits.acquire().await?;
-        let asked = SaveSnapshot {
-            shard,
-            linearizable: true,
-            checkpoint: shard
-                .and_then(|shard| self.cosigning(shard).cosigned())
-                .map(|(_, note)| note),
-        };
-        let (saved, header) = self.write_snapshot(asked).await?;
+        let (saved, header) = self.write_snapshot(self.leader_snapshot(shard)).await?;
         let section = section.clone();
         tokio::task::spawn_blocking(move || {
-            let (path, bytes) = write_file(&section.folder, &saved, &header)?;
+            let (path, bytes) = write_file(&section.folder, saved, &header)?;
             prune(&section, &header.subject(), &path)?;
             Ok((path, bytes))
         })
@@ -122,7 +113,7 @@ fn is_due(newest: &BTreeMap<&str, &PathBuf>, shard: Option<ShardId>, period: Dur
 }
 
 /// Returns a group's name as it appears in file names.
-pub(super) fn subject(shard: Option<ShardId>) -> String {
+pub(crate) fn subject(shard: Option<ShardId>) -> String {
     match shard {
         None => "directory".to_owned(),
         Some(shard) if shard.partition == 0 => shard.jurisdiction.to_string(),
@@ -162,9 +153,9 @@ fn prune(section: &SnapshotsSection, subject: &str, written: &Path) -> anyhow::R
 
 /// Writes and syncs a snapshot file, verifies it by reading it back, and only then gives it its
 /// final name.
-fn write_file(
+pub(crate) fn write_file(
     folder: &Path,
-    saved: &SavedSnapshot,
+    saved: SavedSnapshot,
     header: &SnapshotHeader,
 ) -> anyhow::Result<(PathBuf, u64)> {
     use std::os::unix::fs::OpenOptionsExt;
@@ -183,20 +174,9 @@ fn write_file(
         .mode(0o600)
         .open(&part)
         .with_context(|| format!("cannot create {}", part.display()))?;
-    let text = header_text(header)?;
-    let (mut encoder, start) = BackupEncoder::begin(&text, saved.length())?;
-    file.write_all(&start)?;
-    let mut offset = 0;
-    loop {
-        let bytes = saved.read(offset, 1 << 20)?;
-        if bytes.is_empty() {
-            break;
-        }
-        offset += bytes.len() as u64;
-        encoder.pass(&bytes);
-        file.write_all(&bytes)?;
+    for piece in FilePieces::new(saved, header, PIECE_BYTES)? {
+        file.write_all(&piece?)?;
     }
-    file.write_all(&encoder.finish())?;
     // Set the date from this vault's clock, which later measures the age, because a file server's
     // clock may differ. Some file servers do not allow this.
     if let Err(error) = file.set_modified(SystemTime::now()) {

@@ -17,21 +17,21 @@ const PAGE_ROWS: usize = 256;
 /// A snapshot does not fit on a disk.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 #[error("a snapshot of {bytes} bytes needs {needed} free bytes, but the disk has {free}")]
-pub(super) struct NoRoom {
+pub(crate) struct NoRoom {
     bytes: u64,
     needed: u64,
     free: u64,
 }
 
 /// Returns the free bytes of a folder's disk, or `None` if its file system does not report them.
-pub(super) fn free_bytes(folder: &Path) -> Option<u64> {
+pub(crate) fn free_bytes(folder: &Path) -> Option<u64> {
     let disk = disk_space(folder).ok()?;
     (disk.size > 0).then_some(disk.free)
 }
 
 /// Checks that a snapshot leaves room for the vault's other writes. That room grows with the
 /// snapshot, because a large one takes longer to write.
-pub(super) fn check_room(bytes: u64, free: u64) -> Result<(), NoRoom> {
+pub(crate) fn check_room(bytes: u64, free: u64) -> Result<(), NoRoom> {
     let needed = bytes.saturating_add(bytes / 4 + RESERVE_BYTES);
     if free < needed {
         return Err(NoRoom {

@@ -1,6 +1,7 @@
 //! `bailiwick operator snapshot`: saves, verifies, compares and restores snapshots, and writes the
 //! checkpoint that a restore needs.
 
+pub mod from_backup;
 pub mod restore;
 
 use std::fs::OpenOptions;
@@ -27,6 +28,7 @@ use clap::{Args, Subcommand};
 use futures::future::LocalBoxFuture;
 use serde::Serialize;
 
+use from_backup::VerifyOptions;
 use restore::RestoreArguments;
 
 /// `bailiwick operator snapshot`.
@@ -35,11 +37,10 @@ pub enum SnapshotVerb {
     /// Stream snapshots from the cluster into files, and verify them.
     Save(SaveOptions),
     /// Verify snapshot files, offline: every byte, every row, the log's root, the checkpoint.
-    Verify {
-        /// The files.
-        #[arg(required = true, value_name = "FILE")]
-        files: Vec<PathBuf>,
-    },
+    ///
+    /// With --backup-key and --config, it rehearses a restore: it reads, decrypts and replays the
+    /// backup of a region's groups, and touches neither the cluster nor a data folder.
+    Verify(VerifyOptions),
     /// List the records, requests and holds that only one of two snapshot files has, offline.
     ///
     /// To compare replicas, save each with --node first.
@@ -57,6 +58,9 @@ pub enum SnapshotVerb {
     /// belong on this node, and --nodes with the new nodes, whose numbers were never used. Do this
     /// on every new node before you start any. In a running cluster, give the files of the groups
     /// that the directory places on this node and that the node lacks.
+    ///
+    /// With --backup-key, the snapshots come from the continuous backup, and no FILE is needed. A
+    /// FILE replaces the backup of its group.
     ///
     /// What was acknowledged after a snapshot was taken is lost.
     Restore(RestoreArguments),
@@ -147,10 +151,7 @@ pub(super) fn run(verb: &SnapshotVerb, global: &GlobalOptions) -> Result<(), Fai
             print(&save(&caller.cluster, options).await?, caller.output);
             Ok(())
         }),
-        SnapshotVerb::Verify { files } => {
-            print(&verify_files(files)?, output);
-            Ok(())
-        }
+        SnapshotVerb::Verify(options) => from_backup::verify(options, output),
         SnapshotVerb::Compare { first, second } => compare([first, second], output),
         SnapshotVerb::Restore(options) => restore::run(options, output),
         SnapshotVerb::Checkpoint {

@@ -18,13 +18,17 @@ use clap::Args;
 use serde::Serialize;
 
 use super::checkpoint_file_failure;
+use super::from_backup::BackupOptions;
 
 /// `bailiwick operator snapshot restore`.
 #[derive(Debug, Args)]
 pub struct RestoreArguments {
     /// The snapshot files.
-    #[arg(required = true, value_name = "FILE")]
+    #[arg(required_unless_present = "backup_key", value_name = "FILE")]
     pub files: Vec<PathBuf>,
+    /// The continuous backup to restore.
+    #[command(flatten)]
+    pub backup: BackupOptions,
     /// The stopped node's configuration.
     #[arg(long, value_name = "FILE")]
     pub config: PathBuf,
@@ -147,7 +151,9 @@ fn restore(
     output: Output,
 ) -> Result<(), Failure> {
     let what = "nothing was restored";
-    let options = restore_options(arguments, what)?;
+    let mut options = restore_options(arguments, what)?;
+    let backup = &arguments.backup;
+    let _work = backup.add_files(&arguments.config, config, &mut options)?;
     let plan =
         backup::plan_restore(config, options).map_err(|error| restore_failure(what, &error))?;
     let mut report = report_of(config, &plan);

@@ -1,0 +1,159 @@
+//! Stores a base or an increment as encrypted parts, and reads it back.
+//!
+//! The last part is stored under the object's own name, and only after all others. An object that
+//! is listed is therefore complete, and a target needs no streaming and no multipart upload.
+//!
+//! ```text
+//! stored part = its number u32 (big-endian) | the sealed part, as in `backup_key`
+//! ```
+
+use std::io::{self, Write};
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::Context;
+use bailiwick_service::backup_key::{BackupKey, PartPlace, WriterKey};
+use bailiwick_service::config::BackupSection;
+use bytes::Bytes;
+
+use super::name::{ObjectName, part_name};
+use super::target::Target;
+use crate::snapshots::space::{check_room, free_bytes};
+
+/// A part ends once it has this many bytes. The last piece adds at most one command of 8 MiB, so a
+/// part stays below a target's limit of 17 MiB.
+pub(super) const PART_BYTES: usize = 8 << 20;
+/// The pauses before a part is sent again. One lost request must not end a base of many parts.
+const RETRY_PAUSES: [Duration; 2] = [Duration::from_secs(1), Duration::from_secs(5)];
+
+/// A target, with the key and the settings for writing to it.
+pub(super) struct Uploader {
+    pub(super) section: BackupSection,
+    pub(super) target: Target,
+    pub(super) key: Arc<WriterKey>,
+}
+
+impl Uploader {
+    /// Reads the key and prepares the target. Blocks the thread.
+    pub(super) fn open(section: BackupSection) -> anyhow::Result<Self> {
+        Ok(Self {
+            key: Arc::new(WriterKey::read(&section.key)?),
+            target: Target::open(&section)?,
+            section,
+        })
+    }
+
+    /// Stores an object of about `bytes` bytes. If that fails, a folder keeps none of its parts.
+    pub(super) async fn upload(
+        &self,
+        name: ObjectName,
+        bytes: u64,
+        pieces: impl Iterator<Item = io::Result<Bytes>> + Send + 'static,
+    ) -> anyhow::Result<()> {
+        let object = name.text(&self.key);
+        let mut stored = 0;
+        let result = self.put_parts(&object, bytes, pieces, &mut stored).await;
+        if result.is_err() && self.section.folder.is_some() {
+            for number in 0..stored {
+                // A part that stays here expires with the other files.
+                let _ = self.target.delete(&part_name(&object, number)).await;
+            }
+        }
+        result
+    }
+
+    async fn put_parts(
+        &self,
+        object: &str,
+        mut bytes: u64,
+        mut pieces: impl Iterator<Item = io::Result<Bytes>> + Send + 'static,
+        stored: &mut u32,
+    ) -> anyhow::Result<()> {
+        loop {
+            let (key, folder) = (self.key.clone(), self.section.folder.clone());
+            let (name, number) = (object.to_owned(), *stored);
+            let sealing = tokio::task::spawn_blocking(move || {
+                // The folder may be on the vault's own disk.
+                if let Some(folder) = folder {
+                    check_room(bytes, free_bytes(&folder).unwrap_or(u64::MAX))
+                        .with_context(|| format!("no room in {}", folder.display()))?;
+                }
+                anyhow::Ok((seal_next(&key, &name, number, &mut pieces)?, pieces))
+            });
+            let (part, is_last);
+            ((part, is_last), pieces) = sealing.await??;
+            if is_last {
+                return self.put(object, part).await;
+            }
+            bytes = bytes.saturating_sub(part.len() as u64);
+            self.put(&part_name(object, number), part).await?;
+            *stored += 1;
+        }
+    }
+
+    async fn put(&self, name: &str, part: Bytes) -> anyhow::Result<()> {
+        for pause in RETRY_PAUSES {
+            if self.target.put(name, part.clone()).await.is_ok() {
+                return Ok(());
+            }
+            tokio::time::sleep(pause).await;
+        }
+        self.target.put(name, part).await
+    }
+}
+
+/// Seals the next part of an object, and returns it with whether it is the last.
+fn seal_next(
+    key: &WriterKey,
+    object: &str,
+    number: u32,
+    pieces: &mut dyn Iterator<Item = io::Result<Bytes>>,
+) -> anyhow::Result<(Bytes, bool)> {
+    let mut data = Vec::new();
+    while data.len() < PART_BYTES
+        && let Some(piece) = pieces.next()
+    {
+        data.extend_from_slice(&piece?);
+    }
+    let is_last = data.len() < PART_BYTES;
+    let place = PartPlace {
+        object,
+        number,
+        is_last,
+    };
+    let part = [&number.to_be_bytes()[..], &key.seal(place, &data)?].concat();
+    Ok((part.into(), is_last))
+}
+
+/// Decrypts an object into `output`. Returns `false` if a part is missing or damaged, in which case
+/// the output is incomplete. An error means that the target or the output has failed.
+pub(super) async fn download(
+    target: &Target,
+    key: &BackupKey,
+    name: ObjectName,
+    output: &mut impl Write,
+) -> anyhow::Result<bool> {
+    let object = &name.text(key.writer());
+    let open = |stored: Option<Bytes>, is_last| {
+        let stored = stored?;
+        let (number, sealed) = stored.split_first_chunk()?;
+        let number = u32::from_be_bytes(*number);
+        let place = PartPlace {
+            object,
+            number,
+            is_last,
+        };
+        Some((number, key.open(place, sealed)?))
+    };
+    let Some((count, last)) = open(target.get(object).await?, true) else {
+        return Ok(false);
+    };
+    for expected in 0..count {
+        match open(target.get(&part_name(object, expected)).await?, false) {
+            Some((number, data)) if number == expected => output.write_all(&data)?,
+            _ => return Ok(false),
+        }
+    }
+    output.write_all(&last)?;
+    Ok(true)
+}

@@ -1,0 +1,354 @@
+//! Writes the increments and bases of the groups that this vault leads.
+//!
+//! Each group's increments have their own task, and continue while a base is being written. No write
+//! to a group ever waits for its backup: if the target is too slow, the oldest kept entries are
+//! dropped, and the group starts a new chain.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::{Context, ensure};
+use bailiwick_api::Refusal;
+use bailiwick_consensus::GroupStatus;
+use bailiwick_service::config::BackupSection;
+use bailiwick_service::{clock, files};
+use bailiwick_types::{GroupId, NodeId, Region};
+use tokio::task::{AbortHandle, JoinSet};
+
+use super::increment::Increment;
+use super::name::{ObjectName, Route, folder_of};
+use super::objects::{PART_BYTES, Uploader};
+use super::progress::{Attempts, Chain, GroupBackup, shard_of};
+use super::{DAY_SECONDS, WORK_FOLDER};
+use crate::Vault;
+use crate::backup::SnapshotHeader;
+use crate::backup::verify::verify_rows;
+use crate::queries::read_refusal;
+use crate::snapshots::file::{FilePieces, PIECE_BYTES};
+
+/// The time between two checks for due work.
+pub(super) const TICK: Duration = Duration::from_secs(1);
+/// The pause after a failure. For bases it doubles with each failure, up to about 20 minutes.
+const RETRY_SECONDS: u64 = 10;
+const MAX_DOUBLINGS: u32 = 7;
+/// How long a follower keeps an entry. A leader writes its entries after at most two minutes.
+const FOLLOWER_AGE: Duration = Duration::from_secs(5 * 60);
+/// How long a leader keeps an entry while its target fails.
+const LEADER_AGE: Duration = Duration::from_secs(3600);
+/// A group that keeps fewer bytes than this needs no share of the buffer.
+const QUIET_BYTES: usize = 64 << 10;
+
+impl Vault {
+    /// Keeps the backups up to date for as long as the vault runs.
+    pub(crate) async fn run_backups(self: Arc<Self>) {
+        // A restore that was killed leaves decrypted snapshots, which would keep erased records.
+        let work = self.config.data.join(WORK_FOLDER);
+        if let Err(error) = files::optional(tokio::fs::remove_dir_all(&work).await) {
+            tracing::error!(path = %work.display(), %error, "cannot delete the files of a restore");
+        }
+        let Some(section) = &self.config.backup else {
+            return;
+        };
+        let running = async {
+            let uploader = Arc::new(self.open_uploader(section).await);
+            tokio::join!(
+                self.write_increments(&uploader),
+                self.write_bases(&uploader),
+                self.expire_backups(&uploader)
+            );
+        };
+        self.stop.run_until_cancelled(Box::pin(running)).await;
+    }
+
+    /// Waits until the key can be read. A missing key is reported, but does not stop the vault.
+    async fn open_uploader(&self, section: &BackupSection) -> Uploader {
+        loop {
+            let section = section.clone();
+            let opened = tokio::task::spawn_blocking(move || Uploader::open(section)).await;
+            let error = match opened.map_err(anyhow::Error::from).and_then(|opened| opened) {
+                Ok(uploader) => return uploader,
+                Err(error) => Err(error),
+            };
+            for group in self.note_leaders() {
+                self.note_result(&group, |backup| &mut backup.increments, &error);
+            }
+            tokio::time::sleep(Duration::from_secs(RETRY_SECONDS)).await;
+        }
+    }
+
+    /// Records which groups this vault leads, and returns them.
+    fn note_leaders(&self) -> Vec<GroupStatus> {
+        let now = clock::now().seconds();
+        let led = self.led_groups();
+        for status in self.host.group_status() {
+            let leads = led.iter().any(|group| group.id == status.id);
+            self.backups.update(status.id, |backup| {
+                backup.leading_since = leads.then(|| backup.leading_since.unwrap_or(now));
+            });
+        }
+        led
+    }
+
+    fn note_result(
+        &self,
+        group: &GroupStatus,
+        kind: fn(&mut GroupBackup) -> &mut Attempts,
+        result: &anyhow::Result<()>,
+    ) {
+        let error = result.as_ref().err();
+        // An election or a group that is still being created is not a failure of the backup.
+        let refusal = error.and_then(|error| error.downcast_ref::<Refusal>());
+        let is_passing = matches!(
+            refusal,
+            Some(Refusal::NotLeader { .. } | Refusal::Unavailable)
+        );
+        let error = error.map(|error| format!("{error:#}"));
+        if let Some(error) = error.as_ref().filter(|_| !is_passing) {
+            tracing::error!(group = %group.kind, error, "cannot write the backup");
+        }
+        self.backups.update(group.id, |backup| {
+            if is_passing {
+                kind(backup).last_time = 0;
+                return;
+            }
+            backup.failures += u64::from(error.is_some());
+            let attempts = kind(backup);
+            let failures = attempts.failures_in_a_row.saturating_add(1);
+            attempts.failures_in_a_row = if error.is_some() { failures } else { 0 };
+            attempts.error = error;
+        });
+    }
+
+    /// Divides the buffer among the groups, and returns the amount of kept entries at which an
+    /// increment is due early. Followers share one half, and leaders may use all that is left.
+    fn share_buffer(&self, section: &BackupSection) -> usize {
+        let budget = usize::from(section.buffer_mib) << 20;
+        let statuses = self.host.group_status();
+        let kept: Vec<(GroupId, usize)> = statuses
+            .iter()
+            .map(|status| (status.id, self.host.kept_entry_bytes(status.id)))
+            .collect();
+        let total: usize = kept.iter().map(|(_, bytes)| bytes).sum();
+        let busy = kept.iter().filter(|(_, bytes)| *bytes >= QUIET_BYTES);
+        let share = budget / 2 / busy.count().max(1);
+        for (group, bytes) in kept {
+            if self.host.is_leader(group) {
+                let limit = budget.saturating_sub(total - bytes).max(share);
+                self.host.keep_entries(group, limit, LEADER_AGE);
+            } else {
+                self.host.keep_entries(group, share, FOLLOWER_AGE);
+            }
+        }
+        (share / 4).min(PART_BYTES / 2)
+    }
+
+    async fn write_increments(self: &Arc<Self>, uploader: &Arc<Uploader>) {
+        let every = uploader.section.every_seconds;
+        let mut tasks = JoinSet::new();
+        let mut running: BTreeMap<GroupId, AbortHandle> = BTreeMap::new();
+        loop {
+            while tasks.try_join_next().is_some() {}
+            running.retain(|_, task| !task.is_finished());
+            let early_bytes = self.share_buffer(&uploader.section);
+            let now = clock::now().seconds();
+            for group in self.note_leaders() {
+                let backup = self.backups.of(group.id);
+                let waited = now.abs_diff(backup.increments.last_time);
+                let is_due = match backup.increments.error {
+                    Some(_) => waited >= every.min(RETRY_SECONDS),
+                    None => waited >= every || self.host.kept_entry_bytes(group.id) >= early_bytes,
+                };
+                if !is_due || running.contains_key(&group.id) {
+                    continue;
+                }
+                let id = group.id;
+                self.backups
+                    .update(id, |backup| backup.increments.last_time = now);
+                let (vault, uploader) = (self.clone(), uploader.clone());
+                let task = tasks.spawn(async move {
+                    let result = vault.write_increment(&uploader, &group).await;
+                    vault.note_result(&group, |backup| &mut backup.increments, &result);
+                });
+                running.insert(id, task);
+            }
+            tokio::time::sleep(TICK).await;
+        }
+    }
+
+    async fn write_increment(&self, uploader: &Uploader, group: &GroupStatus) -> anyhow::Result<()> {
+        let asked = self.leader_snapshot(shard_of(group));
+        let (_, header) = self.describe_group(&asked).await?;
+        self.check_region(&uploader.section, &header)?;
+        let own = self.backups.of(group.id).chain;
+        let known = match own.filter(|chain| chain.term == header.term) {
+            Some(chain) => Some(chain),
+            None => self.find_chain(uploader, group, &header).await?,
+        };
+        let continued = known.and_then(|chain| {
+            let entries = self.host.kept_entries(group.id, chain.index, header.index)?;
+            Some((chain, entries))
+        });
+        let (mut chain, entries) = continued.unwrap_or_else(|| {
+            let chain = Chain {
+                id: u64::from_be_bytes(bailiwick_random::bytes()),
+                term: header.term,
+                index: header.index,
+                time: 0,
+                base_time: None,
+            };
+            (chain, Vec::new())
+        });
+        let name = ObjectName::new(&header, chain.id, Some(chain.index))?;
+        let bytes = entries.iter().map(|entry| entry.len() as u64).sum();
+        let pieces = Increment { header, entries }.into_pieces()?;
+        uploader.upload(name, bytes, pieces).await?;
+        self.host.release_entries(group.id, name.index);
+        let lifetime = u64::from(uploader.section.keep_days) * DAY_SECONDS;
+        self.backups.update(group.id, |backup| {
+            // A base may have been finished during the upload.
+            let before = backup.chain.filter(|before| before.id == chain.id);
+            chain.base_time = chain.base_time.max(before.and_then(|own| own.base_time));
+            (chain.index, chain.time) = (name.index, name.time);
+            let has_base = |time: u64| name.time.saturating_sub(time) < lifetime;
+            if chain.base_time.is_some_and(has_base) {
+                backup.reach = name.time;
+            }
+            backup.chain = Some(chain);
+        });
+        Ok(())
+    }
+
+    /// Returns the region of the backup's target.
+    pub(super) fn backup_region<'a>(&'a self, section: &'a BackupSection) -> &'a Region {
+        section.region.as_ref().unwrap_or(&self.config.region)
+    }
+
+    fn check_region(&self, section: &BackupSection, header: &SnapshotHeader) -> anyhow::Result<()> {
+        let Some(jurisdiction) = header.jurisdiction else {
+            return Ok(());
+        };
+        let region = self.backup_region(section);
+        let view = self.local_directory().ok_or(Refusal::Unavailable)?;
+        ensure!(
+            view.may_hold(jurisdiction, region),
+            "{jurisdiction} may not be in region {region}, where this vault's backups are"
+        );
+        Ok(())
+    }
+
+    /// Lists a group's backup, and returns its chain if this vault can continue it.
+    async fn find_chain(
+        &self,
+        uploader: &Uploader,
+        group: &GroupStatus,
+        header: &SnapshotHeader,
+    ) -> anyhow::Result<Option<Chain>> {
+        let folder = folder_of(header.cluster, header.shard());
+        let listed = uploader.target.list(&folder).await?;
+        let (key, id) = (uploader.key.clone(), group.id);
+        let finding = tokio::task::spawn_blocking(move || {
+            let objects: Vec<_> = listed
+                .iter()
+                .filter_map(|text| ObjectName::parse(text, &key))
+                .filter(|object| object.group == id)
+                .collect();
+            Route::furthest(&objects, &BTreeMap::new())
+        });
+        let route = finding.await?;
+        let reach = route.as_ref().map_or(0, |route| route.end().time);
+        self.backups.update(id, |backup| backup.reach = reach);
+        let members: Vec<NodeId> = group.members.iter().map(|member| member.node).collect();
+        let has_applied = |end: ObjectName| self.host.keeps_entries_after(id, end.term, end.index);
+        Ok(route.and_then(|route| continuable(&route, &members, has_applied, header.term)))
+    }
+
+    async fn write_bases(&self, uploader: &Uploader) {
+        loop {
+            for group in self.led_groups() {
+                let now = clock::now().seconds();
+                let backup = self.backups.of(group.id);
+                let Some(chain) = backup.chain.filter(|chain| chain.term == group.term) else {
+                    continue;
+                };
+                if is_base_due(&backup, chain, uploader.section.base_every_seconds, now) {
+                    let result = self.write_base(uploader, &group, chain.id).await;
+                    let ended = clock::now().seconds();
+                    self.backups
+                        .update(group.id, |backup| backup.bases.last_time = ended);
+                    self.note_result(&group, |backup| &mut backup.bases, &result);
+                }
+            }
+            tokio::time::sleep(TICK).await;
+        }
+    }
+
+    async fn write_base(
+        &self,
+        uploader: &Uploader,
+        group: &GroupStatus,
+        chain: u64,
+    ) -> anyhow::Result<()> {
+        let permit = self.snapshots.permits.acquire().await?;
+        let asked = self.leader_snapshot(shard_of(group));
+        let (saved, header) = self.write_snapshot(asked).await?;
+        // A slow target must not keep an operator from saving a snapshot.
+        drop(permit);
+        self.check_region(&uploader.section, &header)?;
+        let name = ObjectName::new(&header, chain, None)?;
+        let bytes = saved.length();
+        let verifying = tokio::task::spawn_blocking(move || {
+            verify_rows(Path::new(&header.subject()), &header, saved.reader())
+                .context("the snapshot does not verify")?;
+            FilePieces::new(saved, &header, PIECE_BYTES)
+        });
+        let pieces = verifying.await??;
+        // The replica may have been found damaged, or to differ, while it was being copied.
+        drop(self.host.read_local(group.id).map_err(read_refusal)?);
+        uploader.upload(name, bytes, pieces).await?;
+        tracing::info!(group = %group.kind, bytes, "a base of the backup was written");
+        self.backups.update(group.id, |backup| {
+            backup.reach = backup.reach.max(name.time);
+            if let Some(own) = backup.chain.as_mut().filter(|own| own.id == chain) {
+                own.base_time = Some(name.time);
+                backup.reach = name.time.max(own.time);
+            }
+        });
+        Ok(())
+    }
+}
+
+/// Returns the chain that a new leader in `term` may continue after `route`.
+///
+/// A restored or recovered group uses terms and indexes again for other entries. The route's end
+/// must therefore come from a vault that is still a member, and this process must have applied it.
+pub(super) fn continuable(
+    route: &Route,
+    members: &[NodeId],
+    has_applied: impl FnOnce(ObjectName) -> bool,
+    term: u64,
+) -> Option<Chain> {
+    let end = route.end();
+    (members.contains(&end.node) && has_applied(end)).then_some(Chain {
+        id: end.chain,
+        term,
+        index: end.index,
+        time: end.time,
+        base_time: Some(route.base.time),
+    })
+}
+
+/// Returns whether to write a base now. A base is expensive, so it waits while increments show that
+/// the target fails.
+pub(super) fn is_base_due(backup: &GroupBackup, chain: Chain, period: u64, now: u64) -> bool {
+    let pause = match backup.bases.failures_in_a_row {
+        0 => 0,
+        failures => RETRY_SECONDS << (failures - 1).min(MAX_DOUBLINGS),
+    };
+    backup.increments.error.is_none()
+        && now.abs_diff(backup.bases.last_time) >= pause
+        && chain
+            .base_time
+            .is_none_or(|time| chain.time.abs_diff(time) >= period)
+}
