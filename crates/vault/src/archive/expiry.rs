@@ -45,7 +45,9 @@ impl Vault {
     ) -> anyhow::Result<()> {
         let listed = uploader.target.list(&format!("{}/", view.cluster)).await?;
         // The directory's time keeps one vault's wrong clock from emptying a shared folder.
-        let confirmed = self.host.confirmed_time(bailiwick_types::GroupId::DIRECTORY);
+        let confirmed = self
+            .host
+            .confirmed_time(bailiwick_types::GroupId::DIRECTORY);
         let now = confirmed.await.map_or(0, |time| time.seconds()).min(now);
         let oldest = now.saturating_sub(u64::from(uploader.section.keep_days) * DAY_SECONDS);
         let mut newest_bases = BTreeMap::new();

@@ -92,7 +92,9 @@ impl Source {
                 // The partitions of a living cluster may be running, and ahead of their backups.
                 partitions.retain(|_, _| !matches!(scope, Scope::StoppedVault(_)));
                 let shard = Some(group.shard);
-                reader.retrieve(cluster, group.id, shard, &partitions).await?;
+                reader
+                    .retrieve(cluster, group.id, shard, &partitions)
+                    .await?;
             }
             Ok(reader.result)
         })
@@ -210,7 +212,8 @@ impl<'a> Reader<'a> {
         let group = GroupId::DIRECTORY;
         let given = self.found.get(&group).map(|(_, header)| header.cluster);
         let cluster = cluster.or(given).map_or_else(|| self.only_cluster(), Ok)?;
-        self.retrieve(cluster, group, None, &BTreeMap::new()).await?;
+        self.retrieve(cluster, group, None, &BTreeMap::new())
+            .await?;
         let (path, _) = self.found.get(&group).with_context(|| {
             format!(
                 "{}; if its leader was in another region, add that region's target with \
@@ -326,7 +329,10 @@ impl<'a> Reader<'a> {
         }
         // The vault has verified these very bytes, so a failure here is one of this machine.
         let base = verify(&path)?;
-        let kind = route.base.shard.map_or(GroupKind::Directory, GroupKind::Shard);
+        let kind = route
+            .base
+            .shard
+            .map_or(GroupKind::Directory, GroupKind::Shard);
         let replay = Replay::create(scratch.to_owned(), &kind)?;
         replay.load(&base.file.snapshot()?)?;
         std::fs::remove_file(&path)?;

@@ -112,7 +112,9 @@ fn a_name_counts_only_with_the_tag_of_its_key() {
         assert_eq!(ObjectName::parse(&text, own.writer()), Some(name));
         assert_eq!(ObjectName::parse(&text, other.writer()), None);
         let later = text.replace("/100-", "/900-");
-        let renamed = text.replace(".base", ".other").replace(".increment", ".base");
+        let renamed = text
+            .replace(".base", ".other")
+            .replace(".increment", ".base");
         for changed in [later, renamed, part_name(&text, 0)] {
             assert_eq!(ObjectName::parse(&changed, own.writer()), None, "{changed}");
         }
@@ -144,7 +146,11 @@ async fn an_object_comes_back_only_with_all_its_parts_in_order() {
         is_sound.expect("the folder answers").then_some(output)
     };
     assert!(read().await == Some(pieces.concat()));
-    let part = |number| folder.path().join(part_name(&name.text(key.writer()), number));
+    let part = |number| {
+        folder
+            .path()
+            .join(part_name(&name.text(key.writer()), number))
+    };
     std::fs::rename(part(1), part(0)).expect("moved");
     assert!(read().await.is_none(), "a part is in the wrong place");
     std::fs::remove_file(part(0)).expect("removed");

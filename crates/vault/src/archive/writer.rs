@@ -67,7 +67,10 @@ impl Vault {
         loop {
             let section = section.clone();
             let opened = tokio::task::spawn_blocking(move || Uploader::open(section)).await;
-            let error = match opened.map_err(anyhow::Error::from).and_then(|opened| opened) {
+            let error = match opened
+                .map_err(anyhow::Error::from)
+                .and_then(|opened| opened)
+            {
                 Ok(uploader) => return uploader,
                 Err(error) => Err(error),
             };
@@ -177,17 +180,23 @@ impl Vault {
         }
     }
 
-    async fn write_increment(&self, uploader: &Uploader, group: &GroupStatus) -> anyhow::Result<()> {
+    async fn write_increment(
+        &self,
+        uploader: &Uploader,
+        group: &GroupStatus,
+    ) -> anyhow::Result<()> {
         let asked = self.leader_snapshot(shard_of(group));
         let (_, header) = self.describe_group(&asked).await?;
-        self.check_region(&uploader.section, &header)?;
+        self.check_backup_region(&uploader.section, &header)?;
         let own = self.backups.of(group.id).chain;
         let known = match own.filter(|chain| chain.term == header.term) {
             Some(chain) => Some(chain),
             None => self.find_chain(uploader, group, &header).await?,
         };
         let continued = known.and_then(|chain| {
-            let entries = self.host.kept_entries(group.id, chain.index, header.index)?;
+            let entries = self
+                .host
+                .kept_entries(group.id, chain.index, header.index)?;
             Some((chain, entries))
         });
         let (mut chain, entries) = continued.unwrap_or_else(|| {
@@ -225,7 +234,11 @@ impl Vault {
         section.region.as_ref().unwrap_or(&self.config.region)
     }
 
-    fn check_region(&self, section: &BackupSection, header: &SnapshotHeader) -> anyhow::Result<()> {
+    fn check_backup_region(
+        &self,
+        section: &BackupSection,
+        header: &SnapshotHeader,
+    ) -> anyhow::Result<()> {
         let Some(jurisdiction) = header.jurisdiction else {
             return Ok(());
         };
@@ -295,7 +308,7 @@ impl Vault {
         let (saved, header) = self.write_snapshot(asked).await?;
         // A slow target must not keep an operator from saving a snapshot.
         drop(permit);
-        self.check_region(&uploader.section, &header)?;
+        self.check_backup_region(&uploader.section, &header)?;
         let name = ObjectName::new(&header, chain, None)?;
         let bytes = saved.length();
         let verifying = tokio::task::spawn_blocking(move || {

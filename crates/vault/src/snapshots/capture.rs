@@ -84,7 +84,10 @@ impl Vault {
         // The time is read first, so that the view has every write that was acknowledged by then.
         let (taken_at, view) = if asked.linearizable {
             let time = self.host.confirmed_time(group).await;
-            (time.ok_or(Refusal::Unavailable)?, self.host.read(group).await)
+            (
+                time.ok_or(Refusal::Unavailable)?,
+                self.host.read(group).await,
+            )
         } else {
             (clock::now(), self.host.inspect(group))
         };
