@@ -90,6 +90,10 @@ pub struct LogFollower {
     /// Persisted separately: see [`LogFollower::with_ended`].
     #[serde(skip)]
     ended: EndedRequests,
+    /// Whether this member has followed the log that this one continues, and has yet to fold the
+    /// continuation. It is not persisted, but derived from the old log's follower at each start.
+    #[serde(skip)]
+    leaves_old_log: bool,
 }
 
 /// The size and root of a tree that both committees have cosigned.
@@ -218,6 +222,7 @@ impl LogFollower {
             indexes: LoggedIndexes::default(),
             second_looks: SecondLooks::default(),
             ended: EndedRequests::default(),
+            leaves_old_log: false,
         }
     }
 
@@ -255,6 +260,7 @@ impl LogFollower {
             order_history: self.order_history.for_continued_log(),
             key_lifecycle: self.key_lifecycle.for_continued_log(),
             ended: self.ended.for_continued_log(),
+            leaves_old_log: self.size > 0,
             ..Self::new(origin)
         }
     }
@@ -342,7 +348,7 @@ impl LogFollower {
         let mut next = self.clone();
         for leaf in leaves {
             let index = next.size;
-            if !beginning.allows_leaf(index, leaf) {
+            if !beginning.allows_leaf(index, leaf, next.leaves_old_log) {
                 return Err(FollowError::Continuation { index });
             }
             next.fold_leaf(leaf, now)?;
@@ -457,6 +463,7 @@ impl LogFollower {
             return Err(FollowError::TimeRunsBack { index });
         }
         self.append(leaf_hash(&leaf.data()));
+        self.leaves_old_log &= index == 0;
         // A dishonest leader or wrong clocks may have dated the leaf ahead. The member then treats
         // it as logged now. A false date therefore cannot expire a request, destroy a key, end a
         // delay or start a new day's budget, and it does not stop the member either.

@@ -94,7 +94,8 @@ impl VerifiedLog {
                 _ => Ok(None),
             };
         };
-        signed.verify(&trust.roster)?;
+        // A quorum of the present members has cosigned `self.checkpoint`, which covers this leaf.
+        signed.verify_past(&trust.roster, &trust.former)?;
         let continuation = &signed.continuation;
         let other = |before: &LogBefore| *before != continuation.before;
         if trust.continues.as_ref().is_some_and(other) || continuation.origin != trust.origin {

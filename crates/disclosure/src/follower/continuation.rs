@@ -9,8 +9,9 @@
 //! no budget is reset; refusals and recalls; each authority's latest entry; and any freeze in
 //! force. The requests themselves do not carry over, and nothing is released for them.
 
-use bailiwick_envelope::certificate::MemberSignature;
+use bailiwick_envelope::certificate::{MemberSignature, TrustRoster};
 use bailiwick_envelope::continuation::{Continuation, LogBefore, SignedContinuation, TreeHead};
+use bailiwick_envelope::departed_members::FormerMember;
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 
 use crate::follower::LogFollower;
@@ -147,20 +148,21 @@ impl MemberKeys {
 
 /// The way in which the followed log must begin, according to the member's trust file.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct ExpectedLogStart(
-    Option<(Continuation, bailiwick_envelope::certificate::TrustRoster)>,
-);
+pub(crate) struct ExpectedLogStart(Option<(Continuation, TrustRoster, Vec<FormerMember>)>);
 
 impl ExpectedLogStart {
     pub(crate) fn from_trust(trust: &JurisdictionTrust) -> Self {
         let expected = trust.continuation();
-        Self(expected.map(|expected| (expected, trust.roster().clone())))
+        Self(expected.map(|expected| (expected, trust.roster().clone(), trust.former().to_vec())))
     }
 
     /// Returns whether a leaf is allowed at `index`. If the trust file states a continuation, the
     /// second leaf must be exactly that continuation, validly signed. No other leaf may be a
     /// continuation.
-    pub(crate) fn allows_leaf(&self, index: u64, leaf: &OpenedLeaf) -> bool {
+    ///
+    /// The continuation is new to a member that `leaves_old_log`. Any other member, such as a
+    /// successor, may be reading it years after its signers have left.
+    pub(crate) fn allows_leaf(&self, index: u64, leaf: &OpenedLeaf, leaves_old_log: bool) -> bool {
         let signed: Option<&SignedContinuation> = match &leaf.content {
             LeafContent::Continuation(signed) => Some(signed),
             _ => None,
@@ -168,8 +170,13 @@ impl ExpectedLogStart {
         let expected = self.0.as_ref().filter(|_| index == 1);
         match (expected, signed) {
             (None, None) => true,
-            (Some((expected, roster)), Some(signed)) => {
-                signed.continuation == *expected && signed.verify(roster).is_ok()
+            (Some((expected, roster, former)), Some(signed)) => {
+                let verified = if leaves_old_log {
+                    signed.verify_new(roster, former)
+                } else {
+                    signed.verify_past(roster, former)
+                };
+                signed.continuation == *expected && verified.is_ok()
             }
             _ => false,
         }

@@ -4,19 +4,22 @@
 
 use std::time::Duration;
 
+use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::change::{AuthorityChange, LoggedOrder};
 use bailiwick_envelope::continuation::{
     Continuation, LogBefore, SignedContinuation, TreeHead, next_origin,
 };
+use bailiwick_envelope::departed_members::FormerMember;
 use bailiwick_envelope::leaf::LeafContent;
+use bailiwick_envelope::roster::Departure;
 use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
 use bailiwick_types::limits::STAMP_LEAD;
 use bailiwick_types::{Digest, Role};
 
-use super::world::{Case, NOON, ORIGIN, World, france, name, seat};
+use super::world::{Case, NOON, ORIGIN, World, france, name, seat, signing_key};
 use crate::checks::{FrozenRefusal, PolicyRefusal, RequestRefusal};
 use crate::continuation::{AcceptedContinuation, ContinuationRefusal};
-use crate::follower::FollowError;
+use crate::follower::{FollowError, LogFollower};
 use crate::refusal::ReleaseRefusal;
 use crate::trust::Seat;
 
@@ -253,6 +256,84 @@ fn continuation_needs_a_quorum_of_both_committees() {
     world.follower = before;
     let refusal = accept_continuation(&world).expect_err("not told");
     assert!(matches!(refusal, ContinuationRefusal::NotTold { .. }));
+}
+
+/// Gives workflow slot 1, which is among the signers of [`quorum_seats`], to a successor.
+fn replace_first_signer(world: &mut World, departure: Departure) {
+    let member = &mut world.trust.roster.workflow.members[0];
+    world.trust.former.push(FormerMember {
+        role: Role::Workflow,
+        slot: member.slot,
+        name: member.name.clone(),
+        organisation: member.organisation.clone(),
+        identity: member.identity,
+        reviewers: member.reviewers.clone(),
+        departure,
+    });
+    member.identity = IdentityKey::of(&signing_key("successor"));
+}
+
+/// Returns whether a member accepts the new log, after it has followed the old one as `before`.
+fn follows_new_log(world: &World, before: &LogFollower) -> bool {
+    let accepted = AcceptedContinuation::verify(&world.trust, before).unwrap();
+    let vouched = world.verify_leader_checkpoint(&world.leader_checkpoint(&world.leaves));
+    match accepted
+        .follower()
+        .advance(&world.leaves, &vouched, world.now)
+    {
+        Ok(_) => true,
+        Err(FollowError::Continuation { index: 1 }) => false,
+        Err(other) => panic!("another error: {other}"),
+    }
+}
+
+/// A successor follows the log whatever became of its signers. A member that leaves the old log
+/// does not count a key that may be in an attacker's hands.
+#[test]
+fn a_former_members_signature_stays_valid_but_a_stolen_key_starts_no_log() {
+    for (departure, starts_a_log) in [
+        (Departure::Lost, true),
+        (Departure::Retired, true),
+        (Departure::RemovedForCause, false),
+        (Departure::Stolen, false),
+    ] {
+        let mut world = World::new();
+        world.sync();
+        announce_continuation(&mut world, 2);
+        let signed = continuation_signed_by(&world, &quorum_seats());
+        let member = world.follower.clone();
+        let successor = LogFollower::new(world.trust.origin());
+        start_continued_log(&mut world, signed);
+        replace_first_signer(&mut world, departure);
+        assert!(follows_new_log(&world, &successor), "{departure:?}");
+        assert_eq!(
+            follows_new_log(&world, &member),
+            starts_a_log,
+            "{departure:?}"
+        );
+        world.trust.former.clear();
+        assert!(!follows_new_log(&world, &successor), "the key is unknown");
+    }
+}
+
+#[test]
+fn a_continuation_outlasts_a_higher_quorum_and_counts_each_slot_once() {
+    let mut world = World::new();
+    world.sync();
+    let continuation = announce_continuation(&mut world, 2);
+    let mut signed = continuation_signed_by(&world, &quorum_seats());
+    let member = world.follower.clone();
+    let successor = LogFollower::new(world.trust.origin());
+    start_continued_log(&mut world, signed.clone());
+    world.trust.roster.workflow.needed = 3;
+    assert!(follows_new_log(&world, &successor));
+    assert!(!follows_new_log(&world, &member));
+
+    replace_first_signer(&mut world, Departure::Retired);
+    let slot = signed.signatures[0].slot;
+    signed.signatures[1] = continuation.sign(Role::Workflow, slot, &signing_key("successor"));
+    let refused = signed.verify_past(world.trust.roster(), world.trust.former());
+    assert_eq!(refused.unwrap_err().have, 1);
 }
 
 /// An approver refuses a continuation that understates how much was lost, or that describes a

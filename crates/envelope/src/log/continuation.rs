@@ -11,6 +11,7 @@
 //! This module does not decide whether a member should sign. Each member decides that from its own
 //! copy of the log.
 
+use std::collections::BTreeSet;
 use std::fmt;
 
 use bailiwick_types::limits::TEXT_BYTES;
@@ -18,6 +19,7 @@ use bailiwick_types::{Digest, Jurisdiction, Role, Slot};
 use serde::{Deserialize, Serialize};
 
 use crate::certificate::{MemberSignature, TrustRoster};
+use crate::departed_members::FormerMember;
 use crate::encoding::{Canonical, DecodeError, Decoder, Encoder};
 use crate::keys::{IdentityKey, Signature, SignatureError, SigningKey, sign};
 use crate::tags::SignatureTag;
@@ -25,6 +27,8 @@ use crate::{canonical_fields, canonical_serde, nested_field};
 
 /// The maximum number of signatures on a continuation: two committees of seven.
 const SIGNATURES: usize = 14;
+/// The smallest quorum that a committee can have.
+const SMALLEST_QUORUM: usize = 2;
 
 /// A log's size and its Merkle root at that size.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -151,26 +155,75 @@ impl SignedContinuation {
     /// # Errors
     /// Returns [`ContinuationError`] for the first committee with too few signatures.
     pub fn verify(&self, roster: &TrustRoster) -> Result<(), ContinuationError> {
-        for role in Role::ALL {
-            let committee = roster.committee(role);
-            let have = committee
-                .members
-                .iter()
-                .filter(|member| {
-                    let is_own = |signed: &&MemberSignature| {
-                        (signed.role, signed.slot) == (role, member.slot)
-                    };
-                    self.signatures.iter().filter(is_own).any(|signed| {
-                        self.continuation
-                            .verify(&member.identity, &signed.signature)
-                            .is_ok()
-                    })
-                })
-                .count();
-            let needed = usize::from(committee.needed).max(2);
-            if have < needed {
-                return Err(ContinuationError { role, have, needed });
-            }
+        self.verify_new(roster, &[])
+    }
+
+    /// Verifies a continuation for a member that is leaving the old log. A quorum of each committee
+    /// must have signed. A former member counts only if it was lost or has retired, because the
+    /// signature of one that was stolen or removed for cause may date from after its removal.
+    ///
+    /// # Errors
+    /// Returns [`ContinuationError`] for the first committee with too few signatures.
+    pub fn verify_new(
+        &self,
+        roster: &TrustRoster,
+        former: &[FormerMember],
+    ) -> Result<(), ContinuationError> {
+        let trusted = former
+            .iter()
+            .filter(|member| !member.departure.lowers_the_threshold());
+        Role::ALL.into_iter().try_for_each(|role| {
+            let needed = usize::from(roster.committee(role).needed).max(SMALLEST_QUORUM);
+            self.check_committee(role, roster, trusted.clone(), needed)
+        })
+    }
+
+    /// Verifies the continuation of a log that has already begun. The committees may have changed
+    /// since, so every former member counts, and so does a smaller quorum than today's.
+    ///
+    /// # Errors
+    /// Returns [`ContinuationError`] for the first committee with too few signatures.
+    ///
+    /// # Security
+    /// This check does not show that the present members agree. Rely on the log only under a
+    /// checkpoint that a quorum of them has cosigned. A member cosigns only if its own trust file
+    /// states this continuation.
+    pub fn verify_past(
+        &self,
+        roster: &TrustRoster,
+        former: &[FormerMember],
+    ) -> Result<(), ContinuationError> {
+        Role::ALL
+            .into_iter()
+            .try_for_each(|role| self.check_committee(role, roster, former.iter(), SMALLEST_QUORUM))
+    }
+
+    /// Checks that `needed` slots have signed, each through its present member or one of `former`.
+    fn check_committee<'a>(
+        &self,
+        role: Role,
+        roster: &TrustRoster,
+        former: impl Iterator<Item = &'a FormerMember>,
+        needed: usize,
+    ) -> Result<(), ContinuationError> {
+        let has_signed = |(slot, key): &(Slot, IdentityKey)| {
+            self.signatures.iter().any(|signed| {
+                (signed.role, signed.slot) == (role, *slot)
+                    && self.continuation.verify(key, &signed.signature).is_ok()
+            })
+        };
+        let departed = former
+            .filter(|member| member.role == role)
+            .map(|member| (member.slot, member.identity));
+        let slots: BTreeSet<Slot> = (roster.committee(role).members.iter())
+            .map(|member| (member.slot, member.identity))
+            .chain(departed)
+            .filter(has_signed)
+            .map(|(slot, _)| slot)
+            .collect();
+        let have = slots.len();
+        if have < needed {
+            return Err(ContinuationError { role, have, needed });
         }
         Ok(())
     }
