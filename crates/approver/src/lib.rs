@@ -190,21 +190,21 @@ pub fn run(
             config,
         });
         let config = &approver.config;
-        revocations::follow(&approver.tls, config.seeds.clone(), stop.clone());
-        let current = Current::new(approver.clone());
-        let followers = reload::Followers::start(current.clone(), stop.clone()).await?;
-        process::register(&mut registry, current.clone(), &approver.tls, &config.data);
-        health::serve(&config.health, current.clone(), registry, stop.clone()).await?;
-        let console = console::start(&approver, stop.clone());
         let cluster = Cluster::new(ClusterOptions {
             seeds: config.seeds.clone(),
             tls: approver.tls.clone(),
             deadline: reporting::REPORT_PERIOD,
         });
-        reporting::start(current, cluster, stop);
+        revocations::follow_cluster(&cluster, stop.clone());
+        let current = Current::new(approver.clone());
+        let followers = reload::Followers::start(current.clone(), stop.clone()).await?;
+        process::register(&mut registry, current.clone(), &approver.tls, &config.data);
+        health::serve(&config.health, current.clone(), registry, stop.clone()).await?;
+        let console = console::start(&approver, stop.clone());
+        reporting::start(current, cluster.clone(), stop);
         tracing::info!(name = %config.name, "approver is up");
         drop(approver);
-        followers.run(console).await;
+        followers.run(console, &cluster).await;
         Ok(())
     })
 }

@@ -9,6 +9,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context;
+use bailiwick_client::Cluster;
 use bailiwick_disclosure::TrustFile;
 use bailiwick_service::current::Current;
 use bailiwick_service::http::Switch;
@@ -69,13 +70,13 @@ impl Followers {
     }
 
     /// Applies each new version of the trust file until the approver is told to stop, and then waits
-    /// for the followers to end.
-    pub(super) async fn run(mut self, console: Option<Switch>) {
+    /// for the followers to end. `cluster` gets the seeds that come with each version.
+    pub(super) async fn run(mut self, console: Option<Switch>, cluster: &Cluster) {
         let source = self.current.get().source.clone();
         let mut updates = source.updates();
         let stop = self.stop.clone();
         while let Some(version) = stop.run_until_cancelled(updates.next()).await {
-            match self.apply(version.clone(), console.as_ref()).await {
+            match self.apply(version.clone(), console.as_ref(), cluster).await {
                 Ok(()) => source.confirm(&version),
                 Err(error) => source.refuse(&error),
             }
@@ -83,7 +84,12 @@ impl Followers {
         while self.tasks.join_next().await.is_some() {}
     }
 
-    async fn apply(&mut self, version: Version, console: Option<&Switch>) -> anyhow::Result<()> {
+    async fn apply(
+        &mut self,
+        version: Version,
+        console: Option<&Switch>,
+        cluster: &Cluster,
+    ) -> anyhow::Result<()> {
         let before = self.current.get();
         let (next, routes) = spawn_blocking(move || {
             let next = Arc::new(before.with_new_trust(&version)?);
@@ -96,6 +102,8 @@ impl Followers {
         if let Some(console) = console {
             console.set(routes);
         }
+        next.vaults.set_seeds(next.config.seeds.clone());
+        cluster.set_seeds(next.config.seeds.clone());
         self.current.replace(next.clone()).replaced.cancel();
         for jurisdiction in &next.config.jurisdictions {
             if !self.started.contains(jurisdiction) {
@@ -146,14 +154,15 @@ async fn run_followers(
 }
 
 impl Approver {
-    /// Builds the state for a new version of the trust file, with the jurisdictions that the
-    /// configuration file names now. It blocks, and changes nothing.
+    /// Builds the state for a new version of the trust file, with the jurisdictions and seeds that
+    /// the configuration file names now. It blocks, and changes nothing.
     fn with_new_trust(&self, version: &Version) -> anyhow::Result<Self> {
         let mut config = self.config.clone();
         if let Some(file) = &self.config.file {
             let on_disk = ApproverConfig::load(file)?;
             config.jurisdictions = on_disk.jurisdictions;
             config.pseudonym_keys = on_disk.pseudonym_keys;
+            config.seeds = on_disk.seeds;
         }
         let trust_file = TrustFile::parse(version.text())?;
         own_trust::check(&config, &self.keystore, &trust_file)?;

@@ -133,6 +133,9 @@ impl CallFailure {
 
 struct Inner {
     options: ClusterOptions,
+    /// The vaults to contact first. They are those of `options` until [`Cluster::set_seeds`] is
+    /// called.
+    seeds: Mutex<Vec<String>>,
     pool: Pool,
     /// The latest description of the cluster. It is cleared when a failure suggests that it is out
     /// of date.
@@ -173,6 +176,7 @@ impl Cluster {
         let (description, known, leaders, unreachable, doubted) = Default::default();
         Self {
             inner: Arc::new(Inner {
+                seeds: Mutex::new(options.seeds.clone()),
                 options,
                 pool,
                 description,
@@ -201,6 +205,16 @@ impl Cluster {
     /// Returns the caller's own TLS identity.
     pub fn tls(&self) -> &Arc<TlsIdentity> {
         &self.inner.options.tls
+    }
+
+    /// Returns the addresses of the vaults that this client contacts first.
+    pub fn seeds(&self) -> Vec<String> {
+        lock(&self.inner.seeds).clone()
+    }
+
+    /// Replaces the seeds of this client and of its clones, after vaults have moved.
+    pub fn set_seeds(&self, seeds: Vec<String>) {
+        *lock(&self.inner.seeds) = seeds;
     }
 
     /// Returns the cluster's description from the first node that answers.
@@ -297,7 +311,7 @@ impl Cluster {
     /// Returns the addresses of the seeds and of every node in the latest description. The latter
     /// keep the cluster reachable after its seeds are gone.
     pub(crate) fn addresses(&self) -> Vec<String> {
-        let mut addresses = self.inner.options.seeds.clone();
+        let mut addresses = self.seeds();
         if let Some(known) = &*lock(&self.inner.known) {
             addresses.extend(known.nodes.iter().map(|node| node.address.clone()));
         }
@@ -626,9 +640,9 @@ impl Cluster {
             .and_then(|described| Some(voter_addresses(described, described.group(shard)?)))
             .unwrap_or_default();
         bailiwick_random::shuffle(&mut places);
-        for seed in &self.inner.options.seeds {
-            if !places.contains(seed) {
-                places.push(seed.clone());
+        for seed in self.seeds() {
+            if !places.contains(&seed) {
+                places.push(seed);
             }
         }
         places.sort_by_key(|address| self.was_unreachable(address));

@@ -190,8 +190,8 @@ pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, an
         let tls = service::load_identity_in(&config.tls, &config.trust_domain, &config.data)?;
         service::ensure_own(&tls, PeerRole::Intake, &config.name)?;
         service::prepare_data(&config.data)?;
-        revocations::follow(&tls, config.seeds.clone(), stop.clone());
         let desk = Arc::new(Desk::start(config.clone(), &tls)?);
+        revocations::follow_cluster(&desk.cluster, stop.clone());
         let mut registry = Registry::default();
         let metrics = reminders::ReminderMetrics::register(&mut registry);
         let sender = config

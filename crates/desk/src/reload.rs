@@ -65,8 +65,8 @@ pub(super) async fn run(current: Arc<Current<Desk>>, routes: Routes) {
 }
 
 impl Desk {
-    /// Builds the state for a new version of the trust file, with the jurisdictions, callers and
-    /// recipients that the configuration file names now.
+    /// Builds the state for a new version of the trust file, with the jurisdictions, callers,
+    /// recipients and seeds that the configuration file names now.
     fn successor(&self, version: &Version) -> anyhow::Result<Self> {
         let mut config = self.config.clone();
         if let Some(file) = &self.config.file {
@@ -77,6 +77,7 @@ impl Desk {
             config.pseudonym_keys = on_disk.pseudonym_keys;
             config.recipients = on_disk.recipients;
             config.register = on_disk.register;
+            config.seeds = on_disk.seeds;
         }
         let policies = policies(&config)?;
         let custodies = custodies(&config)?;
@@ -106,6 +107,7 @@ impl Desk {
         };
         inbox_keys.save(self.inbox.unreadable)?;
         self.source.save(version)?;
+        self.cluster.set_seeds(next.config.seeds.clone());
         self.inbox.set_keys(inbox_keys.all());
         Ok(next)
     }

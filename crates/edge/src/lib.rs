@@ -113,8 +113,8 @@ pub fn run(config: EdgeConfig, stop: CancellationToken) -> BoxFuture<'static, an
         service::prepare_data(&config.data)?;
         let mut registry = prometheus_client::registry::Registry::default();
         let metrics = EdgeMetrics::register(&mut registry);
-        revocations::follow(&tls, config.seeds.clone(), stop.clone());
         let edge = Current::new(Arc::new(Edge::start(config.clone(), &tls, metrics)?));
+        revocations::follow_cluster(&edge.get().cluster, stop.clone());
         let listener = service::listen(&config.listen).await?;
         process::register(&mut registry, edge.clone(), &tls, &config.data);
         health::serve(&config.health, edge.clone(), registry, stop.clone()).await?;

@@ -92,13 +92,14 @@ impl Edge {
         .await;
     }
 
-    /// Builds the state for a new version of the trust file, with the jurisdictions that the
-    /// configuration file names now, and waits for its sessions.
+    /// Builds the state for a new version of the trust file, with the jurisdictions and seeds that
+    /// the configuration file names now, and waits for its sessions.
     async fn successor(&self, version: &Version) -> anyhow::Result<Self> {
         let mut config = self.config.clone();
         if let Some(file) = &self.config.file {
             let on_disk = EdgeConfig::load(file)?;
             config.pseudonym_keys = on_disk.pseudonym_keys;
+            config.seeds = on_disk.seeds;
             config.territories = on_disk.territories;
             config.store_only = on_disk.store_only;
             if self.custodies.contains_key(&on_disk.unknown) {
@@ -115,6 +116,7 @@ impl Edge {
         });
         let all = start_custodies(&config, &self.cluster, &identity, &self.custodies)?;
         self.source.save(version)?;
+        self.cluster.set_seeds(config.seeds.clone());
         let has_caught_up = || {
             all.iter().all(|(jurisdiction, new)| {
                 let is_working = self

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use bailiwick_client::Cluster;
 use bailiwick_transport::{
     ExchangeError, ExpectedPeer, RevocationList, TlsError, TlsFiles, TlsIdentity, exchange_lists,
 };
@@ -58,16 +59,30 @@ pub async fn publish(
 /// at the start and whenever this process's lists may have changed, and otherwise one after the
 /// other, so that a vault that withholds a list only delays it.
 pub fn follow(tls: &Arc<TlsIdentity>, seeds: Vec<String>, stop: CancellationToken) {
+    start(tls, move || seeds.clone(), stop);
+}
+
+/// Works like [`follow`], with the seeds that `cluster` has at the time of each exchange.
+pub fn follow_cluster(cluster: &Cluster, stop: CancellationToken) {
+    let client = cluster.clone();
+    start(cluster.tls(), move || client.seeds(), stop);
+}
+
+fn start(
+    tls: &Arc<TlsIdentity>,
+    seeds: impl Fn() -> Vec<String> + Send + 'static,
+    stop: CancellationToken,
+) {
     if tls.checks_revocations() {
         tls.save_kept_lists();
         tokio::spawn(stop.run_until_cancelled_owned(take_turns(tls.clone(), seeds)));
     }
 }
 
-async fn take_turns(tls: Arc<TlsIdentity>, seeds: Vec<String>) {
+async fn take_turns(tls: Arc<TlsIdentity>, seeds: impl Fn() -> Vec<String>) {
     let mut changes = tls.changes();
     let mut paused: BTreeMap<String, Instant> = BTreeMap::new();
-    let mut servers = seeds.clone();
+    let mut servers = seeds();
     for turn in 0_usize.. {
         for (address, outcome) in publish(&tls, &servers).await {
             let Err(error) = outcome else { continue };
@@ -78,7 +93,7 @@ async fn take_turns(tls: Arc<TlsIdentity>, seeds: Vec<String>) {
         }
         let has_changed = timeout(EXCHANGE_PERIOD, changes.changed()).await.is_ok();
         paused.retain(|_, since| since.elapsed() < UNSUPPORTED_PAUSE);
-        servers.clone_from(&seeds);
+        servers = seeds();
         servers.retain(|address| !paused.contains_key(address));
         if !has_changed && !servers.is_empty() {
             servers = vec![servers.swap_remove(turn % servers.len())];

@@ -9,6 +9,7 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use arc_swap::ArcSwap;
 use bailiwick_api::Refusal;
 use bailiwick_api::approver::Attend;
 use bailiwick_api::cluster::ClusterDescription;
@@ -106,7 +107,7 @@ struct Seed {
 
 /// An approver's connections to vault nodes.
 pub(crate) struct VaultConnections {
-    seeds: Vec<Seed>,
+    seeds: ArcSwap<Vec<Seed>>,
     tls: Arc<TlsIdentity>,
     pools: Mutex<HashMap<String, Arc<tokio::sync::Mutex<AddressPool>>>>,
 }
@@ -120,15 +121,23 @@ pub(crate) struct Link {
 impl VaultConnections {
     /// Creates the pool without connecting to any vault.
     pub(crate) fn new(seeds: Vec<String>, tls: Arc<TlsIdentity>) -> Self {
+        let connections = Self {
+            seeds: ArcSwap::default(),
+            tls,
+            pools: Mutex::default(),
+        };
+        connections.set_seeds(seeds);
+        connections
+    }
+
+    /// Replaces the vaults that are asked for the leaders of groups. Open connections stay.
+    pub(crate) fn set_seeds(&self, seeds: Vec<String>) {
         let seed = |address| Seed {
             address,
             directory: tokio::sync::Mutex::default(),
         };
-        Self {
-            seeds: seeds.into_iter().map(seed).collect(),
-            tls,
-            pools: Mutex::default(),
-        }
+        self.seeds
+            .store(Arc::new(seeds.into_iter().map(seed).collect()));
     }
 
     /// Returns a link to the vault at `address`, reusing an open connection if possible. Concurrent
@@ -191,8 +200,8 @@ impl VaultConnections {
         if let Some(address) = hint {
             return Ok(address);
         }
-        let mut replies: FuturesUnordered<_> = self
-            .seeds
+        let seeds = self.seeds.load_full();
+        let mut replies: FuturesUnordered<_> = seeds
             .iter()
             .map(|seed| self.ask_seed_for_leader(seed, shard))
             .collect();
@@ -248,8 +257,8 @@ impl VaultConnections {
     /// vaults named in the configuration) are merged, so a lying seed can add entries but cannot
     /// remove any. A silent seed is awaited only briefly.
     pub(crate) async fn voter_addresses(&self, shard: ShardId) -> VoterAddresses {
-        let mut replies: FuturesUnordered<_> = self
-            .seeds
+        let seeds = self.seeds.load_full();
+        let mut replies: FuturesUnordered<_> = seeds
             .iter()
             .map(|seed| self.cached_cluster_description(seed, shard))
             .collect();

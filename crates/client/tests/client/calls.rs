@@ -223,6 +223,19 @@ async fn a_cluster_outlives_its_leader_its_seed_and_its_old_directory() {
 }
 
 #[tokio::test]
+async fn new_seeds_reach_a_cluster_whose_known_vaults_are_all_gone() {
+    let old = alone(Vec::new()).await;
+    let new = alone(vec![answer(&stored())]).await;
+    let cluster = cluster(&[&old], "edge", SOON);
+    let clone = cluster.clone();
+    clone.describe().await.expect("described");
+    old.stop();
+    cluster.set_seeds(vec![new.address()]);
+    assert_eq!(append(&clone).await.expect("answered"), stored());
+    assert_eq!(new.asked(Operation::AppendBlock).len(), 1);
+}
+
+#[tokio::test]
 async fn a_silent_node_uses_up_no_more_than_the_deadline() {
     let silent = TcpListener::bind("127.0.0.1:0").await.expect("binds");
     let address = silent.local_addr().expect("bound").to_string();

@@ -45,7 +45,7 @@ use bailiwick_casework::disclose::deliveries::{self, acknowledge_noted};
 use bailiwick_casework::disclose::kept_packages::{
     self, delete_old, delete_unfinished, packages, zipped,
 };
-use bailiwick_casework::profile::missing;
+use bailiwick_casework::profile::{Profile, missing};
 use bailiwick_casework::whole_order::enclosures::OrderLetter;
 use bailiwick_client::intake::read_request;
 use bailiwick_client::recipient::acknowledge_later;
@@ -145,6 +145,16 @@ pub async fn run(
     options: &ServeOptions,
     stop: CancellationToken,
 ) -> Result<(), Failure> {
+    run_with_profile_file(caller, None, options, stop).await
+}
+
+/// Works like [`run`], and takes new seeds from the profile's file every [`MAINTENANCE_INTERVAL`].
+pub(super) async fn run_with_profile_file(
+    caller: &Caller,
+    profile_file: Option<&Path>,
+    options: &ServeOptions,
+    stop: CancellationToken,
+) -> Result<(), Failure> {
     let profile = caller.profile.clone();
     let trust = profile
         .trust
@@ -152,7 +162,6 @@ pub async fn run(
         .ok_or_else(|| missing("trust", "a trust file"))?;
     let tls = identity(&profile)?;
     bailiwick_service::service::keep_current(&tls);
-    bailiwick_service::revocations::follow(&tls, profile.seeds.clone(), stop.clone());
     let caller = Caller {
         cluster: Cluster::new(ClusterOptions {
             seeds: profile.seeds.clone(),
@@ -162,6 +171,7 @@ pub async fn run(
         profile,
         output: caller.output,
     };
+    bailiwick_service::revocations::follow_cluster(&caller.cluster, stop.clone());
     create_private_folder(&options.folder).for_file(&options.folder)?;
     let (asked, mut waiting) = mpsc::channel(OPEN_QUEUE_CAPACITY);
     let (searches, mut waiting_searches) = mpsc::channel(OPEN_QUEUE_CAPACITY);
@@ -208,9 +218,23 @@ pub async fn run(
                 let search = super::served_search::run(&caller, &options.folder, of, WAIT_SECONDS);
                 let _ = done.send(Box::pin(search).await);
             }
-            _ = look.tick() => acknowledge_noted(&options.folder, &acknowledge).await,
+            _ = look.tick() => {
+                if let Some(path) = profile_file {
+                    reload_seeds(&caller.cluster, path);
+                }
+                acknowledge_noted(&options.folder, &acknowledge).await;
+            }
             () = stop.cancelled() => return Ok(()),
         }
+    }
+}
+
+/// Gives `cluster` the seeds that the profile, or its newest bundle, names now.
+fn reload_seeds(cluster: &Cluster, profile_file: &Path) {
+    match Profile::load(profile_file) {
+        Ok(profile) if profile.seeds.is_empty() => tracing::warn!("the profile has no seeds"),
+        Ok(profile) => cluster.set_seeds(profile.seeds),
+        Err(failure) => tracing::warn!(why = failure.why, "cannot read the profile again"),
     }
 }
 
