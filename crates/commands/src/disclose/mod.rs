@@ -150,7 +150,9 @@ pub fn run(verb: &DiscloseVerb, global: &GlobalOptions) -> Result<(), Failure> {
         DiscloseVerb::Serve(options) => {
             telemetry::start_logging(&LogSection::default()).expect("the default filter is valid");
             let stop = shutdown_token(options.exit_with_parent);
-            lifecycle::supervise(None, Box::pin(serve::run(caller, options, stop))).await
+            let profile = global.profile_path()?;
+            let serving = serve::run_with_profile_file(caller, Some(&profile), options, stop);
+            lifecycle::supervise(None, Box::pin(serving)).await
         }
     })
 }
