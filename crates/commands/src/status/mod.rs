@@ -4,6 +4,7 @@
 
 mod faults;
 mod margins;
+mod older_records;
 mod services;
 mod thefts;
 mod unreported;
@@ -25,6 +26,7 @@ use crate::options::GlobalOptions;
 use crate::output::{Output, listed, printable};
 use faults::{GroupFault, at_risk, ensure_no_faults, group_name, leaderless_groups};
 use margins::{FaultyReplica, describe_spares, spare_vaults};
+use older_records::OlderRecords;
 use services::{JurisdictionRow, Overview};
 use thefts::TheftReport;
 use unreported::UncheckedJurisdiction;
@@ -251,10 +253,20 @@ impl Document {
     }
 
     fn ability_to_answer(&self) -> Ability {
-        self.ability(
+        let mut unknown: BTreeSet<Jurisdiction> = (self.system.iter())
+            .flat_map(|system| system.older_records.unknown.iter().copied())
+            .collect();
+        match self.ability(
             |row| row.answers_orders,
             UncheckedJurisdiction::refuses_orders,
-        )
+        ) {
+            Ability::Yes if !unknown.is_empty() => Ability::Unknown(unknown),
+            Ability::Unknown(codes) => {
+                unknown.extend(codes);
+                Ability::Unknown(unknown)
+            }
+            known => known,
+        }
     }
 
     /// Builds the first line of the output, which says whether records can be stored and orders can
@@ -301,7 +313,8 @@ impl Document {
         self.answers_orders = self.ability_to_answer().to_bool();
         self.problems = self.vault_problems();
         if let Some(system) = &self.system {
-            self.problems.extend(system.problems.iter().cloned());
+            let lines = system.problems.iter().chain(&system.older_records.problems);
+            self.problems.extend(lines.cloned());
         }
         self.problems.extend(
             self.unreported
@@ -439,6 +452,11 @@ async fn read_status(
             .collect(),
         down,
     };
+    if let Some(system) = &mut document.system {
+        let working = (system.jurisdictions.iter_mut())
+            .filter(|row| !document.stopped.contains(&row.jurisdiction));
+        system.older_records = OlderRecords::read(cluster, trust, &nodes, working).await;
+    }
     document.conclude();
     let working = document
         .system

@@ -8,6 +8,7 @@ use bailiwick_client::TrustFile;
 use bailiwick_types::{Digest, Jurisdiction, Name, PeerRole, Role, Timestamp};
 use serde::Serialize;
 
+use super::older_records::OlderRecords;
 use crate::output::Output;
 
 const DAY_SECONDS: u64 = 24 * 60 * 60;
@@ -26,6 +27,8 @@ pub(super) struct Overview {
     same_trust: bool,
     /// Whether all approvers and desks that report have the policy in force.
     same_policy: bool,
+    /// Whether older records would open, which takes further calls to find out.
+    pub(super) older_records: OlderRecords,
     /// The problems that need an operator, one line each.
     #[serde(skip)]
     pub(super) problems: Vec<String>,
@@ -40,6 +43,8 @@ pub(super) struct JurisdictionRow {
     legal_review: Headcount,
     edges: Headcount,
     key_days_left: u64,
+    #[serde(skip)]
+    pub(super) ready_approvers: BTreeSet<Name>,
 }
 
 /// The number of services of one kind that are ready, that exist, and that are needed.
@@ -189,6 +194,12 @@ impl Overview {
             legal_review,
             edges,
             key_days_left,
+            ready_approvers: connected
+                .iter()
+                .filter(|member| Role::ALL.map(PeerRole::approver).contains(&member.role))
+                .filter(|member| is_ready(member, jurisdiction))
+                .map(|member| member.name.clone())
+                .collect(),
         });
     }
 
@@ -405,6 +416,9 @@ impl Overview {
                 word(self.same_trust),
                 word(self.same_policy)
             ));
+        }
+        for line in &self.older_records.warnings {
+            super::say_wrapped(output, line);
         }
         let silent: Vec<&str> = self
             .services

@@ -6,6 +6,7 @@ mod checkpoint;
 mod closing;
 mod confirmed;
 mod freeze;
+mod in_office;
 mod indexed;
 mod labels;
 mod logged;
@@ -24,6 +25,7 @@ pub use checkpoint::{
 pub use closing::{ClosingAnswer, ClosingRefusal, ConfirmedClosing};
 pub use confirmed::{ConfirmationRefusal, ConfirmedSelection, VoterAnswer};
 pub use freeze::{FrozenRefusal, NotFrozen};
+pub use in_office::approvers_in_office;
 pub use indexed::{IndexRefusal, IndexVerifier, IndexedSelection};
 pub use labels::{LabelRefusal, LabelVerifier, VerifiedLabels};
 pub use logged::{ReleaseLogged, ReleaseLoggedRefusal};

@@ -457,7 +457,7 @@ impl Ballot<'_> {
 /// Returns whether a key certificate lets the reviewer with `key` decide for a slot. Phone numbers
 /// can be stored for longer than a reviewer stays in the job. A certificate with a lasting period
 /// therefore also accepts the reviewers that the certificate `newest` lists for the same approver.
-fn is_reviewer(
+pub(super) fn is_reviewer(
     certificate: &VerifiedCertificate,
     newest: Option<&VerifiedCertificate>,
     role: Role,

@@ -16,7 +16,7 @@ use rand::SeedableRng as _;
 use rand::rngs::StdRng;
 
 use super::world::{Case, World, name, seat, signing_key};
-use crate::checks::QuorumRefusal;
+use crate::checks::{QuorumRefusal, approvers_in_office};
 use crate::key_lifecycle::KeyLifecycle;
 use crate::keys::{DraftKeys, MemberKeys};
 use crate::refusal::ReleaseRefusal;
@@ -211,6 +211,36 @@ fn a_reviewer_leaves_a_member_that_stays() {
     let still = world.trust.former[0].reviewers.clone();
     both.workflow.members[0].reviewers.extend(still);
     assert!(check_former(&both, &world.trust.former).is_err());
+}
+
+/// The prediction for operators counts neither a later reviewer nor a successor without its slot in
+/// the certificate.
+#[test]
+fn approvers_in_office_need_the_certificates_keys_and_one_of_its_reviewers() {
+    let mut world = World::without_records();
+    let in_office = |roster: &Roster, trust: &JurisdictionTrust, now| -> Vec<String> {
+        approvers_in_office(&roster.seated_at(now), None, trust.roster(), Role::Workflow)
+            .iter()
+            .map(|(approver, _)| approver.to_string())
+            .collect()
+    };
+    let mut after = trust_with_successor(&world.trust);
+    let (mut roster, update) = update(&mut world, &after);
+    sign_and_log_update(&mut world, &mut roster, update, &after);
+    let tomorrow = world.now.plus(DAY);
+    assert_eq!(
+        in_office(&roster, &after, world.now),
+        ["workflow-1", "workflow-2"]
+    );
+    assert_eq!(in_office(&roster, &after, tomorrow).len(), 3);
+    after.roster.workflow.members[0].reviewers = vec![reviewer("hana")];
+    assert_eq!(
+        in_office(&roster, &after, tomorrow),
+        ["workflow-2", "workflow-3"]
+    );
+    // A successor that keeps its predecessor's reviewers still lacks the keys.
+    after.roster.workflow.members[2].reviewers = after.former[0].reviewers.clone();
+    assert_eq!(in_office(&roster, &after, world.now), ["workflow-2"]);
 }
 
 /// A successor may reuse the name of a lost approver, but not of one that was stolen.
