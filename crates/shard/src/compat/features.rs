@@ -227,6 +227,9 @@ features! {
     /// If a request found no records, a second person can state that its order says what the
     /// original says.
     SecondTranscription = 17,
+    /// A request can be overdue at its entry, because its deadline counts from the order's arrival.
+    /// The report counts a return only if the authority must correct the order.
+    DeadlinesFromArrival = 17,
     /// A record's search token may be followed by its encrypted port, second and account id.
     RecordDetails = 17,
     /// Records, endings and deletions keep their order within a minute. An ending can name its
