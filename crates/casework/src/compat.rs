@@ -5,6 +5,8 @@ use bailiwick_client::{CallFailure, Cluster, SendError, calls};
 
 /// The first command version in which approvers can assess a request that has ended.
 const READING_ENDED_ORDERS: u16 = 12;
+/// The first command version in which deadlines count from an order's arrival.
+const DEADLINES_FROM_ARRIVAL: u16 = 17;
 
 /// Returns whether approvers can assess a request that has ended. If the vaults do not answer, it assumes that they can.
 pub(crate) async fn reads_ended_orders(cluster: &Cluster) -> bool {
@@ -20,9 +22,33 @@ fn has_reading(reply: &Result<VersionsInForce, SendError>) -> bool {
     }
 }
 
+/// Returns whether the cluster counts deadlines from an order's arrival.
+pub(crate) async fn counts_from_arrival(cluster: &Cluster) -> Result<bool, CallFailure> {
+    has_arrivals(cluster.send(None, calls::READ_VERSIONS, &()).await)
+}
+
+fn has_arrivals(reply: Result<VersionsInForce, SendError>) -> Result<bool, CallFailure> {
+    match reply {
+        Ok(versions) => Ok(versions.commands >= DEADLINES_FROM_ARRIVAL),
+        Err(SendError::TooOld(_) | SendError::Failed(CallFailure::NotAuthorised(_))) => Ok(false),
+        Err(error) => Err(error.into()),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_arrival_is_sealed_only_for_an_upgraded_cluster() {
+        for (commands, is_sealed) in [(16, false), (17, true)] {
+            let nodes = Vec::new();
+            let reply = Ok(VersionsInForce { commands, nodes });
+            assert_eq!(has_arrivals(reply).ok(), Some(is_sealed));
+        }
+        let too_old = Err(SendError::TooOld("read-versions".to_owned()));
+        assert_eq!(has_arrivals(too_old).ok(), Some(false));
+    }
 
     #[test]
     fn letters_wait_only_for_approvers_that_can_read_ended_orders() {

@@ -142,7 +142,7 @@ impl Desk {
     }
 
     /// Returns the earlier of a request's deadline and its arrival's deadline. The two can differ
-    /// because approvers count from the time at which the request was entered.
+    /// because approvers count from the entry of a request that does not state its arrival.
     pub(super) fn due_since_arrival(
         &self,
         jurisdiction: Jurisdiction,

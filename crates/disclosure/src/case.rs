@@ -390,6 +390,7 @@ impl CaseAssembly<'_> {
         let officer = register.officer(&order.authority, &order.officer);
         let earlier = self.sources.earlier;
         Ok(CaseFacts {
+            arrived_at: findings.arrived_at,
             authority: authority.map(|entry| self.authority_fact(entry)),
             officer: officer.map(|entry| self.officer_fact(&order, entry)),
             document: self.document_fact(subjects.document(), &order)?,

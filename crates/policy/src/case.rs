@@ -195,6 +195,8 @@ pub struct AttributionPoint {
 pub struct CaseFacts {
     /// The order.
     pub order: Order,
+    /// When the order reached the provider, if intake states it. The verifier cannot check this.
+    pub arrived_at: Option<Timestamp>,
     /// The issuing authority, from the verifier's own register.
     pub authority: Option<AuthorityFact>,
     /// The officer, from the verifier's own register.

@@ -1,6 +1,6 @@
 //! Computes the deadlines of a request. They run from the log time at which it was received. The
 //! exception is the enforcing authority's window, which runs from the notification if the provider
-//! sends that.
+//! sends that. [`crate::arrival`] shortens them for an order that arrived earlier.
 //!
 //! An emergency shortens the deadline for the decision and does not wait for the enforcing
 //! authority. It never lowers a quorum.

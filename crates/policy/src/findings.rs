@@ -2,10 +2,13 @@
 //! so they are encrypted to each approver together with the order (docs/cryptography.md section 7).
 //!
 //! ```text
-//! findings = E([point], dual criminality, conflict, protected, [search] unless there is none)
+//! findings = E([point], dual criminality, conflict, protected, [search], arrival)
 //! search   = E(address, accounts, accounts with other ports)
 //! point    = E(address, port, instant, shared)      an unknown value is encoded as 0
 //! ```
+//! The arrival is left out if it is not stated, and the searches too if there are none. Earlier
+//! releases can read such findings.
+//!
 //! In a file, the findings are one JSON object. An omitted field counts as unchecked:
 //! `{"dual_criminality": {"custody": true, "establishment": true}, "conflict": "none", "protected": []}`
 //!
@@ -40,6 +43,8 @@ pub struct IntakeFindings {
     pub protected: Option<BTreeSet<ProtectedSubject>>,
     /// What the searches for the order's IP addresses found. Intake adds this, not the clerk.
     pub searches: Vec<AddressMatches>,
+    /// When the order reached the provider. The desk adds this from its inbox.
+    pub arrived_at: Option<Timestamp>,
 }
 
 /// How many accounts a search found for an IP address. Approvers cannot verify these numbers.
@@ -124,6 +129,7 @@ impl IntakeFindings {
             conflict: file.conflict,
             protected: file.protected,
             searches: Vec::new(),
+            arrived_at: None,
         })
     }
 }
@@ -138,8 +144,11 @@ impl Canonical for IntakeFindings {
         dual.map(|dual| dual.establishment).put(encoder);
         encoder.text(self.conflict.map_or("", Conflict::as_str));
         encoder.list(|list| self.protected.iter().for_each(|known| known.put(list)));
-        if !self.searches.is_empty() {
+        if !self.searches.is_empty() || self.arrived_at.is_some() {
             encoder.items(&self.searches);
+        }
+        if let Some(arrived_at) = self.arrived_at {
+            encoder.u64(arrived_at.0);
         }
     }
 
@@ -167,9 +176,12 @@ impl Canonical for IntakeFindings {
             .transpose()?;
         looked.finish()?;
         let mut searches = Vec::new();
+        let mut arrived_at = None;
         if !decoder.is_empty() {
             searches = decoder.items("findings.searches", SCOPE_LINES)?;
-            if searches.is_empty() {
+            if !decoder.is_empty() {
+                arrived_at = Some(Timestamp(decoder.u64("findings.arrived_at")?));
+            } else if searches.is_empty() {
                 return Err(DecodeError::value("findings.searches", "empty"));
             }
         }
@@ -179,6 +191,7 @@ impl Canonical for IntakeFindings {
             conflict,
             protected,
             searches,
+            arrived_at,
         })
     }
 }

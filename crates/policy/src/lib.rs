@@ -10,6 +10,7 @@
 //! proofs, and passes the results in as facts. `bailiwick-shard` stores and replicates the
 //! requests.
 
+pub mod arrival;
 mod attribution;
 pub mod case;
 mod cause;

@@ -11,6 +11,13 @@ use bailiwick_types::Timestamp;
 /// evidence.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Measurement {
+    /// An arrival that shortens the wait for the enforcing authority (R03).
+    Arrival {
+        /// When the order arrived, according to intake.
+        arrived_at: Timestamp,
+        /// When the wait ends.
+        wait_until: Timestamp,
+    },
     /// The time in which the order is valid (R07).
     Validity {
         /// The first instant at which the order is valid.
@@ -74,7 +81,13 @@ impl Measurement {
             .filter_map(|word| word.parse().ok())
             .collect();
         let candidates = match (&instants[..], &numbers[..]) {
-            (&[from, until], []) => vec![Self::Validity { from, until }],
+            (&[from, until], []) => vec![
+                Self::Validity { from, until },
+                Self::Arrival {
+                    arrived_at: from,
+                    wait_until: until,
+                },
+            ],
             ([], &[limit]) => vec![
                 Self::OffenceThreshold { years: limit },
                 Self::ValidationPeriod { hours: limit },
@@ -109,6 +122,13 @@ impl Measurement {
 impl fmt::Display for Measurement {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
+            Self::Arrival {
+                arrived_at,
+                wait_until,
+            } => write!(
+                formatter,
+                "arrived {arrived_at} and waits until {wait_until}"
+            ),
             Self::Validity { from, until } => write!(formatter, "valid {from} to {until}"),
             Self::OffenceThreshold { years } => write!(formatter, "at least {years} years"),
             Self::Window {

@@ -35,6 +35,7 @@ words! {
         TranscriptionToCompare = "order: typed in and confirmed by a call-back; does it say what the original says?",
         ReceiptUnknown = "receipt: the time is not known",
         PolicyNotInForceAtReceipt = "policy: not in force at receipt",
+        ArrivalShortensWait = "receipt: the stated arrival shortens the enforcing authority's time to object; is it right?",
         InstrumentUnknown = "instrument: unknown to the forum's policy",
         InstrumentNotForCategory = "instrument: it does not reach this category of data",
         IssuerInOtherRole = "issuer: not the role in which the authority is enrolled",

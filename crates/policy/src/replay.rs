@@ -405,6 +405,7 @@ impl FindingsEntry {
             .transpose()?;
         Ok(CaseFacts {
             order,
+            arrived_at: None,
             authority,
             officer,
             document,

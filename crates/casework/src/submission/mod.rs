@@ -8,6 +8,7 @@
 //! 5. Upload the cover note and the large files.
 //! 6. End the requests that the new one replaces.
 
+mod arrival;
 mod attachments;
 mod error;
 #[cfg(test)]
@@ -35,6 +36,7 @@ use crate::entry::Entered;
 use crate::letter_case::cover_other_cases;
 use attachments::{SealedAttachments, missing_files_warning};
 
+pub use arrival::add_arrival;
 pub use error::{ClosingStep, SubmissionError};
 pub use warning::{MissingFilesCause, Warning};
 

@@ -100,6 +100,23 @@ pub(crate) fn limit(language: Language, reason: Reason, evidence: &str) -> Optio
             ],
             numbers(&[days]),
         ),
+        (
+            _,
+            Measurement::Arrival {
+                arrived_at,
+                wait_until,
+            },
+        ) => (
+            [
+                "The stated arrival is {0}, so the wait ends on {1}.",
+                "L'arrivée indiquée est le {0}, et l'attente prend donc fin le {1}.",
+                "Als Eingang ist der {0} angegeben, die Wartezeit endet daher am {1}.",
+            ],
+            vec![
+                moments::at(language, arrived_at),
+                moments::at(language, wait_until),
+            ],
+        ),
         (_, Measurement::ValidationPeriod { hours }) => (
             [
                 "The time limit is {0} hours from receipt.",
@@ -170,6 +187,12 @@ mod tests {
                 counts,
                 "4,000 records were found, and the request's limit is 100.",
                 "Gefunden wurden 4.000 Datensätze, die Grenze des Ersuchens liegt bei 100.",
+            ),
+            (
+                Reason::ArrivalShortensWait,
+                "arrived 2026-11-23T09:00:00Z and waits until 2026-12-03T09:00:00Z",
+                "The stated arrival is 23 Nov 2026, 09:00 UTC, so the wait ends on 3 Dec 2026, 09:00 UTC.",
+                "Als Eingang ist der 23. Nov. 2026, 09:00 UTC angegeben, die Wartezeit endet daher am 3. Dez. 2026, 09:00 UTC.",
             ),
             (
                 Reason::OrderExpired,

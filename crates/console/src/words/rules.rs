@@ -30,9 +30,9 @@ fn demand_text(rule: RuleId) -> Text {
             "Die Anordnung stammt wirklich von dieser Behörde.",
         ],
         RuleId::R03 => [
-            "The policy was in force when the request arrived.",
-            "Les règles étaient en vigueur à la réception de la demande.",
-            "Die Regeln galten, als das Ersuchen einging.",
+            "The policy was in force when the request was entered.",
+            "Les règles étaient en vigueur à la saisie de la demande.",
+            "Die Regeln galten, als das Ersuchen eingetragen wurde.",
         ],
         RuleId::R04 => [
             "This kind of order can ask for these data.",

@@ -10,6 +10,7 @@ use bailiwick_envelope::assessment::{AssessedDisposition, Assessment, CaseTerms,
 use bailiwick_envelope::notice::NoticeTerms;
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::{HashTag, Signature, hash};
+use bailiwick_policy::arrival::EntryDelay;
 use bailiwick_policy::vocabulary::Party;
 use bailiwick_policy::{
     Deadlines, Disposition, Evaluation, InclusionFact, Outcome, RequestFacts, Stage,
@@ -243,8 +244,8 @@ fn findings_digest(evaluations: &[(Jurisdiction, Evaluation)]) -> Digest {
 }
 
 /// Returns the deadlines of the issuing state's policy, and the larger of the two policies' quorums
-/// for the rights panel. These depend only on the request, the order and the policies, so approvers
-/// that agree sign identical terms.
+/// for the rights panel. These depend only on the request, its log time, the order and the policies,
+/// so approvers that agree sign identical terms.
 fn case_terms(
     case: &KnownCase,
     request: &DisclosureRequest,
@@ -306,22 +307,14 @@ fn deadline_terms(
     request: &DisclosureRequest,
     sources: &CaseSources<'_>,
 ) -> Option<CaseTerms> {
-    let order = &case.facts()?.order;
+    let facts = case.facts()?;
+    let order = &facts.order;
     let (law, terms) = sources.law_and_terms(request, order)?;
     let validated = terms.issuers.contains(&order.issuer) || order.validator.is_some();
-    let receipt = Timestamp::default();
+    let history = sources.follower.facts().request(request.id())?;
+    let entry = history.logged()?.logged_at;
     let expires = order.valid_until;
     let priority = order.priority;
-    let clocks = Deadlines::new(&law.intake, terms, priority, validated, receipt, expires).ok()?;
-    let seconds = |seconds: u64| u32::try_from(seconds).unwrap_or(u32::MAX);
-    let to_seconds =
-        |span: Option<std::time::Duration>| span.map_or(0, |span| seconds(span.as_secs()));
-    Some(CaseTerms {
-        panel: 0,
-        decide_within_s: seconds(clocks.decide_by.seconds()),
-        correct_within_s: to_seconds(Some(clocks.correct_within)),
-        window_s: to_seconds(clocks.window),
-        objection_s: to_seconds(clocks.objection),
-        validate_within_s: clocks.validate_by.map_or(0, |by| seconds(by.seconds())),
-    })
+    let clocks = Deadlines::new(&law.intake, terms, priority, validated, entry, expires).ok()?;
+    Some(EntryDelay::of(facts, entry).shorten(clocks.terms(entry, 0), terms.notify))
 }

@@ -1,11 +1,13 @@
 //! Rules R01 to R09, which check the order's authority, authenticity and instrument.
 
 use bailiwick_envelope::approval::RefusalCode as Code;
-use bailiwick_types::Name;
+use bailiwick_types::{Name, Timestamp};
 
 use super::process::{call_back_fault, missing_evidence};
 use super::{Context, Ruling, failed, not_applicable, passed};
+use crate::arrival::EntryDelay;
 use crate::case::{CaseFacts, SignedBy};
+use crate::deadline::hours;
 use crate::law::Law;
 use crate::measurement::Measurement;
 use crate::reason::Reason;
@@ -203,16 +205,38 @@ fn confirmed_by_call(context: &Context<'_>, case: &CaseFacts, is_signed: bool) -
 }
 
 /// Checks R03: the policy was in force when the request was received, that is, at the log time of
-/// its leaf.
+/// its leaf. If an earlier arrival shortens the wait for the enforcing authority, the reviewers
+/// must check it.
 pub(super) fn in_force_at_receipt(context: &Context<'_>) -> Ruling {
     let in_force = context.policy.in_force();
     let evidence = format!("in force since {in_force}");
     let reason = match context.facts.received_at {
         None => Reason::ReceiptUnknown,
         Some(received) if in_force > received => Reason::PolicyNotInForceAtReceipt,
-        Some(_) => return passed(evidence),
+        Some(received) => {
+            return match shortened_wait(context, received) {
+                Some(wait) => context.reviewed(Reason::ArrivalShortensWait, wait.to_string()),
+                None => passed(evidence),
+            };
+        }
     };
     failed(Code::ManifestErrors, reason, evidence)
+}
+
+/// Returns the order's arrival and the end of the wait for the enforcing authority, if that wait is
+/// shorter than it would be from the request's entry.
+fn shortened_wait(context: &Context<'_>, entered_at: Timestamp) -> Option<Measurement> {
+    let forum = context.forum().ok()?;
+    let notify = forum
+        .terms
+        .notify
+        .filter(|_| !Context::is_emergency(forum.case))?;
+    let delay = EntryDelay::of(forum.case, entered_at);
+    let wait = delay.wait(notify);
+    (wait < hours(notify.window_hours)).then(|| Measurement::Arrival {
+        arrived_at: delay.arrival(entered_at),
+        wait_until: entered_at.plus(wait),
+    })
 }
 
 /// Checks R04: the order's instrument may ask for the request's category of data.

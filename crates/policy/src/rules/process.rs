@@ -8,6 +8,7 @@ use bailiwick_envelope::request::ScopeLine;
 use bailiwick_types::Minute;
 
 use super::{Context, Ruling, failed, needs_human, not_applicable, passed, unknown};
+use crate::arrival::EntryDelay;
 use crate::case::{CaseFacts, EnforcingAnswer, NoticeFact};
 use crate::deadline::hours;
 use crate::facts::Stage;
@@ -212,7 +213,8 @@ pub(super) fn enforcing_authority_notified(context: &Context<'_>) -> Ruling {
     let Some(notified_at) = notified_at else {
         return needs_human(Reason::EnforcingNotNotified, evidence);
     };
-    let over = notified_at.plus(hours(notify.window_hours)) <= now;
+    let delay = EntryDelay::of(forum.case, context.facts.received_at.unwrap_or(now));
+    let over = notified_at.plus(delay.wait(notify)) <= now;
     let answer = notification.map_or(EnforcingAnswer::None, |notification| notification.answer);
     match answer {
         EnforcingAnswer::Objected => failed(code, Reason::EnforcingObjects, evidence),

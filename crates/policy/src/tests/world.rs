@@ -377,6 +377,7 @@ fn case(
         },
     };
     CaseFacts {
+        arrived_at: None,
         authority: Some(AuthorityFact {
             name: name(authority),
             kind: issuer,

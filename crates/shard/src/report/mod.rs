@@ -1,5 +1,6 @@
 //! Counts for the quarterly report: each step of a case, and each quarter's totals.
 
+mod delays;
 mod searches;
 pub(crate) mod tally;
 pub(crate) mod totals;

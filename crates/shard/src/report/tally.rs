@@ -26,7 +26,7 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{HoldId, Quarter, RequestId, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use super::{searches, totals};
+use super::{delays, searches, totals};
 use crate::compat::Feature;
 use crate::holds::HoldRow;
 use crate::machine::{Machine, Stop};
@@ -326,9 +326,15 @@ pub(crate) fn count_new_events(
     let decided = [CaseEvent::Approved, CaseEvent::Refused, CaseEvent::Lapsed];
     let due = order.and_then(|order| order.late_after(row));
     let new = events.without(case.happened);
-    if decided.into_iter().any(|event| new.contains(event))
-        && due.is_some_and(|due| machine.stamp > due)
-    {
+    let is_late = decided.into_iter().any(|event| new.contains(event))
+        && due.is_some_and(|due| machine.stamp > due);
+    let is_unanswered = row.request.purpose != Purpose::Search
+        && matches!(row.state, RequestState::Refused | RequestState::NoData);
+    let was_overdue = match order.filter(|_| is_unanswered) {
+        Some(order) => delays::was_entered_overdue(machine.reader(), order)?,
+        None => false,
+    };
+    if is_late || was_overdue {
         events = events.and(CaseEvents::of(&[CaseEvent::DeadlineMissed]));
     }
     let step = Step {
@@ -369,7 +375,8 @@ fn implied_events(
         is_ordered && (approved || believed.contains(&state) || is_genuine),
         Event::Authenticated,
     );
-    if_so(state == State::Incomplete, Event::ReturnedIncomplete);
+    let is_returned = state == State::Incomplete && order.is_none_or(delays::is_returned);
+    if_so(is_returned, Event::ReturnedIncomplete);
     if_so(state == State::Escalated, Event::Escalated);
     if_so(approved, Event::Approved);
     if_so(approved && case.narrowed, Event::ApprovedNarrowed);

@@ -8,6 +8,7 @@ use bailiwick_envelope::notice::NoticeTerms;
 use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_envelope::ticket::OrderTicket;
+use bailiwick_policy::arrival::{is_wait_prolonged, overdue_at_entry};
 use bailiwick_policy::lifecycle::Event;
 use bailiwick_types::limits::STAMP_LEAD;
 use bailiwick_types::store::{ReadStore, StoreError};
@@ -44,6 +45,9 @@ pub(crate) struct CaseRow {
     /// separate row.
     #[serde(skip)]
     pub(crate) notice: NoticeTerms,
+    /// Whether the shard had [`Feature::DeadlinesFromArrival`] when this row was read.
+    #[serde(skip)]
+    pub(crate) counts_from_arrival: bool,
     /// The statements about the case, each with the index of its leaf. There are at most
     /// [`crate::requests::triage_people::STATEMENTS`].
     pub(crate) statements: Vec<(CaseStatement, u64)>,
@@ -254,9 +258,13 @@ impl CaseRow {
         (!self.validated).then(|| row.logged_at.plus(within))
     }
 
-    /// Returns the time by which the request must be decided.
+    /// Returns the time by which the request must be decided. It may be before the request's entry.
     pub(crate) fn decide_by(&self, row: &RequestRow) -> Option<Timestamp> {
-        Some(row.logged_at.plus(seconds(self.terms?.decide_within_s)?))
+        let terms = self.terms?;
+        match overdue_at_entry(&terms).filter(|_| self.counts_from_arrival) {
+            Some(overdue) => Some(row.logged_at.minus(overdue)),
+            None => Some(row.logged_at.plus(seconds(terms.decide_within_s)?)),
+        }
     }
 
     /// Returns the time at which an incomplete request lapses unless the authority corrects it.
@@ -291,12 +299,13 @@ impl CaseRow {
 
     /// Returns the time after which a decision counts as late. A request that waits for the
     /// enforcing authority can be approved only after that wait and a new assessment, so its
-    /// deadline is extended to cover both.
+    /// deadline is extended to cover both, unless a late entry has prolonged the wait.
     pub(crate) fn late_after(&self, row: &RequestRow) -> Option<Timestamp> {
+        let is_prolonged = self.counts_from_arrival && is_wait_prolonged(&self.terms?);
         let window = self
             .window_until()
             .map(|until| until.plus(WINDOW_GRACE))
-            .filter(|_| self.notice.notified_with_order);
+            .filter(|_| self.notice.notified_with_order && !is_prolonged);
         Some(self.decide_by(row)?.max(window.unwrap_or_default()))
     }
 
@@ -418,6 +427,7 @@ pub(crate) fn load(store: &dyn ReadStore, rd: &RequestId) -> Result<Option<CaseR
     let mut case: Option<CaseRow> = read(store, CASES, &rd.0)?;
     if let Some(case) = case.as_mut().filter(|case| case.ticket.is_some()) {
         case.notice = read(store, NOTICES, &rd.0)?.unwrap_or_default();
+        case.counts_from_arrival = has_feature(store, Feature::DeadlinesFromArrival)?;
     }
     Ok(case)
 }

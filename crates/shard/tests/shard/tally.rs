@@ -5,15 +5,16 @@
 use std::time::Duration;
 
 use bailiwick_envelope::approval::{Decision, RefusalCode};
-use bailiwick_envelope::assessment::AssessedDisposition as Says;
+use bailiwick_envelope::assessment::{AssessedDisposition as Says, Assessment};
 use bailiwick_envelope::hold::HoldAction;
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_envelope::statement::Stated;
 use bailiwick_envelope::tally::{AskedCategory, CaseEvent as Event, OpenCases, Tally};
 use bailiwick_envelope::ticket::TicketPriority;
-use bailiwick_shard::{CommandBody, CommandVersion, Outcome, RequestState, query};
-use bailiwick_types::{Minute, Quarter, RequestId, Role};
+use bailiwick_shard::{CommandBody, CommandVersion, Feature, Outcome, RequestState, query};
+use bailiwick_types::{Digest, Minute, Quarter, RequestId, Role};
 
+use crate::compat::version_before;
 use crate::holds::{agree, order, place};
 use crate::orders::{stocked, ticket};
 use crate::world::*;
@@ -267,6 +268,93 @@ fn what_ends_otherwise_is_counted_too() {
     let known = tallies(&world).len();
     world.pass(48);
     assert_eq!(since(&world, known), [Event::Lapsed, Event::DeadlineMissed]);
+}
+
+/// Returns a shard that counts cases, and has adopted `version` since.
+fn counting_at(version: CommandVersion) -> World {
+    let mut world = counting(stocked());
+    world.adopt_version(version);
+    world
+}
+
+/// Has two approvers of each committee state that the request was due seven days before its entry.
+/// The enforcing authority, which was notified with the order, still has `window_s`.
+fn assess_overdue(world: &mut World, id: RequestId, says: Says, window_s: u32) {
+    for role in Role::ALL {
+        for number in 1..=2 {
+            let mut unsigned = world.assessment(id, role, number, says);
+            unsigned.terms.decide_within_s = (-7 * 86_400_i32).cast_unsigned();
+            unsigned.terms.window_s = window_s;
+            unsigned.notice.notified_with_order = window_s > 0;
+            let assessment = Assessment::sign(unsigned, &identity(role, slot(number)));
+            let turn = world.turn(id);
+            let outcome = world.by("member", CommandBody::Assess { assessment, turn });
+            assert!(
+                matches!(outcome, Outcome::StateChanged { .. }),
+                "{outcome:?}"
+            );
+        }
+    }
+}
+
+fn times_counted(world: &World, event: Event) -> usize {
+    since(world, 0).iter().filter(|it| **it == event).count()
+}
+
+#[test]
+fn an_order_that_is_entered_overdue_misses_its_deadline_however_it_is_decided() {
+    let code = RefusalCode::Overbroad;
+    for (subject, says, window_s, state) in [
+        (1, Says::Review, 0, RequestState::Approved),
+        (1, Says::Review, 3600, RequestState::Approved),
+        (1, Says::Refuse { rule: 16, code }, 0, RequestState::Refused),
+        (9, Says::Review, 0, RequestState::NoData),
+    ] {
+        let mut world = counting_at(CommandVersion::NEWEST);
+        let id = world.enter(subject, Some(ticket(TicketPriority::Routine)), |_| {});
+        assess_overdue(&mut world, id, says, window_s);
+        if state == RequestState::Approved {
+            let view = world.view(id);
+            let due = view.logged_at.minus(Duration::from_secs(7 * 86_400));
+            assert_eq!(view.case.unwrap().decide_by, Some(due));
+            world.approve(id);
+            world.wait(3700);
+            world.by("vault-1", CommandBody::PassTime);
+        }
+        assert_eq!(world.view(id).state, state);
+        let missed = times_counted(&world, Event::DeadlineMissed);
+        assert_eq!(missed, 1, "{state} after {window_s} s");
+    }
+}
+
+#[test]
+fn only_a_request_that_the_authority_must_correct_counts_as_returned() {
+    let mut world = counting_at(CommandVersion::NEWEST);
+    let id = entered(&mut world, "typed");
+    for rule in [2, 6, 11, 21] {
+        world.assess_all(id, Says::Incomplete { rule });
+        assert_eq!(world.view(id).state, RequestState::Incomplete);
+    }
+    let call = Stated::CalledBack {
+        contact: Digest([1; 32]),
+        confirmed: true,
+    };
+    world.stated(id, "intake-2", call);
+    assert_eq!(times_counted(&world, Event::ReturnedIncomplete), 0);
+    world.assess_all(id, Says::Incomplete { rule: 9 });
+    assert_eq!(times_counted(&world, Event::ReturnedIncomplete), 1);
+}
+
+/// Replicas of an earlier release must count the same events.
+#[test]
+fn delays_are_counted_as_before_until_every_vault_is_upgraded() {
+    let mut world = counting_at(version_before(Feature::DeadlinesFromArrival));
+    let id = entered(&mut world, "typed");
+    world.assess_all(id, Says::Incomplete { rule: 2 });
+    assert_eq!(times_counted(&world, Event::ReturnedIncomplete), 1);
+    assess_overdue(&mut world, id, Says::Review, 0);
+    world.approve(id);
+    assert_eq!(times_counted(&world, Event::DeadlineMissed), 0);
 }
 
 #[test]

@@ -115,3 +115,17 @@ fn a_window_from_receipt_holds_back_the_release() {
     assert_eq!(released(&["otto", "vera"], 1), Ok(()));
     assert_eq!(released(&[], 2), Ok(()));
 }
+
+#[test]
+fn an_approver_counts_the_deadline_from_the_sealed_arrival() {
+    let mut story = Story::new();
+    let mut filing = story.filing(1);
+    filing.arrived_at = Some(story.world.now.minus(3 * HOUR));
+    let case = story.submit_filing(filing);
+    story.world.sync();
+    let world = &mut story.world;
+    let (_, known_case) = world.assemble_case(&case, seat(Role::Workflow, 1)).unwrap();
+    let judgement =
+        Judgement::evaluate(&known_case, &case.request, &world.case_sources(), world.now).unwrap();
+    assert_eq!(judgement.terms().decide_within_s, 237 * 3600);
+}

@@ -14,7 +14,7 @@ use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_envelope::ticket::{OrderTicket, TicketPriority, order_digest};
 use bailiwick_envelope::{Canonical, IdentityKey, SigningKey};
 use bailiwick_policy::{IntakeFindings, Register};
-use bailiwick_types::{Digest, Minute, Role, SelectionId, Slot};
+use bailiwick_types::{Digest, Minute, Role, SelectionId, Slot, Timestamp};
 
 use super::super::world::{Case, NOON, World, france, name, seat, signing_key};
 use crate::assess::Judgement;
@@ -71,6 +71,7 @@ pub(super) struct Filing {
     pub(super) accounts: Vec<u8>,
     pub(super) attachments: Vec<Digest>,
     pub(super) is_signed: bool,
+    pub(super) arrived_at: Option<Timestamp>,
     pub(super) request: DisclosureRequest,
 }
 
@@ -99,6 +100,7 @@ impl Story {
             accounts: vec![1],
             attachments: vec![Digest([7; 32])],
             is_signed: true,
+            arrived_at: None,
             request,
         }
     }
@@ -160,7 +162,11 @@ impl Story {
                 order_salt: [3; 32],
                 ticket: ticket.clone(),
                 validation: None,
-                findings: IntakeFindings::parse(FINDINGS).unwrap().to_bytes(),
+                findings: IntakeFindings {
+                    arrived_at: filing.arrived_at,
+                    ..IntakeFindings::parse(FINDINGS).unwrap()
+                }
+                .to_bytes(),
             }),
         };
         request.documents = document.digest();
