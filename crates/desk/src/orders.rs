@@ -18,7 +18,7 @@ use bailiwick_casework::found::{
 use bailiwick_casework::order_summary;
 use bailiwick_casework::review::views;
 use bailiwick_casework::search::{check_recipient, needs_search, search_places};
-use bailiwick_casework::submission::{Duplicates, NamesakeCheck, Options, submit};
+use bailiwick_casework::submission::{Duplicates, NamesakeCheck, Options, add_arrival, submit};
 use bailiwick_client::holdings::{AskedAccounts, look_for_records};
 use bailiwick_client::intake::find_requests;
 use bailiwick_envelope::request::Purpose;
@@ -300,6 +300,9 @@ impl Desk {
         ask: &EnterRequest,
         arrival: Option<Digest>,
     ) -> Result<EntryReply, Problem> {
+        let kept = arrival.and_then(|id| self.inbox.get(id));
+        let arrived_at = kept.as_ref().map(|kept| kept.received_at);
+        let entered = add_arrival(&self.cluster, entered, arrived_at).await?;
         let jurisdiction = entered.request.jurisdiction;
         let names_accounts = entered.request.purpose != Purpose::Search && entered.found.is_none();
         let digest = entered.ticket.as_ref().map(|ticket| ticket.order);
@@ -309,7 +312,6 @@ impl Desk {
         let files = self.order_files(arrival, ask).await?;
         let case = attributed(&entered.request.reference, &caller.id);
         let forum = self.policies.get(&entered.request.forum);
-        let kept = arrival.and_then(|id| self.inbox.get(id));
         let typed = kept
             .iter()
             .flat_map(|kept| &kept.notes.typed)
@@ -320,7 +322,7 @@ impl Desk {
             pseudonyms: &self.custody(jurisdiction)?.pseudonyms,
             forum_policy: forum.map(|file| &file.policy),
             files: &files,
-            received_at: kept.as_ref().map(|kept| kept.received_at),
+            received_at: arrived_at,
             duplicates: Duplicates::from_again(ask.again == Some(true)),
             namesake_check: Some(NamesakeCheck {
                 keys: self.pseudonym_keys(),
