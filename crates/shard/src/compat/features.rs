@@ -232,6 +232,8 @@ features! {
     DeadlinesFromArrival = 17,
     /// A record's search token may be followed by its encrypted port, second and account id.
     RecordDetails = 17,
+    /// Two people can state that an emergency order which no officer signed was validated on paper.
+    PaperValidations = 17,
     /// Records, endings and deletions keep their order within a minute. An ending can name its
     /// number, is kept if it arrives early, and can come from another jurisdiction.
     OrderedEvents = 17,
