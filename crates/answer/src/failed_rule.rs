@@ -102,9 +102,9 @@ impl FailedRule {
             ),
             (6, Code::InvalidIssuingAuthority) => adds(
                 [
-                    "No such authority has validated your order.",
-                    "Aucune autorité compétente n'a validé votre injonction.",
-                    "Keine zuständige Behörde hat Ihre Anordnung bestätigt.",
+                    "We have no record that such an authority has validated your order.",
+                    "Nous n'avons pas enregistré de validation de votre injonction par une autorité compétente.",
+                    "Bei uns ist nicht vermerkt, dass eine zuständige Behörde Ihre Anordnung bestätigt hat.",
                 ],
                 None,
             ),
@@ -232,9 +232,9 @@ impl FailedRule {
             ),
             (22, Code::InvalidIssuingAuthority) => adds(
                 [
-                    "Your emergency order was not validated within the time allowed.",
-                    "Votre injonction d'urgence n'a pas été validée dans le délai imparti.",
-                    "Ihre Notfallanordnung wurde nicht fristgerecht bestätigt.",
+                    "We have no record that your emergency order was validated within the time allowed.",
+                    "Nous n'avons pas enregistré de validation de votre injonction d'urgence dans le délai imparti.",
+                    "Bei uns ist nicht vermerkt, dass Ihre Notfallanordnung fristgerecht bestätigt wurde.",
                 ],
                 None,
             ),

@@ -7,8 +7,8 @@
 //! ```
 //! A package is an order with its officer's signature. An unsigned order can be approved only if
 //! the policy has no instruments, or if it accepts a seal or a call-back and the original is
-//! attached. If the policy has instruments, an unsigned emergency order is rejected at entry,
-//! because it would wait for reviewers who cannot approve it.
+//! attached. If the policy has instruments, an unsigned emergency order is rejected at entry unless
+//! both policies accept it, because it would wait for reviewers who cannot approve it.
 
 use std::time::Duration;
 
@@ -20,6 +20,7 @@ use bailiwick_envelope::order::{ATTACHMENTS, CaseDocument, FINDINGS_BYTES, Order
 use bailiwick_envelope::request::{DisclosureRequest, Purpose, Recipient, ScopeLine};
 use bailiwick_envelope::ticket::{OrderTicket, OrderValidation, TicketPriority, order_digest};
 use bailiwick_envelope::{Canonical, SigningKey};
+use bailiwick_policy::emergency::EmergencyEvidence;
 use bailiwick_policy::vocabulary::Priority;
 use bailiwick_policy::{ErrorCause, IntakeFindings, Order, OrderRefusal, Policy};
 use bailiwick_threshold::{PseudonymKey, named_pseudonym};
@@ -292,7 +293,10 @@ impl Entry<'_> {
         asked: RequestOptions,
     ) -> Result<Entered, OrderRefusal> {
         let case = match signed_parts(&ask.package, &order)? {
-            None if order.priority == Priority::Emergency && self.custody.law().is_some() => {
+            None if order.priority == Priority::Emergency
+                && self.custody.law().is_some()
+                && !self.accepts_unsigned_emergency(&order, ask) =>
+            {
                 let reason = "missing: nobody can approve an emergency that its officer has not signed. Call the \
                               authority back now, and ask for the signed order";
                 let refusal = refuse(RefusalCode::Incomplete, "ticket", reason);
@@ -342,6 +346,14 @@ impl Entry<'_> {
             account_counts: AccountCounts::new(),
             ordered: Some(order.scope),
         })
+    }
+
+    /// Returns whether the approvers can accept this emergency order without its officer's
+    /// signature. They need its original for that.
+    fn accepts_unsigned_emergency(&self, order: &Order, ask: &EnterRequest) -> bool {
+        self.sends_files
+            && !ask.attachments.is_empty()
+            && EmergencyEvidence::under_both(self.forum, self.custody, &order.instrument).is_any()
     }
 
     /// Builds the case document for an unsigned order, if the order's files are submitted and the
@@ -583,9 +595,24 @@ pub(super) mod tests {
         assert!(prepared(ORDER.to_owned(), now).is_ok());
         let threat = r#""emergency", "threat": {"victim": "child", "statement": "taken"}"#;
         let urgent = ORDER.replace(r#""routine""#, threat);
-        let refusal = prepared(urgent, now).err().expect("nobody signed it");
+        let refusal = prepared(urgent.clone(), now)
+            .err()
+            .expect("nobody signed it");
         let said = (refusal.code, refusal.field);
         assert_eq!(said, (RefusalCode::Incomplete, "ticket"));
+
+        let ordinary = POLICY.replace("# accepts_call_backs", "accepts_call_backs");
+        let accepting = ordinary.replace("# emergency_by_call_back", "emergency_by_call_back");
+        for (policy, sends_files, is_entered) in [
+            (&ordinary, true, false),
+            (&accepting, false, false),
+            (&accepting, true, true),
+        ] {
+            let files = (vec![Digest([1; 32])], sends_files);
+            let entered = prepared_under(policy, files, urgent.clone(), now);
+            let has_ticket = entered.ok().map(|entered| entered.ticket.is_some());
+            assert_eq!(has_ticket, is_entered.then_some(true));
+        }
     }
 
     #[test]

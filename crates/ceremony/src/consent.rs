@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use bailiwick_policy::Policy;
 use bailiwick_policy::difference::differences;
 use bailiwick_types::Jurisdiction;
 
@@ -41,7 +42,14 @@ pub(crate) fn policy_changes(roster: &Roster, accepted: &AcceptedPolicies<'_>) -
         |value: Option<String>| value.map_or("not set".to_owned(), |text| format!("{text:?}"));
     let mut lines = Vec::new();
     for served in &roster.jurisdictions {
-        let Some(earlier) = accepted.get(&served.code) else {
+        let earlier = accepted.get(&served.code);
+        let known = earlier.map_or_else(Vec::new, |earlier| unsigned_emergencies(&earlier.policy));
+        lines.extend(
+            unsigned_emergencies(&served.policy)
+                .into_iter()
+                .filter(|line| !known.contains(line)),
+        );
+        let Some(earlier) = earlier else {
             continue;
         };
         lines.extend(
@@ -59,6 +67,35 @@ pub(crate) fn policy_changes(roster: &Roster, accepted: &AcceptedPolicies<'_>) -
         );
     }
     lines
+}
+
+/// Describes each way in which a policy accepts an emergency order that no officer signed.
+fn unsigned_emergencies(text: &str) -> Vec<String> {
+    // A roster with an invalid policy has already been rejected.
+    let Ok(policy) = Policy::parse(text) else {
+        return Vec::new();
+    };
+    policy
+        .law()
+        .into_iter()
+        .flat_map(|law| &law.instruments)
+        .flat_map(|(name, instrument)| {
+            [
+                (instrument.emergency_by_seal, "it has the authority's registered seal"),
+                (instrument.emergency_by_call_back, "the rights panel clears it"),
+            ]
+            .into_iter()
+            .filter(|(is_set, _)| *is_set)
+            .map(move |(_, condition)| (name, condition))
+        })
+        .map(|(name, condition)| {
+            format!(
+                "The policy of {} accepts an emergency order ({name}) that no officer signed, if the authority \
+                 confirms it in a call-back and {condition}. Two caseworkers can state that it was validated on paper.",
+                policy.jurisdiction()
+            )
+        })
+        .collect()
 }
 
 /// Gives the code of each recipient's card that is new or has a new key, so that the organisation can
@@ -84,4 +121,26 @@ pub(crate) fn recipient_codes(roster: &Roster, earlier: Option<&Roster>) -> Vec<
             )
         })
         .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_way_to_accept_an_unsigned_emergency_is_described() {
+        let ordinary =
+            include_str!("../../../config/policies/EU.toml").replace("# accepts_", "accepts_");
+        assert_eq!(unsigned_emergencies(&ordinary), Vec::<String>::new());
+        for (setting, condition) in [
+            ("emergency_by_seal", "registered seal"),
+            ("emergency_by_call_back", "rights panel"),
+        ] {
+            let lines = unsigned_emergencies(&ordinary.replace(&format!("# {setting}"), setting));
+            assert!(
+                matches!(&lines[..], [line] if line.contains("policy of DE") && line.contains(condition)),
+                "{lines:?}"
+            );
+        }
+    }
 }

@@ -33,6 +33,8 @@ pub(crate) enum PageError {
     Malformed,
     /// The uploaded file contains no signature with which another authority validates an order.
     NoValidation,
+    /// The typed text cannot be the id of a validating authority.
+    NoValidator,
     /// The uploaded files exceed the console's limits.
     TooLarge,
     /// The form was submitted from another site.
@@ -61,7 +63,7 @@ impl PageError {
             Self::NotVerified(_) | Self::UnknownPasskey | Self::Foreign => StatusCode::FORBIDDEN,
             Self::NotFound => StatusCode::NOT_FOUND,
             Self::Malformed => StatusCode::BAD_REQUEST,
-            Self::NoValidation => StatusCode::UNPROCESSABLE_ENTITY,
+            Self::NoValidation | Self::NoValidator => StatusCode::UNPROCESSABLE_ENTITY,
             Self::TooLarge => StatusCode::PAYLOAD_TOO_LARGE,
             Self::OtherName => StatusCode::MISDIRECTED_REQUEST,
             Self::NotAllowed => StatusCode::FORBIDDEN,

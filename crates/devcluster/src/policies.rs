@@ -68,7 +68,8 @@ pub(super) fn policy(code: &str, authority: &str) -> String {
         let european = EUROPEAN
             .replacen(listed, &drills, 1)
             .replacen("# accepts_seals", "accepts_seals", 1)
-            .replacen("# accepts_call_backs", "accepts_call_backs", 1);
+            .replacen("# accepts_call_backs", "accepts_call_backs", 1)
+            .replace("# emergency_by_", "emergency_by_");
         let start = SUBJECT_ACCESS
             .find("\n[instruments.")
             .expect("the sample has an instrument");
@@ -118,6 +119,12 @@ mod tests {
         let drilled = drilled.law().unwrap();
         assert!(drilled.instruments.contains_key(&drill));
         assert!(drilled.accepts_call_backs() && !shipped.accepts_call_backs());
+        let european = "european-production-order".parse().unwrap();
+        for (law, is_on) in [(drilled, true), (shipped, false)] {
+            let instrument = &law.instruments[&european];
+            assert_eq!(instrument.emergency_by_seal, is_on);
+            assert_eq!(instrument.emergency_by_call_back, is_on);
+        }
         assert_eq!(drilled.instruments.len(), shipped.instruments.len() + 2);
         assert!(drilled.is_own_office(&PRIVACY_OFFICE.parse().unwrap()));
     }

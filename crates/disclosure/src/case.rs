@@ -13,6 +13,7 @@ pub mod earlier_requests;
 pub mod found;
 pub(crate) mod received_files;
 pub mod subjects;
+mod unsigned_emergencies;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -412,6 +413,8 @@ impl CaseAssembly<'_> {
             protected: findings.protected,
             points: findings.points,
             validate_by: self.validation_deadline(&order),
+            unsigned_emergencies_today: authority
+                .map_or(0, |entry| self.unsigned_emergencies_today(entry)),
             panel: self.clearing_panel_members(),
             order,
         })
@@ -461,7 +464,11 @@ impl CaseAssembly<'_> {
             return Ok(None);
         };
         let by_call = instrument.accepts_call_backs && !document.attachments.is_empty();
-        let seal = if instrument.accepts_seals {
+        // A seal must not make an emergency fail that would be accepted without it.
+        let accepted = self.emergency_evidence(order);
+        let needs_call =
+            order.priority == Priority::Emergency && accepted.by_call_back && !accepted.by_seal;
+        let seal = if instrument.accepts_seals && !needs_call {
             self.seal(document, order)
         } else {
             Ok(None)
@@ -671,15 +678,18 @@ impl CaseAssembly<'_> {
     /// Iterates over the case's statements in log order, skipping any that are not validly signed
     /// by a person whom the approver's trust file allows to make them.
     fn valid_statements(&self) -> impl DoubleEndedIterator<Item = (&CaseStatement, LeafPlace)> {
-        let trust = self.sources.trust;
-        let is_valid = |statement: &CaseStatement| {
-            trust.may_state(statement) && statement.verify_in(trust.origin()).is_ok()
-        };
         self.logged
             .statements()
             .iter()
-            .filter(move |(statement, _)| is_valid(statement))
+            .filter(move |(statement, _)| self.is_trusted(statement))
             .map(|(statement, place)| (statement, *place))
+    }
+
+    /// Returns whether a statement is validly signed by a person whom the approver's trust file
+    /// allows to make it.
+    fn is_trusted(&self, statement: &CaseStatement) -> bool {
+        let trust = self.sources.trust;
+        trust.may_state(statement) && statement.verify_in(trust.origin()).is_ok()
     }
 
     /// Iterates over the valid statements about call-backs, in log order.
@@ -794,10 +804,11 @@ impl CaseAssembly<'_> {
             });
         let valid = |validation: &OrderValidation| {
             let entry = self.sources.register.authority(&validation.authority)?;
-            let genuine = validation.order == self.case.ticket.order
+            let is_signed = validation.order == self.case.ticket.order
                 && validation.verify().is_ok()
-                && self.authority_status(entry) == AuthorityStatus::Active
                 && entry.speaks(&validation.key, validation.signed_at);
+            let genuine = self.authority_status(entry) == AuthorityStatus::Active
+                && (is_signed || self.is_validated_on_paper(order, entry));
             genuine.then(|| Validator {
                 kind: entry.kind,
                 authority: entry.name.clone(),

@@ -226,6 +226,9 @@ pub struct CaseFacts {
     /// The recorded deadline by which an unvalidated emergency order must be validated, or else be
     /// recalled.
     pub validate_by: Option<Timestamp>,
+    /// For an emergency order that no officer signed, the number of such orders that the authority
+    /// confirmed before it on the same UTC day.
+    pub unsigned_emergencies_today: u32,
     /// The members of the rights panel whose signed approval of this request was verified.
     pub panel: Vec<Name>,
 }

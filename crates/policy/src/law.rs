@@ -5,7 +5,7 @@
 //! ```text
 //! [intake]            correct_within_hours  emergencies_per_officer_day
 //! [instruments.NAME]  label channel route legal_bases reach informs accepts_seals accepts_call_backs
-//!                     offices
+//!                     emergency_by_seal emergency_by_call_back offices
 //! [instruments.NAME.subscriber|identification|traffic]
 //!                     kinds purposes issuers validated_others minimum_offence_years
 //!                     listed_offences deadline_hours emergency_hours validate_within_hours
@@ -48,7 +48,8 @@ pub const PERIOD_HOURS: u32 = 24 * 3660;
 pub struct Intake {
     /// An incomplete request lapses when it is not corrected within this many hours.
     pub correct_within_hours: u32,
-    /// The maximum number of emergency orders that one officer may send per UTC day.
+    /// The maximum number of emergency orders that one officer may send per UTC day. It also
+    /// limits each authority's emergency orders that no officer signed.
     pub emergencies_per_officer_day: u32,
 }
 
@@ -150,6 +151,14 @@ pub struct Instrument {
     /// of the call. Defaults to `false`.
     #[serde(default)]
     pub accepts_call_backs: bool,
+    /// Whether a seal is accepted in an emergency too, together with a call-back. It needs
+    /// `accepts_seals`, and defaults to `false`.
+    #[serde(default)]
+    pub emergency_by_seal: bool,
+    /// Whether a call-back is accepted in an emergency too, if the rights panel clears the request.
+    /// It needs `accepts_call_backs` and a rights panel, and defaults to `false`.
+    #[serde(default)]
+    pub emergency_by_call_back: bool,
     /// The provider's own offices that pass on users' requests for their own data. Only the
     /// instrument `subject-access` has them. They alone may use it, and they may use no other.
     #[serde(default)]
@@ -339,6 +348,9 @@ impl Law {
             report: file.report.ok_or_else(|| missing("report"))?,
         };
         law.check()?;
+        for (name, instrument) in &law.instruments {
+            check_emergency_evidence(name, instrument, file.quorum.rights_panel.is_some())?;
+        }
         Ok(Some(law))
     }
 
@@ -447,6 +459,23 @@ fn check_instrument(name: &Name, instrument: &Instrument) -> Result<(), PolicyEr
     }
     let reason = format!("{name}: it has no category of data");
     Err(field("instruments", reason))
+}
+
+fn check_emergency_evidence(
+    name: &Name,
+    instrument: &Instrument,
+    has_panel: bool,
+) -> Result<(), PolicyError> {
+    let reason = if instrument.emergency_by_seal && !instrument.accepts_seals {
+        "emergency_by_seal: needs accepts_seals"
+    } else if instrument.emergency_by_call_back && !instrument.accepts_call_backs {
+        "emergency_by_call_back: needs accepts_call_backs"
+    } else if instrument.emergency_by_call_back && !has_panel {
+        "emergency_by_call_back: needs quorum.rights-panel"
+    } else {
+        return Ok(());
+    };
+    Err(field("instruments", format!("{name}.{reason}")))
 }
 
 fn check_terms(

@@ -18,6 +18,7 @@ pub mod checklist;
 pub mod connection;
 pub mod deadline;
 pub mod difference;
+pub mod emergency;
 pub mod evaluation;
 pub mod facts;
 pub mod findings;

@@ -144,7 +144,7 @@ pub(crate) struct PolicyFile {
     sources: Vec<String>,
     rules: Vec<String>,
     kinds: BTreeSet<Category>,
-    quorum: Quorum,
+    pub(crate) quorum: Quorum,
     limits: Limits,
     reach: Reach,
     search: Option<Search>,

@@ -71,6 +71,8 @@ words! {
         CallBackNotConfirmed = "callback: the authority did not confirm",
         TooManyEmergencies = "officer: more emergencies today than one officer may claim",
         FirstOrderIsEmergency = "officer: a first order, and an emergency",
+        TooManyUnsignedEmergencies = "authority: more emergencies today without an officer's signature than it may claim",
+        EmergencyByCallBack = "order: an emergency that only a call-back confirms",
         NoValidationTimer = "validate_by: no timer is set",
         ValidationTooLate = "validate_by: later than the policy allows",
         ValidationMissed = "validate_by: it has passed, and nobody validated the order",

@@ -419,6 +419,7 @@ impl FindingsEntry {
             protected: self.protected,
             points,
             validate_by,
+            unsigned_emergencies_today: 0,
             panel: self.panel,
         })
     }

@@ -218,9 +218,12 @@ fn may_reveal_other_requests(content: &LeafContent, approvals: &[Digest]) -> boo
 fn tells_of_order(content: &LeafContent) -> bool {
     match content {
         LeafContent::Request { .. } | LeafContent::Order(_) | LeafContent::Refusal { .. } => true,
-        LeafContent::Statement(said) => {
-            !matches!(said.what, Stated::CalledBack { .. } | Stated::Transcribed)
-        }
+        LeafContent::Statement(said) => match &said.what {
+            Stated::CalledBack { .. } | Stated::Transcribed => false,
+            // A validation on paper has no signature, and names the contact that was called.
+            Stated::Validated(validation) => validation.verify().is_ok(),
+            _ => true,
+        },
         _ => false,
     }
 }

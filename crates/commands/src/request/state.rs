@@ -10,9 +10,10 @@ use bailiwick_casework::order_file::signed_part;
 use bailiwick_client::case::Speaker;
 use bailiwick_client::named::RequestName;
 use bailiwick_envelope::statement::Stated;
+use bailiwick_policy::emergency::{called_contact, paper_validation};
 use bailiwick_policy::register::typed_contact_digest;
 use bailiwick_service::failure::{Failure, OrFail};
-use bailiwick_types::{Jurisdiction, Timestamp};
+use bailiwick_types::{Digest, Jurisdiction, Name, Timestamp};
 use clap::{Args, ValueEnum};
 
 use crate::caller::Caller;
@@ -39,8 +40,11 @@ pub struct StateOptions {
     #[arg(long, requires = "contact")]
     pub denied: bool,
     /// The order as written by `bailiwick order validate`, or only the signature in hexadecimal.
-    #[arg(long, value_name = "FILE", required_if_eq("what", "validated"))]
+    #[arg(long, value_name = "FILE")]
     pub validation: Option<PathBuf>,
+    /// The authority that validated an unsigned emergency order on paper, and confirmed this at --contact. Two people must state it.
+    #[arg(long, value_name = "AUTHORITY", requires = "contact", conflicts_with_all = ["validation", "denied"])]
+    pub validator: Option<Name>,
     /// Sign without asking.
     #[arg(long)]
     pub yes: bool,
@@ -58,7 +62,7 @@ pub enum StatedWord {
     EnforcingCleared,
     /// The enforcing authority objected to the request.
     EnforcingObjected,
-    /// Another authority validated the order afterwards; needs --validation.
+    /// Another authority validated the order afterwards; needs --validation, or --validator and --contact.
     Validated,
     /// A court annulled the order.
     Annulled,
@@ -77,8 +81,13 @@ pub enum StatedWord {
 /// [`Failure`] when the user does not confirm, or the cluster refuses or does not answer.
 pub async fn run(caller: &Caller, options: &StateOptions) -> Result<(), Failure> {
     let key = caller.profile.statement_key()?;
-    let what = statement_from_options(options)?;
+    let mut what = statement_from_options(options)?;
     let view = read_named(caller, &options.request, options.jurisdiction).await?;
+    if let (Stated::Validated(validation), Some(case)) = (&mut what, &view.case)
+        && options.validator.is_some()
+    {
+        validation.order = case.ticket.order;
+    }
     check_notice(&view, &what, bailiwick_client::now())?;
     output::note_fields(&summary(&view));
     if what == Stated::NoticeSettled && is_unread(&view) {
@@ -127,8 +136,7 @@ fn is_unread(view: &RequestView) -> bool {
         .is_some_and(|case| case.assessments.is_empty())
 }
 
-/// Builds the statement from the options. The argument parser has already ensured that its required
-/// details are present.
+/// Builds the statement from the options. A validation on paper still lacks the order's digest.
 fn statement_from_options(options: &StateOptions) -> Result<Stated, Failure> {
     Ok(match options.what {
         StatedWord::CalledBack => {
@@ -145,6 +153,13 @@ fn statement_from_options(options: &StateOptions) -> Result<Stated, Failure> {
         StatedWord::EnforcingCleared => Stated::EnforcingCleared,
         StatedWord::EnforcingObjected => Stated::EnforcingObjected,
         StatedWord::Validated => {
+            if let Some((validator, contact)) =
+                options.validator.clone().zip(options.contact.as_deref())
+            {
+                let contact = typed_contact_digest(contact);
+                let validation = paper_validation(validator, Digest([0; 32]), contact);
+                return Ok(Stated::Validated(Box::new(validation)));
+            }
             let file = options
                 .validation
                 .as_deref()
@@ -181,6 +196,12 @@ fn describe_statement(what: &Stated, has_ended: bool) -> String {
         }
         Stated::EnforcingObjected => {
             "the enforcing authority objects; the request is refused, or recalled after disclosure"
+        }
+        Stated::Validated(validation) if called_contact(validation).is_some() => {
+            return format!(
+                "{} validated the order on paper, and confirmed this to you by phone; two people must state this",
+                validation.authority
+            );
         }
         Stated::Validated(validation) => {
             return format!("{} validated the order", validation.authority);

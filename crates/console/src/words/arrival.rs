@@ -152,6 +152,16 @@ pub(crate) const EMERGENCY: Text = [
     "Une urgence exige la signature de son auteur. Appelez l'autorité maintenant, au contact inscrit au registre, et demandez l'injonction signée.",
     "Ein Notfall braucht die Unterschrift der zuständigen Person. Rufen Sie die Behörde jetzt unter dem Kontakt im Register an, und bitten Sie um die unterschriebene Anordnung.",
 ];
+pub(crate) const PAPER_VALIDATION: Text = [
+    "If the order has no officer's electronic signature, its validation may be on paper. Two people must each read it, and call the validating authority at the contact in the register, never at one from the paper.",
+    "Si l'injonction ne porte pas la signature électronique de son auteur, sa validation peut être sur papier. Deux personnes doivent chacune la lire, puis appeler l'autorité de validation au contact inscrit au registre, jamais à celui du document.",
+    "Trägt die Anordnung keine elektronische Unterschrift der zuständigen Person, genügt eine Bestätigung auf Papier. Zwei Personen müssen sie jeweils lesen und die bestätigende Behörde unter dem Kontakt im Register anrufen, nie unter einem aus dem Schreiben.",
+];
+pub(crate) const VALIDATOR: Text = [
+    "The validating authority's id in the register",
+    "L'identifiant de l'autorité de validation dans le registre",
+    "Die Kennung der bestätigenden Behörde im Register",
+];
 pub(crate) const WOULD_FAIL: Text = [
     "This order would not pass as it is",
     "Cette injonction ne serait pas acceptée en l'état",

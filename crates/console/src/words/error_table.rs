@@ -262,9 +262,9 @@ pub(super) fn for_code(code: &str, field: &str) -> Option<Text> {
             "Zu diesem Ersuchen gibt es keine unterschriebene Anordnung. Tragen Sie diese zuerst ein.",
         ],
         ("case-validation" | "case-validator", _) => [
-            "This validation is for another order, or is not from an authority that may validate it.",
-            "Cette validation concerne une autre injonction, ou n'émane pas d'une autorité habilitée.",
-            "Diese Bestätigung gehört zu einer anderen Anordnung oder stammt von keiner dazu befugten Behörde.",
+            "This validation is for another order, or is not from an authority that may validate it. On paper, it needs the contact in the register, and an order without an electronic signature.",
+            "Cette validation concerne une autre injonction, ou n'émane pas d'une autorité habilitée. Sur papier, elle exige le contact inscrit au registre et une injonction sans signature électronique.",
+            "Diese Bestätigung gehört zu einer anderen Anordnung oder stammt von keiner dazu befugten Behörde. Auf Papier erfordert sie den Kontakt im Register und eine Anordnung ohne elektronische Unterschrift.",
         ],
         ("case-not-notified", _) => [
             "Record first that the enforcing authority has been notified.",

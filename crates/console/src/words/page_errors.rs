@@ -132,6 +132,18 @@ fn texts_of(page_error: &PageError) -> (Text, Text) {
                 "Es ist nichts geschehen. Laden Sie die Seite neu, und versuchen Sie es noch einmal.",
             ],
         ),
+        PageError::NoValidator => (
+            [
+                "This is not an authority's id",
+                "Ce n'est pas l'identifiant d'une autorité",
+                "Das ist nicht die Kennung einer Behörde",
+            ],
+            [
+                "Nothing was done. Look the validating authority up in the register, and type its id.",
+                "Rien n'a été fait. Cherchez l'autorité de validation dans le registre, et saisissez son identifiant.",
+                "Es ist nichts geschehen. Suchen Sie die bestätigende Behörde im Register, und geben Sie ihre Kennung ein.",
+            ],
+        ),
         PageError::NoValidation => (
             [
                 "No validation in this file",

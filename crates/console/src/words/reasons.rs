@@ -335,6 +335,16 @@ fn texts_of(reason: Reason) -> Text {
             "C'est la première injonction de cette personne, et elle invoque une urgence.",
             "Es ist die erste Anordnung dieser Person, und sie beruft sich auf einen Notfall.",
         ],
+        Reason::TooManyUnsignedEmergencies => [
+            "This authority has sent more emergencies without an officer's signature today than the policy allows.",
+            "Cette autorité a envoyé aujourd'hui plus d'urgences sans signature de leur auteur que les règles ne le permettent.",
+            "Diese Behörde hat heute mehr Notfälle ohne Unterschrift der zuständigen Person geschickt, als die Regeln erlauben.",
+        ],
+        Reason::EmergencyByCallBack => [
+            "This emergency has neither an electronic signature nor a seal. Only a call to the authority confirms it.",
+            "Cette urgence ne porte ni signature électronique ni cachet. Seul un appel à l'autorité la confirme.",
+            "Dieser Notfall trägt weder eine elektronische Unterschrift noch ein Siegel. Nur ein Anruf bei der Behörde bestätigt ihn.",
+        ],
         Reason::NoValidationTimer => [
             "No deadline is set for validating the order afterwards.",
             "Aucun délai n'est fixé pour la validation ultérieure.",
@@ -346,9 +356,9 @@ fn texts_of(reason: Reason) -> Text {
             "Die Frist für die Bestätigung ist länger, als die Regeln erlauben.",
         ],
         Reason::ValidationMissed => [
-            "The deadline has passed, and nobody has validated the order.",
-            "Le délai est écoulé, et personne n'a validé l'injonction.",
-            "Die Frist ist abgelaufen, und niemand hat die Anordnung bestätigt.",
+            "The deadline has passed, and no validation of the order is recorded.",
+            "Le délai est écoulé, et aucune validation de l'injonction n'est enregistrée.",
+            "Die Frist ist abgelaufen, und keine Bestätigung der Anordnung ist vermerkt.",
         ],
         Reason::EnforcingNotNotified => [
             "The enforcing authority has not been notified.",

@@ -120,9 +120,9 @@ fn demand_text(rule: RuleId) -> Text {
             "Die Behörde hat darauf noch keine Antwort erhalten. Andere Ersuchen zu derselben Anordnung oder Person beurteilen die Ausschüsse.",
         ],
         RuleId::R21 => [
-            "In an emergency, a life is in danger, a second person has called the authority back, and the officer is within the daily limit. The rights panel decides if it is the officer's first order.",
-            "En cas d'urgence, une vie est en danger, une seconde personne a rappelé l'autorité, et le signataire respecte la limite quotidienne. Le collège des droits fondamentaux décide s'il s'agit de sa première injonction.",
-            "In einem Notfall ist ein Leben in Gefahr, eine zweite Person hat die Behörde zurückgerufen, und die unterzeichnende Person hält die Tagesgrenze ein. Über ihre erste Anordnung entscheidet das Grundrechtsgremium.",
+            "In an emergency, a life is in danger, a second person has called the authority back, and the officer is within the daily limit. The rights panel decides if it is the officer's first order, or has neither a signature nor a seal.",
+            "En cas d'urgence, une vie est en danger, une seconde personne a rappelé l'autorité, et le signataire respecte la limite quotidienne. Le collège des droits fondamentaux décide s'il s'agit de sa première injonction, ou si elle ne porte ni signature ni cachet.",
+            "In einem Notfall ist ein Leben in Gefahr, eine zweite Person hat die Behörde zurückgerufen, und die unterzeichnende Person hält die Tagesgrenze ein. Über ihre erste Anordnung, und über eine ohne Unterschrift und Siegel, entscheidet das Grundrechtsgremium.",
         ],
         RuleId::R22 => [
             "An emergency order that has to be validated later has a deadline for that, which has not passed.",

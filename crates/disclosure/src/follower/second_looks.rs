@@ -17,6 +17,7 @@ use bailiwick_envelope::approval::{Approval, Decision};
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::second_look::{SecondLook, SecondLookWait};
 use bailiwick_envelope::statement::{CaseStatement, Stated};
+use bailiwick_policy::emergency::called_contact;
 use bailiwick_types::{Name, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
@@ -99,10 +100,11 @@ pub fn next_to_count(
 
 /// Returns when the time for a second look ends for a case's statements and rights panel decisions
 /// that were signed with a passkey. A statement that an authority validated the order needs no
-/// wait, because it carries that authority's own signature, which a web page cannot obtain.
+/// wait if it carries that authority's own signature, which a web page cannot obtain.
 pub(crate) fn open_until(case: &CaseHistory, wait: SecondLookWait) -> Option<Timestamp> {
     let is_open = |statement: &CaseStatement| {
-        statement.is_by_passkey() && !matches!(statement.what, Stated::Validated(_))
+        statement.is_by_passkey()
+            && !matches!(&statement.what, Stated::Validated(validation) if called_contact(validation).is_none())
     };
     let statement_places = case
         .statements()

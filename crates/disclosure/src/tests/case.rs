@@ -7,6 +7,7 @@ mod passkeys;
 mod seals;
 mod search;
 mod story;
+mod unsigned_emergencies;
 
 use bailiwick_envelope::approval::{Decision, RefusalCode};
 use bailiwick_envelope::assessment::AssessedDisposition;

@@ -8,6 +8,7 @@ use super::{Context, Ruling, failed, not_applicable, passed};
 use crate::arrival::EntryDelay;
 use crate::case::{CaseFacts, SignedBy};
 use crate::deadline::hours;
+use crate::emergency::EmergencyEvidence;
 use crate::law::Law;
 use crate::measurement::Measurement;
 use crate::reason::Reason;
@@ -55,6 +56,11 @@ pub(super) fn authority_known(context: &Context<'_>) -> Ruling {
         Some(_) if is_transcribed(case) && context.policy.law().is_none() => {
             fail(Code::Authenticity, Reason::CallBackNotAccepted)
         }
+        Some(_)
+            if is_sealed(case) && Context::is_emergency(case) && context.policy.law().is_none() =>
+        {
+            fail(Code::Authenticity, Reason::EmergencyUnsigned)
+        }
         Some(known) if !known.key_pinned && !is_transcribed(case) => {
             fail(Code::Authenticity, Reason::AuthorityWithoutKey)
         }
@@ -64,10 +70,26 @@ pub(super) fn authority_known(context: &Context<'_>) -> Ruling {
 
 /// Returns whether the order was transcribed. It then relies on a call-back, and its authority
 /// needs no key.
-fn is_transcribed(case: &CaseFacts) -> bool {
+pub(super) fn is_transcribed(case: &CaseFacts) -> bool {
     case.document
         .as_ref()
         .is_some_and(|document| matches!(document.signed_by, SignedBy::Transcription { .. }))
+}
+
+/// Returns whether the order relies on the authority's electronic seal.
+pub(super) fn is_sealed(case: &CaseFacts) -> bool {
+    case.document
+        .as_ref()
+        .is_some_and(|document| matches!(document.signed_by, SignedBy::Seal { .. }))
+}
+
+/// Returns the evidence that the policy accepts for an emergency order that no officer signed.
+fn emergency_evidence(context: &Context<'_>, case: &CaseFacts) -> EmergencyEvidence {
+    EmergencyEvidence::under(
+        context.policy,
+        context.facts.request.forum,
+        &case.order.instrument,
+    )
 }
 
 /// Returns whether two different names are at most two edits apart, treating similar-looking
@@ -137,7 +159,8 @@ pub(super) fn sender_is_officer(context: &Context<'_>) -> Ruling {
 
 /// Checks rule R02 (the order is genuine) for an order that was taken from a file with the
 /// authority's electronic seal. No signature proves that the order matches that file, so the
-/// reviewers must compare them. An emergency leaves no time for that, and is refused.
+/// reviewers must compare them. An emergency is refused unless both policies accept it. R21 then
+/// requires a call-back.
 fn sealed_by_authority(
     context: &Context<'_>,
     case: &CaseFacts,
@@ -149,11 +172,11 @@ fn sealed_by_authority(
     if let Some(file) = validation {
         evidence += &format!("; file {file}, sealed by its validator");
     }
+    if Context::is_emergency(case) && !emergency_evidence(context, case).by_seal {
+        return failed(Code::Authenticity, Reason::EmergencyUnsigned, evidence);
+    }
     if !context.is_forum {
         return not_applicable("the forum's own policy says");
-    }
-    if Context::is_emergency(case) {
-        return failed(Code::Authenticity, Reason::EmergencyUnsigned, evidence);
     }
     if !context
         .instrument
@@ -172,7 +195,7 @@ fn sealed_by_authority(
 /// Checks rule R02 (the order is genuine) for an order without any electronic signature. Two people
 /// vouch for it: the clerk for the transcription, and a second person for the call-back. The
 /// reviewers then compare it with the original. Forged emergencies rely on haste, so an emergency
-/// needs its officer's signature as well as the call.
+/// is refused unless both policies accept it. R21 then requires the rights panel.
 fn confirmed_by_call(context: &Context<'_>, case: &CaseFacts, is_signed: bool) -> Ruling {
     let evidence = "transcription and call-back looked at";
     // The custody jurisdiction's policy does not list another forum's instruments, so at least one
@@ -187,7 +210,7 @@ fn confirmed_by_call(context: &Context<'_>, case: &CaseFacts, is_signed: bool) -
     if !is_accepted {
         return failed(Code::Authenticity, Reason::CallBackNotAccepted, evidence);
     }
-    if Context::is_emergency(case) {
+    if Context::is_emergency(case) && !emergency_evidence(context, case).by_call_back {
         return failed(Code::Authenticity, Reason::EmergencyUnsigned, evidence);
     }
     match call_back_fault(context, case) {

@@ -7,6 +7,7 @@ use bailiwick_envelope::approval::RefusalCode as Code;
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_types::Minute;
 
+use super::order::{is_sealed, is_transcribed};
 use super::{Context, Ruling, failed, needs_human, not_applicable, passed, unknown};
 use crate::arrival::EntryDelay;
 use crate::case::{CaseFacts, EnforcingAnswer, NoticeFact};
@@ -97,6 +98,9 @@ fn is_covered(asked: &ScopeLine, known: &[&ScopeLine]) -> bool {
 /// Checks R21: an emergency states a threat to life and its victim, a second person has called the
 /// authority at its registered contact, and the officer is within the daily limit. An emergency
 /// that is the officer's first order goes to the rights panel.
+///
+/// Anybody can type an officer's name, so the limit applies to the authority if no officer signed the
+/// order. Such an order goes to the rights panel unless it has the authority's seal.
 pub(super) fn emergency_stated(context: &Context<'_>) -> Ruling {
     let case = context.case()?;
     if !Context::is_emergency(case) {
@@ -108,23 +112,30 @@ pub(super) fn emergency_stated(context: &Context<'_>) -> Ruling {
     if forum.terms.emergency_hours.is_none() {
         return fail(Code::ManifestErrors, Reason::NoEmergencyForCategory);
     }
-    let (Some(_), Some(_), Some(officer)) = (&case.order.threat, &case.authority, &case.officer)
-    else {
-        return match case.order.threat {
-            None => fail(Code::InsufficientInformation, Reason::ThreatMissing),
-            Some(_) => fail(Code::Authenticity, Reason::EmergencyOfficerUnknown),
-        };
-    };
+    if case.order.threat.is_none() {
+        return fail(Code::InsufficientInformation, Reason::ThreatMissing);
+    }
+    let is_unsigned = is_sealed(case) || is_transcribed(case);
+    if case.authority.is_none() || (case.officer.is_none() && !is_unsigned) {
+        return fail(Code::Authenticity, Reason::EmergencyOfficerUnknown);
+    }
     if let Some((code, reason)) = call_back_fault(context, case) {
         return fail(code, reason);
     }
-    if officer.emergencies_today >= forum.law.intake.emergencies_per_officer_day {
-        return fail(Code::Authenticity, Reason::TooManyEmergencies);
+    let limit = forum.law.intake.emergencies_per_officer_day;
+    match case.officer.as_ref().filter(|_| !is_unsigned) {
+        Some(officer) if officer.emergencies_today >= limit => {
+            fail(Code::Authenticity, Reason::TooManyEmergencies)
+        }
+        Some(officer) if officer.earlier_orders == 0 => {
+            context.escalated(Reason::FirstOrderIsEmergency, evidence)
+        }
+        None if case.unsigned_emergencies_today >= limit => {
+            fail(Code::Authenticity, Reason::TooManyUnsignedEmergencies)
+        }
+        None if is_transcribed(case) => context.escalated(Reason::EmergencyByCallBack, evidence),
+        Some(_) | None => passed(evidence),
     }
-    if officer.earlier_orders == 0 {
-        return context.escalated(Reason::FirstOrderIsEmergency, evidence);
-    }
-    passed(evidence)
 }
 
 /// Returns the problem with the call-back, if any. The authority must have confirmed the order, at

@@ -7,6 +7,7 @@
 mod arrival;
 mod bad_input;
 mod deadline;
+mod emergency;
 mod findings;
 mod lifecycle;
 mod next_step;

@@ -419,6 +419,7 @@ fn case(
         protected: Some(BTreeSet::new()),
         points: Vec::new(),
         validate_by: None,
+        unsigned_emergencies_today: 0,
         panel: Vec::new(),
         order,
     }

@@ -42,7 +42,8 @@ reasons! {
         /// it.
         #[error(
             "validation: it is for another order, or whoever signed it is not in the register \
-             (`bailiwick authority list CODE`)"
+             (`bailiwick authority list CODE`). A validation on paper needs the registered contact, \
+             and an emergency that no officer signed"
         )]
         Validation => CaseValidation,
         /// The enforcing authority's time to object is over.

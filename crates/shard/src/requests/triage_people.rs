@@ -13,9 +13,10 @@ use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::signers::{Grant, Right};
 use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_envelope::ticket::OrderValidation;
+use bailiwick_policy::emergency::{PAPER_VALIDATION_PEOPLE, called_contact, is_unsigned_emergency};
 use bailiwick_policy::lifecycle::{Event, next_state};
 use bailiwick_policy::register::AuthorityEntry;
-use bailiwick_policy::vocabulary::IssuerKind;
+use bailiwick_policy::vocabulary::{AuthorityStatus, IssuerKind};
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Name, Timestamp};
 
@@ -78,6 +79,13 @@ pub(crate) fn record_statement(
     {
         return record_comparison(machine, &row, case, statement);
     }
+    if let Stated::Validated(validation) = &statement.what
+        && called_contact(validation).is_some()
+        && machine.has(Feature::PaperValidations)?
+    {
+        let validation = OrderValidation::clone(validation);
+        return record_paper_validation(machine, row, case, statement, &validation);
+    }
     match &statement.what {
         Stated::Validated(validation) => check_validator(machine, &row, validation, rules)?,
         Stated::CalledBack { .. } => check_other(machine.reader(), &row, &statement.by)?,
@@ -136,6 +144,53 @@ fn record_comparison(
     case.statements.push((statement, leaf_index));
     requests::save_with(machine, row, case)?;
     Ok(case_outcome(leaf_index, row))
+}
+
+/// Logs a person's statement that an authority has validated the order on paper, and has confirmed
+/// this at its registered contact. The order counts as validated once enough people have stated it.
+///
+/// Only an unsigned emergency can be validated in this way. The shard has no policy, but approvers
+/// accept such an order only if their policies allow evidence on paper.
+fn record_paper_validation(
+    machine: &mut Machine<'_>,
+    mut row: RequestRow,
+    mut case: CaseRow,
+    statement: CaseStatement,
+    validation: &OrderValidation,
+) -> Result<Outcome, Stop> {
+    let authority = &validation.authority;
+    let is_of_order = case
+        .ticket
+        .as_ref()
+        .is_some_and(|ticket| ticket.order == validation.order && is_unsigned_emergency(ticket));
+    let is_confirmed = |entry: &AuthorityEntry| {
+        entry.forum == row.request.forum
+            && entry.status == AuthorityStatus::Active
+            && called_contact(validation).is_some_and(|contact| entry.is_contact(&contact))
+    };
+    let validator = authorities::find(machine.reader(), authority)?
+        .map(|known| known.entry)
+        .filter(|entry| is_of_order && is_confirmed(entry))
+        .ok_or(CaseRejection::Validation)?;
+    let issuer = authorities::find(machine.reader(), &row.request.authority)?;
+    if !may_validate(validator.kind, issuer.map(|issuer| issuer.entry.kind)) {
+        return Err(CaseRejection::Validator(authority.clone()).into());
+    }
+    let people: BTreeSet<&Name> = case.validations_by(authority).map(|(by, _)| by).collect();
+    let is_known = people.contains(&statement.by) || case.is_validated_by(authority);
+    let is_awaited = row.state.is_pending() || case.validate_by(&row).is_some();
+    if row.state.is_end() || is_known || !is_awaited {
+        return Err(illegal_event(row.state, statement.what.as_str()).into());
+    }
+    if people.len() + 1 >= PAPER_VALIDATION_PEOPLE {
+        case.validated = true;
+        case.ask_again();
+    }
+    let leaf_index = machine.log(LeafContent::Statement(Box::new(statement.clone())))?;
+    case.statements.push((statement, leaf_index));
+    advance(machine, &mut row, &mut case)?;
+    requests::save_with(machine, &row, case)?;
+    Ok(case_outcome(leaf_index, &row))
 }
 
 /// Checks that the sender signed the statement and may speak about the case. The sender must be an

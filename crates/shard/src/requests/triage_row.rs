@@ -7,8 +7,9 @@ use bailiwick_envelope::case::RecallReason;
 use bailiwick_envelope::notice::NoticeTerms;
 use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
-use bailiwick_envelope::ticket::OrderTicket;
+use bailiwick_envelope::ticket::{OrderTicket, OrderValidation};
 use bailiwick_policy::arrival::{is_wait_prolonged, overdue_at_entry};
+use bailiwick_policy::emergency::{PAPER_VALIDATION_PEOPLE, called_contact};
 use bailiwick_policy::lifecycle::Event;
 use bailiwick_types::limits::STAMP_LEAD;
 use bailiwick_types::store::{ReadStore, StoreError};
@@ -241,13 +242,27 @@ impl CaseRow {
         self.assessments.iter().filter(|said| !said.is_past())
     }
 
-    /// Returns whether this authority has validated the order.
+    /// Returns whether this authority has validated the order, with its signature or on paper.
     pub(crate) fn is_validated_by(&self, authority: &Name) -> bool {
+        let stated: Vec<_> = self.validations_by(authority).collect();
+        stated.len() >= PAPER_VALIDATION_PEOPLE
+            || stated
+                .iter()
+                .any(|(_, validation)| called_contact(validation).is_none())
+    }
+
+    /// Iterates over an authority's validations, each with the person who stated it.
+    pub(crate) fn validations_by(
+        &self,
+        authority: &Name,
+    ) -> impl Iterator<Item = (&Name, &OrderValidation)> {
         self.statements
             .iter()
-            .any(|(statement, _)| match &statement.what {
-                Stated::Validated(validation) => validation.authority == *authority,
-                _ => false,
+            .filter_map(move |(statement, _)| match &statement.what {
+                Stated::Validated(validation) if validation.authority == *authority => {
+                    Some((&statement.by, &**validation))
+                }
+                _ => None,
             })
     }
 

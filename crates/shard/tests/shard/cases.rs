@@ -9,6 +9,8 @@ use bailiwick_envelope::case::Awaited;
 use bailiwick_envelope::leaf::{LeafContent, LeafKind};
 use bailiwick_envelope::statement::Stated;
 use bailiwick_envelope::ticket::TicketPriority;
+use bailiwick_policy::emergency::paper_validation;
+use bailiwick_policy::register::contact_digest;
 use bailiwick_policy::vocabulary::IssuerKind;
 use bailiwick_shard::rejection::{CaseRejection, DecisionRejection, RequestRejection};
 use bailiwick_shard::{CommandBody, Entry, Outcome, Rejection, RequestState as State, query};
@@ -385,6 +387,61 @@ fn a_reviewers_first_objection_goes_to_the_panel() {
     assert_eq!(world.view(id).state, State::InReview);
     world.approve(id);
     assert_eq!(world.view(id).state, State::Approved);
+}
+
+#[test]
+fn a_validation_on_paper_takes_two_people_and_the_registered_contact() {
+    const REGISTERED: &str = "+33 1 99 00 12 34";
+    let order = ticket(TicketPriority::Emergency).order;
+    let on_paper = |authority: &str, order: Digest, contact: &str| {
+        let validation = paper_validation(name(authority), order, contact_digest(contact));
+        Stated::Validated(Box::new(validation))
+    };
+    let genuine = || on_paper("judge", order, REGISTERED);
+    let disclosed = |is_signed: bool, is_upgraded: bool| {
+        let mut world =
+            stocked_among(&[("judge", IssuerKind::Judge), ("police", IssuerKind::Police)]);
+        if is_upgraded {
+            world.adopt();
+        }
+        let mut ticket = ticket(TicketPriority::Emergency);
+        ticket.signature = ticket.signature.filter(|_| is_signed);
+        let id = world.enter(1, Some(ticket), |_| {});
+        world.assess_all(id, Says::Review);
+        world.approve(id);
+        world.disclose(id);
+        (world, id)
+    };
+    for (is_signed, is_upgraded, stated) in [
+        (true, true, genuine()),
+        (false, false, genuine()),
+        (false, true, on_paper("judge", order, "+33 1 99 00 66 66")),
+        (false, true, on_paper("judge", Digest([1; 32]), REGISTERED)),
+        (false, true, on_paper("unregistered", order, REGISTERED)),
+    ] {
+        let (mut world, id) = disclosed(is_signed, is_upgraded);
+        let refused = rejected(world.vouch(id, "intake-2", stated));
+        assert_eq!(refused, CaseRejection::Validation.into());
+    }
+
+    let (mut world, id) = disclosed(false, true);
+    let refused = rejected(world.vouch(id, "intake-2", on_paper("police", order, REGISTERED)));
+    assert_eq!(refused, CaseRejection::Validator(name("police")).into());
+    world.stated(id, "intake-2", genuine());
+    world.wait(1);
+    illegal(world.say(id, "intake-2", genuine()), State::Disclosed);
+    let mut alone = world.clone();
+    let mut signed = world.clone();
+    signed.stated(id, "intake-2", validated(order, &edge_key("judge")));
+    world.stated(id, "intake-3", genuine());
+    for (world, state) in [
+        (&mut alone, State::Recalled),
+        (&mut signed, State::Disclosed),
+        (&mut world, State::Disclosed),
+    ] {
+        world.wait(URGENT.validate_within_s.into());
+        assert_eq!(world.view(id).state, state);
+    }
 }
 
 #[test]

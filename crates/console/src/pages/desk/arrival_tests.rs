@@ -239,6 +239,13 @@ async fn a_scan_cannot_be_entered_without_evidence_that_the_policy_accepts() {
         let arrivals = desk.inbox.arrivals.lock().expect("unpoisoned");
         assert_eq!(arrivals[0].0.notes.emergency, !more.is_empty());
     }
+    let world = World::at(&desk(
+        "accepts_call_backs = true\nemergency_by_call_back = true",
+    ));
+    let mila = world.cookie();
+    let (order, _) = dropped(&world, &[SCAN], &mila).await;
+    let page = type_in(&world, &order, &urgent, &mila).await;
+    assert!(asks_for(&page, "recipient"), "{}", page.text);
 }
 
 #[tokio::test]

@@ -127,14 +127,20 @@ impl Evidence {
     /// Determines which evidence can replace the officer's signature on an unsigned order.
     async fn without_signature(draft: &OrderDraft, order: &Order) -> Result<Self, PageError> {
         let instrument = draft.lists.instrument(Some(order.instrument.as_str()));
-        let Some(instrument) =
-            instrument.filter(|_| order.priority != Priority::Emergency && !draft.files.is_empty())
-        else {
+        let Some(instrument) = instrument.filter(|_| !draft.files.is_empty()) else {
             return Ok(Self::Missing);
+        };
+        let (by_seal, by_call_back) = if order.priority == Priority::Emergency {
+            (
+                instrument.emergency_by_seal,
+                instrument.emergency_by_call_back,
+            )
+        } else {
+            (instrument.accepts_seals, instrument.accepts_call_backs)
         };
         let card = draft.lists.authority(Some(order.authority.as_str()));
         let signers: BTreeSet<Digest> = card
-            .filter(|_| instrument.accepts_seals)
+            .filter(|_| by_seal)
             .map(|card| card.seals.iter().copied().collect())
             .unwrap_or_default();
         let files = draft.small.clone();
@@ -147,7 +153,7 @@ impl Evidence {
         match seal.await.map_err(|_| PageError::Away)? {
             Ok(Some(_)) => Ok(Self::Seal),
             Err(SealFailure::Pending) => Err(PageError::Away),
-            _ if instrument.accepts_call_backs => Ok(Self::CallBack),
+            _ if by_call_back => Ok(Self::CallBack),
             _ => Ok(Self::Missing),
         }
     }

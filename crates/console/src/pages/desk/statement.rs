@@ -11,6 +11,7 @@ use bailiwick_envelope::case::{Awaited, Correction};
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_envelope::ticket::OrderValidation;
+use bailiwick_policy::emergency::paper_validation;
 use bailiwick_policy::register::typed_contact_digest;
 use bailiwick_service::clock;
 use bailiwick_types::RequestState;
@@ -28,6 +29,8 @@ pub(super) struct StateForm {
     pub(super) contact: Option<String>,
     /// Whether the form needs a file upload with another authority's validation.
     pub(super) has_file: bool,
+    /// The value and the label of the button for a validation on paper, which has a form of its own.
+    pub(super) on_paper: Option<(&'static str, &'static str)>,
     /// The value and the label of each button.
     pub(super) buttons: Vec<(&'static str, &'static str)>,
 }
@@ -53,13 +56,13 @@ pub(super) fn state_form(
     };
     let facts: Vec<Fact> = facts.iter().filter(can_state).copied().collect();
     let is_call = facts.contains(&Fact::Confirmed);
+    let has_file = facts.contains(&Fact::Validated);
+    let button = |fact: &Fact| (fact.value(), fact.text(visit.language));
     (!facts.is_empty()).then(|| StateForm {
         contact: is_call.then(|| detail.contact.clone().unwrap_or_default()),
-        has_file: facts.contains(&Fact::Validated),
-        buttons: facts
-            .iter()
-            .map(|fact| (fact.value(), fact.text(visit.language)))
-            .collect(),
+        has_file,
+        on_paper: has_file.then(|| button(&Fact::ValidatedOnPaper)),
+        buttons: facts.iter().map(button).collect(),
     })
 }
 
@@ -126,8 +129,8 @@ pub(crate) async fn review(
     let pressed = sent.fields.get("what").map_or("", String::as_str);
     let fact = Fact::of_button(pressed).ok_or(PageError::Malformed)?;
     let contact = sent.fields.get("contact").map_or("", |typed| typed.trim());
-    let what = parse_statement(fact, contact, &sent)?;
     let detail: RequestDetail = visit.read(&of).await?;
+    let what = parse_statement(fact, contact, &sent, &detail)?;
     let shown = SigningPrompt {
         title: visit.say(desk::SIGN_STATEMENT),
         sentence: sentence(&visit, &detail, &what, fact, contact),
@@ -139,7 +142,12 @@ pub(crate) async fn review(
     Ok(to_sign(&visit, of, shown, Statement::Case(unsigned)))
 }
 
-fn parse_statement(fact: Fact, contact: &str, sent: &UploadedForm) -> Result<Stated, PageError> {
+fn parse_statement(
+    fact: Fact,
+    contact: &str,
+    sent: &UploadedForm,
+    detail: &RequestDetail,
+) -> Result<Stated, PageError> {
     let called = |confirmed| match contact {
         "" => Err(PageError::Malformed),
         _ => Ok(Stated::CalledBack {
@@ -156,6 +164,16 @@ fn parse_statement(fact: Fact, contact: &str, sent: &UploadedForm) -> Result<Sta
         Fact::Validated => {
             let validation = sent.files.first().and_then(|file| validation(file));
             Stated::Validated(Box::new(validation.ok_or(PageError::NoValidation)?))
+        }
+        Fact::ValidatedOnPaper => {
+            let (validator, case) = sent
+                .fields
+                .get("validator")
+                .and_then(|typed| typed.trim().parse().ok())
+                .zip(detail.case.as_ref())
+                .ok_or(PageError::NoValidator)?;
+            let contact = typed_contact_digest(contact);
+            Stated::Validated(Box::new(paper_validation(validator, case.order, contact)))
         }
         Fact::Annulled => Stated::Annulled,
         Fact::NoticeSettled => Stated::NoticeSettled,
@@ -187,6 +205,10 @@ fn sentence(
     let text = fact.text(visit.language);
     let text = match what {
         Stated::CalledBack { .. } => format!("{text} ({contact})"),
+        Stated::Validated(validation) if fact == Fact::ValidatedOnPaper => {
+            let validator = visit.console.authority(&validation.authority);
+            format!("{text} ({validator}, {contact})")
+        }
         Stated::Validated(validation) => {
             format!(
                 "{text} ({})",
@@ -212,7 +234,9 @@ fn consequences(language: Language, fact: Fact, detail: &RequestDetail) -> Vec<S
             language.of(desk::LOOK_AGAIN)
         }
         Fact::NoticeSettled if is_unread => language.of(desk::UNREAD),
-        Fact::Validated | Fact::NoticeSettled | Fact::Compared => return Vec::new(),
+        Fact::Validated | Fact::ValidatedOnPaper | Fact::NoticeSettled | Fact::Compared => {
+            return Vec::new();
+        }
     };
     vec![line.to_owned()]
 }
@@ -296,7 +320,10 @@ mod tests {
         let signed = hex::encode(validation().to_bytes());
         let contact = typed_contact_digest(CONTACT);
         let called = |confirmed| Stated::CalledBack { contact, confirmed };
+        let order = request().case.expect("an order").order;
+        let on_paper = paper_validation(name("landgericht-berlin"), order, contact);
         for (button, stated) in [
+            ("validated-on-paper", Stated::Validated(Box::new(on_paper))),
             ("confirmed", called(true)),
             ("denied", called(false)),
             ("notified", Stated::Notified),
@@ -309,7 +336,11 @@ mod tests {
             ("transcribed", Stated::Transcribed),
             ("compared", Stated::Transcribed),
         ] {
-            let fields = [("contact", CONTACT), ("what", button)];
+            let fields = [
+                ("contact", CONTACT),
+                ("validator", "landgericht-berlin"),
+                ("what", button),
+            ];
             let form = format!("{REQUEST}/state");
             let page = world
                 .upload(&form, &fields, &[signed.as_bytes()], &ada)

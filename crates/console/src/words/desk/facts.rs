@@ -18,6 +18,8 @@ pub(crate) enum Fact {
     Objected,
     /// Another authority has validated the order.
     Validated,
+    /// Another authority has validated the order on paper, and confirmed this in a call.
+    ValidatedOnPaper,
     /// A court has annulled the order.
     Annulled,
     /// The subject has been informed, or may now be.
@@ -32,13 +34,14 @@ pub(crate) enum Fact {
 
 impl Fact {
     /// All facts.
-    pub(crate) const ALL: [Self; 11] = [
+    pub(crate) const ALL: [Self; 12] = [
         Self::Confirmed,
         Self::Denied,
         Self::Notified,
         Self::Cleared,
         Self::Objected,
         Self::Validated,
+        Self::ValidatedOnPaper,
         Self::Annulled,
         Self::NoticeSettled,
         Self::Withdrawn,
@@ -66,6 +69,7 @@ impl Fact {
             Self::Confirmed => "confirmed",
             Self::Denied => "denied",
             Self::Compared => "compared",
+            Self::ValidatedOnPaper => "validated-on-paper",
             _ => self.word(),
         }
     }
@@ -77,7 +81,7 @@ impl Fact {
             Self::Notified => "notified",
             Self::Cleared => "enforcing-cleared",
             Self::Objected => "enforcing-objected",
-            Self::Validated => "validated",
+            Self::Validated | Self::ValidatedOnPaper => "validated",
             Self::Annulled => "annulled",
             Self::NoticeSettled => "notice-settled",
             Self::Withdrawn => "withdrawn",
@@ -117,6 +121,11 @@ impl Fact {
                 "Another authority has validated the order",
                 "Une autre autorité a validé l'injonction",
                 "Eine andere Behörde hat die Anordnung bestätigt",
+            ],
+            Self::ValidatedOnPaper => [
+                "I have read the validation on paper, and its authority has confirmed it to me by phone",
+                "J'ai lu la validation sur papier, et l'autorité qui l'a émise me l'a confirmée par téléphone",
+                "Ich habe die schriftliche Bestätigung gelesen, und ihre Behörde hat sie mir am Telefon bekräftigt",
             ],
             Self::Annulled => [
                 "A court has annulled the order",

@@ -8,12 +8,12 @@ use bailiwick_threshold::seal_file;
 use bailiwick_types::{Digest, Role};
 
 use super::super::world::{Case, seat};
-use super::story::{POLICY, Story, register};
+use super::story::{Filing, POLICY, Story, register};
 use super::{FORGED, refusing_disposition};
 
 /// Returns a form, its seal, and the SHA-256 of the seal's self-signed certificate. The seal was made with
 /// `openssl cms -sign -binary -outform DER`.
-fn sealed_form() -> ([Vec<u8>; 2], Digest) {
+pub(super) fn sealed_form() -> ([Vec<u8>; 2], Digest) {
     let files = [
         b"account-1, please".to_vec(),
         include_bytes!("seals/seal.der").to_vec(),
@@ -23,7 +23,11 @@ fn sealed_form() -> ([Vec<u8>; 2], Digest) {
 
 /// Enters an unsigned order with these attachments, and stores them as the vaults would.
 fn enter_unsigned_order(story: &mut Story, files: &[Vec<u8>]) -> Case {
-    let mut filing = story.filing(1);
+    let filing = story.filing(1);
+    enter_with_files(story, filing, files)
+}
+
+pub(super) fn enter_with_files(story: &mut Story, mut filing: Filing, files: &[Vec<u8>]) -> Case {
     // The order must be older than its seal.
     let issued = "\"issued_at\": \"2026-11-24T08:00:00Z\"";
     filing.order = filing
