@@ -195,6 +195,8 @@ pub struct AttributionPoint {
 pub struct CaseFacts {
     /// The order.
     pub order: Order,
+    /// When the order reached the provider, if intake states it. The verifier cannot check this.
+    pub arrived_at: Option<Timestamp>,
     /// The issuing authority, from the verifier's own register.
     pub authority: Option<AuthorityFact>,
     /// The officer, from the verifier's own register.
@@ -224,6 +226,9 @@ pub struct CaseFacts {
     /// The recorded deadline by which an unvalidated emergency order must be validated, or else be
     /// recalled.
     pub validate_by: Option<Timestamp>,
+    /// For an emergency order that no officer signed, the number of such orders that the authority
+    /// confirmed before it on the same UTC day.
+    pub unsigned_emergencies_today: u32,
     /// The members of the rights panel whose signed approval of this request was verified.
     pub panel: Vec<Name>,
 }

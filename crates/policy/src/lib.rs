@@ -10,6 +10,7 @@
 //! proofs, and passes the results in as facts. `bailiwick-shard` stores and replicates the
 //! requests.
 
+pub mod arrival;
 mod attribution;
 pub mod case;
 mod cause;
@@ -17,6 +18,7 @@ pub mod checklist;
 pub mod connection;
 pub mod deadline;
 pub mod difference;
+pub mod emergency;
 pub mod evaluation;
 pub mod facts;
 pub mod findings;

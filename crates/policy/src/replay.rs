@@ -405,6 +405,7 @@ impl FindingsEntry {
             .transpose()?;
         Ok(CaseFacts {
             order,
+            arrived_at: None,
             authority,
             officer,
             document,
@@ -418,6 +419,7 @@ impl FindingsEntry {
             protected: self.protected,
             points,
             validate_by,
+            unsigned_emergencies_today: 0,
             panel: self.panel,
         })
     }

@@ -145,6 +145,11 @@ fn texts_of(reason: Reason) -> Text {
             "La date de réception n'est pas connue.",
             "Der Zeitpunkt des Eingangs ist nicht bekannt.",
         ],
+        Reason::ArrivalShortensWait => [
+            "The clerk states that the order arrived before it was entered, which shortens the enforcing authority's time to object. Check that date against the original.",
+            "Selon la personne qui l'a saisie, l'injonction est arrivée avant sa saisie, ce qui réduit le délai d'objection de l'autorité chargée de l'exécution. Vérifiez cette date sur l'original.",
+            "Laut Eintrag ist die Anordnung schon früher eingegangen. Das verkürzt die Frist der Vollstreckungsbehörde für Einwände. Prüfen Sie das Datum anhand des Originals.",
+        ],
         Reason::PolicyNotInForceAtReceipt => [
             "The policy was not yet in force when the order was received.",
             "Les règles n'étaient pas encore en vigueur à la réception.",
@@ -330,6 +335,16 @@ fn texts_of(reason: Reason) -> Text {
             "C'est la première injonction de cette personne, et elle invoque une urgence.",
             "Es ist die erste Anordnung dieser Person, und sie beruft sich auf einen Notfall.",
         ],
+        Reason::TooManyUnsignedEmergencies => [
+            "This authority has sent more emergencies without an officer's signature today than the policy allows.",
+            "Cette autorité a envoyé aujourd'hui plus d'urgences sans signature de leur auteur que les règles ne le permettent.",
+            "Diese Behörde hat heute mehr Notfälle ohne Unterschrift der zuständigen Person geschickt, als die Regeln erlauben.",
+        ],
+        Reason::EmergencyByCallBack => [
+            "This emergency has neither an electronic signature nor a seal. Only a call to the authority confirms it.",
+            "Cette urgence ne porte ni signature électronique ni cachet. Seul un appel à l'autorité la confirme.",
+            "Dieser Notfall trägt weder eine elektronische Unterschrift noch ein Siegel. Nur ein Anruf bei der Behörde bestätigt ihn.",
+        ],
         Reason::NoValidationTimer => [
             "No deadline is set for validating the order afterwards.",
             "Aucun délai n'est fixé pour la validation ultérieure.",
@@ -341,9 +356,9 @@ fn texts_of(reason: Reason) -> Text {
             "Die Frist für die Bestätigung ist länger, als die Regeln erlauben.",
         ],
         Reason::ValidationMissed => [
-            "The deadline has passed, and nobody has validated the order.",
-            "Le délai est écoulé, et personne n'a validé l'injonction.",
-            "Die Frist ist abgelaufen, und niemand hat die Anordnung bestätigt.",
+            "The deadline has passed, and no validation of the order is recorded.",
+            "Le délai est écoulé, et aucune validation de l'injonction n'est enregistrée.",
+            "Die Frist ist abgelaufen, und keine Bestätigung der Anordnung ist vermerkt.",
         ],
         Reason::EnforcingNotNotified => [
             "The enforcing authority has not been notified.",

@@ -4,8 +4,10 @@
     reason = "a story that cannot be set up is a failed test"
 )]
 
+mod arrival;
 mod bad_input;
 mod deadline;
+mod emergency;
 mod findings;
 mod lifecycle;
 mod next_step;
