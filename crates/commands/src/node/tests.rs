@@ -16,7 +16,6 @@ use rustls::pki_types::pem::PemObject;
 
 use super::*;
 use crate::org::folder::OrgFolder;
-use crate::org::reviewer_history::ReviewerHistory;
 use crate::org::{self, OrgOptions};
 
 #[derive(Parser)]
@@ -298,108 +297,6 @@ fn closing_the_records_of_an_edge_needs_its_name_and_can_be_taken_back() {
     run(&format!("{accept} --open-records e1"));
     assert!(trusts_edge("p") && trusts_edge("c"));
     assert!(command(root, "org admit @e1.card --yes --dir @p").is_err());
-}
-
-/// Makes a card for a new reviewer, and returns the command by which counsel admits it.
-fn admit_reviewer(root: &Path, name: &str, approver: &str) -> String {
-    let init =
-        format!("node init reviewer {name} --for {approver} --dir @{name} --out @{name}.card");
-    command(root, &init).unwrap();
-    format!("org admit @{name}.card --yes --dir @c")
-}
-
-/// Checks that a command stops because older records would lose their quorum. Returns the command
-/// with the confirmation that it asks for.
-fn stops_for_older_records(root: &Path, line: &str) -> String {
-    let why = command(root, line).unwrap_err().why;
-    assert!(why.contains("could no longer decide"), "{why}");
-    let day = why.rsplit(' ').next().unwrap();
-    format!("{line} --close-records-before {day}")
-}
-
-#[test]
-fn a_change_that_leaves_older_records_without_a_quorum_needs_their_date() {
-    let folder = tempfile::tempdir().unwrap();
-    let root = folder.path();
-    set_up(root);
-    let run = |line: &str| command(root, line).unwrap();
-    let accept = "org trust @c/c.roster --yes --dir @p";
-    run(&(admit_reviewer(root, "gus", "c1") + " --replaces c1r"));
-    run(accept);
-
-    // Hana joins first, so no slot is ever without a reviewer.
-    run(&admit_reviewer(root, "hana", "c2"));
-    run(accept);
-    let replace = admit_reviewer(root, "ida", "c2") + " --replaces c2r";
-    stops_for_older_records(root, &replace);
-    for line in ["org remove c2r --yes --dir @c", accept] {
-        stops_for_older_records(root, &format!("{line} --close-records-before 2001-01-01"));
-        run(&stops_for_older_records(root, line));
-    }
-
-    // The records from Gus's first days now depend on him and on the last of the first reviewers.
-    stops_for_older_records(
-        root,
-        &(admit_reviewer(root, "jo", "c3") + " --replaces c3r"),
-    );
-}
-
-#[test]
-fn the_last_departure_before_the_quorum_is_lost_gets_a_warning() {
-    let folder = tempfile::tempdir().unwrap();
-    let root = folder.path();
-    set_up(root);
-    let roster = || {
-        OrgFolder::open(&root.join("c"))
-            .unwrap()
-            .organisation
-            .roster()
-            .clone()
-    };
-    let mut history = ReviewerHistory::default();
-    let mut warnings = |line: &str| {
-        let before = roster();
-        command(root, line).unwrap();
-        let day = bailiwick_types::Timestamp::from_seconds(0);
-        history
-            .add_change(&before, &roster(), day)
-            .unwrap()
-            .warnings
-    };
-    assert!(warnings(&admit_reviewer(root, "gus", "c1")).is_empty());
-    assert_eq!(
-        warnings("org remove c1r --yes --dir @c"),
-        [
-            "one more departure would close the records that were stored before the change of \
-          1970-01-01: they depend on each of c2r, c3r"
-        ]
-    );
-}
-
-#[test]
-fn a_new_approver_restores_the_quorum_for_older_records() {
-    let folder = tempfile::tempdir().unwrap();
-    let root = folder.path();
-    set_up(root);
-    let run = |line: &str| command(root, line).unwrap();
-    let history = root.join("c/private/reviewers.toml");
-    run(&(admit_reviewer(root, "gus", "c1") + " --replaces c1r"));
-    // Without its history, a folder still knows that a reviewer has left.
-    std::fs::remove_file(&history).unwrap();
-    let replace = admit_reviewer(root, "hana", "c2") + " --replaces c2r";
-    stops_for_older_records(root, &replace);
-
-    // The successor brings Gus into the older certificates.
-    run("node init approver c4 --dir @c4 --out @c4.card");
-    run("org admit @c4.card --replaces c1 --yes --dir @c");
-    run(&replace);
-
-    // A reviewer who came after those records can leave again.
-    run(&admit_reviewer(root, "ida", "c3"));
-    run("org remove ida --yes --dir @c");
-    std::fs::write(&history, "teams = 3").unwrap();
-    let failure = command(root, &admit_reviewer(root, "jo", "c3")).unwrap_err();
-    assert!(failure.what.contains("reviewers.toml"), "{}", failure.what);
 }
 
 #[test]

@@ -41,9 +41,6 @@ pub struct AdmitOptions {
     /// Confirm that the records of this edge will no longer open; may be repeated.
     #[arg(long, value_name = "EDGE")]
     pub close_records: Vec<Name>,
-    /// Confirm that too few reviewers will be left for the records from before this day's change.
-    #[arg(long, value_name = "DATE")]
-    pub close_records_before: Option<String>,
     /// The quorum of your committee. The first default is 3 of 4, or 2 of 3.
     #[arg(long, value_name = "COUNT")]
     pub needed: Option<u8>,
@@ -105,19 +102,17 @@ pub(super) fn run(
     for newcomer in &newcomers {
         note(&format!("{}  {}", newcomer.code, newcomer.description));
     }
-    let consequences = Consequences::between(&folder, &before, roster)?;
+    let consequences = Consequences::between(&before, roster);
     consequences.show();
     if options.confirm.dry_run {
         output.dry_run("the roster would change as shown");
         return Ok(());
     }
     consequences.ensure_confirmed(&options.close_records, WHAT)?;
-    consequences.ensure_lost_quorum_confirmed(options.close_records_before.as_deref(), WHAT)?;
     consequences.ensure_opening_confirmed(&[], WHAT, |name| {
         format!("{name} has already left, so leave out --replaces")
     })?;
     compare(&newcomers, options)?;
-    consequences.save(&folder)?;
     folder.write(&signed, output)?;
     if roster.quorum() == (2, 3) && before.quorum() != (2, 3) {
         note("warning: with 2 of 3 approvers, a few liars can hide a recall; 3 of 4 is safer");

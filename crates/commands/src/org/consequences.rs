@@ -6,44 +6,22 @@ use bailiwick_envelope::IdentityKey;
 use bailiwick_service::failure::Failure;
 use bailiwick_types::Name;
 
-use super::folder::OrgFolder;
-use super::reviewer_history::ReviewerHistory;
 use crate::output::note;
 
-/// The file in the organisation's private folder that has the [`ReviewerHistory`].
-const HISTORY: &str = "reviewers.toml";
-
-/// The effects of a change of a roster on stored records.
+/// The effects of a change of the provider's roster on stored records.
 #[derive(Default)]
 pub(super) struct Consequences {
     /// The edges whose records will no longer open.
     closed: Vec<Name>,
     /// The edges whose closed records will open again.
     opened: Vec<Name>,
-    /// The day before which the stored records will lack a quorum of reviewers.
-    closed_before: Option<String>,
-    /// The history of reviewers with this change, if the change concerns a committee.
-    history: Option<ReviewerHistory>,
     warnings: Vec<String>,
 }
 
 impl Consequences {
     /// Compares two versions of one organisation's roster.
-    pub(super) fn between(
-        folder: &OrgFolder,
-        before: &Roster,
-        after: &Roster,
-    ) -> Result<Self, Failure> {
+    pub(super) fn between(before: &Roster, after: &Roster) -> Self {
         let mut found = Self::default();
-        // No record can have been stored before the organisations have accepted each other.
-        if folder.organisation.peer().is_some() {
-            let mut history = ReviewerHistory::read(&folder.private().join(HISTORY))?;
-            if let Some(effects) = history.add_change(before, after, bailiwick_client::now()) {
-                found.closed_before = effects.closed_before;
-                found.warnings = effects.warnings;
-                found.history = Some(history);
-            }
-        }
         for (name, key) in before.trusted_edges() {
             if trusts(after, name, key) {
                 continue;
@@ -85,36 +63,7 @@ impl Consequences {
                 ));
             }
         }
-        Ok(found)
-    }
-
-    /// Adds the change to the folder's history of reviewers.
-    pub(super) fn save(&self, folder: &OrgFolder) -> Result<(), Failure> {
-        let path = folder.private().join(HISTORY);
-        (self.history.as_ref()).map_or(Ok(()), |history| history.write(&path))
-    }
-
-    /// Fails if older records lose their quorum of reviewers, unless `confirmed` is the day before
-    /// which they were stored.
-    pub(super) fn ensure_lost_quorum_confirmed(
-        &self,
-        confirmed: Option<&str>,
-        what: &str,
-    ) -> Result<(), Failure> {
-        match self.closed_before.as_deref() {
-            Some(day) if confirmed != Some(day) => Err(Failure::refused(
-                what,
-                format!(
-                    "the reviewers in office could no longer decide on the records that were stored \
-                     before the change of {day}"
-                ),
-                format!(
-                    "to close them, add --close-records-before {day}; to keep them, see \"A reviewer \
-                     leaves\" in docs/operations.md"
-                ),
-            )),
-            _ => Ok(()),
-        }
+        found
     }
 
     /// Prints a warning for each consequence.

@@ -5,7 +5,6 @@ mod admit;
 mod consequences;
 pub mod folder;
 mod renew;
-pub(crate) mod reviewer_history;
 mod revocations;
 
 use std::path::{Path, PathBuf};
@@ -82,9 +81,6 @@ pub struct RemoveOptions {
     /// Why they leave. The records of an edge that is stolen or removed for cause no longer open.
     #[arg(long, value_enum, default_value = "retired")]
     pub departure: Leaving,
-    /// Confirm that too few reviewers will be left for the records from before this day's change.
-    #[arg(long, value_name = "DATE")]
-    pub close_records_before: Option<String>,
     /// Whether to ask first.
     #[command(flatten)]
     pub confirm: ConfirmOptions,
@@ -102,9 +98,6 @@ pub struct TrustOptions {
     /// Confirm that the records of this edge will no longer open; may be repeated.
     #[arg(long, value_name = "EDGE")]
     pub close_records: Vec<Name>,
-    /// Confirm that too few reviewers will be left for the records from before this day's change.
-    #[arg(long, value_name = "DATE")]
-    pub close_records_before: Option<String>,
     /// Confirm that the closed records of this edge will open again; may be repeated.
     #[arg(long, value_name = "EDGE")]
     pub open_records: Vec<Name>,
@@ -170,16 +163,14 @@ fn remove(mut folder: OrgFolder, options: &RemoveOptions, output: Output) -> Res
     for line in folder.organisation.roster().changes_since(Some(&before)) {
         note(&line);
     }
-    let consequences = Consequences::between(&folder, &before, folder.organisation.roster())?;
+    let consequences = Consequences::between(&before, folder.organisation.roster());
     consequences.show();
     if options.confirm.dry_run {
         output.dry_run("the roster would change as shown");
         return Ok(());
     }
-    consequences.ensure_lost_quorum_confirmed(options.close_records_before.as_deref(), what)?;
     let question = consequences.closing_sentences() + "A removed card cannot be admitted again.";
     ensure_yes(options.confirm.yes, &question, what, "check the names")?;
-    consequences.save(&folder)?;
     folder.write(&signed, output)
 }
 
@@ -200,8 +191,7 @@ fn trust(mut folder: OrgFolder, options: &TrustOptions, output: Output) -> Resul
             .map_err(refusal(&what))?;
     }
     let consequences = (before.as_ref().zip(after))
-        .map(|(before, after)| Consequences::between(&folder, before, after))
-        .transpose()?
+        .map(|(before, after)| Consequences::between(before, after))
         .unwrap_or_default();
     let signed = folder.sign()?;
     for line in &changes {
@@ -213,7 +203,6 @@ fn trust(mut folder: OrgFolder, options: &TrustOptions, output: Output) -> Resul
         return Ok(());
     }
     consequences.ensure_confirmed(&options.close_records, &what)?;
-    consequences.ensure_lost_quorum_confirmed(options.close_records_before.as_deref(), &what)?;
     consequences.ensure_opening_confirmed(&options.open_records, &what, |name| {
         format!("if its key was not stolen after all, add --open-records {name}")
     })?;
@@ -228,7 +217,6 @@ fn trust(mut folder: OrgFolder, options: &TrustOptions, output: Output) -> Resul
         }
         _ => {}
     }
-    consequences.save(&folder)?;
     folder.write(&signed, output)?;
     let rosters = folder.organisation.rosters().into_iter();
     for roster in rosters.flat_map(|rosters| rosters.both()) {
