@@ -158,7 +158,7 @@ impl JurisdictionFollower {
         if !rosters.iter().all(is_loaded) {
             self.fetch_certificates(link).await?;
         }
-        // The newest certificate names the reviewers who may decide on phone numbers in use.
+        // Later certificates name the reviewers who have joined since the records were stored.
         self.fetch_logged_certificates(link).await?;
         // Cache the request, so that it is not fetched again once it has lapsed.
         self.earlier.add(&inputs.order.request);
@@ -176,7 +176,7 @@ impl JurisdictionFollower {
             follower,
             &logged,
             selection,
-            (&certificates, &self.certificates),
+            (&certificates, &self.certificates, &self.seen_updates),
             &self.trust,
             now,
         )
