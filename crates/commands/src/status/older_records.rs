@@ -4,17 +4,17 @@
 //! The vaults do not report which certificates have records. Each certificate whose keys have been
 //! valid, and are not due for destruction or are still held, is therefore taken to have some.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use bailiwick_api::cluster::NodeStatus;
 use bailiwick_api::erasure::PeriodEnd;
-use bailiwick_client::certificates::read_certificates;
 use bailiwick_client::erasure::read_erasures;
+use bailiwick_client::operator::Operator;
 use bailiwick_client::rosters::{read_updates, roster};
-use bailiwick_client::{Cluster, TrustFile};
-use bailiwick_disclosure::checks::approvers_in_office;
-use bailiwick_envelope::certificate::TrustRoster;
+use bailiwick_client::{Cluster, JurisdictionTrust, TrustFile, calls};
+use bailiwick_disclosure::checks::{LaterReviewers, approvers_in_office};
+use bailiwick_envelope::certificate::{TrustRoster, VerifiedCertificate};
 use bailiwick_envelope::roster::ROSTER_DELAY;
 use bailiwick_types::{Jurisdiction, Name, Role, Timestamp};
 use futures::StreamExt as _;
@@ -26,6 +26,8 @@ use super::services::JurisdictionRow;
 const READ_TIMEOUT: Duration = Duration::from_secs(30);
 /// The maximum number of jurisdictions that are read at the same time.
 const CONCURRENT_READS: usize = 16;
+/// The version of the replicated commands from which vaults let later reviewers decide.
+const LATER_REVIEWERS: u16 = 17;
 
 /// The part of `bailiwick status` that says whether older records can be disclosed.
 #[derive(Debug, Default, Serialize)]
@@ -45,8 +47,21 @@ struct Margin<'a> {
     /// The start of the certificate's validity.
     from: Timestamp,
     needed: usize,
-    /// Each approver, with its reviewers who may decide.
-    approvers: Vec<(&'a Name, BTreeSet<&'a Name>)>,
+    /// The approvers for a request that is entered now.
+    approvers: Approvers<'a>,
+    /// The approvers for requests that are entered from each of these coming times, earliest first.
+    coming: Vec<(Timestamp, Approvers<'a>)>,
+}
+
+/// Approvers, each with its reviewers who may decide.
+type Approvers<'a> = Vec<(&'a Name, BTreeSet<&'a Name>)>;
+
+/// What one jurisdiction's key certificates say about the people in office.
+struct Margins<'a> {
+    /// Both committees' margins for each certificate that may have records, oldest first.
+    margins: Vec<Margin<'a>>,
+    /// The reviewers whom the newest certificate does not name.
+    uncertified: BTreeSet<&'a Name>,
 }
 
 impl OlderRecords {
@@ -67,9 +82,7 @@ impl OlderRecords {
         for row in rows.filter(|row| row.answers_orders && with_records.contains(&row.jurisdiction))
         {
             let jurisdiction = row.jurisdiction;
-            let Some((file, trusted)) =
-                trust.and_then(|file| Some((file, file.jurisdiction(jurisdiction)?)))
-            else {
+            let Some(trusted) = trust.and_then(|file| file.jurisdiction(jurisdiction)) else {
                 found.unknown.insert(jurisdiction);
                 found.warnings.push(format!(
                     "{jurisdiction}: older records were not checked, because the profile has no trust \
@@ -78,7 +91,7 @@ impl OlderRecords {
                 continue;
             };
             reads.push(async move {
-                let reading = read_margins(cluster, file, jurisdiction, &trusted.roster);
+                let reading = read_margins(cluster, trusted);
                 let margins = tokio::time::timeout(READ_TIMEOUT, reading).await;
                 (row, margins.unwrap_or_else(|elapsed| Err(elapsed.into())))
             });
@@ -87,7 +100,11 @@ impl OlderRecords {
         while let Some((row, margins)) = results.next().await {
             let jurisdiction = row.jurisdiction;
             match margins {
-                Ok(margins) => {
+                Ok(Margins {
+                    margins,
+                    uncertified,
+                }) => {
+                    found.note_new_reviewers(jurisdiction, &margins, &uncertified);
                     row.answers_orders =
                         found.evaluate(jurisdiction, &margins, &row.ready_approvers);
                 }
@@ -100,6 +117,32 @@ impl OlderRecords {
             }
         }
         found
+    }
+
+    /// Adds a line for each reviewer who cannot decide on all records yet.
+    fn note_new_reviewers(
+        &mut self,
+        jurisdiction: Jurisdiction,
+        margins: &[Margin<'_>],
+        uncertified: &BTreeSet<&Name>,
+    ) {
+        let mut starts: BTreeMap<&Name, Timestamp> = BTreeMap::new();
+        for (person, from) in margins.iter().flat_map(Margin::new_reviewers) {
+            let start = starts.entry(person).or_insert(from);
+            *start = from.max(*start);
+        }
+        self.warnings.extend(starts.iter().map(|(person, from)| {
+            format!(
+                "{jurisdiction}: {person} can decide on older records in requests that are entered \
+                 from {from}"
+            )
+        }));
+        self.warnings.extend(uncertified.iter().map(|person| {
+            format!(
+                "warning: {jurisdiction}: the newest key certificate lacks a key of the reviewer \
+                 {person}; run `bailiwick key rotate`"
+            )
+        }));
     }
 
     /// Adds the worst finding for each committee, and returns whether all records could be opened
@@ -117,8 +160,15 @@ impl OlderRecords {
                 let approvers = margin.approvers.iter();
                 approvers.filter(|(name, _)| ready.contains(*name)).count() < margin.needed
             };
-            if let Some(margin) = margins().find(|margin| margin.approvers.len() < margin.needed) {
-                let line = margin.describe("cannot be opened");
+            // The worst margin is the one whose quorum returns last, or never.
+            let worst = margins()
+                .filter(|margin| margin.approvers.len() < margin.needed)
+                .min_by_key(|margin| margin.quorum_from().map(std::cmp::Reverse));
+            if let Some(margin) = worst {
+                let line = margin.describe(&match margin.quorum_from() {
+                    Some(from) => format!("can be opened only by requests entered from {from}"),
+                    None => "cannot be opened".to_owned(),
+                });
                 self.problems.push(format!("{jurisdiction}: {line}"));
             } else if let Some(margin) = margins().find(lacks_ready) {
                 let line = margin.describe("cannot be opened until more approvers are ready");
@@ -135,7 +185,27 @@ impl OlderRecords {
     }
 }
 
-impl Margin<'_> {
+impl<'a> Margin<'a> {
+    /// Returns the first coming time from which a request has enough approvers.
+    fn quorum_from(&self) -> Option<Timestamp> {
+        (self.coming.iter())
+            .find(|(_, approvers)| approvers.len() >= self.needed)
+            .map(|(from, _)| *from)
+    }
+
+    /// Returns the reviewers who do not count yet, each with the time from which they do.
+    fn new_reviewers(&self) -> BTreeMap<&'a Name, Timestamp> {
+        let counts = |person: &Name| self.approvers.iter().any(|(_, now)| now.contains(person));
+        let mut starts = BTreeMap::new();
+        for (from, approvers) in &self.coming {
+            let people = approvers.iter().flat_map(|(_, people)| people);
+            for person in people.filter(|person| !counts(person)) {
+                starts.entry(*person).or_insert(*from);
+            }
+        }
+        starts
+    }
+
     fn describe(&self, finding: &str) -> String {
         let Self {
             role, from, needed, ..
@@ -158,37 +228,80 @@ impl Margin<'_> {
     }
 }
 
-/// Returns both committees' margins for each certificate that may have records, oldest first.
+/// Reads a jurisdiction's certificates, and compares them with the trust file.
 async fn read_margins<'a>(
     cluster: &Cluster,
-    trust: &TrustFile,
-    jurisdiction: Jurisdiction,
-    in_office: &'a TrustRoster,
-) -> anyhow::Result<Vec<Margin<'a>>> {
+    trust: &'a JurisdictionTrust,
+) -> anyhow::Result<Margins<'a>> {
     let now = bailiwick_client::now();
-    let certificates = read_certificates(cluster, trust, jurisdiction, now).await?;
+    let jurisdiction = trust.jurisdiction;
+    let in_office = &trust.roster;
+    let operator = Operator::new(cluster.clone());
+    let logged = operator.all_certificates(jurisdiction).await?.valid;
     let periods = read_erasures(cluster, jurisdiction).await?;
     let updates = read_updates(cluster, jurisdiction).await?;
+    let versions = cluster.send(None, calls::READ_VERSIONS, &()).await?;
     let kept: BTreeSet<_> = (periods.iter().filter(|period| keeps_records(period, now)))
         .map(|period| period.certificate)
         .collect();
-    let newest = (certificates.last()).map(|newest| roster(newest, &updates).seated_at(now));
-    Ok(certificates
+    // Each certificate, with the time at which it is a day old.
+    let mut certificates = Vec::new();
+    for entry in logged {
+        let certificate = entry.certificate.verify_past(in_office, &trust.former)?;
+        certificates.push((entry.leaf.logged_at.plus(ROSTER_DELAY), certificate));
+    }
+    let seated_now = |certificate| roster(certificate, &updates).seated_at(now);
+    let newest = certificates.last().map(|(_, newest)| seated_now(newest));
+    let admitting = (certificates.iter()).filter(|_| versions.commands >= LATER_REVIEWERS);
+    let day_old = (admitting.clone().rfind(|(from, _)| *from <= now))
+        .map(|(_, certificate)| seated_now(certificate));
+    let younger: Vec<_> = (admitting.filter(|(from, _)| *from > now))
+        .map(|(from, certificate)| (*from, seated_now(certificate)))
+        .collect();
+    let margins = certificates
         .iter()
+        .map(|(_, certificate)| certificate)
         .filter(|certificate| {
             kept.contains(&certificate.id()) && certificate.body().not_before <= now
         })
         .flat_map(|certificate| {
             // A successor may wait one more delay for its keys after it has taken its slot.
             let seated = roster(certificate, &updates).seated_at(now.minus(ROSTER_DELAY));
+            let approvers = |role, day_old: Option<&VerifiedCertificate>| {
+                let later = LaterReviewers::new(newest.as_ref(), day_old, in_office);
+                approvers_in_office(&seated, later, in_office, role)
+            };
             Role::ALL.map(|role| Margin {
                 role,
                 from: seated.body().not_before,
                 needed: seated.body().committee(role).threshold.needed().into(),
-                approvers: approvers_in_office(&seated, newest.as_ref(), in_office, role),
+                approvers: approvers(role, day_old.as_ref()),
+                coming: (younger.iter())
+                    .map(|(from, later)| (*from, approvers(role, Some(later))))
+                    .collect(),
             })
         })
-        .collect())
+        .collect();
+    Ok(Margins {
+        margins,
+        uncertified: (newest.iter())
+            .flat_map(|newest| uncertified_reviewers(newest, in_office))
+            .collect(),
+    })
+}
+
+/// Returns the reviewers in `in_office` who have a key that a certificate does not name.
+fn uncertified_reviewers<'a>(
+    certificate: &VerifiedCertificate,
+    in_office: &'a TrustRoster,
+) -> Vec<&'a Name> {
+    let is_named = |key| (certificate.body().members()).any(|(_, it)| it.reviewers.contains(key));
+    (Role::ALL.into_iter())
+        .flat_map(|role| &in_office.committee(role).members)
+        .flat_map(|approver| &approver.reviewers)
+        .filter(|reviewer| !is_named(&reviewer.key))
+        .map(|reviewer| &reviewer.person)
+        .collect()
 }
 
 /// Returns whether a key period's records must still open, because they have not expired or are held.
@@ -219,6 +332,7 @@ mod tests {
             approvers: (names[4 - count..].iter())
                 .map(|name| (name, BTreeSet::from([&person])))
                 .collect(),
+            coming: Vec::new(),
         };
         let margins = [margin(0, staffed), margin(86_400, 4)];
         let ready = names[..ready].iter().cloned().collect();
@@ -243,6 +357,42 @@ mod tests {
             let text = [found.problems, found.warnings].concat().concat();
             assert!(text.contains(line), "{text}");
         }
+    }
+
+    #[test]
+    fn during_the_delay_status_says_when_new_reviewers_count() {
+        let names = ["l1", "l2", "l3", "fay", "gus", "hana", "ida"];
+        let names = names.map(|name| name.parse::<Name>().unwrap());
+        let first = |count: usize| -> Approvers<'_> {
+            (0..count)
+                .map(|slot| (&names[slot], BTreeSet::from([&names[3 + slot]])))
+                .collect()
+        };
+        let [noon, night] = [43_200, 80_000].map(Timestamp::from_seconds);
+        let margin = |coming| Margin {
+            role: Role::LegalReview,
+            from: Timestamp(0),
+            needed: 3,
+            approvers: first(1),
+            coming,
+        };
+        let france = "FR".parse().unwrap();
+        let ready = names.iter().cloned().collect();
+        let mut margins = vec![margin(vec![(noon, first(2)), (night, first(3))])];
+        let mut found = OlderRecords::default();
+        found.note_new_reviewers(france, &margins, &BTreeSet::from([&names[6]]));
+        assert!(!found.evaluate(france, &margins, &ready));
+        assert!(found.problems[0].contains(&format!("only by requests entered from {night}")));
+        let line = "can decide on older records in requests that are entered from";
+        assert_eq!(found.warnings.len(), 3);
+        assert_eq!(found.warnings[0], format!("FR: gus {line} {noon}"));
+        assert_eq!(found.warnings[1], format!("FR: hana {line} {night}"));
+        assert!(found.warnings[2].contains("reviewer ida; run"));
+
+        // Records whose quorum never returns are reported first.
+        margins.push(margin(Vec::new()));
+        assert!(!found.evaluate(france, &margins, &ready));
+        assert!(found.problems[1].contains("cannot be opened."));
     }
 
     #[test]
