@@ -7,6 +7,7 @@ use std::sync::PoisonError;
 use bailiwick_api::console::Possible;
 use bailiwick_api::order::{Awaited, CaseView};
 use bailiwick_api::request::{RequestState, RequestView};
+use bailiwick_disclosure::checks::day_old_certificate;
 use bailiwick_disclosure::{JurisdictionTrust, Seat, SecondLookEffect};
 use bailiwick_envelope::IdentityKey;
 use bailiwick_types::{CertificateId, Jurisdiction, Name, Slot};
@@ -18,10 +19,10 @@ use super::Console;
 pub(super) enum PasskeyStatus {
     /// The trust file lists no passkey for this reviewer.
     Missing,
-    /// The passkey was enrolled after some of the records were sealed. The reviewer must decide on
-    /// those with a key file.
+    /// The passkey was enrolled after some of the records were sealed, and was not certified a day
+    /// before the request was logged.
     TooNew,
-    /// Every key certificate that the request involves lists the passkey.
+    /// The passkey may decide on all of the request's records.
     Enrolled,
 }
 
@@ -59,10 +60,16 @@ impl Console {
         if passkeys.is_empty() {
             return PasskeyStatus::Missing;
         }
+        let jurisdiction = trust.jurisdiction();
+        // Without a log to consult, the check is left to the vaults.
+        let Some(log) = self.followed_log(jurisdiction) else {
+            return PasskeyStatus::Enrolled;
+        };
+        let day_old = day_old_certificate(log.facts(), view.logged_at);
         let is_named = |key: &IdentityKey| {
-            view.rosters
-                .iter()
-                .all(|roster| self.is_certified(trust.jurisdiction(), roster.certificate, key))
+            let names_key = |certificate| self.is_certified(jurisdiction, certificate, key);
+            (view.rosters.iter()).all(|roster| names_key(roster.certificate))
+                || day_old.is_some_and(names_key)
         };
         if passkeys.into_iter().any(is_named) {
             PasskeyStatus::Enrolled

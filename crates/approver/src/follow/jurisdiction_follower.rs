@@ -147,7 +147,7 @@ pub(crate) struct JurisdictionFollower {
     /// The key certificates in which this approver has become a successor, and for which it has
     /// already tried to start using its keys.
     pub(crate) adopted_seats: BTreeSet<CertificateId>,
-    /// The time at which this approver first saw each roster update.
+    /// The time at which this approver first saw each roster update and key certificate.
     pub(crate) seen_updates: SeenUpdates,
     /// The channel that tells the re-supply tasks which key certificates have had a member
     /// replaced. The next two fields record the state last announced on it, and the number of
@@ -422,6 +422,7 @@ impl JurisdictionFollower {
                     self.cosigned = SignedCheckpoint::parse(&note).ok();
                     self.unrecorded_since.get_or_insert_with(Instant::now);
                     self.activate_keys(link).await?;
+                    self.note_certificates(link).await?;
                     self.start_resupply(link).await?;
                     self.advance_releases(link).await?;
                     self.advance_erasures(link).await?;

@@ -181,7 +181,9 @@ impl JurisdictionFollower {
             .reasons
             .retain_waiting(jurisdiction, |request| {
                 let release = self.releases.get(request);
-                release.is_some_and(|release| release.is_over_budget() || release.is_unsupplied())
+                release.is_some_and(|release| {
+                    release.is_over_budget() || release.is_unsupplied() || release.awaits_reviewer()
+                })
             });
         Ok(())
     }
@@ -297,6 +299,10 @@ impl JurisdictionFollower {
                 // recipient must not learn about.
                 note_waiting("its budget for today has no room for this request".to_owned());
                 tracing::warn!(%shard, %request, %refusal, "the request waits: it exceeds this member's budget for today");
+            }
+            ReleaseNews::LaterReviewer(refusal) => {
+                note_waiting(refusal.to_string());
+                tracing::warn!(%shard, %request, %refusal, "the request waits for a new reviewer's delay");
             }
             ReleaseNews::Unsupplied => {
                 note_waiting("it has not yet received its keys for older records".to_owned());

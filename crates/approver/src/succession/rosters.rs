@@ -25,7 +25,9 @@ use bailiwick_types::{CertificateId, Digest};
 use super::resupply::{ChangedRosters, Resupplier};
 use crate::config::ApproverConfig;
 use crate::follow::connections::Link;
-use crate::follow::jurisdiction_follower::{FollowerError, JurisdictionFollower};
+use crate::follow::jurisdiction_follower::{
+    FollowerError, JurisdictionFollower, run_blocking_in_background,
+};
 use crate::keys::keystore::{Keystore, OfferPurpose};
 use crate::release::checks::{StepError, refusal_error};
 use crate::{Approver, own_trust};
@@ -139,6 +141,30 @@ impl JurisdictionFollower {
                 self.adopt_certificate(&certificate).await?;
             }
             self.adopted_seats.insert(id);
+        }
+        Ok(())
+    }
+
+    /// Stores the time at which this approver first sees each key certificate under a cosigned
+    /// checkpoint. The delay for the new reviewers in it runs from then.
+    pub(crate) async fn note_certificates(&mut self, link: &Link) -> Result<(), FollowerError> {
+        let facts = self.log.follower().facts();
+        if self.seen_updates.has_all_certificates(facts) {
+            return Ok(());
+        }
+        let Some(cosigned) = self.fresh_checkpoint(link)? else {
+            return Ok(());
+        };
+        let mut seen = self.seen_updates.clone();
+        seen.note_certificates(facts, cosigned.size(), clock::now());
+        if seen != self.seen_updates {
+            let approver = self.approver.clone();
+            let jurisdiction = self.shard.jurisdiction;
+            self.seen_updates = run_blocking_in_background(move || {
+                let stored = approver.keystore.keep_seen_updates(jurisdiction, &seen);
+                stored.map(|()| seen)
+            })
+            .await??;
         }
         Ok(())
     }

@@ -653,9 +653,9 @@ pub(crate) fn obstacle(language: Language, word: &str) -> &'static str {
             "Sie haben dieses Ersuchen eingetragen, also müssen andere darüber entscheiden.",
         ],
         "key-too-new" => [
-            "Some of these records are older than your passkey. Decide with your key file instead (“bailiwick review”).",
-            "Certaines de ces données sont antérieures à votre clé d'accès. Décidez plutôt avec votre fichier de clé (« bailiwick review »).",
-            "Einige dieser Datensätze sind älter als Ihr Passkey. Entscheiden Sie stattdessen mit Ihrer Schlüsseldatei („bailiwick review“).",
+            "Some of these records are older than your passkey, which counts for them only in requests entered a day after its certification. Decide with an older key file (“bailiwick review”), or have the request entered again later.",
+            "Certaines de ces données sont antérieures à votre clé d'accès, qui ne vaut pour elles que dans les demandes saisies un jour après sa certification. Décidez avec un fichier de clé plus ancien (« bailiwick review »), ou faites saisir la demande à nouveau plus tard.",
+            "Einige dieser Datensätze sind älter als Ihr Passkey. Er gilt für sie nur in Ersuchen, die einen Tag nach seiner Zertifizierung eingetragen wurden. Entscheiden Sie mit einer älteren Schlüsseldatei („bailiwick review“), oder lassen Sie das Ersuchen später neu eintragen.",
         ],
         "no-key" => [
             "Your organisation's trust file does not name your passkey. Ask whoever keeps that file.",

@@ -6,16 +6,16 @@ use std::collections::BTreeSet;
 use bailiwick_envelope::certificate::{TrustRoster, VerifiedCertificate};
 use bailiwick_types::{Name, Role};
 
-use super::quorum::is_reviewer;
+use super::LaterReviewers;
+use crate::trust::Seat;
 
 /// Returns the approvers of a committee in `trust` that have the keys of a certificate and a
 /// reviewer who may decide on its records, each with those reviewers.
 ///
-/// `certificate` must have its successors in their slots. `newest` is the jurisdiction's newest
-/// certificate.
+/// `certificate` must have its successors in their slots.
 pub fn approvers_in_office<'a>(
     certificate: &VerifiedCertificate,
-    newest: Option<&VerifiedCertificate>,
+    later: LaterReviewers<'_>,
     trust: &'a TrustRoster,
     role: Role,
 ) -> Vec<(&'a Name, BTreeSet<&'a Name>)> {
@@ -26,8 +26,10 @@ pub fn approvers_in_office<'a>(
                 .is_some_and(|member| member.identity == approver.identity)
         })
         .map(|approver| {
+            let slot = approver.slot;
+            let seat = Seat { role, slot };
             let people: BTreeSet<&Name> = (approver.reviewers.iter())
-                .filter(|person| is_reviewer(certificate, newest, role, approver.slot, &person.key))
+                .filter(|person| later.admission(certificate, seat, &person.key).is_some())
                 .map(|reviewer| &reviewer.person)
                 .collect();
             (&approver.name, people)

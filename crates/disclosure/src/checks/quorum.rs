@@ -11,7 +11,8 @@
 //! Only approvals in the member's own copy of the log count. They are checked against the roster
 //! that was in force when the request was logged, so that all reviewers name the same one. Members
 //! that have left do not count, and a successor counts only if the trust file lists it too.
-//! Thresholds are always the certificate's.
+//! Thresholds are always the certificate's. [`LaterReviewers`] says when a reviewer counts for a
+//! certificate that does not name them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,13 +21,17 @@ use bailiwick_envelope::approval::{ApprovalStatement, Decision, RosterReference}
 use bailiwick_envelope::certificate::{CertificateError, VerifiedCertificate};
 use bailiwick_envelope::selection::Selection;
 use bailiwick_types::limits::{LASTING_CERTIFICATES, LIVE_CERTIFICATES};
-use bailiwick_types::{CertificateId, Name, RequestId, Role, SelectionId, Slot, Timestamp};
+use bailiwick_types::{CertificateId, Name, RequestId, Role, SelectionId, Timestamp};
 
 use crate::checks::checkpoint::{CheckpointReference, FoldedCheckpoint};
+use crate::checks::later_reviewers::{
+    Admission, LaterReviewers, day_old_certificate, newest_certificate,
+};
 use crate::checks::request::LoggedRequest;
 use crate::facts::{LoggedDecision, RequestHistory};
 use crate::follower::LogFollower;
 use crate::second_looks::{LoggedLook, SecondLookEffect};
+use crate::succession::SeenUpdates;
 use crate::trust::{JurisdictionTrust, Seat};
 
 /// An approval that counts towards the quorum.
@@ -98,6 +103,16 @@ pub enum QuorumRefusal {
         /// The time at which the next approval starts to count.
         until: Timestamp,
     },
+    /// Too few approvals count so far, because this member has known for less than a day of the
+    /// certificate that lets a later reviewer decide.
+    #[error(
+        "too few approvals count yet: one is by a reviewer who joined after the records were \
+         stored, and this approver counts it from {until}"
+    )]
+    LaterReviewer {
+        /// The time at which the next approval starts to count.
+        until: Timestamp,
+    },
     /// One person decided for two slots.
     #[error("one person decided for {} slot {} and for {} slot {}", first.role, first.slot, second.role, second.slot)]
     SamePerson {
@@ -128,7 +143,7 @@ impl QuorumCertificate {
         trust: &JurisdictionTrust,
         now: Timestamp,
     ) -> Result<Self, QuorumRefusal> {
-        let certificates = (certificates, &BTreeMap::new());
+        let certificates = (certificates, &BTreeMap::new(), &SeenUpdates::default());
         Self::verify_among(
             checkpoint,
             follower,
@@ -141,9 +156,8 @@ impl QuorumCertificate {
     }
 
     /// Works like [`QuorumCertificate::verify`], and also takes all key certificates that the
-    /// approver has. A certificate with a lasting period can outlive its reviewers. For such a
-    /// certificate, an approval also counts if the newest certificate logged before the request
-    /// lists the reviewer for the same approver.
+    /// approver has, and the times at which it first saw them. It then also counts the approvals of
+    /// [`LaterReviewers`].
     ///
     /// # Errors
     /// Returns [`QuorumRefusal`] for the first requirement that is not met.
@@ -152,9 +166,10 @@ impl QuorumCertificate {
         follower: &LogFollower,
         request: &LoggedRequest,
         selection: SelectionId,
-        (certificates, all_certificates): (
+        (certificates, all_certificates, seen): (
             &[VerifiedCertificate],
             &BTreeMap<CertificateId, VerifiedCertificate>,
+            &SeenUpdates,
         ),
         trust: &JurisdictionTrust,
         now: Timestamp,
@@ -178,9 +193,14 @@ impl QuorumCertificate {
         let logged_at = request.place().logged_at;
         let certificates =
             verify_involved_certificates(certificates, follower, trust, size, logged_at)?;
-        let newest = newest_certificate_before(request, all_certificates, follower, trust);
+        let [newest, day_old] = [
+            newest_certificate(follower.facts(), request.place().index),
+            day_old_certificate(follower.facts(), logged_at),
+        ]
+        .map(|id| verify_later_certificate(id?, all_certificates, follower, trust, logged_at));
         let ballot = Ballot {
-            newest: newest.as_ref(),
+            later: LaterReviewers::new(newest.as_ref(), day_old.as_ref(), trust.roster()),
+            seen,
             request,
             selection,
             certificates: &certificates,
@@ -192,10 +212,7 @@ impl QuorumCertificate {
         let (decisions, objections, next) = ballot.count_decisions(history, looks)?;
         let complete_at = ballot
             .size_at_quorum(&decisions)
-            .map_err(|refusal| match next {
-                Some(until) => QuorumRefusal::Waits { until },
-                None => refusal,
-            })?;
+            .map_err(|refusal| next.map_or(refusal, |(_, waits)| waits))?;
         // If a reviewer takes a decision back in a second look, approvers must log their releases
         // again after that leaf.
         let taken_back = looks.iter().rfind(|logged| logged.look.takes_back());
@@ -283,29 +300,20 @@ fn verify_involved_certificates(
     Ok(involved)
 }
 
-/// Returns the newest certificate that was logged before a request, with the members that occupied
-/// its slots then. Returns `None` if it is not in `all_certificates`, or the trust file does not accept it.
-fn newest_certificate_before(
-    request: &LoggedRequest,
+/// Returns a certificate with the members that occupied its slots at `at`. Returns `None` if it is
+/// not in `all_certificates`, or the trust file does not accept it.
+fn verify_later_certificate(
+    id: CertificateId,
     all_certificates: &BTreeMap<CertificateId, VerifiedCertificate>,
     follower: &LogFollower,
     trust: &JurisdictionTrust,
+    at: Timestamp,
 ) -> Option<VerifiedCertificate> {
-    let facts = follower.facts();
-    let (_, id) = facts
-        .certificates()
-        .filter_map(|id| Some((facts.certificate(id)?.index, id)))
-        .filter(|(index, _)| *index < request.place().index)
-        .max()?;
     let certificate = all_certificates.get(&id).filter(|certificate| {
         certificate.id() == id && certificate.body().jurisdiction == trust.jurisdiction()
     })?;
     let certificate = trust.verify_certificate_again(certificate).ok()?;
-    Some(
-        follower
-            .key_lifecycle()
-            .seated_at(certificate, request.place().logged_at),
-    )
+    Some(follower.key_lifecycle().seated_at(certificate, at))
 }
 
 /// The request, selection and certificates for which decisions are counted.
@@ -313,16 +321,19 @@ struct Ballot<'a> {
     request: &'a LoggedRequest,
     selection: SelectionId,
     certificates: &'a BTreeMap<CertificateId, VerifiedCertificate>,
-    /// The newest certificate that was logged before the request, if the member has it.
-    newest: Option<&'a VerifiedCertificate>,
+    later: LaterReviewers<'a>,
+    seen: &'a SeenUpdates,
     trust: &'a JurisdictionTrust,
     size: u64,
     now: Timestamp,
 }
 
 /// The result of counting: the first valid approval of each slot, the slots that refused and so do
-/// not count, and the time at which the next waiting approval starts to count.
-type DecisionCount = (Vec<CountedDecision>, BTreeSet<Seat>, Option<Timestamp>);
+/// not count, and the waiting approval that starts to count next.
+type DecisionCount = (Vec<CountedDecision>, BTreeSet<Seat>, Option<Wait>);
+
+/// The time at which an approval starts to count, and the refusal that says why it waits.
+type Wait = (Timestamp, QuorumRefusal);
 
 impl Ballot<'_> {
     fn count_decisions(
@@ -335,7 +346,7 @@ impl Ballot<'_> {
         });
         let mut counted: BTreeMap<Seat, CountedDecision> = BTreeMap::new();
         let mut refused: BTreeSet<Seat> = BTreeSet::new();
-        let mut next: Option<Timestamp> = None;
+        let mut next: Option<Wait> = None;
         for decision in history.decisions() {
             let Some(person) = self.deciding_person(decision) else {
                 continue;
@@ -355,10 +366,14 @@ impl Ballot<'_> {
             // counts only if it names exactly this selection and these key certificates, and the
             // checkpoint covers it.
             let is_asked = self.is_of_ballot(statement) && decision.place.index < self.size;
+            let wait = match self.admitted_from(seat, &decision.approval.reviewer) {
+                Some(until) if from < until => (until, QuorumRefusal::LaterReviewer { until }),
+                _ => (from, QuorumRefusal::Waits { until: from }),
+            };
             if statement.decision != Decision::Approve {
                 refused.insert(seat);
-            } else if is_asked && self.now < from {
-                next = next.into_iter().chain([from]).min();
+            } else if is_asked && self.now < wait.0 {
+                next = (next.into_iter().chain([wait])).min_by_key(|(until, _)| *until);
             } else if is_asked {
                 counted.entry(seat).or_insert_with(|| CountedDecision {
                     seat,
@@ -394,13 +409,22 @@ impl Ballot<'_> {
 
     /// Returns the owner of a key, if the key belongs to this slot in every certificate and in the
     /// member's trust file.
-    fn key_owner(&self, Seat { role, slot }: Seat, key: &IdentityKey) -> Option<&Name> {
-        let person = self.trust.roster().reviewer(role, slot, key)?;
-        let of_slot = self
-            .certificates
-            .values()
-            .all(|c| is_reviewer(c, self.newest, role, slot, key));
+    fn key_owner(&self, seat: Seat, key: &IdentityKey) -> Option<&Name> {
+        let person = self.trust.roster().reviewer(seat.role, seat.slot, key)?;
+        let of_slot = (self.certificates.values())
+            .all(|certificate| self.later.admission(certificate, seat, key).is_some());
         of_slot.then_some(person)
+    }
+
+    /// Returns the time from which this member counts a later reviewer's approval, or `None` if no
+    /// delay applies to the key. The member times the delay by its own clock too, because a leader
+    /// can backdate a certificate's leaf in a quiet log.
+    fn admitted_from(&self, seat: Seat, key: &IdentityKey) -> Option<Timestamp> {
+        let delayed_until = |certificate| match self.later.admission(certificate, seat, key)? {
+            Admission::Immediate => None,
+            Admission::Delayed(id) => Some(self.seen.certificate_counts_from(id, self.now)),
+        };
+        self.certificates.values().find_map(delayed_until)
     }
 
     /// Returns whether a reviewer's decision names this selection, and exactly these key
@@ -452,24 +476,4 @@ impl Ballot<'_> {
             .unwrap_or(u8::MAX);
         usize::from(highest.max(2))
     }
-}
-
-/// Returns whether a key certificate lets the reviewer with `key` decide for a slot. Phone numbers
-/// can be stored for longer than a reviewer stays in the job. A certificate with a lasting period
-/// therefore also accepts the reviewers that the certificate `newest` lists for the same approver.
-pub(super) fn is_reviewer(
-    certificate: &VerifiedCertificate,
-    newest: Option<&VerifiedCertificate>,
-    role: Role,
-    slot: Slot,
-    key: &IdentityKey,
-) -> bool {
-    let Some(member) = certificate.body().committee(role).member(slot) else {
-        return false;
-    };
-    member.reviewers.contains(key)
-        || newest
-            .filter(|_| certificate.body().is_lasting())
-            .and_then(|newest| newest.body().committee(role).member(slot))
-            .is_some_and(|now| now.identity == member.identity && now.reviewers.contains(key))
 }

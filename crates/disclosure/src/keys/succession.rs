@@ -8,19 +8,20 @@ use std::collections::BTreeMap;
 use bailiwick_envelope::certificate::MemberSignature;
 use bailiwick_envelope::offer::ProposedUpdate;
 use bailiwick_envelope::roster::{Departure, ROSTER_DELAY, Roster, RosterError, UpdateInForce};
-use bailiwick_types::{Digest, Role, Slot, Timestamp};
+use bailiwick_types::{CertificateId, Digest, Role, Slot, Timestamp};
 use serde::{Deserialize, Serialize};
 
+use crate::facts::LogFacts;
 use crate::key_lifecycle::KeyLifecycle;
 use crate::keys::{KeysError, MemberKeys, check_usable};
 use crate::trust::JurisdictionTrust;
 
-/// The time at which a member first saw each roster update, by its own clock. The update's log time
-/// is not enough: after a quiet day, a dishonest leader could backdate it and skip the day in which
-/// others might notice it.
+/// The time at which a member first saw each roster update and each key certificate, by its own
+/// clock. The log time is not enough: after a quiet day, a dishonest leader could backdate the leaf
+/// and skip the day in which others might notice it.
 ///
-/// The driver persists this whenever [`SeenUpdates::note`] returns true. A member that loses it
-/// waits for another day.
+/// The driver persists this whenever it notes something new. A member that loses it waits for
+/// another day.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SeenUpdates(BTreeMap<Digest, Timestamp>);
 
@@ -32,6 +33,27 @@ impl SeenUpdates {
             self.0.entry(id).or_insert(now);
         }
         self.0.len() > count_before
+    }
+
+    /// Returns whether every logged key certificate has been noted.
+    pub fn has_all_certificates(&self, facts: &LogFacts) -> bool {
+        (facts.certificates()).all(|id| self.0.contains_key(&Digest(id.0)))
+    }
+
+    /// Records the key certificates among the first `cosigned` leaves that were not seen before.
+    pub fn note_certificates(&mut self, facts: &LogFacts, cosigned: u64, now: Timestamp) {
+        let is_cosigned =
+            |id: &CertificateId| (facts.certificate(*id)).is_some_and(|leaf| leaf.index < cosigned);
+        for id in facts.certificates().filter(is_cosigned) {
+            self.0.entry(Digest(id.0)).or_insert(now);
+        }
+    }
+
+    /// Returns the time at which the member will have known of a key certificate for
+    /// [`ROSTER_DELAY`]. A certificate that was never noted counts as seen `now`.
+    pub(crate) fn certificate_counts_from(&self, id: CertificateId, now: Timestamp) -> Timestamp {
+        let seen = self.0.get(&Digest(id.0)).copied();
+        seen.unwrap_or(now).plus(ROSTER_DELAY)
     }
 
     /// Returns whether the member has known of an update for [`ROSTER_DELAY`].

@@ -102,6 +102,11 @@ impl ReleaseRefusal {
         )
     }
 
+    /// Returns whether the quorum lacks an approval by a later reviewer that does not count yet.
+    pub(crate) fn awaits_reviewer(&self) -> bool {
+        matches!(self, Self::Quorum(QuorumRefusal::LaterReviewer { .. }))
+    }
+
     /// Returns whether the same checks may pass later in normal operation, for example once the log
     /// has advanced or more approvals have arrived. The driver then waits instead of refusing.
     pub fn may_pass_later(&self) -> bool {
@@ -112,6 +117,7 @@ impl ReleaseRefusal {
             | Self::Quorum(
                 QuorumRefusal::TooFew { .. }
                 | QuorumRefusal::Waits { .. }
+                | QuorumRefusal::LaterReviewer { .. }
                 | QuorumRefusal::SelectionNotLogged { .. }
                 | QuorumRefusal::CertificateNotLogged(_)
                 | QuorumRefusal::OtherCheckpoint,

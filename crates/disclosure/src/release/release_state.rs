@@ -80,6 +80,7 @@ struct ProvisionalRefusal(Option<Box<(u64, ReleaseRefusal)>>);
 struct ReportedDelays {
     is_over_budget: bool,
     is_unsupplied: bool,
+    awaits_reviewer: bool,
     is_disputed: bool,
 }
 
@@ -265,6 +266,8 @@ pub enum ReleaseAction {
 pub enum ReleaseNews {
     /// The release waits, because the day's budget has no room for it.
     OverBudget(ReleaseRefusal),
+    /// The release waits until this member counts a reviewer who joined after the records.
+    LaterReviewer(ReleaseRefusal),
     /// The release waits for other members to re-supply sessions.
     Unsupplied,
     /// Partials that were sent before will not be sent again.
@@ -353,6 +356,11 @@ impl<Fetched: Default> ReleaseState<Fetched> {
             Self::Intended(intended) => Some(&intended.approvable),
             _ => None,
         }
+    }
+
+    /// Returns whether the release is waiting for the end of a later reviewer's delay.
+    pub fn awaits_reviewer(&self) -> bool {
+        matches!(self, Self::Due(due) if due.reported_delays.awaits_reviewer)
     }
 
     /// Returns whether the release is waiting for room in the day's budget.
@@ -471,9 +479,15 @@ impl<Fetched: Default> DueRelease<Fetched> {
     ) -> Transition<Fetched> {
         let was_over_budget = self.reported_delays.is_over_budget;
         self.reported_delays.is_over_budget = refusal.is_over_budget();
+        let awaits_reviewer = refusal.awaits_reviewer();
+        let awaited = std::mem::replace(&mut self.reported_delays.awaits_reviewer, awaits_reviewer);
         if !is_final {
-            let is_news = refusal.is_over_budget() && !was_over_budget;
-            let news = is_news.then_some(ReleaseNews::OverBudget(refusal));
+            let news = if awaits_reviewer {
+                (!awaited).then_some(ReleaseNews::LaterReviewer(refusal))
+            } else {
+                let is_news = refusal.is_over_budget() && !was_over_budget;
+                is_news.then_some(ReleaseNews::OverBudget(refusal))
+            };
             return (Some(ReleaseState::Due(self)), news.map(ReleaseAction::Say));
         }
         let action = if is_released {

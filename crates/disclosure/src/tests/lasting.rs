@@ -1,22 +1,17 @@
-//! Tests an approver's own checks of lasting key periods: whether it signs one, when it destroys its
-//! keys, and whose approvals it counts for one.
+//! Tests an approver's own checks of lasting key periods: whether it signs one, and when it
+//! destroys its keys.
 
-use std::collections::BTreeMap;
-
-use bailiwick_envelope::IdentityKey;
-use bailiwick_envelope::certificate::{CertificateBody, Period, TrustedReviewer};
+use bailiwick_envelope::Canonical;
+use bailiwick_envelope::certificate::{CertificateBody, Period};
 use bailiwick_envelope::closing::PeriodClosed;
-use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::proposal::{KeptDays, RetentionTerms};
 use bailiwick_envelope::schedule::{DAY, Retention};
-use bailiwick_envelope::{Canonical, SigningKey};
-use bailiwick_types::{Digest, Role};
+use bailiwick_types::Digest;
 
-use super::world::{World, certify_as, name, offered_body, seat};
+use super::world::{World, certify_as, offered_body};
 use crate::DraftKeys;
-use crate::checks::{FoldedCheckpoint, QuorumCertificate};
 
-fn make_lasting(body: &mut CertificateBody) {
+pub(super) fn make_lasting(body: &mut CertificateBody) {
     body.periods = vec![Period::lasting(body.not_before)];
     body.not_after = body.periods[0].not_after;
 }
@@ -77,71 +72,4 @@ fn a_closed_lasting_period_is_destroyed_a_day_after_its_end_at_the_earliest() {
             .erases()
     };
     assert_eq!([end, end.plus(DAY)].map(erases), [false, true]);
-}
-
-/// Attack: a key that only this member's trust file lists, or that was certified after the request,
-/// approves the release of old records.
-#[test]
-fn a_later_reviewer_counts_only_for_lasting_keys_and_once_certified() {
-    let newcomer = SigningKey::from_bytes(&[251; 32]);
-    for (is_lasting, is_certified_first, counts) in [
-        (true, true, true),
-        (true, false, false),
-        (false, true, false),
-    ] {
-        let mut world = World::new();
-        if is_lasting {
-            world.certificate = certify_as(
-                &mut world.rng,
-                &mut world.members,
-                &world.trust,
-                make_lasting,
-            );
-            let certificate = world.certificate.id();
-            world.log_leaf(LeafContent::Certificate { certificate });
-        }
-        world.trust.roster.workflow.members[0]
-            .reviewers
-            .push(TrustedReviewer {
-                person: name("newcomer"),
-                key: IdentityKey::of(&newcomer),
-            });
-        let newest = certify_as(&mut world.rng, &mut world.members, &world.trust, |_| {});
-        let leaf = LeafContent::Certificate {
-            certificate: newest.id(),
-        };
-        if is_certified_first {
-            world.log_leaf(leaf.clone());
-        }
-        let case = world.submit(&world.request(1));
-        if !is_certified_first {
-            world.log_leaf(leaf);
-        }
-        world.log_approval(world.statement(&case, seat(Role::Workflow, 1)), &newcomer);
-        for (role, slot) in [
-            (Role::Workflow, 2),
-            (Role::LegalReview, 1),
-            (Role::LegalReview, 2),
-        ] {
-            world.approve(&case, seat(role, slot));
-        }
-        let checkpoint = world.checkpoint();
-        let checkpoint = FoldedCheckpoint::from(&checkpoint);
-        let request = world.logged_request(checkpoint, &case.request).unwrap();
-        let involved = std::slice::from_ref(&world.certificate);
-        let certificates = BTreeMap::from(
-            [&world.certificate, &newest]
-                .map(|certificate| (certificate.id(), certificate.clone())),
-        );
-        let quorum = QuorumCertificate::verify_among(
-            &checkpoint,
-            &world.follower,
-            &request,
-            case.selection.id(),
-            (involved, &certificates),
-            &world.trust,
-            world.now,
-        );
-        assert_eq!(quorum.is_ok(), counts, "{:?}", quorum.err());
-    }
 }

@@ -21,6 +21,7 @@ mod indexed;
 mod intents;
 mod keys;
 mod lasting;
+mod later_reviewers;
 mod log;
 mod model;
 mod numbers;

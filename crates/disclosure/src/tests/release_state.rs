@@ -10,7 +10,8 @@ use bailiwick_types::{Digest, HoldId, KeyId, Role};
 
 use super::world::{Case, NOON, World, seat};
 use crate::checks::{
-    CheckpointRefusal, FrozenRefusal, PolicyRefusal, ReleaseLoggedRefusal, RequestRefusal,
+    CheckpointRefusal, FrozenRefusal, PolicyRefusal, QuorumRefusal, ReleaseLoggedRefusal,
+    RequestRefusal,
 };
 use crate::refusal::ReleaseRefusal;
 use crate::release_state::{
@@ -310,6 +311,20 @@ fn a_release_that_waits_for_room_in_the_budget_says_so_once() {
     assert!(matches!(intended, State::Intended(_)), "its leaf stands");
     let (due, _) = expect_kept(intended.apply_event(ReleaseEvent::IntentRefused));
     assert!(due.is_over_budget(), "it was said");
+}
+
+#[test]
+fn a_release_that_waits_for_a_later_reviewer_says_so_once() {
+    let waits = || refusal_event(QuorumRefusal::LaterReviewer { until: NOON }, SIZES);
+    let (state, first) = expect_kept(State::default().apply_event(waits()));
+    assert!(matches!(
+        first,
+        Some(ReleaseAction::Say(ReleaseNews::LaterReviewer(_)))
+    ));
+    let (state, second) = expect_kept(state.apply_event(waits()));
+    assert!(state.awaits_reviewer() && second.is_none());
+    let (state, _) = expect_kept(state.apply_event(refusal_event(over_budget(), SIZES)));
+    assert!(!state.awaits_reviewer());
 }
 
 /// Sessions that are not re-supplied, and vaults that disagree, are each reported once, even if the

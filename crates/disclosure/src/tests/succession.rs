@@ -16,7 +16,7 @@ use rand::SeedableRng as _;
 use rand::rngs::StdRng;
 
 use super::world::{Case, World, name, seat, signing_key};
-use crate::checks::{QuorumRefusal, approvers_in_office};
+use crate::checks::{LaterReviewers, QuorumRefusal, approvers_in_office};
 use crate::key_lifecycle::KeyLifecycle;
 use crate::keys::{DraftKeys, MemberKeys};
 use crate::refusal::ReleaseRefusal;
@@ -219,10 +219,16 @@ fn a_reviewer_leaves_a_member_that_stays() {
 fn approvers_in_office_need_the_certificates_keys_and_one_of_its_reviewers() {
     let mut world = World::without_records();
     let in_office = |roster: &Roster, trust: &JurisdictionTrust, now| -> Vec<String> {
-        approvers_in_office(&roster.seated_at(now), None, trust.roster(), Role::Workflow)
-            .iter()
-            .map(|(approver, _)| approver.to_string())
-            .collect()
+        let later = LaterReviewers::default();
+        approvers_in_office(
+            &roster.seated_at(now),
+            later,
+            trust.roster(),
+            Role::Workflow,
+        )
+        .iter()
+        .map(|(approver, _)| approver.to_string())
+        .collect()
     };
     let mut after = trust_with_successor(&world.trust);
     let (mut roster, update) = update(&mut world, &after);

@@ -230,6 +230,8 @@ features! {
     /// A request can be overdue at its entry, because its deadline counts from the order's arrival.
     /// The report counts a return only if the authority must correct the order.
     DeadlinesFromArrival = 17,
+    /// A reviewer can decide on older records, a day after a key certificate has named them.
+    LaterReviewers = 17,
     /// A record's search token may be followed by its encrypted port, second and account id.
     RecordDetails = 17,
     /// Two people can state that an emergency order which no officer signed was validated on paper.

@@ -17,6 +17,7 @@ use bailiwick_envelope::certificate::{
 };
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::offer::KeyOffer;
+use bailiwick_envelope::roster::ROSTER_DELAY;
 use bailiwick_envelope::{Encoder, HashTag, SUITE, SignatureTag, hash};
 use bailiwick_types::limits::{LASTING_CERTIFICATES, LIVE_CERTIFICATES};
 use bailiwick_types::store::{ReadStore, StoreError};
@@ -24,6 +25,7 @@ use bailiwick_types::{CertificateId, CommandKey, Digest, Jurisdiction, Role, Slo
 
 use super::{live_periods, rosters, succession};
 use crate::compat::{Feature, has_feature, period_scans};
+use crate::log::leaf;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::payloads::{CertificatePlan, CommitteePlan, PlannedMember};
@@ -33,7 +35,7 @@ use crate::state::rows::{
     read_required, tail_u32, write,
 };
 use crate::state::tables::{
-    CERTIFICATE_OF, CERTIFICATES, DRAFT_OF, DRAFTS, MEMBERS, PERIOD_OF, PERIODS, member_key,
+    CERTIFICATE_OF, CERTIFICATES, DRAFT_OF, DRAFTS, LEAVES, MEMBERS, PERIOD_OF, PERIODS, member_key,
 };
 use crate::view::DRAFT_LIFETIME;
 
@@ -475,6 +477,20 @@ pub(crate) fn newest_before(machine: &Machine<'_>, index: u64) -> Result<Option<
         let row: CertificateRow =
             read_required(machine.reader(), CERTIFICATES, &number.to_be_bytes())?;
         if row.leaf_index < index {
+            return Ok(Some(number));
+        }
+    }
+    Ok(None)
+}
+
+/// Returns the number of the newest certificate that was logged at least [`ROSTER_DELAY`] before
+/// `at`.
+pub(crate) fn day_old_at(machine: &Machine<'_>, at: Timestamp) -> Result<Option<u32>, StoreError> {
+    let store = machine.reader();
+    for number in (1..=machine.state.certificates).rev() {
+        let row: CertificateRow = read_required(store, CERTIFICATES, &number.to_be_bytes())?;
+        let logged = leaf(store, row.leaf_index)?.ok_or_else(|| corrupt(LEAVES))?;
+        if logged.logged_at.plus(ROSTER_DELAY) <= at {
             return Ok(Some(number));
         }
     }

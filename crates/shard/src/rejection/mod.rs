@@ -468,7 +468,8 @@ reasons! {
         /// The key does not belong to a reviewer of this slot in every certificate involved.
         #[error(
             "this key does not belong to a reviewer of {role} slot {slot} in every certificate \
-             involved"
+             involved; a new reviewer can decide on older records only if the request was entered \
+             at least a day after a key certificate named them"
         )]
         NotReviewer { role: Role, slot: Slot } => DecisionNotReviewer,
         /// The person who entered a request may not decide on it.

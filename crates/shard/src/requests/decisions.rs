@@ -13,7 +13,8 @@ use super::triage::advance;
 use super::triage_row::CaseRow;
 use super::{load_at, save, save_with, second_looks};
 use crate::administration::changes;
-use crate::keys::certificates::{member, newest_before, period};
+use crate::compat::Feature;
+use crate::keys::certificates::{day_old_at, member, newest_before, period};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::rejection::DecisionRejection;
@@ -159,8 +160,9 @@ pub(crate) fn involved_certificates(
 /// Checks that every certificate involved lists `key` as a reviewer of the slot. It uses the
 /// rosters in force when the request was logged, because a decision names those.
 ///
-/// Phone numbers outlast their reviewers. For a lasting certificate, it is therefore enough if the
-/// newest certificate before the request lists the key for the same member.
+/// Records outlast their reviewers. It is therefore enough if the newest certificate before the
+/// request lists the key for the same member. Unless the records are under lasting keys, the newest
+/// certificate from a day before the request must list it too.
 pub(super) fn check_reviewer(
     machine: &Machine<'_>,
     certificates: &[PeriodRow],
@@ -170,26 +172,37 @@ pub(super) fn check_reviewer(
     row: &RequestRow,
 ) -> Result<(), Stop> {
     let seated = |number| member(machine.reader(), number, role, slot, row.logged_at);
-    let newest = if certificates.iter().any(PeriodRow::is_lasting) {
-        newest_before(machine, row.leaf_index)?
-            .map(seated)
-            .transpose()?
-            .flatten()
+    let not_reviewer = DecisionRejection::NotReviewer { role, slot };
+    // The members of the certificates that do not list the key, and whether those are lasting.
+    let mut older = Vec::new();
+    for certificate in certificates {
+        let member = seated(certificate.certificate_number)?.ok_or(not_reviewer.clone())?;
+        if !member.reviewers.contains(key) {
+            older.push((member.identity, certificate.is_lasting()));
+        }
+    }
+    if older.is_empty() {
+        return Ok(());
+    }
+    // Returns the slot's member in a later certificate, if that lists the key.
+    let listed_for = |number: Option<u32>| -> Result<Option<IdentityKey>, StoreError> {
+        let member = number.map(seated).transpose()?.flatten();
+        Ok((member.filter(|member| member.reviewers.contains(key))).map(|member| member.identity))
+    };
+    let newest = listed_for(newest_before(machine, row.leaf_index)?)?;
+    let day_old = if machine.has(Feature::LaterReviewers)? {
+        listed_for(day_old_at(machine, row.logged_at)?)?
     } else {
         None
     };
-    for certificate in certificates {
-        let known = seated(certificate.certificate_number)?.is_some_and(|member| {
-            let joined = newest.as_ref().is_some_and(|newest| {
-                newest.identity == member.identity && newest.reviewers.contains(key)
-            });
-            member.reviewers.contains(key) || (certificate.is_lasting() && joined)
-        });
-        if !known {
-            return Err(DecisionRejection::NotReviewer { role, slot }.into());
-        }
+    let has_joined = |(member, is_lasting): (IdentityKey, bool)| {
+        newest == Some(member) && (is_lasting || day_old == Some(member))
+    };
+    if older.into_iter().all(has_joined) {
+        Ok(())
+    } else {
+        Err(not_reviewer.into())
     }
-    Ok(())
 }
 
 /// Checks that the caller neither entered the request nor has already decided on it for any slot.

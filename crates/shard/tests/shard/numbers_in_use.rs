@@ -9,6 +9,7 @@ use bailiwick_envelope::offer::KeyOffer;
 use bailiwick_envelope::proposal::{Change, PolicyStatement};
 use bailiwick_envelope::schedule::LASTING;
 use bailiwick_envelope::{IdentityKey, SigningKey};
+use bailiwick_shard::rejection::DecisionRejection;
 use bailiwick_shard::{CertificatePlan, CommandBody, CommandVersion, Feature, Outcome, query};
 use bailiwick_types::{Category, KeyId, Minute, Role};
 
@@ -347,7 +348,7 @@ fn turning_the_setting_off_counts_from_the_confirmation_again() {
 }
 
 #[test]
-fn a_later_reviewer_decides_only_on_lasting_periods_and_later_requests() {
+fn a_later_reviewer_decides_at_once_only_on_lasting_periods_and_later_requests() {
     let newcomer = SigningKey::from_bytes(&[250; 32]);
     for (is_lasting, joins_first, may_decide) in [
         (true, true, true),
@@ -375,6 +376,41 @@ fn a_later_reviewer_decides_only_on_lasting_periods_and_later_requests() {
             may_decide,
             "{outcome:?}"
         );
+    }
+}
+
+#[test]
+fn a_later_reviewer_decides_on_ordinary_periods_a_day_after_the_certificate() {
+    let newcomer = SigningKey::from_bytes(&[250; 32]);
+    let earlier = version_before(Feature::LaterReviewers);
+    for (version, seconds, has_left, may_decide) in [
+        (CommandVersion::NEWEST, 86_400, false, true),
+        (CommandVersion::NEWEST, 86_000, false, false),
+        (CommandVersion::NEWEST, 86_400, true, false),
+        (earlier, 86_400, false, false),
+    ] {
+        let mut world = at_version(version);
+        confirm(&mut world, &[(1, 300)]);
+        let mut request = world.request(1, 1);
+        request.not_after = world.now.plus(DAY * 3);
+        let first = plan(world.now);
+        certify(&mut world, first, Some(&newcomer));
+        world.wait(seconds);
+        world.catch_up();
+        let routine = plan(world.now);
+        certify(&mut world, routine, Some(&newcomer).filter(|_| !has_left));
+        world.submit(&request);
+        // The time of the request counts, and not that of the decision.
+        world.wait(3600);
+        let statement = world.statement(request.id(), Role::Workflow, 1);
+        let outcome = world.by("newcomer", decide(Approval::sign(statement, &newcomer)));
+        if may_decide {
+            assert!(matches!(outcome, Outcome::Decided { .. }), "{outcome:?}");
+        } else {
+            let (role, slot) = (Role::Workflow, slot(1));
+            let refused = DecisionRejection::NotReviewer { role, slot };
+            assert_eq!(outcome, Outcome::Rejected(refused.into()));
+        }
     }
 }
 
