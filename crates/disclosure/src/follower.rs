@@ -354,6 +354,11 @@ impl LogFollower {
             next.fold_leaf(leaf, now)?;
             next.check_agreed(checkpoint)?;
         }
+        // A stored follower with the first leaf alone would no longer know that it is leaving the
+        // old log. Vaults log that leaf and the continuation together.
+        if next.leaves_old_log && next.size > 0 {
+            return Err(FollowError::Continuation { index: 1 });
+        }
         next.finish_at_checkpoint(checkpoint)?;
         Ok(next)
     }

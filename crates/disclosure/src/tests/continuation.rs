@@ -316,6 +316,21 @@ fn a_former_members_signature_stays_valid_but_a_stolen_key_starts_no_log() {
     }
 }
 
+/// Attack: the leader sends the first leaf alone, and the continuation only after the member has
+/// restarted, so that the member checks it as leniently as a successor does.
+#[test]
+fn a_member_that_leaves_the_old_log_needs_the_continuation_with_the_first_leaf() {
+    let mut world = World::new();
+    world.sync();
+    announce_continuation(&mut world, 2);
+    let signed = continuation_signed_by(&world, &quorum_seats());
+    let member = world.follower.clone();
+    start_continued_log(&mut world, signed);
+    assert!(follows_new_log(&world, &member));
+    world.leaves.truncate(1);
+    assert!(!follows_new_log(&world, &member));
+}
+
 #[test]
 fn a_continuation_outlasts_a_higher_quorum_and_counts_each_slot_once() {
     let mut world = World::new();
