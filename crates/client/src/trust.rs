@@ -151,7 +151,7 @@ impl JurisdictionTrust {
             .former
             .iter()
             .filter(move |entry| (entry.role, entry.slot) == (role, slot))
-            .map(|entry| (&entry.identity, !entry.departure.lowers_the_threshold()));
+            .map(|entry| (&entry.identity, !entry.is_distrusted(&self.former)));
         present.map(|member| (&member.identity, true)).chain(former)
     }
 

@@ -276,6 +276,16 @@ fn signatures_of_former_members_still_count() {
     let refused = receipt.verify(&trust);
     let few = matches!(refused, Err(WrongReceipt::TooFew { have: 1, .. }));
     assert!(few, "{refused:?}");
+    // An entry for a reviewer who retired before the theft does not vouch for the approver's key.
+    let trusted = &mut trust.jurisdictions[0];
+    let earlier = FormerMember {
+        departure: Departure::Retired,
+        ..trusted.former[0].clone()
+    };
+    trusted.former.insert(0, earlier);
+    let refused = receipt.verify(&trust);
+    let few = matches!(refused, Err(WrongReceipt::TooFew { have: 1, .. }));
+    assert!(few, "{refused:?}");
 }
 
 /// A receipt is refused no matter which of its bytes is changed.

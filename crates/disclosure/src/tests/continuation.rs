@@ -305,6 +305,12 @@ fn a_former_members_signature_stays_valid_but_a_stolen_key_starts_no_log() {
         let successor = LogFollower::new(world.trust.origin());
         start_continued_log(&mut world, signed);
         replace_first_signer(&mut world, departure);
+        // A reviewer who left earlier has an entry with the same approver's key.
+        let earlier = FormerMember {
+            departure: Departure::Retired,
+            ..world.trust.former[0].clone()
+        };
+        world.trust.former.insert(0, earlier);
         assert!(follows_new_log(&world, &successor), "{departure:?}");
         assert_eq!(
             follows_new_log(&world, &member),

@@ -48,6 +48,14 @@ pub struct FormerMember {
 }
 
 impl FormerMember {
+    /// Returns whether any entry in `former` says that this approver was stolen or removed for
+    /// cause. An approver can have several entries, and those for reviewers who left earlier do not
+    /// show what became of it afterwards.
+    pub fn is_distrusted(&self, former: &[Self]) -> bool {
+        (former.iter())
+            .any(|entry| entry.identity == self.identity && entry.departure.lowers_the_threshold())
+    }
+
     /// Returns the entry that the approver had while it was trusted.
     fn to_trusted_member(&self) -> TrustedMember {
         TrustedMember {

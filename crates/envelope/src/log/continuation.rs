@@ -169,9 +169,7 @@ impl SignedContinuation {
         roster: &TrustRoster,
         former: &[FormerMember],
     ) -> Result<(), ContinuationError> {
-        let trusted = former
-            .iter()
-            .filter(|member| !member.departure.lowers_the_threshold());
+        let trusted = former.iter().filter(|member| !member.is_distrusted(former));
         Role::ALL.into_iter().try_for_each(|role| {
             let needed = usize::from(roster.committee(role).needed).max(SMALLEST_QUORUM);
             self.check_committee(role, roster, trusted.clone(), needed)
