@@ -57,6 +57,7 @@ pub(crate) async fn jump_for_months(cluster: &Running, clock: &Clock) -> anyhow:
     lead_with_the_movable_clock(cluster).await?;
     clock.ahead(MONTHS_AHEAD)?;
     eventually("a log that is ahead", BY_LOG_TIME, || async {
+        lead_with_the_movable_clock(cluster).await?;
         let ahead = log_time_ahead(cluster).await?;
         Ok((ahead > MONTHS_AHEAD as f64 / 2.0).then_some(()))
     })

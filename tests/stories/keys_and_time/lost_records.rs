@@ -1,6 +1,6 @@
-//! Tests that approvers notice a record that was removed from the vaults' disks. If only the leader
-//! has lost it and logs a selection without it, another voter reveals it. If all vaults have lost
-//! it, they agree on the selection, and only the audit log's index of that day reveals the loss.
+//! Tests what happens to a record that was removed from the vaults' disks. If only the leader has
+//! lost it, no other voter confirms its selection, and a sound replica answers. If all vaults have
+//! lost it, they agree on the selection, and only the audit log's index of that day reveals the loss.
 
 use std::time::Duration;
 
@@ -53,10 +53,7 @@ impl Story {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_record_that_the_leader_has_lost_is_shown_by_another_voter() -> anyhow::Result<()> {
-    // Run alone. The damaged vault must still be the leader when the request arrives, and the other
-    // voters have only a second to reveal the record.
-    bailiwick_tests::places::take_all();
+async fn a_record_that_the_leader_has_lost_is_still_disclosed() -> anyhow::Result<()> {
     let mut story = Story::begin("30").await?;
     story.put("old", "192.0.2.7")?;
     story.put("old", "192.0.2.8")?;
@@ -69,16 +66,18 @@ async fn a_record_that_the_leader_has_lost_is_shown_by_another_voter() -> anyhow
     story.done(OPERATOR, &[&transfer[..], &["--to", &leader]].concat())?;
 
     let window = [story.ago(60), story.ago(1)];
-    let request = story.request("old", &window, "lacking")?;
-    let logged_by = story.cluster.stage.leader().await.map_err(failed)?;
-    ensure!(
-        logged_by == leader,
-        "{logged_by} has taken over from {leader}"
-    );
+    let request = eventually("a leader that can enter the request", ENDS, || async {
+        story.request("old", &window, "lacking").map(Some)
+    })
+    .await?;
     story.approve(&request, &PEOPLE)?;
-    story
-        .is_refused(&request, "that the logged list lacks")
-        .await
+    let opened = story.open(&request, "60")?.map_err(anyhow::Error::msg)?;
+    let opened = opened.to_string();
+    ensure!(
+        opened.contains("192.0.2.7") && opened.contains("192.0.2.8"),
+        "{opened}"
+    );
+    Ok(())
 }
 
 #[tokio::test(flavor = "multi_thread")]
