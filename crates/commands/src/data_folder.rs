@@ -1,5 +1,5 @@
-//! Lets root run a command in a stopped service's data folder without leaving files that the
-//! service cannot read.
+//! Lets root run a service, or a command in a stopped service's data folder, without leaving files
+//! that the service's user cannot read.
 //!
 //! The service's user can replace any entry of that folder with a link. Each entry is therefore
 //! reached through its open folder, and is changed through its own file descriptor.
@@ -22,6 +22,9 @@ pub fn keeping_owner<T>(
     data: &Path,
     command: impl FnOnce() -> Result<T, Failure>,
 ) -> Result<T, Failure> {
+    if !rustix::process::geteuid().is_root() {
+        return command();
+    }
     let is_new = !data.exists();
     let outcome = command();
     let given = give_back(data, is_new).or_refused(
@@ -46,7 +49,7 @@ fn give_back(data: &Path, is_new: bool) -> io::Result<()> {
         return Ok(());
     }
     match give_entries(&folder, &owner) {
-        // Only root has made files that need another owner, and root is refused nothing.
+        // In a container, root may lack the right to give files away.
         Err(error) if error.kind() == ErrorKind::PermissionDenied => Ok(()),
         result => result,
     }

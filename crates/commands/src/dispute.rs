@@ -22,6 +22,7 @@ use clap::{Args, Subcommand};
 use serde::Serialize;
 
 use crate::connect::DEADLINE;
+use crate::data_folder::keeping_owner;
 use crate::options::GlobalOptions;
 use crate::output::{self, Output};
 use crate::runtime;
@@ -144,10 +145,12 @@ fn reveal(options: &RevealOptions, output: Output) -> Result<(), Failure> {
             "check the vaults with `bailiwick status`, and that the request has not been deleted",
         )
     })?;
-    let revelation = reveal_disputed_key(&config, &dispute, header, &auditor.key).or_refused(
-        "no key was revealed",
-        "run this on one of the two approvers that the file's name gives, while it is stopped",
-    )?;
+    let revelation = keeping_owner(&config.data, || {
+        reveal_disputed_key(&config, &dispute, header, &auditor.key).or_refused(
+            "no key was revealed",
+            "run this on one of the two approvers that the file's name gives, while it is stopped",
+        )
+    })?;
     write(&options.out, &revelation)?;
     output.fields(&[
         ("request", dispute.selection.request.to_string()),

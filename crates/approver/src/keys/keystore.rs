@@ -105,7 +105,12 @@ impl Keystore {
         jurisdiction: Jurisdiction,
     ) -> Result<PathBuf, KeystoreError> {
         let path = self.data.join(jurisdiction.as_str());
-        std::fs::create_dir_all(&path).map_err(io_error_for(&path))?;
+        if !path.is_dir() {
+            // Root runs commands that only read, such as `config check`, beside the approver.
+            std::fs::create_dir_all(&path)
+                .and_then(|()| files::give_to_folder_owner(&path))
+                .map_err(io_error_for(&path))?;
+        }
         Ok(path)
     }
 

@@ -52,7 +52,8 @@ impl<'a> PinFile<'a> {
 
     /// Records that the token refused this PIN, and returns the error to report.
     pub(super) fn record_refusal(self) -> TokenError {
-        if let Err(error) = files::replace(&self.note, self.state.as_bytes()) {
+        let written = files::replace(&self.note, self.state.as_bytes());
+        if let Err(error) = written.and_then(|()| files::give_to_folder_owner(&self.note)) {
             tracing::error!(%error, "cannot note that the token refused the PIN, so the next start will try it again");
         }
         TokenError::PinRefused(self.path.to_owned())

@@ -3,6 +3,7 @@
 
 use std::path::PathBuf;
 
+use bailiwick_commands::data_folder::keeping_owner;
 use bailiwick_commands::options::GlobalOptions;
 use bailiwick_commands::output::Output;
 use bailiwick_commands::serving::{self, ServiceOptions};
@@ -76,8 +77,10 @@ pub(super) fn run(options: &ConsoleOptions, global: &GlobalOptions) -> Result<()
             keep_passkeys,
         }) => invite(&config, person, *signs, *keep_passkeys, global.output()),
         Some(ConsoleVerb::Remove { person }) => remove(&config, person, global.output()),
-        None => serving::run("console", &service, |stop| {
-            bailiwick_console::run(config, stop)
+        None => keeping_owner(&config.data.clone(), || {
+            serving::run("console", &service, |stop| {
+                bailiwick_console::run(config, stop)
+            })
         }),
     }
 }

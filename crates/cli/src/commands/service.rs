@@ -2,6 +2,7 @@
 
 use bailiwick_approver::ApproverOptions;
 use bailiwick_approver::config::ApproverConfig;
+use bailiwick_commands::data_folder::keeping_owner;
 use bailiwick_commands::serving::{load, run};
 use bailiwick_desk::DeskConfig;
 use bailiwick_edge::config::EdgeConfig;
@@ -27,8 +28,10 @@ pub fn vault(options: &ServiceOptions) -> Result<(), Failure> {
 /// [`Failure`] when its configuration or the node itself fails.
 pub fn vault_with(options: &ServiceOptions, build: VaultOptions) -> Result<(), Failure> {
     let config = load(options, VaultConfig::load)?;
-    run("vault", options, |stop| {
-        bailiwick_vault::run(config, build, stop)
+    keeping_owner(&config.data.clone(), || {
+        run("vault", options, |stop| {
+            bailiwick_vault::run(config, build, stop)
+        })
     })
 }
 
@@ -49,8 +52,10 @@ pub fn approver(options: &ServiceOptions, role: Option<Role>) -> Result<(), Fail
             "give the other file, or leave --role out",
         ));
     }
-    run("approver", options, |stop| {
-        bailiwick_approver::run(config, ApproverOptions::default(), stop)
+    keeping_owner(&config.data.clone(), || {
+        run("approver", options, |stop| {
+            bailiwick_approver::run(config, ApproverOptions::default(), stop)
+        })
     })
 }
 
@@ -60,7 +65,9 @@ pub fn approver(options: &ServiceOptions, role: Option<Role>) -> Result<(), Fail
 /// [`Failure`] when its configuration or the edge itself fails.
 pub fn edge(options: &ServiceOptions) -> Result<(), Failure> {
     let config = load(options, EdgeConfig::load)?;
-    run("edge", options, |stop| bailiwick_edge::run(config, stop))
+    keeping_owner(&config.data.clone(), || {
+        run("edge", options, |stop| bailiwick_edge::run(config, stop))
+    })
 }
 
 /// Runs an intake desk.
@@ -69,7 +76,9 @@ pub fn edge(options: &ServiceOptions) -> Result<(), Failure> {
 /// [`Failure`] when its configuration or the desk itself fails.
 pub fn desk(options: &ServiceOptions) -> Result<(), Failure> {
     let config = load(options, DeskConfig::load)?;
-    run("desk", options, |stop| bailiwick_desk::run(config, stop))
+    keeping_owner(&config.data.clone(), || {
+        run("desk", options, |stop| bailiwick_desk::run(config, stop))
+    })
 }
 
 /// Runs an outside witness.
@@ -78,7 +87,9 @@ pub fn desk(options: &ServiceOptions) -> Result<(), Failure> {
 /// [`Failure`] when its configuration or the witness itself fails.
 pub fn witness(options: &ServiceOptions) -> Result<(), Failure> {
     let config = load(options, WitnessConfig::load)?;
-    run("witness", options, |stop| {
-        bailiwick_witness::run(config, stop)
+    keeping_owner(&config.data.clone(), || {
+        run("witness", options, |stop| {
+            bailiwick_witness::run(config, stop)
+        })
     })
 }

@@ -12,6 +12,7 @@ use clap::Args;
 use serde_json::json;
 
 use crate::confirmation::{ConfirmOptions, confirm_or_fail};
+use crate::data_folder::keeping_owner;
 use crate::output::{self, Output};
 
 /// `bailiwick key wrap`.
@@ -142,6 +143,13 @@ fn show(audit: &KeyAudit, output: Output) {
 /// After a [`Failure`], the remaining keys are unchanged, and running the command again resumes the
 /// work.
 pub(super) fn wrap(options: &WrapOptions, output: Output) -> Result<(), Failure> {
+    if options.dry_run {
+        return wrap_keys(options, output);
+    }
+    keeping_owner(&options.data, || wrap_keys(options, output))
+}
+
+fn wrap_keys(options: &WrapOptions, output: Output) -> Result<(), Failure> {
     let data = options.data.as_path();
     let source = source(&options.master, &options.token)?;
     // A dry run only reads, so it takes no lock and the approver may keep running.
@@ -216,8 +224,10 @@ pub(super) fn destroy(options: &DestroyKey, output: Output) -> Result<(), Failur
     if !confirm_or_fail(options.confirm, &consequences, output)? {
         return Ok(());
     }
-    let _lock = lock(data, "nothing was destroyed")?;
-    keys_at_rest::destroy(data, rest).map_err(of)?;
+    keeping_owner(data, || {
+        let _lock = lock(data, "nothing was destroyed")?;
+        keys_at_rest::destroy(data, rest).map_err(of)
+    })?;
     output.fields(&[
         ("jurisdiction", rest.jurisdiction.to_string()),
         ("period", rest.kid.to_string()),

@@ -61,9 +61,7 @@ What this does:
 /// allowed.
 pub fn run(arguments: &RecoverArguments, output: Output) -> Result<(), Failure> {
     let config = VaultConfig::load(&arguments.config).for_file(&arguments.config)?;
-    if arguments.dry_run {
-        return recover(&config, arguments, output);
-    }
+    // A dry run locks and opens the folder too.
     keeping_owner(&config.data, || recover(&config, arguments, output))
 }
 

@@ -152,9 +152,7 @@ pub(in crate::commands::operator) fn describe_loss(from: impl std::fmt::Display)
 
 pub(super) fn run(arguments: &RestoreArguments, output: Output) -> Result<(), Failure> {
     let config = VaultConfig::load(&arguments.config).for_file(&arguments.config)?;
-    if arguments.dry_run {
-        return restore(&config, arguments, output);
-    }
+    // A dry run locks and opens the folder too.
     keeping_owner(&config.data, || restore(&config, arguments, output))
 }
 
