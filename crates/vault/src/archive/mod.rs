@@ -32,4 +32,6 @@ pub use retrieval::{Retrieval, Scope, Source, WORK_FOLDER};
 
 /// The time by which a backup may be behind before it needs an operator.
 const MAX_BEHIND_SECONDS: u64 = 5 * 60;
+/// The time by which an object's date may be ahead of a correct clock.
+const MAX_LEAD_SECONDS: u64 = 5 * 60;
 const DAY_SECONDS: u64 = 86_400;

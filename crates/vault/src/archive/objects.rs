@@ -11,14 +11,12 @@ use std::io::{self, Write};
 use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::Context;
 use bailiwick_service::backup_key::{BackupKey, PartPlace, WriterKey};
 use bailiwick_service::config::BackupSection;
 use bytes::Bytes;
 
 use super::name::{ObjectName, part_name};
 use super::target::Target;
-use crate::snapshots::space::{check_room, free_bytes};
 
 /// A part ends once it has this many bytes. The last piece adds at most one command of 8 MiB, so a
 /// part stays below a target's limit of 17 MiB.
@@ -70,14 +68,9 @@ impl Uploader {
         stored: &mut u32,
     ) -> anyhow::Result<()> {
         loop {
-            let (key, folder) = (self.key.clone(), self.section.folder.clone());
-            let (name, number) = (object.to_owned(), *stored);
+            self.target.check_room(bytes).await?;
+            let (key, name, number) = (self.key.clone(), object.to_owned(), *stored);
             let sealing = tokio::task::spawn_blocking(move || {
-                // The folder may be on the vault's own disk.
-                if let Some(folder) = folder {
-                    check_room(bytes, free_bytes(&folder).unwrap_or(u64::MAX))
-                        .with_context(|| format!("no room in {}", folder.display()))?;
-                }
                 anyhow::Ok((seal_next(&key, &name, number, &mut pieces)?, pieces))
             });
             let (part, is_last);

@@ -6,7 +6,7 @@ use std::fmt::Error;
 use std::sync::Mutex;
 
 use bailiwick_api::services::BackupStatus;
-use bailiwick_consensus::{GroupKind, GroupStatus};
+use bailiwick_consensus::{GroupKind, GroupStatus, OtherReplica};
 use bailiwick_service::clock;
 use bailiwick_service::exposition::Exposition;
 use bailiwick_types::{GroupId, ShardId};
@@ -29,6 +29,18 @@ pub(super) struct Chain {
     pub(super) time: u64,
     /// The time of the chain's newest base, or `None` if it has none yet.
     pub(super) base_time: Option<u64>,
+    /// Whether an earlier leader wrote a part of the chain.
+    pub(super) is_inherited: bool,
+}
+
+impl Chain {
+    /// Returns whether the chain may have come from a replica that has turned out to be wrong. Its
+    /// leader wrote the objects before the replicas were compared.
+    pub(super) fn is_suspect(&self, others: &[OtherReplica]) -> bool {
+        let differs =
+            |other: &OtherReplica| other.differs_at.is_some() || !other.agreement.serves();
+        self.is_inherited && others.iter().any(differs)
+    }
 }
 
 /// The latest attempts to write one kind of object.
@@ -141,6 +153,14 @@ impl Vault {
                 (GroupLabels::of(status.id.0, status.kind), value as f64)
             })
         };
+        let is_configured = f64::from(self.config.backup.is_some());
+        metrics.gauge(
+            "bailiwick_backup_configured",
+            None,
+            "Whether this node is configured to write the group's backup while it leads",
+            (statuses.iter())
+                .map(|status| (GroupLabels::of(status.id.0, status.kind), is_configured)),
+        )?;
         metrics.gauge(
             "bailiwick_backup_reach_timestamp",
             Some(Unit::Seconds),

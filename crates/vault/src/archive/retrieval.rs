@@ -22,7 +22,7 @@ use super::increment::Increment;
 use super::name::{ObjectName, Route, StoredFile};
 use super::objects::download;
 use super::target::Target;
-use super::{DAY_SECONDS, MAX_BEHIND_SECONDS};
+use super::{DAY_SECONDS, MAX_BEHIND_SECONDS, MAX_LEAD_SECONDS};
 use crate::backup::{SnapshotHeader, verify};
 use crate::snapshots::capture::read_facts;
 use crate::snapshots::schedule::{subject, write_file};
@@ -41,6 +41,8 @@ pub struct Source {
     pub key: BackupKey,
     /// The cluster, which is needed only if the targets have several.
     pub cluster: Option<ClusterId>,
+    /// The time after which objects are ignored.
+    pub until: Option<Timestamp>,
 }
 
 /// The groups to retrieve.
@@ -115,6 +117,8 @@ struct Reader<'a> {
     key: &'a BackupKey,
     work: &'a Path,
     targets: Vec<Target>,
+    /// The latest time at which a route may end.
+    latest: u64,
     /// The listed objects, each with the numbers of the targets that have it.
     objects: BTreeMap<ObjectName, Vec<usize>>,
     /// The groups that have a snapshot file.
@@ -124,9 +128,12 @@ struct Reader<'a> {
 
 impl<'a> Reader<'a> {
     async fn list(source: &'a Source, work: &'a Path) -> anyhow::Result<Self> {
+        let now = clock::now().seconds();
+        let until = source.until.map(Timestamp::seconds);
         let mut reader = Self {
             key: &source.key,
             work,
+            latest: until.unwrap_or(now + MAX_LEAD_SECONDS),
             targets: Vec::new(),
             objects: BTreeMap::new(),
             found: BTreeMap::new(),
@@ -142,9 +149,17 @@ impl<'a> Reader<'a> {
                 reader.objects.entry(name).or_default().push(number);
             }
             let days = u64::from(section.keep_days) + LIFECYCLE_DELAY_DAYS;
-            let oldest = clock::now().seconds().saturating_sub(days * DAY_SECONDS);
+            let oldest = now.saturating_sub(days * DAY_SECONDS);
             let stored = listed.iter().filter_map(|text| StoredFile::parse(text));
             files += stored.clone().count();
+            let is_ahead = |file: &StoredFile<'_>| file.time > now + MAX_LEAD_SECONDS;
+            let ahead = stored.clone().filter(is_ahead).count();
+            if ahead > 0 && section.folder.is_some() {
+                reader.result.faults.push(format!(
+                    "{ahead} files are dated in the future, and so expire too late; delete them \
+                     once the vaults have written a new base"
+                ));
+            }
             let outlived = stored.filter(|file| file.time < oldest).count();
             if outlived > 0 {
                 reader.result.faults.push(format!(
@@ -158,6 +173,15 @@ impl<'a> Reader<'a> {
             !reader.objects.is_empty(),
             "the target's backups were made with another key"
         );
+        if let Some(until) = source.until {
+            reader
+                .objects
+                .retain(|name, _| name.time <= until.seconds());
+            ensure!(
+                !reader.objects.is_empty(),
+                "the backup begins after {until}"
+            );
+        }
         Ok(reader)
     }
 
@@ -251,8 +275,17 @@ impl<'a> Reader<'a> {
         let newest = of_cluster.clone().map(|name| name.time).max().unwrap_or(0);
         let mut objects: Vec<_> = of_cluster.filter(|n| n.group == group).copied().collect();
         let mut limits = BTreeMap::new();
-        let scratch = self.work.join("scratch");
+        let scratch = self
+            .work
+            .join(format!("replay-{:08x}", bailiwick_random::number()));
         while let Some(route) = Route::furthest(&objects, &limits) {
+            // Such a route would hide everything that was written after the clocks were corrected.
+            ensure!(
+                route.end().time <= self.latest,
+                "{subject}: its backup is dated {}, which is ahead of this machine's clock; \
+                 correct that clock, or choose the time to restore with --until",
+                Timestamp::from_seconds(route.end().time)
+            );
             files::create_private_folder(&scratch)?;
             let outcome = self.follow(&route, &scratch, partitions).await;
             std::fs::remove_dir_all(&scratch)?;

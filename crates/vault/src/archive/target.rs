@@ -10,6 +10,7 @@ use anyhow::{Context, bail, ensure};
 use bailiwick_service::config::BackupSection;
 use bytes::Bytes;
 
+use crate::snapshots::space;
 use bucket::Bucket;
 use folder::Folder;
 
@@ -53,6 +54,18 @@ impl Target {
             Storage::Bucket(bucket) => bucket.put(name, bytes).await,
         }
         .with_context(|| format!("cannot write to {self}"))
+    }
+
+    /// Checks that an object of `bytes` bytes would not fill a folder's disk, which may be the
+    /// vault's own.
+    pub(super) async fn check_room(&self, bytes: u64) -> anyhow::Result<()> {
+        let Storage::Folder(folder) = &self.0 else {
+            return Ok(());
+        };
+        let free =
+            (folder.free_bytes().await).with_context(|| format!("cannot write to {self}"))?;
+        space::check_room(bytes, free.unwrap_or(u64::MAX))
+            .with_context(|| format!("no room in {self}"))
     }
 
     /// Reads an object. Returns `None` only if the target says that it has no such object, or if

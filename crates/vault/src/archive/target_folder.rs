@@ -13,6 +13,7 @@ use bytes::Bytes;
 use tokio::sync::{Semaphore, oneshot};
 
 use super::OBJECT_BYTES;
+use crate::snapshots::space;
 
 /// The time limit of one call.
 const DEADLINE: Duration = Duration::from_secs(60);
@@ -35,6 +36,16 @@ impl Folder {
 
     pub(super) fn root(&self) -> &Path {
         &self.root
+    }
+
+    /// Returns the disk's free bytes, or `None` if it does not report them.
+    pub(super) async fn free_bytes(&self) -> anyhow::Result<Option<u64>> {
+        self.run(|root| {
+            // The folder does not exist until the first object is written.
+            let existing = root.ancestors().find(|folder| folder.exists());
+            Ok(existing.and_then(space::free_bytes))
+        })
+        .await
     }
 
     pub(super) async fn put(&self, name: &str, bytes: Bytes) -> anyhow::Result<()> {

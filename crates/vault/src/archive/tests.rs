@@ -1,12 +1,14 @@
-//! Tests the choice of routes and chains, the encrypted parts, and expiry. The story
-//! `a_backup_survives_new_leaders_damage_and_the_loss_of_all_vaults` covers real vaults.
+//! Tests the choice of routes and chains, the encrypted parts, and expiry. The story of the
+//! installation guide covers real vaults.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use bailiwick_consensus::{Agreement, OtherReplica};
 use bailiwick_service::backup_key::{self, BackupKey};
+use bailiwick_service::clock;
 use bailiwick_service::config::BackupSection;
-use bailiwick_types::{ClusterId, GroupId, NodeId, ShardId};
+use bailiwick_types::{ClusterId, GroupId, NodeId, ShardId, Timestamp};
 use bytes::Bytes;
 
 use super::expiry::expired;
@@ -14,6 +16,7 @@ use super::name::{ObjectName, Route, part_name};
 use super::objects::{PART_BYTES, Uploader, download};
 use super::progress::{Chain, GroupBackup};
 use super::writer::{continuable, is_base_due};
+use super::{DAY_SECONDS, Scope, Source};
 
 fn shard(code: &str) -> Option<ShardId> {
     Some(ShardId::home(code.parse().expect("a code")))
@@ -101,6 +104,31 @@ fn the_histories_before_and_after_a_restore_are_never_mixed() {
 }
 
 #[test]
+fn an_earlier_leaders_chain_ends_once_a_replica_differs() {
+    let route = Route::furthest(&[base(1, 100, 10)], &BTreeMap::new()).expect("a route");
+    let inherited = continuable(&route, &[NodeId(1)], |_| true, 3).expect("a chain");
+    let own = Chain {
+        is_inherited: false,
+        ..inherited
+    };
+    for (agreement, differs_at, is_suspect) in [
+        (Agreement::Agrees, None, false),
+        (Agreement::Agrees, Some(9), true),
+        (Agreement::Differs { index: 9 }, None, true),
+    ] {
+        let others = [OtherReplica {
+            node: NodeId(1),
+            agreement,
+            differs_at,
+            compared: 10,
+            content: None,
+        }];
+        assert_eq!(inherited.is_suspect(&others), is_suspect, "{others:?}");
+        assert!(!own.is_suspect(&others), "one new base is enough");
+    }
+}
+
+#[test]
 fn a_name_counts_only_with_the_tag_of_its_key() {
     let [own, other] = [1, 2].map(|byte| BackupKey::from_seed(&[byte; 32]));
     let directory = ObjectName {
@@ -168,6 +196,43 @@ async fn an_object_comes_back_only_with_all_its_parts_in_order() {
     assert_eq!(listed().await, before);
 }
 
+#[tokio::test]
+async fn a_backup_from_the_future_is_not_restored_unasked() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let (uploader, _) = uploader_in(folder.path());
+    let now = clock::now().seconds();
+    let [present, future] = [(1, now), (2, now + DAY_SECONDS)].map(|(chain, time)| ObjectName {
+        group: GroupId::DIRECTORY,
+        shard: None,
+        ..base(chain, time, 10)
+    });
+    let [present, future] = [present, future].map(|name| name.text(&uploader.key));
+    for name in [&present, &future] {
+        let stored = uploader.target.put(name, Bytes::from_static(b"forged"));
+        stored.await.expect("stored");
+    }
+    let refusal = async |until: Option<u64>| {
+        let source = Source {
+            sections: vec![uploader.section.clone()],
+            key: BackupKey::read(&folder.path().join("backup.key")).expect("read"),
+            cluster: None,
+            until: until.map(Timestamp::from_seconds),
+        };
+        let region = "eu".parse().expect("a region");
+        let retrieval = source.retrieve(Scope::Region(&region), &[], folder.path());
+        format!("{:#}", retrieval.await.expect_err("nothing is sound"))
+    };
+    let text = refusal(None).await;
+    assert!(text.contains("ahead of this machine's clock"), "{text}");
+    let text = refusal(Some(now)).await;
+    assert!(text.contains(&present) && !text.contains(&future), "{text}");
+    assert!(text.contains("1 files are dated in the future"), "{text}");
+    let text = refusal(Some(now + DAY_SECONDS)).await;
+    assert!(text.contains(&format!("{future} is damaged")), "{text}");
+    let text = refusal(Some(now - 1)).await;
+    assert!(text.contains("the backup begins after"), "{text}");
+}
+
 #[test]
 fn old_and_forbidden_files_expire_unless_they_are_the_last_copy() {
     let key = BackupKey::from_seed(&[1; 32]);
@@ -200,6 +265,7 @@ fn a_base_waits_for_its_period_and_for_a_working_target() {
         index: 10,
         time: 1000,
         base_time,
+        is_inherited: false,
     };
     let mut backup = GroupBackup::default();
     let due = |backup: &GroupBackup, base_time| is_base_due(backup, chain(base_time), 500, 1000);

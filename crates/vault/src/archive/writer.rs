@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use bailiwick_api::Refusal;
-use bailiwick_consensus::GroupStatus;
+use bailiwick_consensus::{Agreement, GroupStatus};
 use bailiwick_service::config::BackupSection;
 use bailiwick_service::{clock, files};
 use bailiwick_types::{GroupId, NodeId, Region};
@@ -21,7 +21,7 @@ use super::increment::Increment;
 use super::name::{ObjectName, Route, folder_of};
 use super::objects::{PART_BYTES, Uploader};
 use super::progress::{Attempts, Chain, GroupBackup, shard_of};
-use super::{DAY_SECONDS, WORK_FOLDER};
+use super::{DAY_SECONDS, MAX_LEAD_SECONDS, WORK_FOLDER};
 use crate::Vault;
 use crate::backup::SnapshotHeader;
 use crate::backup::verify::verify_rows;
@@ -33,6 +33,9 @@ pub(super) const TICK: Duration = Duration::from_secs(1);
 /// The pause after a failure. For bases it doubles with each failure, up to about 20 minutes.
 const RETRY_SECONDS: u64 = 10;
 const MAX_DOUBLINGS: u32 = 7;
+/// The time until a change of the directory is written. It is short, because a restore ignores the
+/// backup of a group that the directory does not list.
+const DIRECTORY_SECONDS: u64 = 3;
 /// How long a follower keeps an entry. A leader writes its entries after at most two minutes.
 const FOLLOWER_AGE: Duration = Duration::from_secs(5 * 60);
 /// How long a leader keeps an entry while its target fails.
@@ -157,16 +160,19 @@ impl Vault {
             let early_bytes = self.share_buffer(&uploader.section);
             let now = clock::now().seconds();
             for group in self.note_leaders() {
-                let backup = self.backups.of(group.id);
-                let waited = now.abs_diff(backup.increments.last_time);
-                let is_due = match backup.increments.error {
-                    Some(_) => waited >= every.min(RETRY_SECONDS),
-                    None => waited >= every || self.host.kept_entry_bytes(group.id) >= early_bytes,
+                let id = group.id;
+                let attempts = self.backups.of(id).increments;
+                let kept_bytes = self.host.kept_entry_bytes(id);
+                let pause = match attempts.error {
+                    Some(_) => RETRY_SECONDS,
+                    None if kept_bytes >= early_bytes => 0,
+                    None if kept_bytes > 0 && id == GroupId::DIRECTORY => DIRECTORY_SECONDS,
+                    None => every,
                 };
-                if !is_due || running.contains_key(&group.id) {
+                let is_due = now.abs_diff(attempts.last_time) >= pause.min(every);
+                if !is_due || running.contains_key(&id) {
                     continue;
                 }
-                let id = group.id;
                 self.backups
                     .update(id, |backup| backup.increments.last_time = now);
                 let (vault, uploader) = (self.clone(), uploader.clone());
@@ -193,6 +199,9 @@ impl Vault {
             Some(chain) => Some(chain),
             None => self.find_chain(uploader, group, &header).await?,
         };
+        let comparison = self.host.replica_comparison(group.id);
+        let others = comparison.map(|found| found.others).unwrap_or_default();
+        let known = known.filter(|chain| !chain.is_suspect(&others));
         let continued = known.and_then(|chain| {
             let entries = self
                 .host
@@ -206,6 +215,7 @@ impl Vault {
                 index: header.index,
                 time: 0,
                 base_time: None,
+                is_inherited: false,
             };
             (chain, Vec::new())
         });
@@ -261,11 +271,13 @@ impl Vault {
         let folder = folder_of(header.cluster, header.shard());
         let listed = uploader.target.list(&folder).await?;
         let (key, id) = (uploader.key.clone(), group.id);
+        // Objects from a time when the clocks were ahead would make the backup look current.
+        let latest = ObjectName::new(header, 0, None)?.time + MAX_LEAD_SECONDS;
         let finding = tokio::task::spawn_blocking(move || {
             let objects: Vec<_> = listed
                 .iter()
                 .filter_map(|text| ObjectName::parse(text, &key))
-                .filter(|object| object.group == id)
+                .filter(|object| object.group == id && object.time <= latest)
                 .collect();
             Route::furthest(&objects, &BTreeMap::new())
         });
@@ -318,7 +330,9 @@ impl Vault {
         });
         let pieces = verifying.await??;
         // The replica may have been found damaged, or to differ, while it was being copied.
-        drop(self.host.read_local(group.id).map_err(read_refusal)?);
+        drop(self.host.inspect(group.id).map_err(read_refusal)?);
+        let serves = self.host.agreement(group.id).is_some_and(Agreement::serves);
+        ensure!(serves, "this replica differs from the others");
         uploader.upload(name, bytes, pieces).await?;
         tracing::info!(group = %group.kind, bytes, "a base of the backup was written");
         self.backups.update(group.id, |backup| {
@@ -349,6 +363,7 @@ pub(super) fn continuable(
         index: end.index,
         time: end.time,
         base_time: Some(route.base.time),
+        is_inherited: true,
     })
 }
 

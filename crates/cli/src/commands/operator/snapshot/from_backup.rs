@@ -9,7 +9,7 @@ use bailiwick_service::config::{BackupSection, VaultConfig};
 use bailiwick_service::data_lock::DataLock;
 use bailiwick_service::failure::{Failure, ForFile, WithRemedy};
 use bailiwick_service::files;
-use bailiwick_types::ClusterId;
+use bailiwick_types::{ClusterId, Timestamp};
 use bailiwick_vault::archive::{Retrieval, Scope, Source, WORK_FOLDER};
 use bailiwick_vault::backup::RestoreOptions;
 use clap::Args;
@@ -30,6 +30,9 @@ pub struct BackupOptions {
     /// The cluster's id, if the backups of several clusters are in one place.
     #[arg(long, value_name = "ID", requires = "backup_key")]
     pub cluster: Option<ClusterId>,
+    /// Ignore the part of the backup that is dated after this time (RFC 3339).
+    #[arg(long, value_name = "TIME", requires = "backup_key", value_parser = Timestamp::parse_rfc3339)]
+    pub until: Option<Timestamp>,
 }
 
 /// `bailiwick operator snapshot verify`.
@@ -89,6 +92,7 @@ impl BackupOptions {
                 "give the private key from `bailiwick key generate backup`",
             )?,
             cluster: self.cluster,
+            until: self.until,
         }))
     }
 
