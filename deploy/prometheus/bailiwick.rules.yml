@@ -246,9 +246,17 @@ groups:
         annotations:
           summary: "records of {{ $labels.jurisdiction }} should have been deleted {{ $value | humanizeDuration }} ago"
           runbook_url: docs/runbooks.md#alert-BailiwickRetentionBehind
+      - alert: BailiwickBackupBehind
+        # Only a leader knows how far the backup reaches. The others report 0, or an earlier time.
+        expr: time() - max by (group, jurisdiction, partition) (bailiwick_backup_reach_timestamp_seconds) > 300 and max by (group, jurisdiction, partition) (bailiwick_backup_configured) == 1
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "the backup of {{ $labels.jurisdiction }} (group {{ $labels.group }}) is missing, or more than five minutes behind"
+          runbook_url: docs/runbooks.md#alert-BailiwickBackupBehind
       - alert: BailiwickSnapshotsMissing
-        # A vault reports 0 for a group of which it has no snapshot.
-        expr: max by (group, jurisdiction, partition) (bailiwick_snapshot_last_success_timestamp_seconds) == 0 or time() - max by (group, jurisdiction, partition) (bailiwick_snapshot_last_success_timestamp_seconds) > 172800
+        # A vault reports 0 for a group of which it has no snapshot. A group with a backup needs none.
+        expr: (max by (group, jurisdiction, partition) (bailiwick_snapshot_last_success_timestamp_seconds) == 0 or time() - max by (group, jurisdiction, partition) (bailiwick_snapshot_last_success_timestamp_seconds) > 172800) unless max by (group, jurisdiction, partition) (bailiwick_backup_configured) == 1
         for: 1h
         labels: {severity: ticket}
         annotations:

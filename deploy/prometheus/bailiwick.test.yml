@@ -835,6 +835,69 @@ tests:
       - alertname: BailiwickRetentionBehind
         eval_time: 80m
         exp_alerts: []
+  - name: BackupBehind fires for a backup that has stopped, and for one that never began
+    interval: 1m
+    input_series:
+      - series: 'bailiwick_backup_configured{group="3",instance="vault-1:7461",job="bailiwick-vault",jurisdiction="FR",partition="0"}'
+        values: '1x30'
+      - series: 'bailiwick_backup_reach_timestamp_seconds{group="3",instance="vault-1:7461",job="bailiwick-vault",jurisdiction="FR",partition="0"}'
+        values: '0+60x10 600x20'
+      - series: 'bailiwick_backup_configured{group="4",instance="vault-1:7461",job="bailiwick-vault",jurisdiction="DE",partition="0"}'
+        values: '1x30'
+      - series: 'bailiwick_backup_reach_timestamp_seconds{group="4",instance="vault-1:7461",job="bailiwick-vault",jurisdiction="DE",partition="0"}'
+        values: '0x30'
+    alert_rule_test:
+      - alertname: BailiwickBackupBehind
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels:
+              group: '3'
+              jurisdiction: 'FR'
+              partition: '0'
+              severity: 'page'
+            exp_annotations:
+              summary: 'the backup of FR (group 3) is missing, or more than five minutes behind'
+              runbook_url: docs/runbooks.md#alert-BailiwickBackupBehind
+          - exp_labels:
+              group: '4'
+              jurisdiction: 'DE'
+              partition: '0'
+              severity: 'page'
+            exp_annotations:
+              summary: 'the backup of DE (group 4) is missing, or more than five minutes behind'
+              runbook_url: docs/runbooks.md#alert-BailiwickBackupBehind
+  - name: BackupBehind is quiet for a current backup, which also replaces snapshots, and where none is configured
+    interval: 1m
+    input_series:
+      - series: 'bailiwick_backup_configured{group="3",instance="vault-1:7461",job="bailiwick-vault",jurisdiction="FR",partition="0"}'
+        values: '1x70'
+      - series: 'bailiwick_backup_reach_timestamp_seconds{group="3",instance="vault-1:7461",job="bailiwick-vault",jurisdiction="FR",partition="0"}'
+        values: '0+60x70'
+      - series: 'bailiwick_backup_reach_timestamp_seconds{group="3",instance="vault-2:7461",job="bailiwick-vault",jurisdiction="FR",partition="0"}'
+        values: '0x70'
+      - series: 'bailiwick_snapshot_last_success_timestamp_seconds{group="3",instance="vault-1:7461",job="bailiwick-vault",jurisdiction="FR",partition="0"}'
+        values: '0x70'
+      - series: 'bailiwick_backup_configured{group="4",instance="vault-1:7461",job="bailiwick-vault",jurisdiction="DE",partition="0"}'
+        values: '0x70'
+      - series: 'bailiwick_backup_reach_timestamp_seconds{group="4",instance="vault-1:7461",job="bailiwick-vault",jurisdiction="DE",partition="0"}'
+        values: '0x70'
+      - series: 'bailiwick_snapshot_last_success_timestamp_seconds{group="4",instance="vault-1:7461",job="bailiwick-vault",jurisdiction="DE",partition="0"}'
+        values: '0x70'
+    alert_rule_test:
+      - alertname: BailiwickBackupBehind
+        eval_time: 65m
+        exp_alerts: []
+      - alertname: BailiwickSnapshotsMissing
+        eval_time: 65m
+        exp_alerts:
+          - exp_labels:
+              group: '4'
+              jurisdiction: 'DE'
+              partition: '0'
+              severity: 'ticket'
+            exp_annotations:
+              summary: 'no snapshot of DE (group 4) has been written and verified yet'
+              runbook_url: docs/runbooks.md#alert-BailiwickSnapshotsMissing
   - name: SnapshotsMissing fires
     interval: 1m
     input_series:

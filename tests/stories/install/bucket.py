@@ -1,5 +1,6 @@
 """An S3 server for the guide's backups: SeaweedFS with TLS, on a host of the test's own network."""
 
+import collections
 import json
 import re
 import signal
@@ -8,6 +9,8 @@ import time
 
 HOST = "s3.example.org"
 ADMIN = "admin:admin-secret"
+
+Increment = collections.namedtuple("Increment", "name time chain node")
 
 
 class Bucket:
@@ -41,11 +44,11 @@ class Bucket:
             self.server = subprocess.Popen([*host.enter, "sh", "-c", command], env=host.environment(), stdout=log, stderr=log)
         host.services["weed"] = self.server
 
-    def call(self, user, method, path, body=""):
+    def call(self, user, method, path, body="", options=""):
         """Sends a request, and returns the status and the body of the answer."""
         _, output = self.host.run(
             f"curl --silent --cacert tls.pem --aws-sigv4 aws:amz:us-east-1:s3 --user {user} --request {method} --write-out %{{http_code}}"
-            f" --header 'x-amz-content-sha256: UNSIGNED-PAYLOAD' --data-binary '{body}' 'https://{HOST}/{self.name}{path}'"
+            f" --header 'x-amz-content-sha256: UNSIGNED-PAYLOAD' {options} --data-binary '{body}' 'https://{HOST}/{self.name}{path}'"
         )
         return output[-3:], output[:-3]
 
@@ -59,9 +62,21 @@ class Bucket:
         answer = self.call(ADMIN, "PUT", "?policy=", json.dumps(self.policy))
         assert answer[0] == "204", f"cannot set the bucket's policy: {answer}"
 
+    def increments(self, group):
+        """Returns a group's increments, the oldest first."""
+        listing = self.call(self.user, "GET", "?list-type=2")[1]
+        found = re.findall(rf"<Key>([^/]*/{group}/(\d+)-(\d+)-\d+-(\d+)-[^<]*\.increment)</Key>", listing)
+        return [Increment(name, *map(int, numbers)) for name, *numbers in sorted(found)]
+
+    def download(self, name, file):
+        assert self.call(ADMIN, "GET", f"/{name}", options=f"--output {file}")[0] == "200", f"cannot read {name}"
+
+    def overwrite(self, name, file):
+        options = "--header 'content-type: application/octet-stream'"
+        assert self.call(ADMIN, "PUT", f"/{name}", f"@{file}", options)[0] == "200", f"cannot overwrite {name}"
+
     def check_vaults_cannot_delete(self):
-        name = re.search("<Key>(.*?)</Key>", self.call(self.user, "GET", "?list-type=2")[1])[1]
-        answer = self.call(self.user, "DELETE", f"/{name}")
+        answer = self.call(self.user, "DELETE", f"/{self.increments('FR')[0].name}")
         assert answer[0] == "403" and "AccessDenied" in answer[1], f"the vaults' credentials can delete: {answer}"
 
     def pause(self):

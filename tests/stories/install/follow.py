@@ -314,6 +314,46 @@ def check_paused_bucket(hosts, bucket, backend):
     bucket.check_vaults_cannot_delete()
 
 
+def check_new_leader(operator, bucket):
+    """Checks that a new leader continues the chain, and so writes no base."""
+    last = bucket.increments("FR")[-1]
+
+    def has_moved():
+        operator.run(f"bailiwick operator transfer --jurisdiction FR --to {last.node % len(VAULTS) + 1}")
+        return any(increment.node != last.node for increment in bucket.increments("FR") if increment > last)
+
+    wait_for(has_moved, "the new leader writes no increment")
+    require(bucket.increments("FR")[-1].chain == last.chain, "the new leader has started another chain")
+
+
+def check_replayed_object(admin, bucket, rehearsal):
+    """Puts an old increment in place of the newest one. A rehearsal must notice that, unless it stops earlier."""
+    oldest, *_, newest = bucket.increments("FR")
+    bucket.download(oldest.name, "oldest")
+    bucket.download(newest.name, "newest")
+    bucket.overwrite(newest.name, "oldest")
+    code, output = admin.run(rehearsal)
+    require(code == 1 and f"{newest.name} is damaged" in output, f"the rehearsal ends with {code}: {output}")
+    code, output = admin.run(f"{rehearsal} --until $(date -u -d @{newest.time - 1} +%FT%TZ)")
+    require(code == 0, f"the rehearsal up to the damage ends with {code}: {output}")
+    bucket.overwrite(newest.name, "newest")
+
+
+def check_owners(host):
+    paths = [path for path in host.path("/var/lib/bailiwick").rglob("*") if path.lstat().st_uid != USERS["bailiwick"]]
+    require(not paths, f"root has left {paths}")
+
+
+def check_lost_record(clerk, subject):
+    """Checks that neither the clerk nor the court is simply told that a lost record never existed."""
+    code, output = clerk.run(order_steps(subject, "2027/5")[0].command)
+    print(output, end="")
+    require(code == 0 and "no-data" in output and re.search("^may be lost in +FR", output, re.M), "the clerk is not warned")
+    code, output = clerk.run("bailiwick request letter 2027/5 --language en")
+    print(output, end="")
+    require(code == 0 and "we may have lost data" in " ".join(output.split()), "the letter does not mention the loss")
+
+
 def order_steps(subject, reference):
     """Returns the installation guide's steps from a request to its opened record, for another account."""
     steps = [step for step in read_guide("install.md") if step.section == "Check the whole path"][2:]
@@ -327,10 +367,15 @@ def order_steps(subject, reference):
 
 def destroy_and_restore(hosts, reader, bucket, backend):
     steps = read_guide("backup.md")
-    for step in (step for step in steps if step.section == "Rehearse a restore"):
-        reader.follow(step)
+    check_new_leader(hosts["olga"], bucket)
+    [rehearsal] = (step for step in steps if step.section == "Rehearse a restore")
+    reader.follow(rehearsal)
+    check_replayed_object(hosts["provider"], bucket, rehearsal.command)
 
-    # An order that is answered just before the loss makes the cosigned log longer than the backup's.
+    # The bucket is cut off first, so that the backup is sure to lack some records, and the leaves of one order.
+    ip(f"link set dev {STORAGE} down")
+    count = len(backend.stored)
+    wait_for(lambda: len(backend.stored) >= count + 2, "no record is stored while the bucket is unreachable")
     for step in order_steps(backend.subject(0), "2027/3"):
         reader.follow(step)
     hosts["answers"].path("/home/answers/restored.ndjson").unlink()
@@ -339,23 +384,28 @@ def destroy_and_restore(hosts, reader, bucket, backend):
     for name in VAULTS:
         hosts[name].services["bailiwick-vault.service"].kill()
     backend.done.set()
+    stored = list(backend.stored)
     for name in VAULTS:
         hosts[name].destroy()
         hosts[name] = Host(name, bucket.certificate)
+    ip(f"link set dev {STORAGE} up")
 
     for step in (step for step in steps if step.section == "Restore all vaults"):
         reader.follow(step)
+        if step.command.startswith("restore "):
+            check_owners(hosts["vault-1"])
     restored_at = time.time()
     backend.join()
     require(not any(list(hosts[name].root.rglob("backup.key")) for name in VAULTS), "a vault has kept the backup's private key")
 
     # The guide itself stores two records in FR. The order proves that the newest record that the restore counts is really there.
     kept = int(re.search(r"FR: (\d+) records", hosts["vault-1"].path("/home/vault-1/restored.txt").read_text())[1]) - 2
-    require(0 < kept <= len(backend.stored), f"{kept} of {len(backend.stored)} records were restored")
+    require(0 < kept < len(stored), f"{kept} of {len(stored)} records were restored")
     for step in order_steps(backend.subject(kept - 1), "2027/4"):
         reader.follow(step)
-    lost_seconds = lost_at - backend.stored[kept - 1]
-    print(f"the restore took {restored_at - lost_at:.0f} s, kept {kept} of {len(backend.stored)} records, and lost {lost_seconds:.0f} s")
+    check_lost_record(hosts["mila"], backend.subject(kept))
+    lost_seconds = lost_at - stored[kept - 1]
+    print(f"the restore took {restored_at - lost_at:.0f} s, kept {kept} of {len(stored)} records, and lost {lost_seconds:.0f} s")
     require(lost_seconds <= 300, "more than five minutes were lost")
     for code in ["FR", "BE"]:
         put = f"bailiwick record put --account later --residence {code} --phone +33199009999 --at $(date -u +%FT%TZ)"
