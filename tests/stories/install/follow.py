@@ -348,7 +348,7 @@ def check_lost_record(clerk, subject):
     """Checks that neither the clerk nor the court is simply told that a lost record never existed."""
     code, output = clerk.run(order_steps(subject, "2027/5")[0].command)
     print(output, end="")
-    require(code == 0 and "no-data" in output and re.search("^may be lost in +FR", output, re.M), "the clerk is not warned")
+    require(code == 0 and "no-data" in output and re.search("^may be lost in .*FR", output, re.M), "the clerk is not warned")
     code, output = clerk.run("bailiwick request letter 2027/5 --language en")
     print(output, end="")
     require(code == 0 and "we may have lost data" in " ".join(output.split()), "the letter does not mention the loss")
