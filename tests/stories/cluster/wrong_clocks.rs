@@ -19,7 +19,8 @@ use super::desk::vault;
 /// How far two of the three vaults' clocks are ahead, in seconds. It is less than a request's
 /// lifetime here.
 const AHEAD: i64 = 1800;
-const MONTHS_AHEAD: i64 = 120 * 86_400;
+/// It is less than the 60 days of the certificates, whose expiry would close the vaults' connections.
+const MONTHS_AHEAD: i64 = 55 * 86_400;
 /// The timeout for the cluster to adjust: existing sessions must end, and new ones must start based
 /// on the log time.
 const BY_LOG_TIME: Duration = Duration::from_secs(60);
@@ -51,7 +52,7 @@ async fn lead_with_the_movable_clock(cluster: &Running) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Moves the two vaults' clock four months ahead, and then corrects it. Afterwards, every new
+/// Moves the two vaults' clock almost two months ahead, and then corrects it. Afterwards, every new
 /// request has already expired according to the log time.
 pub(crate) async fn jump_for_months(cluster: &Running, clock: &Clock) -> anyhow::Result<()> {
     lead_with_the_movable_clock(cluster).await?;
