@@ -171,7 +171,8 @@ impl Wal {
     ) -> Result<(Writer, ThreadOwner), WalError> {
         let recovered = recovery::recover(&*disk, &options)?;
         let is_new = recovered.last_batch == 0;
-        let end_mark = Arc::new(EndMark::open(&*disk, &options, recovered.end(), is_new)?);
+        let end = recovery::end_of(&recovered.segments);
+        let end_mark = Arc::new(EndMark::open(&*disk, &options, end, is_new)?);
         let (directory, cache_bytes) = (options.directory.clone(), options.cache_bytes);
         let mut writer = Writer::new(Arc::clone(&disk), options, recovered, Arc::clone(&end_mark));
         let shared = Arc::new(writer.initial_shared_state(cache_bytes));

@@ -4,6 +4,7 @@
 //! The mark is written after each batch is synced and before it is acknowledged, but it is synced
 //! only when the log opens or closes. It is therefore exact after a clean stop and after a killed
 //! process. After a power cut it may be too early, and proves only that the log once reached it.
+//! Earlier releases ignore the mark, so it is also too early after one of them has used the log.
 //!
 //! ```text
 //! mark  = segment u64 | offset u64 | boot u64 | closed u8 | state u8 | crc u32     little-endian
@@ -72,7 +73,7 @@ impl Mark {
     fn judge(self, end: Position, boot: Option<u64>) -> LogEnd {
         if end < self.synced {
             LogEnd::Lost
-        } else if self.is_closed || boot == Some(self.boot) {
+        } else if (self.is_closed && end == self.synced) || boot == Some(self.boot) {
             self.state
         } else {
             self.state.max(LogEnd::Uncertain)
@@ -140,9 +141,9 @@ impl EndMark {
         self.write(|mark| mark.synced = end)
     }
 
-    /// Durably notes that the log gets no further batch.
-    pub(super) fn close(&self) -> Result<(), WalError> {
-        self.write_durably(|mark| mark.is_closed = true)
+    /// Durably notes that the log ends at `end`, and gets no further batch.
+    pub(super) fn close(&self, end: Position) -> Result<(), WalError> {
+        self.write_durably(|mark| (mark.synced, mark.is_closed) = (end, true))
     }
 
     fn write(&self, change: impl FnOnce(&mut Mark)) -> Result<(), WalError> {

@@ -43,12 +43,10 @@ pub(super) struct RecoveredLog {
     pub(super) last_batch: u64,
 }
 
-impl RecoveredLog {
-    /// Returns the position after the last valid record.
-    pub(super) fn end(&self) -> Position {
-        let newest = self.segments.last_key_value();
-        newest.map_or((0, 0), |(sequence, segment)| (*sequence, segment.length))
-    }
+/// Returns the position after the last valid record of the segments.
+pub(super) fn end_of(segments: &BTreeMap<u64, Segment>) -> Position {
+    let newest = segments.last_key_value();
+    newest.map_or((0, 0), |(sequence, segment)| (*sequence, segment.length))
 }
 
 /// Reads all segments of a log.

@@ -17,7 +17,7 @@ use super::durable::{DurableRecords, Location};
 use super::end_mark::EndMark;
 use super::error::{Damage, WalError};
 use super::format::{self, HEADER_BYTES, Kind};
-use super::recovery::{RecoveredLog, Segment};
+use super::recovery::{RecoveredLog, Segment, end_of};
 use super::shared::{Command, PendingRecord, SharedState};
 use super::{WalOptions, segment_path};
 use crate::disk::Disk;
@@ -114,7 +114,9 @@ impl Writer {
             }
         }
         // If this fails, the next start removes the zeros, as it does after a crash.
-        let _ = self.release_reserve().and_then(|()| self.end_mark.close());
+        let _ = self
+            .release_reserve()
+            .and_then(|()| self.end_mark.close(end_of(&self.segments)));
         std::mem::forget(guard);
     }
 

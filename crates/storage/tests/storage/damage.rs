@@ -228,6 +228,42 @@ fn a_log_knows_whether_it_has_lost_its_end() {
     assert_eq!(open().log_end(), LogEnd::Lost, "the only segment is gone");
 }
 
+/// An earlier release neither reads nor writes the mark, and a power cut can tear it.
+#[test]
+fn a_missing_torn_or_stale_mark_is_a_doubt_and_never_a_loss() {
+    let disk = SimulatedDisk::new(3);
+    let open = || common::open(&disk, 1024).expect("opens");
+    let judge_after_power_cut = || {
+        disk.crash();
+        let wal = open();
+        let end = wal.log_end();
+        wal.set_log_end(LogEnd::Intact).expect("saved");
+        end
+    };
+    open().close();
+    assert_eq!(judge_after_power_cut(), LogEnd::Intact, "an empty log");
+
+    common::append(&open().group(GroupId(1)), 0..1, 1).expect("written");
+    let stale = disk.content("wal.end").expect("a mark");
+    for index in 1..40 {
+        common::append(&open().group(GroupId(1)), index..index + 1, 1).expect("written");
+    }
+    let current = disk.content("wal.end").expect("a mark");
+    for cut in 0..current.len() {
+        let torn = [&current[..cut], &stale[cut..]].concat();
+        disk.overwrite("wal.end", 0, &torn);
+        let doubt = if torn == current {
+            LogEnd::Intact
+        } else {
+            LogEnd::Uncertain
+        };
+        assert_eq!(judge_after_power_cut(), doubt, "{cut} new bytes");
+    }
+    disk.lose_file("wal.end");
+    assert_eq!(judge_after_power_cut(), LogEnd::Uncertain, "no mark");
+    assert_eq!(open().group(GroupId(1)).state().last, Some(39));
+}
+
 #[test]
 fn a_running_log_replaces_a_segment_that_has_lost_its_name() {
     let disk = SimulatedDisk::new(2);
