@@ -147,7 +147,11 @@ impl HostedGroup {
         {
             known = Some(member_id::assign(options, &own_log, spec, false).await?);
         }
-        let config = Arc::new(configuration(spec.id, &options.timings)?);
+        let config = Arc::new(Config {
+            // `update_candidacy` decides this.
+            enable_elect: false,
+            ..configuration(spec.id, &options.timings)?
+        });
         let last_stamp = Arc::new(AtomicU64::new(0));
         let reading = own_log.clone();
         let log_ends = run_blocking(move || LogEnds::read(&reading)).await;
@@ -245,7 +249,8 @@ impl HostedGroup {
 
     /// Allows the replica to stand for election only while it may serve its group.
     pub(crate) fn update_candidacy(&self) {
-        self.raft.runtime_config().elect(self.machine.serves());
+        let may_lead = self.machine.serves() && self.inquiry.admits_candidacy();
+        self.raft.runtime_config().elect(may_lead);
     }
 
     pub(crate) fn rebuilding(&self) -> MutexGuard<'_, BTreeSet<NodeId>> {

@@ -13,6 +13,9 @@
 //! | lost, by its own mark or by the leader's record of what it acknowledged | without a limit |
 //! | uncertain | for [`RaftTimings::inquiry_patience`] |
 //! | intact, unless the whole folder went back in time | for one election timeout |
+//!
+//! A group's only voter has no other copy. If it knows of a loss, it does not lead, because it would
+//! deny records that it has acknowledged.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -82,10 +85,25 @@ impl Position {
     }
 }
 
+/// The position of each node that has answered.
+type Answers = BTreeMap<NodeId, Position>;
+
+/// Returns the voters that the furthest log names, because the lost entries may have changed them.
+fn latest_voters(own: &Position, answers: &Answers) -> BTreeSet<NodeId> {
+    answers
+        .values()
+        .chain([own])
+        .filter(|position| !position.voters.is_empty())
+        .max_by_key(|position| position.last)
+        .map_or_else(BTreeSet::new, |position| position.voters.clone())
+}
+
 #[derive(Clone, Debug)]
 enum Stage {
     /// The replica takes part in nothing, because these nodes have not answered.
     Asking(Vec<NodeId>),
+    /// The replica takes part in nothing, because it has lost entries and is the only voter.
+    Stranded,
     /// The replica stores entries, but its log does not reach this one yet.
     CatchingUp(Option<LogId>),
     Over,
@@ -115,13 +133,19 @@ impl Inquiry {
 
     /// Returns whether the replica may store a leader's entries or snapshot.
     pub(crate) fn admits_leaders(&self) -> bool {
-        !matches!(lock(&self.0).0, Stage::Asking(_))
+        matches!(lock(&self.0).0, Stage::CatchingUp(_) | Stage::Over)
+    }
+
+    /// Returns whether the replica may stand for election. A group's only voter wins without a request
+    /// that [`Self::admits_candidate`] could stop.
+    pub(crate) fn admits_candidacy(&self) -> bool {
+        self.log_end() != LogEnd::Lost || self.admits_leaders()
     }
 
     /// Returns whether the replica may send or answer this request for a vote.
     pub(crate) fn admits_candidate(&self, request: &VoteRequest<Types>) -> bool {
         match lock(&self.0).0 {
-            Stage::Asking(_) => false,
+            Stage::Asking(_) | Stage::Stranded => false,
             Stage::CatchingUp(furthest) => request.last_log_id >= furthest,
             Stage::Over => true,
         }
@@ -144,6 +168,10 @@ impl Inquiry {
             Stage::Asking(silent) if !silent.is_empty() => {
                 let nodes: Vec<String> = silent.iter().map(|node| format!("node {node}")).collect();
                 format!("it has heard from {}", nodes.join(" and "))
+            }
+            Stage::Stranded => {
+                let text = "this replica has lost the end of its log, and there is no other voter";
+                return Some(text.to_owned());
             }
             _ => "it has caught up".to_owned(),
         };
@@ -176,8 +204,7 @@ impl Inquirer {
             return Ok(());
         }
         let begun = Instant::now();
-        let own = Position::read(&self.raft).await?;
-        let answers = self.ask_voters(&own, begun).await;
+        let (own, answers) = self.ask_voters(begun).await?;
         let term = answers.values().map(|answer| answer.term).max();
         if let Some(term) = term.filter(|term| *term > own.term) {
             let request = VoteRequest {
@@ -214,42 +241,50 @@ impl Inquirer {
         Ok(run_blocking(move || LogEnds::read(&log)).await?.end())
     }
 
-    /// Asks until all other voters have answered or the time is up, and returns the answers.
-    async fn ask_voters(&self, own: &Position, begun: Instant) -> BTreeMap<NodeId, Position> {
-        let node = self.question.asker.node();
-        let mut answers: BTreeMap<NodeId, Position> = BTreeMap::new();
-        // The furthest log names the voters, because the lost entries may have changed them. If no
-        // log names any, every node may be one.
-        let others = |answers: &BTreeMap<NodeId, Position>| -> Vec<NodeId> {
-            let furthest = answers
-                .values()
-                .chain([own])
-                .filter(|position| !position.voters.is_empty())
-                .max_by_key(|position| position.last);
-            furthest
-                .map_or_else(|| self.links.nodes(), |position| position.voters.clone())
-                .into_iter()
-                .filter(|voter| *voter != node)
-                .collect()
-        };
+    /// Asks until all other voters have answered or the time is up. Returns this replica's position
+    /// and the answers.
+    async fn ask_voters(&self, begun: Instant) -> io::Result<(Position, Answers)> {
+        let mut answers = Answers::new();
         loop {
-            let asked = others(&answers).into_iter().map(|voter| self.ask(voter));
-            answers.extend(join_all(asked).await.into_iter().flatten());
-            let mut silent = others(&answers);
-            silent.retain(|voter| !answers.contains_key(voter));
-            let is_complete = silent.is_empty() && !(answers.is_empty() && own.voters.is_empty());
+            // A new group's first voter learns the members only after it has started.
+            let own = Position::read(&self.raft).await?;
+            let asked = self.nodes_to_ask(&own, &answers);
+            let replies = join_all(asked.into_iter().map(|node| self.ask(node))).await;
+            answers.extend(replies.into_iter().flatten());
             if self.inquiry.log_end() != LogEnd::Lost
-                && answers.values().any(|answer| answer.proves_loss(own))
+                && answers.values().any(|answer| answer.proves_loss(&own))
             {
                 tracing::error!(group = %self.question.target.kind, "alarm: this replica has lost entries that it had acknowledged");
                 lock(&self.inquiry.0).1 = LogEnd::Lost;
             }
-            if is_complete || !self.is_patient(begun) {
-                return answers;
-            }
-            lock(&self.inquiry.0).0 = Stage::Asking(silent);
+            let mut silent = self.nodes_to_ask(&own, &answers);
+            silent.retain(|node| !answers.contains_key(node));
+            let is_complete = silent.is_empty() && !(answers.is_empty() && own.voters.is_empty());
+            let stage = if self.is_stranded(&latest_voters(&own, &answers)) {
+                Stage::Stranded
+            } else if is_complete || !self.is_patient(begun) {
+                return Ok((own, answers));
+            } else {
+                Stage::Asking(silent)
+            };
+            lock(&self.inquiry.0).0 = stage;
             sleep(self.timings.heartbeat / 2).await;
         }
+    }
+
+    /// Returns the other voters. Every node may be one if no log names any voter, or if this replica
+    /// seems to be the only one but has lost entries.
+    fn nodes_to_ask(&self, own: &Position, answers: &Answers) -> Vec<NodeId> {
+        let mut nodes = latest_voters(own, answers);
+        if nodes.is_empty() || self.is_stranded(&nodes) {
+            nodes = self.links.nodes();
+        }
+        nodes.remove(&self.question.asker.node());
+        nodes.into_iter().collect()
+    }
+
+    fn is_stranded(&self, voters: &BTreeSet<NodeId>) -> bool {
+        self.inquiry.log_end() == LogEnd::Lost && voters.iter().eq([&self.question.asker.node()])
     }
 
     async fn ask(&self, voter: NodeId) -> Option<(NodeId, Position)> {
@@ -292,12 +327,13 @@ impl Host {
     /// neither forgets it nor repeats one that is resolved.
     pub(super) async fn save_log_end(&self) -> io::Result<()> {
         let saved = self.wal().log_end();
-        let running = self.all().into_iter().map(|group| group.inquiry.log_end());
-        let worst = running.max().unwrap_or(LogEnd::Intact);
+        let groups = self.all();
+        let doubts = groups.iter().map(|group| group.inquiry.log_end());
+        let worst = doubts.max().unwrap_or(LogEnd::Intact);
         if saved.max(worst) == LogEnd::Lost {
             self.note_damage();
         }
-        let is_open = |id| self.find_group(id).is_some();
+        let is_open = |id| groups.iter().any(|group| group.id == id);
         if worst == saved || (worst < saved && !self.stored_groups()?.into_iter().all(is_open)) {
             return Ok(());
         }

@@ -79,9 +79,9 @@ pub(crate) async fn watch(host: Weak<Host>) {
             {
                 tracing::error!(group = %group.kind, damage, "alarm: this replica is damaged and has stopped serving");
                 host.note_damage();
-                group.update_candidacy();
                 tokio::spawn(repair(Arc::downgrade(&host), Arc::downgrade(&group)));
             }
+            group.update_candidacy();
         }
         if let Err(error) = host.save_log_end().await {
             tracing::debug!(%error, "cannot save the state of the log's end");

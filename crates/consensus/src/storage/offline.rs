@@ -11,8 +11,8 @@ use std::path::PathBuf;
 use std::sync::{Arc, mpsc};
 
 use bailiwick_storage::{
-    Completion, Disk, GroupLog, LogRecord, OsDisk, RecordStore, RecordStoreOptions, SnapshotReader,
-    Wal, WalError, WalOptions,
+    Completion, Disk, GroupLog, LogEnd, LogRecord, OsDisk, RecordStore, RecordStoreOptions,
+    SnapshotReader, Wal, WalError, WalOptions,
 };
 use bailiwick_types::store::{ReadStore, StoreError, WriteStore};
 use bailiwick_types::{GroupId, NodeId, Timestamp};
@@ -181,6 +181,10 @@ impl OfflineNode {
         if self.holds(group)? {
             return Err(OfflineError::Exists(group));
         }
+        if self.groups().is_empty() {
+            // The mark of a log that the operator has deleted says nothing about the new one.
+            self.wal.set_log_end(LogEnd::Intact)?;
+        }
         let meta = snapshot_meta(snapshot).map_err(storage(group))?;
         let firsts = |nodes: &[NodeId]| -> Vec<MemberId> {
             nodes.iter().copied().map(MemberId::original).collect()
@@ -267,7 +271,7 @@ impl OfflineNode {
 
     /// Makes this node the group's only member by appending a membership entry to its log, followed
     /// by `commands`. When the node starts, it leads the group and treats every
-    /// entry in its log as committed.
+    /// entry in its log as committed. It does so even if the log has lost its end.
     ///
     /// # Errors
     /// Returns [`OfflineError::NoVoter`] if the node was not a voter of the group. Otherwise fails
@@ -323,6 +327,8 @@ impl OfflineNode {
             .collect::<io::Result<Vec<LogRecord>>>()
             .map_err(storage(group))?;
         durably(|done| log.append(rows, done))?;
+        let doubt = self.wal.log_end().min(LogEnd::Uncertain);
+        self.wal.set_log_end(doubt)?;
         Ok(Survey {
             last,
             voters: vec![self.node],

@@ -5,7 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use crate::support::{Cluster, FileKeeper, GROUP, quick, until};
-use bailiwick_consensus::RaftTimings;
+use bailiwick_consensus::{GroupSpec, OfflineNode, RaftTimings};
+use bailiwick_types::{GroupId, NodeId};
 
 const COMMANDS: u8 = 8;
 
@@ -115,4 +116,102 @@ async fn a_replica_that_has_lost_the_end_of_its_log_elects_no_leader_without_it(
         (1..=3).all(is_whole).then_some(())
     })
     .await;
+}
+
+/// Stops a node, and removes a command that it has acknowledged from its log.
+async fn lose_a_command(cluster: &mut Cluster, node: u64) {
+    let segment = cluster.data(node).join("wal/0000000000000001.wal");
+    let earlier = std::fs::read(&segment).unwrap();
+    let count = cluster.propose(b"lost").await as usize + 1;
+    until("the node to have the command", || {
+        (cluster.local_rows(node).len() == count).then_some(())
+    })
+    .await;
+    cluster.stop(node).await;
+    std::fs::write(&segment, earlier).unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_only_voter_that_has_lost_the_end_of_its_log_leads_only_after_a_recovery() {
+    let mut cluster = Cluster::new(1, quick(), false).await;
+    let spec = GroupSpec {
+        voters: vec![NodeId(1)],
+        ..cluster.spec()
+    };
+    let start = async |cluster: &mut Cluster| {
+        cluster.start(1).await;
+        cluster.host(1).ensure_group(spec.clone()).await.unwrap();
+    };
+    start(&mut cluster).await;
+    cluster.propose(b"kept").await;
+
+    // A missing mark is only a doubt, as after a power cut or an upgrade.
+    cluster.stop(1).await;
+    std::fs::remove_file(cluster.data(1).join("wal.end")).unwrap();
+    start(&mut cluster).await;
+    cluster.propose(b"kept too").await;
+    assert_eq!(cluster.host(1).last_damage(), None);
+
+    lose_a_command(&mut cluster, 1).await;
+    start(&mut cluster).await;
+    until("the replica to say that it is alone", || {
+        let fault = cluster.host(1).replica_fault(GROUP)?;
+        fault.ends_with("there is no other voter").then_some(())
+    })
+    .await;
+    tokio::time::sleep(quick().election_max).await;
+    assert!(!cluster.host(1).is_leader(GROUP));
+
+    cluster.stop(1).await;
+    let node = OfflineNode::open(NodeId(1), cluster.data(1)).unwrap();
+    node.take_over(GROUP, &cluster.kind, None).unwrap();
+    node.close();
+    start(&mut cluster).await;
+    cluster.propose(b"afterwards").await;
+    assert_eq!(cluster.host(1).replica_fault(GROUP), None);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn two_voters_go_on_after_a_power_cut_that_the_third_does_not_survive() {
+    let timings = RaftTimings {
+        inquiry_patience: 2 * quick().election_max,
+        ..quick()
+    };
+    let mut cluster = Cluster::of_three(timings).await;
+    cluster.propose(b"before").await;
+    for node in 1..=3 {
+        cluster.stop(node).await;
+    }
+    for node in 1..=2 {
+        std::fs::write(cluster.data(node).join("wal.end"), b"torn").unwrap();
+        cluster.start(node).await;
+        cluster.ensure(node).await;
+    }
+    assert_eq!(cluster.propose(b"afterwards").await, 1);
+    for host in [cluster.host(1), cluster.host(2)] {
+        until("the doubt to end", || {
+            host.replica_fault(GROUP).is_none().then_some(())
+        })
+        .await;
+        assert_eq!(host.last_damage(), None);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_that_has_lost_the_end_of_its_log_can_begin_a_new_group() {
+    // The fourth node never answers, and is in no group.
+    let mut cluster = Cluster::of_three(quick()).await;
+    let spec = GroupSpec {
+        id: GroupId(2),
+        ..cluster.spec()
+    };
+    let maker = spec.id.maker(&spec.voters).unwrap().0;
+    lose_a_command(&mut cluster, maker).await;
+    cluster.start(maker).await;
+    for node in 1..=3 {
+        let host = cluster.host(node);
+        host.ensure_group(spec.clone()).await.unwrap();
+    }
+    let host = cluster.host(maker);
+    until("the new group to have a leader", || host.leader(spec.id)).await;
 }
