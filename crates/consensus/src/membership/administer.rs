@@ -71,7 +71,6 @@ fn change_condition(vote: Vote, committed: Option<LogId>) -> Option<Precondition
 
 /// Waits until this leader may change the membership, and returns the condition for that change.
 async fn wait_for_own_commit(group: &HostedGroup) -> Result<Precondition<Types>, AdministerError> {
-    let mut metrics = group.raft.metrics();
     loop {
         let state = group
             .raft
@@ -83,8 +82,8 @@ async fn wait_for_own_commit(group: &HostedGroup) -> Result<Precondition<Types>,
         if let Some(condition) = change_condition(vote, committed) {
             return Ok(condition);
         }
-        let changed = metrics.changed().await;
-        changed.map_err(|_| AdministerError::ShuttingDown)?;
+        // Reading the state publishes new metrics, so a wait for those would end at once.
+        tokio::time::sleep(RETRY_PAUSE).await;
     }
 }
 
