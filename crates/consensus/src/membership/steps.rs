@@ -89,6 +89,11 @@ fn next_vote(
         safe(&new).then_some(Step::SetVoters(new))
     };
     match (coming.first(), leaving.first()) {
+        (Some(new), Some(_)) if voters.len().is_multiple_of(2) && voters.len() < wanted.len() => {
+            // A voter that lost its log was removed. Fill its place before any other leaves, because
+            // a group of two depends on both, and the newcomer may have the same bad disk.
+            set([voters, &[*new]].concat())
+        }
         (Some(new), Some(old)) if *old != report.leader => {
             let mut next = without(voters, &[*old]);
             next.push(*new);
@@ -260,6 +265,17 @@ mod tests {
         let steps = group.settle(wanted);
         assert_eq!(steps[2], Step::SetVoters(nodes(&[1, 2, 4])), "{steps:?}");
         assert_eq!(group.voters, voters.into_iter().collect());
+    }
+
+    #[test]
+    fn a_group_that_lacks_a_voter_grows_before_it_replaces_another() {
+        let mut group = Model::new(&[1, 4], 4, &[3]);
+        let voters = nodes(&[2, 3, 4]);
+        group.settle(Wanted {
+            voters: &voters,
+            learners: &[],
+        });
+        assert_eq!(group.voters, nodes(&[1, 2, 4]).into_iter().collect());
     }
 
     #[test]
