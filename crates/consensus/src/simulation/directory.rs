@@ -116,12 +116,17 @@ pub(super) async fn steer(cluster: Arc<Cluster>, group: Group) {
             let Some(host) = node.host() else { continue };
             host.set_members(cluster.listed());
             let has_it = host.watch_applied(group.id).is_some();
+            // A vault also deletes a replica that has left while it was down, and that it never opens.
+            let is_stored = || {
+                host.stored_groups()
+                    .is_ok_and(|ids| ids.contains(&group.id))
+            };
             match (entry.belongs_on(node.id), has_it) {
                 (true, false) => {
                     // This can fail if the node's process is about to end.
                     let _ = host.ensure_group(spec(&group, &entry)).await;
                 }
-                (false, true) if entry.has_begun => {
+                (false, _) if entry.has_begun && (has_it || cluster.is_over() && is_stored()) => {
                     cluster.note(|| format!("{} leaves node {}", group.shard, node.id));
                     let _ = host.remove_group(group.id).await;
                 }
