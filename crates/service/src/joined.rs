@@ -26,6 +26,7 @@ use bailiwick_types::Name;
 use rustix::process::{Signal, getpid, kill_process};
 use serde::{Deserialize, Serialize};
 
+use crate::accepted_bundle;
 use crate::config::vault::NOTE_KEY;
 use crate::files;
 use crate::host::open_folder::OpenFolder;
@@ -37,7 +38,7 @@ pub const BUNDLE_FILE: &str = "organisation.bundle";
 /// The name of the folder that has the files of the accepted bundle.
 const UNPACKED_FOLDER: &str = "bundle";
 /// The name of the accepted bundle in that folder.
-const ACCEPTED_FILE: &str = "accepted.bundle";
+pub(crate) const ACCEPTED_FILE: &str = "accepted.bundle";
 /// The key of a configuration or profile that names the bundle.
 const BUNDLE_KEY: &str = "bundle";
 /// How often a running service looks for a new bundle.
@@ -135,7 +136,7 @@ impl MemberFolder {
 
     fn verify(&self, text: &str) -> anyhow::Result<Bundle> {
         let key = (self.node.organisation).context("run `bailiwick node join` first")?;
-        Ok(Bundle::verify(text, Some(key))?)
+        Ok(accepted_bundle::verify(&self.paths().unpacked, key, text)?)
     }
 
     /// Reads the bundle that is in force.
@@ -170,6 +171,8 @@ impl MemberFolder {
         root.lock().with_context(unwritable)?;
         if let Ok(accepted) = self.accepted() {
             bundle.check_follows(&accepted)?;
+            accepted_bundle::keep_former(&root, &paths.unpacked, &accepted, &bundle)
+                .with_context(unwritable)?;
         }
         write_bundle(&root, &unpacked, text).with_context(unwritable)?;
         Ok(bundle)
