@@ -70,25 +70,36 @@ impl Bundle {
     /// the caller must compare the [organisation's code](Roster::code) before it uses the bundle.
     ///
     /// # Errors
-    /// Fails if the file is not a bundle, was changed, or is signed by another organisation.
+    /// Fails if the file is not a bundle or was changed, or if its key is neither `organisation` nor a
+    /// successor that this key has named. For a successor of a lost key, see [`Bundle::check_succeeds`].
     pub fn verify(text: &str, organisation: Option<IdentityKey>) -> Result<Self, CeremonyError> {
         let bundle: Self = Document::Bundle.verify(text, |bundle: &Self| bundle.own.key)?;
-        if organisation.is_some_and(|key| key != bundle.own.key) {
+        bundle.own.check_chain()?;
+        if organisation.is_some_and(|key| !bundle.own.descends_from(key)) {
             return Err(CeremonyError::OtherSigner(Document::Bundle));
         }
         Ok(bundle)
     }
 
+    /// Checks that this bundle has the key of a trusted earlier one, or a rightful successor of it.
+    ///
+    /// # Errors
+    /// Fails if it has another key, or if a succession lacks a consent or was vetoed.
+    pub fn check_succeeds(&self, trusted: &Self) -> Result<(), CeremonyError> {
+        (self.own).check_succeeds(&trusted.own, &[trusted.peer.key], Document::Bundle)
+    }
+
     /// Checks that this bundle may replace the one that a machine has accepted.
     ///
     /// # Errors
-    /// Fails if it is another bundle, and its version is not higher or its
+    /// Fails if it is another bundle, and its key does not succeed, its version is not higher, or its
     /// [dates](Self::check_dates) do not fit this machine's clock.
     pub fn check_follows(&self, accepted: &Self) -> Result<(), CeremonyError> {
         if self == accepted {
             return Ok(());
         }
-        if self.version() > accepted.version() {
+        self.check_succeeds(accepted)?;
+        if self.own.is_newer_than(&accepted.own) {
             let seconds = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs();
             return self.check_dates(Some(accepted), Timestamp::from_seconds(seconds));
         }

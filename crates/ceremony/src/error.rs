@@ -1,6 +1,6 @@
 //! The reasons for which a card, a roster, a bundle or a change is refused.
 
-use bailiwick_types::Name;
+use bailiwick_types::{Name, Timestamp};
 
 use crate::signed::Document;
 
@@ -42,6 +42,27 @@ pub enum CeremonyError {
         /// Each missing thing.
         missing: Vec<String>,
     },
+    /// A new key of an organisation has neither the old key's consent nor those that replace it.
+    #[error("the new key of {organisation} needs the consent of the old key, or else of {missing}")]
+    NoConsent {
+        /// The organisation.
+        organisation: Name,
+        /// Whose consent is missing.
+        missing: String,
+    },
+    /// The old key has signed a later version than the one from which its successor starts.
+    #[error(
+        "the succession starts from version {version}, but the old key has signed version {accepted}"
+    )]
+    Vetoed {
+        /// The version from which the successor starts.
+        version: u64,
+        /// The later version.
+        accepted: u64,
+    },
+    /// A machine's delay before a consent has not ended.
+    #[error("the old key can veto until {0}")]
+    TooEarly(Timestamp),
     /// A certificate, a signing request or a revocation list cannot be read or made.
     #[error("certificate: {0}")]
     Certificate(String),
@@ -56,6 +77,15 @@ impl CeremonyError {
                 "do not use this file; call its sender, and ask for a new copy"
             }
             Self::PlayedBack { .. } => "ask its sender for the newest file",
+            Self::NoConsent { .. } => {
+                "the successor must collect the missing consents; a machine that has missed changes \
+                 of approvers first needs the old key's last bundle"
+            }
+            Self::Vetoed { .. } => {
+                "ask the old key's holder whether this is a veto; if it is not, the successor starts \
+                 again from the newest bundle and roster"
+            }
+            Self::TooEarly(_) => "run the command again after that time",
             Self::Invalid(_) | Self::Certificate(_) => {
                 "correct it and try again; `bailiwick org show` lists the roster"
             }

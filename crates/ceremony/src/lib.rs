@@ -30,6 +30,7 @@ mod renewal;
 mod roster;
 mod shared_keys;
 mod signed;
+mod succession;
 #[cfg(test)]
 mod tests;
 mod trust;
@@ -45,6 +46,7 @@ pub use organisation::{
 pub use renewal::Renewal;
 pub use roster::{DepartedMember, Member, Roster, Rosters, ServedJurisdiction};
 pub use signed::{DOCUMENT_BYTES, Document};
+pub use succession::{ConsentFile, RECOVERY_DAYS, Succession, SuccessionRequest, Wait};
 pub use trust::{DEFAULT_SETTINGS, OwnFiles};
 
 #[doc(hidden)]

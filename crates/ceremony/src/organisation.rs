@@ -23,6 +23,7 @@ use crate::renewal::Renewal;
 use crate::roster::{Roster, Rosters, ServedJurisdiction};
 use crate::shared_keys::SharedKeys;
 use crate::signed::Document;
+use crate::succession::Changeover;
 use crate::trust::{OwnFiles, trust_file};
 
 /// The validity of a member's certificate, in days.
@@ -30,7 +31,7 @@ pub const CERTIFICATE_DAYS: u64 = 365;
 /// The validity of a revocation list, in days.
 pub const LIST_DAYS: u64 = 30;
 /// The validity of an organisation's certificate authority, in days.
-const AUTHORITY_DAYS: u64 = 3650;
+pub(crate) const AUTHORITY_DAYS: u64 = 3650;
 /// How long before its issue a certificate is valid, for machines whose clocks are behind.
 pub(crate) const BACKDATED: Duration = Duration::from_secs(3600);
 
@@ -56,23 +57,25 @@ pub struct State {
     /// The number of the last vault. A number is never used twice.
     pub(crate) last_node: u64,
     /// Whether the certificates come from the organisation's own issuer.
-    has_own_issuer: bool,
-    /// The provider's shared keys, sealed to the provider itself.
-    sealed_keys: Option<String>,
+    pub(crate) has_own_issuer: bool,
+    /// The shared keys of the provider or of a successor, sealed to that organisation itself.
+    pub(crate) sealed_keys: Option<String>,
     pub(crate) roster: Roster,
-    peer: Option<Roster>,
+    pub(crate) peer: Option<Roster>,
     #[serde(default)]
     issued: Vec<IssuedCertificate>,
     /// The jurisdictions that the other organisation has removed, as they were last accepted. A
     /// policy that comes back is compared with these.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     removed_jurisdictions: Vec<ServedJurisdiction>,
+    /// The change of the certificate authority that is under way.
+    pub(crate) changeover: Option<Changeover>,
 }
 
 impl State {
     /// Returns the certificate of the organisation's authority, as PEM.
     pub fn authority(&self) -> &str {
-        &self.roster.authority
+        (self.changeover.as_ref()).map_or(&self.roster.authority, |change| &change.authority)
     }
 }
 
@@ -113,7 +116,7 @@ pub struct Proposal {
 ///
 /// After any method has failed, the value may be partly changed and must not be saved.
 pub struct Organisation {
-    keys: OrganisationKeys,
+    pub(crate) keys: OrganisationKeys,
     pub(crate) state: State,
 }
 
@@ -163,6 +166,7 @@ impl Organisation {
             passkeys: Vec::new(),
             former: Vec::new(),
             departed: Vec::new(),
+            successions: Vec::new(),
         };
         roster.check()?;
         let mut organisation = Self {
@@ -180,6 +184,7 @@ impl Organisation {
                 peer: None,
                 issued: Vec::new(),
                 removed_jurisdictions: Vec::new(),
+                changeover: None,
             },
         };
         if committee == Role::Workflow {
@@ -235,7 +240,7 @@ impl Organisation {
     /// Checks a roster of the other organisation, and computes the digest to compare.
     ///
     /// # Errors
-    /// Fails if the roster was changed, is older than the accepted one, has another signer, is
+    /// Fails if the roster was changed, is older than the accepted one, has a signer that does not succeed its signer, is
     /// incomplete, changes a policy without raising its version, or claims this organisation's
     /// committee, roles, names or keys.
     pub fn examine(&self, text: &str) -> Result<Proposal, CeremonyError> {
@@ -245,10 +250,8 @@ impl Organisation {
             "this is your own roster, not the other organisation's"
         );
         if let Some(accepted) = self.peer() {
-            if roster.key != accepted.key {
-                return Err(CeremonyError::OtherSigner(Document::Roster));
-            }
-            if roster.version <= accepted.version && roster != *accepted {
+            roster.check_succeeds(accepted, &self.roster().signers(), Document::Roster)?;
+            if !roster.is_newer_than(accepted) && roster != *accepted {
                 return Err(CeremonyError::PlayedBack {
                     document: Document::Roster,
                     version: roster.version,
@@ -268,6 +271,7 @@ impl Organisation {
         consent::check_policies(&roster, &policies)?;
         let mut details = consent::policy_changes(&roster, &policies);
         details.extend(consent::recipient_codes(&roster, self.peer()));
+        details.extend((self.peer().into_iter()).flat_map(|peer| roster.successions_since(peer)));
         Ok(Proposal {
             details,
             digest: rosters.digest(),
@@ -313,6 +317,10 @@ impl Organisation {
         now: Timestamp,
         rng: &mut impl CryptoRng,
     ) -> Result<Publication, CeremonyError> {
+        self.check_in_office()?;
+        if let Some(changeover) = &mut self.state.changeover {
+            changeover.drop_expired(now);
+        }
         // Expired certificates are kept, because a fast clock would otherwise erase revocations.
         let forgotten = now.minus(days(AUTHORITY_DAYS));
         self.state
@@ -365,8 +373,11 @@ impl Organisation {
         let mut sealed_keys = BTreeMap::new();
         for card in self.roster().members.iter().map(|member| &member.card) {
             let name = &card.name;
-            if let Some(issued) = self.current_certificate(name) {
-                certificates.insert(name.clone(), issued.certificate.clone());
+            let former = (self.state.changeover.as_ref())
+                .and_then(|changeover| changeover.certificates.get(name));
+            let issued = (self.current_certificate(name)).map(|issued| &issued.certificate);
+            if let Some(certificate) = former.or(issued) {
+                certificates.insert(name.clone(), certificate.clone());
             }
             let digests: Vec<Digest> = (rosters.shared_keys_for_role(card.kind).into_iter())
                 .map(|(_, digest)| digest)
@@ -387,6 +398,7 @@ impl Organisation {
     }
 
     /// Signs the next revocation list, as PEM. Returns `None` if the organisation has its own issuer.
+    /// During a succession, the last lists of the former authorities follow it.
     ///
     /// # Errors
     /// Fails if the TLS library cannot sign.
@@ -396,9 +408,11 @@ impl Organisation {
         let revoked = (self.state.issued.iter())
             .filter(|issued| now <= issued.not_after)
             .filter_map(|issued| Some((issued.serial, issued.revoked_at?)));
+        let former = (self.state.changeover.as_ref()).map_or("", |change| &change.former_lists);
         (self.keys.authority.as_ref())
             .map(|authority| {
-                authority.revocation_list(number, revoked, now..now.plus(days(LIST_DAYS)))
+                let validity = now..now.plus(days(LIST_DAYS));
+                Ok(authority.revocation_list(number, revoked, validity)? + former)
             })
             .transpose()
     }
@@ -486,6 +500,9 @@ impl Organisation {
             serial,
             validity,
         )?;
+        if let Some(changeover) = &mut self.state.changeover {
+            changeover.certificates.remove(&card.name);
+        }
         self.state.issued.push(IssuedCertificate {
             name: card.name.clone(),
             serial,
@@ -515,15 +532,16 @@ impl Organisation {
 
     /// Opens the shared keys. Returns `None` if the provider has not sent them yet.
     pub(crate) fn open_shared_keys(&self) -> Result<Option<SharedKeys>, CeremonyError> {
-        let sealed = if self.roster().is_provider() {
-            self.state.sealed_keys.as_ref()
-        } else {
-            self.peer().and_then(|peer| peer.sealed_keys.as_ref())
-        };
         let name = &self.roster().organisation;
-        sealed
-            .map(|sealed| SharedKeys::open(sealed, name, &self.keys.encryption))
-            .transpose()
+        let open = |sealed: &String| SharedKeys::open(sealed, name, &self.keys.encryption);
+        let received = (self.peer().filter(|peer| peer.is_provider()))
+            .and_then(|peer| peer.sealed_keys.as_ref())
+            .map(open);
+        match (received, &self.state.sealed_keys) {
+            // The provider seals its keys to a successor only once it has accepted it.
+            (None | Some(Err(_)), Some(kept)) => open(kept).map(Some),
+            (received, _) => received.transpose(),
+        }
     }
 
     /// Seals all shared keys that the roster names to the provider itself.
@@ -542,10 +560,10 @@ impl Organisation {
     }
 }
 
-fn days(count: u64) -> Duration {
+pub(crate) fn days(count: u64) -> Duration {
     Duration::from_secs(count * 86_400)
 }
 
-fn validity_for_days(now: Timestamp, count: u64) -> Range<Timestamp> {
+pub(crate) fn validity_for_days(now: Timestamp, count: u64) -> Range<Timestamp> {
     now.minus(BACKDATED)..now.plus(days(count))
 }

@@ -18,6 +18,7 @@ use crate::card::{Card, EncryptionKey, Kind, Passkey};
 use crate::code::{Code, labelled_digest};
 use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::signed::Document;
+use crate::succession::Succession;
 
 /// The maximum length of each list in a roster.
 const ENTRIES: usize = 4096;
@@ -69,6 +70,10 @@ pub struct Roster {
     /// All members that have left.
     #[serde(default)]
     pub departed: Vec<DepartedMember>,
+    /// The changes of the organisation's key, oldest first. A roster without any lacks the field, so
+    /// that earlier releases can read it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub successions: Vec<Succession>,
 }
 
 /// A host or person that an organisation has admitted.
@@ -147,7 +152,7 @@ impl Roster {
 
     /// Returns the code by which the organisation's machines recognise its key.
     pub fn code(&self) -> Code {
-        Code::short_from_digest(labelled_digest("organisation", &self.key))
+        organisation_code(self.key)
     }
 
     /// Returns whether this is the provider's roster.
@@ -286,6 +291,7 @@ impl Roster {
             "a list in the roster has more than {ENTRIES} entries"
         );
         self.check_claims()?;
+        self.check_chain()?;
         check_recipient(&self.encryption.0).map_err(invalid_input_error)?;
         certificate_subjects(&self.authority)?;
         if let Some(lists) = &self.revocations {
@@ -436,6 +442,11 @@ impl Roster {
             .chain(former)
             .chain([(self.key, &self.organisation)])
     }
+}
+
+/// Returns the code of an organisation's key.
+pub(crate) fn organisation_code(key: IdentityKey) -> Code {
+    Code::short_from_digest(labelled_digest("organisation", &key))
 }
 
 /// The rosters of both organisations.

@@ -37,6 +37,14 @@ impl SharedKeys {
         self.insert(&key)
     }
 
+    pub(crate) fn extend(&mut self, other: Self) {
+        self.0.extend(other.0);
+    }
+
+    pub(crate) fn digests(&self) -> Vec<Digest> {
+        self.0.keys().copied().collect()
+    }
+
     pub(crate) fn key(&self, digest: &Digest) -> Result<&[u8; 32], CeremonyError> {
         self.0.get(digest).map(|key| &**key).ok_or_else(|| {
             invalid_input_error("a sealed key is not the one that the provider's roster names")

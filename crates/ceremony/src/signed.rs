@@ -37,6 +37,10 @@ worded_enum! {
         Bundle => "bundle",
         /// A member's request for a certificate with a new TLS key.
         Renewal => "renewal",
+        /// The request of a new key to succeed an organisation's key.
+        Succession => "succession request",
+        /// A consent to such a request.
+        Consent => "consent",
     }
 }
 

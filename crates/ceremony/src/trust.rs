@@ -6,6 +6,7 @@ use bailiwick_types::{Jurisdiction, Name};
 use serde_json::{Map, Value, json};
 
 use crate::backups::BACKUP_KEY;
+use crate::bundle::Bundle;
 use crate::card::Kind;
 use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::roster::{Member, Roster, Rosters, ServedJurisdiction};
@@ -92,6 +93,49 @@ pub(crate) fn trust_file(
         tables.push(table);
     }
     toml::to_string(&json!({"jurisdictions": tables})).map_err(invalid_input_error)
+}
+
+impl Bundle {
+    /// Rebuilds the files from which the organisation made this bundle, for its successor.
+    ///
+    /// # Errors
+    /// Fails if the trust file or a section on backups cannot be parsed.
+    pub fn own_files(&self) -> Result<OwnFiles, CeremonyError> {
+        let parse = |text: &str| toml::from_str::<Value>(text).map_err(invalid_input_error);
+        let rosters = self.rosters();
+        let trust = parse(&self.trust)?;
+        let sections = trust["jurisdictions"].as_array().into_iter().flatten();
+        let mut tables = Vec::new();
+        for (served, section) in rosters.provider.jurisdictions.iter().zip(sections) {
+            let generated = jurisdiction_section(rosters, served)?;
+            let table: Map<String, Value> = (OWN_KEYS.into_iter())
+                .filter(|key| section.get(key) != generated.get(key))
+                .filter_map(|key| Some((key.to_owned(), section.get(key)?.clone())))
+                .collect();
+            tables.push((served.code.to_string(), table));
+        }
+        let mut settings = Map::new();
+        // Limits that all jurisdictions share must also hold for a jurisdiction that is added later.
+        for key in ["budget", "second_look", "unfreeze_signers", "cosignatures"] {
+            if (tables.windows(2)).all(|pair| pair[0].1.get(key) == pair[1].1.get(key)) {
+                settings
+                    .extend((tables.iter_mut()).filter_map(|(_, table)| table.remove_entry(key)));
+            }
+        }
+        tables.retain(|(_, table)| !table.is_empty());
+        settings.extend(tables.into_iter().map(|(code, table)| (code, table.into())));
+        let mut settings = Value::Object(settings);
+        for (region, text) in &self.backups {
+            let mut table = (parse(text)?[BACKUP_KEY].as_object().cloned()).unwrap_or_default();
+            table.remove("region");
+            settings[BACKUP_KEY][region.as_str()] = table.into();
+        }
+        Ok(OwnFiles {
+            settings: toml::to_string(&settings).map_err(invalid_input_error)?,
+            register: self.register.clone(),
+            revocations: (self.own.revocations.clone()).filter(|_| self.certificates.is_empty()),
+        })
+    }
 }
 
 fn is_jurisdiction(key: &str) -> bool {

@@ -20,6 +20,7 @@
 //!
 //! Vaults and approvers also share [`packed_evidence`], a faster encoding of a selection's records.
 
+pub mod accepted_bundle;
 pub mod access;
 pub mod backup_key;
 pub mod calls;

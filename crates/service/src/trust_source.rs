@@ -1,7 +1,8 @@
 //! Watches a service's trust file, and offers each new version that its organisation has signed.
 //!
 //! Only the file on this machine's disk is ever read, and nothing in it comes from the cluster. If
-//! the configuration names no signer, the file is read once, when the service starts.
+//! the configuration names no signer, the file is read once, when the service starts. A successor of the
+//! signer counts once the bundle beside the file shows that it is one.
 
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -10,6 +11,7 @@ use std::time::Duration;
 use bailiwick_envelope::IdentityKey;
 use tokio::time::{Instant, timeout};
 
+use crate::accepted_bundle;
 use crate::lifecycle::Hangups;
 use crate::signed_trust::{SignedTrustError, verify};
 use crate::trust_in_use::{self, TrustInUse, copy_path, read};
@@ -23,8 +25,34 @@ const RETRY_PERIOD: Duration = Duration::from_secs(10);
 /// One version of a trust file, with a valid signature.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Version {
-    number: u64,
+    number: Number,
     text: Arc<str>,
+}
+
+/// The place of a version among all versions. A later key comes after all versions of an earlier one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Number {
+    /// The position of the key that signed it among the organisation's keys.
+    generation: usize,
+    version: u64,
+}
+
+impl Number {
+    /// Verifies a text that any of `signers` may have signed.
+    fn of(text: &str, signers: &[IdentityKey]) -> Result<Self, SignedTrustError> {
+        for (generation, signer) in signers.iter().enumerate().rev() {
+            match verify(text, signer) {
+                Err(SignedTrustError::Signature) => {}
+                outcome => {
+                    return outcome.map(|version| Self {
+                        generation,
+                        version,
+                    });
+                }
+            }
+        }
+        Err(SignedTrustError::Signature)
+    }
 }
 
 impl Version {
@@ -45,10 +73,12 @@ pub struct TrustSource {
 
 #[derive(Debug, Default)]
 struct State {
+    /// The keys that the organisation has had, oldest first. Only the last may sign the file on disk.
+    signers: Vec<IdentityKey>,
     /// The newest version that has been seen, whether or not the service could use it.
     newest: Option<Version>,
     /// The version that the service uses without a fault.
-    in_use: Option<u64>,
+    in_use: Option<Number>,
     fault: Option<String>,
 }
 
@@ -57,9 +87,10 @@ impl TrustSource {
     /// `signer`, only files that this key has signed are accepted, and none that is older than the
     /// copy in the data folder.
     pub fn open(path: &Path, data: &Path, signer: Option<IdentityKey>) -> Arc<Self> {
-        let newest = signer.and_then(|signer| {
+        let signers = signers_beside(path, signer).unwrap_or_else(|| Vec::from_iter(signer));
+        let newest = signer.and_then(|_| {
             let text = read(&copy_path(data)).ok()?;
-            let number = verify(&text, &signer).ok()?;
+            let number = Number::of(&text, &signers).ok()?;
             let text = text.into();
             Some(Version { number, text })
         });
@@ -68,6 +99,7 @@ impl TrustSource {
             data: data.to_owned(),
             signer,
             state: Mutex::new(State {
+                signers,
                 newest,
                 ..State::default()
             }),
@@ -93,25 +125,37 @@ impl TrustSource {
     /// Fails if the file cannot be read, or if it must be signed and is forged, changed or older.
     pub fn read(&self) -> anyhow::Result<Arc<str>> {
         let text = read(&self.path)?;
-        let Some(signer) = &self.signer else {
+        if self.signer.is_none() {
             return Ok(text.into());
-        };
+        }
         let mut state = self.lock_state();
         if let Some(newest) = state.newest.as_ref().filter(|newest| *newest.text == *text) {
             return Ok(newest.text.clone());
         }
-        let version = verify(&text, signer)?;
+        let present = state.signers.last().copied();
+        if Number::of(&text, present.as_slice()) == Err(SignedTrustError::Signature)
+            && let Some(signers) = signers_beside(&self.path, present)
+        {
+            state.signers = signers;
+        }
+        let number = Number::of(&text, &state.signers)?;
+        anyhow::ensure!(
+            number.generation + 1 == state.signers.len(),
+            "it is signed with a key that has been replaced"
+        );
         match state.newest.as_ref().map(|newest| newest.number) {
-            Some(newest) if version < newest => Err(SignedTrustError::Older {
-                found: version,
-                newest,
+            Some(newest) if number < newest => Err(SignedTrustError::Older {
+                found: number.version,
+                newest: newest.version,
             }
             .into()),
-            Some(newest) if version == newest => Err(SignedTrustError::Reused(version).into()),
+            Some(newest) if number == newest => {
+                Err(SignedTrustError::Reused(number.version).into())
+            }
             _ => {
                 let text: Arc<str> = text.into();
                 state.newest = Some(Version {
-                    number: version,
+                    number,
                     text: text.clone(),
                 });
                 Ok(text)
@@ -138,7 +182,12 @@ impl TrustSource {
         parse: impl Fn(&str) -> anyhow::Result<T>,
         obstacles: impl Fn(&T) -> Vec<String>,
     ) -> anyhow::Result<TrustInUse<T>> {
-        let version = |text: &str| self.signer.map(|signer| verify(text, &signer)).transpose();
+        let version = |text: &str| {
+            (self
+                .signer
+                .map(|_| Number::of(text, &self.lock_state().signers)))
+            .transpose()
+        };
         let TrustInUse {
             trust: (trust, number),
             fault,
@@ -201,7 +250,7 @@ impl TrustSource {
         let mut state = self.lock_state();
         state.in_use = Some(version.number);
         state.fault = None;
-        tracing::info!(path = %self.path.display(), version = version.number, "trust file reloaded");
+        tracing::info!(path = %self.path.display(), version = version.number.version, "trust file reloaded");
     }
 
     /// Records and logs why the file on disk is not used.
@@ -215,13 +264,18 @@ impl TrustSource {
     }
 }
 
+/// Returns the organisation's keys according to the accepted bundle in the trust file's folder.
+fn signers_beside(path: &Path, signer: Option<IdentityKey>) -> Option<Vec<IdentityKey>> {
+    accepted_bundle::signers(path.parent()?, signer?)
+}
+
 /// The new versions of a trust file.
 #[derive(Debug)]
 pub struct Updates {
     source: Arc<TrustSource>,
     hangups: Hangups,
     /// The version that was offered last, and when.
-    offered: Option<(u64, Instant)>,
+    offered: Option<(Number, Instant)>,
 }
 
 impl Updates {

@@ -1,10 +1,12 @@
 //! `bailiwick node join`: accepts the organisation's bundle, and writes the configuration or profile.
-//! The first run pins the organisation's key. Later runs accept only newer bundles with that key.
+//! The first run pins the organisation's key. Later runs accept only newer bundles with that key
+//! or a rightful successor of it, and pin the successor.
 
 use std::path::{Path, PathBuf};
 
 use bailiwick_ceremony::{Bundle, CeremonyError, Kind};
 use bailiwick_console::ConsoleConfig;
+use bailiwick_service::accepted_bundle;
 use bailiwick_service::failure::{Failure, ForFile, WithRemedy};
 use bailiwick_service::joined::{BUNDLE_FILE, MemberFolder, NODE_FILE};
 use clap::Args;
@@ -57,7 +59,11 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
         return Err(Failure::usage(what, why, "leave --start out"));
     }
     let text = read(&source)?;
-    let bundle = Bundle::verify(&text, joined.node.organisation).map_err(refusal(&what))?;
+    let bundle = match joined.node.organisation {
+        Some(pinned) => accepted_bundle::verify(&joined.paths().unpacked, pinned, &text),
+        None => Bundle::verify(&text, None),
+    }
+    .map_err(refusal(&what))?;
     let member = (bundle.member(&joined.node.name, joined.node.identity)).or_refused(
         &what,
         "use your own organisation's bundle; if it is, have your card admitted and ask for the new bundle",
@@ -66,13 +72,15 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
         compare(&bundle, options, &what)?;
     }
     (bundle.check_dates(None, bailiwick_client::now())).map_err(refusal(&what))?;
-    joined.node.organisation = Some(bundle.own.key);
+    // The bundle must follow the accepted one, which may be signed by the former key.
+    joined.node.organisation.get_or_insert(bundle.own.key);
     joined
         .install(&text)
         .map_err(|error| match error.downcast::<CeremonyError>() {
             Ok(error) => refusal(&what)(error),
             Err(error) => error.into(),
         })?;
+    joined.node.organisation = Some(bundle.own.key);
     write_public(&joined.offered, &text)?;
     if bundle.certificates.contains_key(&member.card.name) {
         super::renew::delete_replaced_keys(&joined, &member.card)?;

@@ -1,6 +1,7 @@
 //! `bailiwick node`: the commands that each host and each person runs. They work on that
 //! machine's own folder, which `bailiwick_service::joined` describes, and need no cluster.
 
+mod consent;
 mod init;
 mod join;
 mod renew;
@@ -14,6 +15,7 @@ use bailiwick_service::failure::Failure;
 use clap::Subcommand;
 
 use crate::output::Output;
+use consent::ConsentOptions;
 use init::InitOptions;
 use join::JoinOptions;
 use renew::RenewOptions;
@@ -27,6 +29,8 @@ pub enum NodeVerb {
     Join(JoinOptions),
     /// Make a new TLS key, and write a request for its certificate.
     Renew(RenewOptions),
+    /// On an approver or an edge: consent to a new key for your organisation, whose old key is lost.
+    Consent(ConsentOptions),
 }
 
 /// Runs `bailiwick node`.
@@ -38,6 +42,7 @@ pub fn run(verb: &NodeVerb, output: Output) -> Result<(), Failure> {
         NodeVerb::Init(options) => init::run(options, output),
         NodeVerb::Join(options) => join::run(options, output),
         NodeVerb::Renew(options) => renew::run(options, output),
+        NodeVerb::Consent(options) => consent::run(options, output),
     }
 }
 

@@ -9,6 +9,7 @@
 //! authority.pem    its certificate authority, for programs that call an edge or a desk
 //! <name>.roster    for the other organisation
 //! <name>.bundle    for its own machines
+//! <name>.succession, <name>.consent  a successor's request, and this organisation's consent to one
 //! backup-<region>.toml  the place of a region's backups, for a rehearsal
 //! ```
 
@@ -19,7 +20,8 @@ use std::path::{Path, PathBuf};
 use anyhow::Context;
 use bailiwick_casework::files::{parse, write_new};
 use bailiwick_ceremony::{
-    Authority, CeremonyError, DEFAULT_SETTINGS, Organisation, OrganisationKeys, OwnFiles, State,
+    Authority, CeremonyError, Code, DEFAULT_SETTINGS, Organisation, OrganisationKeys, OwnFiles,
+    State,
 };
 use bailiwick_disclosure::TrustFile;
 use bailiwick_policy::Register;
@@ -38,6 +40,10 @@ const REGISTER: &str = "register.toml";
 const SIGNING_KEY: &str = "private/organisation.key";
 const ENCRYPTION_KEY: &str = "private/encryption.key";
 const AUTHORITY_KEY: &str = "private/authority.key";
+const AUTHORITY: &str = "authority.pem";
+const REVOCATIONS: &str = "revocations.pem";
+/// The file whose presence says that the organisation's key has named a successor.
+const HANDED_OVER: &str = "handed-over";
 
 /// An organisation's folder, locked against other commands.
 pub struct OrgFolder {
@@ -63,6 +69,19 @@ impl OrgFolder {
     /// # Errors
     /// Fails if the folder already holds an organisation, or cannot be written.
     pub fn create(path: &Path, organisation: Organisation) -> Result<Self, Failure> {
+        let own = OwnFiles {
+            settings: DEFAULT_SETTINGS.to_owned(),
+            ..OwnFiles::default()
+        };
+        Self::create_with(path, organisation, own)
+    }
+
+    /// Works like [`OrgFolder::create`], and writes those of the files `own` that the folder lacks.
+    pub(super) fn create_with(
+        path: &Path,
+        organisation: Organisation,
+        own: OwnFiles,
+    ) -> Result<Self, Failure> {
         if path.join(STATE).exists() || path.join(SIGNING_KEY).exists() {
             return Err(Failure::usage(
                 "no organisation was created",
@@ -81,13 +100,16 @@ impl OrgFolder {
         for private in ["private", SIGNING_KEY, ENCRYPTION_KEY, AUTHORITY_KEY] {
             files::optional(files::give_to_folder_owner(&path.join(private))).for_file(path)?;
         }
-        if !path.join(SETTINGS).exists() {
-            write_public(&path.join(SETTINGS), DEFAULT_SETTINGS)?;
+        for (name, text) in [
+            (SETTINGS, Some(own.settings)),
+            (REGISTER, own.register),
+            (REVOCATIONS, own.revocations),
+        ] {
+            if let Some(text) = text.filter(|_| !path.join(name).exists()) {
+                write_public(&path.join(name), &text)?;
+            }
         }
-        write_public(
-            &path.join("authority.pem"),
-            &organisation.roster().authority,
-        )?;
+        write_public(&path.join(AUTHORITY), &organisation.roster().authority)?;
         let folder = Self {
             path: path.to_owned(),
             organisation,
@@ -135,6 +157,23 @@ impl OrgFolder {
         self.path.join("private")
     }
 
+    /// Writes the file `<organisation>.<kind>`, and returns its path for the user.
+    pub(super) fn write_document(&self, kind: &str, text: &str) -> Result<String, Failure> {
+        let name = &self.organisation.roster().organisation;
+        let path = self.path.join(format!("{name}.{kind}"));
+        write_public(&path, text)?;
+        Ok(path
+            .strip_prefix(".")
+            .unwrap_or(&path)
+            .display()
+            .to_string())
+    }
+
+    /// Stops this folder from signing further changes, which the successor with this code would lack.
+    pub(super) fn hand_over(&self, code: &Code) -> Result<(), Failure> {
+        write_public(&self.path.join(HANDED_OVER), &format!("{code}\n"))
+    }
+
     /// Saves the organisation's state.
     ///
     /// # Errors
@@ -155,6 +194,16 @@ impl OrgFolder {
     /// Fails if the roster or the organisation's own files break a rule.
     pub fn sign(&mut self) -> Result<Signed, Failure> {
         let what = "nothing was changed";
+        if let Some(code) = read_optional(&self.path.join(HANDED_OVER))? {
+            return Err(Failure::refused(
+                what,
+                format!("this key has named the successor {}", code.trim()),
+                format!(
+                    "make the change in the successor's folder; if that one will never take over, \
+                     delete the file {HANDED_OVER}"
+                ),
+            ));
+        }
         if let Some(register) = &self.own.register {
             Register::parse(register).or_usage(what, "correct the register of authorities")?;
         }
@@ -211,16 +260,14 @@ impl OrgFolder {
         // The state comes before the signed files, so that no version is ever signed twice.
         self.save()?;
         let roster = self.organisation.roster();
+        write_public(&self.path.join(AUTHORITY), &roster.authority)?;
         let mut fields = vec![("version", roster.version.to_string())];
         for (kind, text) in [
             ("roster", Some(&signed.roster)),
             ("bundle", signed.bundle.as_ref()),
         ] {
             if let Some(text) = text {
-                let path = self.path.join(format!("{}.{kind}", roster.organisation));
-                write_public(&path, text)?;
-                let shown = path.strip_prefix(".").unwrap_or(&path);
-                fields.push((kind, shown.display().to_string()));
+                fields.push((kind, self.write_document(kind, text)?));
             }
         }
         if let Some(rosters) = self.organisation.rosters() {
@@ -232,6 +279,8 @@ impl OrgFolder {
             let line = format!("the pseudonym keys, which come with the next roster of {name}");
             fields.push(("missing", line));
         }
+        let step = self.organisation.next_succession_step();
+        fields.extend(step.map(|step| ("next", step.to_owned())));
         output.fields(&fields);
         Ok(())
     }
@@ -269,7 +318,7 @@ fn own_files(path: &Path) -> Result<OwnFiles, Failure> {
     Ok(OwnFiles {
         settings: std::fs::read_to_string(&settings).for_file(&settings)?,
         register: read_optional(&path.join(REGISTER))?,
-        revocations: read_optional(&path.join("revocations.pem"))?,
+        revocations: read_optional(&path.join(REVOCATIONS))?,
     })
 }
 

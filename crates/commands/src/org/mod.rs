@@ -6,6 +6,7 @@ mod consequences;
 pub mod folder;
 mod renew;
 mod revocations;
+pub(crate) mod succession;
 
 use std::path::{Path, PathBuf};
 
@@ -22,6 +23,7 @@ use admit::AdmitOptions;
 use consequences::Consequences;
 use folder::{OrgFolder, refusal};
 use renew::RenewOptions;
+use succession::{RequestOptions, SucceedOptions};
 
 /// `bailiwick org`.
 #[derive(Debug, Args)]
@@ -49,6 +51,10 @@ pub enum OrgVerb {
     Renew(RenewOptions),
     /// Sign your next revocation list, and give it to the vaults.
     Revocations,
+    /// Take over an organisation with a new key and a new certificate authority.
+    Succeed(SucceedOptions),
+    /// Consent to a new key for your organisation, or for the other one if its key is lost.
+    Consent(RequestOptions),
     /// Show both rosters, your organisation's code and the digest.
     Show,
 }
@@ -119,6 +125,8 @@ pub fn run(options: &OrgOptions, output: Output) -> Result<(), Failure> {
         OrgVerb::Trust(options) => trust(open()?, options, output),
         OrgVerb::Renew(options) => renew::run(open()?, options, output),
         OrgVerb::Revocations => revocations::run(open()?, output),
+        OrgVerb::Succeed(steps) => succession::succeed(&options.dir, steps, output),
+        OrgVerb::Consent(options) => succession::consent(&open()?, options, output),
         OrgVerb::Show => {
             show(&open()?.organisation, output);
             Ok(())
@@ -241,6 +249,7 @@ fn show(organisation: &Organisation, output: Output) {
         fields.extend(peer.lines().into_iter().map(|line| ("other", line)));
     }
     fields.extend((organisation.rosters()).map(|both| ("digest", both.digest().to_string())));
+    fields.extend((organisation.next_succession_step()).map(|step| ("next", step.to_owned())));
     output.fields(&fields);
 }
 

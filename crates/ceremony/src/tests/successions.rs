@@ -1,0 +1,415 @@
+//! Tests how a new key takes over an organisation, with and without the old key, and each refusal.
+
+use super::*;
+use crate::organisation::days;
+use crate::succession::Terms;
+
+const LEGAL: [&str; 3] = ["legal-1", "legal-2", "legal-3"];
+
+/// A successor that has not taken over yet, and the bundle from which it was made.
+struct Candidate {
+    side: TestOrganisation,
+    request: SuccessionRequest,
+    base: Bundle,
+}
+
+impl Candidate {
+    fn new(base: Bundle, last_roster: Option<String>, seed: u64) -> Self {
+        let mut rng = StdRng::seed_from_u64(seed);
+        let (organisation, text) =
+            Organisation::succeed(&base, last_roster, now(), &mut rng).unwrap();
+        let own_files = base.own_files().unwrap();
+        Self {
+            side: TestOrganisation {
+                organisation,
+                own_files,
+                rng,
+            },
+            request: SuccessionRequest::verify(&text).unwrap(),
+            base,
+        }
+    }
+
+    /// Asks a member for its consent, `waited` after its operator first agreed.
+    fn ask_member(&self, id: &str, waited: Duration) -> Result<String, CeremonyError> {
+        let wait = Wait::start(&self.request, now());
+        let keys = (&identity_key(id), &encryption_key(id));
+        let rng = &mut StdRng::seed_from_u64(0);
+        (self.base).consent(
+            &self.request,
+            &wait,
+            &name(id),
+            keys,
+            now().plus(waited),
+            rng,
+        )
+    }
+
+    fn take_over(
+        &mut self,
+        members: &[&str],
+        sides: &[&TestOrganisation],
+    ) -> Result<(), CeremonyError> {
+        let rng = &mut StdRng::seed_from_u64(0);
+        let files = (members.iter())
+            .map(|id| self.ask_member(id, days(RECOVERY_DAYS)))
+            .chain(
+                sides
+                    .iter()
+                    .map(|side| side.organisation.consent(&self.request, rng)),
+            )
+            .map(|text| ConsentFile::verify(&text.unwrap()).unwrap())
+            .collect();
+        self.side.organisation.take_over(files, false, rng)
+    }
+
+    /// Signs a roster and a bundle with the consents of these keys, without any check.
+    fn forge(&self, terms: Terms, keys: &[SigningKey]) -> (String, Bundle) {
+        let consents = keys.iter().map(|key| terms.sign(key)).collect();
+        let text = self.side.forge_roster(|roster| {
+            let terms = self.request.terms;
+            roster.successions = vec![Succession { terms, consents }];
+        });
+        let own = Roster::verify(&text).unwrap();
+        (
+            text,
+            Bundle {
+                own,
+                ..self.base.clone()
+            },
+        )
+    }
+}
+
+fn signing_key(side: &TestOrganisation) -> SigningKey {
+    side.organisation.keys().signing.clone()
+}
+
+/// Lets the old key name a successor, and returns it.
+fn hand_over(old: &mut TestOrganisation, seed: u64) -> TestOrganisation {
+    let mut candidate = Candidate::new(old.publish_bundle(), None, seed);
+    candidate.take_over(&[], &[old]).unwrap();
+    candidate.side
+}
+
+fn assert_refused<T: std::fmt::Debug>(outcome: Result<T, CeremonyError>, reason: &str) {
+    let message = outcome.unwrap_err().to_string();
+    assert!(
+        message.contains(reason),
+        "expected `{reason}` in: {message}"
+    );
+}
+
+fn authorities(roster: &Roster) -> usize {
+    roster.authority.matches("BEGIN CERTIFICATE").count()
+}
+
+#[test]
+fn the_old_key_names_a_successor_and_then_counts_no_more() {
+    let (mut provider, mut counsel) = set_up_both_organisations();
+    let first = counsel.publish_bundle();
+    let text = first.sign(&signing_key(&counsel)).unwrap();
+    assert!(!text.contains("succession"), "earlier releases can read it");
+
+    let mut successor = hand_over(&mut counsel, 3);
+    let proposal = provider.accept(&successor.publish_roster());
+    let code = successor.organisation.roster().code();
+    assert!(proposal.details[0].contains(&format!("{code}, named by its old key")));
+    assert_eq!(
+        successor.accept(&provider.publish_roster()).digest,
+        proposal.digest
+    );
+
+    // A machine needs only the key that it has pinned, and at first keeps its certificate.
+    let text = successor
+        .publish_bundle()
+        .sign(&signing_key(&successor))
+        .unwrap();
+    let taken_over = Bundle::verify(&text, Some(first.own.key)).unwrap();
+    taken_over.check_succeeds(&first).unwrap();
+    assert_eq!(
+        (&taken_over.trust, &taken_over.certificates),
+        (&first.trust, &first.certificates)
+    );
+    let pseudonym_key = |bundle| unpacked_file(bundle, "legal-1", "keys/pseudonym-FR.key").unwrap();
+    assert_eq!(pseudonym_key(&taken_over), pseudonym_key(&first));
+
+    assert_refused(
+        successor.organisation.finish_succession(),
+        "--switch comes first",
+    );
+    successor.organisation.switch_certificates().unwrap();
+    let switched = successor.publish_bundle();
+    assert!(
+        switched
+            .certificates
+            .iter()
+            .all(|(id, new)| *new != first.certificates[id])
+    );
+    successor.organisation.finish_succession().unwrap();
+    let finished = successor.publish_bundle();
+    assert_eq!(
+        [&taken_over, &switched, &finished].map(|bundle| authorities(&bundle.own)),
+        [2, 2, 1]
+    );
+    assert!(!finished.own.authority.contains(&first.own.authority));
+    assert_refused(successor.organisation.switch_certificates(), "no change");
+
+    // A thief of the old key gets ahead neither with a high version nor with another successor.
+    let late = counsel.forge_roster(|roster| roster.version = 1 << 60);
+    assert_refused(provider.organisation.examine(&late), "has been replaced");
+    let mut late = counsel.publish_bundle();
+    late.own.version = 1 << 60;
+    assert_refused(late.check_follows(&finished), "has been replaced");
+    let mut rival = hand_over(&mut counsel, 4);
+    assert_refused(
+        provider.organisation.examine(&rival.publish_roster()),
+        "another organisation",
+    );
+    assert_refused(
+        rival.publish_bundle().check_follows(&finished),
+        "another organisation",
+    );
+
+    // A machine that has missed a whole succession follows the chain.
+    let mut third = hand_over(&mut successor, 5);
+    let text = third.publish_bundle().sign(&signing_key(&third)).unwrap();
+    let newest = Bundle::verify(&text, Some(first.own.key)).unwrap();
+    newest.check_succeeds(&first).unwrap();
+}
+
+#[test]
+fn a_successor_keeps_the_settings_the_shared_keys_and_the_vault_numbers() {
+    let (mut provider, _) = set_up_both_organisations();
+    provider.serve("BE");
+    provider.admit(vec![card(Kind::Vault, "vault-4")]);
+    provider.remove("vault-4", Departure::Retired);
+    provider.own_files.register = Some("# A register.".to_owned());
+    provider.own_files.settings += "[FR]\norigin = 'example.org/FR-2'\nsecond_look = { minutes = 3 }\n\
+                                    [backup.eu]\nkey = 'backup.writer'\n";
+    let old = provider.publish_bundle();
+    let mut successor = hand_over(&mut provider, 3);
+    let new = successor.publish_bundle();
+    assert_eq!(
+        (&new.trust, &new.register, &new.backups),
+        (&old.trust, &old.register, &old.backups)
+    );
+    for path in ["keys/record.key", "keys/pseudonym-BE.key"] {
+        let key = |bundle| unpacked_file(bundle, "edge-1", path).unwrap();
+        assert_eq!(key(&new), key(&old));
+    }
+    successor.admit(vec![card(Kind::Vault, "vault-5")]);
+    successor.serve("NL");
+    let newest = successor.publish_bundle();
+    assert_eq!(newest.own.vaults().last().unwrap().id.0, 5);
+    assert_eq!(newest.trust.matches("records_per_day = 10000").count(), 3);
+}
+
+#[test]
+fn a_quorum_and_the_other_organisation_replace_a_lost_key() {
+    let (mut provider, mut counsel) = set_up_both_organisations();
+    let old = counsel.publish_bundle();
+    let mut candidate = Candidate::new(old.clone(), None, 3);
+    assert_refused(candidate.side.publish(), "has not taken over");
+    let almost = days(RECOVERY_DAYS) - Duration::from_secs(1);
+    assert_refused(candidate.ask_member("legal-1", almost), "can veto until");
+    assert_refused(
+        candidate.ask_member("legal-1-person", days(8)),
+        "only an approver or an edge",
+    );
+    assert_refused(
+        candidate.take_over(&LEGAL[..2], &[&provider]),
+        "3 of its approvers (it has 2)",
+    );
+    assert_refused(candidate.take_over(&LEGAL, &[]), "the other organisation");
+
+    // The other organisation has meanwhile changed its own key, which counsel's machines do not know.
+    let mut provider = hand_over(&mut provider, 4);
+    candidate.take_over(&LEGAL, &[&provider]).unwrap();
+    let proposal = provider.accept(&candidate.side.publish_roster());
+    assert!(proposal.details[0].contains("legal-1, legal-2, legal-3, without its old key"));
+    candidate.side.accept(&provider.publish_roster());
+    let new = candidate.side.publish_bundle();
+    new.check_succeeds(&old).unwrap();
+    assert_eq!(new.trust, old.trust);
+    let shared = candidate
+        .side
+        .organisation
+        .open_shared_keys()
+        .unwrap()
+        .unwrap();
+    assert_eq!(shared.digests().len(), 1, "counsel gets no record key");
+
+    // Without an accepted bundle, a machine cannot know who the approvers were.
+    let text = new.sign(&signing_key(&candidate.side)).unwrap();
+    assert_refused(
+        Bundle::verify(&text, Some(old.own.key)),
+        "another organisation",
+    );
+}
+
+#[test]
+fn the_providers_successor_gets_the_record_key_from_an_edge() {
+    let (mut provider, mut counsel) = set_up_both_organisations();
+    let old = provider.publish_bundle();
+    let mut candidate = Candidate::new(old.clone(), None, 3);
+    let members = ["workflow-1", "workflow-2", "workflow-3", "edge-1"];
+    assert_refused(
+        candidate.take_over(&members[1..], &[&counsel]),
+        "(it has 2)",
+    );
+    assert_refused(
+        candidate.take_over(&members[..3], &[&counsel]),
+        "no consent has the record key",
+    );
+    candidate.take_over(&members, &[&counsel]).unwrap();
+    counsel.accept(&candidate.side.publish_roster());
+    counsel.publish_bundle();
+    let record_key = |bundle: &Bundle| unpacked_file(bundle, "edge-1", "keys/record.key").unwrap();
+    assert_eq!(
+        record_key(&candidate.side.publish_bundle()),
+        record_key(&old)
+    );
+}
+
+#[test]
+fn neither_organisation_can_take_over_the_others_committee() {
+    let (provider, mut counsel) = set_up_both_organisations();
+    let candidate = Candidate::new(counsel.publish_bundle(), None, 3);
+    let terms = candidate.request.terms;
+    let with_provider = |ids: &[&str]| -> Vec<SigningKey> {
+        (ids.iter().map(|id| identity_key(id)))
+            .chain([signing_key(&provider)])
+            .collect()
+    };
+    let check = |(roster, bundle): (String, Bundle), reason: &str| {
+        assert_refused(provider.organisation.examine(&roster), reason);
+        assert_refused(bundle.check_follows(&candidate.base), reason);
+    };
+    for (ids, reason) in [
+        (&[][..], "(it has 0)"),
+        (&["workflow-1", "workflow-2", "workflow-3"], "(it has 0)"),
+        (&["legal-1", "legal-2", "legal-3-person"], "(it has 2)"),
+        (&["legal-1", "legal-1", "legal-1"], "(it has 1)"),
+    ] {
+        check(candidate.forge(terms, &with_provider(ids)), reason);
+    }
+    let own_approvers = LEGAL.map(identity_key);
+    check(
+        candidate.forge(terms, &own_approvers),
+        "the other organisation",
+    );
+
+    // Consents count only for the key and the version that they name.
+    let to = IdentityKey::of(&identity_key("another successor"));
+    for signed in [
+        Terms { to, ..terms },
+        Terms {
+            version: 0,
+            ..terms
+        },
+    ] {
+        check(
+            candidate.forge(signed, &with_provider(&LEGAL)),
+            "(it has 0)",
+        );
+        check(
+            candidate.forge(signed, &[signing_key(&counsel)]),
+            "(it has 0)",
+        );
+    }
+
+    // The new roster's own approvers and quorum decide nothing.
+    let (_, mut bundle) = candidate.forge(terms, &with_provider(&["legal-1", "legal-2", "eve"]));
+    bundle.own.needed = Some(2);
+    bundle.own.members[3].card.identity = IdentityKey::of(&identity_key("eve"));
+    assert_refused(
+        bundle.check_follows(&candidate.base),
+        "3 of its approvers (it has 2)",
+    );
+
+    // Valid consents serve neither another key nor another committee.
+    let (roster, mut bundle) = candidate.forge(terms, &with_provider(&LEGAL));
+    provider.organisation.examine(&roster).unwrap();
+    bundle.check_succeeds(&candidate.base).unwrap();
+    bundle.own.committee = Role::Workflow;
+    assert_refused(
+        bundle.check_succeeds(&candidate.base),
+        "must keep its name, committee",
+    );
+    bundle.own.key = to;
+    let text = bundle.sign(&identity_key("another successor")).unwrap();
+    assert_refused(Bundle::verify(&text, None), "not one chain");
+}
+
+#[test]
+fn the_old_key_vetoes_a_recovery_with_any_later_version() {
+    let (mut provider, mut counsel) = set_up_both_organisations();
+    let mut candidate = Candidate::new(counsel.publish_bundle(), None, 3);
+    candidate.take_over(&LEGAL, &[&provider]).unwrap();
+    let veto = counsel.publish().unwrap();
+    let reason = "the old key has signed version";
+
+    // The veto holds before a consent, and also after all consents have been given.
+    candidate.base = veto.bundle.unwrap();
+    assert_refused(candidate.ask_member("legal-4", days(8)), reason);
+    provider.accept(&veto.roster);
+    for side in [&provider, &counsel] {
+        let rng = &mut StdRng::seed_from_u64(0);
+        assert_refused(side.organisation.consent(&candidate.request, rng), reason);
+    }
+    assert_refused(
+        provider
+            .organisation
+            .examine(&candidate.side.publish_roster()),
+        reason,
+    );
+    assert_refused(
+        candidate
+            .side
+            .publish_bundle()
+            .check_follows(&candidate.base),
+        reason,
+    );
+
+    // A request cannot escape the veto by claiming a version that the old key has not signed.
+    candidate.request.terms.version = 1 << 60;
+    assert_refused(
+        candidate.ask_member("legal-4", days(8)),
+        "give it the bundle",
+    );
+    candidate.request.last_roster = Some(provider.forge_roster(|roster| roster.version = 1 << 60));
+    assert_refused(
+        candidate.ask_member("legal-4", days(8)),
+        "give it the bundle",
+    );
+}
+
+#[test]
+fn a_recovery_starts_from_a_roster_whose_bundle_was_lost() {
+    let (mut provider, mut counsel) = set_up_both_organisations();
+    counsel.admit(vec![reviewer_card("gus", "legal-1")]);
+    let old = counsel.publish_bundle();
+    counsel.remove("gus", Departure::Retired);
+    let last = counsel.publish_roster();
+    provider.accept(&last);
+    let mut candidate = Candidate::new(old.clone(), Some(last), 3);
+    candidate.take_over(&LEGAL, &[&provider]).unwrap();
+    provider.accept(&candidate.side.publish_roster());
+    let new = candidate.side.publish_bundle();
+    new.check_succeeds(&old).unwrap();
+    assert!(new.own.member(&name("gus")).is_none());
+}
+
+#[test]
+fn a_wait_counts_only_for_its_own_request() {
+    let (_, mut counsel) = set_up_both_organisations();
+    let [first, second] = [3, 4].map(|seed| Candidate::new(counsel.publish_bundle(), None, seed));
+    let wait = Wait::start(&first.request, now());
+    assert!(wait.is_for(&first.request, now()));
+    assert!(!wait.is_for(&first.request, now().minus(days(1))));
+    let keys = (&identity_key("legal-1"), &encryption_key("legal-1"));
+    let (id, later) = (name("legal-1"), wait.ends());
+    let outcome = (second.base).consent(&second.request, &wait, &id, keys, later, &mut counsel.rng);
+    assert_refused(outcome, "has not begun to wait");
+}

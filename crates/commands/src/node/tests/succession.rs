@@ -1,0 +1,187 @@
+//! Runs a planned succession and the recovery of a lost key on folders, while a service's TLS identity
+//! and trust file stay loaded.
+
+use std::sync::Arc;
+
+use bailiwick_service::trust_source::TrustSource;
+
+use super::*;
+use crate::node::consent::WAIT_FILE;
+
+/// An approver that is not restarted.
+struct RunningApprover {
+    joined: MemberFolder,
+    config: PathBuf,
+    tls: Arc<TlsIdentity>,
+    trust: Arc<TrustSource>,
+}
+
+impl RunningApprover {
+    fn start(root: &Path, name: &str) -> Self {
+        let (side, committee) = match &name[..1] {
+            "p" => ("p", "workflow"),
+            _ => ("c", "legal-review"),
+        };
+        let join = format!("node join @{side}/{side}.bundle --yes --dir @{name}");
+        command(root, &join).unwrap();
+        let path = root.join(format!("{name}/approver-{committee}.toml"));
+        let config = ApproverConfig::load(&path).unwrap();
+        let trust = TrustSource::open(&config.trust, &config.data, config.trust_signer);
+        trust.load(|_| Ok(()), |()| Vec::new()).unwrap();
+        Self {
+            joined: MemberFolder::from_config(&path).unwrap().unwrap(),
+            config: path,
+            tls: TlsIdentity::load(config.tls, config.trust_domain).unwrap(),
+            trust,
+        }
+    }
+
+    fn offer(&self, bundle: &Path) -> Result<(), String> {
+        std::fs::copy(bundle, &self.joined.offered).unwrap();
+        (self.joined.refresh()).map_err(|error| format!("{error:#}"))?;
+        self.tls.reload().unwrap();
+        assert_eq!(
+            *self.trust.read().unwrap(),
+            self.joined.accepted().unwrap().trust
+        );
+        Ok(())
+    }
+
+    fn certificate(&self) -> CertificateDer<'static> {
+        let path = self.joined.paths().unpacked.join("tls/certificate.pem");
+        CertificateDer::from_pem_file(path).unwrap()
+    }
+}
+
+#[test]
+fn machines_accept_each_other_throughout_a_planned_succession() {
+    let folder = tempfile::tempdir().unwrap();
+    let root = folder.path();
+    set_up(root);
+    let run = |line: &str| command(root, line).unwrap();
+    let why = |line: &str| command(root, line).unwrap_err().why;
+    let machines = ["p1", "p2", "c1"].map(|name| RunningApprover::start(root, name));
+    let first_certificate = machines[0].certificate();
+    let first_trust = machines[0].trust.read().unwrap();
+
+    run("org succeed @p/p.bundle --dir @next");
+    assert!(why("org renew --dir @next").contains("has not taken over"));
+    assert!(why("org consent @next/p.succession --code AAAAA --dir @p").contains("has the code"));
+    run("org consent @next/p.succession --yes --dir @p");
+    assert!(why("org renew --dir @p").contains("has named the successor"));
+    for step in ["@p/p.consent", "--switch", "--finish"] {
+        run(&format!("org succeed {step} --yes --dir @next"));
+        run("org trust @next/p.roster --yes --dir @c");
+        for (machine, bundle) in machines.iter().zip(["next/p", "next/p", "c/c"]) {
+            machine
+                .offer(&root.join(format!("{bundle}.bundle")))
+                .unwrap();
+            for (server, client) in machines
+                .iter()
+                .flat_map(|server| machines.iter().map(move |client| (server, client)))
+            {
+                server
+                    .tls
+                    .verify_client(&[client.certificate()])
+                    .expect(step);
+            }
+        }
+    }
+    for machine in &machines {
+        assert!(
+            machine
+                .tls
+                .verify_client(std::slice::from_ref(&first_certificate))
+                .is_err()
+        );
+    }
+    assert!(
+        machines[0]
+            .offer(&root.join("p/p.bundle"))
+            .unwrap_err()
+            .contains("has been replaced")
+    );
+    assert!(why("node join @p/p.bundle --dir @p1").contains("has been replaced"));
+
+    // After a restart, the saved copy with the old signature is still a fallback, but not a new file.
+    let config = ApproverConfig::load(&machines[0].config).unwrap();
+    std::fs::write(&config.trust, &*first_trust).unwrap();
+    assert!(machines[0].trust.read().is_err());
+    std::fs::write(&config.trust, "damaged").unwrap();
+    let restarted = TrustSource::open(&config.trust, &config.data, config.trust_signer);
+    let loaded = restarted
+        .load(|text| Ok(text.to_owned()), |_| Vec::new())
+        .unwrap();
+    assert_eq!(loaded.trust, *first_trust);
+    std::fs::write(&config.trust, machines[0].joined.accepted().unwrap().trust).unwrap();
+    restarted.read().unwrap();
+}
+
+#[test]
+fn machines_follow_the_successor_of_a_lost_key_unless_they_have_its_veto() {
+    let folder = tempfile::tempdir().unwrap();
+    let root = folder.path();
+    set_up(root);
+    let run = |line: &str| command(root, line).unwrap();
+    let why = |line: &str| command(root, line).unwrap_err().why;
+    let machines = ["c1", "c2", "c3"].map(|name| RunningApprover::start(root, name));
+    run("node join @c/c.bundle --yes --dir @c1r");
+
+    run("org succeed @c1/organisation.bundle --dir @next");
+    let consent = |name: &str| {
+        format!("node consent @next/c.succession --yes --dir @{name} --out @{name}.consent")
+    };
+    for name in ["c1", "c2"] {
+        run(&consent(name));
+        assert!(why(&consent(name)).contains("can veto until"));
+        assert!(!root.join(format!("{name}.consent")).exists());
+        let path = root.join(name).join(WAIT_FILE);
+        let mut wait: toml::Table = std::fs::read_to_string(&path).unwrap().parse().unwrap();
+        wait["since"] = 0.into();
+        std::fs::write(&path, wait.to_string()).unwrap();
+        run(&consent(name));
+    }
+    run("org consent @next/c.succession --yes --dir @p");
+    assert!(why("org succeed @c1.consent @p/p.consent --dir @next").contains("2 of its approvers"));
+    run("org succeed @c1.consent @c2.consent @p/p.consent --dir @next");
+    run("org trust @next/c.roster --yes --dir @p");
+
+    // The third approver has a later bundle of the old key.
+    run("org renew --dir @c");
+    machines[2].offer(&root.join("c/c.bundle")).unwrap();
+    assert!(why(&consent("c3")).contains("the old key has signed version"));
+    let bundle = root.join("next/c.bundle");
+    assert!(
+        machines[2]
+            .offer(&bundle)
+            .unwrap_err()
+            .contains("the old key has signed version")
+    );
+
+    // The others follow this bundle and later ones, though their pinned key is still the old one.
+    for step in ["renew", "succeed --switch --yes", "succeed --finish --yes"] {
+        machines[0].offer(&bundle).unwrap();
+        run(&format!("org {step} --dir @next"));
+    }
+    machines[0].offer(&bundle).unwrap();
+    let key = machines[0].joined.accepted().unwrap().own.key;
+    assert_eq!(
+        ApproverConfig::load(&machines[0].config)
+            .unwrap()
+            .trust_signer,
+        Some(key)
+    );
+    run("node join @next/c.bundle --dir @c1r");
+    assert_eq!(
+        MemberFolder::open(&root.join("c1r"))
+            .unwrap()
+            .node
+            .organisation,
+        Some(key)
+    );
+    Profile::load(&root.join("c1r/profile.toml")).unwrap();
+
+    // A bundle that is merely put in the accepted one's place proves nothing.
+    std::fs::copy(&bundle, machines[1].joined.accepted_path()).unwrap();
+    assert!(machines[1].joined.accepted().is_err());
+}

@@ -1,0 +1,197 @@
+//! `bailiwick org succeed` and `bailiwick org consent`: a new key and a new certificate authority take
+//! over an organisation. docs/succession.md shows the steps.
+
+use std::path::{Path, PathBuf};
+
+use bailiwick_ceremony::{Bundle, ConsentFile, Document, Organisation, SuccessionRequest};
+use bailiwick_service::failure::Failure;
+use bailiwick_types::Name;
+use clap::{ArgGroup, Args};
+
+use super::folder::{OrgFolder, refusal};
+use super::read;
+use crate::confirmation::ensure_yes;
+use crate::output::Output;
+
+const UNCHANGED: &str = "nothing was changed";
+pub(crate) const NO_CONSENT: &str = "no consent was given";
+
+/// `bailiwick org succeed`.
+#[derive(Clone, Debug, Args)]
+#[command(group(ArgGroup::new("step").required(true).args(["files", "switch", "finish"])))]
+pub struct SucceedOptions {
+    /// First the old key's last bundle, and its last roster if that is newer. Later, all the consents.
+    #[arg(value_name = "FILE")]
+    pub files: Vec<PathBuf>,
+    /// Give your members the new authority's certificates.
+    #[arg(long)]
+    pub switch: bool,
+    /// Stop trusting the former authority.
+    #[arg(long)]
+    pub finish: bool,
+    /// With the consents: make a new record key, because the provider has lost its folder and all edges.
+    #[arg(long, conflicts_with_all = ["switch", "finish"])]
+    pub new_record_key: bool,
+    /// Do not ask for confirmation.
+    #[arg(long)]
+    pub yes: bool,
+}
+
+/// The options of the commands that consent to a successor's request.
+#[derive(Clone, Debug, Args)]
+pub struct RequestOptions {
+    /// The request, from `bailiwick org succeed`.
+    #[arg(value_name = "FILE")]
+    pub request: PathBuf,
+    /// The code that the successor's administrator has read to you. You are not asked then.
+    #[arg(long)]
+    pub code: Option<String>,
+    /// Do not ask for confirmation.
+    #[arg(long)]
+    pub yes: bool,
+}
+
+impl RequestOptions {
+    pub(crate) fn read(&self) -> Result<SuccessionRequest, Failure> {
+        SuccessionRequest::verify(&read(&self.request)?).map_err(refusal(NO_CONSENT))
+    }
+
+    /// Makes sure that the request's code was compared with the successor of `organisation`.
+    pub(crate) fn compare(
+        &self,
+        request: &SuccessionRequest,
+        organisation: &Name,
+    ) -> Result<(), Failure> {
+        let code = request.code();
+        let remedy = "call the new administrator; a request with another code is not theirs";
+        match &self.code {
+            Some(typed) if code.matches(typed) => Ok(()),
+            Some(typed) => {
+                let why = format!("the request has the code {code}, not {typed}");
+                Err(Failure::refused(NO_CONSENT, why, remedy))
+            }
+            None => {
+                let question = format!(
+                    "The new key will appoint the whole committee of {organisation}, and gets the \
+                     pseudonym keys. Does its rightful administrator have the code {code}?"
+                );
+                ensure_yes(self.yes, &question, NO_CONSENT, remedy)
+            }
+        }
+    }
+}
+
+pub(super) fn succeed(dir: &Path, options: &SucceedOptions, output: Output) -> Result<(), Failure> {
+    let mut bundles = Vec::new();
+    let mut rosters = Vec::new();
+    let mut consents = Vec::new();
+    for path in &options.files {
+        let text = read(path)?;
+        let what = format!("{} was not accepted", path.display());
+        match Document::detect(&text) {
+            Some(Document::Bundle) => {
+                bundles.push(Bundle::verify(&text, None).map_err(refusal(&what))?)
+            }
+            Some(Document::Roster) => rosters.push(text),
+            _ => consents.push(ConsentFile::verify(&text).map_err(refusal(&what))?),
+        }
+    }
+    match (&bundles[..], rosters.len(), consents.len()) {
+        ([bundle], 0 | 1, 0) => start(dir, bundle, rosters.pop(), output),
+        ([], 0, _) => advance(OrgFolder::open(dir)?, consents, options, output),
+        _ => Err(Failure::usage(
+            UNCHANGED,
+            "these files do not belong to one step",
+            "give one bundle and at most one roster, or give only consents",
+        )),
+    }
+}
+
+/// Creates the successor's folder, and writes its request.
+fn start(
+    dir: &Path,
+    bundle: &Bundle,
+    last_roster: Option<String>,
+    output: Output,
+) -> Result<(), Failure> {
+    let what = "no successor was created";
+    let now = bailiwick_client::now();
+    let own = bundle.own_files().map_err(refusal(what))?;
+    let (successor, request) =
+        Organisation::succeed(bundle, last_roster, now, &mut bailiwick_random::rng())
+            .map_err(refusal(what))?;
+    let folder = OrgFolder::create_with(dir, successor, own)?;
+    let roster = folder.organisation.roster();
+    output.fields(&[
+        ("organisation", roster.organisation.to_string()),
+        (
+            "replaces",
+            format!("{}, at version {}", bundle.own.code(), roster.version),
+        ),
+        ("code", roster.code().to_string()),
+        ("request", folder.write_document("succession", &request)?),
+    ]);
+    Ok(())
+}
+
+/// Takes the next step in the successor's folder, and writes its roster and bundle.
+fn advance(
+    mut folder: OrgFolder,
+    consents: Vec<ConsentFile>,
+    options: &SucceedOptions,
+    output: Output,
+) -> Result<(), Failure> {
+    let organisation = &mut folder.organisation;
+    let (outcome, question) = if options.switch {
+        let question = "Machines that lack the new authority will refuse yours, which can stop the \
+                        service. Has the other organisation accepted your new key, and does every \
+                        machine of both organisations have a bundle from after that?";
+        (organisation.switch_certificates(), Some(question))
+    } else if options.finish {
+        let question = "Machines that still have the former authority's certificates will be cut \
+                        off. Does each of your machines have a bundle from after --switch?";
+        (organisation.finish_succession(), Some(question))
+    } else {
+        let rng = &mut bailiwick_random::rng();
+        (
+            organisation.take_over(consents, options.new_record_key, rng),
+            None,
+        )
+    };
+    outcome.map_err(refusal(UNCHANGED))?;
+    let signed = folder.sign()?;
+    if let Some(question) = question {
+        ensure_yes(
+            options.yes,
+            question,
+            UNCHANGED,
+            "hand out the bundles first",
+        )?;
+    }
+    folder.write(&signed, output)
+}
+
+pub(super) fn consent(
+    folder: &OrgFolder,
+    options: &RequestOptions,
+    output: Output,
+) -> Result<(), Failure> {
+    let request = options.read()?;
+    let organisation = &folder.organisation;
+    let text = (organisation.consent(&request, &mut bailiwick_random::rng()))
+        .map_err(refusal(NO_CONSENT))?;
+    let other = organisation.peer().filter(|peer| request.replaces(peer));
+    let replaced = other.unwrap_or(organisation.roster());
+    options.compare(&request, &replaced.organisation)?;
+    if other.is_none() {
+        folder.hand_over(&request.code())?;
+    }
+    output.fields(&[
+        (
+            "successor",
+            format!("{} of {}", request.code(), replaced.organisation),
+        ),
+        ("consent", folder.write_document("consent", &text)?),
+    ]);
+    Ok(())
+}

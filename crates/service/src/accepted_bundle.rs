@@ -1,0 +1,73 @@
+//! Traces a bundle's key back to the key that a machine has pinned.
+//!
+//! A bundle proves by itself that the old key has named its successor. It cannot prove who the
+//! approvers were that replaced a lost key, so the machine keeps the last bundle of each former key.
+//!
+//! ```text
+//! <state>/bundle/accepted.bundle        the bundle in force
+//! <state>/bundle/former-<N>.bundle      the last accepted bundle after N successions
+//! ```
+
+use std::path::Path;
+
+use bailiwick_ceremony::{Bundle, CeremonyError};
+use bailiwick_envelope::IdentityKey;
+
+use crate::host::open_folder::OpenFolder;
+use crate::joined::{ACCEPTED_FILE, read_document};
+
+fn former_file(generation: usize) -> String {
+    format!("former-{generation}.bundle")
+}
+
+/// Parses a bundle, and checks that its key is `pinned` or a rightful successor of it. `folder` has the
+/// machine's unpacked bundle.
+///
+/// # Errors
+/// Fails if the file is not a bundle or was changed, or if its key cannot be traced back.
+pub fn verify(folder: &Path, pinned: IdentityKey, text: &str) -> Result<Bundle, CeremonyError> {
+    let refusal = match Bundle::verify(text, Some(pinned)) {
+        Err(refusal @ CeremonyError::OtherSigner(_)) => refusal,
+        outcome => return outcome,
+    };
+    let bundle = Bundle::verify(text, None)?;
+    let generation = bundle.own.generation();
+    let trusted = (0..generation)
+        .map(former_file)
+        .chain([ACCEPTED_FILE.to_owned()])
+        .filter_map(|name| read_document(&folder.join(name)).ok())
+        .fold(None, |trusted: Option<Bundle>, text| {
+            let next = match &trusted {
+                None => Bundle::verify(&text, Some(pinned)).ok(),
+                Some(trusted) => (Bundle::verify(&text, None).ok())
+                    .filter(|next| next.check_succeeds(trusted).is_ok()),
+            };
+            next.or(trusted)
+        });
+    bundle.check_succeeds(&trusted.ok_or(refusal)?)?;
+    Ok(bundle)
+}
+
+/// Keeps the bundle in force, if `next` is about to replace it with a bundle of another key. `root` is
+/// the open `folder`.
+pub(crate) fn keep_former(
+    root: &OpenFolder,
+    folder: &Path,
+    accepted: &Bundle,
+    next: &Bundle,
+) -> anyhow::Result<()> {
+    if accepted.own.key != next.own.key {
+        let text = read_document(&folder.join(ACCEPTED_FILE))?;
+        root.replace_file(&former_file(accepted.own.generation()), text.as_bytes())?;
+    }
+    Ok(())
+}
+
+/// Returns all keys that the organisation has had, oldest first, if `folder` has an accepted bundle
+/// whose key is `pinned` or a rightful successor of it.
+pub(crate) fn signers(folder: &Path, pinned: IdentityKey) -> Option<Vec<IdentityKey>> {
+    // An installation writes the trust file before the bundle, so wait until it has ended.
+    let _lock = std::fs::File::open(folder).and_then(|file| file.lock_shared().map(|()| file));
+    let text = read_document(&folder.join(ACCEPTED_FILE)).ok()?;
+    Some(verify(folder, pinned, &text).ok()?.own.signers())
+}
