@@ -41,7 +41,7 @@ pub use dial::dial;
 pub use error::{CallError, ConnectError, Refusal, StreamError};
 pub use frame::Hello;
 pub use in_memory::open_in_memory;
-pub use list_exchange::{ExchangeError, exchange_lists};
+pub use list_exchange::{ExchangeError, exchange_lists, read_lists};
 pub use operation::{Operation, Procedure};
 pub use peer::{ExpectedPeer, IdentityError, peer_identity};
 pub use pool::{Pool, PoolOptions, Purpose};

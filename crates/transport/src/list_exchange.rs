@@ -28,12 +28,12 @@ use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 use tokio_rustls::server::TlsStream;
-use tokio_rustls::{LazyConfigAcceptor, TlsConnector};
+use tokio_rustls::{LazyConfigAcceptor, TlsConnector, client};
 
 use crate::dial::dial;
 use crate::frame::Hello;
 use crate::peer::{ExpectedPeer, peer_identity};
-use crate::revocations::List;
+use crate::revocations::{Edition, List, to_pem};
 use crate::tls::{Editions, TlsIdentity, no_server_name};
 
 /// The ALPN protocol name of the exchange.
@@ -82,11 +82,38 @@ pub async fn exchange_lists(
         .map_err(io::Error::from)?
 }
 
-async fn ask(
+/// Returns the lists that the server at `address` uses, each as PEM, and gives it none. The caller
+/// must verify their signatures.
+///
+/// # Errors
+/// Returns an [`ExchangeError`] if the server does not send them.
+pub async fn read_lists(
     tls: &Arc<TlsIdentity>,
     address: &str,
     expected: &ExpectedPeer,
-) -> Result<(), ExchangeError> {
+) -> Result<Vec<String>, ExchangeError> {
+    let reading = async {
+        let (mut stream, _) = connect(tls, address, expected).await?;
+        let without_lists: Editions = (tls.editions().into_keys())
+            .map(|authority| (authority, Edition::default()))
+            .collect();
+        send(&mut stream, &without_lists).await?;
+        let (_, lists): (Editions, Lists) = receive(&mut stream).await?;
+        send(&mut stream, &Lists::new()).await?;
+        let _: Editions = receive(&mut stream).await?;
+        let lists = lists.iter().take(MESSAGE_LISTS);
+        Ok(lists.map(|list| to_pem(list)).collect())
+    };
+    timeout(TIMEOUT, Box::pin(reading))
+        .await
+        .map_err(io::Error::from)?
+}
+
+async fn connect(
+    tls: &Arc<TlsIdentity>,
+    address: &str,
+    expected: &ExpectedPeer,
+) -> Result<(client::TlsStream<TcpStream>, Identity), ExchangeError> {
     let mut stream = TlsConnector::from(tls.client_config_lists_for(expected))
         .connect(no_server_name(), dial(address).await?)
         .await?;
@@ -104,6 +131,15 @@ async fn ask(
         stream.shutdown().await?;
         return Err(ExchangeError::NotSupported);
     }
+    Ok((stream, peer))
+}
+
+async fn ask(
+    tls: &Arc<TlsIdentity>,
+    address: &str,
+    expected: &ExpectedPeer,
+) -> Result<(), ExchangeError> {
+    let (mut stream, peer) = connect(tls, address, expected).await?;
     send(&mut stream, &tls.editions()).await?;
     let (theirs, lists): (Editions, Lists) = receive(&mut stream).await?;
     adopt(tls, lists, &peer).await?;

@@ -3,10 +3,12 @@
 //! A certificate authority promises to issue a new list before the last one expires. After that
 //! time, recent revocations cannot be known, so none of that authority's certificates are accepted.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 use std::time::Duration;
 
 use bailiwick_types::Timestamp;
+use base64::prelude::{BASE64_STANDARD, Engine as _};
 use rustls::crypto::WebPkiSupportedAlgorithms;
 use rustls::pki_types::{CertificateDer, CertificateRevocationListDer};
 use serde::{Deserialize, Serialize};
@@ -89,6 +91,36 @@ impl List {
     pub(crate) fn is_postdated(&self, now: Timestamp) -> bool {
         self.summary.made > now.plus(CLOCK_TOLERANCE)
     }
+
+    /// Returns whether this list comes from an older copy of its authority's files. Such a list has
+    /// a later date than the one `in_force`, but no higher number, and lacks one of its entries.
+    pub(crate) fn forgets_revocations_of(&self, in_force: &Self) -> bool {
+        let number = self.edition.number;
+        let has_number = number != Edition::default().number;
+        has_number
+            && number <= in_force.edition.number
+            && !in_force.serials().is_subset(&self.serials())
+    }
+
+    fn serials(&self) -> BTreeSet<Vec<u8>> {
+        let Ok((_, list)) = CertificateRevocationList::from_der(&self.encoded) else {
+            return BTreeSet::new();
+        };
+        list.iter_revoked_certificates()
+            .map(|entry| entry.raw_serial().to_vec())
+            .collect()
+    }
+}
+
+/// Returns an encoded list as PEM.
+pub(crate) fn to_pem(encoded: &[u8]) -> String {
+    let mut text = "-----BEGIN X509 CRL-----\n".to_owned();
+    // 48 bytes make a line of 64 characters.
+    for line in encoded.chunks(48) {
+        BASE64_STANDARD.encode_string(line, &mut text);
+        text.push('\n');
+    }
+    text + "-----END X509 CRL-----\n"
 }
 
 /// Sorts lists newest first. webpki uses the first list that it finds for an authority, so an old

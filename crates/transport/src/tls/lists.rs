@@ -10,7 +10,6 @@ use std::io::{self, Write};
 use std::path::Path;
 use std::sync::Arc;
 
-use base64::prelude::{BASE64_STANDARD, Engine as _};
 use rustls::RootCertStore;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, CertificateRevocationListDer};
@@ -18,7 +17,7 @@ use rustls::server::WebPkiClientVerifier;
 
 use super::{Material, TlsConfigs, TlsIdentity, now, provider};
 use crate::duplex::lock;
-use crate::revocations::{Edition, List, RevocationList, is_authentic, newest_of_each};
+use crate::revocations::{Edition, List, RevocationList, is_authentic, newest_of_each, to_pem};
 
 /// The edition of the list in force for each trusted authority, by the authority's encoded name.
 pub(crate) type Editions = BTreeMap<Vec<u8>, Edition>;
@@ -105,6 +104,10 @@ impl TlsIdentity {
         if list.is_postdated(now()) {
             return Err("it is dated in the future");
         }
+        let mut of_issuer = (current.kept.iter()).filter(|kept| kept.issuer == list.issuer);
+        if of_issuer.any(|kept| list.forgets_revocations_of(kept)) {
+            return Err("it undoes a revocation, and its number is not higher than the last one");
+        }
         let RevocationList { issuer, ends, .. } = list.summary.clone();
         let kept = newest_of_each([current.kept.clone(), vec![list]].concat());
         let loaded = TlsConfigs::build(current.material.clone(), kept)
@@ -153,16 +156,7 @@ pub(super) fn read(path: &Path) -> Vec<List> {
 
 /// Replaces a PEM file of lists atomically and durably.
 fn write(path: &Path, lists: &[List]) -> io::Result<()> {
-    let mut text = String::new();
-    for list in lists {
-        text += "-----BEGIN X509 CRL-----\n";
-        // 48 bytes make a line of 64 characters.
-        for line in list.encoded.chunks(48) {
-            BASE64_STANDARD.encode_string(line, &mut text);
-            text.push('\n');
-        }
-        text += "-----END X509 CRL-----\n";
-    }
+    let text: String = lists.iter().map(|list| to_pem(&list.encoded)).collect();
     let beside = path.with_added_extension("new");
     let mut file = File::create(&beside)?;
     file.write_all(text.as_bytes())?;

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use bailiwick_transport::{
     ExchangeError, ExpectedPeer, RefusalReason, ServerOptions, TlsIdentity, exchange_lists,
+    read_lists,
 };
 use rustls::pki_types::CertificateRevocationListDer;
 use rustls::pki_types::pem::PemObject;
@@ -106,6 +107,41 @@ async fn forged_and_postdated_lists_are_refused() {
         before,
         "a real list is taken"
     );
+}
+
+#[tokio::test]
+async fn a_list_from_an_older_copy_of_the_authority_undoes_no_revocation() {
+    let authority = Authority::new();
+    let [vault, edge, thief] = [VAULT, EDGE, EDGE].map(|uri| authority.issue(&Claims::of(uri)));
+    // These two lists get lower numbers than the one in force, but later dates.
+    let complete = aged(&authority, 2, &[thief.serial]);
+    let forgetful = aged(&authority, 1, &[]);
+    let in_force = aged(&authority, 3, &[thief.serial]);
+    let rig = Rig::with(
+        authority,
+        start(&vault, &in_force),
+        ServerOptions::default(),
+    )
+    .await;
+
+    let restored = start(&edge, &forgetful);
+    let refused = exchange(&rig, &restored).await;
+    assert!(
+        matches!(refused, Err(ExchangeError::NotAccepted(_))),
+        "{refused:?}"
+    );
+    let read = read_lists(&restored, &rig.address(), &ExpectedPeer::vault()).await;
+    let der = |pem: &String| CertificateRevocationListDer::from_pem_slice(pem.as_bytes()).ok();
+    let read: Vec<_> = read.expect("read").iter().map(der).collect();
+    assert_eq!(read, [der(&in_force)]);
+
+    exchange(&rig, &start(&edge, &complete))
+        .await
+        .expect("it has every entry");
+    // An authority may leave out a certificate that has expired.
+    exchange(&rig, &start(&edge, &aged(&rig.authority, 0, &[])))
+        .await
+        .expect("its number is higher");
 }
 
 /// Sends a server one list, as a client with a valid certificate that checks nothing.
