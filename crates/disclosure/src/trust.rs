@@ -18,7 +18,7 @@
 //!   reviewers = [{ person = "ada", key = "<hex>" }, { person = "ada", passkey = { rp_id, origin, algorithm, public_key } }]
 //! [jurisdictions.roster.legal-review] ...
 //! [[jurisdictions.recipients]]  name, key (hex or base64 of 1,216 bytes), certificate, authorities, searches
-//! [[jurisdictions.edges]]       name, key, retired = false
+//! [[jurisdictions.edges]]       name, key, retired = false, stolen_since = "<time>" (only if retired)
 //! [[jurisdictions.operators]]   person, key       unfreeze_signers = 2 goes next to `origin`
 //! [[jurisdictions.intakes]]     name, key
 //! [[jurisdictions.policies]]    jurisdiction, path, digest
@@ -55,6 +55,7 @@ pub use bailiwick_envelope::people::{Caseworker, PanelMember};
 use bailiwick_envelope::second_look::SecondLookWait;
 use bailiwick_envelope::signers::Signers;
 use bailiwick_envelope::statement::CaseStatement;
+use bailiwick_envelope::theft::{DeclaredTheft, Theft};
 use bailiwick_envelope::{EncapsulationKey, IdentityKey};
 use bailiwick_policy::{Policy, RecipientFact, describe_toml_error};
 use bailiwick_tlog::NoteVerifier;
@@ -238,6 +239,7 @@ pub struct JurisdictionTrust {
     pub(crate) recipients: Vec<TrustedRecipient>,
     pub(crate) edges: BTreeMap<Name, IdentityKey>,
     pub(crate) retired_edges: BTreeSet<Name>,
+    pub(crate) edge_thefts: Vec<Theft>,
     pub(crate) policies: Vec<PolicyReference>,
     pub(crate) register: Option<String>,
     pub(crate) panel: Vec<PanelMember>,
@@ -318,6 +320,15 @@ impl JurisdictionTrust {
     pub fn active_edge(&self, name: &Name) -> Option<&IdentityKey> {
         self.edge(name)
             .filter(|_| !self.retired_edges.contains(name))
+    }
+
+    /// Returns the first theft of an edge that the trust file lists, and that is not among the
+    /// `declared` ones with the same or an earlier time. Nothing may be released while there is one,
+    /// because answers would not mark the thief's records, and the thief's endings would count.
+    pub fn undeclared_theft(&self, declared: &[DeclaredTheft]) -> Option<&Theft> {
+        self.edge_thefts.iter().find(|theft| {
+            !(declared.iter()).any(|known| known.theft.covers(&theft.name, None, theft.since))
+        })
     }
 
     /// Returns the paths and digests of the approver's copies of the policies.

@@ -9,13 +9,14 @@ use std::time::Duration;
 
 use bailiwick_api::Refusal;
 use bailiwick_api::approver::{Attend, Event};
-use bailiwick_api::partition::{PartPage, ReadPart};
-use bailiwick_client::calls;
+use bailiwick_client::calls::Call;
 use bailiwick_disclosure::{JurisdictionTrust, Seat};
 use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::header::SessionHeader;
 use bailiwick_transport::{StreamError, StreamReceiver};
 use bailiwick_types::{CertificateId, ShardId, codec};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 use tokio::sync::watch;
 
 use super::connections::{Link, LinkError, link_error};
@@ -146,40 +147,44 @@ pub(crate) struct PartitionLinks {
 }
 
 impl PartitionLinks {
-    /// Reads one page of a partition's part of a selection from that partition's leader.
+    /// Makes a call that only reads to a partition's leader.
     ///
     /// # Errors
     /// [`LinkError`] if no leader is found in time, or the leader refuses.
-    pub(crate) async fn read(
+    pub(crate) async fn read<Request: Serialize, Reply: DeserializeOwned>(
         &mut self,
         approver: &Approver,
-        message: &ReadPart,
-    ) -> Result<PartPage, LinkError> {
-        match tokio::time::timeout(READ_PATIENCE, self.read_patiently(approver, message)).await {
-            Ok(page) => page,
+        shard: ShardId,
+        call: Call<Request, Reply>,
+        message: &Request,
+    ) -> Result<Reply, LinkError> {
+        let reading = self.read_patiently(approver, shard, call, message);
+        match tokio::time::timeout(READ_PATIENCE, reading).await {
+            Ok(reply) => reply,
             Err(_) => {
-                self.links.remove(&message.shard);
-                Err(LinkError::NoLeader(message.shard))
+                self.links.remove(&shard);
+                Err(LinkError::NoLeader(shard))
             }
         }
     }
 
-    async fn read_patiently(
+    async fn read_patiently<Request: Serialize, Reply: DeserializeOwned>(
         &mut self,
         approver: &Approver,
-        message: &ReadPart,
-    ) -> Result<PartPage, LinkError> {
-        let shard = message.shard;
+        shard: ShardId,
+        call: Call<Request, Reply>,
+        message: &Request,
+    ) -> Result<Reply, LinkError> {
         let mut hint = None;
         loop {
             let link = match self.links.remove(&shard) {
                 Some(link) => link,
                 None => approver.vaults.to_leader(shard, hint.take()).await?,
             };
-            match link.call(calls::READ_PART, message).await {
-                Ok(page) => {
+            match link.call(call, message).await {
+                Ok(reply) => {
                     self.links.insert(shard, link);
-                    return Ok(page);
+                    return Ok(reply);
                 }
                 Err(LinkError::Refused(Refusal::NotLeader { leader })) => {
                     hint = leader.map(|(_, address)| address);

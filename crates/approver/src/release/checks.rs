@@ -208,6 +208,7 @@ impl JurisdictionFollower {
         due.note_room();
         let touched =
             TouchedPartitions::verify(&checkpoint, follower, &logged).map_err(refusal_error)?;
+        self.ensure_thefts_are_declared(link, &touched).await?;
         let labels = self
             .fetch_verified_labels(link, &logged, &quorum, &touched, &inputs.evidence)
             .await?;
@@ -290,6 +291,36 @@ impl JurisdictionFollower {
         }
     }
 
+    /// Postpones a release until each of its partitions has declared the thefts of edges that the trust
+    /// file lists.
+    async fn ensure_thefts_are_declared(
+        &mut self,
+        link: &Link,
+        touched: &TouchedPartitions,
+    ) -> Result<(), StepError> {
+        if self.trust.undeclared_theft(&[]).is_none() {
+            return Ok(());
+        }
+        let approver = self.approver.clone();
+        for partition in touched.partitions() {
+            let shard = self.partition_shard(partition);
+            let call = calls::READ_THEFTS;
+            let declared = match partition {
+                0 => link.call(call, &shard).await,
+                _ => self.partitions.read(&approver, shard, call, &shard).await,
+            }
+            .map_err(|error| {
+                tracing::warn!(%shard, %error, "cannot read the declared thefts yet");
+                StepError::Behind
+            })?;
+            if let Some(theft) = self.trust.undeclared_theft(&declared) {
+                tracing::debug!(%shard, %theft, "a release waits until two operators have declared this theft");
+                return Err(StepError::Behind);
+            }
+        }
+        Ok(())
+    }
+
     /// Fetches and verifies every label of the selection, page by page in each partition.
     async fn fetch_verified_labels(
         &mut self,
@@ -353,7 +384,7 @@ impl JurisdictionFollower {
         };
         let approver = self.approver.clone();
         self.partitions
-            .read(&approver, &read)
+            .read(&approver, shard, calls::READ_PART, &read)
             .await
             .map_err(|error| {
                 tracing::warn!(%shard, %request, %error, "cannot read a part of the selection yet");

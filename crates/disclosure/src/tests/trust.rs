@@ -94,6 +94,38 @@ fn a_retired_edge_keeps_its_records_but_opens_no_session_and_signs_no_command() 
     assert_ne!(after.signers, before.signers);
 }
 
+#[test]
+fn the_theft_of_an_edge_must_be_declared_from_its_time_or_earlier() {
+    use bailiwick_envelope::theft::{DeclaredTheft, Sender, Theft};
+    use bailiwick_types::Timestamp;
+
+    let text = World::without_records().trust_text;
+    let parse =
+        |keys: &str| TrustFile::parse(&text.replace("edges = [{", &format!("edges = [{{{keys}")));
+    let since = "stolen_since = \"1970-01-01T00:01:00Z\",";
+    assert!(parse(since).is_err(), "the edge could open new sessions");
+    assert!(parse("retired = true, stolen_since = \"today\",").is_err());
+    let file = parse(&format!("retired = true, {since}")).unwrap();
+    let trust = file.jurisdiction(france()).unwrap();
+    assert!(trust.edge(&name("edge-1")).is_some());
+    assert!(trust.undeclared_theft(&[]).is_some());
+    for (sender, id, second, suffices) in [
+        (Sender::Edge, "edge-1", 60, true),
+        (Sender::Edge, "edge-1", 59, true),
+        (Sender::Edge, "edge-1", 61, false),
+        (Sender::Edge, "edge-2", 60, false),
+        (Sender::Backend, "edge-1", 60, false),
+    ] {
+        let theft = Theft::new(sender, name(id), Timestamp::from_seconds(second));
+        let declared = [DeclaredTheft::new(theft, Timestamp::from_seconds(100))];
+        assert_eq!(
+            trust.undeclared_theft(&declared).is_none(),
+            suffices,
+            "{declared:?}"
+        );
+    }
+}
+
 /// A key that is listed twice would have two votes, whether it is an approver's or a reviewer's.
 #[test]
 fn duplicate_keys_refused() {

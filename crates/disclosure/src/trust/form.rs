@@ -6,11 +6,12 @@ use std::sync::Arc;
 use bailiwick_envelope::certificate::{TrustRoster, TrustedCommittee};
 use bailiwick_envelope::departed_members::check_former;
 use bailiwick_envelope::statement::Stated;
+use bailiwick_envelope::theft::{Sender, Theft};
 use bailiwick_envelope::trust_table::{TrustReader, TrustTable};
 use bailiwick_envelope::{EncapsulationKey, IdentityKey};
 use bailiwick_tlog::{Checkpoint, KeyType, NoteVerifier, empty_root};
 use bailiwick_types::digest::parse_hex;
-use bailiwick_types::{Digest, Jurisdiction, Name, Role, Slot, Threshold};
+use bailiwick_types::{Digest, Jurisdiction, Name, Role, Slot, Threshold, Timestamp};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use ed25519_dalek::VerifyingKey;
 use serde::Deserialize;
@@ -70,6 +71,7 @@ pub(super) struct EdgeForm {
     pub(super) key: IdentityKey,
     #[serde(default)]
     pub(super) retired: bool,
+    stolen_since: Option<String>,
 }
 
 impl JurisdictionTrust {
@@ -103,7 +105,16 @@ impl JurisdictionTrust {
             .map(|edge| edge.name.clone())
             .collect();
         let mut edges = BTreeMap::new();
+        let mut edge_thefts = Vec::new();
         for edge in form.edges {
+            if let Some(text) = &edge.stolen_since {
+                let since = Timestamp::parse_rfc3339(text)
+                    .map_err(|error| bad("edges.stolen_since", &error.to_string()))?;
+                if !edge.retired {
+                    return Err(bad("edges.stolen_since", "a stolen edge must be retired"));
+                }
+                edge_thefts.push(Theft::new(Sender::Edge, edge.name.clone(), since));
+            }
             if edges.insert(edge.name, edge.key).is_some() {
                 return Err(bad("edges", "an edge is listed twice"));
             }
@@ -124,6 +135,7 @@ impl JurisdictionTrust {
             recipients: parse_recipients(jurisdiction, form.recipients)?,
             edges,
             retired_edges,
+            edge_thefts,
             policies: form.policies,
             register: form.register,
             panel: form.panel,
