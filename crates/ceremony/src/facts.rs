@@ -97,7 +97,13 @@ impl Roster {
             new_fact("former", text, former)
         }));
         facts.extend(self.retired_edges().map(|edge| {
-            let text = format!("retired edge {}, whose records still open", edge.name);
+            let name = &edge.name;
+            let text = match edge.stolen_since {
+                None => format!("retired edge {name}, whose records still open"),
+                Some(since) => {
+                    format!("edge {name}, stolen since {since}, whose records still open")
+                }
+            };
             new_fact("retired edge", text, edge)
         }));
         facts

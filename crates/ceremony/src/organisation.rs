@@ -1,6 +1,8 @@
 //! An organisation's side of the set-up: its keys, the roster that it has accepted from the other
 //! organisation, and the signing of its own roster and bundle.
 
+mod catch_up;
+
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::time::Duration;

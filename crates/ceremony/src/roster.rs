@@ -97,6 +97,10 @@ pub struct DepartedMember {
     pub identity: IdentityKey,
     /// The reason that it left.
     pub departure: Departure,
+    /// For a stolen edge whose records still open, the earliest time at which the thief may have
+    /// acted. Other entries lack the key, so that earlier releases can read them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stolen_since: Option<bailiwick_types::Timestamp>,
 }
 
 /// A jurisdiction that the cluster serves.
@@ -416,7 +420,8 @@ impl Roster {
     /// Iterates over the edges that have left, but whose records can still be opened.
     pub(crate) fn retired_edges(&self) -> impl Iterator<Item = &DepartedMember> {
         self.departed.iter().filter(|departed| {
-            departed.kind == Kind::Edge && !departed.departure.lowers_the_threshold()
+            departed.kind == Kind::Edge
+                && (departed.stolen_since.is_some() || !departed.departure.lowers_the_threshold())
         })
     }
 

@@ -114,8 +114,13 @@ fn jurisdiction_section(
             .iter()
             .any(|region| vault.card.region.as_ref() == Some(region))
     };
-    let retired = (provider.retired_edges())
-        .map(|edge| json!({"name": edge.name, "key": edge.identity, "retired": true}));
+    let retired = (provider.retired_edges()).map(|edge| {
+        let mut entry = json!({"name": edge.name, "key": edge.identity, "retired": true});
+        if let Some(since) = edge.stolen_since {
+            entry["stolen_since"] = json!(since.to_string());
+        }
+        entry
+    });
     let lists: [(&str, Vec<Value>); 9] = [
         (
             "voters",

@@ -155,6 +155,7 @@ impl OrgFolder {
     /// Fails if the roster or the organisation's own files break a rule.
     pub fn sign(&mut self) -> Result<Signed, Failure> {
         let what = "nothing was changed";
+        self.ensure_ready_to_sign(what)?;
         if let Some(register) = &self.own.register {
             Register::parse(register).or_usage(what, "correct the register of authorities")?;
         }

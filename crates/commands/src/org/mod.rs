@@ -4,8 +4,10 @@
 mod admit;
 mod consequences;
 pub mod folder;
+mod outages;
 mod renew;
 mod revocations;
+mod safeguards;
 
 use std::path::{Path, PathBuf};
 
@@ -19,7 +21,7 @@ use crate::confirmation::{ConfirmOptions, ensure_yes};
 use crate::output::{Output, note};
 use crate::roster::succession::Leaving;
 use admit::AdmitOptions;
-use consequences::Consequences;
+use consequences::{AcceptOptions, Consequences, TheftTimeOptions};
 use folder::{OrgFolder, refusal};
 use renew::RenewOptions;
 
@@ -78,9 +80,15 @@ pub struct RemoveOptions {
     /// A jurisdiction that has ended.
     #[arg(long)]
     pub jurisdiction: Option<Jurisdiction>,
-    /// Why they leave. The records of an edge that is stolen or removed for cause no longer open.
+    /// Why they leave. The records of an edge that is removed for cause, or stolen at no given time, no longer open.
     #[arg(long, value_enum, default_value = "retired")]
     pub departure: Leaving,
+    /// The time of a theft.
+    #[command(flatten)]
+    pub theft: TheftTimeOptions,
+    /// The accepted consequences.
+    #[command(flatten)]
+    pub outages: AcceptOptions,
     /// Whether to ask first.
     #[command(flatten)]
     pub confirm: ConfirmOptions,
@@ -101,6 +109,9 @@ pub struct TrustOptions {
     /// Confirm that the closed records of this edge will open again; may be repeated.
     #[arg(long, value_name = "EDGE")]
     pub open_records: Vec<Name>,
+    /// The accepted consequences.
+    #[command(flatten)]
+    pub outages: AcceptOptions,
     /// Whether to ask first.
     #[command(flatten)]
     pub confirm: ConfirmOptions,
@@ -153,6 +164,7 @@ fn remove(mut folder: OrgFolder, options: &RemoveOptions, output: Output) -> Res
         organisation
             .remove(name, options.departure.into(), bailiwick_client::now())
             .map_err(refusal(what))?;
+        options.theft.apply(organisation, name, what)?;
     }
     if let Some(jurisdiction) = options.jurisdiction {
         organisation
@@ -163,14 +175,16 @@ fn remove(mut folder: OrgFolder, options: &RemoveOptions, output: Output) -> Res
     for line in folder.organisation.roster().changes_since(Some(&before)) {
         note(&line);
     }
-    let consequences = Consequences::between(&before, folder.organisation.roster());
+    let consequences = Consequences::between(&folder, &before, folder.organisation.roster())?;
     consequences.show();
     if options.confirm.dry_run {
         output.dry_run("the roster would change as shown");
         return Ok(());
     }
+    consequences.ensure_accepted(&options.outages, what)?;
     let question = consequences.closing_sentences() + "A removed card cannot be admitted again.";
     ensure_yes(options.confirm.yes, &question, what, "check the names")?;
+    consequences.save()?;
     folder.write(&signed, output)
 }
 
@@ -191,7 +205,8 @@ fn trust(mut folder: OrgFolder, options: &TrustOptions, output: Output) -> Resul
             .map_err(refusal(&what))?;
     }
     let consequences = (before.as_ref().zip(after))
-        .map(|(before, after)| Consequences::between(before, after))
+        .map(|(before, after)| Consequences::between(&folder, before, after))
+        .transpose()?
         .unwrap_or_default();
     let signed = folder.sign()?;
     for line in &changes {
@@ -206,6 +221,7 @@ fn trust(mut folder: OrgFolder, options: &TrustOptions, output: Output) -> Resul
     consequences.ensure_opening_confirmed(&options.open_records, &what, |name| {
         format!("if its key was not stolen after all, add --open-records {name}")
     })?;
+    consequences.ensure_accepted(&options.outages, &what)?;
     match &options.digest {
         Some(typed) if !digest.matches(typed) => {
             let why = format!("your digest is {digest}, not {typed}");
@@ -217,6 +233,7 @@ fn trust(mut folder: OrgFolder, options: &TrustOptions, output: Output) -> Resul
         }
         _ => {}
     }
+    consequences.save()?;
     folder.write(&signed, output)?;
     let rosters = folder.organisation.rosters().into_iter();
     for roster in rosters.flat_map(|rosters| rosters.both()) {
