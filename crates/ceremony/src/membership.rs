@@ -4,6 +4,7 @@
 use bailiwick_envelope::certificate::TrustedReviewer;
 use bailiwick_envelope::departed_members::FormerMember;
 use bailiwick_envelope::roster::Departure;
+use bailiwick_envelope::theft::{Sender, Theft};
 use bailiwick_types::{Jurisdiction, Name, NodeId, Slot, Timestamp};
 use rand_core::CryptoRng;
 
@@ -215,13 +216,51 @@ impl Organisation {
                 name: card.name,
                 identity: card.identity,
                 departure,
+                stolen_since: None,
             });
         }
+        Ok(())
+    }
+
+    /// Gives the theft of an edge a time, after [`Self::remove`] has removed it as stolen. Its records
+    /// then still open, once the operators have declared that theft.
+    ///
+    /// # Errors
+    /// Fails if the name is not that of a stolen edge, or the time is in the future.
+    pub fn date_theft(
+        &mut self,
+        name: &Name,
+        since: Timestamp,
+        now: Timestamp,
+    ) -> Result<(), CeremonyError> {
+        require!(since <= now, "the time of the theft is in the future");
+        let edge = (self.state.roster.departed.iter_mut())
+            .rfind(|departed| departed.name == *name)
+            .filter(|edge| edge.kind == Kind::Edge && edge.departure == Departure::Stolen)
+            .ok_or_else(|| {
+                invalid_input_error(format!(
+                    "only an edge with the departure `stolen` can have a time of theft, and {name} \
+                     is not one"
+                ))
+            })?;
+        edge.stolen_since = Some(since);
         Ok(())
     }
 }
 
 impl Roster {
+    /// Iterates over the thefts of edges whose records still open. Approvers release nothing until the
+    /// operators have declared each of them.
+    pub fn edge_thefts(&self) -> impl Iterator<Item = Theft> {
+        (self.retired_edges()).filter_map(|edge| {
+            Some(Theft::new(
+                Sender::Edge,
+                edge.name.clone(),
+                edge.stolen_since?,
+            ))
+        })
+    }
+
     /// Returns whether this card was admitted, possibly with an earlier signing request.
     pub fn has(&self, card: &Card) -> bool {
         self.member(&card.name).is_some_and(|member| {
@@ -321,6 +360,7 @@ impl Roster {
             });
         if let Some(edge) = edge {
             edge.departure = departure;
+            edge.stolen_since = None;
             return Ok(());
         }
         require!(is_clerk, "{name} is not in your roster");

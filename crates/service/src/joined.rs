@@ -8,8 +8,10 @@
 //! <state>/bundle/                 the files of the accepted bundle, and the bundle itself
 //! ```
 //! A configuration or profile with the key `bundle` gets all keys that it lacks from the accepted
-//! bundle. A bundle is accepted only if the organisation has signed it and it is not older than the
-//! previous one. Bundles come only from this folder, never from the cluster.
+//! bundle. A bundle is accepted only if the organisation has signed it, it continues the previous one,
+//! and the member can work with it. Bundles come only from this folder, never from the cluster.
+
+mod usability;
 
 use std::fs::File;
 use std::io::Read;
@@ -29,6 +31,7 @@ use serde::{Deserialize, Serialize};
 use crate::config::vault::NOTE_KEY;
 use crate::files;
 use crate::host::open_folder::OpenFolder;
+pub use usability::{MissingTlsKey, read_tls_keys};
 
 /// The name of the file that describes the member.
 pub const NODE_FILE: &str = "node.toml";
@@ -152,7 +155,8 @@ impl MemberFolder {
     ///
     /// # Errors
     /// Fails if the bundle was changed, is another organisation's, is older than the accepted one,
-    /// or does not list this member. Nothing is changed then. Also fails if a file cannot be written.
+    /// undoes one of its changes, does not list this member, or has TLS files that this member cannot
+    /// use. Nothing is changed then. Also fails if a file cannot be written.
     pub fn install(&self, text: &str) -> anyhow::Result<Bundle> {
         let bundle = self.verify(text)?;
         let member = bundle.member(&self.node.name, self.node.identity)?;
@@ -169,8 +173,10 @@ impl MemberFolder {
         // The service and a command may both install a bundle at the same time.
         root.lock().with_context(unwritable)?;
         if let Ok(accepted) = self.accepted() {
+            bundle.check_continues(&accepted)?;
             bundle.check_follows(&accepted)?;
         }
+        self.check_usable(&bundle)?;
         write_bundle(&root, &unpacked, text).with_context(unwritable)?;
         Ok(bundle)
     }

@@ -1,4 +1,5 @@
-# Adds a desk, a jurisdiction and an edge to the practice cluster of docs/operations.md, and removes the first edge.
+# Adds a desk, a jurisdiction and an edge to the practice cluster of docs/operations.md, removes the first edge as stolen,
+# and restores the provider's folder from before that.
 export SOURCE=$PWD BAILIWICK_TRUST_DOMAIN=bailiwick.example
 cd "$(mktemp -d)"
 mkdir policies logs
@@ -81,7 +82,9 @@ put --account carol --phone +33612345670
 for id in legal-1 edge-1 office workflow-1; do cp $id.good nodes/$id/bundle/trust.toml; done
 
 # The list that revokes the first edge goes only to the vaults, and reaches the other organisation from there.
-bailiwick org remove edge-1 --yes --dir provider
+cp -a provider older-provider
+since=$(date -u +%FT%TZ)
+bailiwick org remove edge-1 --departure stolen --stolen-since $since --accept orders-wait --yes --dir provider
 cp nodes/vault-1/data/revocations.pem before.pem
 bailiwick org revocations --dir provider
 soon grep -q 'no longer accepted' logs/vault-{1,2,3}.log
@@ -98,12 +101,33 @@ gets_lists() {
 }
 soon gets_lists
 
-# The second edge takes over, and the records of the first one still open.
+# An older copy of the provider's folder keeps that revocation, and signs no bundle until it has caught up.
+revoked() { openssl storeutl -noout -text -crls nodes/vault-1/data/revocations.pem | grep 'Serial Number'; }
+revoked > revoked.txt
+cp nodes/vault-1/data/revocations.pem before.pem
+mv provider/provider.bundle newest.bundle
+rm -r provider
+mv older-provider provider
+bailiwick org revocations --dir provider 2> said.txt
+grep 'older copy' said.txt
+soon has_new_list
+revoked | cmp - revoked.txt
+bailiwick org renew --dir provider && false
+bailiwick org renew --catch-up newest.bundle --dir provider
+
+# The second edge takes over. The records of the first one still open, once two operators have declared the theft.
+bailiwick org trust provider/provider.roster --accept orders-wait --yes --dir counsel
 hand_out
 for id in workflow-{1,2,3} legal-{1,2,3}; do soon grep -q 'retired = true' nodes/$id/data/trust-in-use/trust.toml; done
 put --account alice --phone +33612345671
 request=$(request alice case-1)
 approve "$request"
-bailiwick --profile profiles/desk-1.toml disclose open "$request" --out opened.ndjson
-grep '"+33612345678"' opened.ndjson
-grep '"+33612345671"' opened.ndjson
+disclose() { bailiwick --profile profiles/desk-1.toml disclose open "$request" --out opened.ndjson "$@"; }
+disclose --wait-seconds 3 && false
+bailiwick status --output json > status.json
+grep "operator stolen FR --edge edge-1 --since $since" status.json
+for id in operator-{1,2}; do bailiwick --profile profiles/$id.toml operator stolen FR --edge edge-1 --since $since --yes; done
+disclose
+# The first edge's session was still open at the time of the theft, so its record is marked.
+grep '"+33612345678"' opened.ndjson | grep '"suspect":true'
+grep '"+33612345671"' opened.ndjson | grep -v '"suspect":true'

@@ -8,18 +8,18 @@ use std::os::unix::fs::{MetadataExt, chown};
 use std::path::{Path, PathBuf};
 
 use bailiwick_ceremony::authority::{is_request_for, new_tls_key, signing_request};
-use bailiwick_ceremony::{Card, Renewal};
+use bailiwick_ceremony::{Bundle, Card, Renewal};
 use bailiwick_service::failure::{Failure, ForFile};
 use bailiwick_service::files::{self, read_signing_key};
-use bailiwick_service::joined::MemberFolder;
+use bailiwick_service::joined::{MemberFolder, MissingTlsKey, read_tls_keys};
 use clap::Args;
 use zeroize::Zeroizing;
 
 use crate::org::folder::{refusal, write_public};
+use crate::org::read;
 use crate::output::Output;
 
 const WHAT: &str = "no request was written";
-const KEY_END: &str = "-----END PRIVATE KEY-----\n";
 
 /// `bailiwick node renew`.
 #[derive(Clone, Debug, Args)]
@@ -34,8 +34,14 @@ pub struct RenewOptions {
 
 pub(super) fn run(options: &RenewOptions, output: Output) -> Result<(), Failure> {
     let joined = super::join::open(options.dir.as_deref())?;
-    joined.refresh()?;
-    let bundle = joined.accepted()?;
+    let bundle = match joined.refresh() {
+        // The request must name the key that the organisation has on record.
+        Err(error) if error.is::<MissingTlsKey>() => {
+            Bundle::verify(&read(&joined.offered)?, joined.node.organisation)
+                .map_err(refusal(WHAT))?
+        }
+        refreshed => refreshed.and_then(|_| joined.accepted())?,
+    };
     let name = &joined.node.name;
     if !bundle.certificates.contains_key(name) {
         let why = "your organisation has an issuer of its own";
@@ -48,7 +54,11 @@ pub(super) fn run(options: &RenewOptions, output: Output) -> Result<(), Failure>
     let paths = joined.paths();
     let mut keys = needed_keys(&paths.tls_key, card)?;
     // A key that already waits for its certificate is kept, because its request may be under way.
-    if keys.iter().all(|key| is_request_for(&card.request, key)) {
+    let accepted = joined.accepted()?;
+    let certified = [Some(card), accepted.own.member(name).map(|it| &it.card)];
+    let is_certified =
+        |key: &str| (certified.iter().flatten()).any(|card| is_request_for(&card.request, key));
+    if keys.iter().all(|key| is_certified(key)) {
         keys.push(new_tls_key().map_err(refusal(WHAT))?);
     }
     write_keys(&paths.tls_key, &keys)?;
@@ -79,11 +89,7 @@ pub(super) fn delete_replaced_keys(joined: &MemberFolder, card: &Card) -> Result
 
 /// Reads the key that `card` names, and any later one. If it names none of them, all are returned.
 fn needed_keys(path: &Path, card: &Card) -> Result<Vec<Zeroizing<String>>, Failure> {
-    let text = Zeroizing::new(std::fs::read_to_string(path).for_file(path)?);
-    let mut keys: Vec<Zeroizing<String>> = text
-        .split_inclusive(KEY_END)
-        .map(|key| Zeroizing::new(key.to_owned()))
-        .collect();
+    let mut keys = read_tls_keys(path).for_file(path)?;
     let in_use = keys
         .iter()
         .position(|key| is_request_for(&card.request, key));

@@ -5,10 +5,10 @@ use std::path::Path;
 
 use bailiwick_approver::config::ApproverConfig;
 use bailiwick_casework::profile::Profile;
-use bailiwick_ceremony::{Card, Renewal};
+use bailiwick_ceremony::{Bundle, Card, Renewal};
 use bailiwick_envelope::SigningKey;
 use bailiwick_service::config::VaultConfig;
-use bailiwick_service::joined::MemberFolder;
+use bailiwick_service::joined::{MemberFolder, MissingTlsKey};
 use bailiwick_transport::TlsIdentity;
 use clap::Parser;
 use rustls::pki_types::CertificateDer;
@@ -265,11 +265,7 @@ fn closing_the_records_of_an_edge_needs_its_name_and_can_be_taken_back() {
         let why = command(root, line).unwrap_err().why;
         assert_eq!(why, "the records of e1 would no longer open");
     };
-    let trusts_edge = |side: &str| {
-        let text = std::fs::read_to_string(root.join(format!("{side}/{side}.bundle"))).unwrap();
-        let bundle = bailiwick_ceremony::Bundle::verify(&text, None).unwrap();
-        bundle.trust.contains("\"e1\"")
-    };
+    let trusts_edge = |side: &str| signed_bundle(root, side).trust.contains("\"e1\"");
     for edge in ["e1", "e2"] {
         run(&format!(
             "node init edge {edge} --address localhost --dir @{edge} --out @{edge}.card"
@@ -297,6 +293,300 @@ fn closing_the_records_of_an_edge_needs_its_name_and_can_be_taken_back() {
     run(&format!("{accept} --open-records e1"));
     assert!(trusts_edge("p") && trusts_edge("c"));
     assert!(command(root, "org admit @e1.card --yes --dir @p").is_err());
+}
+
+/// Makes a card, and returns its file as an argument.
+fn card(root: &Path, kind: &str, name: &str, more: &str) -> String {
+    let line = format!("node init {kind} {name} --dir @{name} --out @{name}.card{more}");
+    command(root, &line).unwrap();
+    format!("@{name}.card")
+}
+
+/// Checks that a command stops until this one consequence is accepted, and then runs it.
+fn needs_acceptance(root: &Path, line: &str, consequence: &str) {
+    for wrong in ["", " --accept no-intake --accept one-operator"] {
+        if !wrong.contains(consequence) {
+            let remedy = command(root, &format!("{line}{wrong}")).unwrap_err().remedy;
+            assert!(remedy.ends_with(consequence), "{line}: {remedy}");
+        }
+    }
+    command(root, &format!("{line} --accept {consequence}")).unwrap();
+}
+
+fn signed_bundle(root: &Path, side: &str) -> Bundle {
+    let text = std::fs::read_to_string(root.join(format!("{side}/{side}.bundle"))).unwrap();
+    Bundle::verify(&text, None).unwrap()
+}
+
+#[test]
+fn a_stolen_edge_with_a_time_keeps_its_records() {
+    let folder = tempfile::tempdir().unwrap();
+    let root = folder.path();
+    set_up(root);
+    let run = |line: &str| command(root, line).unwrap();
+    let why = |line: &str| command(root, line).unwrap_err().why;
+    let [first, second] = ["e1", "e2"].map(|name| card(root, "edge", name, " --address localhost"));
+    let accept = "org trust @p/p.roster --yes --dir @c";
+    run(&format!("org admit {first} --yes --dir @p"));
+    run(accept);
+
+    let replace = |departure: &str, year: u16| {
+        format!(
+            "org admit {second} --replaces e1 --departure {departure} --stolen-since \
+             {year}-01-01T00:00:00Z --yes --dir @p"
+        )
+    };
+    assert!(why(&replace("lost", 2020)).contains("only an edge with the departure `stolen`"));
+    assert!(why(&replace("stolen", 2999)).contains("in the future"));
+    for (side, line) in [("p", replace("stolen", 2020).as_str()), ("c", accept)] {
+        needs_acceptance(root, line, "orders-wait");
+        let file =
+            bailiwick_disclosure::TrustFile::parse(&signed_bundle(root, side).trust).unwrap();
+        let trust = file.jurisdiction("FR".parse().unwrap()).unwrap();
+        let theft = trust.undeclared_theft(&[]).unwrap();
+        assert_eq!(theft.to_string(), "edge e1 since 2020-01-01T00:00:00Z");
+        assert!(trust.edge(&theft.name).is_some() && trust.active_edge(&theft.name).is_none());
+    }
+
+    // The provider cannot quietly take the theft back.
+    run("org remove e1 --departure retired --yes --dir @p");
+    assert_eq!(why(accept), "the records of e1 would open again");
+}
+
+#[test]
+fn both_administrators_must_accept_an_outage_by_its_name() {
+    let folder = tempfile::tempdir().unwrap();
+    let root = folder.path();
+    set_up(root);
+    let run = |line: &str| command(root, line).unwrap();
+    let accept = "org trust @p/p.roster --yes --dir @c";
+    for (kind, more, consequence) in [
+        ("edge", " --address localhost", "no-edge"),
+        ("clerk", "", "no-intake"),
+        ("recipient", "", "no-recipient"),
+        ("operator", "", "one-operator"),
+    ] {
+        let name = format!("{kind}-9");
+        run(&format!(
+            "org admit {} --yes --dir @p",
+            card(root, kind, &name, more)
+        ));
+        run(accept);
+        needs_acceptance(
+            root,
+            &format!("org remove {name} --yes --dir @p"),
+            consequence,
+        );
+        needs_acceptance(root, accept, consequence);
+    }
+
+    // The committee needs 2 of 3, so it can do without the keys of one slot, but not of two.
+    let replace = |new: &str, old: &str| {
+        let card = card(root, "approver", new, "");
+        format!("org admit {card} --replaces {old} --yes --dir @p")
+    };
+    run(&replace("p4", "p1"));
+    run(&replace("p5", "p4"));
+    run(accept);
+    needs_acceptance(root, &replace("p6", "p2"), "lost-keys");
+    needs_acceptance(root, accept, "lost-keys");
+
+    for name in ["v4", "v5", "v6"] {
+        let card = card(root, "vault", name, " --region eu --address localhost");
+        run(&format!("org admit {card} --yes --dir @p"));
+    }
+    run("org remove v1 --yes --dir @p");
+    needs_acceptance(root, "org remove v2 v3 --yes --dir @p", "lost-vaults");
+}
+
+/// Copies the provider's folder to `old`, as a backup does.
+fn back_up_provider(root: &Path) {
+    for folder in ["", "private"] {
+        let (from, to) = (root.join("p").join(folder), root.join("old").join(folder));
+        bailiwick_service::files::create_private_folder(&to).unwrap();
+        for entry in std::fs::read_dir(from).unwrap().map(Result::unwrap) {
+            if entry.path().is_file() {
+                std::fs::copy(entry.path(), to.join(entry.file_name())).unwrap();
+            }
+        }
+    }
+}
+
+#[test]
+fn an_older_copy_of_the_folder_undoes_nothing_and_can_catch_up() {
+    let changes = [
+        (
+            "org remove mila --accept no-intake --yes --dir @p",
+            "mila was removed",
+        ),
+        ("org admit @v4.card --yes --dir @p", "v4 was admitted"),
+        (
+            "org renew @mila.renewal --revoke --dir @p",
+            "revoked certificate of mila",
+        ),
+        ("org trust @c/c.roster --yes --dir @p", "older roster of c"),
+    ];
+    for (change, reason) in changes {
+        let folder = tempfile::tempdir().unwrap();
+        let root = folder.path();
+        set_up(root);
+        let run = |line: &str| command(root, line).unwrap();
+        let why = |line: &str| command(root, line).unwrap_err().why;
+        card(root, "vault", "v4", " --region eu --address localhost");
+        run(&format!(
+            "org admit {} --yes --dir @p",
+            card(root, "clerk", "mila", "")
+        ));
+        run("node join @p/p.bundle --yes --dir @mila");
+        run("node renew --dir @mila --out @mila.renewal");
+        back_up_provider(root);
+        run("org renew --dir @c");
+        run(change);
+        run("node join @p/p.bundle --yes --dir @v1");
+        run("org trust @p/p.roster --yes --dir @c");
+        let newest = signed_bundle(root, "p");
+
+        // Signing twice gives the copy a higher version than the machines have.
+        run("org renew --dir @old");
+        run("org renew --dir @old");
+        let refusal = why("node join @old/p.bundle --dir @v1");
+        assert!(
+            refusal.contains(reason) && refusal.contains("--catch-up"),
+            "{refusal}"
+        );
+        if reason.contains(" was ") {
+            assert!(why("org trust @old/p.roster --yes --dir @c").contains(reason));
+        }
+
+        run("org renew --catch-up @v1/bundle/accepted.bundle --dir @old");
+        run("node join @old/p.bundle --dir @v1");
+        run("org trust @old/p.roster --yes --dir @c");
+        let repaired = MemberFolder::open(&root.join("v1"))
+            .unwrap()
+            .accepted()
+            .unwrap();
+        assert_eq!(repaired.rosters().digest(), newest.rosters().digest());
+        assert_eq!(repaired.certificates, newest.certificates);
+
+        // No vault's number is used twice.
+        let card = card(root, "vault", "v5", " --region eu --address localhost");
+        run(&format!("org admit {card} --yes --dir @old"));
+    }
+}
+
+#[test]
+fn an_older_copy_of_the_folder_continues_the_list_in_force() {
+    let folder = tempfile::tempdir().unwrap();
+    let root = folder.path();
+    set_up(root);
+    let run = |line: &str| command(root, line).unwrap();
+    let why = |line: &str| command(root, line).unwrap_err().why;
+    back_up_provider(root);
+    std::fs::copy(root.join("p/p.bundle"), root.join("stale.bundle")).unwrap();
+    // The copy has never heard of this certificate, or of the pseudonym key of DE.
+    let policy = std::fs::read_to_string(root.join("FR.toml")).unwrap();
+    std::fs::write(root.join("DE.toml"), policy.replace("\"FR\"", "\"DE\"")).unwrap();
+    let cards = ["gus", "ida"]
+        .map(|name| card(root, "auditor", name, ""))
+        .join(" ");
+    run(&format!(
+        "org admit {cards} --policy @DE.toml --yes --dir @p"
+    ));
+    run("node join @p/p.bundle --yes --dir @gus");
+    run("node join @p/p.bundle --yes --dir @ida");
+    run("org remove gus --yes --dir @p");
+    let newest = signed_bundle(root, "p");
+
+    let mut old = OrgFolder::open(&root.join("old")).unwrap();
+    let [own_list, other_list] = [newest.own, newest.peer].map(|it| it.revocations.unwrap());
+    assert!(!old.organisation.continue_lists(&other_list));
+    assert!(old.organisation.continue_lists(&own_list));
+    assert!(!old.organisation.continue_lists(&own_list));
+    old.save().unwrap();
+    drop(old);
+
+    assert!(why("org renew --catch-up @stale.bundle --dir @old").contains("lacks a revocation"));
+    assert!(why("org renew --catch-up @stale.bundle --dir @p").contains("the removal of gus"));
+    assert!(why("org renew --catch-up @c/c.bundle --dir @old").contains("another organisation"));
+    let catch_up = "org renew --catch-up @p/p.bundle --dir @old";
+    assert!(why(catch_up).contains("pseudonym key of DE"));
+    run(&format!(
+        "{catch_up} --pseudonym-key @ida/bundle/keys/pseudonym-DE.key"
+    ));
+    run("node join @old/p.bundle --yes --dir @v1");
+    let config = VaultConfig::load(&root.join("v1/vault.toml")).unwrap();
+    let tls = TlsIdentity::load(config.tls, config.trust_domain).unwrap();
+    let is_admitted = |name: &str| {
+        let path = root.join(name).join("bundle/tls/certificate.pem");
+        tls.verify_client(&[CertificateDer::from_pem_file(path).unwrap()])
+            .is_ok()
+    };
+    assert!(is_admitted("ida") && !is_admitted("gus"));
+}
+
+#[test]
+fn a_machine_keeps_its_bundle_if_it_lacks_the_key_of_the_new_certificate() {
+    let folder = tempfile::tempdir().unwrap();
+    let root = folder.path();
+    set_up(root);
+    let run = |line: &str| command(root, line).unwrap();
+    let start = || {
+        let config = VaultConfig::load(&root.join("v1/vault.toml")).unwrap();
+        TlsIdentity::load(config.tls, config.trust_domain).unwrap();
+    };
+    run("node join @p/p.bundle --yes --dir @v1");
+    let joined = MemberFolder::open(&root.join("v1")).unwrap();
+    let offer = || {
+        std::fs::copy(root.join("p/p.bundle"), &joined.offered).unwrap();
+        joined.refresh()
+    };
+
+    // The machine is restored from a backup while its request for a new key is under way.
+    let key_file = root.join("v1/tls/key.pem");
+    let old_key = std::fs::read_to_string(&key_file).unwrap();
+    run("node renew --dir @v1 --out @first.renewal");
+    std::fs::write(&key_file, &old_key).unwrap();
+    run("org renew @first.renewal --dir @p");
+    assert!(offer().unwrap_err().is::<MissingTlsKey>());
+    start();
+
+    run("node renew --dir @v1 --out @second.renewal");
+    assert_ne!(std::fs::read_to_string(&key_file).unwrap(), old_key);
+    run("org renew @second.renewal --revoke --dir @p");
+    assert!(offer().unwrap().is_some());
+    start();
+}
+
+#[test]
+fn the_signer_notices_a_jump_of_its_clock_and_machines_refuse_an_expired_list() {
+    let folder = tempfile::tempdir().unwrap();
+    let root = folder.path();
+    set_up(root);
+    command(root, "node join @p/p.bundle --yes --dir @v1").unwrap();
+    let mut provider = OrgFolder::open(&root.join("p")).unwrap();
+    let now = bailiwick_client::now();
+    let days = |count: u64| std::time::Duration::from_secs(count * 86_400);
+    let warning = |at| provider.organisation.describe_clock_jump(None, at);
+    assert_eq!(warning(now.plus(days(2))), None);
+    assert!(
+        warning(now.plus(days(365)))
+            .unwrap()
+            .contains("365 days after")
+    );
+    assert!(warning(now.minus(days(1))).unwrap().contains("is dated"));
+
+    let published = (provider.organisation)
+        .publish(
+            &provider.own,
+            now.minus(days(31)),
+            &mut bailiwick_random::rng(),
+        )
+        .unwrap();
+    let key = &provider.organisation.keys().signing;
+    let joined = MemberFolder::open(&root.join("v1")).unwrap();
+    let refusal = joined.install(&published.bundle.unwrap().sign(key).unwrap());
+    let why = refusal.unwrap_err().to_string();
+    assert!(why.contains("the new revocation list expired"), "{why}");
 }
 
 #[test]

@@ -10,7 +10,7 @@ use bailiwick_service::files::read_secret;
 use bailiwick_types::{Name, Region};
 use clap::Args;
 
-use super::consequences::Consequences;
+use super::consequences::{AcceptOptions, Consequences, TheftTimeOptions};
 use super::folder::{OrgFolder, refusal};
 use super::read;
 use crate::confirmation::{ConfirmOptions, ensure_yes};
@@ -38,6 +38,12 @@ pub struct AdmitOptions {
     /// Why that member leaves.
     #[arg(long, value_enum, default_value = "retired", requires = "replaces")]
     pub departure: Leaving,
+    /// The time of a theft.
+    #[command(flatten)]
+    pub theft: TheftTimeOptions,
+    /// The accepted consequences.
+    #[command(flatten)]
+    pub outages: AcceptOptions,
     /// Confirm that the records of this edge will no longer open; may be repeated.
     #[arg(long, value_name = "EDGE")]
     pub close_records: Vec<Name>,
@@ -102,7 +108,7 @@ pub(super) fn run(
     for newcomer in &newcomers {
         note(&format!("{}  {}", newcomer.code, newcomer.description));
     }
-    let consequences = Consequences::between(&before, roster);
+    let consequences = Consequences::between(&folder, &before, roster)?;
     consequences.show();
     if options.confirm.dry_run {
         output.dry_run("the roster would change as shown");
@@ -112,7 +118,9 @@ pub(super) fn run(
     consequences.ensure_opening_confirmed(&[], WHAT, |name| {
         format!("{name} has already left, so leave out --replaces")
     })?;
+    consequences.ensure_accepted(&options.outages, WHAT)?;
     compare(&newcomers, options)?;
+    consequences.save()?;
     folder.write(&signed, output)?;
     if roster.quorum() == (2, 3) && before.quorum() != (2, 3) {
         note("warning: with 2 of 3 approvers, a few liars can hide a recall; 3 of 4 is safer");
@@ -143,6 +151,7 @@ fn change(
     let now = bailiwick_client::now();
     if let Some(name) = &options.replaces {
         (organisation.remove(name, options.departure.into(), now)).map_err(refusal(WHAT))?;
+        options.theft.apply(organisation, name, WHAT)?;
     }
     for clerk in &options.clerks {
         organisation.admit_clerk(clerk.clone());

@@ -1,26 +1,97 @@
 //! Finds the changes of a roster that close records or stop the service, so that the administrators
 //! of both organisations read about them before anything is written.
 
-use bailiwick_ceremony::{Kind, Roster};
+use bailiwick_ceremony::{Organisation, Roster};
 use bailiwick_envelope::IdentityKey;
 use bailiwick_service::failure::Failure;
 use bailiwick_types::Name;
+use clap::Args;
 
+use super::folder::{OrgFolder, refusal};
+use super::outages::{self, Finding, Outage, RecentDepartures};
+use crate::options::instant;
 use crate::output::note;
 
-/// The effects of a change of the provider's roster on stored records.
+/// The file in the organisation's private folder that has the [`RecentDepartures`].
+const DEPARTURES: &str = "departures.toml";
+
+/// The option with which an administrator accepts an outage.
+#[derive(Clone, Debug, Args)]
+pub struct AcceptOptions {
+    /// Accept this consequence, at which the command has stopped; may be repeated.
+    #[arg(long, value_enum, value_name = "CONSEQUENCE")]
+    pub accept: Vec<Outage>,
+}
+
+/// The option that gives the theft of an edge a time.
+#[derive(Clone, Debug, Args)]
+pub struct TheftTimeOptions {
+    /// For a stolen edge: the earliest time at which the thief may have acted. Its records then still open.
+    #[arg(long, value_name = "TIME", requires = "departure")]
+    pub stolen_since: Option<String>,
+}
+
+impl TheftTimeOptions {
+    /// Gives the time, if there is one, to a member that has just been removed.
+    pub(super) fn apply(
+        &self,
+        organisation: &mut Organisation,
+        name: &Name,
+        what: &str,
+    ) -> Result<(), Failure> {
+        let Some(text) = &self.stolen_since else {
+            return Ok(());
+        };
+        let since = instant("stolen-since", text)?;
+        (organisation.date_theft(name, since, bailiwick_client::now())).map_err(refusal(what))
+    }
+}
+
+/// The effects of a change of a roster on stored records and on the service.
 #[derive(Default)]
 pub(super) struct Consequences {
     /// The edges whose records will no longer open.
     closed: Vec<Name>,
     /// The edges whose closed records will open again.
     opened: Vec<Name>,
+    outages: Vec<Finding>,
+    /// The recent departures with those of this change, if an approver leaves.
+    departures: Option<RecentDepartures>,
     warnings: Vec<String>,
 }
 
 impl Consequences {
-    /// Compares two versions of one organisation's roster.
-    pub(super) fn between(before: &Roster, after: &Roster) -> Self {
+    /// Compares two versions of one organisation's roster. Fails if the later one comes from an older
+    /// copy of that organisation's folder.
+    pub(super) fn between(
+        folder: &OrgFolder,
+        before: &Roster,
+        after: &Roster,
+    ) -> Result<Self, Failure> {
+        (after.check_continues(before)).map_err(refusal("nothing was changed"))?;
+        let mut found = Self::of_edges_and_jurisdictions(before, after);
+        // There is no cluster before the organisations have accepted each other.
+        if folder.organisation.peer().is_none() {
+            return Ok(found);
+        }
+        let path = folder.private().join(DEPARTURES);
+        let now = bailiwick_client::now();
+        found.departures = RecentDepartures::with_change(&path, (before, after), now)?;
+        let lost_keys = (found.departures.as_ref()).and_then(|recent| recent.lost_keys(before));
+        found.outages.extend(lost_keys);
+        found.outages.extend(outages::missing_roles(before, after));
+        (found.outages).extend(outages::undeclared_thefts(before, after));
+        let lost_vaults = outages::lost_vaults(before, after);
+        if after.key == folder.organisation.roster().key {
+            found.outages.extend(lost_vaults);
+        } else {
+            // The provider has already revoked those vaults, and a restore needs the new roster.
+            (found.warnings).extend(lost_vaults.into_iter().map(|(_, sentence)| sentence));
+        }
+        Ok(found)
+    }
+
+    fn of_edges_and_jurisdictions(before: &Roster, after: &Roster) -> Self {
         let mut found = Self::default();
         for (name, key) in before.trusted_edges() {
             if trusts(after, name, key) {
@@ -50,10 +121,17 @@ impl Consequences {
                 found.opened.push(name.clone());
             }
         }
-        let has_edge = |roster: &Roster| roster.all(Kind::Edge).next().is_some();
-        if has_edge(before) && !has_edge(after) {
-            let warning = "no edge is left, so no record can be stored until one is admitted";
-            found.warnings.push(warning.to_owned());
+        for theft in before.edge_thefts() {
+            let name = &theft.name;
+            let is_covered = (after.edge_thefts()).any(|new| new.covers(name, None, theft.since));
+            if !is_covered && !found.closed.contains(name) {
+                found.warnings.push(format!(
+                    "{name} will no longer count as stolen since {}. Unless the operators have \
+                     declared that theft, answers will certify the thief's records",
+                    theft.since
+                ));
+                found.opened.push(name.clone());
+            }
         }
         for code in before.jurisdictions.iter().map(|served| served.code) {
             if after.jurisdictions.iter().all(|served| served.code != code) {
@@ -68,9 +146,30 @@ impl Consequences {
 
     /// Prints a warning for each consequence.
     pub(super) fn show(&self) {
-        for warning in &self.warnings {
+        let outages = self.outages.iter().map(|(_, sentence)| sentence);
+        for warning in self.warnings.iter().chain(outages) {
             note(&format!("warning: {warning}"));
         }
+    }
+
+    /// Fails unless the options name every outage.
+    pub(super) fn ensure_accepted(
+        &self,
+        options: &AcceptOptions,
+        what: &str,
+    ) -> Result<(), Failure> {
+        match (self.outages.iter()).find(|(outage, _)| !options.accept.contains(outage)) {
+            None => Ok(()),
+            Some((outage, sentence)) => {
+                let remedy = format!("if you intend this, add --accept {}", outage.word());
+                Err(Failure::refused(what, sentence, remedy))
+            }
+        }
+    }
+
+    /// Remembers the approvers that leave with this change.
+    pub(super) fn save(&self) -> Result<(), Failure> {
+        (self.departures.as_ref()).map_or(Ok(()), RecentDepartures::write)
     }
 
     /// Returns a sentence for each edge whose records close, to put before a question.
@@ -109,8 +208,8 @@ impl Consequences {
                 what,
                 format!("the records of {name} would no longer open"),
                 format!(
-                    "to close them, add --close-records {name}; to keep them, the provider gives \
-                     the departure `lost`, which also revokes the edge's certificates"
+                    "to close them, add --close-records {name}; to keep them, the provider adds \
+                     --stolen-since with the time of the theft, or gives the departure `lost`"
                 ),
             )),
         }

@@ -7,8 +7,11 @@ use std::time::Duration;
 use bailiwick_ceremony::LIST_DAYS;
 use bailiwick_service::failure::{Failure, FailureKind, ForFile};
 use bailiwick_service::{files, revocations};
-use bailiwick_transport::{AuthorityFamily, ExchangeError, TlsFiles, TlsIdentity};
+use bailiwick_transport::{
+    AuthorityFamily, ExchangeError, ExpectedPeer, TlsFiles, TlsIdentity, read_lists,
+};
 use bailiwick_types::{PeerRole, Timestamp};
+use futures::future::join_all;
 
 use super::folder::{OrgFolder, refusal};
 use crate::output::{Output, listed, note};
@@ -23,22 +26,45 @@ const ROUNDS: usize = 3;
 
 pub(super) fn run(mut folder: OrgFolder, output: Output) -> Result<(), Failure> {
     let now = bailiwick_client::now();
-    let Some(list) = folder
-        .organisation
-        .revocation_list(now)
-        .map_err(refusal(WHAT))?
-    else {
+    folder.warn_of_clock_jump();
+    if folder.organisation.keys().authority.is_none() {
         return Err(Failure::usage(
             WHAT,
             "your organisation has an issuer of its own",
             "put that issuer's list into revocations.pem, run `bailiwick org renew`, and copy the \
              bundle to any one service",
         ));
-    };
+    }
+    let roster_list = folder.organisation.roster().revocations.clone();
+    let (tls, vaults) = publisher(&folder, &roster_list.unwrap_or_default(), now)?;
+    // A folder that was restored from an older copy lacks the later revocations. A vault therefore gets
+    // the new list only after it has shown the one in force.
+    let (mut answered, mut outcomes) = (Vec::new(), Vec::new());
+    let mut was_behind = false;
+    for (address, reply) in block_on(async { Ok(read_from_all(&tls, &vaults).await) })? {
+        match reply {
+            Ok(lists) => {
+                for list in &lists {
+                    was_behind |= folder.organisation.continue_lists(list);
+                }
+                answered.push(address);
+            }
+            Err(error) => outcomes.push((address, Err(error))),
+        }
+    }
+    if was_behind {
+        folder.mark_outdated()?;
+    }
+    folder.warn_if_outdated();
+    let list = (folder.organisation.revocation_list(now)).map_err(refusal(WHAT))?;
     // The list's number is saved first, so that it is never used twice.
     folder.save()?;
-    let (tls, vaults) = publisher(&folder, &list, now)?;
-    let outcomes = block_on(async { Ok(publish(&tls, &vaults).await) })?;
+    let (tls, _) = publisher(&folder, &list.unwrap_or_default(), now)?;
+    outcomes.extend(block_on(async { Ok(publish(&tls, &answered).await) })?);
+    if outcomes.iter().any(|(_, outcome)| outcome.is_ok()) {
+        // The next command compares its clock with these lists.
+        tls.save_kept_lists();
+    }
     // The timer runs as the folder's owner, and must be able to read what root has kept.
     let kept = folder.private().join(revocations::KEPT_LISTS);
     files::optional(files::give_to_folder_owner(&kept)).for_file(&kept)?;
@@ -80,6 +106,17 @@ pub(super) fn run(mut folder: OrgFolder, output: Output) -> Result<(), Failure> 
         ("valid", format!("{LIST_DAYS} days")),
     ]);
     Ok(())
+}
+
+/// Returns the lists that each vault uses.
+async fn read_from_all(
+    tls: &Arc<TlsIdentity>,
+    vaults: &[String],
+) -> Vec<(String, Result<Vec<String>, ExchangeError>)> {
+    let expected = ExpectedPeer::vault();
+    let readings = (vaults.iter()).map(|address| read_lists(tls, address, &expected));
+    let replies = join_all(readings).await;
+    vaults.iter().cloned().zip(replies).collect()
 }
 
 /// Gives the lists to the vaults, and returns each vault's outcome.

@@ -19,7 +19,9 @@ use bailiwick_api::cluster::{GroupStatus, NodeStatus, VersionsInForce};
 use bailiwick_client::operator::Operator;
 use bailiwick_client::signing::read_root;
 use bailiwick_client::{CallFailure, Cluster, TrustFile, calls};
+use bailiwick_envelope::theft::Theft;
 use bailiwick_service::failure::{Failure, OrFail, ToFailure};
+use bailiwick_service::joined::MemberFolder;
 use bailiwick_types::{GroupId, Jurisdiction, ShardId, VaultNode};
 use serde::Serialize;
 use tokio::time::Instant;
@@ -262,16 +264,22 @@ impl Document {
         let mut unknown: BTreeSet<Jurisdiction> = (self.system.iter())
             .flat_map(|system| system.older_records.unknown.iter().copied())
             .collect();
+        let mut waiting: BTreeSet<Jurisdiction> = self.thefts.waiting().collect();
         match self.ability(
             |row| row.answers_orders,
             UncheckedJurisdiction::refuses_orders,
         ) {
+            Ability::No(codes) => {
+                waiting.extend(codes);
+                Ability::No(waiting)
+            }
+            _ if !waiting.is_empty() => Ability::No(waiting),
             Ability::Yes if !unknown.is_empty() => Ability::Unknown(unknown),
             Ability::Unknown(codes) => {
                 unknown.extend(codes);
                 Ability::Unknown(unknown)
             }
-            known => known,
+            Ability::Yes => Ability::Yes,
         }
     }
 
@@ -327,6 +335,7 @@ impl Document {
                 .iter()
                 .flat_map(UncheckedJurisdiction::problems),
         );
+        self.problems.extend(self.thefts.problems());
         if self.problems.is_empty() && self.stores_records == Some(false) {
             self.problems
                 .push("no jurisdiction can store records".to_owned());
@@ -342,10 +351,21 @@ pub fn run(only: Option<Jurisdiction>, check: bool, global: &GlobalOptions) -> R
     global.with_caller(async |caller| {
         // Without a trust file, approvers can be counted but not named.
         let trust = caller.profile.trust_file().ok();
+        let joined = MemberFolder::from_config(&global.profile_path()?)?;
+        let refused_bundle = joined.as_ref().and_then(|joined| joined.refresh().err());
+        let thefts: Vec<Theft> = match &joined {
+            Some(joined) => joined
+                .accepted()?
+                .rosters()
+                .provider
+                .edge_thefts()
+                .collect(),
+            None => Vec::new(),
+        };
         let until = Instant::now() + MAX_ELECTION_TIME;
-        let (document, up) = loop {
+        let (mut document, up) = loop {
             let (document, up) =
-                Box::pin(read_status(&caller.cluster, trust.as_ref(), only)).await?;
+                Box::pin(read_status(&caller.cluster, trust.as_ref(), &thefts, only)).await?;
             let is_settled = document.faults.is_empty()
                 && document
                     .unreported
@@ -356,6 +376,7 @@ pub fn run(only: Option<Jurisdiction>, check: bool, global: &GlobalOptions) -> R
             }
             tokio::time::sleep(POLL_INTERVAL).await;
         };
+        (document.problems).extend(refused_bundle.map(|error| format!("this profile: {error:#}")));
         if caller.output.is_json() {
             caller.output.document(&document, String::new);
         } else {
@@ -377,6 +398,7 @@ pub fn run(only: Option<Jurisdiction>, check: bool, global: &GlobalOptions) -> R
 async fn read_status(
     cluster: &Cluster,
     trust: Option<&TrustFile>,
+    expected_thefts: &[Theft],
     only: Option<Jurisdiction>,
 ) -> Result<(Document, usize), Failure> {
     let what = "could not reach the cluster";
@@ -467,7 +489,6 @@ async fn read_status(
             .filter(|row| !document.stopped.contains(&row.jurisdiction));
         system.older_records = OlderRecords::read(cluster, trust, &nodes, working).await;
     }
-    document.conclude();
     let working = document
         .system
         .iter()
@@ -484,11 +505,12 @@ async fn read_status(
     let (without_root, losses, thefts) = tokio::join!(
         jurisdictions_without_root(cluster, working),
         losses::LossReport::read(cluster, shards.clone(), &document.stopped),
-        TheftReport::read(cluster, shards, &document.stopped)
+        TheftReport::read(cluster, shards, &document.stopped, expected_thefts)
     );
     document.without_root = without_root;
     document.thefts = thefts;
     document.losses = losses;
+    document.conclude();
     Ok((document, nodes.len()))
 }
 

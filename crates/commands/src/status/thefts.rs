@@ -1,9 +1,10 @@
-//! Lists the declared thefts. They are not problems, because a declaration stays for ever.
+//! Lists the declared thefts. They are not problems, because a declaration stays for ever. A theft that
+//! the provider's roster lists is a problem until it is declared, because orders wait for that.
 
 use std::collections::BTreeSet;
 
 use bailiwick_client::{Cluster, SendError, calls};
-use bailiwick_envelope::theft::DeclaredTheft;
+use bailiwick_envelope::theft::{DeclaredTheft, Theft};
 use bailiwick_types::{Jurisdiction, ShardId};
 use futures::future::join_all;
 use serde::Serialize;
@@ -18,6 +19,9 @@ pub(super) struct TheftReport {
     thefts: Vec<TheftRow>,
     /// The jurisdictions in which a group did not say which thefts it has.
     thefts_unknown: BTreeSet<Jurisdiction>,
+    /// The roster's thefts that a group of a jurisdiction has not declared.
+    #[serde(skip)]
+    undeclared: Vec<(Jurisdiction, Theft)>,
 }
 
 /// One jurisdiction's declaration of a theft.
@@ -34,11 +38,13 @@ struct TheftRow {
 }
 
 impl TheftReport {
-    /// Asks each of `shards`, except those of the jurisdictions in `stopped`.
+    /// Asks each of `shards`, except those of the jurisdictions in `stopped`. `expected` has the thefts
+    /// that the provider's roster lists.
     pub(super) async fn read(
         cluster: &Cluster,
         shards: Vec<ShardId>,
         stopped: &BTreeSet<Jurisdiction>,
+        expected: &[Theft],
     ) -> Self {
         let asked = shards.into_iter().map(|shard| async move {
             if stopped.contains(&shard.jurisdiction) {
@@ -53,16 +59,28 @@ impl TheftReport {
             };
             (shard, reply)
         });
-        Self::new(&join_all(asked).await)
+        Self::new(&join_all(asked).await, expected)
     }
 
-    fn new(replies: &[(ShardId, Option<Vec<DeclaredTheft>>)]) -> Self {
+    fn new(replies: &[(ShardId, Option<Vec<DeclaredTheft>>)], expected: &[Theft]) -> Self {
         let mut report = Self::default();
         let mut seen = Vec::new();
         for (shard, reply) in replies {
             let jurisdiction = shard.jurisdiction;
             if reply.is_none() {
                 report.thefts_unknown.insert(jurisdiction);
+            }
+            for theft in expected {
+                let covers =
+                    |known: &DeclaredTheft| known.theft.covers(&theft.name, None, theft.since);
+                let entry = (jurisdiction, theft.clone());
+                if reply
+                    .as_ref()
+                    .is_some_and(|known| !known.iter().any(covers))
+                    && !report.undeclared.contains(&entry)
+                {
+                    report.undeclared.push(entry);
+                }
             }
             for declared in reply.iter().flatten() {
                 let theft = &declared.theft;
@@ -88,6 +106,24 @@ impl TheftReport {
             }
         }
         report
+    }
+
+    /// Iterates over the jurisdictions in which orders wait for the declaration of a theft.
+    pub(super) fn waiting(&self) -> impl Iterator<Item = Jurisdiction> {
+        self.undeclared
+            .iter()
+            .map(|(jurisdiction, _)| *jurisdiction)
+    }
+
+    /// Iterates over one line for each theft that a jurisdiction has not declared.
+    pub(super) fn problems(&self) -> impl Iterator<Item = String> {
+        self.undeclared.iter().map(|(jurisdiction, theft)| {
+            format!(
+                "{jurisdiction}: orders wait until two operators have run `bailiwick operator stolen \
+                 {jurisdiction} --edge {} --since {}`",
+                theft.name, theft.since
+            )
+        })
     }
 
     /// Returns one line for each theft, and another if it has not reached every partition. The last line
@@ -116,7 +152,7 @@ impl TheftReport {
 
 #[cfg(test)]
 mod tests {
-    use bailiwick_envelope::theft::{Sender, Theft};
+    use bailiwick_envelope::theft::Sender;
     use bailiwick_testkit::parties::{france, name};
     use bailiwick_types::Timestamp;
 
@@ -134,12 +170,15 @@ mod tests {
             let at = Timestamp::from_seconds(second);
             Some(vec![DeclaredTheft::new(theft.clone(), at)])
         };
-        let report = TheftReport::new(&[
-            (shard(0), declared(120)),
-            (shard(1), declared(121)),
-            (shard(2), Some(Vec::new())),
-            (shard(3), None),
-        ]);
+        let report = TheftReport::new(
+            &[
+                (shard(0), declared(120)),
+                (shard(1), declared(121)),
+                (shard(2), Some(Vec::new())),
+                (shard(3), None),
+            ],
+            &[],
+        );
         assert_eq!(
             report.lines(),
             [
@@ -151,5 +190,40 @@ mod tests {
         let document = serde_json::to_value(&report).expect("JSON");
         assert_eq!(document["thefts"][0]["declared_at"], "1970-01-01T00:02:00Z");
         assert_eq!(document["thefts_unknown"][0], "FR");
+    }
+
+    #[test]
+    fn a_theft_in_the_roster_is_a_problem_until_every_partition_has_declared_it() {
+        let theft = |second| {
+            Theft::new(
+                Sender::Edge,
+                name("edge-1"),
+                Timestamp::from_seconds(second),
+            )
+        };
+        let problems = |seconds: [u64; 2]| -> Vec<String> {
+            let replies: Vec<_> = (0..)
+                .zip(seconds)
+                .map(|(partition, second)| {
+                    let shard = ShardId {
+                        jurisdiction: france(),
+                        partition,
+                    };
+                    let declared = DeclaredTheft::new(theft(second), Timestamp::from_seconds(99));
+                    (shard, Some(vec![declared]))
+                })
+                .collect();
+            TheftReport::new(&replies, &[theft(60)])
+                .problems()
+                .collect()
+        };
+        assert!(problems([60, 30]).is_empty());
+        assert_eq!(
+            problems([60, 61]),
+            [
+                "FR: orders wait until two operators have run `bailiwick operator stolen FR --edge \
+              edge-1 --since 1970-01-01T00:01:00Z`"
+            ]
+        );
     }
 }

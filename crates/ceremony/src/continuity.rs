@@ -1,0 +1,97 @@
+//! Finds rosters and bundles that were signed from an older copy of an organisation's folder. They
+//! would bring back removed members and revoked certificates, and drop members that joined later.
+//!
+//! A roster never forgets a member: each one is either present or listed as departed.
+
+use crate::bundle::Bundle;
+use crate::error::{CeremonyError, require};
+use crate::lists::{CertificateName, ListContent};
+use crate::roster::{DepartedMember, Roster};
+
+const REMEDY: &str = "its signer's folder is an older copy, so run `bailiwick org renew --catch-up` \
+                      there with the newest bundle that one of its machines has accepted";
+
+impl Roster {
+    /// Checks that this roster knows every change that the `earlier` one has. Rosters with different
+    /// keys are not compared.
+    ///
+    /// # Errors
+    /// Fails if it lacks a departure, a member or a jurisdiction's pseudonym key.
+    pub fn check_continues(&self, earlier: &Self) -> Result<(), CeremonyError> {
+        if self.key != earlier.key {
+            return Ok(());
+        }
+        let organisation = &self.organisation;
+        if let Some(DepartedMember { name, .. }) = self.first_forgotten_departure(earlier) {
+            return Err(CeremonyError::Invalid(format!(
+                "the roster of {organisation} forgets that {name} was removed: {REMEDY}"
+            )));
+        }
+        for card in earlier.members.iter().map(|member| &member.card) {
+            require!(
+                (self.members.iter()).any(|member| member.card.identity == card.identity)
+                    || (self.departed.iter()).any(|gone| gone.identity == card.identity),
+                "the roster of {organisation} forgets that {} was admitted: {REMEDY}",
+                card.name
+            );
+        }
+        for jurisdiction in earlier.pseudonym_keys.keys() {
+            require!(
+                self.pseudonym_keys.contains_key(jurisdiction),
+                "the roster of {organisation} forgets that {jurisdiction} was added: {REMEDY}"
+            );
+        }
+        Ok(())
+    }
+
+    /// Returns the first member that has left according to `other`, but not according to this roster.
+    pub(crate) fn first_forgotten_departure<'a>(
+        &self,
+        other: &'a Self,
+    ) -> Option<&'a DepartedMember> {
+        (other.departed.iter())
+            .find(|gone| (self.departed.iter()).all(|known| known.identity != gone.identity))
+    }
+
+    pub(crate) fn lists(&self) -> Vec<ListContent> {
+        ListContent::parse_all(self.revocations.as_deref())
+    }
+}
+
+impl Bundle {
+    /// Checks that this bundle does not come from an older copy of the folder that signed the
+    /// `accepted` one. An old bundle passes, because [`Self::check_follows`] refuses it.
+    ///
+    /// # Errors
+    /// Fails if it was signed later without having a higher version, or undoes a change.
+    pub fn check_continues(&self, accepted: &Self) -> Result<(), CeremonyError> {
+        if self.own.key != accepted.own.key {
+            return Ok(());
+        }
+        let accepted_lists = accepted.own.lists();
+        if self.version() <= accepted.version() {
+            let date = |lists: &[ListContent]| lists.iter().map(|list| list.made).max();
+            require!(
+                date(&self.own.lists()) <= date(&accepted_lists),
+                "the bundle has version {}, but was signed after the accepted version {}: {REMEDY}",
+                self.version(),
+                accepted.version()
+            );
+            return Ok(());
+        }
+        self.own.check_continues(&accepted.own)?;
+        require!(
+            self.peer.key != accepted.peer.key || self.peer.version >= accepted.peer.version,
+            "the bundle goes back to an older roster of {}: {REMEDY}",
+            self.peer.organisation
+        );
+        for (name, certificate) in &self.certificates {
+            require!(
+                !CertificateName::parse(certificate)
+                    .is_some_and(|certificate| certificate.is_revoked_by(&accepted_lists)),
+                "the bundle brings back a revoked certificate of {name}: {REMEDY}"
+            );
+        }
+        Ok(())
+    }
+}

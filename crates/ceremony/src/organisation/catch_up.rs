@@ -1,0 +1,161 @@
+//! Brings an organisation's state up to date after its folder was restored from an older copy. The
+//! sources are documents that the organisation has signed itself: its lists and its bundles.
+
+use bailiwick_types::{Name, Timestamp};
+use rand_core::CryptoRng;
+
+use super::{CERTIFICATE_DAYS, IssuedCertificate, Organisation, days};
+use crate::authority::{certificate_validity, check_lists};
+use crate::backups::backup_sections;
+use crate::bundle::Bundle;
+use crate::card::Kind;
+use crate::error::{CeremonyError, invalid_input_error, require};
+use crate::lists::{CertificateName, ListContent};
+use crate::roster::Roster;
+use crate::trust::{OwnFiles, trust_file};
+
+const REMEDY: &str = "use the newest bundle; if it is the newest, restore the folder again and \
+                      catch up before you make any change";
+
+impl Organisation {
+    /// Takes over the number and the entries of revocation lists, given as PEM, so that the next list
+    /// continues them. Lists that this organisation has not signed are ignored. Returns whether the
+    /// state was behind.
+    ///
+    /// # Security
+    /// If it was, call [`Self::catch_up`] before [`Self::publish`]. A removed member that the state
+    /// still lists would otherwise get a new certificate.
+    pub fn continue_lists(&mut self, lists: &str) -> bool {
+        if check_lists(lists, &self.roster().authority).is_err() {
+            return false;
+        }
+        let issuer = (self.state.issued.iter().rev())
+            .find_map(|issued| CertificateName::parse(&issued.certificate))
+            .map(|certificate| certificate.issuer);
+        let mut was_behind = false;
+        for list in ListContent::parse_all(Some(lists)) {
+            if issuer.as_ref() != Some(&list.issuer) {
+                continue;
+            }
+            was_behind |= list.number > self.state.list_number;
+            self.state.list_number = self.state.list_number.max(list.number);
+            for (serial, revoked_at) in list.revoked {
+                was_behind |= self.revoke_serial(serial, revoked_at);
+            }
+        }
+        was_behind
+    }
+
+    /// Revokes one certificate, which may be unknown. Returns whether it was not revoked yet.
+    fn revoke_serial(&mut self, serial: u64, revoked_at: Timestamp) -> bool {
+        let all_issued = &mut self.state.issued;
+        if let Some(issued) = all_issued.iter_mut().find(|it| it.serial == serial) {
+            let is_new = issued.revoked_at.is_none();
+            issued.revoked_at.get_or_insert(revoked_at);
+            return is_new;
+        }
+        all_issued.push(IssuedCertificate {
+            name: self.state.roster.organisation.clone(),
+            serial,
+            not_after: revoked_at.plus(days(CERTIFICATE_DAYS)),
+            revoked_at: Some(revoked_at),
+            certificate: String::new(),
+        });
+        true
+    }
+
+    /// Takes over both rosters, the certificates and the revocations of one of this organisation's own
+    /// bundles. `pseudonym_keys` are the keys of the jurisdictions that the state does not know.
+    ///
+    /// # Errors
+    /// Fails if the bundle is another organisation's, lacks a removal or a revocation that the state
+    /// has, or needs a pseudonym key that is not given.
+    pub fn catch_up<'a>(
+        &mut self,
+        bundle: &Bundle,
+        pseudonym_keys: impl IntoIterator<Item = &'a [u8; 32]>,
+        now: Timestamp,
+        rng: &mut impl CryptoRng,
+    ) -> Result<(), CeremonyError> {
+        self.check_nothing_is_undone(&bundle.own, now)?;
+        let keys = self.open_shared_keys()?;
+        self.state.roster = Roster {
+            version: self.roster().version.max(bundle.version()),
+            ..bundle.own.clone()
+        };
+        let has_newer_peer = (self.peer())
+            .is_some_and(|peer| peer.key == bundle.peer.key && peer.version > bundle.peer.version);
+        if !has_newer_peer {
+            self.state.peer = Some(bundle.peer.clone());
+        }
+        // Vaults are numbered from 1, and each one is either present or departed.
+        let departed = (bundle.own.departed.iter()).filter(|gone| gone.kind == Kind::Vault);
+        let vaults = bundle.own.all(Kind::Vault).count() + departed.count();
+        self.state.last_node = self.state.last_node.max(vaults as u64);
+        for (name, certificate) in &bundle.certificates {
+            self.make_current(name, certificate)?;
+        }
+        self.continue_lists(bundle.own.revocations.as_deref().unwrap_or_default());
+        if !bundle.own.is_provider() {
+            return Ok(());
+        }
+        let mut keys = keys.unwrap_or_default();
+        for key in pseudonym_keys {
+            keys.insert(key);
+        }
+        for (jurisdiction, digest) in &bundle.own.pseudonym_keys {
+            require!(
+                keys.key(digest).is_ok(),
+                "the folder lacks the pseudonym key of {jurisdiction}: give an edge's file \
+                 keys/pseudonym-{jurisdiction}.key with --pseudonym-key"
+            );
+        }
+        self.keep_shared_keys(&keys, rng)
+    }
+
+    fn check_nothing_is_undone(&self, new: &Roster, now: Timestamp) -> Result<(), CeremonyError> {
+        require!(
+            new.key == self.roster().key,
+            "the bundle is not signed with this folder's key"
+        );
+        if let Some(gone) = new.first_forgotten_departure(self.roster()) {
+            return Err(invalid_input_error(format!(
+                "the bundle lacks the removal of {}: {REMEDY}",
+                gone.name
+            )));
+        }
+        let lists = new.lists();
+        let is_listed = |serial| lists.iter().any(|list| list.revoked.contains_key(serial));
+        require!(
+            (self.state.issued.iter())
+                .filter(|issued| issued.revoked_at.is_some() && now <= issued.not_after)
+                .all(|issued| is_listed(&issued.serial)),
+            "the bundle lacks a revocation that this folder or the vaults have: {REMEDY}"
+        );
+        Ok(())
+    }
+
+    /// Makes a certificate its member's newest one.
+    fn make_current(&mut self, name: &Name, certificate: &str) -> Result<(), CeremonyError> {
+        let serial = CertificateName::parse(certificate)
+            .ok_or_else(|| invalid_input_error(format!("invalid certificate for {name}")))?
+            .serial;
+        self.state.issued.retain(|issued| issued.serial != serial);
+        self.state.issued.push(IssuedCertificate {
+            name: name.clone(),
+            serial,
+            not_after: certificate_validity(certificate)?.end,
+            revoked_at: None,
+            certificate: certificate.to_owned(),
+        });
+        Ok(())
+    }
+}
+
+impl Bundle {
+    /// Returns whether these files give this bundle's trust file and backups.
+    pub fn has_settings_of(&self, own_files: &OwnFiles) -> bool {
+        trust_file(self.rosters(), own_files).is_ok_and(|text| self.trust.ends_with(&text))
+            && backup_sections(&self.own, own_files).is_ok_and(|backups| backups == self.backups)
+    }
+}
