@@ -204,6 +204,7 @@ impl OrgFolder {
                 ),
             ));
         }
+        self.ensure_ready_to_sign(what)?;
         if let Some(register) = &self.own.register {
             Register::parse(register).or_usage(what, "correct the register of authorities")?;
         }

@@ -4,8 +4,10 @@
 mod admit;
 mod consequences;
 pub mod folder;
+mod outages;
 mod renew;
 mod revocations;
+mod safeguards;
 pub(crate) mod succession;
 
 use std::path::{Path, PathBuf};
@@ -20,7 +22,7 @@ use crate::confirmation::{ConfirmOptions, ensure_yes};
 use crate::output::{Output, note};
 use crate::roster::succession::Leaving;
 use admit::AdmitOptions;
-use consequences::Consequences;
+use consequences::{AcceptOptions, Consequences, TheftTimeOptions};
 use folder::{OrgFolder, refusal};
 use renew::RenewOptions;
 use succession::{RequestOptions, SucceedOptions};
@@ -84,9 +86,15 @@ pub struct RemoveOptions {
     /// A jurisdiction that has ended.
     #[arg(long)]
     pub jurisdiction: Option<Jurisdiction>,
-    /// Why they leave. The records of an edge that is stolen or removed for cause no longer open.
+    /// Why they leave. The records of an edge that is removed for cause, or stolen at no given time, no longer open.
     #[arg(long, value_enum, default_value = "retired")]
     pub departure: Leaving,
+    /// The time of a theft.
+    #[command(flatten)]
+    pub theft: TheftTimeOptions,
+    /// The accepted consequences.
+    #[command(flatten)]
+    pub outages: AcceptOptions,
     /// Whether to ask first.
     #[command(flatten)]
     pub confirm: ConfirmOptions,
@@ -107,6 +115,9 @@ pub struct TrustOptions {
     /// Confirm that the closed records of this edge will open again; may be repeated.
     #[arg(long, value_name = "EDGE")]
     pub open_records: Vec<Name>,
+    /// The accepted consequences.
+    #[command(flatten)]
+    pub outages: AcceptOptions,
     /// Whether to ask first.
     #[command(flatten)]
     pub confirm: ConfirmOptions,
@@ -161,6 +172,7 @@ fn remove(mut folder: OrgFolder, options: &RemoveOptions, output: Output) -> Res
         organisation
             .remove(name, options.departure.into(), bailiwick_client::now())
             .map_err(refusal(what))?;
+        options.theft.apply(organisation, name, what)?;
     }
     if let Some(jurisdiction) = options.jurisdiction {
         organisation
@@ -171,14 +183,16 @@ fn remove(mut folder: OrgFolder, options: &RemoveOptions, output: Output) -> Res
     for line in folder.organisation.roster().changes_since(Some(&before)) {
         note(&line);
     }
-    let consequences = Consequences::between(&before, folder.organisation.roster());
+    let consequences = Consequences::between(&folder, &before, folder.organisation.roster())?;
     consequences.show();
     if options.confirm.dry_run {
         output.dry_run("the roster would change as shown");
         return Ok(());
     }
+    consequences.ensure_accepted(&options.outages, what)?;
     let question = consequences.closing_sentences() + "A removed card cannot be admitted again.";
     ensure_yes(options.confirm.yes, &question, what, "check the names")?;
+    consequences.save()?;
     folder.write(&signed, output)
 }
 
@@ -199,7 +213,8 @@ fn trust(mut folder: OrgFolder, options: &TrustOptions, output: Output) -> Resul
             .map_err(refusal(&what))?;
     }
     let consequences = (before.as_ref().zip(after))
-        .map(|(before, after)| Consequences::between(before, after))
+        .map(|(before, after)| Consequences::between(&folder, before, after))
+        .transpose()?
         .unwrap_or_default();
     let signed = folder.sign()?;
     for line in &changes {
@@ -214,6 +229,7 @@ fn trust(mut folder: OrgFolder, options: &TrustOptions, output: Output) -> Resul
     consequences.ensure_opening_confirmed(&options.open_records, &what, |name| {
         format!("if its key was not stolen after all, add --open-records {name}")
     })?;
+    consequences.ensure_accepted(&options.outages, &what)?;
     match &options.digest {
         Some(typed) if !digest.matches(typed) => {
             let why = format!("your digest is {digest}, not {typed}");
@@ -225,6 +241,7 @@ fn trust(mut folder: OrgFolder, options: &TrustOptions, output: Output) -> Resul
         }
         _ => {}
     }
+    consequences.save()?;
     folder.write(&signed, output)?;
     let rosters = folder.organisation.rosters().into_iter();
     for roster in rosters.flat_map(|rosters| rosters.both()) {
