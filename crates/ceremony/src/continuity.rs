@@ -12,13 +12,13 @@ const REMEDY: &str = "its signer's folder is an older copy, so run `bailiwick or
                       there with the newest bundle that one of its machines has accepted";
 
 impl Roster {
-    /// Checks that this roster knows every change that the `earlier` one has. Rosters with different
-    /// keys are not compared.
+    /// Checks that this roster knows every change that the `earlier` one has. That includes a roster
+    /// of a former key, but not one of an unrelated key.
     ///
     /// # Errors
     /// Fails if it lacks a departure, a member or a jurisdiction's pseudonym key.
     pub fn check_continues(&self, earlier: &Self) -> Result<(), CeremonyError> {
-        if self.key != earlier.key {
+        if !self.signers().contains(&earlier.key) {
             return Ok(());
         }
         let organisation = &self.organisation;
@@ -35,7 +35,8 @@ impl Roster {
                 card.name
             );
         }
-        for jurisdiction in earlier.pseudonym_keys.keys() {
+        // A successor cannot keep the key of a removed jurisdiction if only the lost folder had it.
+        for jurisdiction in (earlier.pseudonym_keys.keys()).filter(|_| self.key == earlier.key) {
             require!(
                 self.pseudonym_keys.contains_key(jurisdiction),
                 "the roster of {organisation} forgets that {jurisdiction} was added: {REMEDY}"
@@ -65,11 +66,11 @@ impl Bundle {
     /// # Errors
     /// Fails if it was signed later without having a higher version, or undoes a change.
     pub fn check_continues(&self, accepted: &Self) -> Result<(), CeremonyError> {
-        if self.own.key != accepted.own.key {
+        if !self.own.signers().contains(&accepted.own.key) {
             return Ok(());
         }
         let accepted_lists = accepted.own.lists();
-        if self.version() <= accepted.version() {
+        if !self.own.is_newer_than(&accepted.own) {
             let date = |lists: &[ListContent]| lists.iter().map(|list| list.made).max();
             require!(
                 date(&self.own.lists()) <= date(&accepted_lists),
@@ -81,7 +82,7 @@ impl Bundle {
         }
         self.own.check_continues(&accepted.own)?;
         require!(
-            self.peer.key != accepted.peer.key || self.peer.version >= accepted.peer.version,
+            !accepted.peer.is_newer_than(&self.peer),
             "the bundle goes back to an older roster of {}: {REMEDY}",
             self.peer.organisation
         );

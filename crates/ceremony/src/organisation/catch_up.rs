@@ -8,7 +8,6 @@ use super::{CERTIFICATE_DAYS, IssuedCertificate, Organisation, days};
 use crate::authority::{certificate_validity, check_lists};
 use crate::backups::backup_sections;
 use crate::bundle::Bundle;
-use crate::card::Kind;
 use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::lists::{CertificateName, ListContent};
 use crate::roster::Roster;
@@ -29,9 +28,7 @@ impl Organisation {
         if check_lists(lists, &self.roster().authority).is_err() {
             return false;
         }
-        let issuer = (self.state.issued.iter().rev())
-            .find_map(|issued| CertificateName::parse(&issued.certificate))
-            .map(|certificate| certificate.issuer);
+        let issuer = self.authority_name();
         let mut was_behind = false;
         for list in ListContent::parse_all(Some(lists)) {
             if issuer.as_ref() != Some(&list.issuer) {
@@ -44,6 +41,13 @@ impl Organisation {
             }
         }
         was_behind
+    }
+
+    /// Returns the encoded name of the authority that has issued this state's certificates.
+    fn authority_name(&self) -> Option<Vec<u8>> {
+        (self.state.issued.iter().rev())
+            .find_map(|issued| CertificateName::parse(&issued.certificate))
+            .map(|certificate| certificate.issuer)
     }
 
     /// Revokes one certificate, which may be unknown. Returns whether it was not revoked yet.
@@ -77,21 +81,20 @@ impl Organisation {
         now: Timestamp,
         rng: &mut impl CryptoRng,
     ) -> Result<(), CeremonyError> {
+        self.check_in_office()?;
         self.check_nothing_is_undone(&bundle.own, now)?;
+        self.follow_changeover(bundle);
         let keys = self.open_shared_keys()?;
         self.state.roster = Roster {
             version: self.roster().version.max(bundle.version()),
+            authority: self.roster().authority.clone(),
             ..bundle.own.clone()
         };
-        let has_newer_peer = (self.peer())
-            .is_some_and(|peer| peer.key == bundle.peer.key && peer.version > bundle.peer.version);
+        let has_newer_peer = (self.peer()).is_some_and(|peer| peer.is_newer_than(&bundle.peer));
         if !has_newer_peer {
             self.state.peer = Some(bundle.peer.clone());
         }
-        // Vaults are numbered from 1, and each one is either present or departed.
-        let departed = (bundle.own.departed.iter()).filter(|gone| gone.kind == Kind::Vault);
-        let vaults = bundle.own.all(Kind::Vault).count() + departed.count();
-        self.state.last_node = self.state.last_node.max(vaults as u64);
+        self.state.last_node = self.state.last_node.max(bundle.own.last_node());
         for (name, certificate) in &bundle.certificates {
             self.make_current(name, certificate)?;
         }
@@ -135,11 +138,13 @@ impl Organisation {
         Ok(())
     }
 
-    /// Makes a certificate its member's newest one.
+    /// Makes a certificate its member's newest one, unless a former authority has issued it.
     fn make_current(&mut self, name: &Name, certificate: &str) -> Result<(), CeremonyError> {
-        let serial = CertificateName::parse(certificate)
-            .ok_or_else(|| invalid_input_error(format!("invalid certificate for {name}")))?
-            .serial;
+        let CertificateName { issuer, serial } = CertificateName::parse(certificate)
+            .ok_or_else(|| invalid_input_error(format!("invalid certificate for {name}")))?;
+        if self.authority_name().is_some_and(|own| own != issuer) {
+            return Ok(());
+        }
         self.state.issued.retain(|issued| issued.serial != serial);
         self.state.issued.push(IssuedCertificate {
             name: name.clone(),

@@ -215,6 +215,19 @@ impl Organisation {
         Ok(())
     }
 
+    /// Takes the steps that a later bundle of this organisation has taken, for a restored folder.
+    pub(crate) fn follow_changeover(&mut self, bundle: &Bundle) {
+        let state = &mut self.state;
+        if let Some(changeover) = &mut state.changeover {
+            (changeover.certificates)
+                .retain(|name, former| bundle.certificates.get(name) == Some(former));
+            if bundle.own.authority == changeover.authority {
+                state.roster.authority.clone_from(&bundle.own.authority);
+                state.changeover = None;
+            }
+        }
+    }
+
     /// Describes the next step of an unfinished succession.
     pub fn next_succession_step(&self) -> Option<&'static str> {
         if self.awaited_terms().is_some() {
@@ -254,7 +267,7 @@ impl Organisation {
 impl Roster {
     /// Returns the highest number that a vault has had. Each admitted vault took the next number, and
     /// is either a member or has departed.
-    fn last_node(&self) -> u64 {
+    pub(crate) fn last_node(&self) -> u64 {
         let departed = (self.departed.iter()).filter(|member| member.kind == Kind::Vault);
         (self.all(Kind::Vault).count() + departed.count()) as u64
     }

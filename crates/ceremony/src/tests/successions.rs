@@ -413,3 +413,50 @@ fn a_wait_counts_only_for_its_own_request() {
     let outcome = (second.base).consent(&second.request, &wait, &id, keys, later, &mut counsel.rng);
     assert_refused(outcome, "has not begun to wait");
 }
+
+#[test]
+fn a_successor_cannot_undo_a_removal() {
+    let (_, mut counsel) = set_up_both_organisations();
+    counsel.admit(vec![reviewer_card("gus", "legal-1")]);
+    let mut outdated = hand_over(&mut counsel, 3);
+    counsel.remove("gus", Departure::Retired);
+    let accepted = counsel.publish_bundle();
+    assert_refused(
+        outdated.publish_bundle().check_continues(&accepted),
+        "forgets that gus was removed",
+    );
+    outdated.remove("gus", Departure::Retired);
+    outdated
+        .publish_bundle()
+        .check_continues(&accepted)
+        .unwrap();
+}
+
+#[test]
+fn a_restored_successor_catches_up_with_each_step() {
+    let (_, mut counsel) = set_up_both_organisations();
+    let mut successor = hand_over(&mut counsel, 3);
+    let taken_over = successor.publish_bundle();
+    let copy = successor.organisation.state().clone();
+    successor.organisation.switch_certificates().unwrap();
+    let switched = successor.publish_bundle();
+    successor.organisation.finish_succession().unwrap();
+    let finished = successor.publish_bundle();
+    for bundle in [&finished, &switched, &taken_over] {
+        successor.organisation.state = copy.clone();
+        (successor
+            .organisation
+            .catch_up(bundle, [], now(), &mut successor.rng))
+        .unwrap();
+        let next = successor.publish_bundle();
+        assert_eq!(
+            (&next.certificates, &next.own.authority),
+            (&bundle.certificates, &bundle.own.authority)
+        );
+    }
+    successor.organisation.switch_certificates().unwrap();
+    assert_eq!(
+        successor.publish_bundle().certificates,
+        switched.certificates
+    );
+}

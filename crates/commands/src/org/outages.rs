@@ -37,6 +37,8 @@ pub enum Outage {
     LostKeys,
     /// Orders wait until the theft of an edge is declared.
     OrdersWait,
+    /// Machines that lack the last bundles of a succession are cut off.
+    CutOff,
 }
 
 impl Outage {

@@ -8,7 +8,9 @@ use bailiwick_service::failure::Failure;
 use bailiwick_types::Name;
 use clap::{ArgGroup, Args};
 
+use super::consequences::AcceptOptions;
 use super::folder::{OrgFolder, refusal};
+use super::outages::Outage;
 use super::read;
 use crate::confirmation::ensure_yes;
 use crate::output::Output;
@@ -32,9 +34,9 @@ pub struct SucceedOptions {
     /// With the consents: make a new record key, because the provider has lost its folder and all edges.
     #[arg(long, conflicts_with_all = ["switch", "finish"])]
     pub new_record_key: bool,
-    /// Do not ask for confirmation.
-    #[arg(long)]
-    pub yes: bool,
+    /// The accepted consequences.
+    #[command(flatten)]
+    pub outages: AcceptOptions,
 }
 
 /// The options of the commands that consent to a successor's request.
@@ -142,15 +144,14 @@ fn advance(
     output: Output,
 ) -> Result<(), Failure> {
     let organisation = &mut folder.organisation;
-    let (outcome, question) = if options.switch {
-        let question = "Machines that lack the new authority will refuse yours, which can stop the \
-                        service. Has the other organisation accepted your new key, and does every \
-                        machine of both organisations have a bundle from after that?";
-        (organisation.switch_certificates(), Some(question))
+    let (outcome, consequence) = if options.switch {
+        let consequence = "each machine of either organisation that lacks a bundle with the new \
+                           authority will refuse your machines, which can stop the service";
+        (organisation.switch_certificates(), Some(consequence))
     } else if options.finish {
-        let question = "Machines that still have the former authority's certificates will be cut \
-                        off. Does each of your machines have a bundle from after --switch?";
-        (organisation.finish_succession(), Some(question))
+        let consequence = "each of your machines that lacks a bundle from after --switch will be \
+                           cut off, which can stop the service";
+        (organisation.finish_succession(), Some(consequence))
     } else {
         let rng = &mut bailiwick_random::rng();
         (
@@ -159,16 +160,14 @@ fn advance(
         )
     };
     outcome.map_err(refusal(UNCHANGED))?;
-    let signed = folder.sign()?;
-    if let Some(question) = question {
-        ensure_yes(
-            options.yes,
-            question,
-            UNCHANGED,
-            "hand out the bundles first",
-        )?;
+    if let Some(consequence) = consequence
+        && !options.outages.accept.contains(&Outage::CutOff)
+    {
+        let word = Outage::CutOff.word();
+        let remedy = format!("once every machine has that bundle, add --accept {word}");
+        return Err(Failure::refused(UNCHANGED, consequence, remedy));
     }
-    folder.write(&signed, output)
+    folder.publish(output)
 }
 
 pub(super) fn consent(

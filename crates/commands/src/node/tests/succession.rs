@@ -70,7 +70,11 @@ fn machines_accept_each_other_throughout_a_planned_succession() {
     run("org consent @next/p.succession --yes --dir @p");
     assert!(why("org renew --dir @p").contains("has named the successor"));
     for step in ["@p/p.consent", "--switch", "--finish"] {
-        run(&format!("org succeed {step} --yes --dir @next"));
+        let line = format!("org succeed {step} --dir @next");
+        if step.starts_with("--") {
+            assert!(why(&line).contains("can stop the service"));
+        }
+        run(&format!("{line} --accept cut-off"));
         run("org trust @next/p.roster --yes --dir @c");
         for (machine, bundle) in machines.iter().zip(["next/p", "next/p", "c/c"]) {
             machine
@@ -159,7 +163,11 @@ fn machines_follow_the_successor_of_a_lost_key_unless_they_have_its_veto() {
     );
 
     // The others follow this bundle and later ones, though their pinned key is still the old one.
-    for step in ["renew", "succeed --switch --yes", "succeed --finish --yes"] {
+    for step in [
+        "renew",
+        "succeed --switch --accept cut-off",
+        "succeed --finish --accept cut-off",
+    ] {
         machines[0].offer(&bundle).unwrap();
         run(&format!("org {step} --dir @next"));
     }
