@@ -460,3 +460,59 @@ fn a_restored_successor_catches_up_with_each_step() {
         switched.certificates
     );
 }
+
+#[test]
+fn a_provider_without_any_edge_can_make_a_new_record_key() {
+    let (mut provider, mut counsel) = set_up_both_organisations();
+    let mut candidate = Candidate::new(provider.publish_bundle(), None, 3);
+    let files = ["workflow-1", "workflow-2", "workflow-3"]
+        .map(|id| candidate.ask_member(id, days(RECOVERY_DAYS)))
+        .into_iter()
+        .chain([(counsel.organisation).consent(&candidate.request, &mut counsel.rng)])
+        .map(|text| ConsentFile::verify(&text.unwrap()).unwrap())
+        .collect();
+    let side = &mut candidate.side;
+    side.organisation
+        .take_over(files, true, &mut side.rng)
+        .unwrap();
+    counsel.accept(&side.publish_roster());
+    let new = side.publish_bundle();
+    assert_ne!(new.own.record_key, candidate.base.own.record_key);
+    assert_eq!(new.own.pseudonym_keys, candidate.base.own.pseudonym_keys);
+    assert!(unpacked_file(&new, "edge-1", "keys/record.key").is_some());
+}
+
+#[test]
+fn a_successor_keeps_its_organisations_own_issuer() {
+    let mut counsel = TestOrganisation::counsel();
+    let cards = (counsel.organisation.roster().members.iter())
+        .map(|member| member.card.clone())
+        .collect();
+    let validity = now()..now().plus(days(30));
+    let issuer = Authority::create("Own issuer", validity.clone()).unwrap();
+    let list = issuer.revocation_list(1, [], validity).unwrap();
+    let certificate = Some(issuer.certificate().to_owned());
+    let (title, domain) = (name("counsel"), name("example.org"));
+    counsel.organisation = Organisation::create(
+        title,
+        Role::LegalReview,
+        domain,
+        certificate,
+        now(),
+        &mut counsel.rng,
+    )
+    .unwrap();
+    counsel.own_files.revocations = Some(list.clone());
+    counsel.admit(cards);
+    let mut provider = TestOrganisation::provider();
+    provider.accept(&counsel.publish_roster());
+    counsel.accept(&provider.publish_roster());
+
+    let mut successor = hand_over(&mut counsel, 3);
+    provider.accept(&successor.publish_roster());
+    let new = successor.publish_bundle();
+    assert_eq!(new.own.authority, issuer.certificate());
+    assert_eq!(new.own.revocations, Some(list));
+    assert!(new.certificates.is_empty());
+    assert_eq!(successor.organisation.next_succession_step(), None);
+}
