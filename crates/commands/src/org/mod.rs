@@ -4,9 +4,11 @@
 mod admit;
 mod consequences;
 pub mod folder;
+mod outages;
 mod renew;
-pub(crate) mod reviewer_history;
 mod revocations;
+mod safeguards;
+pub(crate) mod succession;
 
 use std::path::{Path, PathBuf};
 
@@ -20,9 +22,10 @@ use crate::confirmation::{ConfirmOptions, ensure_yes};
 use crate::output::{Output, note};
 use crate::roster::succession::Leaving;
 use admit::AdmitOptions;
-use consequences::Consequences;
+use consequences::{AcceptOptions, Consequences, TheftTimeOptions};
 use folder::{OrgFolder, refusal};
 use renew::RenewOptions;
+use succession::{RequestOptions, SucceedOptions};
 
 /// `bailiwick org`.
 #[derive(Debug, Args)]
@@ -50,6 +53,10 @@ pub enum OrgVerb {
     Renew(RenewOptions),
     /// Sign your next revocation list, and give it to the vaults.
     Revocations,
+    /// Take over an organisation with a new key and a new certificate authority.
+    Succeed(SucceedOptions),
+    /// Consent to a new key for your organisation, or for the other one if its key is lost.
+    Consent(RequestOptions),
     /// Show both rosters, your organisation's code and the digest.
     Show,
 }
@@ -79,12 +86,15 @@ pub struct RemoveOptions {
     /// A jurisdiction that has ended.
     #[arg(long)]
     pub jurisdiction: Option<Jurisdiction>,
-    /// Why they leave. The records of an edge that is stolen or removed for cause no longer open.
+    /// Why they leave. The records of an edge that is removed for cause, or stolen at no given time, no longer open.
     #[arg(long, value_enum, default_value = "retired")]
     pub departure: Leaving,
-    /// Confirm that too few reviewers will be left for the records from before this day's change.
-    #[arg(long, value_name = "DATE")]
-    pub close_records_before: Option<String>,
+    /// The time of a theft.
+    #[command(flatten)]
+    pub theft: TheftTimeOptions,
+    /// The accepted consequences.
+    #[command(flatten)]
+    pub outages: AcceptOptions,
     /// Whether to ask first.
     #[command(flatten)]
     pub confirm: ConfirmOptions,
@@ -102,12 +112,12 @@ pub struct TrustOptions {
     /// Confirm that the records of this edge will no longer open; may be repeated.
     #[arg(long, value_name = "EDGE")]
     pub close_records: Vec<Name>,
-    /// Confirm that too few reviewers will be left for the records from before this day's change.
-    #[arg(long, value_name = "DATE")]
-    pub close_records_before: Option<String>,
     /// Confirm that the closed records of this edge will open again; may be repeated.
     #[arg(long, value_name = "EDGE")]
     pub open_records: Vec<Name>,
+    /// The accepted consequences.
+    #[command(flatten)]
+    pub outages: AcceptOptions,
     /// Whether to ask first.
     #[command(flatten)]
     pub confirm: ConfirmOptions,
@@ -126,6 +136,8 @@ pub fn run(options: &OrgOptions, output: Output) -> Result<(), Failure> {
         OrgVerb::Trust(options) => trust(open()?, options, output),
         OrgVerb::Renew(options) => renew::run(open()?, options, output),
         OrgVerb::Revocations => revocations::run(open()?, output),
+        OrgVerb::Succeed(steps) => succession::succeed(&options.dir, steps, output),
+        OrgVerb::Consent(options) => succession::consent(&open()?, options, output),
         OrgVerb::Show => {
             show(&open()?.organisation, output);
             Ok(())
@@ -160,6 +172,7 @@ fn remove(mut folder: OrgFolder, options: &RemoveOptions, output: Output) -> Res
         organisation
             .remove(name, options.departure.into(), bailiwick_client::now())
             .map_err(refusal(what))?;
+        options.theft.apply(organisation, name, what)?;
     }
     if let Some(jurisdiction) = options.jurisdiction {
         organisation
@@ -176,10 +189,10 @@ fn remove(mut folder: OrgFolder, options: &RemoveOptions, output: Output) -> Res
         output.dry_run("the roster would change as shown");
         return Ok(());
     }
-    consequences.ensure_lost_quorum_confirmed(options.close_records_before.as_deref(), what)?;
+    consequences.ensure_accepted(&options.outages, what)?;
     let question = consequences.closing_sentences() + "A removed card cannot be admitted again.";
     ensure_yes(options.confirm.yes, &question, what, "check the names")?;
-    consequences.save(&folder)?;
+    consequences.save()?;
     folder.write(&signed, output)
 }
 
@@ -213,10 +226,10 @@ fn trust(mut folder: OrgFolder, options: &TrustOptions, output: Output) -> Resul
         return Ok(());
     }
     consequences.ensure_confirmed(&options.close_records, &what)?;
-    consequences.ensure_lost_quorum_confirmed(options.close_records_before.as_deref(), &what)?;
     consequences.ensure_opening_confirmed(&options.open_records, &what, |name| {
         format!("if its key was not stolen after all, add --open-records {name}")
     })?;
+    consequences.ensure_accepted(&options.outages, &what)?;
     match &options.digest {
         Some(typed) if !digest.matches(typed) => {
             let why = format!("your digest is {digest}, not {typed}");
@@ -228,7 +241,7 @@ fn trust(mut folder: OrgFolder, options: &TrustOptions, output: Output) -> Resul
         }
         _ => {}
     }
-    consequences.save(&folder)?;
+    consequences.save()?;
     folder.write(&signed, output)?;
     let rosters = folder.organisation.rosters().into_iter();
     for roster in rosters.flat_map(|rosters| rosters.both()) {
@@ -253,6 +266,7 @@ fn show(organisation: &Organisation, output: Output) {
         fields.extend(peer.lines().into_iter().map(|line| ("other", line)));
     }
     fields.extend((organisation.rosters()).map(|both| ("digest", both.digest().to_string())));
+    fields.extend((organisation.next_succession_step()).map(|step| ("next", step.to_owned())));
     output.fields(&fields);
 }
 
