@@ -9,9 +9,12 @@ mod part;
 mod smime;
 mod tnef;
 
+use std::collections::BTreeSet;
+
 use bailiwick_envelope::order::ATTACHMENTS;
 use bailiwick_types::Timestamp;
 use mail_parser::Message;
+use serde::{Deserialize, Serialize};
 
 pub use self::format::UnreadFormat;
 use self::part::Part;
@@ -23,12 +26,14 @@ const MAX_LAYERS: usize = 6;
 const MAX_MULTIPART_DEPTH: usize = 32;
 /// The maximum number of parts that are read from an e-mail, including those of forwarded e-mails.
 const MAX_PARTS: usize = 512;
+/// The maximum number of words of a text that are remembered to compare it with its alternatives.
+const MAX_WORDS: usize = 20_000;
 /// The number of leading bytes that are searched for e-mail headers. Mail servers add several
 /// kilobytes of their own.
 const HEADER_BYTES: usize = 256 << 10;
 
 /// An e-mail, decoded.
-#[derive(Clone, Default, PartialEq, Eq)]
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Mail {
     /// The sender's name and address, as the e-mail claims them.
     pub sender: String,
@@ -46,7 +51,7 @@ pub struct Mail {
 }
 
 /// A file within an e-mail.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Attachment {
     /// The file name given by the sender, which may be empty.
     pub name: String,
@@ -112,17 +117,26 @@ impl Reader {
             multiparts: depth.multiparts + 1,
             ..depth
         };
+        let is_alternative = part.media_type == "multipart/alternative";
         let mut text = String::new();
+        let mut known_words = BTreeSet::new();
         for child in children {
             if self.parts == MAX_PARTS || depth.multiparts > MAX_MULTIPART_DEPTH {
                 self.left_out += 1;
                 continue;
             }
             self.parts += 1;
-            let more = self.read(&part.child(child), depth);
-            // Alternatives say the same, and the plainest comes first.
-            if text.is_empty() || part.media_type != "multipart/alternative" {
+            let child = part.child(child);
+            let more = self.read(&child, depth);
+            if !is_alternative {
                 text += &more;
+            } else if text.is_empty() {
+                known_words = words(&more).take(MAX_WORDS).map(str::to_owned).collect();
+                text = more;
+            } else if words(&more).any(|word| !known_words.contains(word)) {
+                // Alternatives should say the same, but the plain one can be a mere notice, or have
+                // the cells of a table run together.
+                text += &format!("\n--- {}\n{more}", child.media_type);
             }
         }
         text
@@ -203,6 +217,13 @@ fn paragraph(text: &str) -> String {
         "" => String::new(),
         text => format!("{text}\n"),
     }
+}
+
+/// Iterates over the words of a text, without the punctuation and the marks around them.
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|character: char| character.is_whitespace() || "<>[]()|*".contains(character))
+        .map(|word| word.trim_matches(|character: char| !character.is_alphanumeric()))
+        .filter(|word| !word.is_empty())
 }
 
 fn sender(message: &Message<'_>) -> String {
@@ -376,11 +397,18 @@ Content-Transfer-Encoding: base64\r\n\r\nJVBERi0xLjc=\r\n--b--\r\n";
     }
 
     #[test]
-    fn one_alternative_gives_the_text_and_all_give_their_files() {
-        for (plain, expected) in [("Plain", "Plain\n"), (" ", "Rich\n")] {
+    fn an_alternative_is_shown_if_it_has_other_words_and_all_give_their_files() {
+        for (plain, expected) in [
+            ("*192.0.2.6*, 43", "*192.0.2.6*, 43\n"),
+            (" ", "192.0.2.6 | 43\n"),
+            (
+                "192.0.2.643",
+                "192.0.2.643\n\n--- multipart/related\n192.0.2.6 | 43\n",
+            ),
+        ] {
             let part = format!(
                 "Content-Type: multipart/alternative; boundary=a\n\n--a\n\n{plain}\n\
---a\nContent-Type: multipart/related; boundary=r\n\n--r\nContent-Type: text/html\n\n<p>Rich\n\
+--a\nContent-Type: multipart/related; boundary=r\n\n--r\nContent-Type: text/html\n\n<td>192.0.2.6<td>43\n\
 --r\nContent-Type: image/png; name=scan\n\nx\n--r--\n--a--"
             );
             let mail = mixed(&[part.as_bytes()]);
@@ -434,6 +462,17 @@ Content-Transfer-Encoding: base64\r\n\r\nJVBERi0xLjc=\r\n--b--\r\n";
             (mail.attachments.len(), mail.left_out),
             (ATTACHMENTS, 600 - ATTACHMENTS)
         );
+    }
+
+    #[test]
+    fn folded_and_unencoded_headers_keep_their_values() {
+        let file = b"From: a@example.org\r\nSubject: =?utf-8?Q?A?=\r\n\t=?utf-8?Q?B?=\r\n\
+Content-Type: multipart/mixed; boundary=\r\n\t\"b=\"\r\n\r\n\
+--b=\r\nContent-Type: application/pdf; name=\r\n \"Beschlu\xdf 1.pdf\"\r\n\r\nx\r\n\
+--b=\r\nContent-Type: application/pdf; name=\n 2.pdf\n\ny\r\n--b=--";
+        let mail = Mail::parse(file).expect("an e-mail");
+        assert_eq!(names(&mail), ["Beschluß 1.pdf", "2.pdf"]);
+        assert_eq!(mail.subject, "AB");
     }
 
     #[test]

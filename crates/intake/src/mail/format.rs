@@ -3,9 +3,14 @@
 use super::{smime, tnef};
 
 /// The leading bytes and the name of each format that is not encrypted.
-const FORMATS: [(&[u8], &str); 11] = [
+const FORMATS: [(&[u8], &str); 18] = [
     (b"II*\0", "TIFF"),
     (b"MM\0*", "TIFF"),
+    (b"II+\0", "BigTIFF"),
+    (b"MM\0+", "BigTIFF"),
+    (b"\0\0\0\x0cjP  ", "JPEG 2000"),
+    (b"\x97JB2\r\n", "JBIG2"),
+    (b"AT&TFORM", "DjVu"),
     (tnef::SIGNATURE, "Outlook winmail.dat"),
     (
         b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1",
@@ -15,9 +20,21 @@ const FORMATS: [(&[u8], &str); 11] = [
     (b"7z\xbc\xaf\x27\x1c", "7-Zip"),
     (b"Rar!\x1a\x07", "RAR"),
     (b"\x1f\x8b", "gzip"),
+    (b"BZh9", "bzip2"),
+    (b"\xfd7zXZ\0", "xz"),
     (b"{\\rtf", "RTF"),
     (b"begin 644 ", "uuencode"),
     (b"(This file must be converted with BinHex", "BinHex"),
+];
+
+/// The position, the bytes and the name of each format that is not recognised by its first bytes.
+const LATER_MARKS: [(usize, &[u8], &str); 6] = [
+    (4, b"ftypheic", "HEIC"),
+    (4, b"ftypheix", "HEIC"),
+    (4, b"ftypmif1", "HEIC"),
+    (4, b"ftypavif", "AVIF"),
+    (8, b"WEBPVP8", "WebP"),
+    (257, b"ustar", "tar"),
 ];
 
 /// The format of a file that a person must open with another program.
@@ -36,23 +53,24 @@ impl UnreadFormat {
         let (name, is_encrypted) = match smime::content_type(file) {
             Some(smime::ENVELOPED_DATA | smime::AUTH_ENVELOPED_DATA) => ("S/MIME", true),
             Some(smime::COMPRESSED_DATA) => ("S/MIME, zlib", false),
+            Some(smime::SIGNED_DATA) => ("S/MIME, PKCS #7", false),
             _ if file
                 .trim_ascii_start()
                 .starts_with(b"-----BEGIN PGP MESSAGE-----") =>
             {
                 ("OpenPGP", true)
             }
-            _ if matches!(
-                file.get(4..12),
-                Some(b"ftypheic" | b"ftypheix" | b"ftypmif1")
-            ) =>
-            {
-                ("HEIC", false)
+            _ => {
+                let has = |at, mark| {
+                    file.get(at..)
+                        .is_some_and(|rest: &[u8]| rest.starts_with(mark))
+                };
+                let (.., name) = (FORMATS.into_iter())
+                    .map(|(start, name)| (0, start, name))
+                    .chain(LATER_MARKS)
+                    .find(|(at, mark, _)| has(*at, *mark))?;
+                (name, false)
             }
-            _ => (
-                FORMATS.iter().find(|(start, _)| file.starts_with(start))?.1,
-                false,
-            ),
         };
         Some(Self { name, is_encrypted })
     }
@@ -70,6 +88,11 @@ mod tests {
             (b"\n-----BEGIN PGP MESSAGE-----\n", Some(("OpenPGP", true))),
             (b"II*\0\x08", Some(("TIFF", false))),
             (b"\0\0\0\x18ftypheic", Some(("HEIC", false))),
+            (b"RIFF\x24\0\0\0WEBPVP8 ", Some(("WebP", false))),
+            (
+                &smime::tests::streamed(b""),
+                Some(("S/MIME, PKCS #7", false)),
+            ),
             (b"%PDF-1.7", None),
             (b"", None),
         ] {

@@ -11,6 +11,8 @@ use mail_parser::decoders::quoted_printable::quoted_printable_decode_char;
 use mail_parser::parsers::MessageStream;
 use mail_parser::{HeaderName, Message, MessageParser, MessagePart, MimeHeaders};
 
+use super::HEADER_BYTES;
+
 /// An e-mail, or a part of one.
 pub(super) struct Part<'a> {
     /// The headers, as a message without a body.
@@ -23,20 +25,15 @@ pub(super) struct Part<'a> {
 
 impl<'a> Part<'a> {
     pub(super) fn parse(bytes: &'a [u8]) -> Self {
-        let parser = MessageParser::new()
-            .with_mime_headers()
-            .header_address(HeaderName::From)
-            .header_text(HeaderName::Subject)
-            .header_date(HeaderName::Date);
-        let mut stream = MessageStream::new(bytes);
-        let mut part = MessagePart::default();
-        let has_body = stream.parse_headers(&parser, &mut part.headers);
-        let headers = Message {
-            parts: vec![part],
-            ..Message::default()
-        };
-        let body = if has_body {
-            bytes.get(stream.offset()..).unwrap_or_default()
+        let (mut headers, body_start) = parse_headers(bytes);
+        let block = bytes.get(..body_start.unwrap_or(bytes.len()));
+        if let Some(block) = block.filter(|block| block.len() <= HEADER_BYTES) {
+            headers = parse_headers(repair_headers(block).as_bytes())
+                .0
+                .into_owned();
+        }
+        let body = if let Some(start) = body_start {
+            bytes.get(start..).unwrap_or_default()
         } else if headers.content_type().is_none() && headers.from().is_none() {
             // The sender has left out the empty line before a text without headers.
             bytes
@@ -95,12 +92,13 @@ impl<'a> Part<'a> {
         ["message/rfc822", "message/global"].contains(&self.media_type.as_str())
     }
 
-    /// Returns the body without its transfer encoding. Damaged base64 is returned as it is.
+    /// Returns the body without its transfer encoding. A damaged body is returned as it is.
     pub(super) fn contents(&self) -> Cow<'a, [u8]> {
         let encoding = self.headers.content_transfer_encoding().unwrap_or_default();
         let decoded = match encoding.to_ascii_lowercase().split([' ', ';', '(']).next() {
             Some("base64") => base64_decode(self.body),
             Some("quoted-printable") => Some(unquote(self.body)),
+            Some("x-uuencode" | "x-uue" | "uuencode") => uudecode(self.body),
             _ => None,
         };
         decoded.map_or(Cow::Borrowed(self.body), Cow::Owned)
@@ -126,6 +124,37 @@ impl<'a> Part<'a> {
     fn attribute(&self, name: &str) -> Option<&str> {
         self.headers.content_type()?.attribute(name)
     }
+}
+
+/// Returns the headers as a message without a body, and the body's position if there is one.
+fn parse_headers(bytes: &[u8]) -> (Message<'_>, Option<usize>) {
+    let parser = MessageParser::new()
+        .with_mime_headers()
+        .header_address(HeaderName::From)
+        .header_text(HeaderName::Subject)
+        .header_date(HeaderName::Date);
+    let mut stream = MessageStream::new(bytes);
+    let mut part = MessagePart::default();
+    let has_body = stream.parse_headers(&parser, &mut part.headers);
+    let headers = Message {
+        parts: vec![part],
+        ..Message::default()
+    };
+    (headers, has_body.then(|| stream.offset()))
+}
+
+/// Rewrites headers that `mail_parser` would misread. It drops letters that are not in UTF-8, and
+/// loses a file name or a boundary that begins on the line after its `=`.
+fn repair_headers(block: &[u8]) -> String {
+    let mut text = String::new();
+    for line in block.split_inclusive(|byte| *byte == b'\n') {
+        if matches!(line, [b' ' | b'\t', ..]) && without_line_break(text.as_bytes()).ends_with(b"=")
+        {
+            text.truncate(without_line_break(text.as_bytes()).len());
+        }
+        text += &guess_text(line);
+    }
+    text
 }
 
 /// Decodes text as UTF-8 if it is valid, and as Windows-1252 otherwise.
@@ -185,9 +214,55 @@ fn unquote(body: &[u8]) -> Vec<u8> {
     bytes
 }
 
+/// Decodes the lines between `begin` and `end`. Each starts with its number of bytes, and has six
+/// bits in each character. Mail servers may have removed the spaces at its end, which mean zero.
+fn uudecode(body: &[u8]) -> Option<Vec<u8>> {
+    let lines = body
+        .split(|byte| *byte == b'\n')
+        .map(<[u8]>::trim_ascii_end)
+        .skip_while(|line| !line.starts_with(b"begin "));
+    let mut bytes = Vec::new();
+    for line in lines.skip(1) {
+        if line == b"end" {
+            return Some(bytes);
+        }
+        let digit = |at: usize| {
+            line.get(at)
+                .map_or(0, |sign| sign.wrapping_sub(b' ') & 0x3f)
+        };
+        let length = usize::from(digit(0));
+        // Without this limit, short lines could make the file many times as large as the e-mail.
+        if bytes.len() + length > 2 * body.len()
+            || !line.iter().all(|sign| (b' '..=b'`').contains(sign))
+        {
+            return None;
+        }
+        bytes.extend((0..length).map(|index| {
+            let (at, shift) = (1 + index / 3 * 4 + index % 3, 2 + index % 3 * 2);
+            (digit(at) << shift) | (digit(at + 1) >> (6 - shift))
+        }));
+    }
+    None
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn uuencoded_files_are_decoded_only_if_they_are_whole() {
+        let head = "Content-Transfer-Encoding: X-UUencode\r\n\r\n";
+        let contents = |body: &str| {
+            Part::parse(format!("{head}{body}").as_bytes())
+                .contents()
+                .into_owned()
+        };
+        for line in ["*)5!$1BTQ+C?_````", "*)5!$1BTQ+C?_"] {
+            let body = format!("begin 600 a.pdf\r\n{line}\r\n`\r\n");
+            assert_eq!(contents(&format!("{body}end\r\n")), b"%PDF-1.7\xff\0");
+            assert_eq!(contents(&body), body.as_bytes());
+        }
+    }
 
     #[test]
     fn quoted_printable_keeps_line_breaks_and_stray_signs() {

@@ -3,6 +3,7 @@
 //! Formatted text and embedded Outlook items are not read.
 
 use bailiwick_envelope::order::ATTACHMENTS;
+use mail_parser::decoders::charsets::map::charset_decoder;
 
 use super::part::guess_text;
 
@@ -14,6 +15,7 @@ const FILE_CONTENTS: u16 = 0x800f;
 const FILE_TITLE: u16 = 0x8010;
 const FILE_START: u16 = 0x9002;
 const FILE_PROPERTIES: u16 = 0x9005;
+const CODE_PAGE: u16 = 0x9007;
 /// The beginning of the property that holds a file's full name, in UTF-16 and in a code page.
 const WIDE_NAME: &[u8] = b"\x1f\x00\x07\x37\x01\x00\x00\x00";
 const NARROW_NAME: &[u8] = b"\x1e\x00\x07\x37\x01\x00\x00\x00";
@@ -40,17 +42,23 @@ pub(super) fn read(file: &[u8]) -> Option<Winmail<'_>> {
     let mut rest = file.strip_prefix(SIGNATURE)?.get(2..)?;
     let mut winmail = Winmail::default();
     let mut current: Option<(String, Option<&[u8]>)> = None;
+    let mut code_page = 0;
     while let Some((id, value, after)) = attribute(rest) {
         rest = after;
         match (id, &mut current) {
-            (BODY, _) => winmail.text = narrow(value),
+            (CODE_PAGE, _) => {
+                code_page = value
+                    .first_chunk()
+                    .map_or(0, |bytes| u32::from_le_bytes(*bytes))
+            }
+            (BODY, _) => winmail.text = narrow(value, code_page),
             (FILE_START, _) => winmail.add(current.replace((String::new(), None))),
             (FILE_CONTENTS, Some((_, contents))) => *contents = Some(value),
-            (FILE_TITLE, Some((name, _))) if name.is_empty() => *name = narrow(value),
+            (FILE_TITLE, Some((name, _))) if name.is_empty() => *name = narrow(value, code_page),
             // The properties within an embedded item would be mistaken for the attachment's own.
             (FILE_PROPERTIES, Some((name, contents))) if property(value, OBJECT_DATA).is_none() => {
                 *contents = contents.or_else(|| property(value, BINARY_DATA));
-                if let Some(full) = full_name(value) {
+                if let Some(full) = full_name(value, code_page) {
                     *name = full;
                 }
             }
@@ -90,10 +98,10 @@ fn counted(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
 }
 
 /// Finds a file's full name among its properties. The title may be shortened to eight letters.
-fn full_name(properties: &[u8]) -> Option<String> {
+fn full_name(properties: &[u8], code_page: u32) -> Option<String> {
     property(properties, WIDE_NAME)
         .map(wide)
-        .or_else(|| property(properties, NARROW_NAME).map(narrow))
+        .or_else(|| property(properties, NARROW_NAME).map(|name| narrow(name, code_page)))
 }
 
 /// Returns the value of the first property that begins with these bytes.
@@ -112,8 +120,17 @@ fn wide(bytes: &[u8]) -> String {
     String::from_utf16_lossy(&units.take_while(|unit| *unit != 0).collect::<Vec<_>>())
 }
 
-fn narrow(bytes: &[u8]) -> String {
-    guess_text(bytes.split(|byte| *byte == 0).next().unwrap_or_default())
+/// Decodes a text in one of the code pages of Windows.
+fn narrow(bytes: &[u8], code_page: u32) -> String {
+    let bytes = bytes.split(|byte| *byte == 0).next().unwrap_or_default();
+    let charset = match code_page {
+        932 => "shift_jis".to_owned(),
+        936 => "gbk".to_owned(),
+        949 => "euc-kr".to_owned(),
+        950 => "big5".to_owned(),
+        _ => format!("windows-{code_page}"),
+    };
+    charset_decoder(charset.as_bytes()).map_or_else(|| guess_text(bytes), |decode| decode(bytes))
 }
 
 #[cfg(test)]
@@ -158,6 +175,15 @@ pub(super) mod tests {
             );
         }
         file
+    }
+
+    #[test]
+    fn text_is_read_in_the_files_code_page() {
+        let whole = winmail();
+        let cyrillic = b"\x01\x07\x90\x06\0\x08\0\0\0\xe3\x04\0\0\0\0\0\0\xe7\0";
+        let file = [&whole[..6], cyrillic, &whole[6..]].concat();
+        assert_eq!(read(&file).expect("a winmail.dat").text, "GrьЯe");
+        assert_eq!(narrow(b"\xbc\xad\xbf\xef\0", 949), "서울");
     }
 
     #[test]
