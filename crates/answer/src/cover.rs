@@ -5,6 +5,8 @@ use std::net::IpAddr;
 use bailiwick_types::{Category, Jurisdiction, Timestamp};
 use serde::{Deserialize, Serialize};
 
+use crate::authenticity::CertificateText;
+
 /// The details of the order that an answer states in addition to its heading and records. Unknown
 /// details are omitted from the answer.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -34,6 +36,12 @@ pub struct Cover {
     /// The times of storage whose data may be lost, as far as they can affect the answer.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub losses: Vec<Period>,
+    /// The state that issued the order, whose courts the certificate of authenticity addresses.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub forum: Option<Jurisdiction>,
+    /// The provider's own text for that state's certificate, which replaces the built-in one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub certificate_text: Option<CertificateText>,
 }
 
 /// An IP address in an order, and the accounts to which a search for it led.

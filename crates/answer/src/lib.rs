@@ -8,6 +8,7 @@
 
 pub mod archive;
 pub mod attribution;
+pub mod authenticity;
 pub mod cover;
 mod failed_rule;
 pub mod grounds;

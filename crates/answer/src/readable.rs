@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_types::{Category, Timestamp};
 
+use crate::authenticity::CertificateText;
 use crate::cover::{Cover, Lookup, Period};
 use crate::grounds::{Grounds, translate_citation};
 use crate::heading::{BLANK, CLOSING, GREETING, Heading};
@@ -13,31 +14,11 @@ use crate::letter::{Letter, MAY_LACK_RECORDS};
 use crate::loss::{self, Statements};
 use crate::package::{AnswerRecord, ListedFile, NOT_KNOWN};
 use crate::pdf::{Document, PrintedPdf};
-use crate::storage::{self, format_storage};
+use crate::storage::format_storage;
 
 const ACCOUNT: [&str; 3] = ["Account", "Compte", "Konto"];
 const DATA: [&str; 3] = ["Data", "Données", "Daten"];
 const STORED: [&str; 3] = ["Stored (UTC)", "Stockage (UTC)", "Gespeichert (UTC)"];
-
-/// The first statements in the certificate of authenticity. Rules of evidence require them for
-/// business records. Those about the time of storage follow, and depend on the records.
-const CERTIFIED: [[&str; 3]; 3] = [
-    [
-        "I am authorised to make this statement for the provider, and I know how it keeps its records.",
-        "Je suis habilité(e) à faire cette déclaration au nom du fournisseur et je sais comment il conserve ses données.",
-        "Ich bin befugt, diese Erklärung für den Anbieter abzugeben, und weiß, wie er seine Daten aufbewahrt.",
-    ],
-    [
-        "The provider keeps such records in the ordinary course of its business.",
-        "Le fournisseur conserve de telles données dans le cours normal de son activité.",
-        "Der Anbieter bewahrt solche Daten im gewöhnlichen Geschäftsbetrieb auf.",
-    ],
-    [
-        "The records in this answer are true copies of the records that the provider has stored.",
-        "Les données de cette réponse sont des copies conformes de celles que le fournisseur a stockées.",
-        "Die Datensätze in dieser Antwort stimmen mit den beim Anbieter gespeicherten überein.",
-    ],
-];
 
 /// The certificate's last statement, which introduces the list of files.
 const FILES_CERTIFIED: [&str; 3] = [
@@ -380,12 +361,14 @@ impl AnswerDocument<'_> {
     }
 
     fn add_certificate(&self, document: &mut Document, request: &str, files: &[ListedFile]) {
-        document.letterhead(&self.heading.sender);
-        document.title(self.say([
+        let text = CertificateText::for_answer(self.cover, self.language);
+        let usual_title = self.say([
             "Certificate of authenticity",
             "Attestation d'authenticité",
             "Echtheitsbescheinigung",
-        ]));
+        ]);
+        document.letterhead(&self.heading.sender);
+        document.title(text.title.as_deref().unwrap_or(usual_title));
         let count = [
             "Number of records:",
             "Nombre de données :",
@@ -406,10 +389,9 @@ impl AnswerDocument<'_> {
             "Ich bescheinige Folgendes:",
         ]));
         let reservation = self.cover.may_lack_records.then_some(MAY_LACK_RECORDS);
-        let statements = CERTIFIED
-            .map(|statement| self.say(statement).to_owned())
+        let statements = text
+            .statements_about(self.records, self.language)
             .into_iter()
-            .chain(storage::statements(self.records, self.language))
             .chain(reservation.map(|text| self.say(text).to_owned()))
             .chain(self.loss_reservation())
             .chain([self.say(FILES_CERTIFIED).to_owned()]);
@@ -422,6 +404,11 @@ impl AnswerDocument<'_> {
             .map(|file| [file.name.clone(), file.sha256.clone()]);
         document.table([100.0, 375.0], heads, rows);
         let place = self.say(["Place and date:", "Lieu et date :", "Ort und Datum:"]);
+        // The signature must be on the same page as the declaration that it confirms.
+        document.keep_together(90.0 + 50.0 * text.declaration.len() as f32);
+        for paragraph in &text.declaration {
+            document.paragraph(paragraph);
+        }
         document.space(14.0);
         document.text(&format!("{place} {}", BLANK.repeat(5)));
         document.signature(&self.heading.signature_lines(self.language));

@@ -97,7 +97,13 @@ pub(crate) fn format_storage(record: &AnswerRecord, language: Language) -> Strin
     format!("{period} ({})", language.of(mark))
 }
 
-/// Returns what the certificate of authenticity says about when these records were stored.
+/// Returns whether the certificate says that a record was stored at or near the time of its event.
+pub(crate) fn is_prompt(record: &AnswerRecord) -> bool {
+    Timeliness::of_record(record) == Timeliness::Prompt
+}
+
+/// Returns what the certificate of authenticity says about when these records were stored. If any
+/// were stored promptly, the first statement counts those.
 pub(crate) fn statements(records: &[AnswerRecord], language: Language) -> Vec<String> {
     let mut counts = BTreeMap::<Timeliness, usize>::new();
     for record in records {

@@ -2,6 +2,7 @@
 //! form, and the answer package.
 #![allow(clippy::unwrap_used, reason = "a failed unwrap is a failed test")]
 
+use bailiwick_answer::authenticity::CertificateText;
 use bailiwick_answer::cover::{AddressSearch, AddressUse, Cover, Lookup, Period};
 use bailiwick_answer::grounds::Grounds;
 use bailiwick_answer::impossibility::{Certificate, Impossibility};
@@ -397,6 +398,8 @@ fn an_answer_restates_its_order_and_says_what_was_not_found() {
         may_lack_records: false,
         losses: Vec::new(),
         delivery: None,
+        forum: "DE".parse().ok(),
+        certificate_text: None,
     };
     let heading = Heading {
         reference: "ΑΒΜ 12/Дело-7/قضية".to_owned(),
@@ -998,4 +1001,70 @@ fn every_file_of_an_answer_says_that_a_loss_can_affect_it() {
     assert_eq!(manifest["possible_losses"], losses);
     let [listed, manifest] = json(&Cover::default());
     assert!(listed[1]["period_uncertain"].is_null() && manifest["possible_losses"].is_null());
+}
+
+fn order_of(state: &str) -> Cover {
+    Cover {
+        forum: Some(state.parse().unwrap()),
+        ..Cover::default()
+    }
+}
+
+/// Returns one login each that was stored late, at an unknown time, and during a theft.
+fn doubtful_logins() -> Vec<AnswerRecord> {
+    let forged = AnswerRecord {
+        suspect: true,
+        ..stored_login("01T07:58", "01T08:10")
+    };
+    let unknown = record("zoe", "192.0.2.7", Some(4711));
+    vec![stored_login("20T10:00", "20T10:10"), unknown, forged]
+}
+
+#[test]
+fn only_a_us_order_gets_the_clauses_for_us_courts() {
+    let mut records = doubtful_logins();
+    records.push(stored_login("01T07:58", "01T08:10"));
+    let [_, us] = csv_and_text(&order_of("US"), Language::English, records.clone());
+    let [_, british] = csv_and_text(&order_of("GB"), Language::English, records.clone());
+    for clause in [
+        "4. I am the custodian",
+        "6. Records that the provider's systems stored at or near the time",
+        "two hours: 1. 7. For the records that statement 6 counts, and for no others",
+        "a person with knowledge of those matters",
+        "regularly conducted business activity",
+        "was a regular practice",
+        "duplicates of the stored originals. 8. Records that were stored later",
+        "(country), and a false statement in this certificate would subject me to criminal penalty",
+        "under penalty of perjury under the laws of the United States of America",
+    ] {
+        assert!(us.contains(clause), "{clause}: {us}");
+        assert!(!british.contains(clause), "{clause}: {british}");
+    }
+    for language in Language::ALL {
+        let [_, text] = csv_and_text(&order_of("US"), language, records.clone());
+        let reference = language.of(["statement 6 counts", "au point 6,", "Nummer 6 gezählten"]);
+        assert!(text.contains(reference) && !text.contains("[U+"), "{text}");
+    }
+}
+
+#[test]
+fn no_states_text_vouches_for_a_record_that_was_not_stored_promptly() {
+    let own = Cover {
+        certificate_text: Some(CertificateText {
+            prompt_records: vec!["Making them was a regular practice.".to_owned()],
+            declaration: vec!["I know the penalty of perjury.".to_owned()],
+            ..CertificateText::default()
+        }),
+        ..order_of("IN")
+    };
+    for cover in [order_of("US"), own] {
+        for records in [doubtful_logins(), Vec::new()] {
+            let reservations = records.len();
+            let [_, text] = csv_and_text(&cover, Language::English, records);
+            assert!(text.contains("penalty of perjury"), "{text}");
+            assert!(!text.contains("regular practice"), "{text}");
+            assert!(!text.contains("at or near"), "{text}");
+            assert_eq!(text.matches("I do not certify").count(), reservations);
+        }
+    }
 }

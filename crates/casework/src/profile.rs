@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use bailiwick_answer::authenticity::CertificateText;
 use bailiwick_client::{JurisdictionTrust, TrustFile};
 use bailiwick_envelope::SigningKey;
 use bailiwick_policy::{Policy, Register};
@@ -80,6 +81,10 @@ pub struct Profile {
     /// these keys.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub pseudonym_keys: BTreeMap<String, PathBuf>,
+    /// A table with a recipient's own text for the certificate of authenticity, for each state that issues orders. A
+    /// text can have a `title`, and the lists `statements`, `prompt_records` and `declaration`.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub certificate_texts: BTreeMap<Jurisdiction, CertificateText>,
 }
 
 /// A reviewer's signing key, and the approver for which the reviewer decides.

@@ -253,6 +253,8 @@ impl Answer {
                 left_out: note.left_out,
                 may_lack_records: false,
                 losses: Vec::new(),
+                forum: Some(view.request.forum),
+                certificate_text: profile.certificate_texts.get(&view.request.forum).cloned(),
                 delivery: options
                     .delivery
                     .clone()

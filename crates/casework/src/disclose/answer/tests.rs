@@ -540,3 +540,37 @@ fn a_withheld_note_does_not_lead_to_an_answer_in_clear_text() {
     let prepared = Answer::prepare(&profile(folder.path()), &view, &AnswerOptions::default());
     assert!(prepared.err().unwrap().what.contains("encrypted answer"));
 }
+
+#[test]
+fn the_certificate_has_the_text_for_the_state_that_issued_the_order() {
+    let folder = tempfile::tempdir().unwrap();
+    let folder = folder.path();
+    let sample = include_str!("../../../../../config/profile-recipient.toml");
+    let (usual, own) = sample.split_at(sample.find("#[certificate_texts.GB]").unwrap());
+    let sample = format!("{usual}{}", own.replace('#', ""));
+    let certificate = |sample: &str, forum: &str| {
+        let mut profile = Profile::parse(sample, folder).unwrap();
+        profile.recipient_key = None;
+        profile.register = None;
+        let mut view = view_about(&[SubjectPseudonym([1; 16])]);
+        view.request.forum = forum.parse().unwrap();
+        let answer = Answer::prepare(&profile, &view, &AnswerOptions::default()).unwrap();
+        let kept = Kept {
+            file: folder,
+            text: "",
+        };
+        let package = answer.make(&kept).unwrap();
+        let file = package.files.iter().find(|file| file.name == "answer.pdf");
+        let text = pdf::text_of(&file.unwrap().bytes).unwrap();
+        ["Witness statement", "4. I have worked", "perjury"].map(|words| text.contains(words))
+    };
+    assert_eq!(certificate(&sample, "GB"), [true, true, false]);
+    assert_eq!(certificate(&sample, "US"), [false, false, true]);
+    assert_eq!(certificate(&sample, "IE"), [false, false, false]);
+    let replaced = sample.replace("texts.GB", "texts.US");
+    assert_eq!(certificate(&replaced, "US"), [true, true, false]);
+    for (right, wrong) in [("texts.GB", "texts.Britain"), ("declaration =", "oath =")] {
+        let error = Profile::parse(&sample.replace(right, wrong), folder).unwrap_err();
+        assert!(error.contains(wrong), "{error}");
+    }
+}
