@@ -26,6 +26,7 @@ mod draft;
 mod element;
 mod error;
 mod etsi;
+mod fax;
 mod form;
 mod json;
 mod mail;
@@ -37,6 +38,7 @@ mod xml;
 pub use assessment::{Objection, assess, assess_order};
 pub use draft::{Assumption, Draft, DraftError, Input, Missing, input};
 pub use error::ReadError;
+pub use fax::{Fax, FaxPage};
 pub use form::template::{Template, template};
 pub use mail::{Attachment, Mail, UnreadFormat};
 pub use received::{

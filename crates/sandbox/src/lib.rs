@@ -1,13 +1,13 @@
-//! Reads strangers' signed files in a child process, so that a fault in a parser cannot reach the
-//! keys of an approver or a console, or stop the service.
+//! Reads strangers' signed files, e-mails and faxes in a child process, so that a fault in a parser
+//! cannot reach the keys of an approver or a console, or stop the service.
 //!
 //! The child is a fresh start of the same program. `child` confines it, `parent` starts it and
 //! judges how it ended, and `verdicts` lets callers go on with other work in the meantime.
 //!
 //! # Security
-//! A file that takes over the child can make it report a seal that is not there. It cannot affect
-//! another order, because each child answers one question. A program whose `main` does not call
-//! [`serve_if_asked`] cannot start a child, and parses the files itself.
+//! A file that takes over the child can make it report a seal or a page that is not there. It
+//! cannot affect another order, because each child answers one question. A program whose `main`
+//! does not call [`serve_if_asked`] cannot start a child, and parses the files itself.
 
 mod child;
 mod parent;
@@ -21,8 +21,10 @@ use std::process::Command;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use bailiwick_intake::{Attachment, Fax, Mail};
 use bailiwick_signature::{Revocation, TrustedCertificates, VerifiedSignature, find_signed};
 use bailiwick_types::{Digest, Timestamp, codec};
+use bytes::Bytes;
 
 pub use bailiwick_signature::SealFailure;
 use verdicts::Verdicts;
@@ -37,6 +39,11 @@ const DEADLINE: Duration = Duration::from_secs(120);
 const FIND_SEAL: u8 = 1;
 /// The first byte of a question about the document in a `.p7m` file. The file follows.
 const UNPACK: u8 = 2;
+/// The first byte of a question about a fax. A byte with the maximum number of pages follows, and
+/// then the file.
+const DRAW_FAX: u8 = 3;
+/// The first byte of a question about the files within an e-mail or an order. The file follows.
+const OPEN_MESSAGE: u8 = 4;
 
 /// The files, the hashes of the trusted certificates, and the time of arrival.
 type SealQuestion = (Vec<Vec<u8>>, BTreeSet<Digest>, Timestamp);
@@ -47,6 +54,9 @@ type SealAnswer = Option<(
     (Option<Timestamp>, Timestamp, Timestamp),
     bool,
 )>;
+
+/// An e-mail without its attachments, and the name and contents of each file within a message.
+type MessageAnswer = (Option<Mail>, Vec<(String, Bytes)>);
 
 static CAN_START_CHILD: AtomicBool = AtomicBool::new(false);
 static VERDICTS: Verdicts = Verdicts::new();
@@ -117,6 +127,46 @@ pub fn unpack(file: &[u8]) -> Option<Vec<u8>> {
     (!document.is_empty()).then_some(document)
 }
 
+/// Returns the files within an e-mail or an authority's structured message. For an e-mail, it also
+/// returns the e-mail without its attachments. Any other file has neither. Returns `None` if the
+/// child fails, which is logged. Blocks until the child has ended.
+pub fn open_message(file: &[u8]) -> Option<(Option<Mail>, Vec<Attachment>)> {
+    let question = [&[OPEN_MESSAGE][..], file].concat();
+    // Text can grow threefold in UTF-8, and an attached e-mail is listed along with its contents.
+    let reply = ask(&question, 8 * file.len() + (64 << 10)).ok()?;
+    let (mail, files): MessageAnswer = codec::decode_file(&reply).ok()?;
+    let attachments = files.into_iter().map(|(name, contents)| Attachment {
+        name,
+        contents: contents.into(),
+    });
+    Some((mail, attachments.collect()))
+}
+
+fn parse_message(file: &[u8]) -> MessageAnswer {
+    let mut mail = Mail::parse(file);
+    let files = match &mut mail {
+        Some(mail) => (mail.attachments.drain(..))
+            .map(|attachment| (attachment.name, attachment.contents.into()))
+            .collect(),
+        None => (bailiwick_intake::read(file).into_iter())
+            .flat_map(|message| message.documents)
+            .map(|document| (document.name.unwrap_or_default(), document.contents.into()))
+            .collect(),
+    };
+    (mail, files)
+}
+
+/// The maximum size of an encoded [`Fax`]: its pictures, and a few bytes for each of 255 pages.
+const FAX_ANSWER_BYTES: usize = Fax::MAX_BYTES + (16 << 10);
+
+/// Draws the pages of a TIFF file, as [`Fax::draw`] does. Returns `None` if the child fails, which
+/// is logged. Blocks until the child has ended.
+pub fn draw_fax(file: &[u8], max_pages: u8) -> Option<Fax> {
+    let question = [&[DRAW_FAX, max_pages][..], file].concat();
+    let fax: Fax = codec::decode_file(&ask(&question, FAX_ANSWER_BYTES).ok()?).ok()?;
+    (fax.pages.len() <= usize::from(max_pages)).then_some(fax)
+}
+
 /// Has a new child answer a question, with at most `answer_bytes` bytes.
 fn ask(question: &[u8], answer_bytes: usize) -> Result<Vec<u8>, SealFailure> {
     if !CAN_START_CHILD.load(Ordering::Relaxed) {
@@ -133,6 +183,10 @@ fn ask(question: &[u8], answer_bytes: usize) -> Result<Vec<u8>, SealFailure> {
 fn answer(question: &[u8]) -> Option<Vec<u8>> {
     match question.split_first()? {
         (&UNPACK, file) => Some(bailiwick_signature::unpack(file).unwrap_or_default()),
+        (&OPEN_MESSAGE, file) => codec::encode_file(&parse_message(file)).ok(),
+        (&DRAW_FAX, [max_pages, file @ ..]) => {
+            codec::encode_file(&Fax::draw(file, usize::from(*max_pages))).ok()
+        }
         (&FIND_SEAL, rest) => {
             let (files, signers, received_at): SealQuestion = codec::decode_file(rest).ok()?;
             let files: Vec<&[u8]> = files.iter().map(Vec::as_slice).collect();

@@ -46,6 +46,29 @@ fn a_confined_child_verifies_seals_and_unpacks_files() {
 }
 
 #[test]
+fn a_confined_child_draws_a_fax() {
+    let file = bailiwick_testkit::fax::white_pages(&[4, 4]);
+    let question = [&[DRAW_FAX, 1][..], &file].concat();
+    let reply = in_child(answer, &question, DEADLINE).expect("an answer");
+    let fax: Fax = codec::decode_file(&reply).expect("a fax");
+    assert!(fax.has_more && fax.pages[0].picture().is_some());
+    assert_eq!(draw_fax(&file, 1), Some(fax));
+}
+
+#[test]
+fn a_confined_child_opens_an_e_mail() {
+    let file =
+        b"From: a@example.org\nSubject: Order\nContent-Type: text/csv; name=a.csv\n\nj\xfcrgen";
+    let question = [&[OPEN_MESSAGE][..], file].concat();
+    let reply = in_child(answer, &question, DEADLINE).expect("an answer");
+    assert_eq!(Some(reply), answer(&question));
+    let (mail, files) = open_message(file).expect("an answer");
+    assert_eq!(mail.expect("an e-mail").subject, "Order");
+    assert_eq!(files[0].name, "a.csv");
+    assert_eq!(files[0].contents, b"j\xfcrgen");
+}
+
+#[test]
 fn a_child_has_no_environment_files_or_sockets() {
     let probe = |_: &[u8]| {
         let rights = [

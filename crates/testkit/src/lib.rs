@@ -1,5 +1,6 @@
 //! Sample data, a fuzzer and a model checker that the tests of several crates share. It is not part of the program.
 
+pub mod fax;
 pub mod fuzz;
 pub mod parties;
 #[allow(

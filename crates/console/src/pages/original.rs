@@ -3,7 +3,10 @@
 //! Anyone can send such a file, so none is ever served as a web page. A file's type is determined
 //! from its first bytes, never from its name or its sender. Only PDFs and raster images are
 //! displayed by the browser. Text, HTML and SVG are shown as escaped text, and all other files are
-//! downloads. No response of this module may run a script or load from another origin.
+//! downloads. No response of this module may run a script or load from another origin. E-mails,
+//! structured messages and faxes are parsed in the sandbox.
+
+mod fax;
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -18,12 +21,13 @@ use axum::routing::get;
 use bailiwick_api::desk::{OfRequest, OrderFile};
 use bailiwick_envelope::order::ATTACHMENTS;
 use bailiwick_envelope::sha256;
-use bailiwick_intake::{Attachment, Mail, UnreadFormat};
+use bailiwick_intake::{Attachment, Fax, Mail, UnreadFormat};
 use bailiwick_types::{Digest, Jurisdiction, RequestId};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use encoding_rs::WINDOWS_1252;
 use serde::Deserialize;
 
+use self::fax::{FaxRoom, ShownPage};
 use super::case::facts::{Fact, fact, instant};
 use super::{Shell, page};
 use crate::Console;
@@ -32,7 +36,7 @@ use crate::visit::{PathParameters, Visit};
 use crate::words::{self, arrival};
 
 /// The content security policy of the page inside the frame.
-const FRAME_CSP: &str = "default-src 'none'; style-src 'self'; img-src 'self'; frame-src 'self'; form-action 'none'; \
+const FRAME_CSP: &str = "default-src 'none'; style-src 'self'; img-src 'self' data:; frame-src 'self'; form-action 'none'; \
                      base-uri 'none'; frame-ancestors 'self'";
 /// The content security policy of a served file. `sandbox` gives the file its own origin, with no
 /// access to the console.
@@ -104,22 +108,21 @@ pub(super) async fn fetch(
     ))
 }
 
-/// Returns the file itself followed by the files embedded in it. If it is an e-mail, also returns
-/// the parsed e-mail without its attachments.
-fn unpack(contents: Vec<u8>) -> (Option<Mail>, Vec<Attachment>) {
-    let mut mail = Mail::parse(&contents);
-    let within: Vec<Attachment> = match &mut mail {
-        Some(mail) => std::mem::take(&mut mail.attachments),
-        None => bailiwick_intake::read(&contents)
-            .map(|message| message.documents)
-            .unwrap_or_default()
-            .into_iter()
-            .map(|document| Attachment {
-                name: document.name.unwrap_or_default(),
-                contents: document.contents,
-            })
-            .collect(),
-    };
+/// An authority's file, taken apart.
+struct Unpacked {
+    /// The e-mail without its attachments, if the file is one.
+    mail: Option<Mail>,
+    /// The file itself, followed by the files embedded in it.
+    files: Vec<Attachment>,
+    /// Whether the sandbox failed, so that the file may have contents that are not listed.
+    has_failed: bool,
+}
+
+/// Has the sandbox take a file apart.
+fn unpack(contents: Vec<u8>) -> Unpacked {
+    let opened = bailiwick_sandbox::open_message(&contents);
+    let has_failed = opened.is_none();
+    let (mail, within) = opened.unwrap_or_default();
     let name = String::new();
     let mut files = vec![Attachment { name, contents }];
     files.extend(within);
@@ -134,7 +137,11 @@ fn unpack(contents: Vec<u8>) -> (Option<Mail>, Vec<Attachment>) {
         })
         .collect();
     files.extend(signed);
-    (mail, files)
+    Unpacked {
+        mail,
+        files,
+        has_failed,
+    }
 }
 
 /// Returns the media type and extension of a file, if it is of a type that browsers may display.
@@ -176,6 +183,8 @@ struct Item {
     text: Option<String>,
     is_pdf: bool,
     is_picture: bool,
+    /// The pages, if the file is a fax.
+    pages: Vec<ShownPage>,
     note: Option<&'static str>,
     /// The name of the file's format, if the page cannot show it properly.
     format: Option<&'static str>,
@@ -248,12 +257,17 @@ async fn show(
     let shell = Shell::for_visit(&visit, visit.say(arrival::ORIGINAL));
     let mut items: Vec<Item> = Vec::new();
     let mut seen: BTreeMap<Digest, usize> = BTreeMap::new();
+    let mut fax_room = FaxRoom::default();
     for file in 0..ATTACHMENTS {
         let (count, contents) = fetch(&visit, &path, file).await?;
         if let Some(contents) = contents {
             let unpacked = tokio::task::spawn_blocking(move || unpack(contents));
-            let (mut mail, within) = unpacked.await.map_err(|_| PageError::Malformed)?;
-            for (at, attachment) in within.into_iter().enumerate() {
+            let Unpacked {
+                mut mail,
+                files,
+                has_failed,
+            } = unpacked.await.map_err(|_| PageError::Malformed)?;
+            for (at, attachment) in files.into_iter().enumerate() {
                 // Small attachments of an e-mail are also stored as separate files, so list each
                 // content only once.
                 let place = *seen
@@ -264,11 +278,19 @@ async fn show(
                         known.name = attachment.name;
                     }
                 } else {
-                    items.push(Item {
+                    let mut item = Item {
                         name: attachment.name,
                         link: format!("{}/original/{file}/{at}", shell.here),
                         ..Item::of(&visit, &attachment.contents, mail.take())
-                    });
+                    };
+                    if has_failed && at == 0 {
+                        item.note = Some(visit.say(words::mail::NOT_OPENED));
+                    }
+                    if let Some(fax) = fax_room.draw(attachment.contents).await {
+                        item.pages = ShownPage::all_of(&visit, &fax);
+                        item.note = fax.has_more.then(|| visit.say(arrival::SHORTENED));
+                    }
+                    items.push(item);
                 }
             }
         } else if file < count {
@@ -300,8 +322,8 @@ async fn take(
     let contents = contents.ok_or(PageError::NotFound)?;
     let item = place.item;
     let unpacked = tokio::task::spawn_blocking(move || {
-        let (mail, within) = unpack(contents);
-        let attachment = within.into_iter().nth(item)?;
+        let Unpacked { mail, files, .. } = unpack(contents);
+        let attachment = files.into_iter().nth(item)?;
         let served_as = match shown_as(&attachment.contents) {
             Some((media_type, ending)) => ("inline", media_type, ending),
             None if mail.is_some() && item == 0 => ("attachment", "message/rfc822", "eml"),
@@ -332,7 +354,7 @@ async fn take(
 fn download_ending(file: &Attachment) -> &'static str {
     let named = file.name.rsplit('.').next().unwrap_or_default();
     let by_contents = match file.contents.as_slice() {
-        [b'I', b'I', b'*', 0, ..] | [b'M', b'M', 0, b'*', ..] => "tif",
+        tiff if Fax::is_tiff(tiff) => "tif",
         signed if bailiwick_sandbox::unpack(signed).is_some() => "p7m",
         text if std::str::from_utf8(text).is_ok() => "txt",
         _ => "bin",
