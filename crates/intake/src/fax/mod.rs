@@ -147,7 +147,7 @@ fn draw_page(file: &[u8], directory: &Directory<'_>) -> Option<FaxPage> {
                 DecodeSettings {
                     columns,
                     rows,
-                    // Some fax servers put the mark for a page's end after the sender's line.
+                    // The number of rows ends a strip, so that no stray mark hides later rows.
                     end_of_block: false,
                     end_of_line: false,
                     rows_are_byte_aligned: compression == 2,
@@ -196,7 +196,9 @@ impl Strip<'_> {
             return self.drawn == self.rows;
         }
         // Noise on the line spoils single rows, and Group 3 lets the decoder go on after them.
+        // It needs the marks between rows for that, even if the first row has none before it.
         (self.drawn, settings.strict) = (0, false);
+        settings.end_of_line = !settings.rows_are_byte_aligned;
         hayro_ccitt::decode(bytes, self, &settings).ok();
         false
     }

@@ -195,7 +195,7 @@ fn a_page_that_cannot_be_drawn_keeps_its_place() {
 
 #[test]
 fn a_page_with_a_spoilt_or_missing_row_is_marked() {
-    let noisy = bits(&format!("{EOL}00000000111{EOL}{SECOND}"));
+    let noisy = bits(&format!("00000000111{EOL}{SECOND}"));
     let short = group_4(&[(Tag::ImageLength, 3)]);
     let lacks_strip = group_4(&[(Tag::ImageLength, 3), (Tag::RowsPerStrip, 2)]);
     let pages = [
