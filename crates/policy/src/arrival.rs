@@ -7,7 +7,8 @@
 //! # Security
 //! Nobody can verify the arrival, and an earlier one shortens the wait for the enforcing authority.
 //! Rule R03 therefore puts it before the reviewers, and the wait lasts at least [`SHORTEST_WAIT`]
-//! in log time. No other period of an authority depends on the arrival.
+//! in log time. An objection still counts for the whole window from the entry, so it refuses the
+//! request or recalls its disclosure. No other period of an authority depends on the arrival.
 
 use std::time::Duration;
 
@@ -19,7 +20,7 @@ use crate::deadline::hours;
 use crate::law::{Notify, PERIOD_HOURS};
 use crate::vocabulary::Party;
 
-/// The time after a request's entry for which the enforcing authority can object, however early
+/// The time after a request's entry for which it waits for the enforcing authority, however early
 /// the order arrived. A policy's `window_hours` applies instead if it is shorter.
 pub const SHORTEST_WAIT: Duration = Duration::from_secs(24 * 3600);
 
@@ -63,10 +64,17 @@ impl EntryDelay {
         // Every period is at most ten years, which is less than 2^31 seconds.
         let seconds = |duration: Duration| u32::try_from(duration.as_secs()).unwrap_or(u32::MAX);
         let waited_for = notify.filter(|_| terms.window_s > 0);
+        let window_s = waited_for.map_or(0, |notify| seconds(self.wait(notify)));
         CaseTerms {
             // The value 0 would mean that there is no deadline.
             decide_within_s: terms.decide_within_s.wrapping_sub(seconds(self.0)).max(1),
-            window_s: waited_for.map_or(0, |notify| seconds(self.wait(notify))),
+            window_s,
+            // The vaults reject an objection once both the wait and this period are over.
+            objection_s: if window_s < terms.window_s {
+                terms.window_s
+            } else {
+                terms.objection_s
+            },
             ..terms
         }
     }
@@ -76,6 +84,12 @@ impl EntryDelay {
 pub fn overdue_at_entry(terms: &CaseTerms) -> Option<Duration> {
     let seconds = terms.decide_within_s.cast_signed();
     (seconds < 0).then(|| Duration::from_secs(seconds.unsigned_abs().into()))
+}
+
+/// Returns by how much the stated arrival shortens the wait for the enforcing authority, if it does.
+pub fn wait_shortened_by(terms: &CaseTerms) -> Option<Duration> {
+    let seconds = terms.objection_s.saturating_sub(terms.window_s);
+    (terms.window_s > 0 && seconds > 0).then(|| Duration::from_secs(seconds.into()))
 }
 
 /// Returns whether the wait for the enforcing authority outlasts the deadline only because it may

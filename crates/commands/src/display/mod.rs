@@ -10,8 +10,10 @@ use bailiwick_casework::losses::Inquiry;
 use bailiwick_client::JurisdictionTrust;
 use bailiwick_client::holdings::AskedAccounts;
 use bailiwick_envelope::approval::{Approval, Decision};
+use bailiwick_envelope::assessment::CaseTerms;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_envelope::ticket::TicketPriority;
+use bailiwick_policy::arrival::wait_shortened_by;
 use bailiwick_policy::next_step;
 use bailiwick_types::{Role, Timestamp};
 
@@ -81,7 +83,24 @@ pub fn summary(view: &RequestView) -> Vec<(&'static str, String)> {
         ("lapses", request.not_after.to_string()),
     ]);
     fields.extend(deadline(view).map(|words| ("deadline", words)));
+    let terms = view.case.as_ref().and_then(|case| case.terms);
+    fields.extend(
+        terms
+            .and_then(shortened_wait)
+            .map(|words| ("arrival", words)),
+    );
     fields
+}
+
+/// Warns that the clerk's time of arrival shortens the wait for the enforcing authority. Reviewers who
+/// sign on the command line do not see the findings of the rules.
+fn shortened_wait(terms: CaseTerms) -> Option<String> {
+    let minutes = wait_shortened_by(&terms)?.as_secs() / 60;
+    Some(format!(
+        "the stated arrival shortens the wait for the enforcing authority by {} h {} min; reviewers must compare it with the original (R03)",
+        minutes / 60,
+        minutes % 60
+    ))
 }
 
 /// Describes the legal deadline, and marks an emergency. The deadline is shown even after the
@@ -356,6 +375,18 @@ mod tests {
             said.starts_with("encrypted") && !said.contains("without"),
             "{said}"
         );
+    }
+
+    #[test]
+    fn a_shortened_wait_is_pointed_out() {
+        let terms = |window_s, objection_s| CaseTerms {
+            window_s,
+            objection_s,
+            ..CaseTerms::default()
+        };
+        assert_eq!(shortened_wait(terms(864_000, 0)), None);
+        let warning = shortened_wait(terms(518_340, 864_000)).expect("a warning");
+        assert!(warning.contains("by 96 h 1 min"), "{warning}");
     }
 
     #[test]

@@ -223,8 +223,8 @@ fn order_lines(order: &Order) -> Vec<String> {
     lines
 }
 
-/// Formats one line per rule of a policy: the reason if the rule failed, and otherwise the evidence
-/// that it checked.
+/// Formats one line per rule of a policy: the reason if the rule did not pass, and the evidence
+/// that it checked unless it failed.
 fn rule_lines(policy: &PolicyResult) -> Vec<String> {
     let title = format!(
         "\nunder the policy of {}: {}",
@@ -233,7 +233,7 @@ fn rule_lines(policy: &PolicyResult) -> Vec<String> {
     let rules = policy.rules.iter().map(|rule| {
         let why = match (&rule.reason, rule.code) {
             (Some(reason), Some(code)) => format!("{reason} ({code})"),
-            (Some(reason), None) => reason.clone(),
+            (Some(reason), None) => format!("{reason} ({})", rule.evidence),
             (None, _) => rule.evidence.clone(),
         };
         format!("{}  {:14}  {}  {why}", rule.rule, rule.outcome, rule.demand)

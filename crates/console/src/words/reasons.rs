@@ -146,9 +146,9 @@ fn texts_of(reason: Reason) -> Text {
             "Der Zeitpunkt des Eingangs ist nicht bekannt.",
         ],
         Reason::ArrivalShortensWait => [
-            "The clerk states that the order arrived before it was entered, which shortens the enforcing authority's time to object. Check that date against the original.",
-            "Selon la personne qui l'a saisie, l'injonction est arrivée avant sa saisie, ce qui réduit le délai d'objection de l'autorité chargée de l'exécution. Vérifiez cette date sur l'original.",
-            "Laut Eintrag ist die Anordnung schon früher eingegangen. Das verkürzt die Frist der Vollstreckungsbehörde für Einwände. Prüfen Sie das Datum anhand des Originals.",
+            "The clerk states that the order arrived before it was entered, which shortens the wait for the enforcing authority. Check that date against the original.",
+            "Selon la personne qui l'a saisie, l'injonction est arrivée avant sa saisie, ce qui réduit le temps d'attente accordé à l'autorité chargée de l'exécution. Vérifiez cette date sur l'original.",
+            "Laut Eintrag ist die Anordnung schon früher eingegangen. Das verkürzt die Wartezeit für Einwände der Vollstreckungsbehörde. Prüfen Sie das Datum anhand des Originals.",
         ],
         Reason::PolicyNotInForceAtReceipt => [
             "The policy was not yet in force when the order was received.",

@@ -8,7 +8,7 @@ use bailiwick_envelope::request::Purpose;
 use bailiwick_types::Timestamp;
 
 use super::world::{DAY, HOUR, NOON, World, european};
-use crate::arrival::{EntryDelay, is_wait_prolonged, overdue_at_entry};
+use crate::arrival::{EntryDelay, is_wait_prolonged, overdue_at_entry, wait_shortened_by};
 use crate::vocabulary::{DataCategory, Priority};
 use crate::{Deadlines, IntakeFindings, Measurement, RuleId};
 
@@ -50,6 +50,13 @@ fn the_decision_and_the_wait_count_from_arrival() {
         assert_eq!(overdue_at_entry(&terms), overdue, "{days}");
         assert_eq!(overdue.is_none().then_some(terms.decide_within_s), left_s);
         assert_eq!(terms.window_s, wait_days * DAY_S, "{days}");
+        let to_object_s = terms.objection_s.max(terms.window_s);
+        assert_eq!(to_object_s, 10 * DAY_S, "an objection still counts: {days}");
+        let shortened_s = wait_shortened_by(&terms).map(|by| by.as_secs());
+        assert_eq!(
+            shortened_s,
+            (days > 0).then(|| ((10 - wait_days) * DAY_S).into())
+        );
         assert_eq!(is_wait_prolonged(&terms), is_prolonged, "{days}");
     }
     let mut future = arrived(0);
@@ -92,6 +99,7 @@ fn an_arrival_shortens_no_other_time_to_object() {
     world.case.order.priority = Priority::Emergency;
     let urgent = terms(&world);
     assert_eq!((urgent.window_s, urgent.objection_s), (0, 4 * DAY_S));
+    assert_eq!(wait_shortened_by(&urgent), None);
 }
 
 #[test]
