@@ -22,7 +22,7 @@ use bailiwick_envelope::sha256;
 use bailiwick_service::files;
 use bailiwick_threshold::{DecapsulationKey, hpke};
 use bailiwick_types::limits::ORDER_BYTES;
-use bailiwick_types::{Digest, Jurisdiction, RequestId, Timestamp};
+use bailiwick_types::{Digest, Jurisdiction, Name, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
 /// How long an arrival is kept after it is closed. Vaults keep their copies of an order for the
@@ -44,6 +44,9 @@ pub(super) struct Arrival {
     /// The results of the searches among the entries.
     #[serde(default)]
     pub(super) searches: Vec<SearchSummary>,
+    /// The clerk who has taken the case.
+    #[serde(default)]
+    pub(super) assignee: Option<Name>,
     /// The time at which the arrival was closed because no work remained on it.
     pub(super) closed_at: Option<Timestamp>,
     /// The size of the arrival's files on disk.
@@ -61,6 +64,9 @@ pub(super) struct EnteredOrder {
     /// The subjects as a clerk typed them. They can have ports, which the order's JSON lacks.
     #[serde(default)]
     pub(super) typed_subjects: String,
+    /// The JSON of the clerk's findings, or `None` if an earlier release entered the order.
+    #[serde(default)]
+    pub(super) findings: Option<String>,
     /// SHA-256 of each of the order's files, in the order in which it lists them.
     pub(super) files: Vec<Digest>,
 }
@@ -215,6 +221,7 @@ impl Inbox {
             notes: ArrivalNotes::default(),
             entries: Vec::new(),
             searches: Vec::new(),
+            assignee: None,
             closed_at: None,
             bytes: needed as u64,
         };

@@ -8,6 +8,7 @@
 mod access;
 mod accounts;
 mod arrivals;
+mod assignments;
 mod authorities;
 mod cases;
 pub mod config;

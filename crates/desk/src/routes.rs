@@ -7,8 +7,8 @@ use bailiwick_service::http::{Route, get, post};
 
 use super::Desk;
 use super::{
-    accounts, arrivals, authorities, cases, erasures, holds, objections, office, order_case,
-    orders, pending, reports, requests, signers,
+    accounts, arrivals, assignments, authorities, cases, erasures, holds, objections, office,
+    order_case, orders, pending, reports, requests, signers,
 };
 
 /// Returns all of the desk's routes.
@@ -67,6 +67,24 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "noteArrival",
             "Keep what is known of an arrival, from which its deadline follows.",
             arrivals::note,
+        ),
+        post(
+            "/v1/arrivals/{arrival}/time",
+            "correctArrivalTime",
+            "Correct the time of an arrival, until its order is entered.",
+            arrivals::correct_time,
+        ),
+        get(
+            "/v1/arrivals/{arrival}/assignment",
+            "readAssignment",
+            "Say which clerk has taken the case of an arrival, and which clerks can.",
+            assignments::read,
+        ),
+        post(
+            "/v1/arrivals/{arrival}/assignment",
+            "handOverCase",
+            "Give the case of an arrival to a clerk, or leave it to any clerk.",
+            assignments::hand_over,
         ),
         post(
             "/v1/arrivals/{arrival}/closed",

@@ -66,6 +66,9 @@ table! {
     "GET /v1/arrivals/{arrival}", Program | Clerk, Always, "read-arrival";
     "GET /v1/arrivals/{arrival}/files/{file}", Program | Clerk, Always, "read-original";
     "POST /v1/arrivals/{arrival}/notes", Program | Clerk, Always, "change-arrival";
+    "POST /v1/arrivals/{arrival}/time", Program | Clerk, Always, "correct-arrival-time";
+    "GET /v1/arrivals/{arrival}/assignment", Program | Clerk, Always;
+    "POST /v1/arrivals/{arrival}/assignment", Program | Clerk, Jurisdiction, "hand-over";
     "POST /v1/arrivals/{arrival}/closed", Program | Clerk, Always, "close-arrival";
     "GET /v1/arrivals/{arrival}/case", Program | Clerk, Jurisdiction, "read-case";
     "POST /v1/arrivals/{arrival}/searches", Program | Clerk, Jurisdiction, "note-search";
@@ -188,6 +191,8 @@ table! {
     "GET /orders/{order}/original/{file}/{item}", Clerk, Always;
     "POST /orders/{order}/enter", Clerk, RegisteredKey;
     "POST /orders/{order}/preserve", Clerk, Jurisdiction;
+    "POST /orders/{order}/arrived", Clerk, Always;
+    "POST /orders/{order}/hand-over", Clerk, Jurisdiction;
     "POST /orders/{order}/close", Clerk, Always;
     "GET /orders/{order}/case", Clerk, Jurisdiction;
     "GET /orders/{order}/answer", Clerk, NotStopped;

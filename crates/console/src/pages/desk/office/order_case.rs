@@ -19,6 +19,7 @@ use super::sheet::{Form, Link, Part, Row, Sheet, attachment, link};
 use crate::page_error::PageError;
 use crate::pages::case::facts::Value;
 use crate::pages::cases::case_number;
+use crate::pages::desk::assignment;
 use crate::pages::desk::fields::{Choice, Field};
 use crate::pages::standing::{Duty, Reader, RequestStatus};
 use crate::visit::{Fields, PathParameters, Visit, parse_field};
@@ -118,8 +119,12 @@ pub(super) async fn show(
     let reader = Reader::new(&visit, None);
     let mut rows = Vec::new();
     let mut ready = Vec::new();
+    let assignee = assignment::read(&visit, id)
+        .await?
+        .and_then(|it| it.assignee);
     for detail in &case.requests {
-        let status = RequestStatus::new(&reader, detail);
+        let mut status = RequestStatus::new(&reader, detail);
+        assignment::assign_steps(&mut status, detail, assignee.as_ref());
         let is_uncompared = is_partial && awaits_comparison(&outline, detail);
         let is_ready = !is_uncompared && awaits_letter(&outline, detail, &status);
         let task = if is_uncompared {
