@@ -198,6 +198,19 @@ shapes! {
         /// Those of the requests whose order has further requests.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         pub parts: Vec<OrderPart>,
+        /// Those of the requests whose case a clerk has taken.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        pub assigned: Vec<AssignedRequest>,
+    }
+
+    /// A request whose case a clerk has taken.
+    #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+    #[non_exhaustive]
+    pub struct AssignedRequest {
+        /// The request.
+        pub request: RequestId,
+        /// The clerk.
+        pub assignee: Name,
     }
 
     /// Everything that has happened to a request.
@@ -238,6 +251,13 @@ impl OrderPart {
     /// Links a request to the arrival with its order.
     pub fn new(request: RequestId, arrival: Digest) -> Self {
         Self { request, arrival }
+    }
+}
+
+impl AssignedRequest {
+    /// Links a request to the clerk who has taken its case.
+    pub fn new(request: RequestId, assignee: Name) -> Self {
+        Self { request, assignee }
     }
 }
 

@@ -112,6 +112,16 @@
     addEventListener("pagehide", () => timer && keep());
   }
 
+  // A page's other forms do not send what was typed into the order, so their buttons wait until it is saved.
+  for (const form of document.querySelectorAll("form[data-unsaved]")) {
+    const typed = () => new URLSearchParams(new FormData(form)).toString();
+    const saved = typed();
+    form.addEventListener("input", () => {
+      const warning = typed() === saved ? "" : form.dataset.unsaved;
+      document.querySelectorAll("[data-needs-saved]").forEach((button) => button.setCustomValidity(warning));
+    });
+  }
+
   // The reader's own time, where it is not UTC.
   const own = (at) => {
     if (Number.isNaN(at.getTime()) || at.getTimezoneOffset() === 0) return "";

@@ -91,6 +91,9 @@ pub struct Console {
     /// The signed statements whose delivery has not been confirmed.
     signed: Tickets<SignedStatement>,
     office: pages::desk::office::OfficeTickets,
+    /// Locked while an order's typed fields are read, merged and saved, so that two clerks who save
+    /// at the same moment do not overwrite each other.
+    typing: tokio::sync::Mutex<()>,
     authenticator: Option<Arc<dyn Authenticator>>,
 }
 
@@ -118,6 +121,7 @@ impl Console {
             prepared: Tickets::default(),
             signed: Tickets::default(),
             office: Default::default(),
+            typing: tokio::sync::Mutex::default(),
             authenticator,
             config,
         }))

@@ -44,6 +44,13 @@ pub(crate) enum SignedAction {
     Stated,
 }
 
+/// The case on which a user has just decided, before the next one opened.
+pub(crate) struct PreviousCase {
+    pub(crate) link: String,
+    /// The case's authority and reference.
+    pub(crate) title: String,
+}
+
 /// The session of a signed-in user in one browser.
 pub(crate) struct Session {
     pub(crate) person: Name,
@@ -53,6 +60,8 @@ pub(crate) struct Session {
     seen: Mutex<Instant>,
     /// The request for which the user has just signed, and the kind of statement.
     done: Mutex<Option<(RequestId, SignedAction)>>,
+    /// The request that opens after a decision, and the case that was decided.
+    previous: Mutex<Option<(RequestId, PreviousCase)>>,
     drafts: Arc<Drafts>,
 }
 
@@ -128,6 +137,18 @@ impl Session {
             .map(|(_, deed)| deed)
     }
 
+    /// Records the decided case, so that the page of the request `next` names it once.
+    pub(crate) fn note_previous(&self, next: RequestId, previous: PreviousCase) {
+        *lock(&self.previous) = Some((next, previous));
+    }
+
+    /// Returns and clears the case that the user decided just before `request` opened.
+    pub(crate) fn previous(&self, request: RequestId) -> Option<PreviousCase> {
+        lock(&self.previous)
+            .take_if(|(next, _)| *next == request)
+            .map(|(_, previous)| previous)
+    }
+
     fn has_ended(&self, idle: Duration, now: Instant) -> bool {
         now.duration_since(*lock(&self.seen)) >= idle || now.duration_since(self.begun) >= WORKDAY
     }
@@ -191,6 +212,7 @@ impl Sessions {
             begun: now,
             seen: Mutex::new(now),
             done: Mutex::default(),
+            previous: Mutex::default(),
             drafts,
         };
         open.insert(sha256(token.as_bytes()), Arc::new(session));

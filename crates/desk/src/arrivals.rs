@@ -7,12 +7,14 @@ use std::time::Duration;
 
 use axum::http::StatusCode;
 use bailiwick_api::desk::{
-    ArrivalDetail, ArrivalList, ArrivalNotes, AuthorityCard, AuthorityCards, KeptOrder, NewArrival,
-    Nothing, OfArrival, OfArrivalFile, OfOrderFile, OfRequest, OrderFile, RequestDetail,
+    ArrivalDetail, ArrivalList, ArrivalNotes, ArrivalTime, AuthorityCard, AuthorityCards,
+    KeptOrder, NewArrival, Nothing, OfArrival, OfArrivalFile, OfOrderFile, OfRequest, OrderFile,
+    RequestDetail,
 };
 use bailiwick_api::request::RequestState;
 use bailiwick_client::intake::find_request;
 use bailiwick_envelope::order::{ATTACHMENTS, ORIGINALS_BYTES};
+use bailiwick_envelope::sha256;
 use bailiwick_envelope::ticket::{DRILL, TicketPriority};
 use bailiwick_policy::vocabulary::{AuthorityStatus, DataCategory};
 use bailiwick_policy::{Order, Policy};
@@ -104,7 +106,7 @@ fn due_since_entry<'a>(
     due.min(detail.lapses.0)
 }
 
-fn no_such_arrival() -> Problem {
+pub(super) fn no_such_arrival() -> Problem {
     Problem::missing("arrival", "the desk's inbox does not have it")
 }
 
@@ -125,6 +127,20 @@ impl Desk {
                 let reason = format!("the desk cannot use its inbox: {error}");
                 Problem::new(StatusCode::SERVICE_UNAVAILABLE, "arrival", "disk", &reason)
             })
+    }
+
+    /// Changes an arrival under the inbox's lock. `change` must leave it as it is if it fails.
+    pub(super) async fn try_update(
+        &self,
+        id: Digest,
+        change: impl FnOnce(&mut Arrival) -> Result<(), Problem> + Send + 'static,
+    ) -> Result<(), Problem> {
+        self.in_inbox(move |inbox| {
+            let mut outcome = Ok(());
+            inbox.update(id, |arrival| outcome = change(arrival))?;
+            Ok(outcome)
+        })
+        .await?
     }
 
     fn due(&self, arrival: &Arrival) -> Timestamp {
@@ -176,6 +192,8 @@ impl Desk {
             arrival.files,
         );
         detail.notes = arrival.notes;
+        detail.assignee = arrival.assignee;
+        detail.entered_order = arrival.entries.last().map(|it| sha256(it.order.as_bytes()));
         detail
     }
 
@@ -313,6 +331,38 @@ pub(super) async fn note(
     }
     desk.in_inbox(move |inbox| inbox.update(asked.arrival, |arrival| arrival.notes = notes))
         .await?;
+    desk.arrival(asked.arrival)
+}
+
+/// Corrects the time of an arrival. That is no longer possible once a request has been entered,
+/// because the approvers have then received the time.
+pub(super) async fn correct_time(
+    desk: Call<Desk>,
+    asked: OfArrival,
+    time: ArrivalTime,
+) -> Result<ArrivalDetail, Problem> {
+    let received_at = time.received_at.0;
+    if received_at > clock::now() {
+        return Err(Problem::input(
+            "received_at",
+            "future",
+            "it is in the future",
+        ));
+    }
+    desk.try_update(asked.arrival, move |arrival| {
+        if !arrival.entries.is_empty() {
+            let reason = "the order has been entered, so its time of arrival is fixed";
+            return Err(Problem::new(
+                StatusCode::CONFLICT,
+                "received_at",
+                "conflict",
+                reason,
+            ));
+        }
+        arrival.received_at = received_at;
+        Ok(())
+    })
+    .await?;
     desk.arrival(asked.arrival)
 }
 

@@ -115,6 +115,7 @@ pub(super) async fn read_several(
         }
     }
     read.parts = desk.order_parts(&as_clerk, &read.requests);
+    read.assigned = desk.assigned_requests(&read.requests);
     Ok(read)
 }
 

@@ -23,7 +23,7 @@ use bailiwick_casework::submission::{Duplicates, NamesakeCheck, Options, add_arr
 use bailiwick_client::holdings::{AskedAccounts, look_for_records};
 use bailiwick_client::intake::find_requests;
 use bailiwick_envelope::request::Purpose;
-use bailiwick_policy::{Order, OrderRefusal, Policy};
+use bailiwick_policy::{IntakeFindings, Order, OrderRefusal, Policy};
 use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_threshold::{PseudonymKey, named_pseudonym};
@@ -32,7 +32,7 @@ use hmac::{Hmac, KeyInit, Mac};
 use serde::Serialize;
 use sha2::Sha256;
 
-use super::access::attributed;
+use super::access::{PERSON, attributed};
 use super::entry_reply::{EntryReply, WarningLine, submission_problem, warning_lines};
 use super::inbox::EnteredOrder;
 use super::{Custody, Desk};
@@ -42,6 +42,8 @@ use super::{Custody, Desk};
 const LOOKUP_TIMEOUT: Duration = Duration::from_secs(2);
 /// The field of an arrival's notes in which a clerk types the order's subjects.
 const TYPED_SUBJECTS: &str = "scope.subjects";
+/// The JSON of findings in which the clerk has answered no question.
+const NO_FINDINGS: &str = "{}";
 
 pub(super) async fn check(
     desk: Call<Desk>,
@@ -172,7 +174,7 @@ pub(super) async fn enter_found(
     let findings = enter
         .findings
         .as_deref()
-        .map(bailiwick_policy::IntakeFindings::parse)
+        .map(IntakeFindings::parse)
         .transpose()?;
     let files = desk.order_files(asked.arrival, enter).await?;
     bailiwick_casework::connections::complete(&mut order.scope, findings.as_ref(), &files);
@@ -232,6 +234,16 @@ fn person(found: &FoundPerson) -> Result<PersonFound, FoundError> {
         first: minute(&found.first)?.into(),
         last: minute(&found.last)?.into(),
     })
+}
+
+/// Returns whether a repeated entry has findings, and they differ from those that were entered.
+fn changes_findings(entered: Option<&str>, repeated: Option<&str>) -> bool {
+    let parse = |json: Option<&str>| IntakeFindings::parse(json?).ok();
+    parse(entered)
+        .zip(parse(repeated))
+        .is_some_and(|(entered, repeated)| {
+            repeated != entered && repeated != IntakeFindings::default()
+        })
 }
 
 impl Desk {
@@ -343,6 +355,7 @@ impl Desk {
             Some((_, _, kept)) => {
                 Order::parse(&kept.order) == order
                     && (kept.typed_subjects.is_empty() || kept.typed_subjects == typed)
+                    && !changes_findings(kept.findings.as_deref(), ask.findings.as_deref())
             }
             None => view.request.documents == document,
         };
@@ -357,10 +370,17 @@ impl Desk {
                 request: view.id,
                 order: ask.package.order.clone(),
                 typed_subjects: typed.to_owned(),
+                findings: Some(ask.findings.as_deref().unwrap_or(NO_FINDINGS).to_owned()),
                 files: ask.attachments.clone(),
             });
+            let clerk = (caller.role == PERSON).then(|| caller.id.clone());
             self.in_inbox(move |inbox| {
-                inbox.update(id, |arrival| arrival.note_entry(entry, clock::now()))
+                inbox.update(id, |arrival| {
+                    if arrival.entries.is_empty() && arrival.assignee.is_none() {
+                        arrival.assignee = clerk;
+                    }
+                    arrival.note_entry(entry, clock::now());
+                })
             })
             .await?;
         }
@@ -461,5 +481,26 @@ impl Desk {
             }
         }
         elsewhere
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_repeated_entry_with_other_findings_is_a_change() {
+        let nobody = Some(r#"{"protected": []}"#);
+        let lawyer = Some(r#"{"protected": ["lawyer"]}"#);
+        for (entered, repeated, is_change) in [
+            (nobody, lawyer, true),
+            (Some(NO_FINDINGS), lawyer, true),
+            (lawyer, Some(r#"{"protected":["lawyer"]}"#), false),
+            (lawyer, Some(NO_FINDINGS), false),
+            (lawyer, None, false),
+        ] {
+            let found = changes_findings(entered, repeated);
+            assert_eq!(found, is_change, "{entered:?} {repeated:?}");
+        }
     }
 }

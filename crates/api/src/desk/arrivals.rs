@@ -122,6 +122,45 @@ shapes! {
         pub files: Vec<Digest>,
         /// The clerk's notes. Lists omit the typed form fields.
         pub notes: ArrivalNotes,
+        /// The clerk who has taken the case.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub assignee: Option<Name>,
+        /// SHA-256 of the order's JSON as it was entered last. Absent until a request is entered.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub entered_order: Option<Digest>,
+    }
+
+    /// A correction of the time at which an arrival's files reached the provider.
+    #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+    #[serde(deny_unknown_fields)]
+    #[non_exhaustive]
+    pub struct ArrivalTime {
+        /// The right time. It must not be in the future.
+        pub received_at: Moment,
+    }
+
+    /// The clerk who is in charge of an arrival, and of the requests that are entered from it.
+    #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+    #[non_exhaustive]
+    pub struct Assignment {
+        /// The clerk who has taken the case. Absent if any clerk may take it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub assignee: Option<Name>,
+        /// The clerks who can take the case, because they work in all of its jurisdictions.
+        pub clerks: Vec<Name>,
+    }
+
+    /// A change of the clerk who is in charge of a case.
+    #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+    #[serde(deny_unknown_fields)]
+    #[non_exhaustive]
+    pub struct Handover {
+        /// The clerk who has the case now, or absent if none has. The call fails if that has changed.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub from: Option<Name>,
+        /// The clerk who gets the case, or absent to leave it to any clerk.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub to: Option<Name>,
     }
 
     /// The arrivals whose orders have not been entered yet, most urgent first.
@@ -212,7 +251,16 @@ impl ArrivalDetail {
             due,
             files,
             notes: ArrivalNotes::default(),
+            assignee: None,
+            entered_order: None,
         }
+    }
+}
+
+impl ArrivalTime {
+    /// Creates a correction to this time.
+    pub fn new(received_at: Moment) -> Self {
+        Self { received_at }
     }
 }
 

@@ -22,8 +22,9 @@ use crate::request::RequestState;
 use crate::schema::{enumerations, shapes};
 
 pub use arrivals::{
-    ARRIVAL_BODY_BYTES, ArrivalDetail, ArrivalList, ArrivalNotes, AuthorityCard, AuthorityCards,
-    EnterIn, KeptOrder, NewArrival, OfArrival, OfArrivalFile, OfOrderFile, OrderFile, TypedField,
+    ARRIVAL_BODY_BYTES, ArrivalDetail, ArrivalList, ArrivalNotes, ArrivalTime, Assignment,
+    AuthorityCard, AuthorityCards, EnterIn, Handover, KeptOrder, NewArrival, OfArrival,
+    OfArrivalFile, OfOrderFile, OrderFile, TypedField,
 };
 pub use authorities::{
     AuthorityDetail, AuthorityList, ChangeDetail, ChangeList, ChangeTaken, OfChange,

@@ -169,6 +169,43 @@ mod tests {
         world.sign_here(CASE, page, ada).await
     }
 
+    /// Returns the path of the second case in the mock's queue.
+    fn next_case() -> String {
+        CASE.replace("01", "02")
+    }
+
+    #[tokio::test]
+    async fn the_next_case_that_waits_for_the_reviewer_opens_after_a_decision() {
+        let world = World::new();
+        let ada = world.cookie();
+        let approve = [("decision", "approve"), ("reason", "")];
+        let decide = async || {
+            let page = review(&world, QUESTIONS.len(), approve, &ada).await;
+            sign(&world, &page, &ada).await.location().to_owned()
+        };
+        let queue = &world.approver.queue;
+        queue.lock().expect("unpoisoned").requests[1]
+            .undecided
+            .clear();
+        let third = CASE.replace("01", "03");
+        assert_eq!(decide().await, third);
+
+        let case = &world.approver.case;
+        let show = |byte| case.lock().expect("unpoisoned").request.id.0 = [byte; 32];
+        show(3);
+        let page = world.get(&third, &ada).await.text;
+        let back = format!("<a href=\"{CASE}\" rel=\"prev\">amtsgericht-berlin, 2026/4711</a>");
+        assert!(
+            page.contains(&back) && !page.contains(" checked>"),
+            "{page}"
+        );
+        assert!(!world.get(&third, &ada).await.text.contains(&back), "once");
+
+        show(1);
+        queue.lock().expect("unpoisoned").requests.truncate(1);
+        assert_eq!(decide().await, CASE, "no other case waits");
+    }
+
     #[tokio::test]
     async fn a_click_decides() {
         let world = World::new();
@@ -177,7 +214,7 @@ mod tests {
         let page = review(&world, QUESTIONS.len(), approve, &ada).await;
         let sentence = "You approve the disclosure of 12 IP addresses and 2 phone numbers of 1 account to desk-1";
         assert!(page.text.contains(sentence), "{}", page.text);
-        assert_eq!(sign(&world, &page, &ada).await.location(), CASE);
+        assert_eq!(sign(&world, &page, &ada).await.location(), next_case());
 
         let taken = world.approver.decisions.lock().expect("unpoisoned").clone();
         let [approval] = &taken[..] else {
@@ -236,7 +273,7 @@ mod tests {
         click(&prompt, "Sign with your passkey</button>");
         // The reviewer also touches the passkey.
         click(&prompt, "data-challenge");
-        assert_eq!(sign(&world, &prompt, &ada).await.location(), CASE);
+        assert_eq!(sign(&world, &prompt, &ada).await.location(), next_case());
         assert_eq!(
             world.approver.decisions.lock().expect("unpoisoned").len(),
             1
@@ -430,7 +467,7 @@ mod tests {
         let ticket = page.value(TICKET);
         let fields = [("ticket", ticket.as_str())];
         let page = world.post(&format!("{CASE}/again"), &fields, &ada).await;
-        assert_eq!(page.location(), CASE);
+        assert_eq!(page.location(), next_case());
         let taken = world.approver.decisions.lock().expect("unpoisoned");
         assert_eq!(taken.len(), usize::from(TIMES) + 1);
         assert!(taken.iter().all(|submission| submission == &taken[0]));

@@ -4,11 +4,11 @@ use askama::Template;
 use axum::extract::Query;
 use axum::response::Response;
 use bailiwick_api::console::SeatDetail;
-use bailiwick_api::desk::QueueReply;
+use bailiwick_api::desk::{OfRequest, QueueReply};
 use bailiwick_api::queue::{QueueEntry, Seat};
 use bailiwick_envelope::request::Purpose;
 use bailiwick_service::clock;
-use bailiwick_types::Timestamp;
+use bailiwick_types::{RequestId, Timestamp};
 use serde::Deserialize;
 
 use super::desk::office::reminders::{Reminder, reminders};
@@ -104,6 +104,24 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
         holds_heading: visit.say(office::holds::HOLDS),
         more: queue.next.map(|next| format!("{home}?{show}after={next}")),
     }))
+}
+
+/// Returns the most urgent case other than `decided` that waits for the visitor.
+pub(super) async fn next_for_reviewer(
+    visit: &Visit,
+    decided: RequestId,
+) -> Result<Option<OfRequest>, PageError> {
+    let SeatDetail { role, slot, .. } = visit.get("/v1/seat").await?;
+    let address = format!("/v1/queue?limit={PAGE}&role={role}&slot={slot}");
+    let queue: QueueReply = visit.get(&address).await?;
+    Ok(queue
+        .requests
+        .iter()
+        .find(|entry| entry.id != decided && entry.undecided.contains(&Seat { role, slot }))
+        .map(|entry| OfRequest {
+            jurisdiction: entry.jurisdiction,
+            request: entry.id,
+        }))
 }
 
 /// Returns whether `text` has the form of a position in the list of waiting cases. This matters

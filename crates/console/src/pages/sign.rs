@@ -20,10 +20,12 @@ use bailiwick_types::{Digest, Name, RequestId};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
+use super::desk::next_for_panel;
+use super::queue::next_for_reviewer;
 use super::{Shell, page, signed_answers};
 use crate::ceremony::{PasskeyForm, PasskeyUse, SignedForm};
 use crate::page_error::PageError;
-use crate::session::SignedAction;
+use crate::session::{PreviousCase, SignedAction};
 use crate::visit::{CasePath, Fields, Visit};
 use crate::words::{self, case, decide, desk};
 
@@ -240,12 +242,34 @@ async fn hand_in(visit: &Visit, signed: SignedStatement) -> Result<Response, Pag
             ticket: console.signed.keep(signed),
         });
     }
-    sent?;
+    let detail = sent?;
     let deed = signed_answers::send_reason(visit, &of, signed.answers)
         .await
         .map_or(SignedAction::ObjectedWithoutReason, |()| signed.deed);
     visit.session.note_done(of.request, deed);
-    Ok(Redirect::to(&console.address(&visit.path)).into_response())
+    let here = console.address(&visit.path);
+    let Some(next) = next_case(visit, of.request, deed).await else {
+        return Ok(Redirect::to(&here).into_response());
+    };
+    let authority = console.authority(&detail.authority);
+    let previous = PreviousCase {
+        link: here,
+        title: format!("{authority}, {}", detail.reference),
+    };
+    visit.session.note_previous(next.request, previous);
+    Ok(Redirect::to(&visit.case_link(next.jurisdiction, next.request)).into_response())
+}
+
+/// Returns the case to open after a decision. The decision is logged, so a failure to find the next
+/// case only leaves the visitor on the decided one.
+async fn next_case(visit: &Visit, decided: RequestId, deed: SignedAction) -> Option<OfRequest> {
+    match deed {
+        SignedAction::Decided => next_for_reviewer(visit, decided).await.ok()?,
+        SignedAction::DecidedForPanel => next_for_panel(visit, decided).await.ok()?,
+        SignedAction::ObjectedWithoutReason | SignedAction::TakenBack | SignedAction::Stated => {
+            None
+        }
+    }
 }
 
 /// Posts `body` to the service behind the console, and tries again after a transient failure.

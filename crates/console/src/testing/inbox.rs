@@ -8,8 +8,8 @@ use axum::http::StatusCode;
 use axum::routing::{get, post};
 use axum::{Json, Router};
 use bailiwick_api::desk::{
-    ArrivalDetail, ArrivalList, ArrivalNotes, AuthorityCard, AuthorityCards, NewArrival, Nothing,
-    OfArrival, OfArrivalFile, OrderFile,
+    ArrivalDetail, ArrivalList, ArrivalNotes, ArrivalTime, Assignment, AuthorityCard,
+    AuthorityCards, Handover, NewArrival, Nothing, OfArrival, OfArrivalFile, OrderFile,
 };
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_envelope::sha256;
@@ -35,6 +35,11 @@ impl Inbox {
             .route("/v1/arrivals", get(list).post(add))
             .route("/v1/arrivals/{arrival}", get(read))
             .route("/v1/arrivals/{arrival}/notes", post(note))
+            .route("/v1/arrivals/{arrival}/time", post(correct_time))
+            .route(
+                "/v1/arrivals/{arrival}/assignment",
+                get(assignment).post(hand_over),
+            )
             .route("/v1/arrivals/{arrival}/closed", post(close))
             .route("/v1/arrivals/{arrival}/files/{file}", get(file))
             .layer(DefaultBodyLimit::disable())
@@ -106,6 +111,38 @@ async fn note(
         detail.notes = notes;
         detail.clone()
     })
+}
+
+async fn correct_time(
+    State(inbox): State<Arc<Inbox>>,
+    Path(of): Path<OfArrival>,
+    Json(time): Json<ArrivalTime>,
+) -> Result<Json<ArrivalDetail>, StatusCode> {
+    inbox.with(of.arrival, |detail, _| {
+        detail.received_at = time.received_at;
+        detail.clone()
+    })
+}
+
+async fn assignment(
+    State(inbox): State<Arc<Inbox>>,
+    Path(of): Path<OfArrival>,
+) -> Result<Json<Assignment>, StatusCode> {
+    inbox.with(of.arrival, |detail, _| {
+        let mut assignment = Assignment::default();
+        assignment.assignee = detail.assignee.clone();
+        assignment.clerks = vec![name("ada"), name("noah")];
+        assignment
+    })
+}
+
+async fn hand_over(
+    State(inbox): State<Arc<Inbox>>,
+    Path(of): Path<OfArrival>,
+    Json(handover): Json<Handover>,
+) -> Result<Json<Assignment>, StatusCode> {
+    let Json(()) = inbox.with(of.arrival, |detail, _| detail.assignee = handover.to)?;
+    assignment(State(inbox), Path(of)).await
 }
 
 async fn close(State(inbox): State<Arc<Inbox>>, Path(of): Path<OfArrival>) -> Json<Nothing> {

@@ -358,3 +358,8 @@ pub(crate) const SUBJECTS_WITH_RECORDS: Text = [
     "Dont avec des données ici (un UUID compte une fois par casse)",
     "Davon mit Datensätzen hier (eine UUID zählt je Schreibweise einmal)",
 ];
+pub(crate) const ASK_ABOUT_THREAT: Text = [
+    "This is an emergency. Have the authority confirm the accounts and that a life is in danger, not only the file number.",
+    "Il s'agit d'une urgence. Faites confirmer par l'autorité les comptes et le danger pour une vie, et pas seulement le numéro du dossier.",
+    "Dies ist ein Notfall. Lassen Sie sich von der Behörde die Konten und die Lebensgefahr bestätigen, nicht nur das Aktenzeichen.",
+];

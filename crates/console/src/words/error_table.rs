@@ -87,6 +87,21 @@ pub(super) fn for_code(code: &str, field: &str) -> Option<Text> {
             "La boîte de réception du bureau est pleine. Saisissez ou clôturez des dossiers en attente, ou demandez plus de place à l'exploitant.",
             "Der Eingang der Stelle ist voll. Tragen Sie wartende Vorgänge ein oder schließen Sie sie, oder bitten Sie den Betreiber um mehr Platz.",
         ],
+        ("conflict", "from") => [
+            "A colleague has taken this case or handed it over in the meantime. Open the case again to see who is in charge.",
+            "Une autre personne a pris ou transmis ce dossier entre-temps. Rouvrez le dossier pour voir qui en est responsable.",
+            "Jemand anderes hat diesen Vorgang inzwischen übernommen oder übergeben. Öffnen Sie ihn noch einmal, um zu sehen, wer zuständig ist.",
+        ],
+        ("conflict", "received_at") => [
+            "The order has been entered, so its time of arrival can no longer be changed.",
+            "L'injonction a été saisie : sa date de réception ne peut plus être modifiée.",
+            "Die Anordnung ist eingetragen, daher lässt sich der Zeitpunkt ihres Eingangs nicht mehr ändern.",
+        ],
+        ("future", "received_at") => [
+            "The time of arrival is in the future. Go back, and give it in UTC.",
+            "La date de réception est dans le futur. Revenez en arrière et indiquez-la en UTC.",
+            "Der Zeitpunkt des Eingangs liegt in der Zukunft. Gehen Sie zurück, und geben Sie ihn in UTC an.",
+        ],
         ("length", "files") => [
             "Drop 1 to 64 files, with at most 32 MB in all.",
             "Déposez de 1 à 64 fichiers, de 32 Mo au plus en tout.",

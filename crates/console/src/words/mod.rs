@@ -27,6 +27,7 @@ pub(crate) mod remarks;
 pub(crate) mod rules;
 pub(crate) mod second_look;
 pub(crate) mod sign_in;
+pub(crate) mod team;
 
 use bailiwick_answer::Language;
 

@@ -90,6 +90,17 @@ impl People {
             .any(|listed| place.is_none_or(|place| place == listed))
     }
 
+    /// Returns the people who are clerks or caseworkers in any jurisdiction.
+    pub fn clerks(&self) -> BTreeSet<&Name> {
+        self.jurisdictions
+            .iter()
+            .flat_map(|staff| {
+                let caseworkers = staff.caseworkers.iter().map(|entry| &entry.person);
+                caseworkers.chain(&staff.clerks)
+            })
+            .collect()
+    }
+
     /// Returns whether the trust file lists a person in the given position in all of its
     /// jurisdictions.
     pub fn has_everywhere(&self, person: &Name, post: Post) -> bool {

@@ -13,6 +13,7 @@ use crate::moments;
 use crate::pages::cases::case_number;
 use crate::pages::sign::confirmation_texts;
 use crate::pages::standing::{Reader, RequestStatus};
+use crate::session::PreviousCase;
 use crate::visit::Visit;
 use crate::words::cases;
 
@@ -23,6 +24,8 @@ const MAX_NAMED: usize = 3;
 pub(in crate::pages) struct Head {
     /// The heading and text of the confirmation that is shown after the visitor has signed.
     pub(in crate::pages) logged: Option<[&'static str; 2]>,
+    /// The case on which the visitor has just decided, if this one opened after it.
+    pub(in crate::pages) previous: Option<PreviousCase>,
     pub(in crate::pages) authority: String,
     pub(in crate::pages) reference: String,
     pub(in crate::pages) number: String,
@@ -40,6 +43,7 @@ impl Head {
         let authority = visit.console.authority(&request.authority);
         Self {
             logged: confirmation_texts(visit, request.id),
+            previous: visit.session.previous(request.id),
             summary: order(file)
                 .map(|order| summary(visit.language, &authority, request.purpose, &order)),
             authority,

@@ -6,18 +6,22 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::response::{IntoResponse, Redirect, Response};
-use bailiwick_api::desk::{ArrivalDetail, ArrivalNotes, NewArrival, Nothing, TypedField};
+use bailiwick_api::desk::{
+    ArrivalDetail, ArrivalNotes, ArrivalTime, NewArrival, Nothing, TypedField,
+};
 use bailiwick_api::moment::Moment;
 use bailiwick_intake::{Mail, ReadError};
 use bailiwick_types::Digest;
 use base64::prelude::{BASE64_STANDARD, Engine};
+use serde::Deserialize;
 
 use super::draft::OrderDraft;
+use super::entry::typed_instant;
 use super::find_order::{draft_of, with_attachments};
 use super::lists::Lists;
 use crate::page_error::PageError;
 use crate::pages::original::fetch;
-use crate::visit::{PathParameters, Visit};
+use crate::visit::{Fields, PathParameters, Visit};
 
 /// The maximum time that a clerk waits for files to be parsed. The parsing need not be cancelled,
 /// because `bailiwick-intake` limits the work that a file can cause.
@@ -75,8 +79,7 @@ pub(super) async fn add(
     if kept.files == draft.dropped {
         visit.session.keep_order(id, draft);
     }
-    let draft = load(visit, id).await?;
-    save(visit, id, OrderDraft::clone(&draft)).await?;
+    retype(visit, id, |_| ()).await?;
     Ok(Ok(id))
 }
 
@@ -114,13 +117,27 @@ pub(super) async fn load(visit: &Visit, id: Digest) -> Result<Arc<OrderDraft>, P
     Ok(Arc::new(draft))
 }
 
-/// Saves the fields of an order that a clerk has typed at the intake desk, together with the facts
-/// that determine the deadline for answering it.
-pub(super) async fn save(
+/// Changes the typed fields of an order, and returns the result of `change`. No colleague's change is
+/// saved in between.
+pub(super) async fn retype<T>(
     visit: &Visit,
     id: Digest,
-    mut draft: OrderDraft,
-) -> Result<(), PageError> {
+    change: impl FnOnce(&mut Vec<(String, String)>) -> T,
+) -> Result<T, PageError> {
+    // Parsing the files can be slow, so it happens before other clerks have to wait.
+    if visit.session.order(id).is_none() {
+        load(visit, id).await?;
+    }
+    let _typing = visit.console.typing.lock().await;
+    let mut draft = OrderDraft::clone(&*load(visit, id).await?);
+    let outcome = change(&mut draft.typed);
+    save(visit, id, draft).await?;
+    Ok(outcome)
+}
+
+/// Saves the fields of an order that a clerk has typed at the intake desk, together with the facts
+/// that determine the deadline for answering it.
+async fn save(visit: &Visit, id: Digest, mut draft: OrderDraft) -> Result<(), PageError> {
     draft.lists = Arc::new(Lists::read(visit, &draft).await?);
     let stand = draft.stand();
     let mut notes = ArrivalNotes::default();
@@ -152,4 +169,21 @@ pub(crate) async fn close(
 ) -> Result<Response, PageError> {
     settle(&visit, id).await?;
     Ok(Redirect::to(&visit.console.address("/")).into_response())
+}
+
+/// The form that corrects the time of an arrival.
+#[derive(Deserialize)]
+pub(crate) struct TimeForm {
+    received_at: String,
+}
+
+/// `POST /orders/{order}/arrived`: corrects the time of an arrival.
+pub(crate) async fn correct_time(
+    visit: Visit,
+    PathParameters(id): PathParameters<Digest>,
+    Fields(form): Fields<TimeForm>,
+) -> Result<Response, PageError> {
+    let time = ArrivalTime::new(typed_instant(&form.received_at)?);
+    let _: ArrivalDetail = visit.post(&format!("{}/time", path(id)), &time).await?;
+    Ok(Redirect::to(&visit.console.address(&visit.path)).into_response())
 }

@@ -13,7 +13,7 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 use super::tests::{assert_says, dropped, signed};
 use crate::testing::desk::Desk;
 use crate::testing::{Page, World};
-use crate::words::arrival;
+use crate::words::{arrival, team};
 
 const ORDER: &str = include_str!("../../../../../config/order.json");
 const SCAN: &[u8] = b"%PDF-1.7";
@@ -77,6 +77,106 @@ async fn a_stale_form_loses_nothing_that_a_colleague_has_typed() {
     let again = [("seen", seen.as_str()), ("reference", "2 Gs 9/26")];
     let page = type_in(&world, &order, &again, &mila).await;
     assert!(page.text.contains("2 Gs 9/26") && !page.text.contains("Дело-7"));
+}
+
+#[tokio::test]
+async fn two_clerks_who_save_at_the_same_moment_both_keep_their_typing() {
+    let world = World::at(&desk("accepts_call_backs = true"));
+    let mila = world.cookie();
+    let (order, _) = dropped(&world, &[SCAN], &mila).await;
+    type_in(&world, &order, &[], &mila).await;
+    let seen = ("seen", "");
+    let forms = [[seen, ("priority", "high")], [seen, ("zone", "Asia/Tokyo")]];
+    tokio::join!(
+        world.post(&order, &forms[0], &mila),
+        world.post(&order, &forms[1], &mila)
+    );
+    let page = world.get(&order, &mila).await;
+    assert_says(&page, &["value=\"high\" selected", "Asia/Tokyo", "Иван"]);
+    assert!(page.value("name=\"seen\" value").contains("zone:"));
+}
+
+#[tokio::test]
+async fn an_outdated_page_enters_and_preserves_nothing() {
+    let world = World::at(&desk("accepts_call_backs = true"));
+    let mila = world.cookie();
+    let (order, _) = dropped(&world, &[SCAN], &mila).await;
+    let outdated = type_in(&world, &order, &[], &mila).await;
+    let (_, entry_form) = outdated.text.split_once("/enter\"").expect("a form");
+    assert!(entry_form.contains("name=\"seen\""));
+    let seen = outdated.value("name=\"seen\" value");
+    type_in(&world, &order, &[("scope.subjects", "Иван\nada")], &mila).await;
+    for action in ["enter", "preserve"] {
+        let form = [
+            ("seen", seen.as_str()),
+            ("place", "DE"),
+            ("recipient", "desk-1"),
+            ("account", "Иван"),
+            ("kind", "phone"),
+        ];
+        let page = world.post(&format!("{order}/{action}"), &form, &mila).await;
+        let page = world.get(page.location(), &mila).await;
+        assert_says(&page, &[Language::English.of(team::ORDER_CHANGED)]);
+    }
+}
+
+#[tokio::test]
+async fn the_page_says_when_an_entered_order_was_changed() {
+    let desk = desk("accepts_call_backs = true");
+    let world = World::at(&desk);
+    let mila = world.cookie();
+    let (order, _) = dropped(&world, &[SCAN], &mila).await;
+    type_in(&world, &order, &[], &mila).await;
+    let json = world.get(&format!("{order}/order.json"), &mila).await.text;
+    let entered = Some(sha256(json.as_bytes()));
+    desk.inbox.arrivals.lock().expect("unpoisoned")[0]
+        .0
+        .entered_order = entered;
+    let warning = Language::English.of(team::DIFFERS_FROM_ENTERED);
+    let page = world.get(&order, &mila).await;
+    assert!(!page.text.contains(warning) && !asks_for(&page, "received_at"));
+    let page = type_in(&world, &order, &[("gag_until", "2099-01-01T00:00")], &mila).await;
+    assert_says(&page, &[warning]);
+}
+
+#[tokio::test]
+async fn a_clerk_corrects_the_time_of_arrival() {
+    let world = World::at(&desk("accepts_call_backs = true"));
+    let mila = world.cookie();
+    let (order, _) = dropped(&world, &[SCAN], &mila).await;
+    let too_early = "cannot have arrived before it was issued";
+    let issued = [("issued_at", "2021-03-02T08:00")];
+    assert!(
+        !type_in(&world, &order, &issued, &mila)
+            .await
+            .text
+            .contains(too_early)
+    );
+    let form = [("received_at", "2021-03-01T08:00")];
+    world.post(&format!("{order}/arrived"), &form, &mila).await;
+    let page = world.get(&order, &mila).await;
+    assert_says(&page, &["2021-03-01T08:00:00Z", too_early]);
+}
+
+#[tokio::test]
+async fn a_clerk_takes_a_case_and_hands_it_over() {
+    let world = World::at(&desk(""));
+    let ada = world.cookie();
+    let (order, page) = dropped(&world, &[SCAN], &ada).await;
+    assert_says(&page, &["No clerk has taken", "name=\"to\" value=\"ada\""]);
+    for (from, to, said, listed) in [
+        ("", "ada", "You are in charge", "ada"),
+        ("ada", "noah", "noah is in charge", "noah"),
+        ("noah", "", "No clerk has taken", "Any clerk"),
+    ] {
+        let form = [("from", from), ("to", to), ("back", &order)];
+        let page = world.post(&format!("{order}/hand-over"), &form, &ada).await;
+        assert_says(&world.get(page.location(), &ada).await, &[said]);
+        let list = world.get("/", &ada).await.text;
+        let (_, row) = list.split_once(&order).expect("the case is listed");
+        let (row, _) = row.split_once("</tr>").expect("a row");
+        assert!(row.contains(&format!(">{listed}</td>")), "{row}");
+    }
 }
 
 #[tokio::test]

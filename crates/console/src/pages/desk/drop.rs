@@ -18,6 +18,7 @@ use super::arrival;
 use super::draft::{OrderDraft, ReplacedRequest};
 use super::entry::typed_instant;
 use super::find_order::{FOUND, read_found};
+use super::order::TIME_IGNORED;
 use super::upload::{is_form, receive};
 use crate::page_error::PageError;
 use crate::pages::{Shell, page};
@@ -115,8 +116,13 @@ pub(crate) async fn read(
         None => None,
         Some(of) => Some(earlier(&visit, of).await?),
     };
+    let counted = draft.arrival.as_ref().map(|it| it.received_at.0.minute());
+    let is_time_ignored = received_at.is_some_and(|given| Some(given.0.minute()) != counted);
     visit.session.keep_order(id, draft);
-    let next = visit.console.address(&format!("/orders/{id}"));
+    let mut next = visit.console.address(&format!("/orders/{id}"));
+    if is_time_ignored {
+        next = format!("{next}?{TIME_IGNORED}");
+    }
     Ok(Redirect::to(&next).into_response())
 }
 

@@ -22,6 +22,7 @@ use super::fields::{Choice, Field, local};
 use super::found::{self, SearchResults, about_found, choices};
 use super::lookup::place_lines;
 use super::office::holds::link_entered;
+use super::order::reject_outdated;
 use super::over_cap::{self, CAP_FIELD, RaiseForm, cap_field};
 use super::until;
 use crate::page_error::PageError;
@@ -391,6 +392,9 @@ pub(crate) async fn enter(
     Fields(given): Fields<Vec<(String, String)>>,
 ) -> Result<Response, PageError> {
     let draft = arrival::load(&visit, id).await?;
+    if let Some(outdated) = reject_outdated(&visit, &draft, &given) {
+        return Ok(outdated);
+    }
     let given = EntryFields(given);
     let package = draft.package().ok_or(PageError::Malformed)?;
     let order = Order::parse(&package.order).map_err(|_| PageError::Malformed)?;

@@ -12,6 +12,7 @@
 //! intake desk stores them in its inbox.
 
 mod arrival;
+mod assignment;
 mod citation;
 mod draft;
 mod drop;
@@ -52,6 +53,7 @@ use axum::extract::DefaultBodyLimit;
 use axum::routing::{get, post};
 
 pub(crate) use draft::OrderDraft;
+pub(super) use tasks::next_for_panel;
 
 use super::{case, original, sign, signed_answers};
 use crate::Console;
@@ -69,6 +71,8 @@ pub(crate) fn routes() -> Router<Arc<Console>> {
         .route("/orders/{order}/order.json", get(order::take))
         .route("/orders/{order}/enter", post(entry::enter))
         .route("/orders/{order}/preserve", post(preservation::enter))
+        .route("/orders/{order}/arrived", post(arrival::correct_time))
+        .route("/orders/{order}/hand-over", post(assignment::hand_over))
         .route("/orders/{order}/close", post(arrival::close))
         .merge(original::routes("/orders/{order}"))
         .merge(original::routes(&request("")))

@@ -12,6 +12,7 @@ use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::{IntoResponse, Redirect, Response};
 use bailiwick_api::desk::{AskedHoldings, OfficeDetail, OrderSummary};
 use bailiwick_envelope::order::attachments_digest;
+use bailiwick_envelope::sha256;
 use bailiwick_intake::input;
 use bailiwick_policy::vocabulary::Priority;
 use bailiwick_policy::{Order, is_same_reference};
@@ -20,9 +21,10 @@ use bailiwick_service::clock;
 use bailiwick_types::{Digest, Jurisdiction, Name, Timestamp};
 
 use super::arrival;
+use super::assignment::{self, AssignmentForm};
 use super::draft::{AIM, DraftStatus, OrderDraft, ReplacedRequest, ZONE};
 use super::entry::{EntryForm, EntryKind, accounts_of, entry_form};
-use super::fields::{Field, OrderForm};
+use super::fields::{Field, OrderForm, local};
 use super::found::{self, SearchResults};
 use super::lookup::Lookup;
 use super::merge::{self, Merged};
@@ -36,7 +38,7 @@ use crate::pages::{Shell, page};
 use crate::visit::{Fields, PathParameters, Visit};
 use crate::words::errors::{self, Explanation};
 use crate::words::reasons::LocalisedReason;
-use crate::words::{self, case, desk};
+use crate::words::{self, case, desk, team};
 
 /// The HTTP status with which the desk rejects an invalid order.
 const INVALID_ORDER_STATUS: StatusCode = StatusCode::UNPROCESSABLE_ENTITY;
@@ -45,6 +47,10 @@ const SEAL_WAIT: Duration = Duration::from_secs(20);
 /// The time of a verification is rounded up to this, so that a reloaded page finds its result and
 /// does not start it again.
 const SEAL_TIME_STEP: Duration = Duration::from_secs(600);
+/// The query of an order's page after an upload whose time of arrival was not saved.
+pub(super) const TIME_IGNORED: &str = "ignored=time";
+/// The query of an order's page after an attempt to enter the order from an outdated page.
+const ENTRY_IGNORED: &str = "ignored=entry";
 
 #[derive(Template)]
 #[template(path = "desk/order.html")]
@@ -59,6 +65,13 @@ struct OrderPage {
     deadline: Option<(Value, Value, String)>,
     /// The end of the order's validity, if that is before the deadline.
     expires: Option<Value>,
+    /// The time of arrival as the value of a form field, if it can still be corrected.
+    received_at: Option<String>,
+    /// Warnings that do not prevent entering the order.
+    warnings: Vec<&'static str>,
+    /// The URL of the order's case, once it has a request.
+    whole_case: Option<String>,
+    assignment: Option<AssignmentForm>,
     is_emergency: bool,
     can_preserve: bool,
     has_original: bool,
@@ -165,21 +178,21 @@ pub(crate) async fn show(
     PathParameters(id): PathParameters<Digest>,
     RawQuery(query): RawQuery,
 ) -> Result<Response, PageError> {
-    order_page(visit, id, &[], query.as_deref() == Some("only=accounts")).await
+    order_page(visit, id, &[], query.as_deref().unwrap_or_default()).await
 }
 
 /// Builds an order's page. `unsaved` has the fields that the clerk has just submitted in vain. With
-/// `skips_search`, it offers to enter the accounts of an order that also names numbers or addresses.
+/// the query `only=accounts`, it offers to enter the accounts of an order that also names numbers or addresses.
 async fn order_page(
     visit: Visit,
     id: Digest,
     unsaved: &[(String, String)],
-    skips_search: bool,
+    query: &str,
 ) -> Result<Response, PageError> {
     let draft = arrival::load(&visit, id).await?;
     let stand = draft.stand();
     let (evidence, mut search) = evidence(&visit, &draft, &stand).await?;
-    if skips_search
+    if query == "only=accounts"
         && matches!(&stand.order, Some(Ok((order, _))) if !accounts_of(&order.scope.subjects).is_empty())
     {
         search.clear();
@@ -276,6 +289,8 @@ async fn order_page(
         .iter()
         .flat_map(|tried| &tried.objections)
         .any(|objection| objection.refuses);
+    let is_entered = draft.arrival.iter().any(|it| it.entered_order.is_some());
+    let assignment = assignment::read(&visit, id).await?;
     Ok(page(&OrderPage {
         headline: headline(&visit, &draft, &facts, &stand),
         ready: match evidence {
@@ -307,6 +322,13 @@ async fn order_page(
             .zip(draft.arrival.as_ref())
             .filter(|(order, arrival)| order.valid_until < arrival.due.0)
             .map(|(order, _)| instant(visit.language, order.valid_until)),
+        received_at: (draft.arrival.as_ref())
+            .filter(|_| !is_entered)
+            .map(|arrival| local(&arrival.received_at.0.to_string())),
+        warnings: warnings(&visit, &draft, &stand, query),
+        whole_case: (is_entered && !draft.is_preservation())
+            .then(|| visit.console.address(&format!("/orders/{id}/case"))),
+        assignment: assignment.map(|it| AssignmentForm::new(&visit, id, it)),
         is_emergency: stand.is_emergency(),
         can_preserve,
         has_original: !draft.files.is_empty(),
@@ -326,6 +348,48 @@ async fn order_page(
         entry,
         shell: Shell::for_visit(&visit, visit.say(desk::AN_ORDER)),
     }))
+}
+
+/// Lists the clerk's input that had no effect, and dates that contradict each other.
+fn warnings(
+    visit: &Visit,
+    draft: &OrderDraft,
+    stand: &DraftStatus,
+    query: &str,
+) -> Vec<&'static str> {
+    let arrival = draft.arrival.as_ref();
+    let whole = stand.order.as_ref().and_then(|order| order.as_ref().ok());
+    let differs = arrival
+        .and_then(|arrival| arrival.entered_order)
+        .is_some_and(|entered| whole.is_none_or(|(_, json)| sha256(json.as_bytes()) != entered));
+    let is_early = arrival.zip(whole).is_some_and(|(arrival, (order, _))| {
+        arrival.received_at.0.minute() < order.issued_at.minute()
+    });
+    // The clerk is about to enter a further request, which will have the changes.
+    let goes_on = draft.replaces.is_some() || !draft.found.is_empty() || draft.is_preservation();
+    [
+        (query == TIME_IGNORED, team::TIME_NOT_SAVED),
+        (query == ENTRY_IGNORED, team::ORDER_CHANGED),
+        (differs && !goes_on, team::DIFFERS_FROM_ENTERED),
+        (is_early, team::ARRIVED_BEFORE_ISSUE),
+    ]
+    .into_iter()
+    .filter(|(is_so, _)| *is_so)
+    .map(|(_, text)| visit.say(text))
+    .collect()
+}
+
+/// Returns a redirect to the order's page if its typed fields were changed after the submitted form
+/// was shown. That form's accounts and period would otherwise narrow an order that the clerk has not seen.
+pub(super) fn reject_outdated(
+    visit: &Visit,
+    draft: &OrderDraft,
+    form: &[(String, String)],
+) -> Option<Response> {
+    let (_, seen) = form.iter().find(|(key, _)| key == merge::SEEN)?;
+    let page = visit.console.address(&visit.path);
+    (*seen != merge::fingerprints(&draft.typed))
+        .then(|| Redirect::to(&format!("{page}?{ENTRY_IGNORED}")).into_response())
 }
 
 /// Returns the subjects found by the searches whose result files were uploaded with the order. Adds
@@ -495,21 +559,20 @@ pub(crate) async fn fill_in(
     PathParameters(id): PathParameters<Digest>,
     Fields(typed): Fields<Vec<(String, String)>>,
 ) -> Result<Response, PageError> {
-    let draft = arrival::load(&visit, id).await?;
     let is_given = |(key, value): &(String, String)| {
         !value.trim().is_empty() && (key == AIM || key == ZONE || input(key).is_some())
     };
-    let seen = typed.iter().find(|(key, _)| key == merge::SEEN);
-    let seen = seen.map_or_else(|| merge::fingerprints(&draft.typed), |(_, it)| it.clone());
+    let seen = typed.iter().find(|(key, _)| key == merge::SEEN).cloned();
     let submitted: Vec<_> = typed.into_iter().filter(is_given).collect();
-    let Merged { typed, unsaved } = merge::merge(&seen, &draft.typed, &submitted);
-    let draft = OrderDraft {
-        typed,
-        ..OrderDraft::clone(&draft)
-    };
-    arrival::save(&visit, id, draft).await?;
+    let unsaved = arrival::retype(&visit, id, |saved| {
+        let seen = seen.map_or_else(|| merge::fingerprints(saved), |(_, it)| it);
+        let Merged { typed, unsaved } = merge::merge(&seen, saved, &submitted);
+        *saved = typed;
+        unsaved
+    })
+    .await?;
     if !unsaved.is_empty() {
-        return order_page(visit, id, &unsaved, false).await;
+        return order_page(visit, id, &unsaved, "").await;
     }
     let next = visit.console.address(&format!("/orders/{id}"));
     Ok(Redirect::to(&next).into_response())

@@ -20,9 +20,10 @@ use bailiwick_types::{Digest, Jurisdiction, RejectionCode, Timestamp};
 use super::entry::{EntryResult, entered_page, not_done};
 use super::found::SearchResults;
 use super::office::holds;
+use super::order::reject_outdated;
 use super::{arrival, found, lists};
 use crate::page_error::PageError;
-use crate::visit::{PathParameters, Visit, parse_field};
+use crate::visit::{Fields, PathParameters, Visit, parse_field};
 use crate::words;
 use crate::words::office::holds::{SEE_HOLD, SEE_HOLDS};
 
@@ -124,8 +125,12 @@ fn hold(order: &Draft, stated: Option<&Draft>, arrival: Digest) -> Result<PlaceH
 pub(crate) async fn enter(
     visit: Visit,
     PathParameters(id): PathParameters<Digest>,
+    Fields(form): Fields<Vec<(String, String)>>,
 ) -> Result<Response, PageError> {
     let draft = arrival::load(&visit, id).await?;
+    if let Some(outdated) = reject_outdated(&visit, &draft, &form) {
+        return Ok(outdated);
+    }
     let stand = draft.stand();
     let mut ask = hold(&stand.filled, stand.stated.as_ref(), id)?;
     let people = found::people(&visit, &draft).await?;

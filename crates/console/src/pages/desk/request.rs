@@ -12,11 +12,13 @@ use bailiwick_api::desk::{
     KeptOrder, OfRequest, RequestDetail, SignerDetail, TaskKind, Withdrawal,
 };
 use bailiwick_envelope::order::attachments_digest;
+use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_policy::Order;
 use bailiwick_types::account::number_or_address;
 use bailiwick_types::{Digest, RequestState};
 use serde::Deserialize;
 
+use super::assignment::{self, AssignmentForm};
 use super::objections::{self, Objection};
 use super::panel::{panel_form, signed_answers};
 use super::rules::{self, RuleObjection};
@@ -41,6 +43,7 @@ use crate::words::{self, case, cases, desk};
 struct RequestPage {
     shell: Shell,
     head: Head,
+    assignment: Option<AssignmentForm>,
     /// The visitor's own next steps, and those of other people, each under its heading.
     steps: Vec<(&'static str, Vec<Step>)>,
     has_own_step: bool,
@@ -164,7 +167,14 @@ async fn request_page(
         of.jurisdiction, of.request
     );
     let is_clerk = visit.is_clerk();
-    let head = Head::new(visit, &file, signer.seat);
+    let mut head = Head::new(visit, &file, signer.seat);
+    let assignment = match arrival.filter(|_| is_clerk) {
+        Some(id) => assignment::read(visit, id).await?.map(|it| (id, it)),
+        None => None,
+    };
+    let assignee = assignment.as_ref().and_then(|(_, it)| it.assignee.as_ref());
+    assignment::assign_steps(&mut head.standing, detail, assignee);
+    head.clerk = assignee.unwrap_or(&detail.entered_by).to_string();
     let standing = &head.standing;
     let panel = panel_form(visit, detail, signer, open);
     let can_search = visit.console.packages.is_some() && file.order.is_some();
@@ -198,6 +208,7 @@ async fn request_page(
     Ok(RequestPage {
         shell: Shell::for_visit(visit, visit.say(case::TITLE)),
         has_own_step: standing.steps.iter().any(|next| next.is_yours),
+        assignment: assignment.map(|(id, it)| AssignmentForm::new(visit, id, it)),
         to_mark_done,
         steps,
         failed,
@@ -362,11 +373,18 @@ fn to_do(
         TaskKind::CallBack => is_own,
         _ => false,
     };
+    // A seal proves who sent an order, but only the clerk has typed that it is an emergency.
+    let is_emergency =
+        (detail.case.iter()).any(|case| case.priority == TicketPriority::Emergency.as_str());
+    let threat = (is_emergency && kind == TaskKind::CallBack)
+        .then(|| visit.say(words::arrival::ASK_ABOUT_THREAT));
+    let call = contact.map(|contact| desk::call(visit.language, contact));
+    let sentences: Vec<&str> = [call.as_deref(), Some(how), threat]
+        .into_iter()
+        .flatten()
+        .collect();
     Step {
-        how: match contact.map(|contact| desk::call(visit.language, contact)) {
-            Some(call) => format!("{call} {how}"),
-            None => how.to_owned(),
-        },
+        how: sentences.join(" "),
         commands: commands(visit, detail, signer, kind)
             .filter(|_| stating.is_none() && !is_for_others),
         stating,

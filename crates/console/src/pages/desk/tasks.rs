@@ -12,9 +12,10 @@ use bailiwick_api::desk::{
     ArrivalDetail, ArrivalList, OfRequest, RequestDetail, TaskKind, TaskList,
 };
 use bailiwick_service::clock;
-use bailiwick_types::{Jurisdiction, Slot, Timestamp};
+use bailiwick_types::{Jurisdiction, RequestId, Slot, Timestamp};
 use serde::Deserialize;
 
+use super::assignment::assign_steps;
 use super::office::reminders::{Reminder, reminders};
 use super::signer::signer;
 use crate::moments;
@@ -84,7 +85,10 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
     let mut cases = Vec::new();
     for detail in &read.requests {
         let reader = Reader::new(&visit, seats.get(&detail.jurisdiction).copied());
-        let standing = RequestStatus::new(&reader, detail);
+        let mut standing = RequestStatus::new(&reader, detail);
+        let assigned = read.assigned.iter().find(|it| it.request == detail.id);
+        let assignee = assigned.map(|it| &it.assignee);
+        assign_steps(&mut standing, detail, assignee);
         let listed = rows.len();
         rows.extend(
             standing
@@ -109,7 +113,9 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
         let is_entered =
             visit.is_clerk() && list.entered.iter().any(|entry| entry.request == detail.id);
         if rows.len() == listed && is_entered && !is_panel && cases.len() < IN_PROGRESS {
-            add_row(&mut cases, CaseRow::new(&visit, detail, standing), order);
+            let mut row = CaseRow::new(&visit, detail, standing);
+            row.clerk = assignee.unwrap_or(&detail.entered_by).to_string();
+            add_row(&mut cases, row, order);
         }
     }
     // An order with several requests has one row: its most urgent task, unless that is only a letter about one part.
@@ -167,6 +173,38 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
         rows: rows.into_iter().take(ROWS).collect(),
         cases,
     }))
+}
+
+/// Returns the most urgent request other than `decided` on which the visitor can decide for the
+/// rights panel.
+pub(in crate::pages) async fn next_for_panel(
+    visit: &Visit,
+    decided: RequestId,
+) -> Result<Option<OfRequest>, PageError> {
+    let list: TaskList = visit.get("/v1/tasks").await?;
+    let (wanted, _) = requests_to_read(&list, true);
+    let read: ReadRequests = visit.post("/v1/cases/read", &wanted).await?;
+    let seats = seats(visit, &list).await;
+    let urgency = |detail: &RequestDetail| {
+        let reader = Reader::new(visit, seats.get(&detail.jurisdiction).copied());
+        let standing = RequestStatus::new(&reader, detail);
+        let step = standing
+            .steps
+            .iter()
+            .find(|step| step.duty == Duty::Decide)?;
+        let due = step.due.as_ref().map_or(detail.lapses.0, |due| due.instant);
+        Some((!standing.is_emergency, due))
+    };
+    Ok(read
+        .requests
+        .iter()
+        .filter(|detail| detail.id != decided)
+        .filter_map(|detail| Some((urgency(detail)?, detail)))
+        .min_by_key(|(urgency, _)| *urgency)
+        .map(|(_, detail)| OfRequest {
+            jurisdiction: detail.jurisdiction,
+            request: detail.id,
+        }))
 }
 
 /// Chooses the requests to read for the clerks' or the panel's list, and returns whether there were
@@ -296,7 +334,10 @@ fn to_enter(visit: &Visit, arrival: &ArrivalDetail, now: Timestamp) -> Row {
         } else {
             language.of(arrival::TO_ENTER)
         },
-        in_charge: language.of(cases::ANY_CLERK).to_owned(),
+        in_charge: (arrival.assignee.as_ref()).map_or_else(
+            || language.of(cases::ANY_CLERK).to_owned(),
+            ToString::to_string,
+        ),
         contact: String::new(),
         left: moments::time_left(language, due, now),
         due: moments::at(language, due),

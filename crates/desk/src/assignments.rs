@@ -1,0 +1,123 @@
+//! The desk's HTTP handlers with which clerks take a case and hand it over.
+//!
+//! An assignment tells the team who is in charge. It gives and removes no right, because some steps
+//! need a second person, and an absent clerk must not block an emergency.
+
+use std::collections::BTreeSet;
+
+use axum::http::StatusCode;
+use bailiwick_api::cases::AssignedRequest;
+use bailiwick_api::desk::{Assignment, Handover, OfArrival, RequestDetail};
+use bailiwick_service::access::{Post, forbidden};
+use bailiwick_service::http::{Call, Problem};
+use bailiwick_types::{Digest, Name, RequestId};
+
+use super::Desk;
+use super::access::PERSON;
+use super::arrivals::no_such_arrival;
+
+impl Desk {
+    /// Returns those of `requests` whose case a clerk has taken.
+    pub(super) fn assigned_requests(&self, requests: &[RequestDetail]) -> Vec<AssignedRequest> {
+        let wanted: BTreeSet<RequestId> = requests.iter().map(|detail| detail.id).collect();
+        self.inbox
+            .select(|arrival| {
+                let mut entries = arrival.entries.iter();
+                arrival.assignee.is_some() && entries.any(|it| wanted.contains(&it.request))
+            })
+            .iter()
+            .flat_map(|(_, arrival)| {
+                arrival.entries.iter().filter_map(|entry| {
+                    let assignee = arrival.assignee.clone()?;
+                    Some(AssignedRequest::new(entry.request, assignee))
+                })
+            })
+            .filter(|assigned| wanted.contains(&assigned.request))
+            .collect()
+    }
+
+    fn assignment(&self, id: Digest) -> Result<Assignment, Problem> {
+        let arrival = self.inbox.get(id).ok_or_else(no_such_arrival)?;
+        let people = self.people.now()?;
+        let can_take = |clerk: &&Name| {
+            let mut entries = arrival.entries.iter();
+            self.config.callers.contains(*clerk)
+                && entries.all(|entry| people.has(clerk, Post::Clerk, Some(entry.jurisdiction)))
+        };
+        let mut assignment = Assignment::default();
+        assignment.clerks = people
+            .clerks()
+            .into_iter()
+            .filter(can_take)
+            .cloned()
+            .collect();
+        assignment.assignee = arrival.assignee;
+        Ok(assignment)
+    }
+}
+
+/// Applies a handover to a case's assignee, unless another clerk has changed that in the meantime.
+/// Repeating a handover has no further effect.
+fn apply(assignee: &mut Option<Name>, handover: &Handover) -> Result<(), Problem> {
+    if *assignee != handover.from && *assignee != handover.to {
+        let reason = "a colleague has taken the case or handed it over in the meantime";
+        return Err(Problem::new(
+            StatusCode::CONFLICT,
+            "from",
+            "conflict",
+            reason,
+        ));
+    }
+    assignee.clone_from(&handover.to);
+    Ok(())
+}
+
+pub(super) async fn read(desk: Call<Desk>, asked: OfArrival) -> Result<Assignment, Problem> {
+    desk.assignment(asked.arrival)
+}
+
+pub(super) async fn hand_over(
+    desk: Call<Desk>,
+    asked: OfArrival,
+    handover: Handover,
+) -> Result<Assignment, Problem> {
+    let clerks = desk.assignment(asked.arrival)?.clerks;
+    if desk.caller.role == PERSON && !clerks.contains(&desk.caller.id) {
+        return Err(forbidden(
+            "the order has a request in a jurisdiction in which you are not a clerk",
+        ));
+    }
+    if handover.to.as_ref().is_some_and(|to| !clerks.contains(to)) {
+        let reason = "this person is not a clerk in every jurisdiction of the case";
+        return Err(Problem::input("to", "unknown", reason));
+    }
+    desk.try_update(asked.arrival, move |arrival| {
+        apply(&mut arrival.assignee, &handover)
+    })
+    .await?;
+    desk.assignment(asked.arrival)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_first_of_two_clerks_gets_a_case() {
+        let name = |text: &str| text.parse::<Name>().ok();
+        for (current, from, to, is_applied) in [
+            ("", "", "mila", true),
+            ("mila", "", "mila", true),
+            ("mila", "", "noah", false),
+            ("mila", "mila", "noah", true),
+            ("noah", "mila", "", false),
+            ("mila", "mila", "", true),
+        ] {
+            let mut handover = Handover::default();
+            (handover.from, handover.to) = (name(from), name(to));
+            let mut assignee = name(current);
+            assert_eq!(apply(&mut assignee, &handover).is_ok(), is_applied);
+            assert_eq!(assignee, name(if is_applied { to } else { current }));
+        }
+    }
+}
