@@ -9,6 +9,14 @@ use flate2::Crc;
 
 /// The ZIP version needed to extract the archive. Only plain stored files are used.
 const VERSION: u16 = 20;
+/// The ZIP version, the method and the flag of a file that is encrypted with AES.
+const AES_VERSION: u16 = 51;
+const AES_METHOD: u16 = 99;
+const ENCRYPTED: u16 = 0x0001;
+/// The extra field of such a file: WinZip's AE-2 with a key of 256 bits, around a stored file.
+const AES_FIELD: &[u8] = b"\x01\x99\x07\0\x02\0AE\x03\0\0";
+/// The bytes that AE-2 adds to a file: a salt, a check of the passphrase, and a tag.
+const AES_OVERHEAD: u32 = 16 + 2 + 10;
 /// The flag that marks file names as UTF-8.
 const FLAGS: u16 = 0x0800;
 /// The placeholder date of every file: 1 January 1980, the earliest that ZIP can express.
@@ -26,15 +34,31 @@ pub struct Entry<'a> {
 /// Builds a ZIP archive of `files`. Returns `None` if they exceed the format's limits of 65,535
 /// files or 4 GiB.
 pub fn archive(files: &[Entry<'_>]) -> Option<Vec<u8>> {
+    write(files, false)
+}
+
+/// Works like [`archive`], for files that the caller has encrypted as WinZip's AE-2 prescribes.
+pub fn archive_of_encrypted(files: &[Entry<'_>]) -> Option<Vec<u8>> {
+    write(files, true)
+}
+
+/// Returns whether `file` begins as the result of [`archive_of_encrypted`] does.
+pub fn is_encrypted_archive(file: &[u8]) -> bool {
+    file.starts_with(b"PK\x03\x04") && file.get(8..10) == Some(&AES_METHOD.to_le_bytes()[..])
+}
+
+fn write(files: &[Entry<'_>], is_encrypted: bool) -> Option<Vec<u8>> {
+    let extra = if is_encrypted { AES_FIELD } else { &[] };
     let count = u16::try_from(files.len()).ok()?;
     let mut archive = Vec::new();
     let mut directory = Vec::new();
     for file in files {
         let begin = u32::try_from(archive.len()).ok()?;
-        let header = header(file)?;
+        let header = header(file, is_encrypted)?;
         archive.extend_from_slice(b"PK\x03\x04");
         archive.extend_from_slice(&header);
         archive.extend_from_slice(file.name.as_bytes());
+        archive.extend_from_slice(extra);
         archive.extend_from_slice(file.bytes);
 
         directory.extend_from_slice(b"PK\x01\x02");
@@ -44,6 +68,7 @@ pub fn archive(files: &[Entry<'_>]) -> Option<Vec<u8>> {
         directory.extend_from_slice(&[0; 10]);
         directory.extend_from_slice(&begin.to_le_bytes());
         directory.extend_from_slice(file.name.as_bytes());
+        directory.extend_from_slice(extra);
     }
     let begin = archive.len();
     let length = directory.len();
@@ -58,19 +83,25 @@ pub fn archive(files: &[Entry<'_>]) -> Option<Vec<u8>> {
 }
 
 /// Encodes the fields that a file's local header and central header have in common.
-fn header(file: &Entry<'_>) -> Option<Vec<u8>> {
+fn header(file: &Entry<'_>, is_encrypted: bool) -> Option<Vec<u8>> {
     let length = u32::try_from(file.bytes.len()).ok()?;
     let name = u16::try_from(file.name.len()).ok()?;
-    let mut crc = Crc::new();
-    crc.update(file.bytes);
-    let method = 0_u16;
     let time = 0_u16;
-    let extra = 0_u16;
+    // An encrypted file has no checksum, which would tell something about its content.
+    let (kind, sizes, extra) = if is_encrypted {
+        let sizes = [0, length, length.checked_sub(AES_OVERHEAD)?];
+        let extra = u16::try_from(AES_FIELD.len()).ok()?;
+        ([AES_VERSION, FLAGS | ENCRYPTED, AES_METHOD], sizes, extra)
+    } else {
+        let mut crc = Crc::new();
+        crc.update(file.bytes);
+        ([VERSION, FLAGS, 0], [crc.sum(), length, length], 0)
+    };
     let mut header = Vec::new();
-    for number in [VERSION, FLAGS, method, time, DATE] {
+    for number in kind.into_iter().chain([time, DATE]) {
         header.extend_from_slice(&number.to_le_bytes());
     }
-    for number in [crc.sum(), length, length] {
+    for number in sizes {
         header.extend_from_slice(&number.to_le_bytes());
     }
     for number in [name, extra] {

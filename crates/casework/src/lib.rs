@@ -25,6 +25,7 @@
 //! letter          refusing an order, or asking about it
 //! disclose        the answer: opened records, packages and their encryption
 //! whole_order     the one letter that answers all requests of an order
+//! mail            a case's correspondence by e-mail
 //! profile         the profile of a person or a service
 //! keys, files     the key files and other files that people name
 //! ```
@@ -48,6 +49,7 @@ pub mod letter_case;
 mod limits;
 pub mod lookup;
 pub mod losses;
+pub mod mail;
 pub mod order_file;
 pub mod profile;
 pub mod reading;

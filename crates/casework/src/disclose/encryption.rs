@@ -118,6 +118,11 @@ impl AuthorityCertificate {
         .because(ErrorCause::UnusableCertificate))
     }
 
+    /// Reads the content of a PEM or DER file. Returns `None` if it cannot be used for encryption at `now`.
+    pub fn usable(file: &[u8], now: Timestamp) -> Option<Self> {
+        Self::read(file, now).ok()
+    }
+
     fn read(file: &[u8], now: Timestamp) -> Result<Self, CertificateError> {
         Self::from_der(&first_certificate(file)?, now)
     }
@@ -318,6 +323,14 @@ fn derive(secret: &[u8], wrap: &[u8]) -> aws_lc_rs::digest::Digest {
     digest(&SHA256, &[secret, &counter, &shared].concat())
 }
 
+/// Returns whether `file` begins as the result of [`AuthorityCertificate::encrypt`] does.
+pub(crate) fn is_enveloped(file: &[u8]) -> bool {
+    let kind = construct_der(|writer| write_oid(writer, ENVELOPED_DATA));
+    // The outer sequence's tag and length take two to six bytes.
+    file.starts_with(&[0x30])
+        && (2..=6).any(|at| file.get(at..).is_some_and(|rest| rest.starts_with(&kind)))
+}
+
 /// Returns whether a file is a certificate whose key usage allows encryption. Signing certificates
 /// and certificate authorities do not qualify.
 pub(crate) fn is_for_encryption(file: &[u8]) -> bool {
@@ -417,7 +430,9 @@ mod tests {
             let now = bailiwick_client::now();
             let read = AuthorityCertificate::load(&folder.join("certificate"), now).unwrap();
             assert!(read.subject.contains("Registry"), "{}", read.subject);
-            std::fs::write(folder.join("sealed"), read.encrypt(&file).unwrap()).unwrap();
+            let sealed = read.encrypt(&file).unwrap();
+            assert!(is_enveloped(&sealed) && !is_enveloped(&read.der));
+            std::fs::write(folder.join("sealed"), sealed).unwrap();
             let open = "cms -decrypt -binary -inform DER -in sealed -recip certificate -inkey key -out opened";
             openssl(folder, open);
             assert_eq!(std::fs::read(folder.join("opened")).unwrap(), file, "{key}");

@@ -1,0 +1,71 @@
+//! The messages between a desk and `bailiwick mail`, which calls the desk on a Unix socket.
+
+use bailiwick_types::{Digest, Timestamp};
+use serde::{Deserialize, Serialize};
+
+/// An e-mail that the mail service has read. The desk stores its files without parsing them.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub struct Incoming {
+    /// The digest by which a second delivery of the same e-mail is recognised.
+    pub fingerprint: Digest,
+    /// The sender's address in lower case, if it is a plain one.
+    pub address: Option<String>,
+    /// The sender and the subject.
+    pub title: String,
+    /// The time at which the provider's own server received the e-mail.
+    pub received_at: Timestamp,
+    /// Whether the provider's own server vouches for the sender's domain.
+    pub is_authenticated: bool,
+    /// Whether a program has sent the e-mail, which must then get no automatic reply.
+    pub is_automatic: bool,
+    /// Whether the e-mail reports that another one cannot be delivered.
+    pub is_bounce: bool,
+    /// Whether the sender calls the e-mail urgent.
+    pub is_urgent: bool,
+    /// The e-mail's `Message-ID`, if it is safe to repeat in a header.
+    pub message_id: Option<String>,
+    /// The ids of the desk's e-mails to which this one refers.
+    pub references: Vec<Digest>,
+    /// The SHA-256 of each receipt code in the subject and the text.
+    pub receipts: Vec<Digest>,
+    /// The small attachments, followed by the e-mail itself, in base64.
+    pub files: Vec<String>,
+}
+
+/// The mail service's regular call, which the desk answers with the next [`Outgoing`], if any.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct Report {
+    /// The id of the e-mail that the service got last, and the result of sending it.
+    pub attempt: Option<(Digest, Outcome)>,
+    /// The service's present faults.
+    pub faults: Vec<String>,
+}
+
+/// The result of handing an e-mail to the mail system.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Outcome {
+    /// The mail system has taken it.
+    Accepted,
+    /// The mail system may take it later.
+    Deferred,
+    /// The mail system will never take it.
+    Refused,
+}
+
+/// An e-mail that the mail service has to send.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub struct Outgoing {
+    /// The random part of the `Message-ID`.
+    pub id: Digest,
+    /// The recipient's address.
+    pub to: String,
+    /// The subject, in ASCII.
+    pub subject: String,
+    /// The text.
+    pub text: String,
+    /// The `Message-ID` of the e-mail that this one answers.
+    pub in_reply_to: Option<String>,
+    /// The attachment's name, and its content in base64. Only automatic e-mails have none.
+    pub attachment: Option<(String, String)>,
+}
