@@ -33,7 +33,9 @@ pub(crate) const GROUPS: [(&str, &[&str]); 8] = [
     ),
     (
         "Services",
-        &["vault", "approver", "edge", "desk", "console", "witness"],
+        &[
+            "vault", "approver", "edge", "desk", "mail", "console", "witness",
+        ],
     ),
 ];
 

@@ -8,6 +8,7 @@ pub mod config;
 pub mod console;
 #[cfg(test)]
 mod documented_options_tests;
+mod mail;
 mod manual_pages;
 pub mod openapi;
 pub mod operator;
@@ -35,6 +36,7 @@ use bailiwick_commands::serving::ServiceOptions;
 use bailiwick_devcluster::demo::liar::LiarOptions;
 use bailiwick_devcluster::demo::{self, DemoOptions};
 use bailiwick_devcluster::run::DevOptions;
+use bailiwick_mail::MailOptions;
 use bailiwick_service::failure::{EXIT_CODES, Failure};
 use bailiwick_types::{Jurisdiction, Role};
 use clap::{Parser, Subcommand};
@@ -88,6 +90,10 @@ pub enum Verb {
     Edge(ServiceOptions),
     /// Run an intake desk, which takes orders over HTTP.
     Desk(ServiceOptions),
+    /// Connect an intake desk to your mail system.
+    ///
+    /// Reads a Maildir, and sends through a sendmail command. It listens on no port.
+    Mail(MailOptions),
     /// Run an outside witness of an audit log.
     ///
     /// A witness cosigns a checkpoint only if it extends the one before.
@@ -212,6 +218,7 @@ pub fn run(arguments: &Arguments) -> Result<(), Failure> {
         Verb::Approver { service, role } => service::approver(service, *role),
         Verb::Edge(options) => service::edge(options),
         Verb::Desk(options) => service::desk(options),
+        Verb::Mail(options) => mail::run(options),
         Verb::Witness(options) => service::witness(options),
         Verb::Console(options) => console::run(options, global),
         Verb::Openapi { service } => openapi::run(*service),

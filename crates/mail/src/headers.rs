@@ -1,0 +1,123 @@
+//! Reads the headers that decide how the desk treats an e-mail: who vouches for its sender
+//! (RFC 8601), whether a program sent it (RFC 3834), and whether it is a bounce (RFC 3464).
+
+/// The maximum size of a `Message-ID` that is repeated in a reply.
+const MESSAGE_ID_BYTES: usize = 250;
+
+/// An e-mail's unfolded headers in lower case, and its undecoded body.
+pub(crate) struct Headers<'a> {
+    fields: Vec<(String, String)>,
+    /// The headers as they were written.
+    head: &'a [u8],
+    pub(crate) body: &'a [u8],
+}
+
+impl<'a> Headers<'a> {
+    pub(crate) fn parse(file: &'a [u8]) -> Self {
+        let mut fields: Vec<(String, String)> = Vec::new();
+        let mut body = file;
+        for line in file.split_inclusive(|byte| *byte == b'\n') {
+            body = &body[line.len()..];
+            let line = String::from_utf8_lossy(line).to_ascii_lowercase();
+            let line = line.trim_end_matches(['\r', '\n']);
+            if line.is_empty() {
+                break;
+            }
+            if let Some((_, value)) = fields.last_mut().filter(|_| line.starts_with([' ', '\t'])) {
+                value.push_str(line);
+            } else if let Some((name, value)) = line.split_once(':') {
+                fields.push((name.trim().to_owned(), value.trim().to_owned()));
+            }
+        }
+        let head = &file[..file.len() - body.len()];
+        Self { fields, head, body }
+    }
+
+    /// Returns the values of all headers with this name, from the top.
+    pub(crate) fn all(&self, name: &str) -> impl Iterator<Item = &str> {
+        let named = self.fields.iter().filter(move |field| field.0 == name);
+        named.map(|(_, value)| value.as_str())
+    }
+
+    /// Returns whether `server` states that DMARC passed for the domain of `address`. Only the top
+    /// header counts, because the sender may have written the others.
+    pub(crate) fn is_authenticated(&self, server: &str, address: &str) -> bool {
+        let top = self.all("authentication-results").next();
+        let results = without_comments(top.unwrap_or_default());
+        let mut results = results.split(';').map(str::split_whitespace);
+        let id = results.next().and_then(|mut words| words.next());
+        let domain = address.rsplit('@').next().unwrap_or_default();
+        let from = format!("header.from={domain}");
+        self.all("from").count() == 1
+            && id.is_some_and(|id| id.eq_ignore_ascii_case(server))
+            && results
+                .any(|mut words| words.next() == Some("dmarc=pass") && words.any(|it| it == from))
+    }
+
+    /// Returns whether the e-mail is an automatic reply, a report or mail from a list.
+    pub(crate) fn is_automatic(&self) -> bool {
+        (self.fields.iter()).any(|(name, value)| match name.as_str() {
+            "auto-submitted" => without_comments(value).trim() != "no",
+            "precedence" => ["bulk", "junk", "list", "auto_reply"].contains(&value.trim()),
+            "return-path" => value.trim() == "<>",
+            "content-type" => value.trim().starts_with("multipart/report"),
+            "list-id" | "x-autoreply" | "x-auto-response-suppress" => true,
+            _ => false,
+        })
+    }
+
+    /// Returns whether the e-mail reports a failed delivery, and not only a delay.
+    pub(crate) fn is_bounce(&self) -> bool {
+        let says_failed = |line: &[u8]| {
+            line.split_at_checked(7).is_some_and(|(name, value)| {
+                name.eq_ignore_ascii_case(b"action:")
+                    && value
+                        .trim_ascii()
+                        .to_ascii_lowercase()
+                        .starts_with(b"failed")
+            })
+        };
+        let is_report = self.all("content-type").any(|value| {
+            value.trim().starts_with("multipart/report") && value.contains("delivery-status")
+        });
+        self.all("x-failed-recipients").next().is_some()
+            || (is_report && self.body.split(|byte| *byte == b'\n').any(says_failed))
+    }
+
+    /// Returns whether the sender has given the e-mail a high priority.
+    pub(crate) fn has_priority(&self) -> bool {
+        self.all("importance").any(|value| value == "high")
+            || self.all("x-priority").any(|value| value.starts_with('1'))
+    }
+
+    /// Returns the `Message-ID` in its own letter case, if it is safe to repeat in a header.
+    pub(crate) fn message_id(&self) -> Option<String> {
+        let id = self.all("message-id").next()?.trim();
+        let is_safe = (3..=MESSAGE_ID_BYTES).contains(&id.len())
+            && id.starts_with('<')
+            && id.ends_with('>')
+            && id.bytes().all(|byte| byte.is_ascii_graphic());
+        let mut parts = is_safe.then(|| self.head.windows(id.len()))?;
+        let written = parts.find(|part| part.eq_ignore_ascii_case(id.as_bytes()))?;
+        String::from_utf8(written.to_vec()).ok()
+    }
+}
+
+/// Removes comments and quoted strings, in which a server repeats the sender's own text.
+fn without_comments(value: &str) -> String {
+    let (mut depth, mut is_quoted) = (0_usize, false);
+    let mut plain = String::new();
+    let mut letters = value.chars();
+    while let Some(letter) = letters.next() {
+        match letter {
+            '\\' => _ = letters.next(),
+            '"' if depth == 0 => is_quoted = !is_quoted,
+            _ if is_quoted => {}
+            '(' => depth += 1,
+            ')' => depth = depth.saturating_sub(1),
+            _ if depth == 0 => plain.push(letter),
+            _ => {}
+        }
+    }
+    plain
+}

@@ -1,0 +1,259 @@
+//! Tests the service on a real Maildir and real commands, in front of a desk that only keeps notes.
+
+use std::cell::{Cell, RefCell};
+use std::path::Path;
+
+use bailiwick_casework::mail::parcel::receipts_in;
+use bailiwick_casework::mail::service::{Incoming, Outgoing};
+use bailiwick_envelope::order::ORIGINALS_BYTES;
+use bailiwick_intake::Mail;
+use bailiwick_types::Timestamp;
+use base64::prelude::{BASE64_STANDARD, Engine};
+
+use super::*;
+
+const PASSED: &str = "Authentication-Results: mx.example.org; dmarc=pass header.from=ag.example\n";
+const ORDER: &str = "From: Amtsgericht <Post@ag.example>\nSubject: Order\nMessage-ID: <Ab@ag.example>\n\
+    Content-Type: multipart/mixed; boundary=b\n\n--b\n\nSee the scan.\n--b\n\
+    Content-Type: application/pdf; name=a.pdf\n\n%PDF-1.7\n--b--\n";
+const OWN: Digest = Digest([0xab; 32]);
+
+#[derive(Default)]
+struct NotingDesk {
+    received: RefCell<Vec<Incoming>>,
+    reports: RefCell<Vec<Report>>,
+    outgoing: RefCell<Vec<Outgoing>>,
+    is_full: Cell<bool>,
+}
+
+impl Desk for &NotingDesk {
+    fn receive(&self, mail: &Incoming) -> anyhow::Result<()> {
+        anyhow::ensure!(mail.is_authenticated || !self.is_full.get(), "no room");
+        self.received.borrow_mut().push(mail.clone());
+        Ok(())
+    }
+
+    fn exchange(&self, report: &Report) -> anyhow::Result<Option<Outgoing>> {
+        self.reports.borrow_mut().push(report.clone());
+        Ok(self.outgoing.borrow_mut().pop())
+    }
+}
+
+fn options(maildir: &Path, sendmail: &[&str]) -> MailOptions {
+    for part in ["new", "cur"] {
+        std::fs::create_dir_all(maildir.join(part)).expect("a folder");
+    }
+    MailOptions {
+        socket: PathBuf::new(),
+        maildir: maildir.to_owned(),
+        from: "legal@example.org".to_owned(),
+        authserv_id: Some("mx.example.org".to_owned()),
+        outbox: None,
+        exit_with_parent: false,
+        sendmail: sendmail.iter().map(|word| (*word).to_owned()).collect(),
+    }
+}
+
+fn read(mail: impl AsRef<[u8]>) -> Incoming {
+    let file = tempfile::NamedTempFile::new().expect("a file");
+    std::fs::write(&file, mail).expect("written");
+    incoming::read(file.path(), Some("mx.example.org")).expect("read")
+}
+
+fn letter() -> Outgoing {
+    let file: Vec<u8> = (0..=255).cycle().take(200_000).collect();
+    Outgoing {
+        id: OWN,
+        to: "post@ag.example".to_owned(),
+        subject: "Case 1a2b3c4d".to_owned(),
+        text: "Grüße\n.\nEnde".to_owned(),
+        in_reply_to: None,
+        attachment: Some(("letter.pdf".to_owned(), BASE64_STANDARD.encode(file))),
+    }
+}
+
+#[test]
+fn an_order_is_read_with_its_scan_and_the_time_of_our_own_server() {
+    let received = "Received: by mx.example.org; Mon, 21 Dec 2020 10:30:00 +0100\n";
+    let mail = read(format!("{received}{PASSED}{ORDER}"));
+    assert_eq!(mail.address.as_deref(), Some("post@ag.example"));
+    assert_eq!(mail.message_id.as_deref(), Some("<Ab@ag.example>"));
+    assert_eq!(mail.files[0], BASE64_STANDARD.encode("%PDF-1.7"));
+    let expected = Timestamp::parse_rfc3339("2020-12-21T09:30:00Z").expect("a time");
+    assert_eq!(mail.received_at, expected);
+    assert!(mail.is_authenticated && !mail.is_automatic && !mail.is_urgent);
+    assert!(read(ORDER.replace("Order", "EILT! Order")).is_urgent);
+    assert!(!read(ORDER.replace("Order", "Auskunft erteilt")).is_urgent);
+
+    let again = format!("X-TUID: 1\n{PASSED}{ORDER}").replace('\n', "\r\n");
+    assert_eq!(read(again).fingerprint, mail.fingerprint);
+    let other = format!("{PASSED}{ORDER}").replace("scan", "scans");
+    assert_ne!(read(other).fingerprint, mail.fingerprint);
+    assert_ne!(read(ORDER).fingerprint, mail.fingerprint, "a forged copy");
+}
+
+#[test]
+fn only_our_own_servers_top_header_authenticates() {
+    let ours = "Authentication-Results: mx.example.org;";
+    for forged in [
+        PASSED.replace("mx.example.org", "mx.thief.example"),
+        PASSED.replace("ag.example", "thief.example"),
+        format!("{ours} dmarc=fail header.from=ag.example\n{PASSED}"),
+        format!("{ours} spf=none (x; dmarc=pass header.from=ag.example )\n"),
+        format!("{ours} spf=none smtp.mailfrom=\"; dmarc=pass header.from=ag.example \"\n"),
+        format!("{PASSED}From: post@ag.example\n"),
+    ] {
+        let mail = read(format!("{forged}{ORDER}"));
+        assert!(!mail.is_authenticated, "{forged}");
+    }
+}
+
+#[test]
+fn automatic_mail_replies_and_bounces_are_told_apart() {
+    for header in [
+        "Auto-Submitted: auto-replied",
+        "Precedence: bulk",
+        "Return-Path: <>",
+    ] {
+        assert!(read(format!("{header}\n{ORDER}")).is_automatic, "{header}");
+    }
+    let reply = read(format!(
+        "From: post@ag.example\nReferences: <x@y>\n <{OWN}@example.org>\n\nDanke, rc-0123456789ab.\n"
+    ));
+    assert_eq!(reply.references, [OWN]);
+    assert_eq!(reply.receipts, receipts_in("RC-0123456789AB"));
+    assert!(reply.receipts.len() == 1 && !reply.is_bounce);
+    for (action, is_bounce) in [("failed", true), ("delayed", false)] {
+        let report = read(format!(
+            "From: MAILER-DAEMON@example.org\nContent-Type: multipart/report;\n report-type=delivery-status; \
+             boundary=b\n\n--b\nContent-Type: message/delivery-status\n\nAction: {action}\n--b\n\
+             Content-Type: text/rfc822-headers\n\nMessage-ID: <{OWN}@example.org>\n--b--\n"
+        ));
+        assert_eq!(
+            (report.is_bounce, report.references),
+            (is_bounce, vec![OWN])
+        );
+    }
+}
+
+#[test]
+fn no_file_is_too_odd_or_too_large_for_a_clerk_to_hear_of_it() {
+    for file in [&b""[..], b"\xff\x00 no headers"] {
+        let mail = read(file);
+        assert!(mail.address.is_none() && mail.files == [BASE64_STANDARD.encode(file)]);
+    }
+    let mail = read([ORDER.as_bytes(), &vec![b'x'; ORIGINALS_BYTES]].concat());
+    assert!(mail.title.starts_with("(over 32 MiB") && mail.files.concat().len() < 100_000);
+}
+
+#[test]
+fn an_e_mail_stays_in_the_maildir_until_the_desk_has_it() -> anyhow::Result<()> {
+    let maildir = tempfile::tempdir()?;
+    let desk = NotingDesk::default();
+    let mut bridge = Bridge::new(options(maildir.path(), &[]), &desk);
+    let count = |part: &str| files::entries(&maildir.path().join(part)).map(|it| it.len());
+    std::fs::write(maildir.path().join("new/1"), ORDER)?;
+    std::fs::write(maildir.path().join("new/2"), format!("{PASSED}{ORDER}"))?;
+    desk.is_full.set(true);
+    let start = Instant::now();
+    bridge.pass(start);
+    assert_eq!((count("new")?, count("cur")?), (1, 1));
+    let fault = "e-mails are stuck in the Maildir (1): no room";
+    assert_eq!(bridge.report().faults, [fault]);
+
+    desk.is_full.set(false);
+    bridge.pass(start + RETRY_AFTER);
+    assert_eq!((count("new")?, desk.received.borrow().len()), (0, 2));
+    assert!(bridge.report().faults.is_empty());
+    Ok(())
+}
+
+#[test]
+fn the_desk_learns_how_sendmail_ended() -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    let saved = folder.path().join("saved");
+    let save = format!("echo \"$@\" >{0}.arguments; cat >{0}", saved.display());
+    for (script, outcome) in [
+        ("exit 75", Outcome::Deferred),
+        ("exit 0", Outcome::Deferred),
+        ("exit 67", Outcome::Refused),
+        (save.as_str(), Outcome::Accepted),
+    ] {
+        let desk = NotingDesk::default();
+        desk.outgoing.borrow_mut().push(letter());
+        let options = options(folder.path(), &["sh", "-c", script, "sendmail"]);
+        Bridge::new(options, &desk).pass(Instant::now());
+        let report = desk.reports.borrow_mut().pop().context("a report")?;
+        assert_eq!(report.attempt, Some((OWN, outcome)), "{script}");
+        assert_eq!(report.faults.is_empty(), outcome != Outcome::Deferred);
+    }
+    let arguments = std::fs::read_to_string(saved.with_extension("arguments"))?;
+    assert_eq!(arguments, "-i -f legal@example.org -- post@ag.example\n");
+    let sent = Mail::parse(&std::fs::read(&saved)?).context("an e-mail")?;
+    let attached = BASE64_STANDARD.encode(&sent.attachments[0].contents);
+    assert_eq!(
+        Some(("letter.pdf".to_owned(), attached)),
+        letter().attachment
+    );
+
+    let mut unsafe_mail = letter();
+    unsafe_mail.subject += "\nBcc: thief@example.org";
+    let (outcome, _) = outgoing::send(&options(folder.path(), &["true"]), &unsafe_mail);
+    assert_eq!(outcome, Outcome::Refused);
+    Ok(())
+}
+
+/// Mailpit is an independent reader of MIME, and listens only on loopback ports of this test.
+#[cfg(feature = "tools")]
+#[test]
+fn msmtp_delivers_a_letter_to_mailpit() -> anyhow::Result<()> {
+    struct Server(std::process::Child);
+    impl Drop for Server {
+        fn drop(&mut self) {
+            let _ = self.0.kill().and_then(|()| self.0.wait());
+        }
+    }
+
+    let tools = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../target/tools");
+    let folder = tempfile::tempdir()?;
+    let bind = || std::net::TcpListener::bind("127.0.0.1:0");
+    let (smtp, web) = (bind()?, bind()?);
+    let (port, address) = (smtp.local_addr()?.port(), web.local_addr()?);
+    drop((smtp, web));
+    let port_option = format!("--port={port}");
+    let command = ["msmtp", "--host=127.0.0.1", &port_option];
+    let options = options(folder.path(), &command);
+    assert_eq!(outgoing::send(&options, &letter()).0, Outcome::Deferred);
+
+    let _server = Server(
+        std::process::Command::new(tools.join("mailpit/bin/mailpit"))
+            .args(["--quiet", "--disable-version-check", "--smtp-disable-rdns"])
+            .args(["--smtp", &format!("127.0.0.1:{port}")])
+            .args(["--listen", &address.to_string(), "--database"])
+            .arg(folder.path().join("mailpit.db"))
+            .spawn()
+            .context("run .ci/tools first")?,
+    );
+    let fetch = |path: &str| {
+        std::process::Command::new("curl")
+            .args(["--silent", "--fail", "--noproxy", "*"])
+            .arg(format!("http://{address}/{path}"))
+            .output()
+    };
+    let deadline = Instant::now() + Duration::from_secs(120);
+    while !fetch("readyz")?.status.success()
+        || outgoing::send(&options, &letter()).0 != Outcome::Accepted
+    {
+        anyhow::ensure!(Instant::now() < deadline, "Mailpit takes no e-mail");
+        std::thread::sleep(Duration::from_millis(100));
+    }
+    let shown: serde_json::Value = serde_json::from_slice(&fetch("api/v1/message/latest")?.stdout)?;
+    let text = shown["Text"].as_str().context("a text")?;
+    assert_eq!(text.trim_end().replace('\r', ""), letter().text);
+    assert_eq!(shown["MessageID"], format!("{OWN}@example.org"));
+    let id = shown["ID"].as_str().context("an id")?;
+    let file = fetch(&format!("api/v1/message/{id}/part/2"))?.stdout;
+    let attached = ("letter.pdf".to_owned(), BASE64_STANDARD.encode(file));
+    assert!(Some(attached) == letter().attachment);
+    Ok(())
+}
