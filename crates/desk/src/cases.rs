@@ -53,7 +53,10 @@ impl Desk {
             search.finds(&text)
         };
         let mut found = self.inbox.select(|arrival| {
-            arrival.entries.is_empty() && arrival.is_waiting() == is_waiting && is_found(arrival)
+            arrival.entries.is_empty()
+                && !arrival.is_unsorted()
+                && arrival.is_waiting() == is_waiting
+                && is_found(arrival)
         });
         found.sort_by_key(|(_, arrival)| std::cmp::Reverse(arrival.received_at));
         found
@@ -68,7 +71,7 @@ impl Desk {
 }
 
 pub(super) async fn search(desk: Call<Desk>, asked: CaseSearch) -> Result<CaseList, Problem> {
-    let search = Search::new(&asked)?;
+    let search = Search::new(&desk.resolve_case_number(asked))?;
     let as_clerk = desk.reach(&desk.caller, Post::Clerk)?;
     let mut places: Vec<Jurisdiction> = desk.cluster.describe().await?.jurisdictions();
     places.retain(|jurisdiction| {

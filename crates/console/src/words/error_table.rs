@@ -82,6 +82,16 @@ pub(super) fn for_cause(cause: ErrorCause) -> Text {
 pub(super) fn for_code(code: &str, field: &str) -> Option<Text> {
     let last_part = field.rsplit('.').next().unwrap_or(field);
     Some(match (code, last_part) {
+        ("mailed_before", _) => [
+            "This e-mail has been sent before, and was not sent again. The case's page shows it.",
+            "Ce courriel a déjà été envoyé, et n'a pas été renvoyé. La page du dossier l'indique.",
+            "Diese E-Mail wurde schon gesendet und ging nicht noch einmal hinaus. Die Seite des Vorgangs zeigt sie.",
+        ],
+        ("other_address", _) => [
+            "The authority's entry in the register has changed, so nothing was sent. Open the case again.",
+            "L'inscription de l'autorité au registre a changé, et rien n'a été envoyé. Rouvrez le dossier.",
+            "Der Eintrag der Behörde im Register hat sich geändert, daher wurde nichts gesendet. Öffnen Sie den Vorgang erneut.",
+        ],
         ("inbox_full", _) => [
             "The desk's inbox is full. Enter or close some waiting cases, or ask the desk's operator for more room.",
             "La boîte de réception du bureau est pleine. Saisissez ou clôturez des dossiers en attente, ou demandez plus de place à l'exploitant.",

@@ -125,6 +125,13 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
         let inbox: ArrivalList = visit.get("/v1/arrivals").await?;
         let arrivals = inbox.arrivals.iter();
         rows.extend(arrivals.map(|waiting| to_enter(&visit, waiting, clock::now())));
+        if let Some(unsorted) = super::office::mailbox::as_one_arrival(&visit).await {
+            rows.push(Row {
+                link: visit.console.address("/mail"),
+                task: visit.say(words::office::mail::SORT),
+                ..to_enter(&visit, &unsorted, clock::now())
+            });
+        }
     }
     let (reminders, incomplete) = if is_panel {
         (Vec::new(), None)
