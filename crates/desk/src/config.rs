@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
+use bailiwick_casework::mail::is_address;
 use bailiwick_envelope::IdentityKey;
 use bailiwick_service::config::{ConfigError, ConsoleSection, LogSection, parse, rebase, refuse};
 use bailiwick_transport::TlsFiles;
@@ -73,6 +74,12 @@ pub struct DeskConfig {
     /// The socket for the clerks' console. The clerks must also be listed in `callers` and in the trust file.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub console: Option<ConsoleSection>,
+    /// The connection to `bailiwick mail`. Without this section, clerks move e-mails by hand.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub mail: Option<MailSection>,
+    /// The people who are told when new work waits. Without this section, nobody is.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub notices: Option<NoticesSection>,
     /// How the service writes its log messages.
     #[serde(default)]
     pub log: LogSection,
@@ -101,6 +108,50 @@ pub struct RemindersSection {
     /// How often to check the queue.
     #[serde(default = "default_every")]
     pub every_seconds: u32,
+}
+
+/// The connection to `bailiwick mail`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct MailSection {
+    /// The path of the Unix socket on which the desk answers the mail service.
+    pub socket: PathBuf,
+    /// The number of the mail service's system user. No other user is answered. The default is the desk's own user,
+    /// which suits only development.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub user: Option<u32>,
+    /// The folder with the authorities' certificates for encryption, each named `<authority>.pem`. An authority
+    /// without one gets its answers with a passphrase.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub certificates: Option<PathBuf>,
+}
+
+/// Notices of new work. They say nothing about a case.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct NoticesSection {
+    /// The e-mail addresses that are told of the clerks' work.
+    #[serde(default)]
+    pub clerks: Vec<String>,
+    /// The e-mail addresses that are told of the workflow committee's work.
+    #[serde(default)]
+    pub workflow: Vec<String>,
+    /// The e-mail addresses that are told of the legal-review committee's work.
+    #[serde(default)]
+    pub legal_review: Vec<String>,
+    /// The e-mail addresses that are told of the rights panel's work.
+    #[serde(default)]
+    pub panel: Vec<String>,
+    /// Whether all notices are also posted to the webhook of the reminders.
+    #[serde(default)]
+    pub webhook: bool,
+    /// The least time between two notices to the same people. An emergency does not wait for it.
+    #[serde(default = "default_pause")]
+    pub pause_minutes: u32,
+}
+
+fn default_pause() -> u32 {
+    15
 }
 
 fn default_inbox_gib() -> u32 {
@@ -147,6 +198,42 @@ impl DeskConfig {
                 return Err(refuse(path, "reminders.every_seconds", "zero"));
             }
         }
+        if let Some(mail) = &mut config.mail {
+            rebase(&base, [&mut mail.socket]);
+            rebase(&base, &mut mail.certificates);
+            if (config.console.as_ref()).is_some_and(|it| it.socket == mail.socket) {
+                return Err(refuse(path, "mail.socket", "it is the console's socket"));
+            }
+        }
+        config.check_notices(path)?;
         Ok(config)
+    }
+
+    fn check_notices(&self, path: &Path) -> Result<(), ConfigError> {
+        let Some(notices) = &self.notices else {
+            return Ok(());
+        };
+        if notices.webhook && self.reminders.is_none() {
+            let reason = "there is no [reminders] section";
+            return Err(refuse(path, "notices.webhook", reason));
+        }
+        for (key, addresses) in [
+            ("notices.clerks", &notices.clerks),
+            ("notices.workflow", &notices.workflow),
+            ("notices.legal_review", &notices.legal_review),
+            ("notices.panel", &notices.panel),
+        ] {
+            if !addresses.iter().all(|address| is_address(address)) {
+                return Err(refuse(
+                    path,
+                    key,
+                    "not plain addresses, such as ada@example.org",
+                ));
+            }
+            if !addresses.is_empty() && self.mail.is_none() {
+                return Err(refuse(path, key, "there is no [mail] section"));
+            }
+        }
+        Ok(())
     }
 }

@@ -4,6 +4,7 @@
 //! ```text
 //! inbox/<arrival>/case      the arrival, as JSON
 //! inbox/<arrival>/<number>  each of its files
+//! inbox/<arrival>/<id>      the attachment of an e-mail that waits to be sent
 //! ```
 //!
 //! Everything is encrypted, so a copy of the data folder alone reveals no order. The module
@@ -24,6 +25,8 @@ use bailiwick_threshold::{DecapsulationKey, hpke};
 use bailiwick_types::limits::ORDER_BYTES;
 use bailiwick_types::{Digest, Jurisdiction, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
+
+use super::mail::MailRecord;
 
 /// How long an arrival is kept after it is closed. Vaults keep their copies of an order for the
 /// same time.
@@ -46,6 +49,8 @@ pub(super) struct Arrival {
     pub(super) searches: Vec<SearchSummary>,
     /// The time at which the arrival was closed because no work remained on it.
     pub(super) closed_at: Option<Timestamp>,
+    #[serde(default)]
+    pub(super) mail: MailRecord,
     /// The size of the arrival's files on disk.
     #[serde(skip)]
     bytes: u64,
@@ -82,7 +87,13 @@ impl Arrival {
 
     /// Returns whether a clerk still has to enter the arrival.
     pub(super) fn is_waiting(&self) -> bool {
-        self.entries.is_empty() && self.closed_at.is_none()
+        self.entries.is_empty() && self.closed_at.is_none() && !self.mail.is_aside
+    }
+
+    /// Returns whether the arrival has exactly these files, in any order.
+    fn has_files(&self, files: &[Digest]) -> bool {
+        self.files.iter().all(|file| files.contains(file))
+            && files.iter().all(|file| self.files.contains(file))
     }
 }
 
@@ -94,7 +105,7 @@ pub(super) struct Inbox {
     keys: ArcSwap<Vec<DecapsulationKey>>,
     arrivals: Mutex<BTreeMap<Digest, Arrival>>,
     /// The maximum size of all arrivals, including closed ones that are still kept.
-    max_bytes: u64,
+    pub(super) max_bytes: u64,
     /// A mutex that is locked while an arrival is added, so that two arrivals cannot both claim the
     /// inbox's remaining space.
     adding: Mutex<()>,
@@ -177,32 +188,54 @@ impl Inbox {
     ) -> io::Result<Option<Digest>> {
         let _adding = self.adding.lock().unwrap_or_else(PoisonError::into_inner);
         let files: Vec<Digest> = contents.iter().map(|file| sha256(file)).collect();
-        let is_same = |known: &Arrival| {
-            known.files.iter().all(|file| files.contains(file))
-                && files.iter().all(|file| known.files.contains(file))
-        };
-        if let Some((id, _)) = self.select(is_same).pop() {
+        if let Some((id, _)) = self.select(|known| known.has_files(&files)).pop() {
             self.update(id, |arrival| {
                 arrival.closed_at = None;
+                arrival.mail.is_aside = false;
                 if arrival.entries.is_empty() {
                     arrival.received_at = arrival.received_at.min(received_at);
                 }
             })?;
             return Ok(Some(id));
         }
-        let used: u64 = self
-            .lock()
-            .values()
-            .map(|arrival| arrival.bytes + CASE_BYTES)
-            .sum();
+        let id = Digest(bailiwick_random::bytes());
+        let has_room = self.insert(id, title, received_at, contents, MailRecord::default())?;
+        Ok(has_room.then_some(id))
+    }
+
+    /// Stores an e-mail as the arrival `id`, unless a clerk has uploaded the same files. Returns false
+    /// if the inbox has no room.
+    pub(super) fn add_mail(
+        &self,
+        id: Digest,
+        title: String,
+        received_at: Timestamp,
+        contents: &[Vec<u8>],
+        mail: MailRecord,
+    ) -> io::Result<bool> {
+        let _adding = self.adding.lock().unwrap_or_else(PoisonError::into_inner);
+        let files: Vec<Digest> = contents.iter().map(|file| sha256(file)).collect();
+        let (known, _) = self.measure(|known| known.has_files(&files));
+        Ok(known > 0 || self.insert(id, title, received_at, contents, mail)?)
+    }
+
+    /// Returns false if the inbox has no room. The caller must have locked `adding`.
+    fn insert(
+        &self,
+        id: Digest,
+        title: String,
+        received_at: Timestamp,
+        contents: &[Vec<u8>],
+        mail: MailRecord,
+    ) -> io::Result<bool> {
+        let (_, used) = self.measure(|_| true);
         let needed: usize = contents
             .iter()
             .map(|file| file.len() + hpke::OVERHEAD)
             .sum();
         if used + needed as u64 + CASE_BYTES > self.max_bytes {
-            return Ok(None);
+            return Ok(false);
         }
-        let id = Digest(bailiwick_random::bytes());
         files::create_private_folder(&self.folder)?;
         files::create_private_folder(&self.folder.join(id.to_string()))?;
         for (number, file) in contents.iter().enumerate() {
@@ -211,16 +244,29 @@ impl Inbox {
         let arrival = Arrival {
             title,
             received_at,
-            files,
+            files: contents.iter().map(|file| sha256(file)).collect(),
             notes: ArrivalNotes::default(),
             entries: Vec::new(),
             searches: Vec::new(),
             closed_at: None,
+            mail,
             bytes: needed as u64,
         };
         self.write(id, CASE, &serde_json::to_vec(&arrival)?)?;
+        // The sender may delete its copy now, so the arrival's own folder must survive a power cut.
+        files::sync_folder(&self.folder)?;
         self.lock().insert(id, arrival);
-        Ok(Some(id))
+        Ok(true)
+    }
+
+    /// Returns the number of the arrivals that match a condition, and the room that they take.
+    pub(super) fn measure(&self, is_wanted: impl Fn(&Arrival) -> bool) -> (usize, u64) {
+        self.lock()
+            .values()
+            .filter(|arrival| is_wanted(arrival))
+            .fold((0, 0), |(count, bytes), arrival| {
+                (count + 1, bytes + arrival.bytes + CASE_BYTES)
+            })
     }
 
     /// Returns the size on disk of an arrival that has `files` files.
@@ -277,20 +323,35 @@ impl Inbox {
         self.read(id, &number.to_string())
     }
 
-    /// Deletes the arrivals that have been closed for long enough.
+    /// Deletes the arrivals that have been closed for long enough. A reply is kept as long as its case.
     pub(super) fn forget_closed(&self, now: Timestamp) -> io::Result<()> {
-        for (id, _) in self.select(|arrival| {
+        for (id, arrival) in self.select(|arrival| {
             arrival
                 .closed_at
                 .is_some_and(|at| at.plus(KEPT_AFTER_CLOSING) <= now)
         }) {
-            std::fs::remove_dir_all(self.folder.join(id.to_string()))?;
-            self.lock().remove(&id);
+            let case = arrival.mail.reply_to.filter(|_| arrival.mail.is_aside);
+            if !case.is_some_and(|case| self.lock().contains_key(&case)) {
+                self.remove(id)?;
+            }
         }
         Ok(())
     }
 
-    fn write(&self, id: Digest, name: &str, plaintext: &[u8]) -> io::Result<()> {
+    pub(super) fn remove(&self, id: Digest) -> io::Result<()> {
+        // Without this file, the next start deletes the rest.
+        self.remove_file(id, CASE)?;
+        self.lock().remove(&id);
+        std::fs::remove_dir_all(self.folder.join(id.to_string()))
+    }
+
+    /// Deletes one of an arrival's files, if it exists.
+    pub(super) fn remove_file(&self, id: Digest, name: &str) -> io::Result<()> {
+        let path = self.folder.join(format!("{id}/{name}"));
+        files::optional(std::fs::remove_file(path)).map(drop)
+    }
+
+    pub(super) fn write(&self, id: Digest, name: &str, plaintext: &[u8]) -> io::Result<()> {
         let keys = self.keys.load();
         let key = keys
             .first()
@@ -306,7 +367,7 @@ impl Inbox {
         files::replace(&self.folder.join(place), &sealed)
     }
 
-    fn read(&self, id: Digest, name: &str) -> io::Result<Vec<u8>> {
+    pub(super) fn read(&self, id: Digest, name: &str) -> io::Result<Vec<u8>> {
         let place = format!("{id}/{name}");
         let sealed = std::fs::read(self.folder.join(&place))?;
         self.keys

@@ -17,6 +17,8 @@ mod holds;
 mod inbox;
 mod inbox_keys;
 mod letters_due;
+mod mail;
+mod notices;
 mod objections;
 mod office;
 mod order_case;
@@ -34,7 +36,7 @@ mod signers;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, OnceLock};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::Context;
 use arc_swap::ArcSwap;
@@ -64,6 +66,7 @@ use zeroize::Zeroizing;
 use inbox::Inbox;
 use inbox_keys::InboxKeys;
 use letters_due::LettersDue;
+use mail::Mailroom;
 use others_requests::OthersRequests;
 use sent::SentReplies;
 
@@ -99,6 +102,7 @@ struct Desk {
     inbox: Arc<Inbox>,
     letters: Arc<LettersDue>,
     sent: Arc<SentReplies>,
+    mailroom: Arc<Mailroom>,
     others: Arc<OthersRequests>,
     /// Whether all vaults are known to support passkey signatures on statements and panel
     /// decisions.
@@ -207,6 +211,13 @@ pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, an
         let router = routes.programs.router();
         let current = Current::new(desk);
         beside.spawn(reload::run(current.clone(), routes));
+        mail::socket::serve(&current, stop.clone());
+        if let Some(section) = config.notices.clone() {
+            let webhook = (config.reminders.as_ref().filter(|_| section.webhook))
+                .map(|reminders| reminders::Webhook::new(reminders, &config.tls))
+                .transpose()?;
+            beside.spawn(notices::watch(current.clone(), section, webhook));
+        }
         let listener = service::listen(&config.listen).await?;
         process::register(&mut registry, current.clone(), &tls, &config.data);
         health::serve(&config.health, current.clone(), registry, stop.clone()).await?;
@@ -243,6 +254,9 @@ impl Desk {
         let sealed: Vec<Jurisdiction> = custodies.keys().copied().collect();
         let source = TrustSource::open(&config.trust, &config.data, config.trust_signer);
         let trusted = service::load_trust(&source, &sealed)?;
+        let inbox = Arc::new(inbox(&config, &custodies)?);
+        let letters = Arc::new(LettersDue::open(&config.data));
+        let sent = Arc::new(SentReplies::open(&config.data));
         Ok(Self {
             leaders: LeaderWatch::start(cluster.clone(), jurisdictions),
             trust: trusted.trust,
@@ -251,11 +265,12 @@ impl Desk {
             source,
             access_log: AccessLog::new(config.data.join(ACCESS_LOG)),
             recipients: recipients(&config)?,
-            inbox: Arc::new(inbox(&config, &custodies)?),
+            mailroom: Arc::new(Mailroom::new(inbox.clone(), letters.clone(), sent.clone())),
+            inbox,
             custodies,
             register: register(&config)?,
-            letters: Arc::new(LettersDue::open(&config.data)),
-            sent: Arc::new(SentReplies::open(&config.data)),
+            letters,
+            sent,
             others: Arc::default(),
             has_passkeys: AtomicBool::new(false),
             console_fault: Arc::default(),
@@ -352,6 +367,7 @@ impl Health for Desk {
         let inbox = (unreadable > 0).then(|| {
             format!("{unreadable} arrivals in the inbox are damaged, or their key is gone")
         });
+        let mail = self.config.mail.iter();
         self.source
             .fault()
             .iter()
@@ -360,6 +376,7 @@ impl Health for Desk {
             .cloned()
             .chain(self.trust_comparison.faults())
             .chain(without_leader)
+            .chain(mail.flat_map(|_| self.mailroom.faults(Instant::now())))
             .collect()
     }
 }

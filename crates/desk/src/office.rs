@@ -21,6 +21,7 @@ use bailiwick_casework::correspondence::coverage::Coverage;
 use bailiwick_casework::letter::Draft;
 use bailiwick_casework::lookup::{LookupReply, Spellings};
 use bailiwick_casework::losses::Inquiry;
+use bailiwick_casework::mail::is_mail;
 use bailiwick_casework::reading::{NOT_READ, wait_for_reading};
 use bailiwick_casework::review::views;
 use bailiwick_client::intake::{Intake, read_request, scope_line};
@@ -128,6 +129,8 @@ impl Desk {
             .in_inbox(move |inbox| {
                 let files = arrival.files.iter();
                 let files = files.filter_map(|digest| inbox.file(id, digest).ok());
+                // The mail service has extracted the attachments, so the desk need not parse e-mails.
+                let files = files.filter(|file| !(arrival.is_mailed() && is_mail(file)));
                 Ok(OrderSaid::of_kept(&entry.order, files))
             })
             .await?;
@@ -148,7 +151,7 @@ impl Desk {
             signatory: self.config.signatory.clone(),
             authority: title(&self.register, &view.request.authority),
             reference: view.request.reference.clone(),
-            case: view.id.to_string()[..8].to_owned(),
+            case: self.case_number(view.request.jurisdiction, view.id),
             received_at: self
                 .inbox
                 .of_request(view.request.jurisdiction, view.id)
@@ -374,6 +377,29 @@ fn certificate(view: &RequestView) -> Result<Certificate, Problem> {
         })
 }
 
+/// The meaning of marking a request's last task as done.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Completion {
+    /// The authority has been sent the request's answer or refusal.
+    Reply,
+    /// The request has no reply of its own, because it is a search or must be entered again.
+    NoReply,
+}
+
+impl Completion {
+    /// Returns `None` for a request that is open, or whose records can still be opened.
+    pub(super) fn of(view: &RequestView, now: Timestamp) -> Option<Self> {
+        let is_searched = view.request.purpose == Purpose::Search && view.state.is_disclosed();
+        if view.state.is_open() || records_wait(view.state, view.request.not_after, now) {
+            None
+        } else if is_searched || is_wrongly_entered(view) {
+            Some(Self::NoReply)
+        } else {
+            Some(Self::Reply)
+        }
+    }
+}
+
 pub(super) async fn mark_sent(
     desk: Call<Desk>,
     asked: OfRequest,
@@ -381,13 +407,9 @@ pub(super) async fn mark_sent(
 ) -> Result<Nothing, Problem> {
     desk.home_shard(asked.jurisdiction).await?;
     let view = read_request(&desk.cluster, asked.jurisdiction, asked.request).await?;
-    // A request that is open, or whose records can still be opened, has no answer yet.
-    let is_early =
-        view.state.is_open() || records_wait(view.state, view.request.not_after, clock::now());
-    if !is_early && desk.letters.settle(asked.jurisdiction, asked.request) {
-        // A request that must be entered again has no reply, and neither has a finished search.
-        let is_searched = view.request.purpose == Purpose::Search && view.state.is_disclosed();
-        if !is_searched && !is_wrongly_entered(&view) {
+    let completion = Completion::of(&view, clock::now());
+    if completion.is_some() && desk.letters.settle(asked.jurisdiction, asked.request) {
+        if completion == Some(Completion::Reply) {
             let request = (asked.jurisdiction, asked.request);
             desk.sent.note(request, &desk.caller.id, clock::now());
         }

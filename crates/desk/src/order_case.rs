@@ -30,7 +30,7 @@ fn no_case() -> Problem {
 }
 
 /// Returns whether a clerk works in every jurisdiction in which an arrival's order was entered.
-fn covers(reach: &Reach, arrival: &Arrival) -> bool {
+pub(super) fn covers(reach: &Reach, arrival: &Arrival) -> bool {
     let mut entries = arrival.entries.iter();
     entries.all(|entry| reach.covers(entry.jurisdiction))
 }

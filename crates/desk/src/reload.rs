@@ -98,6 +98,7 @@ impl Desk {
             inbox: self.inbox.clone(),
             letters: self.letters.clone(),
             sent: self.sent.clone(),
+            mailroom: self.mailroom.clone(),
             others: self.others.clone(),
             has_passkeys: AtomicBool::new(false),
             console_fault: self.console_fault.clone(),

@@ -33,6 +33,7 @@ use prometheus_client::registry::Registry;
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
 use rustls::{ClientConfig, RootCertStore};
+use serde::Serialize;
 use sha2::Sha256;
 use tokio_rustls::TlsConnector;
 use zeroize::Zeroizing;
@@ -118,8 +119,14 @@ impl Webhook {
         }
     }
 
-    async fn post(&self, reminder: &Reminder) -> anyhow::Result<StatusCode> {
-        let body = serde_json::to_vec(reminder)?;
+    /// Posts a reminder or a notice once.
+    pub(super) async fn post(&self, message: &impl Serialize) -> anyhow::Result<StatusCode> {
+        tokio::time::timeout(ANSWER_TIMEOUT, self.send(serde_json::to_vec(message)?))
+            .await
+            .context("no answer in time")?
+    }
+
+    async fn send(&self, body: Vec<u8>) -> anyhow::Result<StatusCode> {
         let address = format!("{}:{}", self.host, self.port);
         let mut connection = HttpConnection::open(&address, self.tls.as_ref()).await?;
         let path = self.uri.path_and_query().map_or("/", |path| path.as_str());
@@ -349,10 +356,7 @@ async fn delivered(
     metrics: &ReminderMetrics,
 ) -> DeliveryOutcome {
     for attempt in 0..ATTEMPTS {
-        let posted = tokio::time::timeout(ANSWER_TIMEOUT, webhook.post(reminder))
-            .await
-            .unwrap_or_else(|_| Err(anyhow::anyhow!("no answer in time")));
-        let why = match posted {
+        let why = match webhook.post(reminder).await {
             Ok(status) if status.is_success() => {
                 metrics.sent.inc();
                 return DeliveryOutcome::Taken;

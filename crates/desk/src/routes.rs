@@ -7,7 +7,7 @@ use bailiwick_service::http::{Route, get, post};
 
 use super::Desk;
 use super::{
-    accounts, arrivals, authorities, cases, erasures, holds, objections, office, order_case,
+    accounts, arrivals, authorities, cases, erasures, holds, mail, objections, office, order_case,
     orders, pending, reports, requests, signers,
 };
 
@@ -85,6 +85,30 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "noteSearch",
             "Keep whom one of an order's searches has found, for the letter that answers the order.",
             order_case::note_search,
+        ),
+        get(
+            "/v1/mail",
+            "listMail",
+            "List the e-mails that a clerk has yet to sort.",
+            mail::clerks::mailbox,
+        ),
+        post(
+            "/v1/mail/{arrival}",
+            "sortMail",
+            "Take an e-mail as a new order, or take it off the list.",
+            mail::clerks::sort,
+        ),
+        get(
+            "/v1/requests/{jurisdiction}/{request}/mail",
+            "readCaseMail",
+            "Read the correspondence of a request's case.",
+            mail::clerks::read,
+        ),
+        post(
+            "/v1/requests/{jurisdiction}/{request}/mail",
+            "sendMail",
+            "Send a letter or an encrypted answer to the authority's address in the register.",
+            mail::clerks::send,
         ),
         get(
             "/v1/register",

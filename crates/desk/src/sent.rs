@@ -56,6 +56,17 @@ impl SentReplies {
         let mut replies = self.lock();
         replies.retain(|_, (at, _)| now < at.plus(KEPT));
         replies.insert(request, (now, by.clone()));
+        self.save(&replies);
+    }
+
+    /// Records that a request's reply has not reached the authority after all.
+    pub(super) fn forget(&self, request: RequestKey) {
+        let mut replies = self.lock();
+        replies.remove(&request);
+        self.save(&replies);
+    }
+
+    fn save(&self, replies: &BTreeMap<RequestKey, (Timestamp, Name)>) {
         let lines: String = replies
             .iter()
             .map(|((jurisdiction, request), (at, by))| {

@@ -69,6 +69,10 @@ table! {
     "POST /v1/arrivals/{arrival}/closed", Program | Clerk, Always, "close-arrival";
     "GET /v1/arrivals/{arrival}/case", Program | Clerk, Jurisdiction, "read-case";
     "POST /v1/arrivals/{arrival}/searches", Program | Clerk, Jurisdiction, "note-search";
+    "GET /v1/mail", Clerk, Always;
+    "POST /v1/mail/{arrival}", Clerk, Always, "sort-mail";
+    "GET /v1/requests/{jurisdiction}/{request}/mail", Clerk, Jurisdiction;
+    "POST /v1/requests/{jurisdiction}/{request}/mail", Clerk, Jurisdiction, "send-mail";
     "POST /v1/orders/check", Program | Clerk, RegisteredKey;
     "POST /v1/holdings/{jurisdiction}", Program | Clerk, Jurisdiction, "look-up";
     "POST /v1/found/{jurisdiction}", Program | Clerk, Jurisdiction, "read-found";
@@ -192,6 +196,10 @@ table! {
     "GET /orders/{order}/case", Clerk, Jurisdiction;
     "GET /orders/{order}/answer", Clerk, NotStopped;
     "POST /orders/{order}/sent", Clerk, Jurisdiction;
+    "POST /orders/{order}/mail", Clerk, NotStopped;
+    "POST /requests/{jurisdiction}/{request}/mail", Clerk, Jurisdiction;
+    "GET /mail", Clerk, Always;
+    "POST /mail", Clerk, Always;
     "GET /requests/{jurisdiction}/{request}", Clerk | Panel, Jurisdiction;
     "GET /requests/{jurisdiction}/{request}/original", Clerk | Panel, BeforePanel;
     "GET /requests/{jurisdiction}/{request}/original/{file}/{item}", Clerk | Panel, BeforePanel;

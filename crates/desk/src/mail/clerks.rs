@@ -1,0 +1,226 @@
+//! The desk's HTTP handlers with which a clerk sorts e-mails, reads a case's correspondence, and
+//! sends a letter or an answer.
+//!
+//! # Security
+//! The address and the certificate come from the desk's own files, and never from an order or an
+//! e-mail. A thief who forwards a genuine order therefore cannot have its answer sent elsewhere.
+
+use std::time::Instant;
+
+use axum::http::StatusCode;
+use bailiwick_answer::Language;
+use bailiwick_api::cases::CaseSearch;
+use bailiwick_api::desk::{Nothing, OfArrival, OfRequest};
+use bailiwick_casework::mail::{
+    CaseMail, Delivery, MAILED_FILE_BYTES, MailKind, Mailbox, NewMail, SentMail, Sorting, addresses,
+};
+use bailiwick_client::intake::read_request;
+use bailiwick_policy::vocabulary::AuthorityStatus;
+use bailiwick_policy::{AuthorityEntry, Order, Register};
+use bailiwick_service::access::{Post, forbidden};
+use bailiwick_service::http::{Call, Problem};
+use bailiwick_service::{clock, files};
+use bailiwick_types::{Digest, Jurisdiction, RequestId};
+use base64::prelude::{BASE64_STANDARD, Engine};
+
+use super::Dispatch;
+use super::outgoing::subject;
+use crate::Desk;
+use crate::inbox::Arrival;
+use crate::office::Completion;
+use crate::order_case::covers;
+
+/// The maximum number of e-mails that are sent about one case.
+const MAX_DISPATCHES: usize = 100;
+const MAX_REFERENCE_CHARS: usize = 200;
+
+const REFERENCE: [&str; 3] = ["Your reference:", "Votre référence\u{a0}:", "Ihr Zeichen:"];
+const LETTER: [&str; 3] = [
+    "Please find our letter attached.",
+    "Veuillez trouver notre lettre en pièce jointe.",
+    "Anbei erhalten Sie unser Schreiben.",
+];
+const FOR_CERTIFICATE: [&str; 3] = [
+    "Our answer is attached. It is a ZIP archive that is encrypted to your certificate.",
+    "Notre réponse est jointe. C'est une archive ZIP chiffrée pour votre certificat.",
+    "Anbei erhalten Sie unsere Antwort. Sie ist ein ZIP-Archiv, das für Ihr Zertifikat verschlüsselt ist.",
+];
+const WITH_PASSPHRASE: [&str; 3] = [
+    "Our answer is attached as an encrypted ZIP archive, which 7-Zip can open.\n\
+     We will give you the passphrase by telephone.",
+    "Notre réponse est jointe dans une archive ZIP chiffrée, que 7-Zip peut ouvrir.\n\
+     Nous vous donnerons la phrase secrète par téléphone.",
+    "Anbei erhalten Sie unsere Antwort als verschlüsseltes ZIP-Archiv, das 7-Zip öffnen kann.\n\
+     Das Passwort nennen wir Ihnen am Telefon.",
+];
+
+/// Returns the register's entry for the authority of an arrival's order. There is none if the
+/// authority is not active, or if the arrival's requests name different ones.
+pub(super) fn addressee<'a>(
+    register: &'a Register,
+    arrival: &Arrival,
+) -> Option<&'a AuthorityEntry> {
+    let mut named = arrival.entries.iter().map(|entry| {
+        let order = Order::parse(&entry.order).ok()?;
+        Some((order.forum, order.authority))
+    });
+    let first = named.next()??;
+    let entry = register.authority(&first.1)?;
+    let is_certain = named.all(|other| other.as_ref() == Some(&first));
+    (is_certain && entry.forum == first.0 && entry.status == AuthorityStatus::Active)
+        .then_some(entry)
+}
+
+impl Desk {
+    /// Returns the number by which letters name a request's case. For an order that came by e-mail,
+    /// it begins with the number in the acknowledgement.
+    pub(crate) fn case_number(&self, jurisdiction: Jurisdiction, request: RequestId) -> String {
+        let own = Digest(request.0).short();
+        match self.inbox.of_request(jurisdiction, request) {
+            Some((id, arrival, _)) if arrival.is_mailed() => format!("{}/{own}", id.short()),
+            _ => own,
+        }
+    }
+
+    /// Makes a search for the case number of an e-mailed order find the order's latest request.
+    pub(crate) fn resolve_case_number(&self, mut asked: CaseSearch) -> CaseSearch {
+        let words = asked.q.as_deref().unwrap_or_default().trim();
+        let number = words.split('/').next().unwrap_or_default();
+        let prefix = format!("[{}] ", number.to_ascii_lowercase());
+        let mailed = (self.inbox).select(|it| it.is_mailed() && it.title.starts_with(&prefix));
+        if let Some(entry) = mailed.iter().find_map(|(_, it)| it.entries.last()) {
+            asked.q = Some(entry.request.to_string());
+        }
+        asked
+    }
+}
+
+fn check_connected(desk: &Desk) -> Result<(), Problem> {
+    let missing = || Problem::missing("mail", "the desk's configuration has no [mail] section");
+    desk.config.mail.as_ref().map(drop).ok_or_else(missing)
+}
+
+/// Returns the arrival of a request, if the caller is a clerk wherever its order was entered.
+fn case_of(desk: &Call<Desk>, of: OfRequest) -> Result<(Digest, Arrival), Problem> {
+    check_connected(desk)?;
+    let (id, arrival, _) = (desk.inbox.of_request(of.jurisdiction, of.request))
+        .ok_or_else(|| Problem::missing("request", "the desk's inbox does not have its order"))?;
+    if !covers(&desk.reach(&desk.caller, Post::Clerk)?, &arrival) {
+        return Err(forbidden(
+            "the order has a request in a jurisdiction in which you are not a clerk",
+        ));
+    }
+    Ok((id, arrival))
+}
+
+pub(crate) async fn mailbox(desk: Call<Desk>, _: Nothing) -> Result<Mailbox, Problem> {
+    check_connected(&desk)?;
+    Ok(Mailbox {
+        items: desk.mailroom.unsorted(),
+        faults: desk.mailroom.service_faults(Instant::now()),
+    })
+}
+
+pub(crate) async fn sort(
+    desk: Call<Desk>,
+    asked: OfArrival,
+    sorting: Sorting,
+) -> Result<Nothing, Problem> {
+    let mailroom = desk.mailroom.clone();
+    desk.in_inbox(move |_| mailroom.sort(asked.arrival, sorting.is_order, clock::now()))
+        .await?;
+    Ok(Nothing {})
+}
+
+pub(crate) async fn read(desk: Call<Desk>, of: OfRequest) -> Result<CaseMail, Problem> {
+    let (id, arrival) = case_of(&desk, of)?;
+    let authority = addressee(&desk.register, &arrival);
+    let contact = authority.map_or("", |entry| entry.callback_contact.as_str());
+    let folder = (desk.config.mail.as_ref()).and_then(|section| section.certificates.as_ref());
+    let path = (folder.zip(authority)).map(|(folder, it)| folder.join(format!("{}.pem", it.name)));
+    let certificate = desk
+        .in_inbox(move |_| path.map_or(Ok(None), |path| files::optional(std::fs::read(path))))
+        .await?;
+    let dispatches = arrival.mail.dispatches.into_iter();
+    Ok(CaseMail {
+        arrival: id,
+        address: addresses(contact).next().map(str::to_owned),
+        contact: contact.to_owned(),
+        certificate,
+        sent: dispatches.map(|dispatch| dispatch.mail).collect(),
+        replies: desk.mailroom.items(|it| it.mail.reply_to == Some(id)),
+    })
+}
+
+pub(crate) async fn send(
+    desk: Call<Desk>,
+    of: OfRequest,
+    new: NewMail,
+) -> Result<Nothing, Problem> {
+    let conflict = |field, code, reason| Problem::new(StatusCode::CONFLICT, field, code, reason);
+    let (id, arrival) = case_of(&desk, of)?;
+    let (authority, to) = addressee(&desk.register, &arrival)
+        .and_then(|entry| Some((entry, addresses(&entry.callback_contact).next()?)))
+        .filter(|(_, to)| *to == new.shown_address)
+        .ok_or_else(|| {
+            let reason = "it is not the address of an active authority in the desk's register";
+            conflict("shown_address", "other_address", reason)
+        })?;
+    let file = (BASE64_STANDARD.decode(&new.file).ok())
+        .filter(|file| file.len() <= MAILED_FILE_BYTES && new.kind.fits(file))
+        .ok_or_else(|| {
+            let reason = "neither a letter as a PDF nor an encrypted answer, of at most 16 MiB";
+            Problem::input("file", "malformed", reason)
+        })?;
+    if arrival.mail.dispatches.len() >= MAX_DISPATCHES {
+        return Err(conflict("id", "length", "the case has 100 e-mails already"));
+    }
+    let mut completes = Vec::new();
+    for entry in (arrival.entries.iter()).filter(|it| new.requests.contains(&it.request)) {
+        let view = read_request(&desk.cluster, entry.jurisdiction, entry.request).await?;
+        if let Some(completion) = Completion::of(&view, clock::now()) {
+            let request = (entry.jurisdiction, entry.request);
+            completes.push((request, completion == Completion::Reply));
+        }
+    }
+    let view = read_request(&desk.cluster, of.jurisdiction, of.request).await?;
+    let reference: String = (view.request.reference.chars())
+        .filter(|letter| !letter.is_control())
+        .take(MAX_REFERENCE_CHARS)
+        .collect();
+    let language = Language::of_state(authority.forum);
+    let sentence = language.of(match new.kind {
+        MailKind::AnswerForCertificate => FOR_CERTIFICATE,
+        MailKind::AnswerWithPassphrase => WITH_PASSPHRASE,
+        MailKind::Letter | MailKind::Acknowledgement => LETTER,
+    });
+    let sender = desk.config.letterhead.join("\n");
+    let now = clock::now();
+    let dispatch = Dispatch {
+        mail: SentMail {
+            id: new.id,
+            kind: new.kind,
+            to: to.to_owned(),
+            by: Some(desk.caller.id.clone()),
+            at: now,
+            delivery: Delivery::Waiting,
+            changed_at: now,
+        },
+        subject: subject(language, &desk.case_number(of.jurisdiction, of.request)),
+        text: format!(
+            "{} {reference}\n\n{sentence}\n\n{sender}",
+            language.of(REFERENCE)
+        ),
+        in_reply_to: None,
+        receipt: new.receipt,
+        completes,
+        is_noted: false,
+    };
+    let mailroom = desk.mailroom.clone();
+    let is_new = desk.in_inbox(move |_| mailroom.post(id, dispatch, &file));
+    if !is_new.await? {
+        let reason = "this form has been sent before: see the case's page";
+        return Err(conflict("id", "mailed_before", reason));
+    }
+    Ok(Nothing {})
+}

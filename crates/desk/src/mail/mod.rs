@@ -1,0 +1,151 @@
+//! The desk's side of its correspondence by e-mail. `bailiwick mail` parses and sends the e-mails.
+//! The desk keeps them with their arrivals, and decides where each one belongs.
+//!
+//! ```text
+//! incoming   a new order, a reply to a case, or an e-mail of an unknown sender
+//! outgoing   the e-mails that wait to be sent, and what becomes of them
+//! socket     the calls of the mail service
+//! clerks     the calls of the console
+//! ```
+
+pub(super) mod clerks;
+mod incoming;
+mod outgoing;
+pub(super) mod socket;
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+
+use bailiwick_casework::mail::service::Outgoing;
+use bailiwick_casework::mail::{Delivery, MailKind, SentMail};
+use bailiwick_types::{Digest, Timestamp};
+use serde::{Deserialize, Serialize};
+
+use super::inbox::{Arrival, Inbox};
+use super::letters_due::{LettersDue, RequestKey};
+use super::sent::SentReplies;
+
+/// How long the mail service may be silent. It calls every few seconds, unless `sendmail` keeps it
+/// waiting for up to a minute.
+const MAX_SILENCE: Duration = Duration::from_secs(180);
+
+/// An arrival's correspondence.
+#[derive(Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct MailRecord {
+    /// The digest by which a second delivery is recognised, if the arrival came from the mail service.
+    fingerprint: Option<Digest>,
+    /// Whether the e-mail is kept apart from the orders, until a clerk takes it as one.
+    pub(super) is_aside: bool,
+    /// Whether anybody could have sent the e-mail, and no clerk has taken it as an order.
+    is_untrusted: bool,
+    is_bounce: bool,
+    /// Whether a registered authority calls the e-mail urgent.
+    pub(super) is_urgent: bool,
+    /// The arrival to whose case the e-mail belongs.
+    pub(super) reply_to: Option<Digest>,
+    /// The e-mails to the authority.
+    dispatches: Vec<Dispatch>,
+}
+
+/// An e-mail to an authority. Its attachment is a file of the arrival until it has been sent.
+#[derive(Clone, Serialize, Deserialize)]
+struct Dispatch {
+    mail: SentMail,
+    subject: String,
+    text: String,
+    in_reply_to: Option<String>,
+    /// The SHA-256 of the receipt code inside an answer.
+    receipt: Option<Digest>,
+    /// The requests whose tasks the e-mail completes, and whether it is each one's reply.
+    completes: Vec<(RequestKey, bool)>,
+    /// Whether a clerk has taken note that the e-mail has failed.
+    is_noted: bool,
+}
+
+impl Dispatch {
+    /// Returns whether a clerk's e-mail has failed, and no clerk has taken note of that.
+    fn is_open_failure(&self) -> bool {
+        self.mail.delivery == Delivery::Failed
+            && self.mail.kind != MailKind::Acknowledgement
+            && !self.is_noted
+    }
+}
+
+impl Arrival {
+    /// Returns whether the arrival is an e-mail that a clerk has yet to sort.
+    pub(super) fn is_unsorted(&self) -> bool {
+        self.mail.is_aside && self.entries.is_empty() && self.closed_at.is_none()
+    }
+
+    /// Returns whether the arrival came from the mail service, which gives it a case number.
+    pub(super) fn is_mailed(&self) -> bool {
+        self.mail.fingerprint.is_some()
+    }
+
+    /// Returns the ids of the clerks' e-mails whose failure nobody has taken note of.
+    pub(super) fn open_failures(&self) -> impl Iterator<Item = &SentMail> {
+        let dispatches = self.mail.dispatches.iter();
+        dispatches
+            .filter(|it| it.is_open_failure())
+            .map(|it| &it.mail)
+    }
+}
+
+/// The desk's correspondence. Its methods block on the disk.
+pub(super) struct Mailroom {
+    inbox: Arc<Inbox>,
+    letters: Arc<LettersDue>,
+    sent: Arc<SentReplies>,
+    state: Mutex<State>,
+    /// The time of the mail service's last call, and the faults that it reported.
+    last_report: Mutex<(Instant, Vec<String>)>,
+}
+
+/// The state that a restart may lose. Its lock also lets only one call change e-mails at a time.
+#[derive(Default)]
+struct State {
+    /// The acknowledgements of the last hour: their time, their address, and whether it is registered.
+    acknowledged: Vec<(Timestamp, String, bool)>,
+    /// The time before which a deferred e-mail is not tried again.
+    retry_at: BTreeMap<Digest, Timestamp>,
+    /// The notices to the provider's own people that have not been sent.
+    notices: Vec<Outgoing>,
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+impl Mailroom {
+    pub(super) fn new(inbox: Arc<Inbox>, letters: Arc<LettersDue>, sent: Arc<SentReplies>) -> Self {
+        Self {
+            inbox,
+            letters,
+            sent,
+            state: Mutex::default(),
+            last_report: Mutex::new((Instant::now(), Vec::new())),
+        }
+    }
+
+    /// Returns the reasons why e-mails do not come in or go out at present.
+    fn service_faults(&self, now: Instant) -> Vec<String> {
+        let (heard_at, faults) = lock(&self.last_report).clone();
+        if now.duration_since(heard_at) > MAX_SILENCE {
+            return vec!["the mail service has not called for three minutes".to_owned()];
+        }
+        faults
+    }
+
+    /// Returns the faults for the desk's health.
+    pub(super) fn faults(&self, now: Instant) -> Vec<String> {
+        let (failed, _) = self.inbox.measure(|it| it.open_failures().next().is_some());
+        let failed =
+            (failed > 0).then(|| format!("cases with an e-mail that was not sent: {failed}"));
+        let faults = self.service_faults(now).into_iter().chain(failed);
+        faults.map(|fault| format!("mail: {fault}")).collect()
+    }
+}

@@ -1,0 +1,190 @@
+//! Keeps the e-mails that wait for the mail service, and records what becomes of them. A request
+//! counts as answered only while its e-mail has been sent and has not bounced.
+
+use std::io;
+use std::time::{Duration, Instant};
+
+use bailiwick_answer::Language;
+use bailiwick_casework::mail::service::{Outcome, Outgoing, Report};
+use bailiwick_casework::mail::{Delivery, MailKind};
+use bailiwick_types::{Digest, Timestamp};
+use base64::prelude::{BASE64_STANDARD, Engine};
+
+use super::{Dispatch, Mailroom, lock};
+
+/// How long a clerk's e-mail may wait. A request can be recalled at any time, and that is checked
+/// only when the clerk sends the answer.
+pub(super) const CLERKS_PATIENCE: Duration = Duration::from_secs(10 * 60);
+/// How long an acknowledgement may wait.
+const PATIENCE: Duration = Duration::from_secs(24 * 3600);
+pub(super) const RETRY_AFTER: Duration = Duration::from_secs(30);
+
+/// Returns the subject of every e-mail about a case.
+pub(super) fn subject(language: Language, number: &str) -> String {
+    let name = language.of(["Our case", "Notre dossier", "Unser Zeichen"]);
+    format!("{name} {number}")
+}
+
+impl Dispatch {
+    fn is_waiting(&self) -> bool {
+        self.mail.delivery == Delivery::Waiting
+    }
+
+    fn is_delivered(&self) -> bool {
+        matches!(self.mail.delivery, Delivery::Sent | Delivery::Confirmed)
+    }
+
+    fn expires_at(&self) -> Timestamp {
+        self.mail.at.plus(match self.mail.kind {
+            MailKind::Acknowledgement => PATIENCE,
+            _ => CLERKS_PATIENCE,
+        })
+    }
+}
+
+impl Mailroom {
+    fn dispatches(&self, is_wanted: impl Fn(&Dispatch) -> bool) -> Vec<(Digest, Dispatch)> {
+        self.inbox
+            .select(|arrival| arrival.mail.dispatches.iter().any(&is_wanted))
+            .into_iter()
+            .flat_map(|(id, arrival)| arrival.mail.dispatches.into_iter().map(move |it| (id, it)))
+            .filter(|(_, dispatch)| is_wanted(dispatch))
+            .collect()
+    }
+
+    /// Returns an e-mail to an authority, after the id of its arrival.
+    pub(super) fn find_dispatch(
+        &self,
+        is_wanted: impl Fn(&Dispatch) -> bool,
+    ) -> Option<(Digest, Dispatch)> {
+        self.dispatches(is_wanted).pop()
+    }
+
+    /// Adds a clerk's e-mail to an arrival. Returns false if the desk has one with the same id.
+    pub(super) fn post(
+        &self,
+        arrival: Digest,
+        dispatch: Dispatch,
+        file: &[u8],
+    ) -> io::Result<bool> {
+        let _state = lock(&self.state);
+        let id = dispatch.mail.id;
+        if self.find_dispatch(|it| it.mail.id == id).is_some() {
+            return Ok(false);
+        }
+        self.inbox.write(arrival, &id.to_string(), file)?;
+        self.inbox
+            .update(arrival, |stored| stored.mail.dispatches.push(dispatch))?;
+        Ok(true)
+    }
+
+    /// Adds a notice to one of the provider's own people. It replaces an unsent one with its subject.
+    pub(crate) fn notify(&self, notice: Outgoing) {
+        let notices = &mut lock(&self.state).notices;
+        notices.retain(|it| (&it.to, &it.subject) != (&notice.to, &notice.subject));
+        notices.push(notice);
+    }
+
+    /// Records the mail service's report, and returns the next e-mail to send. That e-mail keeps
+    /// waiting until a report names it.
+    pub(super) fn exchange(&self, report: Report, now: Timestamp) -> io::Result<Option<Outgoing>> {
+        *lock(&self.last_report) = (Instant::now(), report.faults);
+        let mut state = lock(&self.state);
+        state.retry_at.retain(|_, at| now < *at);
+        match report.attempt {
+            None => {}
+            Some((id, Outcome::Deferred)) => drop(state.retry_at.insert(id, now.plus(RETRY_AFTER))),
+            Some((id, outcome)) => {
+                state.notices.retain(|notice| notice.id != id);
+                if let Some((arrival, _)) = self.find_dispatch(|it| it.mail.id == id) {
+                    let delivery = match outcome {
+                        Outcome::Accepted => Delivery::Sent,
+                        _ => Delivery::Failed,
+                    };
+                    self.advance(arrival, id, delivery, now)?;
+                }
+            }
+        }
+        for (arrival, late) in self.dispatches(|it| it.is_waiting() && it.expires_at() <= now) {
+            self.advance(arrival, late.mail.id, Delivery::Failed, now)?;
+        }
+        let is_due = |id: &Digest| !state.retry_at.contains_key(id);
+        let notice = state.notices.iter().find(|notice| is_due(&notice.id));
+        let next = self
+            .dispatches(|it| it.is_waiting() && is_due(&it.mail.id))
+            .into_iter()
+            .min_by_key(|(_, dispatch)| dispatch.expires_at());
+        let Some((arrival, Dispatch { mail, .. })) = next.as_ref().filter(|_| notice.is_none())
+        else {
+            return Ok(notice.cloned());
+        };
+        let (id, to) = (mail.id, mail.to.clone());
+        let attachment = match mail.kind.file_name() {
+            None => None,
+            Some(name) => match self.inbox.read(*arrival, &id.to_string()) {
+                Ok(file) => Some((name.to_owned(), BASE64_STANDARD.encode(file))),
+                Err(error) => {
+                    tracing::warn!(%error, "cannot read the attachment of an e-mail");
+                    return self
+                        .advance(*arrival, id, Delivery::Failed, now)
+                        .map(|()| None);
+                }
+            },
+        };
+        Ok(next.map(|(_, dispatch)| Outgoing {
+            id,
+            to,
+            subject: dispatch.subject,
+            text: dispatch.text,
+            in_reply_to: dispatch.in_reply_to,
+            attachment,
+        }))
+    }
+
+    /// Records that an e-mail has got as far as `delivery`, unless it has got further. The e-mail's
+    /// own state is written last, so that a crash leads to the same steps again.
+    pub(super) fn advance(
+        &self,
+        arrival: Digest,
+        id: Digest,
+        delivery: Delivery,
+        now: Timestamp,
+    ) -> io::Result<()> {
+        let stored = self.inbox.get(arrival).ok_or(io::ErrorKind::NotFound)?;
+        let (own, others): (Vec<Dispatch>, Vec<Dispatch>) =
+            (stored.mail.dispatches.into_iter()).partition(|it| it.mail.id == id);
+        let Some(own) = own.first().filter(|it| it.mail.delivery < delivery) else {
+            return Ok(());
+        };
+        for (request, is_reply) in own.completes.iter().copied() {
+            let is_answered_otherwise = others
+                .iter()
+                .any(|it| it.is_delivered() && it.completes.iter().any(|(key, _)| *key == request));
+            match delivery {
+                Delivery::Sent | Delivery::Confirmed if !own.is_delivered() => {
+                    if let Some(by) = own.mail.by.as_ref().filter(|_| is_reply) {
+                        self.sent.note(request, by, now);
+                    }
+                    self.letters.settle(request.0, request.1);
+                }
+                Delivery::Bounced if !is_answered_otherwise => {
+                    self.letters.note(request.0, request.1);
+                    self.sent.forget(request);
+                }
+                _ => {}
+            }
+        }
+        self.inbox.update(arrival, |stored| {
+            for dispatch in stored
+                .mail
+                .dispatches
+                .iter_mut()
+                .filter(|it| it.mail.id == id)
+            {
+                dispatch.mail.delivery = delivery;
+                dispatch.mail.changed_at = now;
+            }
+        })?;
+        self.inbox.remove_file(arrival, &id.to_string())
+    }
+}

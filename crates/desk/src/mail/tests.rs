@@ -1,0 +1,302 @@
+//! Tests where the desk puts e-mails, and what it records about those that it sends.
+
+use std::io;
+
+use bailiwick_casework::mail::ItemKind;
+use bailiwick_casework::mail::service::{Incoming, Outcome, Report};
+use bailiwick_envelope::sha256;
+use bailiwick_policy::Register;
+use bailiwick_threshold::DecapsulationKey;
+use bailiwick_types::RequestId;
+use tempfile::TempDir;
+
+use super::incoming::STRANGERS_ACKNOWLEDGEMENTS;
+use super::outgoing::{CLERKS_PATIENCE, RETRY_AFTER};
+use super::*;
+use crate::inbox::EnteredOrder;
+
+const MONDAY: Timestamp = Timestamp(1_800_000_000_000_000);
+const COURT: &str = "greffe@tribunal.example";
+const INBOX_BYTES: u64 = 40 << 20;
+
+fn register() -> Register {
+    let sample = include_str!("../../../../config/register.toml");
+    let text = sample.replace("12 34\"", &format!("12 34, {COURT}\""));
+    Register::parse(&text).expect("a register")
+}
+
+fn open(data: &TempDir) -> Mailroom {
+    let keys = vec![DecapsulationKey::from_bytes(&[1; 32])];
+    let inbox = Inbox::open(data.path(), keys, INBOX_BYTES).expect("an inbox");
+    let letters = LettersDue::open(data.path());
+    let sent = SentReplies::open(data.path());
+    Mailroom::new(inbox.into(), letters.into(), sent.into())
+}
+
+fn from(address: &str) -> Incoming {
+    Incoming {
+        fingerprint: Digest(bailiwick_random::bytes()),
+        address: Some(address.to_owned()),
+        title: "account-4711".to_owned(),
+        received_at: MONDAY,
+        is_authenticated: true,
+        ..Incoming::default()
+    }
+}
+
+/// Delivers an e-mail, with other headers each time, and returns its arrival.
+fn deliver(room: &Mailroom, mail: &Incoming) -> Digest {
+    let files = [bailiwick_random::bytes::<16>().to_vec()];
+    let stored = room.receive(mail, &files, &register(), MONDAY);
+    assert_eq!(stored.expect("a disk"), Ok(()));
+    let found = (room.inbox).select(|it| it.mail.fingerprint == Some(mail.fingerprint));
+    assert_eq!(found.len(), 1);
+    found[0].0
+}
+
+fn exchange(
+    room: &Mailroom,
+    attempt: Option<(Digest, Outcome)>,
+    now: Timestamp,
+) -> Option<Outgoing> {
+    let faults = Vec::new();
+    room.exchange(Report { attempt, faults }, now)
+        .expect("a disk")
+}
+
+fn send_all(room: &Mailroom) -> Vec<Outgoing> {
+    let accept = |mail: &Outgoing| exchange(room, Some((mail.id, Outcome::Accepted)), MONDAY);
+    std::iter::successors(exchange(room, None, MONDAY), accept).collect()
+}
+
+fn request() -> RequestKey {
+    ("FR".parse().expect("a state"), RequestId([7; 32]))
+}
+
+/// Posts an answer to [`request`] whose id and receipt code derive from `number`.
+fn post_answer(room: &Mailroom, arrival: Digest, number: u8) -> io::Result<bool> {
+    let dispatch = Dispatch {
+        mail: SentMail {
+            id: Digest([number; 32]),
+            kind: MailKind::AnswerWithPassphrase,
+            to: COURT.to_owned(),
+            by: "mila".parse().ok(),
+            at: MONDAY,
+            delivery: Delivery::Waiting,
+            changed_at: MONDAY,
+        },
+        subject: String::new(),
+        text: String::new(),
+        in_reply_to: None,
+        receipt: Some(sha256(&[number])),
+        completes: vec![(request(), true)],
+        is_noted: false,
+    };
+    room.post(arrival, dispatch, b"PK")
+}
+
+/// Returns the arrival of an order that has been acknowledged, and whose answer is due.
+fn case(room: &Mailroom) -> Digest {
+    let arrival = deliver(room, &from(COURT));
+    send_all(room);
+    room.letters.note(request().0, request().1);
+    arrival
+}
+
+fn is_answered(room: &Mailroom) -> bool {
+    let is_due = room.letters.has(request().0, request().1);
+    assert_eq!(room.sent.get(request()).is_none(), is_due);
+    !is_due
+}
+
+fn delivery(room: &Mailroom, number: u8) -> Delivery {
+    let found = room.find_dispatch(|it| it.mail.id == Digest([number; 32]));
+    found.expect("an e-mail").1.mail.delivery
+}
+
+fn kinds(room: &Mailroom) -> Vec<ItemKind> {
+    room.unsorted().iter().map(|item| item.kind).collect()
+}
+
+#[test]
+fn an_order_is_one_arrival_with_one_acknowledgement_across_restarts() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let mail = from(COURT);
+    let arrival = deliver(&open(&data), &mail);
+    assert_eq!(deliver(&open(&data), &mail), arrival);
+    let unreported = exchange(&open(&data), None, MONDAY).expect("an e-mail");
+    let sent = send_all(&open(&data));
+    assert!(sent.len() == 1 && sent[0].id == unreported.id && sent[0].to == COURT);
+    assert_eq!(
+        sent[0].subject,
+        format!("Notre dossier {}", arrival.short())
+    );
+    assert!(sent[0].text.contains("2027-01-15 08:00 UTC") && !sent[0].text.contains("4711"));
+    let room = open(&data);
+    deliver(&room, &mail);
+    assert!(send_all(&room).is_empty());
+    assert_eq!(room.inbox.measure(Arrival::is_waiting).0, 1);
+    Ok(())
+}
+
+#[test]
+fn forged_automatic_and_repeated_mail_gets_no_acknowledgement() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let room = open(&data);
+    let forged = Incoming {
+        is_authenticated: false,
+        ..from(COURT)
+    };
+    let arrival = room.inbox.get(deliver(&room, &forged)).expect("an arrival");
+    assert!(arrival.is_waiting() && arrival.title.contains("(unverified)"));
+    let automatic = Incoming {
+        is_automatic: true,
+        ..from(COURT)
+    };
+    deliver(&room, &automatic);
+    assert!(send_all(&room).is_empty());
+    for _ in 0..=STRANGERS_ACKNOWLEDGEMENTS {
+        deliver(&room, &from("new@court.example"));
+    }
+    assert_eq!(send_all(&room).len(), STRANGERS_ACKNOWLEDGEMENTS);
+    Ok(())
+}
+
+#[test]
+fn unknown_senders_are_listed_apart_and_cannot_fill_the_inbox() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let room = open(&data);
+    let first_order = deliver(&room, &from("new@court.example"));
+    let store = |address: &str, byte: u8| {
+        let files = [vec![byte; INBOX_BYTES as usize / 6]];
+        let stored = room.receive(&from(address), &files, &register(), MONDAY);
+        stored.expect("a disk").is_ok()
+    };
+    assert!(store("junk@example.org", 1) && !store("junk@example.org", 2) && store(COURT, 3));
+    assert_eq!(kinds(&room), [ItemKind::Unknown; 2]);
+    assert_eq!(room.inbox.measure(Arrival::is_waiting).0, 1);
+
+    room.sort(first_order, true, MONDAY)?;
+    room.sort(first_order, false, MONDAY)?;
+    assert!(
+        room.inbox
+            .get(first_order)
+            .is_some_and(|it| it.is_waiting())
+    );
+    room.sort(room.unsorted()[0].arrival, false, MONDAY)?;
+    assert!(kinds(&open(&data)).is_empty() && store("junk@example.org", 2));
+    Ok(())
+}
+
+#[test]
+fn a_request_is_answered_only_while_its_e_mail_is_delivered() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let room = open(&data);
+    let arrival = case(&room);
+    assert!(post_answer(&room, arrival, 1)? && !post_answer(&room, arrival, 1)?);
+    let id = Digest([1; 32]);
+    assert!(exchange(&room, Some((id, Outcome::Deferred)), MONDAY).is_none());
+    assert!(!is_answered(&room));
+    let again = exchange(&room, None, MONDAY.plus(RETRY_AFTER)).expect("an e-mail");
+    assert_eq!(again.attachment, Some(("answer.zip".into(), "UEs=".into())));
+    send_all(&room);
+    assert!(is_answered(&room) && room.inbox.read(arrival, &id.to_string()).is_err());
+
+    let bounce = Incoming {
+        is_bounce: true,
+        references: vec![Digest([9; 32]), id],
+        ..from("mailer-daemon@example.org")
+    };
+    let bounce = deliver(&room, &bounce);
+    assert!(delivery(&room, 1) == Delivery::Bounced && !is_answered(&room));
+    assert_eq!(kinds(&room), [ItemKind::Bounce]);
+    room.sort(bounce, false, MONDAY)?;
+
+    // A reply shows that the answer was opened only if it has the code.
+    post_answer(&room, arrival, 2)?;
+    send_all(&room);
+    for (code, expected) in [(3, Delivery::Sent), (2, Delivery::Confirmed)] {
+        let reply = Incoming {
+            references: vec![Digest([2; 32])],
+            receipts: vec![sha256(&[code])],
+            ..from(COURT)
+        };
+        deliver(&room, &reply);
+        assert!(delivery(&open(&data), 2) == expected && is_answered(&room));
+    }
+    assert_eq!(kinds(&room), [ItemKind::Reply; 2]);
+    assert_eq!(
+        room.inbox.measure(Arrival::is_waiting).0,
+        1,
+        "only the order"
+    );
+
+    room.inbox.forget_closed(Timestamp(u64::MAX))?;
+    assert_eq!(room.items(|it| it.mail.reply_to == Some(arrival)).len(), 3);
+    Ok(())
+}
+
+#[test]
+fn an_answer_that_waits_too_long_is_not_sent_and_shows_in_the_health() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let room = open(&data);
+    let arrival = case(&room);
+    post_answer(&room, arrival, 1)?;
+    assert!(exchange(&room, None, MONDAY.plus(CLERKS_PATIENCE)).is_none());
+    assert!(delivery(&room, 1) == Delivery::Failed && !is_answered(&room));
+    assert_eq!(kinds(&room), [ItemKind::Failure]);
+    let fault = "mail: cases with an e-mail that was not sent: 1";
+    assert_eq!(room.faults(Instant::now()), [fault]);
+    room.sort(arrival, false, MONDAY)?;
+    assert!(room.faults(Instant::now()).is_empty());
+
+    let faults = vec!["no sendmail".to_owned()];
+    let attempt = None;
+    room.exchange(Report { attempt, faults }, MONDAY)?;
+    assert_eq!(room.faults(Instant::now()), ["mail: no sendmail"]);
+    assert!(room.faults(Instant::now() + MAX_SILENCE * 2)[0].contains("has not called"));
+    Ok(())
+}
+
+#[test]
+fn only_the_active_authority_of_all_requests_is_written_to() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let room = open(&data);
+    let mut arrival = room.inbox.get(case(&room)).expect("an arrival");
+    let entry = |forum: &str, authority: &str| {
+        EnteredOrder {
+        jurisdiction: request().0,
+        request: request().1,
+        order: serde_json::json!({
+            "forum": forum, "instrument": "order", "legal_basis": "a law", "authority": authority,
+            "officer": "officer-martin", "issuer": "court", "reference": "thief@example.org",
+            "offence": {"code": "fraud", "label": "fraud", "maximum_years": 5},
+            "case_type": "fraud", "subject_role": "suspect", "terms_violation": true,
+            "priority": "routine", "issued_at": "2027-01-01T00:00:00Z", "valid_from": "2027-01-01T00:00:00Z",
+            "valid_until": "2027-02-01T00:00:00Z", "documents": Digest([1; 32]),
+            "scope": {"subjects": ["a"], "kinds": ["phone"], "purpose": "identify",
+                "from": "2026-12-01T00:00:00Z", "to": "2026-12-02T00:00:00Z"},
+        })
+        .to_string(),
+        typed_subjects: String::new(),
+        files: Vec::new(),
+    }
+    };
+    let paris = entry("FR", "tribunal-paris");
+    let sample = include_str!("../../../../config/register.toml");
+    let suspended = sample.replacen("status = \"active\"", "status = \"suspended\"", 1);
+    let suspended = Register::parse(&suspended).expect("a register");
+    for (entries, register, is_written_to) in [
+        (vec![paris.clone(), paris.clone()], register(), true),
+        (vec![paris.clone()], suspended, false),
+        (vec![paris, entry("FR", "tribunal-lyon")], register(), false),
+        (vec![entry("DE", "tribunal-paris")], register(), false),
+    ] {
+        arrival.entries = entries;
+        assert_eq!(
+            clerks::addressee(&register, &arrival).is_some(),
+            is_written_to
+        );
+    }
+    Ok(())
+}

@@ -1,0 +1,291 @@
+//! Tells the provider's people that new work waits for them, by e-mail and by webhook. A notice has
+//! only a count, and nothing about a case. An emergency is announced at once, and other work at most
+//! once in a set time. After a restart, the desk announces all waiting work again.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use bailiwick_api::desk::TaskKind;
+use bailiwick_api::queue::{QUEUE_PAGE, QueueEntry, Urgency};
+use bailiwick_api::request::RequestState;
+use bailiwick_casework::mail::service::Outgoing;
+use bailiwick_client::CallFailure;
+use bailiwick_client::queue::{QueueAsk, review_queue};
+use bailiwick_envelope::sha256;
+use bailiwick_service::clock;
+use bailiwick_service::current::Current;
+use bailiwick_types::{Digest, Role, Timestamp};
+use serde::Serialize;
+
+use super::Desk;
+use super::config::NoticesSection;
+use super::inbox::Inbox;
+use super::reminders::Webhook;
+
+/// How often the desk looks for new work.
+const INTERVAL: Duration = Duration::from_secs(10);
+
+/// The people who are told of a kind of work.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "kebab-case")]
+enum Audience {
+    Clerks,
+    Workflow,
+    LegalReview,
+    Panel,
+}
+
+/// Something that waits for people.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Work {
+    audience: Audience,
+    /// A text that stays the same for as long as the same step waits.
+    key: String,
+    is_emergency: bool,
+}
+
+/// A notice, as the webhook gets it.
+#[derive(Debug, PartialEq, Eq, Serialize)]
+struct Notice {
+    /// The notice's id, which is the same for every attempt to deliver the same news.
+    id: Digest,
+    event: &'static str,
+    audience: Audience,
+    /// The number of new things to do.
+    count: usize,
+    emergency: bool,
+}
+
+/// What one channel has announced.
+#[derive(Default)]
+struct Announced {
+    work: BTreeSet<Work>,
+    /// The time of each audience's last notice.
+    last: BTreeMap<Audience, Timestamp>,
+}
+
+impl Announced {
+    /// Returns the notices that are due about `waiting`, with at most one for each audience.
+    fn due(&self, waiting: &BTreeSet<Work>, pause: Duration, now: Timestamp) -> Vec<Notice> {
+        let mut new: BTreeMap<Audience, Vec<&Work>> = BTreeMap::new();
+        for work in waiting.difference(&self.work) {
+            new.entry(work.audience).or_default().push(work);
+        }
+        let notice = |(audience, work): (Audience, Vec<&Work>)| Notice {
+            id: sha256(format!("{work:?}").as_bytes()),
+            event: "work-waiting",
+            audience,
+            count: work.len(),
+            emergency: work.iter().any(|it| it.is_emergency),
+        };
+        let has_paused =
+            |it: &Notice| (self.last.get(&it.audience)).is_none_or(|at| at.plus(pause) <= now);
+        let notices = new.into_iter().map(notice);
+        notices
+            .filter(|it| it.emergency || has_paused(it))
+            .collect()
+    }
+
+    fn note(&mut self, notice: &Notice, waiting: &BTreeSet<Work>, now: Timestamp) {
+        let told = waiting.iter().filter(|it| it.audience == notice.audience);
+        self.work.extend(told.cloned());
+        self.last.insert(notice.audience, now);
+    }
+}
+
+impl Notice {
+    fn mails(&self, section: &NoticesSection) -> Vec<Outgoing> {
+        let (people, addresses) = match self.audience {
+            Audience::Clerks => ("the clerks", &section.clerks),
+            Audience::Workflow => ("the workflow committee", &section.workflow),
+            Audience::LegalReview => ("the legal-review committee", &section.legal_review),
+            Audience::Panel => ("the rights panel", &section.panel),
+        };
+        let work = if self.emergency {
+            "URGENT work"
+        } else {
+            "Work"
+        };
+        let mail = |to: &String| Outgoing {
+            id: Digest(bailiwick_random::bytes()),
+            to: to.clone(),
+            subject: format!("{work} is waiting for {people}"),
+            text: format!(
+                "New things to do: {}\n\nSign in to the console to see them.",
+                self.count
+            ),
+            ..Outgoing::default()
+        };
+        addresses.iter().map(mail).collect()
+    }
+}
+
+/// Returns the work that an open request needs.
+fn work_of(entry: &QueueEntry) -> Vec<Work> {
+    let tasks = (entry.waits_for.iter())
+        .filter_map(|words| TaskKind::awaited(words))
+        .map(|(kind, _)| match kind {
+            TaskKind::Panel => (Audience::Panel, String::new()),
+            _ => (Audience::Clerks, format!("{kind:?}")),
+        });
+    let decisions = (entry.needed.iter())
+        .filter(|needed| entry.state == RequestState::InReview && needed.approvals > 0)
+        .map(|needed| match needed.role {
+            Role::Workflow => (Audience::Workflow, String::new()),
+            Role::LegalReview => (Audience::LegalReview, String::new()),
+        });
+    let work = |(audience, step)| Work {
+        audience,
+        key: format!("{} {step}", entry.id),
+        is_emergency: entry.priority == Some(Urgency::Emergency),
+    };
+    tasks.chain(decisions).map(work).collect()
+}
+
+/// Returns the arrivals that have to be entered or sorted, and the e-mails that have failed.
+fn work_in(inbox: &Inbox) -> BTreeSet<Work> {
+    inbox
+        .select(|it| it.is_waiting() || it.is_unsorted() || it.open_failures().next().is_some())
+        .into_iter()
+        .map(|(id, arrival)| Work {
+            audience: Audience::Clerks,
+            key: format!("{id} {:?}", arrival.open_failures().last().map(|it| it.id)),
+            is_emergency: arrival.notes.emergency || arrival.mail.is_urgent,
+        })
+        .collect()
+}
+
+/// Adds the work on requests to `waiting`. Returns whether every jurisdiction has answered.
+async fn add_requests(desk: &Desk, waiting: &mut BTreeSet<Work>) -> Result<bool, CallFailure> {
+    let mut open = BTreeSet::new();
+    let mut is_whole = true;
+    let mut ask = QueueAsk {
+        limit: QUEUE_PAGE,
+        ..QueueAsk::default()
+    };
+    loop {
+        let page = review_queue(&desk.cluster, &ask).await?;
+        is_whole &= page.missing.is_empty();
+        open.extend(page.entries.iter().map(|it| (it.jurisdiction, it.id)));
+        waiting.extend(page.entries.iter().flat_map(work_of));
+        ask.after = page.next;
+        if ask.after.is_none() {
+            break;
+        }
+    }
+    let beyond = desk.letters.beyond(&desk.cluster, &open).await;
+    let to_answer = (beyond.iter()).filter(|view| view.state.is_disclosed() || view.state.is_end());
+    waiting.extend(to_answer.map(|view| Work {
+        audience: Audience::Clerks,
+        key: format!("{} reply", view.id),
+        is_emergency:
+            (view.case.as_ref()).is_some_and(|it| it.ticket.priority == Urgency::Emergency),
+    }));
+    Ok(is_whole)
+}
+
+/// Announces new work for as long as the desk runs.
+pub(super) async fn watch(
+    current: Arc<Current<Desk>>,
+    section: NoticesSection,
+    webhook: Option<Webhook>,
+) {
+    let pause = Duration::from_secs(u64::from(section.pause_minutes) * 60);
+    let [mut by_mail, mut by_webhook] = <[Announced; 2]>::default();
+    loop {
+        let desk = current.get();
+        let mut waiting = work_in(&desk.inbox);
+        // The task that sends reminders already logs a queue that cannot be read.
+        if add_requests(&desk, &mut waiting).await.unwrap_or(false) {
+            by_mail.work.retain(|work| waiting.contains(work));
+            by_webhook.work.retain(|work| waiting.contains(work));
+        }
+        let now = clock::now();
+        for notice in by_mail.due(&waiting, pause, now) {
+            let (mailroom, mails) = (desk.mailroom.clone(), notice.mails(&section));
+            let queued = move || mails.into_iter().for_each(|mail| mailroom.notify(mail));
+            if tokio::task::spawn_blocking(queued).await.is_ok() {
+                by_mail.note(&notice, &waiting, now);
+            }
+        }
+        if let Some(webhook) = &webhook {
+            for notice in by_webhook.due(&waiting, pause, now) {
+                match webhook.post(&notice).await {
+                    Ok(status) if status.is_success() => by_webhook.note(&notice, &waiting, now),
+                    Ok(status) => tracing::warn!(%status, "the receiver rejects a notice"),
+                    Err(error) => tracing::warn!("a notice was not taken: {error:#}"),
+                }
+            }
+        }
+        drop(desk);
+        tokio::time::sleep(INTERVAL).await;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const MONDAY: Timestamp = Timestamp(1_800_000_000_000_000);
+    const PAUSE: Duration = Duration::from_secs(900);
+
+    fn work(audience: Audience, key: &str, is_emergency: bool) -> Work {
+        Work {
+            audience,
+            key: key.to_owned(),
+            is_emergency,
+        }
+    }
+
+    #[test]
+    fn an_emergency_is_announced_at_once_and_other_work_after_a_pause() {
+        let mut announced = Announced::default();
+        let mut waiting = BTreeSet::new();
+        let mut add = |new: &[Work], now: Timestamp| -> Vec<(Audience, usize, bool)> {
+            waiting.extend(new.iter().cloned());
+            let due = announced.due(&waiting, PAUSE, now);
+            assert_eq!(
+                due,
+                announced.due(&waiting, PAUSE, now),
+                "until it is taken"
+            );
+            for notice in &due {
+                announced.note(notice, &waiting, now);
+            }
+            (due.iter().map(|it| (it.audience, it.count, it.emergency))).collect()
+        };
+        let [clerks, panel] = [Audience::Clerks, Audience::Panel];
+        assert_eq!(
+            add(&[work(clerks, "a", false)], MONDAY),
+            [(clerks, 1, false)]
+        );
+        let more = [work(clerks, "b", false), work(panel, "b", false)];
+        assert_eq!(add(&more, MONDAY), [(panel, 1, false)]);
+        assert_eq!(add(&[work(clerks, "c", true)], MONDAY), [(clerks, 2, true)]);
+        assert_eq!(add(&[work(clerks, "d", false)], MONDAY), []);
+        assert_eq!(add(&[], MONDAY.plus(PAUSE)), [(clerks, 1, false)]);
+        assert_eq!(add(&[], MONDAY.plus(PAUSE * 9)), []);
+    }
+
+    #[test]
+    fn a_notice_goes_to_its_audience_and_names_no_case() {
+        let waiting = BTreeSet::from([work(Audience::LegalReview, "4711", true)]);
+        let notice = Announced::default().due(&waiting, PAUSE, MONDAY).remove(0);
+        let mut json = serde_json::to_value(&notice).expect("JSON");
+        json["id"].take();
+        let expected = serde_json::json!({
+            "id": null, "event": "work-waiting", "audience": "legal-review", "count": 1, "emergency": true,
+        });
+        assert_eq!(json, expected);
+        let section: NoticesSection = serde_json::from_value(serde_json::json!({
+            "clerks": ["clerks@example.org"], "legal_review": ["counsel@example.org"],
+        }))
+        .expect("a section");
+        let [mail] = &notice.mails(&section)[..] else {
+            panic!("one e-mail");
+        };
+        assert_eq!(mail.to, "counsel@example.org");
+        assert!(mail.subject.starts_with("URGENT") && !mail.text.contains("4711"));
+    }
+}
