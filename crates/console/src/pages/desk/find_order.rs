@@ -6,8 +6,9 @@ use std::sync::Arc;
 
 use bailiwick_api::desk::OrderPackage;
 use bailiwick_casework::found::FoundFile;
-use bailiwick_envelope::order::{ATTACHMENTS, FILES_BYTES, ORIGINALS_BYTES, attachments_digest};
-use bailiwick_intake::{Attachment, Mail, ReadError, Received};
+pub(super) use bailiwick_casework::mail::with_attachments;
+use bailiwick_envelope::order::attachments_digest;
+use bailiwick_intake::{ReadError, Received};
 use bailiwick_policy::Order;
 use bailiwick_types::{Digest, Jurisdiction};
 use serde_json::{Map, Value};
@@ -22,31 +23,6 @@ const OWN_FIELDS: [&str; 5] = ["order", "authority", "forum", "officer", "scope"
 
 /// The prefix of the format name in a file that `bailiwick disclose search` writes.
 pub(super) const FOUND: &str = "bailiwick-found-";
-
-/// Returns the small attachments of any uploaded e-mails, followed by the uploaded files.
-///
-/// An attachment is extracted because it may be an order that can be parsed, or carry an
-/// authority's electronic signature that the approvers must verify. Large attachments are stored
-/// only inside their e-mail.
-pub(super) fn with_attachments(dropped: Vec<Vec<u8>>) -> Vec<Vec<u8>> {
-    let length: usize = dropped.iter().map(Vec::len).sum();
-    let mut room = FILES_BYTES.min(ORIGINALS_BYTES.saturating_sub(length));
-    let mut files = Vec::new();
-    let attachments = dropped
-        .iter()
-        .filter_map(|file| Mail::parse(file))
-        .flat_map(|mail| mail.attachments);
-    for Attachment { contents, .. } in attachments {
-        let is_new =
-            !contents.is_empty() && !dropped.contains(&contents) && !files.contains(&contents);
-        if is_new && contents.len() <= room && files.len() + dropped.len() < ATTACHMENTS {
-            room -= contents.len();
-            files.push(contents);
-        }
-    }
-    files.extend(dropped);
-    files
-}
 
 /// Parses a search result file, and reduces it to the parts that are needed to enter `order`.
 pub(super) fn read_found(file: &[u8], order: &Order) -> Result<(Jurisdiction, String), ReadError> {

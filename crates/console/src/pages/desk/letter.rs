@@ -1,5 +1,5 @@
 //! The page for letters to an authority whose order is refused or cannot be answered yet. The
-//! intake desk drafts a letter, and a clerk edits it, downloads it as a PDF and sends it. The console
+//! intake desk drafts a letter, and a clerk edits it, and sends or downloads it as a PDF. The console
 //! keeps neither the text nor the PDF.
 
 use askama::Template;
@@ -8,8 +8,12 @@ use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::{IntoResponse, Redirect, Response};
 use bailiwick_answer::pdf::print_letter;
 use bailiwick_api::desk::{LetterKind, LetterPart, LetterText, Nothing};
+use bailiwick_casework::mail::{CaseMail, MailKind, NewMail};
+use bailiwick_types::Digest;
+use base64::prelude::{BASE64_STANDARD, Engine};
 use serde::Deserialize;
 
+use super::office::case_mail;
 use crate::page_error::PageError;
 use crate::pages::{Shell, page};
 use crate::visit::{CasePath, Fields, Visit, own_path};
@@ -35,6 +39,8 @@ pub(super) struct Editor {
     pub(super) language: Option<String>,
     /// The characters that the PDF cannot show, with their codes. It is empty if there are none.
     pub(super) unprintable: String,
+    /// A random id for the e-mail and the authority's address, if the letter can be e-mailed.
+    pub(super) mail: Option<(Digest, String)>,
 }
 
 impl Editor {
@@ -43,6 +49,7 @@ impl Editor {
             text,
             language,
             unprintable: String::new(),
+            mail: None,
         }
     }
 }
@@ -77,9 +84,15 @@ pub(crate) async fn write(
     };
     let path = format!("/v1/letters/{}/{}{reason}", of.jurisdiction, of.request);
     let letter: LetterText = visit.post(&path, &part).await?;
+    // The letter can still be downloaded if the desk has no mail service, or lacks the order.
+    let mail = visit.get::<CaseMail>(&case_mail::path(&visit, &of)).await;
+    let address = mail.ok().and_then(|mail| mail.address);
     Ok(page(&LetterPage {
         shell: Shell::for_visit(&visit, visit.say(desk::LETTER)),
-        letter: Editor::new(letter.text, language),
+        letter: Editor {
+            mail: address.map(|to| (Digest(bailiwick_random::bytes()), to)),
+            ..Editor::new(letter.text, language)
+        },
         is_of_request: true,
     }))
 }
@@ -94,14 +107,56 @@ pub(crate) struct EditorFields {
     /// The unprintable characters of which the clerk has been warned.
     #[serde(default)]
     warned: String,
+    /// The fields of [`Editor::mail`].
+    id: Option<Digest>,
+    to: Option<String>,
 }
 
-/// `POST /letter.pdf`: downloads an edited letter as a PDF. If the PDF cannot show some of its
-/// characters, first shows the text again with a warning.
+/// `POST /letter.pdf`: downloads an edited letter as a PDF.
 pub(crate) async fn download(
     visit: Visit,
     Fields(edited): Fields<EditorFields>,
 ) -> Result<Response, PageError> {
+    let headers = [
+        (CONTENT_TYPE, "application/pdf"),
+        (CONTENT_DISPOSITION, "attachment; filename=\"letter.pdf\""),
+    ];
+    let printed = print(&visit, edited).await?;
+    Ok(printed.map_or_else(|warning| warning, |pdf| (headers, pdf).into_response()))
+}
+
+/// `POST /requests/{jurisdiction}/{request}/mail`: has the desk e-mail an edited letter as a PDF.
+pub(super) async fn send(
+    visit: Visit,
+    CasePath(of): CasePath,
+    Fields(edited): Fields<EditorFields>,
+) -> Result<Response, PageError> {
+    let (id, shown_address) = (edited.id.zip(edited.to.clone())).ok_or(PageError::Malformed)?;
+    let pdf = match print(&visit, edited).await? {
+        Ok(pdf) => pdf,
+        Err(warning) => return Ok(warning),
+    };
+    let new = NewMail {
+        id,
+        shown_address,
+        kind: MailKind::Letter,
+        file: BASE64_STANDARD.encode(pdf),
+        receipt: None,
+        requests: vec![of.request],
+    };
+    let path = case_mail::path(&visit, &of);
+    let mail: CaseMail = visit.get(&path).await?;
+    let _: Nothing = visit.post(&path, &new).await?;
+    let next = format!("/orders/{}/case", mail.arrival);
+    Ok(Redirect::to(&visit.console.address(&next)).into_response())
+}
+
+/// Prints an edited letter. If the PDF cannot show some of its characters, first returns the page
+/// with the text again, and a warning.
+async fn print(
+    visit: &Visit,
+    edited: EditorFields,
+) -> Result<Result<Vec<u8>, Response>, PageError> {
     let text = edited.text.clone();
     let printed = tokio::task::spawn_blocking(move || print_letter(&text))
         .await
@@ -120,26 +175,25 @@ pub(crate) async fn download(
         .collect();
     let unprintable = described.join(", ");
     if unprintable.is_empty() || unprintable == edited.warned {
-        let headers = [
-            (CONTENT_TYPE, "application/pdf"),
-            (CONTENT_DISPOSITION, "attachment; filename=\"letter.pdf\""),
-        ];
-        return Ok((headers, printed.bytes).into_response());
+        return Ok(Ok(printed.bytes));
     }
     let back = own_path(&edited.back);
     let shown = page(&LetterPage {
         shell: Shell {
             here: visit.console.address(back),
             back: back.to_owned(),
-            ..Shell::for_visit(&visit, visit.say(desk::LETTER))
+            ..Shell::for_visit(visit, visit.say(desk::LETTER))
         },
         letter: Editor {
             unprintable,
+            mail: edited.id.zip(edited.to),
             ..Editor::new(edited.text, None)
         },
         is_of_request: back.starts_with("/requests/"),
     });
-    Ok((StatusCode::UNPROCESSABLE_ENTITY, shown).into_response())
+    Ok(Err(
+        (StatusCode::UNPROCESSABLE_ENTITY, shown).into_response()
+    ))
 }
 
 /// `POST /requests/{jurisdiction}/{request}/sent`: marks the letter as sent, which removes it from
@@ -161,7 +215,38 @@ mod tests {
 
     use bailiwick_answer::pdf::text_of;
 
+    use super::*;
     use crate::testing::World;
+
+    #[tokio::test]
+    async fn a_letter_is_mailed_to_the_address_that_the_desk_names() {
+        let world = World::at(&Arc::default());
+        let mila = world.cookie();
+        let request = format!("/requests/DE/{}", "08".repeat(32));
+        let (write, send) = (format!("{request}/letter"), format!("{request}/mail"));
+        let page = world.post(&write, &[("kind", "letter")], &mila).await;
+        assert!(!page.text.contains(&send), "the desk has no mail service");
+        let mail = CaseMail {
+            address: Some("post@ag.example".to_owned()),
+            ..CaseMail::default()
+        };
+        let upstream = format!("/v1{send}");
+        world.office.answer(&upstream, &mail);
+        let page = world.post(&write, &[("kind", "letter")], &mila).await;
+        assert_eq!(page.value("formaction"), send);
+        let [id, to] = ["id", "to"].map(|name| page.value(&format!("name=\"{name}\" value")));
+        let mut fields = [("text", "𓀀"), ("back", &request), ("id", &id), ("to", &to)];
+        let page = world.post(&send, &fields, &mila).await;
+        assert!(page.status == 422 && page.text.contains(&id), "a warning");
+        fields[0].1 = "Дело-7";
+        world.post(&send, &fields, &mila).await;
+        let [sent] = &world.office.posted::<NewMail>(&upstream)[..] else {
+            panic!("one e-mail");
+        };
+        assert_eq!(sent.shown_address, "post@ag.example");
+        let pdf = BASE64_STANDARD.decode(&sent.file).expect("base64");
+        assert!(text_of(&pdf).is_some_and(|text| text.starts_with("Дело-7")));
+    }
 
     #[tokio::test]
     async fn an_edited_letter_is_downloaded_as_a_pdf() {

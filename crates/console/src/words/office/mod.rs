@@ -4,6 +4,7 @@ pub(crate) mod accounts;
 pub(crate) mod erasure;
 pub(crate) mod forms;
 pub(crate) mod holds;
+pub(crate) mod mail;
 pub(crate) mod order_case;
 pub(crate) mod register;
 pub(crate) mod report;

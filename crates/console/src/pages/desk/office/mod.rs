@@ -5,6 +5,7 @@
 //! /authorities                  the registers; /register/<state> proposes an entry, /changes/<state>/<id> confirms it
 //! /erasure                      a user's request for erasure, and the letter to the user
 //! /orders/<id>/case             all requests of an order; /orders/<id>/answer is the one letter that answers it
+//! /mail                         replies, and the e-mails of unknown senders
 //! /report                       the quarterly transparency report
 //! /requests/<state>/<id>/search the result of an approved search
 //! /requests/<state>/<id>/accounts   names the accounts of the people found, and opens their records
@@ -12,8 +13,10 @@
 
 mod accounts;
 mod authority_form;
+pub(super) mod case_mail;
 mod erasure;
 pub(super) mod holds;
+pub(super) mod mailbox;
 mod moderation;
 mod order_case;
 mod register;
@@ -74,6 +77,12 @@ pub(super) fn routes() -> Router<Arc<Console>> {
         .route("/orders/{order}/case", get(order_case::show))
         .route("/orders/{order}/answer", get(order_case::download))
         .route("/orders/{order}/sent", post(order_case::mark_sent))
+        .route("/orders/{order}/mail", post(case_mail::send))
+        .route("/mail", get(mailbox::show).post(mailbox::sort))
+        .route(
+            "/requests/{jurisdiction}/{request}/mail",
+            post(super::letter::send),
+        )
         .route("/report", get(report::show))
         .route("/report/{quarter}", get(report::download))
         .route(

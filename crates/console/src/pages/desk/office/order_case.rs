@@ -14,6 +14,7 @@ use bailiwick_types::{Digest, RequestState};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use serde::Deserialize;
 
+use super::case_mail;
 use super::erasure::languages;
 use super::sheet::{Form, Link, Part, Row, Sheet, attachment, link};
 use crate::page_error::PageError;
@@ -26,9 +27,9 @@ use crate::words::office::{order_case as w, search};
 use crate::words::{Text, arrival, cases, desk, layout, queue};
 
 /// The form field that names a request which the letter has answered.
-const PART: &str = "part";
+pub(super) const PART: &str = "part";
 
-async fn read(
+pub(super) async fn read(
     visit: &Visit,
     id: Digest,
     language: Option<Language>,
@@ -203,9 +204,15 @@ pub(super) async fn show(
             Vec::new(),
             desk::SENT,
         );
-        form.hidden = ready;
+        form.hidden.clone_from(&ready);
         form.buttons[0].colour = "";
         sheet.add(Part::Form(form));
+    }
+    if let Some(mail) = case_mail::read(&visit, &case).await? {
+        if !ready.is_empty() || case.requests.iter().any(|it| it.unsent == Some(false)) {
+            case_mail::add_form(&visit, &mut sheet, &mail, &ready);
+        }
+        case_mail::add_table(&visit, &mut sheet, &mail);
     }
     Ok(sheet.show())
 }
@@ -218,7 +225,7 @@ pub(super) struct LetterQuery {
     language: String,
 }
 
-/// `GET /orders/{order}/answer`: downloads the letter. The recipient's service prints it if it has records to add.
+/// `GET /orders/{order}/answer`: downloads the letter.
 pub(super) async fn download(
     visit: Visit,
     PathParameters(id): PathParameters<Digest>,
@@ -227,11 +234,21 @@ pub(super) async fn download(
     let language = Some(query.language.as_str()).filter(|code| !code.is_empty());
     let language = language.map(parse_field::<Language>).transpose()?;
     let (case, outline) = read(&visit, id, language).await?;
+    let (name, kind, file) = letter(&visit, case, outline).await?;
+    Ok(attachment(name, kind, file))
+}
+
+/// Returns the letter's file name, media type and content. The recipient's service prints it if it has records to add.
+pub(super) async fn letter(
+    visit: &Visit,
+    case: OrderCase,
+    outline: Outline,
+) -> Result<(&'static str, &'static str, Vec<u8>), PageError> {
     let has_records = outline.opened().next().is_some();
     let Some(recipient) = visit.console.packages.as_ref().filter(|_| has_records) else {
         let printed = tokio::task::spawn_blocking(move || print(&outline, &[]).bytes);
         let file = printed.await.map_err(|_| PageError::Away)?;
-        return Ok(attachment("answer.pdf", "application/pdf", file));
+        return Ok(("answer.pdf", "application/pdf", file));
     };
     let mut asked = AskedAnswer::default();
     asked.outline = case.outline;
@@ -240,9 +257,9 @@ pub(super) async fn download(
         .decode(answer.file)
         .map_err(|_| PageError::Away)?;
     Ok(if answer.is_encrypted {
-        attachment("answer.pdf.p7m", "application/pkcs7-mime", file)
+        ("answer.pdf.p7m", "application/pkcs7-mime", file)
     } else {
-        attachment("answer.pdf", "application/pdf", file)
+        ("answer.pdf", "application/pdf", file)
     })
 }
 

@@ -1,0 +1,219 @@
+//! Shows a case's e-mails on its page, and sends its answer. The console encrypts the answer, so
+//! neither the desk nor the mail system can read the records or the passphrase.
+
+use axum::http::StatusCode;
+use axum::response::{IntoResponse, Redirect, Response};
+use bailiwick_answer::Language;
+use bailiwick_answer::order::Outline;
+use bailiwick_api::cases::OrderCase;
+use bailiwick_api::desk::{Nothing, OfRequest};
+use bailiwick_casework::disclose::encryption::AuthorityCertificate;
+use bailiwick_casework::mail::parcel::Parcel;
+use bailiwick_casework::mail::{CaseMail, MAILED_FILE_BYTES, NewMail};
+use bailiwick_service::clock;
+use bailiwick_types::{Digest, RequestId};
+use base64::prelude::{BASE64_STANDARD, Engine};
+
+use super::mailbox::original;
+use super::order_case::{self, PART};
+use super::sheet::{Form, FormInput, Link, Part, Row, Sheet};
+use crate::page_error::PageError;
+use crate::pages::case::facts::{Value, fact, instant};
+use crate::pages::cases::case_number;
+use crate::visit::{Fields, PathParameters, Visit, parse_field};
+use crate::words::office::mail as w;
+use crate::words::{Text, desk};
+
+/// Returns the desk's path for the correspondence of a request's case.
+pub(in crate::pages::desk) fn path(visit: &Visit, of: &OfRequest) -> String {
+    format!("{}/mail", visit.upstream_path(of))
+}
+
+fn path_of_case(visit: &Visit, case: &OrderCase) -> Result<String, PageError> {
+    let first = case.requests.first().ok_or(PageError::NotFound)?;
+    let of = OfRequest {
+        jurisdiction: first.jurisdiction,
+        request: first.id,
+    };
+    Ok(path(visit, &of))
+}
+
+fn certificate(mail: &CaseMail) -> Option<AuthorityCertificate> {
+    AuthorityCertificate::usable(mail.certificate.as_ref()?, clock::now())
+}
+
+/// Reads a case's correspondence. Returns `None` if the desk has no mail service.
+pub(super) async fn read(visit: &Visit, case: &OrderCase) -> Result<Option<CaseMail>, PageError> {
+    match visit.get(&path_of_case(visit, case)?).await {
+        Err(PageError::NotFound) => Ok(None),
+        read => read.map(Some),
+    }
+}
+
+/// Adds the form that sends the answer. `ready` has the hidden fields for the parts that it answers.
+pub(super) fn add_form(
+    visit: &Visit,
+    sheet: &mut Sheet,
+    mail: &CaseMail,
+    ready: &[(&'static str, String)],
+) {
+    let Some(address) = &mail.address else {
+        return sheet.text(visit.say(w::NO_ADDRESS));
+    };
+    sheet.subheading(visit.say(w::SEND_ANSWER).replace("{}", address));
+    match certificate(mail) {
+        Some(usable) => sheet.text(visit.say(w::FOR_CERTIFICATE).replace("{}", &usable.subject)),
+        None => {
+            if mail.certificate.is_some() {
+                sheet.note(visit.say(w::UNUSABLE_CERTIFICATE));
+            }
+            sheet.text(visit.say(w::WITH_PASSPHRASE));
+        }
+    }
+    let button = if ready.is_empty() {
+        w::SEND_AGAIN
+    } else {
+        w::SEND
+    };
+    let action = format!("/orders/{}/mail", mail.arrival);
+    let mut form = Form::new(visit, &action, Vec::new(), button);
+    let id = Digest(bailiwick_random::bytes());
+    form.hidden = [("id", id.to_string()), ("to", address.clone())].into();
+    form.hidden.extend_from_slice(ready);
+    if ready.is_empty() {
+        form.buttons[0].colour = "";
+    }
+    sheet.add(Part::Form(form));
+}
+
+/// Adds the table of a case's e-mails, oldest first.
+pub(super) fn add_table(visit: &Visit, sheet: &mut Sheet, mail: &CaseMail) {
+    let language = visit.language;
+    let words = |text: Text| Value::from(visit.say(text).to_owned());
+    let sent = mail.sent.iter().map(|sent| {
+        let by = sent.by.as_ref().map(|by| format!(" ({by})"));
+        let name = visit.say(w::sent(sent.kind)).replace("{}", &sent.to);
+        let row = Row {
+            first: Link::plain(name + &by.unwrap_or_default()),
+            values: vec![
+                instant(language, sent.at),
+                words(w::delivery(sent.delivery)),
+                instant(language, sent.changed_at),
+            ],
+        };
+        (sent.at, row)
+    });
+    let replies = mail.replies.iter().map(|reply| {
+        let row = Row {
+            first: Link {
+                url: original(visit, reply),
+                text: reply.title.clone(),
+            },
+            values: vec![
+                instant(language, reply.at),
+                words(w::item(reply.kind)),
+                Value::from(String::new()),
+            ],
+        };
+        (reply.at, row)
+    });
+    let mut rows: Vec<_> = sent.chain(replies).collect();
+    rows.sort_by_key(|(at, _)| at.seconds());
+    if !rows.is_empty() {
+        sheet.subheading(visit.say(w::CORRESPONDENCE));
+        let rows = rows.into_iter().map(|(_, row)| row).collect();
+        sheet.table(visit, &w::COLUMNS, rows);
+    }
+}
+
+/// Fetches the answer's letter and the package of each opened request. The inner error says why the
+/// answer cannot be mailed. A repeated answer must have all its records again.
+async fn files(
+    visit: &Visit,
+    case: OrderCase,
+    outline: Outline,
+    is_repeated: bool,
+) -> Result<Result<Vec<(String, Vec<u8>)>, Text>, PageError> {
+    let mut files = Vec::new();
+    for request in outline
+        .opened()
+        .map(|part| part.request)
+        .collect::<Vec<_>>()
+    {
+        let Some(recipient) = &visit.console.packages else {
+            return Ok(Err(w::NO_RECORDS));
+        };
+        let is_sent = (case.requests.iter()).any(|it| it.id == request && it.unsent == Some(false));
+        let path = format!("/v1/packages/{request}");
+        let body = match recipient.download(&visit.person, &path).await {
+            // The letter then says that this part was answered separately, which is true.
+            Err(PageError::NotFound) if is_sent && !is_repeated => continue,
+            Err(PageError::NotFound) => return Ok(Err(w::NO_RECORDS)),
+            body => body?,
+        };
+        let Ok(package) = axum::body::to_bytes(body, MAILED_FILE_BYTES).await else {
+            return Ok(Err(w::TOO_LARGE));
+        };
+        files.push((
+            format!("records-{}.zip", case_number(request)),
+            package.into(),
+        ));
+    }
+    let (name, _, letter) = order_case::letter(visit, case, outline).await?;
+    files.insert(0, (name.to_owned(), letter));
+    Ok(Ok(files))
+}
+
+/// `POST /orders/{order}/mail`: encrypts the answer, and has the desk send it.
+pub(super) async fn send(
+    visit: Visit,
+    PathParameters(id): PathParameters<Digest>,
+    Fields(form): Fields<Vec<(String, String)>>,
+) -> Result<Response, PageError> {
+    let form = FormInput::new(form);
+    let page = format!("/orders/{id}/case");
+    let refuse = |why: Text| {
+        let mut sheet = Sheet::below(&visit, w::NOT_SENT, &page);
+        sheet.note(visit.say(why));
+        Ok((StatusCode::CONFLICT, sheet.show()).into_response())
+    };
+    let (case, outline) = order_case::read(&visit, id, None).await?;
+    let path = path_of_case(&visit, &case)?;
+    let mail: CaseMail = visit.get(&path).await?;
+    let forum = case.requests.first().map(|first| first.forum);
+    let language = forum.map_or(Language::English, Language::of_state);
+    let files = match files(&visit, case, outline, form.lines(PART).is_empty()).await? {
+        Ok(files) => files,
+        Err(why) => return refuse(why),
+    };
+    let certificate = certificate(&mail);
+    let seal = move || Parcel::seal(&files, certificate.as_ref(), language);
+    let Ok(Ok(parcel)) = tokio::task::spawn_blocking(seal).await else {
+        return Err(PageError::Away);
+    };
+    if parcel.file.len() > MAILED_FILE_BYTES {
+        return refuse(w::TOO_LARGE);
+    }
+    let new = NewMail {
+        id: parse_field(&form.text("id"))?,
+        shown_address: form.text("to"),
+        kind: parcel.kind,
+        file: BASE64_STANDARD.encode(&parcel.file),
+        receipt: Some(parcel.receipt),
+        requests: (form.lines(PART).into_iter())
+            .map(parse_field::<RequestId>)
+            .collect::<Result<_, _>>()?,
+    };
+    let _: Nothing = visit.post(&path, &new).await?;
+    let Some(passphrase) = parcel.passphrase else {
+        return Ok(Redirect::to(&visit.console.address(&page)).into_response());
+    };
+    let mut sheet = Sheet::below(&visit, w::CALL, &page);
+    sheet.text(visit.say(w::CALL_HINT));
+    sheet.add(Part::Facts(vec![
+        fact(visit.say(desk::CONTACT), mail.contact.as_str()),
+        fact(visit.say(w::PASSPHRASE), passphrase.as_str()),
+    ]));
+    sheet.note(visit.say(w::SHOWN_ONCE));
+    Ok(sheet.show())
+}

@@ -1,0 +1,145 @@
+//! The page with the e-mails that are not known to be orders: replies to cases, e-mails that could
+//! not be delivered, and those of unknown senders.
+
+use std::time::Duration;
+
+use askama::Template;
+use axum::response::{IntoResponse, Redirect, Response};
+use bailiwick_api::desk::{ArrivalDetail, Nothing};
+use bailiwick_casework::mail::{ItemKind, MailItem, Mailbox, Sorting};
+use bailiwick_service::clock;
+use bailiwick_types::Digest;
+use serde::Deserialize;
+
+use crate::page_error::PageError;
+use crate::pages::case::facts::{Value, instant};
+use crate::pages::{Shell, page};
+use crate::visit::{Fields, Visit};
+use crate::words::office::mail as w;
+use crate::words::{self, Text};
+
+/// The maximum number of e-mails in each of the two lists.
+const ROWS: usize = 40;
+/// How soon an e-mail must be sorted. It may be an emergency order, which has eight hours.
+const PATIENCE: Duration = Duration::from_secs(4 * 3600);
+
+#[derive(Template)]
+#[template(path = "desk/mailbox.html")]
+struct MailboxPage {
+    shell: Shell,
+    faults: Vec<String>,
+    lists: Vec<List>,
+}
+
+struct List {
+    heading: &'static str,
+    hint: &'static str,
+    /// The text of the button that takes an e-mail off the list.
+    dismiss: &'static str,
+    rows: Vec<Row>,
+    is_cut: bool,
+}
+
+struct Row {
+    /// A number that is unique on the page.
+    number: usize,
+    arrival: Digest,
+    link: String,
+    title: String,
+    kind: &'static str,
+    at: Value,
+    /// The URL of the case to which the e-mail belongs.
+    case: Option<String>,
+    can_be_order: bool,
+}
+
+/// Returns the URL at which an e-mail is shown as it was sent.
+pub(super) fn original(visit: &Visit, item: &MailItem) -> String {
+    (visit.console).address(&format!("/orders/{}/original", item.arrival))
+}
+
+fn row(visit: &Visit, number: usize, item: &MailItem) -> Row {
+    let case = item.case.map(|(id, is_entered)| {
+        let page = if is_entered { "/case" } else { "" };
+        visit.console.address(&format!("/orders/{id}{page}"))
+    });
+    let failed_case = case.clone().filter(|_| item.kind == ItemKind::Failure);
+    Row {
+        number,
+        arrival: item.arrival,
+        link: failed_case.unwrap_or_else(|| original(visit, item)),
+        title: item.title.clone(),
+        kind: visit.say(w::item(item.kind)),
+        at: instant(visit.language, item.at),
+        case,
+        can_be_order: matches!(item.kind, ItemKind::Unknown | ItemKind::Reply),
+    }
+}
+
+/// `GET /mail`: lists the e-mails to be sorted.
+pub(super) async fn show(visit: Visit) -> Result<Response, PageError> {
+    let mailbox: Mailbox = visit.get("/v1/mail").await?;
+    let (strangers, of_cases): (Vec<_>, Vec<_>) =
+        (mailbox.items.iter().enumerate()).partition(|(_, item)| item.kind == ItemKind::Unknown);
+    let list = |items: Vec<(usize, &MailItem)>, [heading, hint]: [Text; 2], dismiss: Text| List {
+        heading: visit.say(heading),
+        hint: visit.say(hint),
+        dismiss: visit.say(dismiss),
+        is_cut: items.len() > ROWS,
+        rows: (items.into_iter().take(ROWS))
+            .map(|(number, item)| row(&visit, number, item))
+            .collect(),
+    };
+    let mut lists = vec![
+        list(of_cases, w::OF_CASES, w::NOTED),
+        list(strangers, w::OF_STRANGERS, w::DISCARD),
+    ];
+    lists.retain(|list| !list.rows.is_empty());
+    Ok(page(&MailboxPage {
+        shell: Shell::in_section(&visit, visit.say(w::TITLE), "/"),
+        faults: mailbox.faults,
+        lists,
+    }))
+}
+
+/// The form with which a clerk sorts an e-mail.
+#[derive(Deserialize)]
+pub(super) struct SortForm {
+    arrival: Digest,
+    is_order: bool,
+}
+
+/// `POST /mail`: takes an e-mail as a new order, or takes it off the list.
+pub(super) async fn sort(
+    visit: Visit,
+    Fields(SortForm { arrival, is_order }): Fields<SortForm>,
+) -> Result<Response, PageError> {
+    let path = format!("/v1/mail/{arrival}");
+    let _: Nothing = visit.post(&path, &Sorting { is_order }).await?;
+    let next = if is_order {
+        format!("/orders/{arrival}")
+    } else {
+        "/mail".to_owned()
+    };
+    Ok(Redirect::to(&visit.console.address(&next)).into_response())
+}
+
+/// Describes all e-mails to be sorted as one arrival, for a row of the task list. Returns `None` if
+/// there are none and e-mail works, or if the desk has no mail service.
+pub(crate) async fn as_one_arrival(visit: &Visit) -> Option<ArrivalDetail> {
+    let mailbox: Mailbox = visit.get("/v1/mail").await.ok()?;
+    let oldest = mailbox.items.first().map(|item| item.at);
+    let (title, since) = match oldest {
+        _ if !mailbox.faults.is_empty() => {
+            (visit.say(w::NOT_WORKING), oldest.unwrap_or(clock::now()))
+        }
+        oldest => (visit.say(w::TITLE), oldest?),
+    };
+    Some(ArrivalDetail::new(
+        Digest::default(),
+        format!("{title} ({})", mailbox.items.len()),
+        since.into(),
+        since.plus(PATIENCE).into(),
+        Vec::new(),
+    ))
+}
