@@ -13,6 +13,7 @@ pub mod demo;
 mod investigators;
 pub mod layout;
 pub mod mail;
+pub mod mailbox;
 pub mod passkeys;
 pub mod people;
 pub mod policies;

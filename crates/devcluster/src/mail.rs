@@ -51,6 +51,8 @@ pub struct MailedOrder {
     pub accounts: [String; 2],
     /// The hour that the order asks about. The order is issued at the end of that hour.
     pub window: Window,
+    /// The id and the e-mail address of the authority.
+    pub sender: (&'static str, &'static str),
 }
 
 impl MailedOrder {
@@ -60,6 +62,7 @@ impl MailedOrder {
             reference: format!("{}/{number}", &now.to_string()[..4]),
             accounts: [format!("Иван-{number}"), format!("example-{number}")],
             window: Window::recent(now),
+            sender: (FORUM.1, "registry@court.example.org"),
         }
     }
 
@@ -125,9 +128,9 @@ impl MailedOrder {
              They are said to have sold goods that never existed. The maximum sentence is 5 years.\n\n\
              To identify them, you are ordered to disclose their phone numbers, and the IP addresses that they used from \
              {from} to {to} UTC.\n\nSigned: {officer}\n\n(This court and its order are invented.)\n",
-            court = title(FORUM.1),
+            court = title(self.sender.0),
             reference = self.reference,
-            officer = title(officer(FORUM.1).as_str()),
+            officer = title(officer(self.sender.0).as_str()),
         );
         on_pages(&text, "European Production Order")
     }
@@ -142,12 +145,13 @@ impl MailedOrder {
             attachment.push(letter);
         }
         format!(
-            "From: {court} <registry@court.example.org>\r\nTo: legal@example.org\r\nSubject: Order in case {reference}\r\n\
+            "From: {court} <{address}>\r\nTo: legal@example.org\r\nSubject: Order in case {reference}\r\n\
              MIME-Version: 1.0\r\nContent-Type: multipart/mixed; boundary=part\r\n\r\n\
              --part\r\nContent-Type: text/plain\r\n\r\nPlease find the court's order attached.\r\n\
              --part\r\nContent-Type: application/pdf; name=order.pdf\r\nContent-Transfer-Encoding: base64\r\n\
              {attachment}\r\n--part--\r\n",
-            court = title(FORUM.1),
+            address = self.sender.1,
+            court = title(self.sender.0),
             reference = self.reference,
         )
     }

@@ -25,6 +25,9 @@ pub const POLICE: &str = "polizei-berlin";
 /// The prosecutor's office, which has no key either. It may also ask whose number or address to preserve.
 pub const PROSECUTOR: &str = "staatsanwaltschaft-berlin";
 
+/// The prosecutor's e-mail address. No other authority has one in the register.
+pub const PROSECUTORS_ADDRESS: &str = "poststelle@sta.example.org";
+
 /// Returns the name of the officer who signs an authority's orders. The officer's key is stored in
 /// `keys/` under this name.
 pub fn officer(authority: &str) -> Name {
@@ -79,13 +82,14 @@ valid_until = "2036-01-01T00:00:00Z"
             title(authority)
         )?;
     }
-    for (authority, kind, competences) in [
+    for (authority, kind, competences, contact) in [
         (
             PROSECUTOR,
             "prosecutor",
             r#""subscriber", "identification""#,
+            format!("{CALLBACK_CONTACT}, {PROSECUTORS_ADDRESS}"),
         ),
-        (POLICE, "police", ""),
+        (POLICE, "police", "", CALLBACK_CONTACT.to_owned()),
     ] {
         write!(
             text,
@@ -97,7 +101,7 @@ kind = "{kind}"
 competences = [{competences}]
 status = "active"
 keys = []
-callback_contact = "{CALLBACK_CONTACT}"
+callback_contact = "{contact}"
 
 "#,
             title(authority)

@@ -15,6 +15,7 @@ use super::console::{self, clerk};
 use super::court;
 use super::create::create_with;
 use super::layout::{INTAKE, JURISDICTIONS, Layout, OPERATOR, RECIPIENT, quorums};
+use super::mailbox;
 use super::renewal::{Renewal, is_due, keep_renewing};
 use super::supervise::Fleet;
 use crate::layout::usual_committee;
@@ -95,8 +96,7 @@ async fn serve(layout: &Layout, fleet: &mut Fleet) -> Result<(), Failure> {
     ));
     let up = async {
         start(layout, fleet, &[]).await?;
-        let desk = clerk::desk(layout)?;
-        fleet.start(desk.name.as_str(), &desk.arguments())?;
+        mailbox::start_with_desk(layout, fleet)?;
         let mut tell = |line: String| {
             steps.tell(&line);
             output::note(&line);
@@ -255,6 +255,11 @@ Start the intake desk, and read over HTTPS what is waiting for decisions:
   {program} desk --config {root}/{INTAKE}/{INTAKE}.toml &
   curl --cacert {root}/tls/authority.pem --cert {root}/tls/backend-1.pem --key {root}/tls/backend-1.key \
     https://127.0.0.1:{desk}/v1/queue
+
+Store two users' records, deliver a prosecutor's e-mail about them to the clerk, and read what the desk sends:
+  curl --cacert {root}/tls/authority.pem --cert {root}/tls/backend-1.pem --key {root}/tls/backend-1.key \
+    -H 'content-type: application/json' https://127.0.0.1:{edge}/v1/records -d @{root}/mail/records.json
+  cp {root}/mail/example.eml {root}/mail/Maildir/new/ && sleep 5 && cat {root}/mail/outbox/*
 
 Check and change the cluster as an operator:
   {program} --profile {root}/profiles/{OPERATOR}.toml status

@@ -3,6 +3,8 @@
 //! next to the original, a colleague calls the court back, both committees approve, and the clerk
 //! downloads the answer. Everything after the import happens in the browser.
 
+mod correspondence;
+
 use std::ffi::OsStr;
 use std::fmt::Write as _;
 use std::path::Path;
@@ -89,7 +91,7 @@ impl Story<'_> {
         arrival.click().await?;
         self.shows(&original).await?;
 
-        self.choose_authority().await?;
+        self.choose_authority(order.sender.0).await?;
         self.inspect("transcription").await?;
         self.type_in(&order, "other").await?;
         let request = browser.script(ADDRESSES, json!([REQUEST])).await?;
@@ -113,17 +115,25 @@ impl Story<'_> {
         self.wait_for(&request.replace(&clerks, "/anna/cases/"), APPROVE)
             .await?;
         self.inspect("case with its original").await?;
+        self.approve_by_all(request).await?;
+
+        let answer = self.answer(cluster, request).await?;
+        check_answer(&answer, &order, arrived).with_context(|| answer.clone())?;
+        Box::pin(self.panel_sees_the_original(cluster, order)).await?;
+        Box::pin(self.corresponds(cluster)).await
+    }
+
+    /// Has two reviewers of each committee approve the request at this URL of the clerk's console.
+    async fn approve_by_all(&self, request: &str) -> anyhow::Result<()> {
+        let clerks = format!("/{CLERK}/requests/");
         for reviewer in REVIEWERS {
             let case = request.replace(&clerks, &format!("/{reviewer}/cases/"));
             self.wait_for(&case, APPROVE).await?;
             self.answer_checklist().await?;
             self.use_by_keys(DEVELOPMENT).await?;
-            browser.find(LOGGED).await?;
+            self.browser.find(LOGGED).await?;
         }
-
-        let answer = self.answer(cluster, request).await?;
-        check_answer(&answer, &order, arrived).with_context(|| answer.clone())?;
-        Box::pin(self.panel_sees_the_original(cluster, order)).await
+        Ok(())
     }
 
     /// Enters a second e-mailed order, for an offence that goes to the rights panel. The panel gets
@@ -146,7 +156,7 @@ impl Story<'_> {
             .write(&mail.display().to_string())
             .await?;
         self.use_by_keys(READ).await?;
-        self.choose_authority().await?;
+        self.choose_authority(order.sender.0).await?;
         self.type_in(&order, "insult").await?;
         let request = browser.script(ADDRESSES, json!([REQUEST])).await?;
         let request = request[0].as_str().context("a request's address")?;
@@ -205,11 +215,11 @@ impl Story<'_> {
         pdf_text(&package, &cluster.layout.root().join("answer.pdf"))
     }
 
-    /// Chooses the court on an order's page, and waits for the rest of the form.
-    async fn choose_authority(&self) -> anyhow::Result<()> {
+    /// Chooses an authority on an order's page, and waits for the rest of the form.
+    async fn choose_authority(&self, authority: &str) -> anyhow::Result<()> {
         let browser = self.browser;
         browser
-            .find("#authority option[value='amtsgericht-berlin']")
+            .find(&format!("#authority option[value='{authority}']"))
             .await?
             .click()
             .await?;

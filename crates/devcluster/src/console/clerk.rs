@@ -5,6 +5,7 @@
 //! clerk/clerk.toml      this desk's configuration; a separate desk exists for API clients
 //! clerk/console.sock    the desk's socket for the clerk's console
 //! clerk/answers.sock    the socket of `disclose serve`
+//! clerk/mail.sock       the desk's socket for the mail service
 //! clerk/answers/        the answer packages that `disclose serve` has made
 //! ```
 
@@ -33,7 +34,7 @@ const FOLDER: &str = "clerk";
 /// The people whose consoles use this desk: the clerk, a colleague, and the rights panel.
 pub(super) const PEOPLE: [&str; 5] = [CLERK, COLLEAGUE, PANEL[0].1, PANEL[1].1, PANEL[2].1];
 
-fn folder(layout: &Layout) -> PathBuf {
+pub(crate) fn folder(layout: &Layout) -> PathBuf {
     layout.root().join(FOLDER)
 }
 
@@ -86,6 +87,14 @@ pub(super) fn add_clerks(layout: &Layout) -> anyhow::Result<()> {
 /// # Errors
 /// Fails if the folder cannot be written.
 pub fn desk(layout: &Layout) -> anyhow::Result<Service> {
+    write_desk(layout, |_| {})
+}
+
+/// Works like [`desk`], and lets `change` adapt the configuration.
+pub(crate) fn write_desk(
+    layout: &Layout,
+    change: impl FnOnce(&mut DeskConfig),
+) -> anyhow::Result<Service> {
     let folder = folder(layout);
     let ports = layout.ports();
     let mut config = DeskConfig {
@@ -100,6 +109,7 @@ pub fn desk(layout: &Layout) -> anyhow::Result<Service> {
     config
         .signing_key
         .take_if(|_| !layout.key(crate::layout::INTAKE).exists());
+    change(&mut config);
     files::create_private_folder(&folder)
         .with_context(|| format!("cannot create {}", folder.display()))?;
     let path = folder.join("clerk.toml");

@@ -184,6 +184,8 @@ pub(super) fn desk(ports: Ports) -> DeskConfig {
         pseudonym_keys: pseudonym_keys(),
         reminders: None,
         console: None,
+        mail: None,
+        notices: None,
         log: log(),
     }
 }
