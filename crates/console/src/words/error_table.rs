@@ -82,10 +82,35 @@ pub(super) fn for_cause(cause: ErrorCause) -> Text {
 pub(super) fn for_code(code: &str, field: &str) -> Option<Text> {
     let last_part = field.rsplit('.').next().unwrap_or(field);
     Some(match (code, last_part) {
+        ("mailed_before", _) => [
+            "This e-mail has been sent before, and was not sent again. The case's page shows it.",
+            "Ce courriel a déjà été envoyé, et n'a pas été renvoyé. La page du dossier l'indique.",
+            "Diese E-Mail wurde schon gesendet und ging nicht noch einmal hinaus. Die Seite des Vorgangs zeigt sie.",
+        ],
+        ("other_address", _) => [
+            "The authority's entry in the register has changed, so nothing was sent. Open the case again.",
+            "L'inscription de l'autorité au registre a changé, et rien n'a été envoyé. Rouvrez le dossier.",
+            "Der Eintrag der Behörde im Register hat sich geändert, daher wurde nichts gesendet. Öffnen Sie den Vorgang erneut.",
+        ],
         ("inbox_full", _) => [
             "The desk's inbox is full. Enter or close some waiting cases, or ask the desk's operator for more room.",
             "La boîte de réception du bureau est pleine. Saisissez ou clôturez des dossiers en attente, ou demandez plus de place à l'exploitant.",
             "Der Eingang der Stelle ist voll. Tragen Sie wartende Vorgänge ein oder schließen Sie sie, oder bitten Sie den Betreiber um mehr Platz.",
+        ],
+        ("conflict", "from") => [
+            "A colleague has taken this case or handed it over in the meantime. Open the case again to see who is in charge.",
+            "Une autre personne a pris ou transmis ce dossier entre-temps. Rouvrez le dossier pour voir qui en est responsable.",
+            "Jemand anderes hat diesen Vorgang inzwischen übernommen oder übergeben. Öffnen Sie ihn noch einmal, um zu sehen, wer zuständig ist.",
+        ],
+        ("conflict", "received_at") => [
+            "The order has been entered, so its time of arrival can no longer be changed.",
+            "L'injonction a été saisie : sa date de réception ne peut plus être modifiée.",
+            "Die Anordnung ist eingetragen, daher lässt sich der Zeitpunkt ihres Eingangs nicht mehr ändern.",
+        ],
+        ("future", "received_at") => [
+            "The time of arrival is in the future. Go back, and give it in UTC.",
+            "La date de réception est dans le futur. Revenez en arrière et indiquez-la en UTC.",
+            "Der Zeitpunkt des Eingangs liegt in der Zukunft. Gehen Sie zurück, und geben Sie ihn in UTC an.",
         ],
         ("length", "files") => [
             "Drop 1 to 64 files, with at most 32 MB in all.",
