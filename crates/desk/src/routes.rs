@@ -7,8 +7,8 @@ use bailiwick_service::http::{Route, get, post};
 
 use super::Desk;
 use super::{
-    accounts, arrivals, authorities, cases, erasures, holds, objections, office, order_case,
-    orders, pending, reports, requests, signers,
+    accounts, arrivals, assignments, authorities, cases, erasures, holds, mail, objections, office,
+    order_case, orders, pending, reports, requests, signers,
 };
 
 /// Returns all of the desk's routes.
@@ -69,6 +69,24 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             arrivals::note,
         ),
         post(
+            "/v1/arrivals/{arrival}/time",
+            "correctArrivalTime",
+            "Correct the time of an arrival, until its order is entered.",
+            arrivals::correct_time,
+        ),
+        get(
+            "/v1/arrivals/{arrival}/assignment",
+            "readAssignment",
+            "Say which clerk has taken the case of an arrival, and which clerks can.",
+            assignments::read,
+        ),
+        post(
+            "/v1/arrivals/{arrival}/assignment",
+            "handOverCase",
+            "Give the case of an arrival to a clerk, or leave it to any clerk.",
+            assignments::hand_over,
+        ),
+        post(
             "/v1/arrivals/{arrival}/closed",
             "closeArrival",
             "Take an arrival that needs no request off the list.",
@@ -85,6 +103,30 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "noteSearch",
             "Keep whom one of an order's searches has found, for the letter that answers the order.",
             order_case::note_search,
+        ),
+        get(
+            "/v1/mail",
+            "listMail",
+            "List the e-mails that a clerk has yet to sort.",
+            mail::clerks::mailbox,
+        ),
+        post(
+            "/v1/mail/{arrival}",
+            "sortMail",
+            "Take an e-mail as a new order, or take it off the list.",
+            mail::clerks::sort,
+        ),
+        get(
+            "/v1/requests/{jurisdiction}/{request}/mail",
+            "readCaseMail",
+            "Read the correspondence of a request's case.",
+            mail::clerks::read,
+        ),
+        post(
+            "/v1/requests/{jurisdiction}/{request}/mail",
+            "sendMail",
+            "Send a letter or an encrypted answer to the authority's address in the register.",
+            mail::clerks::send,
         ),
         get(
             "/v1/register",

@@ -10,7 +10,7 @@ use bailiwick_service::files::read_secret;
 use bailiwick_types::{Name, Region};
 use clap::Args;
 
-use super::consequences::Consequences;
+use super::consequences::{AcceptOptions, Consequences, TheftTimeOptions};
 use super::folder::{OrgFolder, refusal};
 use super::read;
 use crate::confirmation::{ConfirmOptions, ensure_yes};
@@ -38,12 +38,15 @@ pub struct AdmitOptions {
     /// Why that member leaves.
     #[arg(long, value_enum, default_value = "retired", requires = "replaces")]
     pub departure: Leaving,
+    /// The time of a theft.
+    #[command(flatten)]
+    pub theft: TheftTimeOptions,
+    /// The accepted consequences.
+    #[command(flatten)]
+    pub outages: AcceptOptions,
     /// Confirm that the records of this edge will no longer open; may be repeated.
     #[arg(long, value_name = "EDGE")]
     pub close_records: Vec<Name>,
-    /// Confirm that too few reviewers will be left for the records from before this day's change.
-    #[arg(long, value_name = "DATE")]
-    pub close_records_before: Option<String>,
     /// The quorum of your committee. The first default is 3 of 4, or 2 of 3.
     #[arg(long, value_name = "COUNT")]
     pub needed: Option<u8>,
@@ -112,12 +115,12 @@ pub(super) fn run(
         return Ok(());
     }
     consequences.ensure_confirmed(&options.close_records, WHAT)?;
-    consequences.ensure_lost_quorum_confirmed(options.close_records_before.as_deref(), WHAT)?;
     consequences.ensure_opening_confirmed(&[], WHAT, |name| {
         format!("{name} has already left, so leave out --replaces")
     })?;
+    consequences.ensure_accepted(&options.outages, WHAT)?;
     compare(&newcomers, options)?;
-    consequences.save(&folder)?;
+    consequences.save()?;
     folder.write(&signed, output)?;
     if roster.quorum() == (2, 3) && before.quorum() != (2, 3) {
         note("warning: with 2 of 3 approvers, a few liars can hide a recall; 3 of 4 is safer");
@@ -148,6 +151,7 @@ fn change(
     let now = bailiwick_client::now();
     if let Some(name) = &options.replaces {
         (organisation.remove(name, options.departure.into(), now)).map_err(refusal(WHAT))?;
+        options.theft.apply(organisation, name, WHAT)?;
     }
     for clerk in &options.clerks {
         organisation.admit_clerk(clerk.clone());
