@@ -267,6 +267,7 @@ fn only_the_active_authority_of_all_requests_is_written_to() -> io::Result<()> {
         EnteredOrder {
         jurisdiction: request().0,
         request: request().1,
+        findings: None,
         order: serde_json::json!({
             "forum": forum, "instrument": "order", "legal_basis": "a law", "authority": authority,
             "officer": "officer-martin", "issuer": "court", "reference": "thief@example.org",
