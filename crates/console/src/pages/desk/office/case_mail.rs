@@ -1,5 +1,9 @@
-//! Shows a case's e-mails on its page, and sends its answer. The console encrypts the answer, so
-//! neither the desk nor the mail system can read the records or the passphrase.
+//! Shows a case's e-mails on its page, and sends its answer. The console encrypts the answer, and
+//! gives neither the desk nor the mail system the passphrase.
+//!
+//! # Security
+//! The address, the telephone number and the certificate come from the desk. A desk that is taken
+//! over can supply a certificate of its own, and read the answers that clerks then send.
 
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Redirect, Response};
