@@ -22,6 +22,10 @@ pub struct ConsoleConfig {
     /// For a desk's console: the socket of `bailiwick disclose serve`. Without it, clerks cannot download answers.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub packages: Option<PathBuf>,
+    /// For a desk's console: the folder with the authorities' certificates for e-mailed answers, each named
+    /// `<authority>.pem`. An authority without one gets its answers with a passphrase.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub certificates: Option<PathBuf>,
     /// The data folder, which holds invitations and the people who may sign in. It holds no key that could sign a
     /// decision.
     pub data: PathBuf,
@@ -79,6 +83,7 @@ impl ConsoleConfig {
         for entry in [&mut config.socket, &mut config.data]
             .into_iter()
             .chain(&mut config.packages)
+            .chain(&mut config.certificates)
             .chain(tls.flat_map(|tls| [&mut tls.certificate, &mut tls.key]))
         {
             *entry = base.join(&*entry);

@@ -169,6 +169,7 @@ impl World {
         let config = ConsoleConfig {
             name: name("console-1"),
             serves,
+            certificates: None,
             packages: (serves == Serves::Desk).then(|| socket.clone()),
             socket,
             data: folder.path().to_owned(),

@@ -120,10 +120,6 @@ pub struct MailSection {
     /// which suits only development.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub user: Option<u32>,
-    /// The folder with the authorities' certificates for encryption, each named `<authority>.pem`. An authority
-    /// without one gets its answers with a passphrase.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub certificates: Option<PathBuf>,
 }
 
 /// Notices of new work. They say nothing about a case.
@@ -200,7 +196,6 @@ impl DeskConfig {
         }
         if let Some(mail) = &mut config.mail {
             rebase(&base, [&mut mail.socket]);
-            rebase(&base, &mut mail.certificates);
             if (config.console.as_ref()).is_some_and(|it| it.socket == mail.socket) {
                 return Err(refuse(path, "mail.socket", "it is the console's socket"));
             }

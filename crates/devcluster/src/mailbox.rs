@@ -56,7 +56,6 @@ pub(super) fn start_with_desk(layout: &Layout, fleet: &mut Fleet) -> anyhow::Res
         config.mail = Some(MailSection {
             socket: PathBuf::from(SOCKET),
             user: None,
-            certificates: Some(PathBuf::from("../mail/certificates")),
         });
         config.notices = Some(NoticesSection {
             clerks: address("clerks"),

@@ -28,8 +28,6 @@ pub struct CaseMail {
     pub address: Option<String>,
     /// The authority's whole contact in the register.
     pub contact: String,
-    /// The file of the authority's certificate for encryption, if the desk has one.
-    pub certificate: Option<Vec<u8>>,
     /// The e-mails to the authority.
     pub sent: Vec<SentMail>,
     /// The e-mails that have come in reply.

@@ -2,7 +2,7 @@
 //! sends a letter or an answer.
 //!
 //! # Security
-//! The address and the certificate come from the desk's own files, and never from an order or an
+//! The address comes from the desk's own register, and never from an order or an
 //! e-mail. A thief who forwards a genuine order therefore cannot have its answer sent elsewhere.
 
 use std::time::Instant;
@@ -18,8 +18,8 @@ use bailiwick_client::intake::read_request;
 use bailiwick_policy::vocabulary::AuthorityStatus;
 use bailiwick_policy::{AuthorityEntry, Order, Register};
 use bailiwick_service::access::{Post, forbidden};
+use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem};
-use bailiwick_service::{clock, files};
 use bailiwick_types::{Digest, Jurisdiction, RequestId};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
@@ -136,17 +136,11 @@ pub(crate) async fn read(desk: Call<Desk>, of: OfRequest) -> Result<CaseMail, Pr
     let (id, arrival) = case_of(&desk, of)?;
     let authority = addressee(&desk.register, &arrival);
     let contact = authority.map_or("", |entry| entry.callback_contact.as_str());
-    let folder = (desk.config.mail.as_ref()).and_then(|section| section.certificates.as_ref());
-    let path = (folder.zip(authority)).map(|(folder, it)| folder.join(format!("{}.pem", it.name)));
-    let certificate = desk
-        .in_inbox(move |_| path.map_or(Ok(None), |path| files::optional(std::fs::read(path))))
-        .await?;
     let dispatches = arrival.mail.dispatches.into_iter();
     Ok(CaseMail {
         arrival: id,
         address: addresses(contact).next().map(str::to_owned),
         contact: contact.to_owned(),
-        certificate,
         sent: dispatches.map(|dispatch| dispatch.mail).collect(),
         replies: desk.mailroom.items(|it| it.mail.reply_to == Some(id)),
     })

@@ -146,6 +146,7 @@ fn console(
         serves: asked.serves,
         socket: asked.socket,
         packages: asked.packages,
+        certificates: Some(crate::mailbox::folder(layout).join("certificates")),
         data,
         origin: layout.ports().console_origin(),
         listen: format!("127.0.0.1:{}", layout.ports().console()),

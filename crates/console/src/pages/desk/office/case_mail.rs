@@ -2,8 +2,8 @@
 //! gives neither the desk nor the mail system the passphrase.
 //!
 //! # Security
-//! The address, the telephone number and the certificate come from the desk. A desk that is taken
-//! over can supply a certificate of its own, and read the answers that clerks then send.
+//! Certificates come from the console's own folder, so a desk that is taken over cannot supply one.
+//! It can still name another authority, and show the clerk a false number for the passphrase.
 
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Redirect, Response};
@@ -15,6 +15,7 @@ use bailiwick_casework::disclose::encryption::AuthorityCertificate;
 use bailiwick_casework::mail::parcel::Parcel;
 use bailiwick_casework::mail::{CaseMail, MAILED_FILE_BYTES, NewMail};
 use bailiwick_service::clock;
+use bailiwick_service::files::optional;
 use bailiwick_types::{Digest, RequestId};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
@@ -42,8 +43,16 @@ fn path_of_case(visit: &Visit, case: &OrderCase) -> Result<String, PageError> {
     Ok(path(visit, &of))
 }
 
-fn certificate(mail: &CaseMail) -> Option<AuthorityCertificate> {
-    AuthorityCertificate::usable(mail.certificate.as_ref()?, clock::now())
+/// Reads the file of the authority's certificate, if there is one. An unreadable file counts as an
+/// empty one, so that the clerk is told that it cannot be used.
+fn certificate_file(visit: &Visit, case: &OrderCase) -> Option<Vec<u8>> {
+    let folder = visit.console.config.certificates.as_ref()?;
+    let path = folder.join(format!("{}.pem", case.requests.first()?.authority));
+    optional(std::fs::read(path)).unwrap_or_else(|_| Some(Vec::new()))
+}
+
+fn certificate(file: Option<&[u8]>) -> Option<AuthorityCertificate> {
+    AuthorityCertificate::usable(file?, clock::now())
 }
 
 /// Reads a case's correspondence. Returns `None` if the desk has no mail service.
@@ -58,6 +67,7 @@ pub(super) async fn read(visit: &Visit, case: &OrderCase) -> Result<Option<CaseM
 pub(super) fn add_form(
     visit: &Visit,
     sheet: &mut Sheet,
+    case: &OrderCase,
     mail: &CaseMail,
     ready: &[(&'static str, String)],
 ) {
@@ -65,10 +75,11 @@ pub(super) fn add_form(
         return sheet.text(visit.say(w::NO_ADDRESS));
     };
     sheet.subheading(visit.say(w::SEND_ANSWER).replace("{}", address));
-    match certificate(mail) {
+    let file = certificate_file(visit, case);
+    match certificate(file.as_deref()) {
         Some(usable) => sheet.text(visit.say(w::FOR_CERTIFICATE).replace("{}", &usable.subject)),
         None => {
-            if mail.certificate.is_some() {
+            if file.is_some() {
                 sheet.note(visit.say(w::UNUSABLE_CERTIFICATE));
             }
             sheet.text(visit.say(w::WITH_PASSPHRASE));
@@ -184,13 +195,13 @@ pub(super) async fn send(
     let (case, outline) = order_case::read(&visit, id, None).await?;
     let path = path_of_case(&visit, &case)?;
     let mail: CaseMail = visit.get(&path).await?;
+    let certificate = certificate(certificate_file(&visit, &case).as_deref());
     let forum = case.requests.first().map(|first| first.forum);
     let language = forum.map_or(Language::English, Language::of_state);
     let files = match files(&visit, case, outline, form.lines(PART).is_empty()).await? {
         Ok(files) => files,
         Err(why) => return refuse(why),
     };
-    let certificate = certificate(&mail);
     let seal = move || Parcel::seal(&files, certificate.as_ref(), language);
     let Ok(Ok(parcel)) = tokio::task::spawn_blocking(seal).await else {
         return Err(PageError::Away);

@@ -215,7 +215,7 @@ pub(super) async fn show(
     }
     if let Some(mail) = case_mail::read(&visit, &case).await? {
         if !ready.is_empty() || case.requests.iter().any(|it| it.unsent == Some(false)) {
-            case_mail::add_form(&visit, &mut sheet, &mail, &ready);
+            case_mail::add_form(&visit, &mut sheet, &case, &mail, &ready);
         }
         case_mail::add_table(&visit, &mut sheet, &mail);
     }
