@@ -193,7 +193,12 @@ impl Desk {
         );
         detail.notes = arrival.notes;
         detail.assignee = arrival.assignee;
-        detail.entered_order = arrival.entries.last().map(|it| sha256(it.order.as_bytes()));
+        // Earlier releases, which kept no findings, built another order from the same typed fields.
+        detail.entered_order = arrival
+            .entries
+            .last()
+            .filter(|entry| entry.findings.is_some())
+            .map(|entry| sha256(entry.order.as_bytes()));
         detail
     }
 
