@@ -2,7 +2,7 @@
 //! backup but not read one. The [`BackupKey`] reads backups, and is kept offline.
 //!
 //! ```text
-//! secret   = SHA-256(E("bailiwick/v1/backup/secret", seed of the private key))
+//! secret   = SHA-256(E("bailiwick/v1/backup/secret", seed of the private key, ""))
 //! tag(x)   = SHA-256(E("bailiwick/v1/backup/tag", secret, x))
 //! info     = E("backup", object name, part number, whether it is the last part)
 //! part     = HPKE(public key, info, tag(info) | data)
