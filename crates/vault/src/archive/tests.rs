@@ -15,7 +15,7 @@ use super::expiry::expired;
 use super::name::{ObjectName, Route, part_name};
 use super::objects::{PART_BYTES, Uploader, download};
 use super::progress::{Chain, GroupBackup};
-use super::writer::{continuable, is_base_due};
+use super::writer::{continuable, is_base_due, is_whole};
 use super::{DAY_SECONDS, Scope, Source};
 
 fn shard(code: &str) -> Option<ShardId> {
@@ -101,6 +101,24 @@ fn the_histories_before_and_after_a_restore_are_never_mixed() {
 
     objects.extend([increment(1, 102, 20, 90), base(2, 199, 21)]);
     assert_eq!(route_times(&objects, &[]), [199, 200]);
+}
+
+#[test]
+fn a_chain_is_not_whole_once_its_base_or_an_increment_is_gone() {
+    let objects = [
+        base(1, 100, 10),
+        increment(1, 101, 10, 20),
+        increment(1, 102, 20, 30),
+    ];
+    let route = |objects: &[ObjectName]| Route::furthest(objects, &BTreeMap::new());
+    let written = route(&objects).expect("a route");
+    let chain = continuable(&written, &[NodeId(1)], |_| true, 3).expect("a chain");
+    assert!(is_whole(Some(&written), chain));
+    for lost in objects {
+        let mut rest = objects.to_vec();
+        rest.retain(|object| *object != lost);
+        assert!(!is_whole(route(&rest).as_ref(), chain), "{lost:?}");
+    }
 }
 
 #[test]

@@ -36,6 +36,8 @@ const MAX_DOUBLINGS: u32 = 7;
 /// The time until a change of the directory is written. It is short, because a restore ignores the
 /// backup of a group that the directory does not list.
 const DIRECTORY_SECONDS: u64 = 3;
+/// The number of increments after which a leader lists its chain again, at least every two minutes.
+const LISTING_INCREMENTS: u64 = 2;
 /// How long a follower keeps an entry. A leader writes its entries after at most two minutes.
 const FOLLOWER_AGE: Duration = Duration::from_secs(5 * 60);
 /// How long a leader keeps an entry while its target fails.
@@ -196,7 +198,7 @@ impl Vault {
         self.check_backup_region(&uploader.section, &header)?;
         let own = self.backups.of(group.id).chain;
         let known = match own.filter(|chain| chain.term == header.term) {
-            Some(chain) => Some(chain),
+            Some(chain) => self.check_chain(uploader, group, &header, chain).await?,
             None => self.find_chain(uploader, group, &header).await?,
         };
         let comparison = self.host.replica_comparison(group.id);
@@ -261,32 +263,70 @@ impl Vault {
         Ok(())
     }
 
-    /// Lists a group's backup, and returns its chain if this vault can continue it.
-    async fn find_chain(
+    /// Lists a group's backup, and records how far a restore would get. Returns that route, and the
+    /// one within `chain`.
+    async fn list_routes(
         &self,
         uploader: &Uploader,
         group: &GroupStatus,
         header: &SnapshotHeader,
-    ) -> anyhow::Result<Option<Chain>> {
+        chain: Option<u64>,
+    ) -> anyhow::Result<(Option<Route>, Option<Route>)> {
         let folder = folder_of(header.cluster, header.shard());
         let listed = uploader.target.list(&folder).await?;
         let (key, id) = (uploader.key.clone(), group.id);
         // Objects from a time when the clocks were ahead would make the backup look current.
         let latest = ObjectName::new(header, 0, None)?.time + MAX_LEAD_SECONDS;
         let finding = tokio::task::spawn_blocking(move || {
-            let objects: Vec<_> = listed
+            let mut objects: Vec<_> = listed
                 .iter()
                 .filter_map(|text| ObjectName::parse(text, &key))
                 .filter(|object| object.group == id && object.time <= latest)
                 .collect();
-            Route::furthest(&objects, &BTreeMap::new())
+            let furthest = Route::furthest(&objects, &BTreeMap::new());
+            objects.retain(|object| Some(object.chain) == chain);
+            (furthest, Route::furthest(&objects, &BTreeMap::new()))
         });
-        let route = finding.await?;
-        let reach = route.as_ref().map_or(0, |route| route.end().time);
+        let (furthest, own) = finding.await?;
+        let reach = furthest.as_ref().map_or(0, |route| route.end().time);
         self.backups.update(id, |backup| backup.reach = reach);
+        Ok((furthest, own))
+    }
+
+    /// Returns the chain in the target, if this vault can continue it.
+    async fn find_chain(
+        &self,
+        uploader: &Uploader,
+        group: &GroupStatus,
+        header: &SnapshotHeader,
+    ) -> anyhow::Result<Option<Chain>> {
+        let (route, _) = self.list_routes(uploader, group, header, None).await?;
         let members: Vec<NodeId> = group.members.iter().map(|member| member.node).collect();
-        let has_applied = |end: ObjectName| self.host.keeps_entries_after(id, end.term, end.index);
+        let has_applied =
+            |end: ObjectName| self.host.keeps_entries_after(group.id, end.term, end.index);
         Ok(route.and_then(|route| continuable(&route, &members, has_applied, header.term)))
+    }
+
+    /// Returns this vault's own chain, unless the target has lost a part of it. A folder can be moved
+    /// or unmounted, and increments are useless without all that comes before them.
+    async fn check_chain(
+        &self,
+        uploader: &Uploader,
+        group: &GroupStatus,
+        header: &SnapshotHeader,
+        chain: Chain,
+    ) -> anyhow::Result<Option<Chain>> {
+        let period = LISTING_INCREMENTS * uploader.section.every_seconds.min(60);
+        let now = ObjectName::new(header, 0, None)?.time;
+        if chain.base_time.is_none() || chain.time / period == now / period {
+            return Ok(Some(chain));
+        }
+        let listing = self.list_routes(uploader, group, header, Some(chain.id));
+        let is_whole = is_whole(listing.await?.1.as_ref(), chain);
+        if !is_whole {
+            tracing::warn!(group = %group.kind, "files of the backup are missing; it starts again with a base");
+        }
+        Ok(is_whole.then_some(chain))
     }
 
     async fn write_bases(&self, uploader: &Uploader) {
@@ -365,6 +405,11 @@ pub(super) fn continuable(
         base_time: Some(route.base.time),
         is_inherited: true,
     })
+}
+
+/// Returns whether the `listed` route of a chain has all the entries that were written to it.
+pub(super) fn is_whole(listed: Option<&Route>, chain: Chain) -> bool {
+    listed.is_some_and(|route| route.end().index >= chain.index)
 }
 
 /// Returns whether to write a base now. A base is expensive, so it waits while increments show that
