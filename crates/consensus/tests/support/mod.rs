@@ -390,9 +390,10 @@ impl Cluster {
         if let Some(disk) = self.disks.get(&id) {
             options.disk = disk.shared();
             options.wal.segment_bytes = 1 << 20;
-            // A power cut must stop only this node, not abort the whole test process.
-            options.fatal = Arc::new(|_| {});
         }
+        // A power cut must stop only this node, not abort the whole test process. The same goes for
+        // a scrub that runs while a test's folder is being deleted.
+        options.fatal = Arc::new(move |reason| eprintln!("node {id} has failed: {reason}"));
         if let Some(loader) = self.slow_loaders.get(&id) {
             options.disk = loader.clone();
         }
