@@ -393,7 +393,7 @@ impl Cluster {
         }
         // A power cut must stop only this node, not abort the whole test process. The same goes for
         // a scrub that runs while a test's folder is being deleted.
-        options.fatal = Arc::new(move |reason| eprintln!("node {id} has failed: {reason}"));
+        options.fatal = Arc::new(move |reason| tracing::error!(id, reason, "a node has failed"));
         if let Some(loader) = self.slow_loaders.get(&id) {
             options.disk = loader.clone();
         }
