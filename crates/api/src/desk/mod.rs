@@ -11,6 +11,7 @@ mod found;
 mod holds;
 mod office;
 mod other_work;
+mod user_notices;
 
 use bailiwick_envelope::request::Purpose;
 use bailiwick_types::{Category, Digest, Jurisdiction, Name, RequestId, Role, Slot, worded_enum};
@@ -41,6 +42,10 @@ pub use office::{
 pub use other_work::{
     AccountList, AuthorityRecord, ErasureReceipts, HoldCase, HoldCases, HoldLink, NamedAccounts,
     OfQuarter, Pending, PendingChange, QuarterReport, RegisterDetail, ReportFile, SignedErasure,
+};
+pub use user_notices::{
+    CancelExtension, ConfirmNotice, ExtendSecrecy, NoticeCase, NoticeDelivery, NoticeStage,
+    NoticeTask, NoticeText, OfUserNotice, SecrecyExtension, UserNotice, UserNotices,
 };
 
 /// The maximum size of an HTTP body. It allows for an order of 128 KiB as a JSON string, and for

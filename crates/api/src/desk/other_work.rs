@@ -4,7 +4,7 @@
 use bailiwick_types::{Jurisdiction, Name, RequestId};
 use serde::{Deserialize, Serialize};
 
-use super::{AskedElsewhere, ChangeDetail, HoldDetail, redacted_debug};
+use super::{AskedElsewhere, ChangeDetail, HoldDetail, NoticeTask, redacted_debug};
 use crate::moment::Moment;
 use crate::schema::shapes;
 
@@ -62,6 +62,9 @@ shapes! {
         pub holds: Vec<HoldCase>,
         /// For a member of the rights panel: the changes of a register that wait for a second person.
         pub changes: Vec<PendingChange>,
+        /// For a clerk: the most urgent notices to users.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        pub notices: Vec<NoticeTask>,
         /// The jurisdictions in which the caller works.
         pub jurisdictions: Vec<Jurisdiction>,
         /// The jurisdictions whose holds or changes could not be read.
