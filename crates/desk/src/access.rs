@@ -42,6 +42,9 @@ impl Service for Desk {
         caller: &Identity,
         place: Option<Jurisdiction>,
     ) -> Result<Vec<AccessRole>, Problem> {
+        if caller.role == PeerRole::Backend && self.config.backends.contains(&caller.id) {
+            return Ok(vec![AccessRole::Backend]);
+        }
         if !self.config.callers.contains(&caller.id) {
             let reason = "this desk's configuration does not name it among its callers";
             let status = StatusCode::FORBIDDEN;

@@ -91,7 +91,7 @@ fn check(
     Err(refusal_problem(reason))
 }
 
-fn unusable_list(fault: &FileFault) -> Problem {
+pub(super) fn unusable_list(fault: &FileFault) -> Problem {
     let cause = (fault.kind == FaultKind::NoAccountColumn).then_some(ErrorCause::NoAccountColumn);
     Problem::input("list", "malformed", &fault.to_string())
         .because(cause)

@@ -24,7 +24,7 @@ const PARALLEL_READS: usize = 50;
 
 impl Desk {
     /// Adds the facts that only the desk knows to a request: its deadline since the order arrived,
-    /// and whether its reply has been sent.
+    /// whether its reply has been sent, and an extension of its secrecy.
     pub(super) fn add_own_facts(&self, detail: &mut RequestDetail) {
         let jurisdiction = detail.jurisdiction;
         let request = detail.id;
@@ -33,6 +33,7 @@ impl Desk {
         if let Some(case) = &mut detail.case {
             case.due = case.due.map(|_| due);
         }
+        self.add_extension(detail);
         detail.unsent = if self.letters.has(jurisdiction, request) {
             Some(true)
         } else {

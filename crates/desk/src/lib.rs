@@ -33,6 +33,7 @@ mod requests;
 mod routes;
 mod sent;
 mod signers;
+mod user_notice;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::AtomicBool;

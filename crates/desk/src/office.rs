@@ -162,7 +162,7 @@ impl Desk {
 }
 
 /// Returns an authority's display name, or its id if the register has no display name for it.
-fn title(register: &Register, authority: &Name) -> String {
+pub(super) fn title(register: &Register, authority: &Name) -> String {
     register
         .titles()
         .get(authority)
@@ -413,6 +413,7 @@ pub(super) async fn mark_sent(
             let request = (asked.jurisdiction, asked.request);
             desk.sent.note(request, &desk.caller.id, clock::now());
         }
+        desk.refresh_notice_of(asked).await;
         Ok(Nothing {})
     } else {
         Err(Problem::missing("request", "no letter about it is due"))

@@ -71,6 +71,7 @@ impl Desk {
         let mut config = self.config.clone();
         if let Some(file) = &self.config.file {
             let on_disk = DeskConfig::load(file)?;
+            config.backends = on_disk.backends;
             config.callers = on_disk.callers;
             config.panel_key = on_disk.panel_key;
             config.policies = on_disk.policies;

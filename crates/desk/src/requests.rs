@@ -19,7 +19,7 @@ use bailiwick_envelope::approval::Approval;
 use bailiwick_envelope::assessment::{AssessedDisposition, Assessment};
 use bailiwick_envelope::keys::SignatureError;
 use bailiwick_envelope::panel::PanelDecision;
-use bailiwick_envelope::statement::CaseStatement;
+use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_policy::RuleId;
 use bailiwick_service::http::{Call, Problem, check_signature, signed};
 use bailiwick_types::limits::TEXT_BYTES;
@@ -166,9 +166,19 @@ pub(super) async fn state(
     }
     desk.check_statement(asked.jurisdiction, &statement)?;
     let shard = desk.home_shard(asked.jurisdiction).await?;
+    let settles_notice = statement.what == Stated::NoticeSettled;
+    if settles_notice {
+        desk.check_not_extended(asked)?;
+    }
     let message = StateCase { shard, statement };
-    let stated = desk.cluster.send(shard, calls::STATE_CASE, &message);
-    Ok(views::detail(&stated.await?))
+    let view = desk
+        .cluster
+        .send(shard, calls::STATE_CASE, &message)
+        .await?;
+    if settles_notice {
+        desk.refresh_notice_of(asked).await;
+    }
+    Ok(views::detail(&view))
 }
 
 pub(super) async fn decide_panel(

@@ -8,7 +8,7 @@ use bailiwick_service::http::{Route, get, post};
 use super::Desk;
 use super::{
     accounts, arrivals, assignments, authorities, cases, erasures, holds, mail, objections, office,
-    order_case, orders, pending, reports, requests, signers,
+    order_case, orders, pending, reports, requests, signers, user_notice,
 };
 
 /// Returns all of the desk's routes.
@@ -103,6 +103,42 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "noteSearch",
             "Keep whom one of an order's searches has found, for the letter that answers the order.",
             order_case::note_search,
+        ),
+        get(
+            "/v1/arrivals/{arrival}/notice",
+            "readNotice",
+            "Say whether and when the users of an arrival's order are to be told.",
+            user_notice::read,
+        ),
+        post(
+            "/v1/arrivals/{arrival}/notice",
+            "confirmNotice",
+            "Confirm that the users are told now. Only a clerk can, in the console.",
+            user_notice::confirm,
+        ),
+        post(
+            "/v1/arrivals/{arrival}/secrecy",
+            "extendSecrecy",
+            "Record that an order stays secret for longer, and stop its notices.",
+            user_notice::extend,
+        ),
+        post(
+            "/v1/arrivals/{arrival}/secrecy/cancellation",
+            "cancelExtension",
+            "Cancel an extension of secrecy. Only a second clerk can, in the console.",
+            user_notice::cancel_extension,
+        ),
+        get(
+            "/v1/user-notices",
+            "listUserNotices",
+            "List the confirmed notices that the backend is to deliver to users.",
+            user_notice::fetch,
+        ),
+        post(
+            "/v1/user-notices/{notice}/delivery",
+            "reportUserNotice",
+            "Report that a notice was delivered, or never can be. It then leaves the list.",
+            user_notice::report,
         ),
         get(
             "/v1/mail",

@@ -231,7 +231,8 @@ fn a_request_is_answered_only_while_its_e_mail_is_delivered() -> io::Result<()> 
         "only the order"
     );
 
-    room.inbox.forget_closed(Timestamp(u64::MAX))?;
+    room.inbox
+        .forget_closed(std::time::Duration::ZERO, Timestamp(u64::MAX))?;
     assert_eq!(room.items(|it| it.mail.reply_to == Some(arrival)).len(), 3);
     Ok(())
 }

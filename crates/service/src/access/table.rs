@@ -72,6 +72,12 @@ table! {
     "POST /v1/arrivals/{arrival}/closed", Program | Clerk, Always, "close-arrival";
     "GET /v1/arrivals/{arrival}/case", Program | Clerk, Jurisdiction, "read-case";
     "POST /v1/arrivals/{arrival}/searches", Program | Clerk, Jurisdiction, "note-search";
+    "GET /v1/arrivals/{arrival}/notice", Program | Clerk, Jurisdiction, "read-notice";
+    "POST /v1/arrivals/{arrival}/notice", Clerk, Jurisdiction, "confirm-notice";
+    "POST /v1/arrivals/{arrival}/secrecy", Program | Clerk, Jurisdiction, "extend-secrecy";
+    "POST /v1/arrivals/{arrival}/secrecy/cancellation", Clerk, Jurisdiction, "cancel-extension";
+    "GET /v1/user-notices", Program | Backend, Always, "fetch-notices";
+    "POST /v1/user-notices/{notice}/delivery", Program | Backend, Always, "report-notice";
     "GET /v1/mail", Clerk, Always;
     "POST /v1/mail/{arrival}", Clerk, Always, "sort-mail";
     "GET /v1/requests/{jurisdiction}/{request}/mail", Clerk, Jurisdiction;
@@ -201,6 +207,9 @@ table! {
     "GET /orders/{order}/case", Clerk, Jurisdiction;
     "GET /orders/{order}/answer", Clerk, NotStopped;
     "POST /orders/{order}/sent", Clerk, Jurisdiction;
+    "GET /orders/{order}/notice", Clerk, Jurisdiction;
+    "POST /orders/{order}/notice", Clerk, Jurisdiction;
+    "POST /orders/{order}/secrecy", Clerk, Jurisdiction;
     "POST /orders/{order}/mail", Clerk, NotStopped;
     "POST /requests/{jurisdiction}/{request}/mail", Clerk, Jurisdiction;
     "GET /mail", Clerk, Always;
