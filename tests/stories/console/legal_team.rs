@@ -2,6 +2,7 @@
 //! backend use other tools, to sign orders and to store records.
 
 mod one_order;
+mod user_notice;
 
 use std::path::{Path, PathBuf};
 
@@ -139,6 +140,9 @@ impl Story<'_> {
         Box::pin(self.closed_case(&desk))
             .await
             .context("the closed case")?;
+        Box::pin(self.user_notice(cluster, &court, &desk))
+            .await
+            .context("the notice to the user")?;
         Box::pin(self.new_authority(&desk))
             .await
             .context("the new authority")?;

@@ -46,6 +46,7 @@ impl Office {
     pub(super) fn router(self: &Arc<Self>) -> Router {
         [
             "/v1/pending",
+            "/v1/arrivals/{arrival}/notice",
             "/v1/preservations",
             "/v1/preservations/{*rest}",
             "/v1/holds/{jurisdiction}/{hold}/{step}",

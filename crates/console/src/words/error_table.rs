@@ -92,6 +92,21 @@ pub(super) fn for_code(code: &str, field: &str) -> Option<Text> {
             "L'inscription de l'autorité au registre a changé, et rien n'a été envoyé. Rouvrez le dossier.",
             "Der Eintrag der Behörde im Register hat sich geändert, daher wurde nichts gesendet. Öffnen Sie den Vorgang erneut.",
         ],
+        ("secret", "notice") => [
+            "The order is still secret, so nobody may tell the user. Nothing was changed.",
+            "L'injonction est encore secrète, et personne ne peut informer l'utilisateur. Rien n'a été modifié.",
+            "Die Anordnung ist noch geheim, daher darf niemand den Nutzer unterrichten. Es wurde nichts geändert.",
+        ],
+        ("not_due", "notice") => [
+            "The case has changed, or its notice has been confirmed already. Open the page again.",
+            "Le dossier a changé, ou son avis a déjà été confirmé. Rouvrez la page.",
+            "Der Vorgang hat sich geändert, oder seine Mitteilung ist schon bestätigt. Öffnen Sie die Seite erneut.",
+        ],
+        ("unread_reply", "notice") => [
+            "An e-mail about this case has not been sorted, and may extend its secrecy. Read it first.",
+            "Un courriel relatif à ce dossier n'a pas été trié, et pourrait prolonger le secret. Lisez-le d'abord.",
+            "Eine E-Mail zu diesem Vorgang ist noch nicht einsortiert und könnte die Geheimhaltung verlängern. Lesen Sie sie zuerst.",
+        ],
         ("inbox_full", _) => [
             "The desk's inbox is full. Enter or close some waiting cases, or ask the desk's operator for more room.",
             "La boîte de réception du bureau est pleine. Saisissez ou clôturez des dossiers en attente, ou demandez plus de place à l'exploitant.",

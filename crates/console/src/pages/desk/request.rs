@@ -62,6 +62,8 @@ struct RequestPage {
     replace: String,
     /// The URL of the page with all requests of the order, if the desk has the order.
     whole_case: Option<String>,
+    /// The URL of the page about the notice to the users, if the desk has the order and it is released or secret.
+    user_notice: Option<String>,
     has_answer: bool,
     /// The text of the link to the page that takes a list of accounts for older records, unless the order names only accounts.
     name_accounts: Option<&'static str>,
@@ -225,6 +227,9 @@ async fn request_page(
         whole_case: arrival
             .filter(|_| is_clerk)
             .map(|id| visit.console.address(&format!("/orders/{id}/case"))),
+        user_notice: arrival
+            .filter(|_| is_clerk && (!detail.released.is_empty() || file.secret_until.is_some()))
+            .map(|id| visit.console.address(&format!("/orders/{id}/notice"))),
         has_answer: standing.asks(Duty::Open),
         name_accounts: (needs_list || file.order.is_none()).then(|| visit.say(accounts::LINK)),
         has_letter: match state {

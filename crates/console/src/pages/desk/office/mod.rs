@@ -5,6 +5,7 @@
 //! /authorities                  the registers; /register/<state> proposes an entry, /changes/<state>/<id> confirms it
 //! /erasure                      a user's request for erasure, and the letter to the user
 //! /orders/<id>/case             all requests of an order; /orders/<id>/answer is the one letter that answers it
+//! /orders/<id>/notice           the notice to the users, and extensions of the order's secrecy
 //! /mail                         replies, and the e-mails of unknown senders
 //! /report                       the quarterly transparency report
 //! /requests/<state>/<id>/search the result of an approved search
@@ -25,6 +26,7 @@ mod report;
 mod search;
 mod sheet;
 mod signing;
+mod user_notice;
 
 #[cfg(test)]
 mod tests;
@@ -77,6 +79,13 @@ pub(super) fn routes() -> Router<Arc<Console>> {
         .route("/orders/{order}/case", get(order_case::show))
         .route("/orders/{order}/answer", get(order_case::download))
         .route("/orders/{order}/sent", post(order_case::mark_sent))
+        .route(
+            "/orders/{order}/notice",
+            get(user_notice::show)
+                .post(user_notice::confirm)
+                .layer(DefaultBodyLimit::max(DISCARDED)),
+        )
+        .route("/orders/{order}/secrecy", post(user_notice::change_secrecy))
         .route("/orders/{order}/mail", post(case_mail::send))
         .route("/mail", get(mailbox::show).post(mailbox::sort))
         .route(
