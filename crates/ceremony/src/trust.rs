@@ -302,24 +302,30 @@ fn caseworker_entries(rosters: Rosters<'_>) -> Vec<Value> {
         .collect()
 }
 
-fn recipient_entry(member: &Member, policy: &Policy) -> Option<Value> {
+pub(crate) fn recipient_entry(member: &Member, policy: &Policy) -> Option<Value> {
     let card = &member.card;
     let reachable = &policy.reach().authorities;
+    let admits_others = !policy.reach().registered.is_empty();
     let authorities: Vec<&Name> = if card.authorities.is_empty() {
         reachable.iter().collect()
     } else {
         (card
             .authorities
             .iter()
-            .filter(|authority| reachable.contains(*authority)))
+            .filter(|authority| admits_others || reachable.contains(*authority)))
         .collect()
     };
     let key = hex::encode(card.encryption.as_ref()?.0.as_bytes());
-    Some(json!({
+    let mut entry = json!({
         "name": card.name,
         "key": key,
         "certificate": member.certificate,
         "authorities": authorities,
         "searches": card.searches && policy.search().is_some(),
-    }))
+    });
+    // Earlier releases refuse the key, so it is written only where it is needed.
+    if admits_others && card.authorities.is_empty() {
+        entry["any_authority"] = json!(true);
+    }
+    Some(entry)
 }

@@ -67,6 +67,7 @@ pub(super) fn policy(code: &str, authority: &str) -> String {
         let drills = format!("{listed}\"{DRILL}\", \"{PRIVACY_OFFICE}\", ");
         let european = EUROPEAN
             .replacen(listed, &drills, 1)
+            .replacen("# registered =", "registered =", 1)
             .replacen("# accepts_seals", "accepts_seals", 1)
             .replacen("# accepts_call_backs", "accepts_call_backs", 1)
             .replace("# emergency_by_", "emergency_by_");
@@ -115,6 +116,7 @@ mod tests {
         assert!(drilled.reach().authorities.contains(&drill));
         assert!(shipped.search().is_none(), "off unless somebody wants it");
         assert!(drilled.search().is_some());
+        assert!(shipped.reach().registered.is_empty() && !drilled.reach().registered.is_empty());
         let shipped = shipped.law().unwrap();
         let drilled = drilled.law().unwrap();
         assert!(drilled.instruments.contains_key(&drill));

@@ -617,7 +617,9 @@ impl CaseAssembly<'_> {
 
     fn authority_fact(&self, entry: &AuthorityEntry) -> AuthorityFact {
         let is_unsigned = self.case.ticket.signature.is_none();
+        let logged = self.sources.follower.order_history().authority(&entry.name);
         AuthorityFact {
+            is_logged: logged == Some(entry.digest()),
             name: entry.name.clone(),
             kind: entry.kind,
             status: self.authority_status(entry),

@@ -449,7 +449,7 @@ pub(super) fn recipient_belongs(facts: &RequestFacts<'_>) -> Ruling {
     let reason = match known {
         None => Reason::OtherRecipientKey,
         Some(known) if known.certificate != asked.certificate => Reason::OtherRecipientCertificate,
-        Some(known) if !known.authorities.contains(&request.authority) => {
+        Some(known) if !known.any_authority && !known.authorities.contains(&request.authority) => {
             Reason::RecipientNotForAuthority
         }
         Some(known) if request.purpose == Purpose::Search && !known.searches => {
