@@ -47,6 +47,7 @@ use bailiwick_service::current::Current;
 use bailiwick_service::data_lock::DataLock;
 use bailiwick_service::hardening::lock_memory;
 use bailiwick_service::health::{self, Health, ServiceKind};
+use bailiwick_service::register_file;
 use bailiwick_service::trust_in_use::read_policy;
 use bailiwick_service::trust_source::TrustSource;
 use bailiwick_service::{files, process, reporting, revocations, service};
@@ -305,24 +306,22 @@ fn policy_copies(
     PolicyCopies::new(trust, policies).context("cannot check the policy copies")
 }
 
-/// Reads this approver's register of authorities from disk. It is not cached, because people edit
-/// it while the approver runs. If the trust file names no register, no authority is known.
-fn read_register(config: &ApproverConfig, trust: &JurisdictionTrust) -> anyhow::Result<Register> {
-    let Some(path) = trust.register() else {
-        return Ok(Register::default());
-    };
-    let path = beside_trust(config, path);
-    let text = std::fs::read_to_string(&path)
-        .with_context(|| format!("cannot read {}", path.display()))?;
-    Register::parse(&text).with_context(|| format!("cannot parse {}", path.display()))
+/// Returns this approver's register of authorities as it is on disk now, because people edit it
+/// while the approver runs. If the trust file names no register, no authority is known.
+fn read_register(
+    config: &ApproverConfig,
+    trust: &JurisdictionTrust,
+) -> anyhow::Result<Arc<Register>> {
+    match trust.register() {
+        Some(path) => register_file::read(&beside_trust(config, path)),
+        None => Ok(Arc::default()),
+    }
 }
 
 /// Returns the digest of this approver's register file, or `None` if there is none or it cannot be
 /// read.
 fn register_digest(config: &ApproverConfig, trust: &JurisdictionTrust) -> Option<Digest> {
-    let path = beside_trust(config, trust.register()?);
-    let register = std::fs::read(path).ok()?;
-    Some(bailiwick_envelope::sha256(&register))
+    register_file::digest(&beside_trust(config, trust.register()?))
 }
 
 impl Health for Approver {

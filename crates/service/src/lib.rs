@@ -12,6 +12,7 @@
 //! trust_in_use   the trust file that a service uses, also while the file on disk is damaged
 //! trust_source   the new versions of that file, which `signed_trust` verifies
 //! current        a service's state, which is replaced when its trust file changes
+//! register_file  the register of authorities on disk, which is parsed again when it changes
 //! revocations    how revocation lists spread from one process to all
 //! host           the machine's clock, files, disk space, memory and terminal
 //! observability  health, metrics, log lines, and reports to the vaults
@@ -34,6 +35,7 @@ pub mod joined;
 pub mod lifecycle;
 mod observability;
 pub mod packed_evidence;
+pub mod register_file;
 pub mod revocations;
 pub mod service;
 pub mod signed_trust;

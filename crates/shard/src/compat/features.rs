@@ -243,4 +243,6 @@ features! {
     DeclaredThefts = 17,
     /// A shard remembers the times for which a restore or a recovery may have lost writes.
     Losses = 17,
+    /// A register has up to 65,536 authorities, and up to 256 small changes can wait at once.
+    LargeRegisters = 17,
 }
