@@ -7,16 +7,15 @@ use std::time::Duration;
 
 use axum::http::StatusCode;
 use bailiwick_api::desk::{
-    ArrivalDetail, ArrivalList, ArrivalNotes, ArrivalTime, AuthorityCard, AuthorityCards,
-    KeptOrder, NewArrival, Nothing, OfArrival, OfArrivalFile, OfOrderFile, OfRequest, OrderFile,
-    RequestDetail,
+    ArrivalDetail, ArrivalList, ArrivalNotes, ArrivalTime, KeptOrder, NewArrival, Nothing,
+    OfArrival, OfArrivalFile, OfOrderFile, OfRequest, OrderFile, RequestDetail,
 };
 use bailiwick_api::request::RequestState;
 use bailiwick_client::intake::find_request;
 use bailiwick_envelope::order::{ATTACHMENTS, ORIGINALS_BYTES};
 use bailiwick_envelope::sha256;
 use bailiwick_envelope::ticket::{DRILL, TicketPriority};
-use bailiwick_policy::vocabulary::{AuthorityStatus, DataCategory};
+use bailiwick_policy::vocabulary::DataCategory;
 use bailiwick_policy::{Order, Policy};
 use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem};
@@ -412,35 +411,6 @@ pub(super) async fn order_file(desk: Call<Desk>, asked: OfOrderFile) -> Result<O
         .of_request(asked.jurisdiction, asked.request)
         .ok_or_else(no_such_arrival)?;
     desk.file(id, &entry.files, asked.file).await
-}
-
-pub(super) async fn register(desk: Call<Desk>, _: Nothing) -> Result<AuthorityCards, Problem> {
-    let mut cards = AuthorityCards::default();
-    for entry in desk.register.authorities() {
-        let is_own_office = desk
-            .policies
-            .get(&entry.forum)
-            .and_then(|file| file.policy.law())
-            .is_some_and(|law| law.is_own_office(&entry.name));
-        if entry.status != AuthorityStatus::Active || entry.name.as_str() == DRILL || is_own_office
-        {
-            continue;
-        }
-        let mut card = AuthorityCard::new(
-            entry.name.clone(),
-            entry.forum,
-            entry.kind.as_str().to_owned(),
-        );
-        card.officers = entry
-            .officers
-            .iter()
-            .filter(|officer| officer.status == AuthorityStatus::Active)
-            .map(|officer| officer.name.clone())
-            .collect();
-        card.seals = entry.seals.iter().copied().collect();
-        cards.authorities.push(card);
-    }
-    Ok(cards)
 }
 
 #[cfg(test)]

@@ -77,8 +77,8 @@ pub(super) async fn search(desk: Call<Desk>, asked: CaseSearch) -> Result<CaseLi
     places.retain(|jurisdiction| {
         as_clerk.covers(*jurisdiction) && desk.custodies.contains_key(jurisdiction)
     });
-    let titles = desk.register.titles().clone();
-    let mut list = search.run(&desk.cluster, &places, &titles).await;
+    let register = desk.register.get();
+    let mut list = search.run(&desk.cluster, &places, register.titles()).await;
     for detail in &mut list.requests {
         desk.add_own_facts(detail);
     }

@@ -25,6 +25,7 @@ mod office;
 mod order_case;
 mod orders;
 mod others_requests;
+mod own_register;
 mod pending;
 mod reload;
 pub mod reminders;
@@ -45,7 +46,7 @@ use bailiwick_api::services::JurisdictionReport;
 use bailiwick_client::leaders::LeaderWatch;
 use bailiwick_client::{Cluster, ClusterOptions, TrustFile};
 use bailiwick_envelope::request::Recipient;
-use bailiwick_policy::{Policy, Register};
+use bailiwick_policy::Policy;
 use bailiwick_service::access::{ACCESS_LOG, AccessLog, TrustedPeople};
 use bailiwick_service::current::Current;
 use bailiwick_service::health::{self, Health, ServiceKind};
@@ -69,6 +70,7 @@ use inbox_keys::InboxKeys;
 use letters_due::LettersDue;
 use mail::Mailroom;
 use others_requests::OthersRequests;
+use own_register::OwnRegister;
 use sent::SentReplies;
 
 pub use config::DeskConfig;
@@ -99,7 +101,7 @@ struct Desk {
     custodies: BTreeMap<Jurisdiction, Custody>,
     /// The register with the authorities' contacts for call-backs. It is empty if none is
     /// configured.
-    register: Register,
+    register: OwnRegister,
     inbox: Arc<Inbox>,
     letters: Arc<LettersDue>,
     sent: Arc<SentReplies>,
@@ -175,13 +177,8 @@ fn recipients(config: &DeskConfig) -> anyhow::Result<BTreeMap<Name, Recipient>> 
 }
 
 /// Loads the desk's own register of authorities, or returns an empty one if none is configured.
-fn register(config: &DeskConfig) -> anyhow::Result<Register> {
-    let Some(path) = &config.register else {
-        return Ok(Register::default());
-    };
-    let named = || format!("register {}", path.display());
-    let text = std::fs::read_to_string(path).with_context(named)?;
-    Register::parse(&text).with_context(named)
+fn register(config: &DeskConfig) -> anyhow::Result<OwnRegister> {
+    OwnRegister::open(config.register.clone()).context("cannot use the register")
 }
 
 /// Runs a desk until `stop` is cancelled.
@@ -376,6 +373,7 @@ impl Health for Desk {
             .chain(self.console_fault.get())
             .cloned()
             .chain(self.trust_comparison.faults())
+            .chain(self.register.fault())
             .chain(without_leader)
             .chain(mail.flat_map(|_| self.mailroom.faults(Instant::now())))
             .collect()

@@ -8,7 +8,7 @@ use bailiwick_service::http::{Route, get, post};
 use super::Desk;
 use super::{
     accounts, arrivals, assignments, authorities, cases, erasures, holds, mail, objections, office,
-    order_case, orders, pending, reports, requests, signers,
+    order_case, orders, own_register, pending, reports, requests, signers,
 };
 
 /// Returns all of the desk's routes.
@@ -129,10 +129,22 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             mail::clerks::send,
         ),
         get(
+            "/v1/arrivals/{arrival}/letter",
+            "readStationery",
+            "Read the heading and the address for a letter about an order that is not entered yet.",
+            mail::interim::read,
+        ),
+        post(
+            "/v1/arrivals/{arrival}/letter",
+            "sendInterimLetter",
+            "Send such a letter to the authority's address in the register.",
+            mail::interim::send,
+        ),
+        get(
             "/v1/register",
             "listRegister",
-            "List the active authorities of the desk's own register, with their officers.",
-            arrivals::register,
+            "List or search the active authorities of the desk's own register, with their officers.",
+            own_register::search,
         ),
         get(
             "/v1/requests/{jurisdiction}/{request}/order",
@@ -347,7 +359,7 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
         get(
             "/v1/register/{jurisdiction}",
             "readRegister",
-            "Read a jurisdiction's whole register, with the changes that wait.",
+            "Read a jurisdiction's register or a part of it, with the changes that wait.",
             authorities::read_register,
         ),
         get(

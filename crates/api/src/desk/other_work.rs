@@ -78,7 +78,21 @@ shapes! {
         pub change: ChangeDetail,
     }
 
-    /// A jurisdiction's whole register of authorities.
+    /// Selects a jurisdiction's register of authorities, or a part of it.
+    #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+    #[serde(deny_unknown_fields)]
+    #[non_exhaustive]
+    pub struct RegisterRange {
+        /// The custody jurisdiction.
+        pub jurisdiction: Jurisdiction,
+        /// Begin with this authority, or with the next one if there is none of this name.
+        pub from: Option<Name>,
+        /// The maximum number of authorities. A page may end earlier. Without `from` and `limit`,
+        /// the whole register is returned.
+        pub limit: Option<u32>,
+    }
+
+    /// A jurisdiction's register of authorities, or a part of it.
     #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
     #[non_exhaustive]
     pub struct RegisterDetail {
@@ -86,6 +100,9 @@ shapes! {
         pub authorities: Vec<AuthorityRecord>,
         /// The changes of authorities that have not taken effect yet.
         pub changes: Vec<ChangeDetail>,
+        /// The value of `from` for the next page, if there is one.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub next: Option<Name>,
     }
 
     /// An authority's whole entry, with the people who vouch for it.

@@ -52,6 +52,7 @@ impl Office {
             "/v1/requests/{jurisdiction}/{request}/order",
             "/v1/requests/{jurisdiction}/{request}/accounts",
             "/v1/requests/{jurisdiction}/{request}/mail",
+            "/v1/arrivals/{arrival}/letter",
             "/v1/register/{jurisdiction}",
             "/v1/changes/{*rest}",
             "/v1/erasures/{jurisdiction}",

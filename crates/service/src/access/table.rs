@@ -72,6 +72,8 @@ table! {
     "POST /v1/arrivals/{arrival}/closed", Program | Clerk, Always, "close-arrival";
     "GET /v1/arrivals/{arrival}/case", Program | Clerk, Jurisdiction, "read-case";
     "POST /v1/arrivals/{arrival}/searches", Program | Clerk, Jurisdiction, "note-search";
+    "GET /v1/arrivals/{arrival}/letter", Clerk, Always;
+    "POST /v1/arrivals/{arrival}/letter", Clerk, Always, "send-mail";
     "GET /v1/mail", Clerk, Always;
     "POST /v1/mail/{arrival}", Clerk, Always, "sort-mail";
     "GET /v1/requests/{jurisdiction}/{request}/mail", Clerk, Jurisdiction;
@@ -203,6 +205,10 @@ table! {
     "POST /orders/{order}/sent", Clerk, Jurisdiction;
     "POST /orders/{order}/mail", Clerk, NotStopped;
     "POST /requests/{jurisdiction}/{request}/mail", Clerk, Jurisdiction;
+    "GET /orders/{order}/authorities", Clerk, Always;
+    "GET /orders/{order}/waiting", Clerk, Always;
+    "POST /orders/{order}/waiting", Clerk, Always;
+    "POST /orders/{order}/waiting/mail", Clerk, Always;
     "GET /mail", Clerk, Always;
     "POST /mail", Clerk, Always;
     "GET /requests/{jurisdiction}/{request}", Clerk | Panel, Jurisdiction;

@@ -13,6 +13,7 @@
 
 mod arrival;
 mod assignment;
+mod authority_search;
 mod citation;
 mod draft;
 mod drop;
@@ -42,6 +43,8 @@ mod upload;
 
 #[cfg(test)]
 mod arrival_tests;
+#[cfg(test)]
+mod register_tests;
 mod targets;
 #[cfg(test)]
 mod tests;
@@ -69,6 +72,10 @@ pub(crate) fn routes() -> Router<Arc<Console>> {
         .route("/orders", get(drop::show).post(drop::read).layer(files))
         .route("/orders/{order}", get(order::show).post(order::fill_in))
         .route("/orders/{order}/order.json", get(order::take))
+        .route(
+            "/orders/{order}/authorities",
+            get(authority_search::options),
+        )
         .route("/orders/{order}/enter", post(entry::enter))
         .route("/orders/{order}/preserve", post(preservation::enter))
         .route("/orders/{order}/arrived", post(arrival::correct_time))

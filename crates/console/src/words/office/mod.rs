@@ -9,3 +9,4 @@ pub(crate) mod order_case;
 pub(crate) mod register;
 pub(crate) mod report;
 pub(crate) mod search;
+pub(crate) mod waiting;

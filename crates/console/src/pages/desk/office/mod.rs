@@ -5,6 +5,7 @@
 //! /authorities                  the registers; /register/<state> proposes an entry, /changes/<state>/<id> confirms it
 //! /erasure                      a user's request for erasure, and the letter to the user
 //! /orders/<id>/case             all requests of an order; /orders/<id>/answer is the one letter that answers it
+//! /orders/<id>/waiting          a hold and a letter, while an order's authority waits to be registered
 //! /mail                         replies, and the e-mails of unknown senders
 //! /report                       the quarterly transparency report
 //! /requests/<state>/<id>/search the result of an approved search
@@ -25,9 +26,10 @@ mod report;
 mod search;
 mod sheet;
 mod signing;
+pub(super) mod waiting;
 
 #[cfg(test)]
-mod tests;
+pub(super) mod tests;
 
 use std::sync::Arc;
 
@@ -78,6 +80,11 @@ pub(super) fn routes() -> Router<Arc<Console>> {
         .route("/orders/{order}/answer", get(order_case::download))
         .route("/orders/{order}/sent", post(order_case::mark_sent))
         .route("/orders/{order}/mail", post(case_mail::send))
+        .route(
+            "/orders/{order}/waiting",
+            get(waiting::show).post(waiting::preserve),
+        )
+        .route("/orders/{order}/waiting/mail", post(waiting::send))
         .route("/mail", get(mailbox::show).post(mailbox::sort))
         .route(
             "/requests/{jurisdiction}/{request}/mail",

@@ -39,7 +39,7 @@ fn says(page: &Page, text: Text) -> bool {
     page.text.replace("&#39;", "'").contains(text[0])
 }
 
-fn hold(state: &str, days: u32, offers: &[HoldAction]) -> HoldCase {
+pub(in crate::pages::desk) fn hold(state: &str, days: u32, offers: &[HoldAction]) -> HoldCase {
     let until = clock::now().plus(DAY * days);
     let mut case = HoldCase::new(HoldDetail {
         id: ID,
