@@ -78,6 +78,8 @@ table! {
     "POST /v1/arrivals/{arrival}/secrecy/cancellation", Clerk, Jurisdiction, "cancel-extension";
     "GET /v1/user-notices", Program | Backend, Always, "fetch-notices";
     "POST /v1/user-notices/{notice}/delivery", Program | Backend, Always, "report-notice";
+    "GET /v1/arrivals/{arrival}/letter", Clerk, Always;
+    "POST /v1/arrivals/{arrival}/letter", Clerk, Always, "send-mail";
     "GET /v1/mail", Clerk, Always;
     "POST /v1/mail/{arrival}", Clerk, Always, "sort-mail";
     "GET /v1/requests/{jurisdiction}/{request}/mail", Clerk, Jurisdiction;
@@ -212,6 +214,10 @@ table! {
     "POST /orders/{order}/secrecy", Clerk, Jurisdiction;
     "POST /orders/{order}/mail", Clerk, NotStopped;
     "POST /requests/{jurisdiction}/{request}/mail", Clerk, Jurisdiction;
+    "GET /orders/{order}/authorities", Clerk, Always;
+    "GET /orders/{order}/waiting", Clerk, Always;
+    "POST /orders/{order}/waiting", Clerk, Always;
+    "POST /orders/{order}/waiting/mail", Clerk, Always;
     "GET /mail", Clerk, Always;
     "POST /mail", Clerk, Always;
     "GET /requests/{jurisdiction}/{request}", Clerk | Panel, Jurisdiction;

@@ -10,3 +10,4 @@ pub(crate) mod register;
 pub(crate) mod report;
 pub(crate) mod search;
 pub(crate) mod user_notice;
+pub(crate) mod waiting;

@@ -6,6 +6,7 @@
 //! /erasure                      a user's request for erasure, and the letter to the user
 //! /orders/<id>/case             all requests of an order; /orders/<id>/answer is the one letter that answers it
 //! /orders/<id>/notice           the notice to the users, and extensions of the order's secrecy
+//! /orders/<id>/waiting          a hold and a letter, while an order's authority waits to be registered
 //! /mail                         replies, and the e-mails of unknown senders
 //! /report                       the quarterly transparency report
 //! /requests/<state>/<id>/search the result of an approved search
@@ -27,9 +28,10 @@ mod search;
 mod sheet;
 mod signing;
 mod user_notice;
+pub(super) mod waiting;
 
 #[cfg(test)]
-mod tests;
+pub(super) mod tests;
 
 use std::sync::Arc;
 
@@ -87,6 +89,11 @@ pub(super) fn routes() -> Router<Arc<Console>> {
         )
         .route("/orders/{order}/secrecy", post(user_notice::change_secrecy))
         .route("/orders/{order}/mail", post(case_mail::send))
+        .route(
+            "/orders/{order}/waiting",
+            get(waiting::show).post(waiting::preserve),
+        )
+        .route("/orders/{order}/waiting/mail", post(waiting::send))
         .route("/mail", get(mailbox::show).post(mailbox::sort))
         .route(
             "/requests/{jurisdiction}/{request}/mail",
