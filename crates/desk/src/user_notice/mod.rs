@@ -212,7 +212,7 @@ impl Desk {
 
     fn notice_texts(&self, order: &Disclosure, kinds: &[Category]) -> Vec<NoticeText> {
         let letter = NoticeLetter {
-            authority: &title(&self.register, &order.authority),
+            authority: &title(&self.register.get(), &order.authority),
             forum: order.forum,
             reference: &order.reference,
             legal_basis: &order.legal_basis,
@@ -255,7 +255,7 @@ pub(super) async fn read(desk: Call<Desk>, asked: OfArrival) -> Result<NoticeCas
         case.skipped = count(confirmation.skipped);
     }
     if let Some(order) = &findings.disclosed {
-        case.authority = title(&desk.register, &order.authority);
+        case.authority = title(&desk.register.get(), &order.authority);
         case.reference.clone_from(&order.reference);
         if case.can_confirm {
             let kinds = users.named.values().chain(users.unnamed.values());
@@ -370,7 +370,7 @@ pub(super) async fn fetch(desk: Call<Desk>, _: Nothing) -> Result<UserNotices, P
             let mut notice = UserNotice::default();
             notice.id = user.notice;
             notice.account.clone_from(&user.account);
-            notice.authority = title(&desk.register, &order.authority);
+            notice.authority = title(&desk.register.get(), &order.authority);
             notice.forum = order.forum.to_string();
             notice.reference.clone_from(&order.reference);
             notice.legal_basis.clone_from(&order.legal_basis);
