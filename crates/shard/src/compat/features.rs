@@ -230,6 +230,9 @@ features! {
     /// A request can be overdue at its entry, because its deadline counts from the order's arrival.
     /// The report counts a return only if the authority must correct the order.
     DeadlinesFromArrival = 17,
+    /// The report also counts a genuine order as authenticated if it is incomplete or finds no
+    /// records, and a refusal as late if it comes before the deadline was agreed.
+    ReportsByAssessments = 17,
     /// A reviewer can decide on older records, a day after a key certificate has named them.
     LaterReviewers = 17,
     /// A record's search token may be followed by its encrypted port, second and account id.
