@@ -62,6 +62,7 @@ mod summary;
 pub mod target_line;
 pub mod time_zone;
 pub mod whole_order;
+pub mod yearly_report;
 
 pub use bailiwick_client::normalise::target;
 pub use summary::summary as order_summary;

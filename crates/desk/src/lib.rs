@@ -22,6 +22,7 @@ mod mail;
 mod notices;
 mod objections;
 mod office;
+mod order_book;
 mod order_case;
 mod orders;
 mod others_requests;
@@ -33,6 +34,7 @@ mod requests;
 mod routes;
 mod sent;
 mod signers;
+mod yearly_report;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::AtomicBool;
@@ -52,7 +54,7 @@ use bailiwick_service::health::{self, Health, ServiceKind};
 use bailiwick_service::http::local::{LocalCaller, serve_local};
 use bailiwick_service::reporting::{self, Reporting, TrustComparison};
 use bailiwick_service::trust_source::TrustSource;
-use bailiwick_service::{files, http, process, revocations, service};
+use bailiwick_service::{clock, files, http, process, revocations, service};
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_transport::{Operation, TlsIdentity};
 use bailiwick_types::{Jurisdiction, Name, PeerRole};
@@ -68,6 +70,7 @@ use inbox::Inbox;
 use inbox_keys::InboxKeys;
 use letters_due::LettersDue;
 use mail::Mailroom;
+use order_book::OrderBook;
 use others_requests::OthersRequests;
 use sent::SentReplies;
 
@@ -105,6 +108,7 @@ struct Desk {
     sent: Arc<SentReplies>,
     mailroom: Arc<Mailroom>,
     others: Arc<OthersRequests>,
+    order_book: Arc<OrderBook>,
     /// Whether all vaults are known to support passkey signatures on statements and panel
     /// decisions.
     has_passkeys: AtomicBool,
@@ -273,6 +277,9 @@ impl Desk {
             letters,
             sent,
             others: Arc::default(),
+            order_book: OrderBook::open(&config.data, clock::now())
+                .context("cannot read the order book")?
+                .into(),
             has_passkeys: AtomicBool::new(false),
             console_fault: Arc::default(),
             config,
@@ -286,6 +293,7 @@ impl Desk {
     fn start_tasks(self: &Arc<Self>) -> JoinSet<()> {
         let mut tasks = JoinSet::new();
         tasks.spawn(arrivals::tidy(self.clone()));
+        tasks.spawn(yearly_report::keep_book(self.clone()));
         // Only the console needs to find requests that were entered elsewhere for this desk's
         // recipients. A case management system keeps track of its own requests.
         if self.config.console.is_some() {

@@ -100,6 +100,7 @@ impl Desk {
             sent: self.sent.clone(),
             mailroom: self.mailroom.clone(),
             others: self.others.clone(),
+            order_book: self.order_book.clone(),
             has_passkeys: AtomicBool::new(false),
             console_fault: self.console_fault.clone(),
             config,

@@ -8,7 +8,7 @@ use bailiwick_service::http::{Route, get, post};
 use super::Desk;
 use super::{
     accounts, arrivals, assignments, authorities, cases, erasures, holds, mail, objections, office,
-    order_case, orders, pending, reports, requests, signers,
+    order_case, orders, pending, reports, requests, signers, yearly_report,
 };
 
 /// Returns all of the desk's routes.
@@ -343,6 +343,12 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "buildReport",
             "Build a quarter's transparency report from the audit logs.",
             reports::build,
+        ),
+        post(
+            "/v1/yearly-reports",
+            "buildYearlyReport",
+            "Build a year's sheet on member states' orders, for the Digital Services Act.",
+            yearly_report::build,
         ),
         get(
             "/v1/register/{jurisdiction}",

@@ -207,8 +207,11 @@ fn a_request_is_answered_only_while_its_e_mail_is_delivered() -> io::Result<()> 
         references: vec![Digest([9; 32]), id],
         ..from("mailer-daemon@example.org")
     };
+    let first_sent = |is_automatic| room.inbox.get(arrival)?.mail.first_sent(is_automatic);
+    assert_eq!([true, false].map(first_sent), [Some(MONDAY); 2]);
     let bounce = deliver(&room, &bounce);
     assert!(delivery(&room, 1) == Delivery::Bounced && !is_answered(&room));
+    assert_eq!([true, false].map(first_sent), [Some(MONDAY), None]);
     assert_eq!(kinds(&room), [ItemKind::Bounce]);
     room.sort(bounce, false, MONDAY)?;
 

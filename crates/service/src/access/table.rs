@@ -106,6 +106,7 @@ table! {
     "GET /v1/pending", Clerk | Panel, Jurisdiction;
     "POST /v1/erasures/{jurisdiction}", Clerk, Jurisdiction, "erase";
     "GET /v1/reports/{quarter}", Clerk, Jurisdiction, "build-report";
+    "POST /v1/yearly-reports", Program | Clerk, Jurisdiction, "build-report";
     "GET /v1/register/{jurisdiction}", Clerk | Panel, Jurisdiction, "read-register";
     "GET /v1/authorities/{jurisdiction}", Program | Clerk, Jurisdiction;
     "GET /v1/changes/{jurisdiction}", Program, Always;
@@ -244,5 +245,6 @@ table! {
     "POST /erasure", Clerk, Jurisdiction;
     "POST /erasure/decide", Clerk, Jurisdiction;
     "GET /report", Clerk, Jurisdiction;
+    "GET /report/yearly", Clerk, Jurisdiction;
     "GET /report/{quarter}", Clerk, Jurisdiction;
 }
