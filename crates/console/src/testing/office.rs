@@ -56,6 +56,7 @@ impl Office {
             "/v1/changes/{*rest}",
             "/v1/erasures/{jurisdiction}",
             "/v1/reports/{quarter}",
+            "/v1/yearly-reports",
         ]
         .into_iter()
         .fold(Router::new(), |router, path| router.route(path, any(serve)))

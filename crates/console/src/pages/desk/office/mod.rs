@@ -6,7 +6,7 @@
 //! /erasure                      a user's request for erasure, and the letter to the user
 //! /orders/<id>/case             all requests of an order; /orders/<id>/answer is the one letter that answers it
 //! /mail                         replies, and the e-mails of unknown senders
-//! /report                       the quarterly transparency report
+//! /report                       the quarterly transparency report, and the yearly sheet
 //! /requests/<state>/<id>/search the result of an approved search
 //! /requests/<state>/<id>/accounts   names the accounts of the people found, and opens their records
 //! ```
@@ -25,6 +25,7 @@ mod report;
 mod search;
 mod sheet;
 mod signing;
+mod yearly_report;
 
 #[cfg(test)]
 mod tests;
@@ -84,6 +85,7 @@ pub(super) fn routes() -> Router<Arc<Console>> {
             post(super::letter::send),
         )
         .route("/report", get(report::show))
+        .route("/report/yearly", get(yearly_report::show))
         .route("/report/{quarter}", get(report::download))
         .route(
             "/requests/{jurisdiction}/{request}/search",

@@ -531,6 +531,40 @@ async fn the_report_warns_before_it_is_published() {
 }
 
 #[tokio::test]
+async fn the_yearly_sheet_says_what_it_lacks_before_it_is_downloaded() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    let built = bailiwick_casework::yearly_report::YearlyReport {
+        orders: 4711,
+        waiting: 2,
+        csv: "Applicability,Service".to_owned(),
+        ..Default::default()
+    };
+    world.office.answer("/v1/yearly-reports", &built);
+    let year = bailiwick_types::Quarter::of(bailiwick_service::clock::now()).year();
+    let path = format!("/report/yearly?year={year}&service=%3Cb%3EChat");
+    let page = world.get(&path, &ada).await;
+    for text in [
+        report::YEAR_UNFINISHED,
+        report::WAITING,
+        report::SMALL_NUMBERS,
+    ] {
+        assert!(says(&page, text), "{}", text[0]);
+    }
+    assert!(!says(&page, report::COMPLETE_SINCE));
+    assert!(page.text.contains("4711") && !page.text.contains("<b>Chat"));
+    let file = world.get(&format!("{path}&download=csv"), &ada).await;
+    assert_eq!(file.text, built.csv);
+    for query in [
+        format!("year={year}&service="),
+        "year=1999&service=Chat".to_owned(),
+    ] {
+        let page = world.get(&format!("/report/yearly?{query}"), &ada).await;
+        assert_eq!(page.status, 422, "{query}");
+    }
+}
+
+#[tokio::test]
 async fn records_do_not_open_while_the_list_lacks_an_account() {
     let desk = Arc::default();
     let world = World::at(&desk);
