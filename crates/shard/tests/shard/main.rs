@@ -46,6 +46,7 @@ mod rejection_codes;
 mod released_logs;
 mod relocate;
 mod replay;
+mod reports;
 mod requests;
 mod retention;
 mod rosters;
