@@ -9,6 +9,7 @@ use super::Desk;
 use super::{
     accounts, arrivals, assignments, authorities, cases, erasures, holds, mail, objections, office,
     order_case, orders, own_register, pending, reports, requests, signers, user_notice,
+    yearly_report,
 };
 
 /// Returns all of the desk's routes.
@@ -391,6 +392,12 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "buildReport",
             "Build a quarter's transparency report from the audit logs.",
             reports::build,
+        ),
+        post(
+            "/v1/yearly-reports",
+            "buildYearlyReport",
+            "Build a year's sheet on member states' orders, for the Digital Services Act.",
+            yearly_report::build,
         ),
         get(
             "/v1/register/{jurisdiction}",

@@ -8,7 +8,7 @@
 //! /orders/<id>/notice           the notice to the users, and extensions of the order's secrecy
 //! /orders/<id>/waiting          a hold and a letter, while an order's authority waits to be registered
 //! /mail                         replies, and the e-mails of unknown senders
-//! /report                       the quarterly transparency report
+//! /report                       the quarterly transparency report, and the yearly sheet
 //! /requests/<state>/<id>/search the result of an approved search
 //! /requests/<state>/<id>/accounts   names the accounts of the people found, and opens their records
 //! ```
@@ -29,6 +29,7 @@ mod sheet;
 mod signing;
 mod user_notice;
 pub(super) mod waiting;
+mod yearly_report;
 
 #[cfg(test)]
 pub(super) mod tests;
@@ -100,6 +101,7 @@ pub(super) fn routes() -> Router<Arc<Console>> {
             post(super::letter::send),
         )
         .route("/report", get(report::show))
+        .route("/report/yearly", get(yearly_report::show))
         .route("/report/{quarter}", get(report::download))
         .route(
             "/requests/{jurisdiction}/{request}/search",
