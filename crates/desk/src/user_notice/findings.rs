@@ -50,7 +50,7 @@ pub(super) struct Findings {
     pub(super) entries: usize,
     /// Whether none of the requests can disclose anything more.
     pub(super) is_over: bool,
-    /// The latest end of secrecy that any of the orders or the vaults name.
+    /// The latest end of secrecy that the orders, the vaults or the case's other arrivals name.
     pub(super) secret_until: Option<Timestamp>,
     /// Whether the order was still secret by the vaults' clock.
     pub(super) is_secret_in_log: bool,

@@ -4,6 +4,7 @@
 
 mod findings;
 mod record;
+mod same_case;
 #[cfg(test)]
 mod tests;
 
@@ -38,11 +39,10 @@ use super::office::title;
 use super::order_case::{covers, no_case};
 use findings::{CasePart, Disclosure, Findings, Users};
 use record::{conflict, secret};
+use same_case::NOTICES_AT_ONCE;
 
 pub(super) use record::NoticeRecord;
 
-/// The maximum number of notices that the backend gets at once.
-const NOTICES_AT_ONCE: usize = 100;
 /// The maximum number of notices on the clerks' to-do list.
 const MAX_TASKS: usize = 200;
 
@@ -95,7 +95,8 @@ impl Desk {
             });
         }
         let now = clock::now();
-        let findings = Findings::new(&parts, now);
+        let mut findings = Findings::new(&parts, now);
+        findings.secret_until = (findings.secret_until).max(self.inbox.extended_elsewhere(id));
         let users = Users::new(&parts, |place| {
             Some(&self.custodies.get(&place)?.pseudonyms)
         });
@@ -281,6 +282,8 @@ pub(super) async fn extend(
         arrival.extend_secrecy(extension, by, clock::now())
     })
     .await?;
+    desk.in_inbox(move |inbox| inbox.reopen_same_case(asked.arrival))
+        .await?;
     Ok(Nothing {})
 }
 
@@ -295,6 +298,8 @@ pub(super) async fn cancel_extension(
         arrival.cancel_extension(cancelled.extension as usize, by)
     })
     .await?;
+    desk.in_inbox(move |inbox| inbox.reopen_same_case(asked.arrival))
+        .await?;
     Ok(Nothing {})
 }
 
@@ -358,9 +363,7 @@ pub(super) async fn confirm(
 
 /// The reply depends on no case other than those in it, so it reveals nothing about secret ones.
 pub(super) async fn fetch(desk: Call<Desk>, _: Nothing) -> Result<UserNotices, Problem> {
-    let now = clock::now();
-    let mut confirmed = (desk.inbox).collect(|_, arrival| arrival.offered(now).cloned());
-    confirmed.sort_by_key(|confirmation| confirmation.at);
+    let confirmed = desk.inbox.offered(clock::now());
     let mut reply = UserNotices::default();
     reply.notices = confirmed
         .iter()

@@ -76,7 +76,7 @@ impl NoticeRecord {
         self.confirmation.as_ref().map_or(&[], |it| &it.waiting)
     }
 
-    /// Forgets the findings and the confirmation, because the case has a further request.
+    /// Forgets the findings and the confirmation, because the case has a further request or extension.
     pub(crate) fn reopen(&mut self) {
         self.findings = None;
         self.confirmation = None;

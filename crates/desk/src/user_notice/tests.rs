@@ -12,12 +12,12 @@ use bailiwick_envelope::sha256;
 use bailiwick_policy::Policy;
 use bailiwick_testkit::parties::{name, slot};
 use bailiwick_testkit::views::view_about;
-use bailiwick_threshold::{PseudonymKey, pseudonym};
+use bailiwick_threshold::{DecapsulationKey, PseudonymKey, pseudonym};
 use bailiwick_types::{Category, Digest, RequestId, Role, Timestamp};
 use serde_json::json;
 
 use super::findings::{CasePart, Findings, Users};
-use crate::inbox::{Arrival, EnteredOrder};
+use crate::inbox::{Arrival, EnteredOrder, Inbox};
 
 const DAY: Duration = Duration::from_secs(86_400);
 const NOTICE_DAYS: u32 = 3;
@@ -447,4 +447,44 @@ fn each_user_is_told_once_and_only_of_their_own_kinds() {
         .map(|(account, kind)| (account.to_owned(), BTreeSet::from([kind])));
     assert_eq!(users.named, expected.into());
     assert!(users.unnamed.is_empty());
+}
+
+#[test]
+fn an_extension_stops_the_notices_of_the_cases_other_arrivals() -> std::io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let keys = vec![DecapsulationKey::from_bytes(&[1; 32])];
+    let inbox = Inbox::open(data.path(), keys, u64::MAX)?;
+    let mut ids = Vec::new();
+    for (authority, reference) in [
+        ("a", "Gs 7/26"),
+        ("a", "gs 7/26"),
+        ("a", "8"),
+        ("b", "Gs 7/26"),
+    ] {
+        let order = json!({"authority": authority, "reference": reference}).to_string();
+        let id = inbox.add(String::new(), time(0), &[order.clone().into_bytes()])?;
+        let id = id.expect("room");
+        inbox.update(id, |arrival| {
+            enter(arrival, 0);
+            arrival.entries[0].order = order;
+            arrival.note_findings(Findings::new(&[answered()], time(1)), time(1));
+            let key = key();
+            let users = Users::new(&[answered()], |_| Some(&key));
+            let confirmed = arrival.confirm_notice(id, users, name("mila"), time(1));
+            confirmed.expect("it is due");
+        })?;
+        ids.push(id);
+    }
+    assert_eq!(inbox.offered(time(1)).len(), 4);
+    inbox.update(ids[0], |arrival| {
+        let asked = ExtendSecrecy::new(time(5).into(), "a decision".to_owned());
+        let extended = arrival.extend_secrecy(asked, name("mila"), time(1));
+        extended.expect("it is valid");
+    })?;
+    let elsewhere: Vec<_> = ids.iter().map(|id| inbox.extended_elsewhere(*id)).collect();
+    assert_eq!(elsewhere, [None, Some(time(5)), None, None]);
+    assert_eq!(inbox.offered(time(1)).len(), 2);
+    inbox.reopen_same_case(ids[0])?;
+    assert_eq!(inbox.offered(time(5)).len(), 2, "it needs a confirmation");
+    Ok(())
 }
