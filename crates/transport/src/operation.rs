@@ -424,6 +424,8 @@ operations! {
     ReadWholeRecords = 0x0741, "read-whole-records", &[Recipient] => Vault;
     /// Declare that a backend or an edge has been stolen.
     DeclareTheft = 0x0260, "declare-theft", OPERATORS => Vault;
+    /// Read when each successor of a jurisdiction's pseudonym key starts.
+    ReadPseudonymKeys = 0x026c, "read-pseudonym-keys", &[Edge, Intake, ApproverWorkflow, ApproverLegalReview, Reviewer, Recipient, Operator, Auditor] => Vault;
     /// Read which backends and edges have been declared stolen.
     ReadThefts = 0x0261, "read-thefts", &[Edge, Intake, ApproverWorkflow, ApproverLegalReview, Reviewer, Recipient, Operator, Auditor] => Vault;
     /// Read the times for which a restore or a recovery may have lost a group's writes.

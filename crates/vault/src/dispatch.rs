@@ -141,6 +141,7 @@ impl Vault {
             answer(calls::PUBLISH_SIGNERS, |m| self.publish_signers(peer, m));
             answer(calls::READ_ROOT, |m| self.read_root(peer, m));
             answer_signed(calls::DECLARE_THEFT, |m, p| self.declare_theft(call, m, p));
+            answer(calls::READ_PSEUDONYM_KEYS, |m| self.read_pseudonym_keys(m));
             answer(calls::READ_THEFTS, |m| self.read_thefts(m));
             answer(calls::READ_LOSSES, |m| self.query(m, |store| bailiwick_shard::query::losses(store)));
             answer_signed(calls::CONSENT_TO_DELETION, |m, p| self.consent_to_deletion(call, m, p));

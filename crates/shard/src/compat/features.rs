@@ -241,6 +241,8 @@ features! {
     OrderedEvents = 17,
     /// Two operators can declare a backend or an edge stolen, and deletions name their sender.
     DeclaredThefts = 17,
+    /// The pseudonym key can have successors, which requests and holds must cover.
+    PseudonymKeys = 17,
     /// A shard remembers the times for which a restore or a recovery may have lost writes.
     Losses = 17,
 }

@@ -289,7 +289,9 @@ fn subjects_with_records(
             users.insert(line.subject);
         }
     }
-    Ok(users.into_iter().collect())
+    // One person may have records under several pseudonym keys.
+    let people = row.request.subject_count();
+    Ok(users.into_iter().take(people).collect())
 }
 
 /// Returns whether a key period has a record that matches a scope line.

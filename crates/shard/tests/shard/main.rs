@@ -41,6 +41,7 @@ mod padding;
 mod partitions;
 mod passkeys;
 mod people_with_passkeys;
+mod pseudonym_keys;
 mod queue;
 mod rejection_codes;
 mod released_logs;
