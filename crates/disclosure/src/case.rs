@@ -265,8 +265,7 @@ fn read_order(
     }
     // These subjects were already confirmed as the order's accounts, or as the users of its numbers
     // and addresses.
-    let subjects: BTreeSet<_> = request.scope.iter().map(|line| line.subject).collect();
-    if usize::from(logged.subjects) != subjects.len() {
+    if usize::from(logged.subjects) != request.subject_count() {
         return Err(CaseRefusal::SubjectCount);
     }
     if case.ticket.order != case.order_digest() {
