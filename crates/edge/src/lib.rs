@@ -15,6 +15,7 @@ mod endings;
 mod guesses;
 mod high_water;
 mod ingest;
+mod key_choice;
 mod metrics;
 mod outbox;
 mod refusals;
@@ -93,6 +94,7 @@ struct Edge {
     record_key: Arc<RecordKey>,
     guesses: Arc<Guesses>,
     stolen: Arc<StolenBackends>,
+    schedules: Arc<key_choice::Schedules>,
     cluster: Cluster,
     metrics: Arc<EdgeMetrics>,
     outbox: Arc<Outbox>,
@@ -129,6 +131,10 @@ pub fn run(config: EdgeConfig, stop: CancellationToken) -> BoxFuture<'static, an
         tokio::spawn(
             stop.clone()
                 .run_until_cancelled_owned(thefts::follow(edge.clone())),
+        );
+        tokio::spawn(
+            stop.clone()
+                .run_until_cancelled_owned(key_choice::follow(edge.clone())),
         );
         tokio::spawn(
             stop.clone()
@@ -190,6 +196,7 @@ impl Edge {
             record_key,
             guesses: Arc::default(),
             stolen: Arc::default(),
+            schedules: Arc::default(),
             cluster,
             custodies,
             awaited: Custodies::new(),
