@@ -124,12 +124,12 @@ fn custodies(config: &DeskConfig) -> anyhow::Result<BTreeMap<Jurisdiction, Custo
     let mut custodies = BTreeMap::new();
     for (jurisdiction, path) in &config.pseudonym_keys {
         let named = || format!("pseudonym_keys.{jurisdiction}");
-        let key = files::read_secret(path).with_context(named)?;
+        let secrets = files::read_pseudonym_secrets(path).with_context(named)?;
         let mut salts = Zeroizing::new([0; 32]);
-        Hkdf::<Sha256>::new(Some(b"bailiwick desk salts"), key.as_slice())
+        Hkdf::<Sha256>::new(Some(b"bailiwick desk salts"), secrets.first.as_slice())
             .expand(jurisdiction.as_bytes(), salts.as_mut_slice())
             .map_err(|_| anyhow::anyhow!("derive the salts' key"))?;
-        let pseudonyms = PseudonymKey::new(files::PSEUDONYM_VERSION, *key);
+        let pseudonyms = secrets.to_key();
         let custody = Custody { pseudonyms, salts };
         custodies.insert(*jurisdiction, custody);
     }

@@ -432,8 +432,8 @@ pub(super) async fn holdings(
     })?;
     let lines = desk.lines(jurisdiction, &ask, &spellings)?;
     let looked = Intake::new(desk.cluster.clone())
-        .accounts_with_records(
-            jurisdiction,
+        .accounts_with_records_under(
+            (jurisdiction, &desk.custody(jurisdiction)?.pseudonyms),
             &lines,
             &attributed(&ask.reference, &desk.caller.id),
         )
