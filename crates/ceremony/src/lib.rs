@@ -28,6 +28,7 @@ mod facts;
 mod lists;
 mod membership;
 mod organisation;
+mod pseudonym_successors;
 mod renewal;
 mod roster;
 mod shared_keys;
@@ -45,6 +46,7 @@ pub use error::CeremonyError;
 pub use organisation::{
     CERTIFICATE_DAYS, LIST_DAYS, Organisation, OrganisationKeys, Proposal, Publication, State,
 };
+pub use pseudonym_successors::PseudonymSuccessor;
 pub use renewal::Renewal;
 pub use roster::{DepartedMember, Member, Roster, Rosters, ServedJurisdiction};
 pub use signed::{DOCUMENT_BYTES, Document};

@@ -162,6 +162,7 @@ impl Organisation {
             record_key: None,
             sealed_keys: None,
             pseudonym_keys: BTreeMap::new(),
+            pseudonym_successors: Vec::new(),
             clerks: Vec::new(),
             jurisdictions: Vec::new(),
             members: Vec::new(),
@@ -266,6 +267,11 @@ impl Organisation {
                     "the roster changes the pseudonym key of {jurisdiction}, so stored records would be lost"
                 );
             }
+            if let Some(jurisdiction) = roster.first_forgotten_successor(accepted) {
+                return Err(invalid_input_error(format!(
+                    "the roster drops or changes a later pseudonym key of {jurisdiction}, so stored records would be lost"
+                )));
+            }
         }
         let rosters = Rosters::new(self.roster(), &roster);
         rosters.check()?;
@@ -350,7 +356,7 @@ impl Organisation {
         if let (Some(peer), Some(keys)) = (self.peer(), &keys)
             && self.roster().is_provider()
         {
-            let digests: Vec<Digest> = self.roster().pseudonym_keys.values().copied().collect();
+            let digests = self.roster().pseudonym_digests();
             let sealed = keys.seal(&digests, &peer.organisation, &peer.encryption, rng)?;
             self.state.roster.sealed_keys = Some(sealed);
         }
@@ -382,7 +388,8 @@ impl Organisation {
                 certificates.insert(name.clone(), certificate.clone());
             }
             let digests: Vec<Digest> = (rosters.shared_keys_for_role(card.kind).into_iter())
-                .map(|(_, digest)| digest)
+                .flat_map(|(_, lines)| lines)
+                .map(|(digest, _)| digest)
                 .collect();
             if let Some(to) = card.encryption.as_ref().filter(|_| !digests.is_empty()) {
                 sealed_keys.insert(name.clone(), keys.seal(&digests, name, to, rng)?);
@@ -553,7 +560,7 @@ impl Organisation {
         rng: &mut impl CryptoRng,
     ) -> Result<(), CeremonyError> {
         let roster = self.roster();
-        let digests: Vec<Digest> = (roster.pseudonym_keys.values().copied())
+        let digests: Vec<Digest> = (roster.pseudonym_digests().into_iter())
             .chain(roster.record_key)
             .collect();
         let sealed = keys.seal(&digests, &roster.organisation, &roster.encryption, rng)?;

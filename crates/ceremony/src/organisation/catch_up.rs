@@ -108,7 +108,9 @@ impl Organisation {
         }
         for (jurisdiction, digest) in &bundle.own.pseudonym_keys {
             require!(
-                keys.key(digest).is_ok(),
+                keys.key(digest).is_ok()
+                    && (bundle.own.pseudonym_successors_of(*jurisdiction))
+                        .all(|key| keys.key(&key.digest).is_ok()),
                 "the folder lacks the pseudonym key of {jurisdiction}: give an edge's file \
                  keys/pseudonym-{jurisdiction}.key with --pseudonym-key"
             );

@@ -242,11 +242,17 @@ async fn list(profile: &Profile, options: &ListOptions, output: Output) -> Resul
         Some(text) => Timestamp(instant("to", text)?.0.saturating_sub(1)).minute(),
         None => Minute(u32::MAX - 1),
     };
-    let intake = Intake::new(cluster(profile)?);
+    let cluster = cluster(profile)?;
+    bailiwick_client::pseudonym_keys::check_current(&cluster, jurisdiction, &key)
+        .await
+        .or_fail("could not list the records")?;
+    let intake = Intake::new(cluster);
     let mut labels = Vec::new();
     let mut more = false;
-    for account in all_spellings(&options.subject) {
-        let subject = pseudonym(&key, &account);
+    let subjects: Vec<_> = (all_spellings(&options.subject).iter())
+        .flat_map(|account| key.all_pseudonyms(pseudonym(&key, account)))
+        .collect();
+    for subject in subjects {
         let window = (from, Minute(to.0 + 1));
         let page = intake
             .look_up(

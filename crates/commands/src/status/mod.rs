@@ -7,6 +7,7 @@ mod faults;
 mod losses;
 mod margins;
 mod older_records;
+mod pseudonym_keys;
 mod services;
 mod thefts;
 mod unreported;
@@ -177,6 +178,9 @@ struct Document {
     thefts: TheftReport,
     #[serde(flatten)]
     losses: losses::LossReport,
+    /// The successors of the jurisdictions' pseudonym keys.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pseudonym_keys: Vec<pseudonym_keys::KeyRow>,
     /// All problems that need an operator, one line each.
     problems: Vec<String>,
     /// The jurisdictions that lack a working group.
@@ -470,6 +474,7 @@ async fn read_status(
         without_root: Vec::new(),
         thefts: TheftReport::default(),
         losses: losses::LossReport::default(),
+        pseudonym_keys: Vec::new(),
         problems: Vec::new(),
         at_risk: at_risk(&description, &nodes, only),
         can_lose: spare_vaults(&nodes, &faulty_replicas),
@@ -502,7 +507,12 @@ async fn read_status(
         .filter_map(|group| group.shard)
         .filter(|shard| only.is_none_or(|jurisdiction| shard.jurisdiction == jurisdiction))
         .collect();
-    let (without_root, losses, thefts) = tokio::join!(
+    let homes = (shards.iter())
+        .filter(|shard| shard.partition == 0 && !document.stopped.contains(&shard.jurisdiction))
+        .map(|shard| shard.jurisdiction)
+        .collect();
+    let (pseudonym_keys, without_root, losses, thefts) = tokio::join!(
+        pseudonym_keys::KeyRow::read(cluster, homes),
         jurisdictions_without_root(cluster, working),
         losses::LossReport::read(cluster, shards.clone(), &document.stopped),
         TheftReport::read(cluster, shards, &document.stopped, expected_thefts)
@@ -510,6 +520,7 @@ async fn read_status(
     document.without_root = without_root;
     document.thefts = thefts;
     document.losses = losses;
+    document.pseudonym_keys = pseudonym_keys;
     document.conclude();
     Ok((document, nodes.len()))
 }
@@ -594,7 +605,12 @@ fn print(document: &Document, up: usize, output: Output) {
              erase on its own word. To fix this, run `bailiwick operator signers {jurisdiction}`."
         ));
     }
-    for line in [document.thefts.lines(), document.losses.lines()].concat() {
+    let keys = document
+        .pseudonym_keys
+        .iter()
+        .map(|row| row.line())
+        .collect();
+    for line in [document.thefts.lines(), document.losses.lines(), keys].concat() {
         output.say(&line);
     }
     // Lines about vaults are never wrapped, because scripts search them.

@@ -253,6 +253,7 @@ mod tests {
             without_root: Vec::new(),
             thefts: Default::default(),
             losses: Default::default(),
+            pseudonym_keys: Vec::new(),
             problems: Vec::new(),
             stopped: BTreeSet::new(),
         };
