@@ -9,6 +9,7 @@
 //! [`SubjectsConfirmed`].
 
 pub mod assess;
+mod contacts;
 pub mod earlier_requests;
 pub mod found;
 pub(crate) mod received_files;
@@ -560,9 +561,10 @@ impl CaseAssembly<'_> {
     /// call to its registered contact. A call by the clerk who entered the request does not count.
     fn validator_confirmed_by_call(&self, order: &Order) -> Option<Validator> {
         let entry = self.validator_to_call(order)?;
+        let issuer = self.sources.register.authority(&order.authority);
         let call = self
             .callback_statements()
-            .rfind(|call| entry.is_contact(&call.contact))?;
+            .rfind(|call| contacts::reached(entry, issuer, &call.contact))?;
         let counts = call.confirmed
             && call.by != self.request.entered_by
             && self.authority_status(entry) == AuthorityStatus::Active;
@@ -716,9 +718,11 @@ impl CaseAssembly<'_> {
     ) -> Option<CallbackFact> {
         let validator = self.validator_to_call(order);
         self.callback_statements().rev().find_map(|call| {
-            let reached = |entry: &AuthorityEntry| entry.is_contact(&call.contact);
-            if !authority.is_some_and(reached) {
-                if !validator.is_some_and(reached) {
+            let reached = |entry: Option<&AuthorityEntry>, other| {
+                entry.is_some_and(|entry| contacts::reached(entry, other, &call.contact))
+            };
+            if !reached(authority, validator) {
+                if !reached(validator, authority) {
                     return Some(call);
                 }
                 if call.confirmed {
