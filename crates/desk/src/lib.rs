@@ -10,6 +10,7 @@ mod accounts;
 mod arrivals;
 mod assignments;
 mod authorities;
+mod call_backs;
 mod cases;
 pub mod config;
 mod entry_reply;

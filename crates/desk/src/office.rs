@@ -42,7 +42,7 @@ use super::others_requests::records_wait;
 
 /// The maximum number of one jurisdiction's requests that appear in the clerks' to-do list, most
 /// urgent first. The rights panel has a separate limit of the same size.
-const MAX_TASKS: u32 = 200;
+pub(super) const MAX_TASKS: u32 = 200;
 /// The maximum number of requests in progress that are shown next to the clerks' to-do list.
 const MAX_LISTED_REQUESTS: usize = 100;
 

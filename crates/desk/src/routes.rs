@@ -7,8 +7,8 @@ use bailiwick_service::http::{Route, get, post};
 
 use super::Desk;
 use super::{
-    accounts, arrivals, assignments, authorities, cases, erasures, holds, mail, objections, office,
-    order_case, orders, pending, reports, requests, signers,
+    accounts, arrivals, assignments, authorities, call_backs, cases, erasures, holds, mail,
+    objections, office, order_case, orders, pending, reports, requests, signers,
 };
 
 /// Returns all of the desk's routes.
@@ -37,6 +37,12 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "readHistory",
             "List who did what with a request, the oldest event first.",
             cases::read_history,
+        ),
+        get(
+            "/v1/requests/{jurisdiction}/{request}/call",
+            "planCall",
+            "List the other requests that the call-back for this one can cover.",
+            call_backs::plan,
         ),
         post(
             "/v1/arrivals",

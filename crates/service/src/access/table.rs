@@ -72,6 +72,7 @@ table! {
     "POST /v1/arrivals/{arrival}/closed", Program | Clerk, Always, "close-arrival";
     "GET /v1/arrivals/{arrival}/case", Program | Clerk, Jurisdiction, "read-case";
     "POST /v1/arrivals/{arrival}/searches", Program | Clerk, Jurisdiction, "note-search";
+    "GET /v1/requests/{jurisdiction}/{request}/call", Clerk, Jurisdiction;
     "GET /v1/mail", Clerk, Always;
     "POST /v1/mail/{arrival}", Clerk, Always, "sort-mail";
     "GET /v1/requests/{jurisdiction}/{request}/mail", Clerk, Jurisdiction;

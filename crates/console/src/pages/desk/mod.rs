@@ -13,6 +13,7 @@
 
 mod arrival;
 mod assignment;
+mod call_back;
 mod citation;
 mod draft;
 mod drop;
@@ -52,6 +53,7 @@ use axum::Router;
 use axum::extract::DefaultBodyLimit;
 use axum::routing::{get, post};
 
+pub(super) use call_back::next_in_call;
 pub(crate) use draft::OrderDraft;
 pub(super) use tasks::next_for_panel;
 
