@@ -120,9 +120,11 @@ fn a_unit_without_hardening_is_seen() -> anyhow::Result<()> {
 fn systemd_understands_every_line() -> anyhow::Result<()> {
     let folder = tempfile::tempdir()?;
     for unit in units()? {
-        // Replace the program, which is not installed here. A template unit is verified as an
+        // Replace the programs that are not installed here. A template unit is verified as an
         // instance.
-        let text = std::fs::read_to_string(&unit)?.replace("/usr/bin/bailiwick", "/usr/bin/true");
+        let text = std::fs::read_to_string(&unit)?
+            .replace("/usr/bin/bailiwick", "/usr/bin/true")
+            .replace("/usr/bin/mbsync", "/usr/bin/true");
         let name = unit.file_name().context("a name")?.to_string_lossy();
         let copy = folder.path().join(name.replace('@', "@workflow"));
         std::fs::write(&copy, text)?;
@@ -161,8 +163,8 @@ fn every_timer_has_a_unit_and_a_time() -> anyhow::Result<()> {
         ensure!(text.contains("Persistent=yes"), "{}", path.display());
     }
     ensure!(
-        timers == 3,
-        "keys, revocation lists and the drill have timers"
+        timers == 4,
+        "keys, revocation lists, the drill and e-mails have timers"
     );
     Ok(())
 }
