@@ -5,6 +5,7 @@
 use bailiwick_envelope::ticket::DRILL;
 
 use super::layout::JURISDICTIONS;
+use super::people::NEW_COURT;
 
 /// The jurisdiction whose policy and register allow drills, which are practice disclosures about an
 /// invented account.
@@ -64,7 +65,7 @@ pub fn authorities() -> impl Iterator<Item = (&'static str, &'static str)> + Clo
 pub(super) fn policy(code: &str, authority: &str) -> String {
     if code == DRILLED {
         let listed = "authorities = [";
-        let drills = format!("{listed}\"{DRILL}\", \"{PRIVACY_OFFICE}\", ");
+        let drills = format!("{listed}\"{DRILL}\", \"{PRIVACY_OFFICE}\", \"{NEW_COURT}\", ");
         let european = EUROPEAN
             .replacen(listed, &drills, 1)
             .replacen("# accepts_seals", "accepts_seals", 1)

@@ -142,7 +142,7 @@ impl Maker {
         cards.push(Card {
             authorities: authorities()
                 .map(|(_, authority)| name(authority))
-                .chain([name(people::PROSECUTOR)])
+                .chain([people::PROSECUTOR, people::NEW_COURT].map(name))
                 .collect(),
             searches: true,
             ..self.card(Kind::Recipient, RECIPIENT)?
