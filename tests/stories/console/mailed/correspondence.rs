@@ -13,13 +13,13 @@ use bailiwick_cli::dev::mail::{MailedOrder, RECORDS};
 use bailiwick_cli::dev::mailbox::{self, authenticated};
 use bailiwick_cli::dev::people::{NEW_COURT, PANEL};
 use bailiwick_tests::development::Development;
-use bailiwick_tests::{Group, ending, eventually};
+use bailiwick_tests::eventually;
 use base64::prelude::{BASE64_STANDARD, Engine};
 use serde_json::json;
 
 use super::super::legal_team::{ALL_YES, page_of};
 use super::super::{ADDRESSES, APPROVE, PACKAGE, PATIENCE, REQUEST, Story, TAKE_ANSWER};
-use super::mail_system::{MailSystem, run, stop};
+use super::mail_system::{MailSystem, run};
 use super::{CHECK, CONFIRMED, FILL_IN, TRANSCRIBED, import_users, pdf_text};
 
 const NUMBER: &str = "+49 331 2017 000";
@@ -56,8 +56,9 @@ fn save_attachment(mail: &str, path: &Path) -> anyhow::Result<()> {
     Ok(std::fs::write(path, BASE64_STANDARD.decode(base64)?)?)
 }
 
-/// Adds the court to the register of each approver and of the desk, and returns the restarted desk.
-async fn register(layout: &Layout) -> anyhow::Result<Group> {
+/// Adds the court to the register of each approver and of the desk, while they run. The policy names it, so
+/// it needs no entry in the vaults, which would take a day.
+fn register(layout: &Layout) -> anyhow::Result<()> {
     let entry = format!(
         "\n[[authorities]]\nname = \"{NEW_COURT}\"\nforum = \"DE\"\nkind = \"court\"\nstatus = \"active\"\nkeys = []\n\
          competences = [\"subscriber\", \"identification\"]\ncallback_contact = \"{NUMBER}, {ADDRESS}\"\n"
@@ -69,11 +70,7 @@ async fn register(layout: &Layout) -> anyhow::Result<Group> {
         let text = std::fs::read_to_string(&file)? + &entry;
         bailiwick_service::files::replace(&file, text.as_bytes())?;
     }
-    let config = layout.root().join("clerk/clerk.toml");
-    stop(&config.display().to_string()).await?;
-    let mut desk = ending(env!("CARGO_BIN_EXE_bailiwick-process"));
-    desk.args(["desk", "--config"]).arg(&config);
-    Group::start(desk, &config.with_extension("log"))
+    Ok(())
 }
 
 /// Opens the answer in an e-mail as the court does, checks it, and returns its receipt code.
@@ -126,7 +123,7 @@ impl Story<'_> {
         import_users(&cluster.layout, routine).await?;
         let number = self.arrives_once(console, mail, routine).await?;
 
-        let _desk = register(&cluster.layout).await?;
+        register(&cluster.layout)?;
         let take = format!("form:has([value^='{number}']) button[value='true']");
         self.wait_for(&format!("{console}/mail"), &take).await?;
         let vouched =

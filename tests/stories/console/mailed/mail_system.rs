@@ -53,7 +53,7 @@ fn output(command: &mut Command) -> anyhow::Result<Vec<u8>> {
 }
 
 /// Stops the process of the development cluster that has this argument.
-pub(super) async fn stop(argument: &str) -> anyhow::Result<()> {
+async fn stop(argument: &str) -> anyhow::Result<()> {
     signal("-TERM", process_with_argument(argument)?)?;
     eventually("the end of a service", PATIENCE, || async {
         Ok(process_with_argument(argument).is_err().then_some(()))
