@@ -46,6 +46,7 @@ impl Office {
     pub(super) fn router(self: &Arc<Self>) -> Router {
         [
             "/v1/pending",
+            "/v1/arrivals/{arrival}/notice",
             "/v1/preservations",
             "/v1/preservations/{*rest}",
             "/v1/holds/{jurisdiction}/{hold}/{step}",
@@ -57,6 +58,7 @@ impl Office {
             "/v1/changes/{*rest}",
             "/v1/erasures/{jurisdiction}",
             "/v1/reports/{quarter}",
+            "/v1/yearly-reports",
         ]
         .into_iter()
         .fold(Router::new(), |router, path| router.route(path, any(serve)))
