@@ -175,7 +175,9 @@ impl Users {
             };
             let place = view.request.jurisdiction;
             let accounts = key(place).map(|key| accounts_by_pseudonym(&part.order, key));
-            for line in &view.request.scope {
+            let scope = &view.request.scope;
+            let aliases = key(place).map_or_else(BTreeMap::new, |key| key.aliases_in(scope));
+            for line in (scope.iter()).filter(|line| !aliases.contains_key(&line.subject)) {
                 let kinds = match accounts.as_ref().and_then(|it| it.get(&line.subject)) {
                     Some(account) => users.named.entry(account.clone()).or_default(),
                     None => users.unnamed.entry((place, line.subject)).or_default(),
