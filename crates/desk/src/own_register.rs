@@ -217,6 +217,7 @@ mod tests {
 
     /// With `--nocapture`, this test prints how long loading and searching take.
     #[test]
+    #[allow(clippy::print_stdout, reason = "it reports a measurement")]
     fn one_of_50_000_authorities_is_found_by_typing() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("register.toml");

@@ -121,6 +121,7 @@ fn a_jurisdiction_has_at_most_10_000_open_holds() {
 
 /// With `--nocapture`, this test prints how long the check of a change takes in a full register.
 #[test]
+#[allow(clippy::print_stdout, reason = "it reports a measurement")]
 fn a_jurisdiction_has_at_most_65_536_authorities() {
     let earlier = version_before(Feature::LargeRegisters);
     for (version, limit) in [

@@ -289,7 +289,7 @@ async fn order_page(
             let entry = entry_form(visit.language, &draft, order, &office, &entering);
             let mut lines = lookup.lines(visit.language, &order.scope.subjects, !people.is_empty());
             lines.extend(found::lines(visit.language, &people));
-            problems.extend(obstacle(&places));
+            problems.extend(obstacle(&places.found));
             (lines, problems.is_empty().then_some(entry))
         }
         None => (Vec::new(), None),
