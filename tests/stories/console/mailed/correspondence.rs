@@ -103,7 +103,8 @@ impl Story<'_> {
     pub(crate) async fn corresponds(&mut self, cluster: &Development) -> anyhow::Result<()> {
         let mut mail = MailSystem::start(&cluster.layout).await?;
         let told = Box::pin(self.serves_a_new_court(cluster, &mut mail)).await;
-        told.with_context(|| mail.logs())
+        told.with_context(|| mail.logs())?;
+        mail.check_system_calls()
     }
 
     async fn serves_a_new_court(

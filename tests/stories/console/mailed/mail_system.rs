@@ -1,7 +1,7 @@
 //! Real mail programs on loopback. Dovecot has the provider's mailbox, and Mailpit stands for every
 //! mailbox outside. Between them run the commands of the shipped units, with the files in `deploy/mail`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
@@ -18,6 +18,7 @@ use serde_json::Value;
 use tempfile::TempDir;
 
 use super::super::PATIENCE;
+use crate::deploy::systemd::{allowed_calls, filters, forbidden_calls, watched};
 
 const PASSWORD: &str = "only-for-this-story";
 /// The pause between two looks into Mailpit, each of which starts a process.
@@ -32,6 +33,9 @@ pub(super) struct MailSystem {
     places: Vec<(String, String)>,
     /// The e-mails that Mailpit has received, by their `Message-ID`.
     received: Mutex<BTreeMap<String, String>>,
+    /// The system calls that the units allow, and a script that records any other call of a command.
+    allowed: BTreeSet<String>,
+    watcher: PathBuf,
     folder: TempDir,
 }
 
@@ -168,6 +172,10 @@ impl MailSystem {
             fs::create_dir_all(made)?;
         }
 
+        let unit = repository().join("deploy/systemd/bailiwick-mail.service");
+        let allowed = allowed_calls(&filters(&unit)?)?;
+        let watcher = watched(path, &allowed, "env")?;
+
         let outbox = mailbox::folder(layout).join("outbox");
         stop(&format!("--outbox={}", outbox.display())).await?;
         let mut system = Self {
@@ -177,6 +185,8 @@ impl MailSystem {
             web,
             places,
             received: Mutex::default(),
+            allowed,
+            watcher,
             folder,
         };
         // Sending fails before Mailpit listens, and the desk would then wait half a minute.
@@ -200,15 +210,22 @@ impl MailSystem {
             .join("\n")
     }
 
+    /// Checks that the units would have let their commands do everything that they did.
+    pub(super) fn check_system_calls(&self) -> anyhow::Result<()> {
+        let (watched, calls) = forbidden_calls(self.folder.path(), &self.allowed)?;
+        ensure!(watched >= 3, "{watched} commands were watched");
+        ensure!(calls.is_empty(), "forbidden calls were made: {calls:#?}");
+        Ok(())
+    }
+
     /// Returns the commands of a shipped unit.
     fn commands(&self, unit: &str) -> anyhow::Result<Vec<Command>> {
         let text = replaced(&shipped(&format!("systemd/{unit}"))?, &self.places);
         let lines = text.lines().filter(|line| line.starts_with("Exec"));
         lines
             .map(|line| {
-                let mut words = line.split_once('=').context("a command")?.1.split(' ');
-                let mut command = ending(words.next().context("a program")?);
-                command.args(words);
+                let mut command = ending(&self.watcher);
+                command.args(line.split_once('=').context("a command")?.1.split(' '));
                 Ok(command)
             })
             .collect()
