@@ -24,6 +24,7 @@ use zeroize::Zeroizing;
 use crate::card::Kind;
 use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::roster::{Member, Roster, Rosters};
+use crate::services::ServiceSettings;
 use crate::shared_keys::SharedKeys;
 use crate::signed::Document;
 
@@ -39,6 +40,9 @@ pub struct Bundle {
     /// key, so that earlier releases can read it.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub backups: BTreeMap<Region, String>,
+    /// The settings for metrics, consoles and the public log. A bundle without any lacks this key too.
+    #[serde(default, skip_serializing_if = "ServiceSettings::is_empty")]
+    pub services: ServiceSettings,
     /// Each member's certificate, as PEM. It is empty if the organisation has its own issuer.
     pub certificates: BTreeMap<Name, String>,
     /// The shared keys of each member that needs some, sealed to that member.

@@ -30,6 +30,7 @@ mod membership;
 mod organisation;
 mod renewal;
 mod roster;
+mod services;
 mod shared_keys;
 mod signed;
 mod succession;
@@ -47,6 +48,7 @@ pub use organisation::{
 };
 pub use renewal::Renewal;
 pub use roster::{DepartedMember, Member, Roster, Rosters, ServedJurisdiction};
+pub use services::{ConsoleSettings, ConsoleTls, MetricsSettings, ServiceSettings};
 pub use signed::{DOCUMENT_BYTES, Document};
 pub use succession::{ConsentFile, RECOVERY_DAYS, Succession, SuccessionRequest, Wait};
 pub use trust::{DEFAULT_SETTINGS, OwnFiles};

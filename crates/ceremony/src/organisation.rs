@@ -23,6 +23,7 @@ use crate::consent::{self, AcceptedPolicies};
 use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::renewal::Renewal;
 use crate::roster::{Roster, Rosters, ServedJurisdiction};
+use crate::services::ServiceSettings;
 use crate::shared_keys::SharedKeys;
 use crate::signed::Document;
 use crate::succession::Changeover;
@@ -392,6 +393,7 @@ impl Organisation {
             trust: trust_file(rosters, own_files)?,
             register: own_files.register.clone(),
             backups: backup_sections(self.roster(), own_files)?,
+            services: ServiceSettings::read(self.roster(), own_files)?,
             certificates,
             sealed_keys,
             own: self.roster().clone(),

@@ -11,6 +11,7 @@ use crate::bundle::Bundle;
 use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::lists::{CertificateName, ListContent};
 use crate::roster::Roster;
+use crate::services::ServiceSettings;
 use crate::trust::{OwnFiles, trust_file};
 
 const REMEDY: &str = "use the newest bundle; if it is the newest, restore the folder again and \
@@ -158,9 +159,10 @@ impl Organisation {
 }
 
 impl Bundle {
-    /// Returns whether these files give this bundle's trust file and backups.
+    /// Returns whether these files give this bundle's trust file and the settings of its services.
     pub fn has_settings_of(&self, own_files: &OwnFiles) -> bool {
         trust_file(self.rosters(), own_files).is_ok_and(|text| self.trust.ends_with(&text))
             && backup_sections(&self.own, own_files).is_ok_and(|backups| backups == self.backups)
+            && ServiceSettings::read(&self.own, own_files).is_ok_and(|read| read == self.services)
     }
 }

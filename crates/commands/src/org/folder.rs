@@ -3,7 +3,7 @@
 //! ```text
 //! private/         organisation.key, encryption.key, authority.key: they never leave this machine
 //! state.toml       the roster, the accepted roster of the other organisation, issued certificates
-//! settings.toml    the organisation's own budgets, and the places of its backups
+//! settings.toml    the organisation's own budgets, and the settings of its services
 //! register.toml    its own register of authorities, if it has one
 //! revocations.pem  the revocation lists of its own issuer, if it has one
 //! authority.pem    its certificate authority, for programs that call an edge or a desk
@@ -14,18 +14,20 @@
 //! ```
 
 use std::fs::{File, Permissions};
+use std::net::SocketAddr;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
 use bailiwick_casework::files::{parse, write_new};
+use bailiwick_ceremony::configuration::VAULT_HEALTH_PORT;
 use bailiwick_ceremony::{
-    Authority, CeremonyError, Code, DEFAULT_SETTINGS, Organisation, OrganisationKeys, OwnFiles,
-    State,
+    Authority, Bundle, CeremonyError, Code, DEFAULT_SETTINGS, Organisation, OrganisationKeys,
+    OwnFiles, State,
 };
 use bailiwick_disclosure::TrustFile;
 use bailiwick_policy::Register;
-use bailiwick_service::config::BackupSection;
+use bailiwick_service::config::{BackupSection, PublicSection};
 use bailiwick_service::failure::{Failure, FailureKind, ForFile, WithRemedy};
 use bailiwick_service::files::{self, read_secret, read_signing_key, write_secret};
 use bailiwick_service::signed_trust;
@@ -241,6 +243,7 @@ impl OrgFolder {
                 let name = format!("backup-{region}.toml");
                 signed.backups.push((name.into(), text.clone()));
             }
+            check_public_log(&bundle).or_usage(what, format!("correct [public] in {SETTINGS}"))?;
             bundle.trust = signed_trust::sign(&bundle.trust, bundle.version(), key);
             signed.bundle = Some(bundle.sign(key).map_err(refusal(what))?);
         }
@@ -312,6 +315,26 @@ pub(crate) fn write_public(path: &Path, text: &str) -> Result<(), Failure> {
     files::replace(path, text.as_bytes())
         .and_then(|()| std::fs::set_permissions(path, Permissions::from_mode(0o644)))
         .for_file(path)
+}
+
+/// Checks that the vaults can start with a bundle's section `[public]`.
+fn check_public_log(bundle: &Bundle) -> anyhow::Result<()> {
+    let Some(table) = bundle.services.public.clone() else {
+        return Ok(());
+    };
+    let public: PublicSection = toml::Table::try_from(table)?.try_into()?;
+    public.check(Path::new(SETTINGS))?;
+    let Ok(listen) = public.listen.parse::<SocketAddr>() else {
+        anyhow::bail!("public.listen: expected an IP address with a port, such as 0.0.0.0:7431");
+    };
+    let port = listen.port();
+    let suffix = format!(":{port}");
+    anyhow::ensure!(
+        port != VAULT_HEALTH_PORT
+            && !(bundle.own.vaults().iter()).any(|vault| vault.address.ends_with(&suffix)),
+        "public.listen: a vault already listens on port {port}"
+    );
+    Ok(())
 }
 
 fn own_files(path: &Path) -> Result<OwnFiles, Failure> {

@@ -7,6 +7,7 @@ mod faults;
 mod losses;
 mod margins;
 mod older_records;
+mod production;
 mod services;
 mod thefts;
 mod unreported;
@@ -32,6 +33,7 @@ use backups::{BackupRow, describe_backups};
 use faults::{GroupFault, at_risk, ensure_no_faults, group_name, leaderless_groups};
 use margins::{FaultyReplica, describe_spares, spare_vaults};
 use older_records::OlderRecords;
+use production::MissingPart;
 use services::{JurisdictionRow, Overview};
 use thefts::TheftReport;
 use unreported::UncheckedJurisdiction;
@@ -159,6 +161,8 @@ struct Document {
     can_lose: BTreeMap<String, usize>,
     faulty_replicas: Vec<FaultyReplica>,
     backups: Vec<BackupRow>,
+    /// What the cluster lacks for production, or `None` if the profile has no bundle.
+    missing_for_production: Option<Vec<MissingPart>>,
     /// Groups that do not work.
     faults: Vec<GroupFault>,
     /// Whether every jurisdiction can store records, or `None` if that is unknown because of the
@@ -353,15 +357,10 @@ pub fn run(only: Option<Jurisdiction>, check: bool, global: &GlobalOptions) -> R
         let trust = caller.profile.trust_file().ok();
         let joined = MemberFolder::from_config(&global.profile_path()?)?;
         let refused_bundle = joined.as_ref().and_then(|joined| joined.refresh().err());
-        let thefts: Vec<Theft> = match &joined {
-            Some(joined) => joined
-                .accepted()?
-                .rosters()
-                .provider
-                .edge_thefts()
-                .collect(),
-            None => Vec::new(),
-        };
+        let bundle = joined.as_ref().map(MemberFolder::accepted).transpose()?;
+        let thefts: Vec<Theft> = (bundle.iter())
+            .flat_map(|bundle| bundle.rosters().provider.edge_thefts())
+            .collect();
         let until = Instant::now() + MAX_ELECTION_TIME;
         let (mut document, up) = loop {
             let (document, up) =
@@ -377,6 +376,8 @@ pub fn run(only: Option<Jurisdiction>, check: bool, global: &GlobalOptions) -> R
             tokio::time::sleep(POLL_INTERVAL).await;
         };
         (document.problems).extend(refused_bundle.map(|error| format!("this profile: {error:#}")));
+        document.missing_for_production =
+            (bundle.as_ref()).map(|bundle| MissingPart::list(&bundle.services, &document.backups));
         if caller.output.is_json() {
             caller.output.document(&document, String::new);
         } else {
@@ -475,6 +476,7 @@ async fn read_status(
         can_lose: spare_vaults(&nodes, &faulty_replicas),
         faulty_replicas,
         backups,
+        missing_for_production: None,
         cluster: description.cluster.map(|id| id.to_string()),
         commands,
         groups: rows(&nodes),
@@ -577,6 +579,9 @@ fn print(document: &Document, up: usize, output: Output) {
     }
     for line in describe_backups(&document.backups) {
         say_wrapped(output, &line);
+    }
+    for part in document.missing_for_production.iter().flatten() {
+        output.say(&part.describe());
     }
     if let Some(system) = &document.system {
         system.print(output);

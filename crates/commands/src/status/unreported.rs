@@ -239,6 +239,7 @@ mod tests {
             can_lose: Default::default(),
             faulty_replicas: Vec::new(),
             backups: Vec::new(),
+            missing_for_production: None,
             cluster: None,
             commands: None,
             groups: Vec::new(),
