@@ -86,6 +86,13 @@ impl TlsIdentity {
         self.current.load().kept.clone()
     }
 
+    /// Returns the newest authentic revocation list of each authority, each as PEM.
+    pub fn kept_lists_as_pem(&self) -> Vec<String> {
+        (self.current.load().kept.iter())
+            .map(|list| to_pem(&list.encoded))
+            .collect()
+    }
+
     /// Puts a list from a peer into force if it is authentic and newer than the one in force.
     ///
     /// # Errors
