@@ -33,6 +33,10 @@ use crate::signed::Document;
 pub struct Bundle {
     /// The text of the organisation's trust file.
     pub trust: String,
+    /// How long a machine may go without a confirmation that this bundle is the newest. A bundle lacks
+    /// the key while publishing is off, so that earlier releases can read it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub confirm_within_seconds: Option<u64>,
     /// The text of the organisation's register of authorities.
     pub register: Option<String>,
     /// The section `[backup]` of each region's vaults, as TOML. A bundle without backups lacks the

@@ -28,8 +28,10 @@ mod facts;
 mod lists;
 mod membership;
 mod organisation;
+mod publishing;
 mod renewal;
 mod roster;
+mod sealed_bundle;
 mod shared_keys;
 mod signed;
 mod succession;
@@ -45,8 +47,10 @@ pub use error::CeremonyError;
 pub use organisation::{
     CERTIFICATE_DAYS, LIST_DAYS, Organisation, OrganisationKeys, Proposal, Publication, State,
 };
+pub use publishing::{BundleVersion, states_a_version};
 pub use renewal::Renewal;
 pub use roster::{DepartedMember, Member, Roster, Rosters, ServedJurisdiction};
+pub use sealed_bundle::{BundleManifest, PART_BYTES, SealedBundle};
 pub use signed::{DOCUMENT_BYTES, Document};
 pub use succession::{ConsentFile, RECOVERY_DAYS, Succession, SuccessionRequest, Wait};
 pub use trust::{DEFAULT_SETTINGS, OwnFiles};

@@ -21,6 +21,7 @@ use crate::card::{Card, EncryptionKey};
 use crate::code::Code;
 use crate::consent::{self, AcceptedPolicies};
 use crate::error::{CeremonyError, invalid_input_error, require};
+use crate::publishing::{first_list_number, limit_seconds, stated_version};
 use crate::renewal::Renewal;
 use crate::roster::{Roster, Rosters, ServedJurisdiction};
 use crate::shared_keys::SharedKeys;
@@ -54,7 +55,7 @@ pub struct OrganisationKeys {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct State {
-    /// The number of the last revocation list.
+    /// The number of the last revocation list. It may [state a version](crate::publishing).
     list_number: u64,
     /// The number of the last vault. A number is never used twice.
     pub(crate) last_node: u64,
@@ -341,9 +342,9 @@ impl Organisation {
         for card in &due {
             self.issue_certificate(card, now, rng)?;
         }
+        self.raise_version(own_files)?;
         self.state.roster.revocations =
             (self.revocation_list(now)?).or(own_files.revocations.clone());
-        self.state.roster.version += 1;
         self.roster().check()?;
         self.rosters().map(Rosters::check).transpose()?;
         let keys = self.open_shared_keys()?;
@@ -361,6 +362,25 @@ impl Organisation {
             roster: Document::Roster.sign(self.roster(), &self.keys.signing)?,
             bundle,
         })
+    }
+
+    /// Begins the next version. If machines may rely on the revocation lists to confirm a bundle, all
+    /// further lists state this version. That continues after publishing is turned off, because a
+    /// machine may have missed that change.
+    fn raise_version(&mut self, own_files: &OwnFiles) -> Result<(), CeremonyError> {
+        let is_on = limit_seconds(own_files)?.is_some();
+        require!(
+            !is_on || self.keys.authority.is_some(),
+            "settings: [publishing] needs the daily revocation list of `bailiwick org revocations`, \
+             which an organisation with its own issuer does not have"
+        );
+        let stated = stated_version(self.state.list_number);
+        // A restored folder may know a later version only from a list, and must not use it again.
+        self.state.roster.version = self.state.roster.version.max(stated) + 1;
+        if is_on || stated > 0 {
+            self.state.list_number = first_list_number(self.state.roster.version)?;
+        }
+        Ok(())
     }
 
     fn build_bundle(
@@ -390,6 +410,7 @@ impl Organisation {
         }
         Ok(Bundle {
             trust: trust_file(rosters, own_files)?,
+            confirm_within_seconds: limit_seconds(own_files)?,
             register: own_files.register.clone(),
             backups: backup_sections(self.roster(), own_files)?,
             certificates,

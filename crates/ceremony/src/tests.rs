@@ -1,6 +1,7 @@
 //! Tests the set-up between two organisations, with honest and with hostile files.
 #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
 
+mod publishing;
 mod successions;
 
 use std::time::Duration;

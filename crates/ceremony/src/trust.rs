@@ -9,6 +9,7 @@ use crate::backups::BACKUP_KEY;
 use crate::bundle::Bundle;
 use crate::card::Kind;
 use crate::error::{CeremonyError, invalid_input_error, require};
+use crate::publishing::{LIMIT_KEY, PUBLISHING_KEY, format_limit};
 use crate::roster::{Member, Roster, Rosters, ServedJurisdiction};
 
 /// The files that an organisation keeps for itself. The other organisation never sees the first two.
@@ -71,6 +72,7 @@ pub(crate) fn trust_file(
     own_files: &OwnFiles,
 ) -> Result<String, CeremonyError> {
     let mut settings = own_files.parsed_settings()?;
+    settings.remove(PUBLISHING_KEY);
     settings.remove(BACKUP_KEY);
     let mut tables = Vec::new();
     for served in &rosters.provider.jurisdictions {
@@ -124,6 +126,10 @@ impl Bundle {
         }
         tables.retain(|(_, table)| !table.is_empty());
         settings.extend(tables.into_iter().map(|(code, table)| (code, table.into())));
+        if let Some(seconds) = self.confirm_within_seconds {
+            let table = json!({LIMIT_KEY: format_limit(seconds)});
+            settings.insert(PUBLISHING_KEY.to_owned(), table);
+        }
         let mut settings = Value::Object(settings);
         for (region, text) in &self.backups {
             let mut table = (parse(text)?[BACKUP_KEY].as_object().cloned()).unwrap_or_default();

@@ -10,6 +10,7 @@ use crate::backups::backup_sections;
 use crate::bundle::Bundle;
 use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::lists::{CertificateName, ListContent};
+use crate::publishing::limit_seconds;
 use crate::roster::Roster;
 use crate::trust::{OwnFiles, trust_file};
 
@@ -161,6 +162,7 @@ impl Bundle {
     /// Returns whether these files give this bundle's trust file and backups.
     pub fn has_settings_of(&self, own_files: &OwnFiles) -> bool {
         trust_file(self.rosters(), own_files).is_ok_and(|text| self.trust.ends_with(&text))
+            && limit_seconds(own_files).is_ok_and(|limit| limit == self.confirm_within_seconds)
             && backup_sections(&self.own, own_files).is_ok_and(|backups| backups == self.backups)
     }
 }
