@@ -47,9 +47,10 @@ use bailiwick_service::current::Current;
 use bailiwick_service::data_lock::DataLock;
 use bailiwick_service::hardening::lock_memory;
 use bailiwick_service::health::{self, Health, ServiceKind};
+use bailiwick_service::publishing::confirmation;
 use bailiwick_service::trust_in_use::read_policy;
 use bailiwick_service::trust_source::TrustSource;
-use bailiwick_service::{files, process, reporting, revocations, service};
+use bailiwick_service::{files, process, reporting, revocations, service, watcher};
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_transport::TlsIdentity;
 use bailiwick_types::{Digest, Jurisdiction, Name, PeerRole, SelectionId};
@@ -152,7 +153,7 @@ pub fn run(
                 );
             }
         }
-        let tls = service::load_identity_in(&config.tls, &config.trust_domain, &config.data)?;
+        let tls = service::read_identity(&config.tls, &config.trust_domain, &config.data)?;
         service::ensure_own(&tls, PeerRole::approver(config.role), &config.name)?;
         service::prepare_data(&config.data)?;
         let _lock = DataLock::take(&config.data).context("cannot lock the data folder")?;
@@ -161,6 +162,7 @@ pub fn run(
         let source = own_trust::trust_source(&config);
         let trust_file =
             own_trust::read(&config, &source, &keystore).context("cannot use the trust file")?;
+        watcher::start(&tls, Some(&source));
         if rest_in_clear(&config) {
             tracing::warn!(
                 "private keys are stored unencrypted: anyone who has a copy of the data folder, \
@@ -250,6 +252,14 @@ impl Approver {
         let follower = JurisdictionFollower::new(self.clone(), seat, trust, policies, resting)?;
         self.publish_followed_log(jurisdiction, follower.log.follower());
         Ok(follower)
+    }
+
+    /// Returns whether people's decisions may take effect under this state's trust file. They may not
+    /// while a newer bundle could have been withheld for too long.
+    fn accepts_decisions(&self) -> bool {
+        // A new bundle renews the confirmation only after its state has replaced this one, so the
+        // order of the two tests matters.
+        !confirmation::has_lapsed() && !self.replaced.is_cancelled()
     }
 
     /// Returns this approver's slot in a trust file, which must be the configured one.

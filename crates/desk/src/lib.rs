@@ -192,10 +192,11 @@ fn register(config: &DeskConfig) -> anyhow::Result<Register> {
 pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, anyhow::Result<()>> {
     Box::pin(async move {
         service::begin(&config.log)?;
-        let tls = service::load_identity_in(&config.tls, &config.trust_domain, &config.data)?;
+        let tls = service::read_identity(&config.tls, &config.trust_domain, &config.data)?;
         service::ensure_own(&tls, PeerRole::Intake, &config.name)?;
         service::prepare_data(&config.data)?;
         let desk = Arc::new(Desk::start(config.clone(), &tls)?);
+        bailiwick_service::watcher::start(&tls, Some(&desk.source));
         revocations::follow_cluster(&desk.cluster, stop.clone());
         let mut registry = Registry::default();
         let metrics = reminders::ReminderMetrics::register(&mut registry);

@@ -108,12 +108,13 @@ struct Edge {
 pub fn run(config: EdgeConfig, stop: CancellationToken) -> BoxFuture<'static, anyhow::Result<()>> {
     Box::pin(async move {
         service::begin(&config.log)?;
-        let tls = service::load_identity_in(&config.tls, &config.trust_domain, &config.data)?;
+        let tls = service::read_identity(&config.tls, &config.trust_domain, &config.data)?;
         service::ensure_own(&tls, PeerRole::Edge, &config.name)?;
         service::prepare_data(&config.data)?;
         let mut registry = prometheus_client::registry::Registry::default();
         let metrics = EdgeMetrics::register(&mut registry);
         let edge = Current::new(Arc::new(Edge::start(config.clone(), &tls, metrics)?));
+        bailiwick_service::watcher::start(&tls, Some(&edge.get().source));
         revocations::follow_cluster(&edge.get().cluster, stop.clone());
         let listener = service::listen(&config.listen).await?;
         process::register(&mut registry, edge.clone(), &tls, &config.data);

@@ -6,6 +6,8 @@
 //! calls          the calls to a vault whose replies the client library does not offer
 //! config         the parts that all configurations share, and the vault's configuration
 //! joined         a machine's folder, and the bundle from which its configuration is generated
+//! publishing     how bundles travel through the vaults, and are confirmed as current
+//! watcher        the loop that notices a new bundle, certificate or trust file
 //! service        how a service starts and listens
 //! lifecycle      how its process reacts to a panic and to SIGHUP
 //! http           the HTTPS server with its routes and errors; the local socket of a console
@@ -34,11 +36,13 @@ pub mod joined;
 pub mod lifecycle;
 mod observability;
 pub mod packed_evidence;
+pub mod publishing;
 pub mod revocations;
 pub mod service;
 pub mod signed_trust;
 pub mod trust_in_use;
 pub mod trust_source;
+pub mod watcher;
 
 pub use host::hardening::hide_memory;
 pub use host::{clock, data_lock, disk_space, files, hardening, terminal};

@@ -406,6 +406,11 @@ pub(super) fn for_code(code: &str, field: &str) -> Option<Text> {
             "Un serveur ne peut pas lire ou écrire ses données. Prévenez l'exploitant de la console.",
             "Ein Server kann seine Daten nicht lesen oder schreiben. Informieren Sie den Betreiber der Konsole.",
         ],
+        ("unconfirmed", _) => [
+            "This server cannot confirm that its list of people is current, so nobody has access. Tell your organisation's administrator.",
+            "Ce serveur ne peut pas confirmer que sa liste de personnes est à jour, donc personne n'a accès. Prévenez l'administrateur de votre organisation.",
+            "Dieser Server kann nicht bestätigen, dass seine Personenliste aktuell ist, daher hat niemand Zugang. Informieren Sie den Administrator Ihrer Organisation.",
+        ],
         ("version" | "upgrade_first", _) => [
             "This is not possible until every server has been updated.",
             "Ce n'est pas possible tant que tous les serveurs ne sont pas à jour.",
