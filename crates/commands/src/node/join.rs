@@ -58,7 +58,10 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
         let why = format!("only a service or an operator in {CONFIGURATION} has systemd units");
         return Err(Failure::usage(what, why, "leave --start out"));
     }
-    let text = read(&source)?;
+    let text = match joined.newest_text() {
+        Ok(text) if options.bundle.is_none() => text,
+        _ => read(&source)?,
+    };
     let bundle = match joined.node.organisation {
         Some(pinned) => accepted_bundle::verify(&joined.paths().unpacked, pinned, &text),
         None => Bundle::verify(&text, None),

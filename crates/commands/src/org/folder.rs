@@ -157,10 +157,15 @@ impl OrgFolder {
         self.path.join("private")
     }
 
+    /// Returns the path of the file `<organisation>.<kind>`.
+    pub(super) fn document_path(&self, kind: &str) -> PathBuf {
+        let name = &self.organisation.roster().organisation;
+        self.path.join(format!("{name}.{kind}"))
+    }
+
     /// Writes the file `<organisation>.<kind>`, and returns its path for the user.
     pub(super) fn write_document(&self, kind: &str, text: &str) -> Result<String, Failure> {
-        let name = &self.organisation.roster().organisation;
-        let path = self.path.join(format!("{name}.{kind}"));
+        let path = self.document_path(kind);
         write_public(&path, text)?;
         Ok(path
             .strip_prefix(".")

@@ -109,7 +109,7 @@ pub(super) fn run(mut folder: OrgFolder, output: Output) -> Result<(), Failure> 
 }
 
 /// Returns the lists that each vault uses.
-async fn read_from_all(
+pub(super) async fn read_from_all(
     tls: &Arc<TlsIdentity>,
     vaults: &[String],
 ) -> Vec<(String, Result<Vec<String>, ExchangeError>)> {
@@ -141,7 +141,7 @@ async fn publish(
 }
 
 /// Returns a short-lived TLS identity that has `list`, and the addresses of the vaults.
-fn publisher(
+pub(super) fn publisher(
     folder: &OrgFolder,
     list: &str,
     now: Timestamp,

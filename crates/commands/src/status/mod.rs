@@ -3,6 +3,7 @@
 //! if there is any problem that needs an operator.
 
 mod backups;
+mod bundles;
 mod faults;
 mod losses;
 mod margins;
@@ -29,6 +30,7 @@ use tokio::time::Instant;
 use crate::options::GlobalOptions;
 use crate::output::{Output, listed, printable};
 use backups::{BackupRow, describe_backups};
+use bundles::BundleRow;
 use faults::{GroupFault, at_risk, ensure_no_faults, group_name, leaderless_groups};
 use margins::{FaultyReplica, describe_spares, spare_vaults};
 use older_records::OlderRecords;
@@ -159,6 +161,9 @@ struct Document {
     can_lose: BTreeMap<String, usize>,
     faulty_replicas: Vec<FaultyReplica>,
     backups: Vec<BackupRow>,
+    /// The published bundles, each with the members that lack it.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    bundles: Vec<BundleRow>,
     /// Groups that do not work.
     faults: Vec<GroupFault>,
     /// Whether every jurisdiction can store records, or `None` if that is unknown because of the
@@ -353,15 +358,10 @@ pub fn run(only: Option<Jurisdiction>, check: bool, global: &GlobalOptions) -> R
         let trust = caller.profile.trust_file().ok();
         let joined = MemberFolder::from_config(&global.profile_path()?)?;
         let refused_bundle = joined.as_ref().and_then(|joined| joined.refresh().err());
-        let thefts: Vec<Theft> = match &joined {
-            Some(joined) => joined
-                .accepted()?
-                .rosters()
-                .provider
-                .edge_thefts()
-                .collect(),
-            None => Vec::new(),
-        };
+        let bundle = joined.as_ref().map(MemberFolder::accepted).transpose()?;
+        let thefts: Vec<Theft> = (bundle.iter())
+            .flat_map(|bundle| bundle.rosters().provider.edge_thefts())
+            .collect();
         let until = Instant::now() + MAX_ELECTION_TIME;
         let (mut document, up) = loop {
             let (document, up) =
@@ -376,6 +376,10 @@ pub fn run(only: Option<Jurisdiction>, check: bool, global: &GlobalOptions) -> R
             }
             tokio::time::sleep(POLL_INTERVAL).await;
         };
+        if let Some(bundle) = &bundle {
+            document.bundles = BundleRow::read_all(&caller.cluster, bundle).await;
+        }
+        (document.problems).extend(document.bundles.iter().flat_map(BundleRow::problems));
         (document.problems).extend(refused_bundle.map(|error| format!("this profile: {error:#}")));
         if caller.output.is_json() {
             caller.output.document(&document, String::new);
@@ -462,6 +466,7 @@ async fn read_status(
             .filter_map(|group| Some(group.shard?.jurisdiction))
             .collect(),
         faults,
+        bundles: Vec::new(),
         stores_records: None,
         answers_orders: None,
         system: services
@@ -577,6 +582,9 @@ fn print(document: &Document, up: usize, output: Output) {
     }
     for line in describe_backups(&document.backups) {
         say_wrapped(output, &line);
+    }
+    for row in &document.bundles {
+        say_wrapped(output, &row.describe());
     }
     if let Some(system) = &document.system {
         system.print(output);

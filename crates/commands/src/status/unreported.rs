@@ -246,6 +246,7 @@ mod tests {
             down: Vec::new(),
             at_risk: Vec::new(),
             faults: Vec::new(),
+            bundles: Vec::new(),
             stores_records: None,
             answers_orders: None,
             system: services.map(|services| Overview::evaluate(services, None, None, day(0))),
