@@ -21,6 +21,7 @@ import time
 from pathlib import Path
 
 from bucket import Bucket
+from publishing import check_publishing
 
 REPOSITORY = Path(__file__).resolve().parents[3]
 UNITS = REPOSITORY / "deploy/systemd"
@@ -268,7 +269,7 @@ def check_counts(counts):
         count = counts["Set up", name]
         require(count <= (6 if name in ADMINS else 2) and (count or name == "gus"), f"{name} ran {count} commands")
     for section in ["Add a reviewer", "Remove a reviewer", "Add a jurisdiction"]:
-        require([counts[section, name] for name in ADMINS] == [1, 1], f"{section}: more than one command and one acceptance")
+        require([counts[section, name] for name in ADMINS] == [2, 2], f"{section}: more than one change or acceptance, and its publication")
         require(not any(counts[section, name] for name in SERVERS + ["olga"]), f"{section}: a command on a server")
 
 
@@ -444,6 +445,8 @@ def main(hosts):
     check_keys(hosts, reader.copied)
     destroy_and_restore(hosts, reader, bucket, backend)
     print(f"the backups' part took {time.monotonic() - began:.0f} s")
+    hosts["answers"].path("/home/answers/restored.ndjson").unlink()
+    check_publishing(hosts, reader, order_steps(backend.subject(0), "2027/6"), require, wait_for)
 
 
 if __name__ == "__main__":
