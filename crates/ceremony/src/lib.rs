@@ -28,6 +28,7 @@ mod facts;
 mod lists;
 mod membership;
 mod organisation;
+mod pseudonym_successors;
 mod publishing;
 mod renewal;
 mod roster;
@@ -47,6 +48,7 @@ pub use error::CeremonyError;
 pub use organisation::{
     CERTIFICATE_DAYS, LIST_DAYS, Organisation, OrganisationKeys, Proposal, Publication, State,
 };
+pub use pseudonym_successors::PseudonymSuccessor;
 pub use publishing::{BundleVersion, states_a_version};
 pub use renewal::Renewal;
 pub use roster::{DepartedMember, Member, Roster, Rosters, ServedJurisdiction};
