@@ -21,6 +21,7 @@ use crate::card::{Card, EncryptionKey};
 use crate::code::Code;
 use crate::consent::{self, AcceptedPolicies};
 use crate::error::{CeremonyError, invalid_input_error, require};
+use crate::publishing::{first_list_number, limit_seconds, stated_version};
 use crate::renewal::Renewal;
 use crate::roster::{Roster, Rosters, ServedJurisdiction};
 use crate::services::ServiceSettings;
@@ -55,7 +56,7 @@ pub struct OrganisationKeys {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct State {
-    /// The number of the last revocation list.
+    /// The number of the last revocation list. It may [state a version](crate::publishing).
     list_number: u64,
     /// The number of the last vault. A number is never used twice.
     pub(crate) last_node: u64,
@@ -163,6 +164,7 @@ impl Organisation {
             record_key: None,
             sealed_keys: None,
             pseudonym_keys: BTreeMap::new(),
+            pseudonym_successors: Vec::new(),
             clerks: Vec::new(),
             jurisdictions: Vec::new(),
             members: Vec::new(),
@@ -267,6 +269,11 @@ impl Organisation {
                     "the roster changes the pseudonym key of {jurisdiction}, so stored records would be lost"
                 );
             }
+            if let Some(jurisdiction) = roster.first_forgotten_successor(accepted) {
+                return Err(invalid_input_error(format!(
+                    "the roster drops or changes a later pseudonym key of {jurisdiction}, so stored records would be lost"
+                )));
+            }
         }
         let rosters = Rosters::new(self.roster(), &roster);
         rosters.check()?;
@@ -342,16 +349,16 @@ impl Organisation {
         for card in &due {
             self.issue_certificate(card, now, rng)?;
         }
+        self.raise_version(own_files)?;
         self.state.roster.revocations =
             (self.revocation_list(now)?).or(own_files.revocations.clone());
-        self.state.roster.version += 1;
         self.roster().check()?;
         self.rosters().map(Rosters::check).transpose()?;
         let keys = self.open_shared_keys()?;
         if let (Some(peer), Some(keys)) = (self.peer(), &keys)
             && self.roster().is_provider()
         {
-            let digests: Vec<Digest> = self.roster().pseudonym_keys.values().copied().collect();
+            let digests = self.roster().pseudonym_digests();
             let sealed = keys.seal(&digests, &peer.organisation, &peer.encryption, rng)?;
             self.state.roster.sealed_keys = Some(sealed);
         }
@@ -362,6 +369,25 @@ impl Organisation {
             roster: Document::Roster.sign(self.roster(), &self.keys.signing)?,
             bundle,
         })
+    }
+
+    /// Begins the next version. If machines may rely on the revocation lists to confirm a bundle, all
+    /// further lists state this version. That continues after publishing is turned off, because a
+    /// machine may have missed that change.
+    fn raise_version(&mut self, own_files: &OwnFiles) -> Result<(), CeremonyError> {
+        let is_on = limit_seconds(own_files)?.is_some();
+        require!(
+            !is_on || self.keys.authority.is_some(),
+            "settings: [publishing] needs the daily revocation list of `bailiwick org revocations`, \
+             which an organisation with its own issuer does not have"
+        );
+        let stated = stated_version(self.state.list_number);
+        // A restored folder may know a later version only from a list, and must not use it again.
+        self.state.roster.version = self.state.roster.version.max(stated) + 1;
+        if is_on || stated > 0 {
+            self.state.list_number = first_list_number(self.state.roster.version)?;
+        }
+        Ok(())
     }
 
     fn build_bundle(
@@ -383,7 +409,8 @@ impl Organisation {
                 certificates.insert(name.clone(), certificate.clone());
             }
             let digests: Vec<Digest> = (rosters.shared_keys_for_role(card.kind).into_iter())
-                .map(|(_, digest)| digest)
+                .flat_map(|(_, lines)| lines)
+                .map(|(digest, _)| digest)
                 .collect();
             if let Some(to) = card.encryption.as_ref().filter(|_| !digests.is_empty()) {
                 sealed_keys.insert(name.clone(), keys.seal(&digests, name, to, rng)?);
@@ -391,6 +418,7 @@ impl Organisation {
         }
         Ok(Bundle {
             trust: trust_file(rosters, own_files)?,
+            confirm_within_seconds: limit_seconds(own_files)?,
             register: own_files.register.clone(),
             backups: backup_sections(self.roster(), own_files)?,
             services: ServiceSettings::read(self.roster(), own_files)?,
@@ -555,7 +583,7 @@ impl Organisation {
         rng: &mut impl CryptoRng,
     ) -> Result<(), CeremonyError> {
         let roster = self.roster();
-        let digests: Vec<Digest> = (roster.pseudonym_keys.values().copied())
+        let digests: Vec<Digest> = (roster.pseudonym_digests().into_iter())
             .chain(roster.record_key)
             .collect();
         let sealed = keys.seal(&digests, &roster.organisation, &roster.encryption, rng)?;

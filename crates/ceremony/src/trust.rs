@@ -9,6 +9,7 @@ use crate::backups::BACKUP_KEY;
 use crate::bundle::Bundle;
 use crate::card::Kind;
 use crate::error::{CeremonyError, invalid_input_error, require};
+use crate::publishing::{LIMIT_KEY, PUBLISHING_KEY, format_limit};
 use crate::roster::{Member, Roster, Rosters, ServedJurisdiction};
 use crate::services::SERVICE_KEYS;
 
@@ -73,6 +74,7 @@ pub(crate) fn trust_file(
     own_files: &OwnFiles,
 ) -> Result<String, CeremonyError> {
     let mut settings = own_files.parsed_settings()?;
+    settings.remove(PUBLISHING_KEY);
     settings.retain(|key, _| key != BACKUP_KEY && !SERVICE_KEYS.contains(&key.as_str()));
     let mut tables = Vec::new();
     for served in &rosters.provider.jurisdictions {
@@ -130,6 +132,10 @@ impl Bundle {
         settings.extend(tables.into_iter().map(|(code, table)| (code, table.into())));
         if let Value::Object(tables) = json!(self.services) {
             settings.extend(tables);
+        }
+        if let Some(seconds) = self.confirm_within_seconds {
+            let table = json!({LIMIT_KEY: format_limit(seconds)});
+            settings.insert(PUBLISHING_KEY.to_owned(), table);
         }
         let mut settings = Value::Object(settings);
         for (region, text) in &self.backups {
@@ -309,24 +315,30 @@ fn caseworker_entries(rosters: Rosters<'_>) -> Vec<Value> {
         .collect()
 }
 
-fn recipient_entry(member: &Member, policy: &Policy) -> Option<Value> {
+pub(crate) fn recipient_entry(member: &Member, policy: &Policy) -> Option<Value> {
     let card = &member.card;
     let reachable = &policy.reach().authorities;
+    let admits_others = !policy.reach().registered.is_empty();
     let authorities: Vec<&Name> = if card.authorities.is_empty() {
         reachable.iter().collect()
     } else {
         (card
             .authorities
             .iter()
-            .filter(|authority| reachable.contains(*authority)))
+            .filter(|authority| admits_others || reachable.contains(*authority)))
         .collect()
     };
     let key = hex::encode(card.encryption.as_ref()?.0.as_bytes());
-    Some(json!({
+    let mut entry = json!({
         "name": card.name,
         "key": key,
         "certificate": member.certificate,
         "authorities": authorities,
         "searches": card.searches && policy.search().is_some(),
-    }))
+    });
+    // Earlier releases refuse the key, so it is written only where it is needed.
+    if admits_others && card.authorities.is_empty() {
+        entry["any_authority"] = json!(true);
+    }
+    Some(entry)
 }

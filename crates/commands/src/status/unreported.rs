@@ -247,6 +247,7 @@ mod tests {
             down: Vec::new(),
             at_risk: Vec::new(),
             faults: Vec::new(),
+            bundles: Vec::new(),
             stores_records: None,
             answers_orders: None,
             system: services.map(|services| Overview::evaluate(services, None, None, day(0))),
@@ -254,6 +255,7 @@ mod tests {
             without_root: Vec::new(),
             thefts: Default::default(),
             losses: Default::default(),
+            pseudonym_keys: Vec::new(),
             problems: Vec::new(),
             stopped: BTreeSet::new(),
         };
