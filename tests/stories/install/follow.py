@@ -18,6 +18,7 @@ import subprocess
 import sys
 import threading
 import time
+import traceback
 from pathlib import Path
 
 from bucket import Bucket
@@ -210,7 +211,7 @@ class Reader:
                 time.sleep(0.3)
                 code, output = host.run(command)
             print(f"[{time.monotonic() - began:.1f} s] {name}$ {command}\n{output}", end="", flush=True)
-            require(code == 0, f"the last command ended with {code}")
+            require(code == 0, f"{name}$ {command}\nended with {code}:\n{output[-2000:]}")
             if name == step.hosts[0] and step.output:
                 self.compare(step.output, output)
             if re.match("bailiwick|systemctl", command):
@@ -379,6 +380,10 @@ def destroy_and_restore(hosts, reader, bucket, backend):
     for step in order_steps(backend.subject(0), "2027/3"):
         reader.follow(step)
     hosts["answers"].path("/home/answers/restored.ndjson").unlink()
+    # One approver misses the last leaves, as any can when the vaults are lost, so its checkpoint alone is too short.
+    ip("link set dev legal-1 down")
+    reader.follow(order_steps(backend.subject(1), "2027/6")[0])
+    require(hosts["olga"].run("bailiwick log verify FR")[0] == 0, "the other approvers do not cosign the last leaves")
     require(not backend.refused, f"records were refused: {backend.refused}")
     lost_at = time.time()
     for name in VAULTS:
@@ -388,7 +393,8 @@ def destroy_and_restore(hosts, reader, bucket, backend):
     for name in VAULTS:
         hosts[name].destroy()
         hosts[name] = Host(name, bucket.certificate)
-    ip(f"link set dev {STORAGE} up")
+    for name in [STORAGE, "legal-1"]:
+        ip(f"link set dev {name} up")
 
     for step in (step for step in steps if step.section == "Restore all vaults"):
         reader.follow(step)
@@ -450,11 +456,13 @@ if __name__ == "__main__":
     all_hosts = {}
     try:
         main(all_hosts)
-    except BaseException:
+    except BaseException as error:
         for name in [STORAGE, *VAULTS, "legal-1", "workflow-1", "edge-1", "desk-1", "ops-1"]:
             for log in sorted((WORK / name / "run").glob("*.log")):
                 print(f"--- {name} {log.name}", *log.read_text().splitlines()[-12:], sep="\n")
-        raise
+        # The cause comes last, because a test's report may show only the end of its output.
+        print(*traceback.format_exception(error), sep="", flush=True)
+        sys.exit(1)
     finally:
         for process in [one for host in all_hosts.values() for one in [*host.services.values(), host.holder]]:
             process.kill()
