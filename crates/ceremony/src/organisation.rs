@@ -2,6 +2,7 @@
 //! organisation, and the signing of its own roster and bundle.
 
 mod catch_up;
+mod courier;
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -29,6 +30,7 @@ use crate::shared_keys::SharedKeys;
 use crate::signed::Document;
 use crate::succession::Changeover;
 use crate::trust::{OwnFiles, trust_file};
+pub use courier::{COURIER_DAYS, Courier};
 
 /// The validity of a member's certificate, in days.
 pub const CERTIFICATE_DAYS: u64 = 365;
@@ -74,6 +76,9 @@ pub struct State {
     removed_jurisdictions: Vec<ServedJurisdiction>,
     /// The change of the certificate authority that is under way.
     pub(crate) changeover: Option<Changeover>,
+    /// Whether each bundle comes with a [`Courier`].
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_offline: bool,
 }
 
 impl State {
@@ -190,6 +195,7 @@ impl Organisation {
                 issued: Vec::new(),
                 removed_jurisdictions: Vec::new(),
                 changeover: None,
+                is_offline: false,
             },
         };
         if committee == Role::Workflow {
@@ -349,6 +355,7 @@ impl Organisation {
         for card in &due {
             self.issue_certificate(card, now, rng)?;
         }
+        self.revoke(&courier::courier_name()?, now);
         self.raise_version(own_files)?;
         self.state.roster.revocations =
             (self.revocation_list(now)?).or(own_files.revocations.clone());
@@ -435,6 +442,15 @@ impl Organisation {
     /// # Errors
     /// Fails if the TLS library cannot sign.
     pub fn revocation_list(&mut self, now: Timestamp) -> Result<Option<String>, CeremonyError> {
+        self.sign_list(now, now)
+    }
+
+    /// Signs a list with the revocations that are in force `now`, which becomes valid at `date`.
+    fn sign_list(
+        &mut self,
+        now: Timestamp,
+        date: Timestamp,
+    ) -> Result<Option<String>, CeremonyError> {
         self.state.list_number += 1;
         let number = self.state.list_number;
         let revoked = (self.state.issued.iter())
@@ -443,7 +459,7 @@ impl Organisation {
         let former = (self.state.changeover.as_ref()).map_or("", |change| &change.former_lists);
         (self.keys.authority.as_ref())
             .map(|authority| {
-                let validity = now..now.plus(days(LIST_DAYS));
+                let validity = date..date.plus(days(LIST_DAYS));
                 Ok(authority.revocation_list(number, revoked, validity)? + former)
             })
             .transpose()

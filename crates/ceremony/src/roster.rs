@@ -470,7 +470,7 @@ pub struct Rosters<'a> {
 
 impl<'a> Rosters<'a> {
     /// Puts two rosters in order.
-    pub(crate) fn new(own_roster: &'a Roster, peer: &'a Roster) -> Self {
+    pub fn new(own_roster: &'a Roster, peer: &'a Roster) -> Self {
         let (provider, counsel) = if own_roster.is_provider() {
             (own_roster, peer)
         } else {

@@ -3,6 +3,7 @@
 
 mod pseudonym_successors;
 mod publishing;
+mod couriers;
 mod successions;
 
 use std::time::Duration;

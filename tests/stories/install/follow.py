@@ -383,7 +383,7 @@ def destroy_and_restore(hosts, reader, bucket, backend):
     hosts["answers"].path("/home/answers/restored.ndjson").unlink()
     # One approver misses the last leaves, as any can when the vaults are lost, so its checkpoint alone is too short.
     ip("link set dev legal-1 down")
-    reader.follow(order_steps(backend.subject(1), "2027/6")[0])
+    reader.follow(order_steps(backend.subject(1), "2027/20")[0])
     require(hosts["olga"].run("bailiwick log verify FR")[0] == 0, "the other approvers do not cosign the last leaves")
     require(not backend.refused, f"records were refused: {backend.refused}")
     lost_at = time.time()

@@ -23,14 +23,14 @@ def check_publishing(hosts, reader, steps, require, wait_for):
         [row] = (row for row in status()["bundles"] if row["organisation"] == "counsel")
         return {member["name"] for member in row["behind"]}
 
-    def publish_limit(limit):
+    def set_limit(limit):
         run(counsel, f"""sed -i 's/^confirm_within = .*/confirm_within = "{limit}"/' settings.toml""")
-        return run(counsel, "bailiwick org renew && bailiwick org publish")
 
     # A vault that has missed a publication copies the bundle from the others, and cannot read it.
     vault.services[unit].terminate()
     vault.services[unit].wait()
-    require("to 2 of 3 vaults" in publish_limit("1s"), "the stopped vault was counted")
+    set_limit("1s")
+    require("to 2 of 3 vaults" in run(counsel, "bailiwick org renew && bailiwick org publish"), "the stopped vault was counted")
     vault.start(unit)
     wait_for(vault.path(PUBLISHED).exists, "vault-3 does not copy the bundle")
     require(b"budget" not in vault.path(PUBLISHED).read_bytes(), "a vault can read counsel's bundle")
@@ -46,7 +46,17 @@ def check_publishing(hosts, reader, steps, require, wait_for):
     require(behind() == {"finn"}, "the reviewers' commands have not fetched the bundle")
     require(hosts["answers"].run(f"timeout 8 {opening.command}")[0] == 124, "unconfirmed approvers have released a record")
 
-    publish_limit("3d")
+    # The bundle that restores the limit comes from an offline folder, through a machine that has only the courier's file.
+    def send_courier(folder):
+        run(counsel, f"bailiwick org renew --offline && mkdir /home/{folder} && cp counsel.courier /home/{folder}")
+        run(counsel, f"cd /home/{folder} && bailiwick org publish && bailiwick org revocations")
+
+    set_limit("3d")
+    send_courier("first")
+    send_courier("second")
+    code, output = counsel.run("bailiwick org revocations --dir /home/first")
+    require(code != 0 and "only 0 of 3 vaults" in output, f"a revoked courier still works: {output}")
+    run(counsel, "bailiwick org renew --online && bailiwick org publish && test ! -e counsel.courier")
     reader.follow(opening)
     reader.follow(reading)
     wait_for(lambda: hosts["olga"].run("bailiwick status --check")[0] == 0, "a problem remains")

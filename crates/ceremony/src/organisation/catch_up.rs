@@ -4,7 +4,7 @@
 use bailiwick_types::{Name, Timestamp};
 use rand_core::CryptoRng;
 
-use super::{CERTIFICATE_DAYS, IssuedCertificate, Organisation, days};
+use super::{CERTIFICATE_DAYS, COURIER_DAYS, IssuedCertificate, Organisation, days};
 use crate::authority::{certificate_validity, check_lists};
 use crate::backups::backup_sections;
 use crate::bundle::Bundle;
@@ -101,6 +101,10 @@ impl Organisation {
             self.make_current(name, certificate)?;
         }
         self.continue_lists(bundle.own.revocations.as_deref().unwrap_or_default());
+        if self.state.is_offline {
+            // That bundle's courier has lists with the following numbers.
+            self.state.list_number += COURIER_DAYS;
+        }
         if !bundle.own.is_provider() {
             return Ok(());
         }

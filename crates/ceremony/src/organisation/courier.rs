@@ -87,9 +87,9 @@ impl Courier {
         let ends = self.ends();
         // The signer's clock may be a little ahead, so the first list is always due.
         let due = (self.lists.iter().rfind(|(date, _)| *date <= now)).or(self.lists.first());
-        let (_, list) = due.filter(|_| now < ends).ok_or_else(|| {
-            invalid_input_error(format!("the courier's lists ran out at {ends}"))
-        })?;
+        let (_, list) = due
+            .filter(|_| now < ends)
+            .ok_or_else(|| invalid_input_error(format!("the courier's lists ran out at {ends}")))?;
         Ok(list)
     }
 }

@@ -9,6 +9,7 @@
 //! authority.pem    its certificate authority, for programs that call an edge or a desk
 //! <name>.roster    for the other organisation
 //! <name>.bundle    for its own machines
+//! <name>.courier   if the folder is offline: for the machine that publishes; it is secret
 //! <name>.succession, <name>.consent  a successor's request, and this organisation's consent to one
 //! backup-<region>.toml  the place of a region's backups, for a rehearsal
 //! ```
@@ -22,8 +23,8 @@ use anyhow::Context;
 use bailiwick_casework::files::{parse, write_new};
 use bailiwick_ceremony::configuration::VAULT_HEALTH_PORT;
 use bailiwick_ceremony::{
-    Authority, Bundle, CeremonyError, Code, DEFAULT_SETTINGS, Organisation, OrganisationKeys,
-    OwnFiles, State,
+    Authority, Bundle, CeremonyError, Code, Courier, DEFAULT_SETTINGS, Organisation,
+    OrganisationKeys, OwnFiles, State,
 };
 use bailiwick_disclosure::TrustFile;
 use bailiwick_policy::Register;
@@ -34,6 +35,7 @@ use bailiwick_service::signed_trust;
 use bailiwick_threshold::DecapsulationKey;
 use bailiwick_transport::tls::check_loadable;
 
+use super::courier;
 use crate::output::Output;
 
 const STATE: &str = "state.toml";
@@ -61,6 +63,7 @@ pub struct OrgFolder {
 pub struct Signed {
     roster: String,
     bundle: Option<String>,
+    courier: Option<Courier>,
     /// The name and text of each region's backup file.
     backups: Vec<(PathBuf, String)>,
 }
@@ -122,12 +125,17 @@ impl OrgFolder {
         Ok(folder)
     }
 
+    /// Returns whether a folder holds an organisation.
+    pub(super) fn exists(path: &Path) -> bool {
+        path.join(STATE).exists()
+    }
+
     /// Opens an organisation's folder.
     ///
     /// # Errors
     /// Fails if the folder holds no organisation, or one of its files is damaged.
     pub fn open(path: &Path) -> Result<Self, Failure> {
-        if !path.join(STATE).exists() {
+        if !Self::exists(path) {
             return Err(Failure::usage(
                 format!("{} is not an organisation's folder", path.display()),
                 format!("it has no {STATE}"),
@@ -237,6 +245,7 @@ impl OrgFolder {
         let mut signed = Signed {
             roster: published.roster,
             bundle: None,
+            courier: None,
             backups: Vec::new(),
         };
         if let Some(mut bundle) = published.bundle {
@@ -250,7 +259,11 @@ impl OrgFolder {
             }
             check_public_log(&bundle).or_usage(what, format!("correct [public] in {SETTINGS}"))?;
             bundle.trust = signed_trust::sign(&bundle.trust, bundle.version(), key);
-            signed.bundle = Some(bundle.sign(key).map_err(refusal(what))?);
+            let text = bundle.sign(key).map_err(refusal(what))?;
+            let (now, rng) = (bailiwick_client::now(), &mut bailiwick_random::rng());
+            signed.courier =
+                (self.organisation.make_courier(&text, now, rng)).map_err(refusal(what))?;
+            signed.bundle = Some(text);
         }
         Ok(signed)
     }
@@ -278,6 +291,15 @@ impl OrgFolder {
             if let Some(text) = text {
                 fields.push((kind, self.write_document(kind, text)?));
             }
+        }
+        let path = self.document_path(courier::EXTENSION);
+        if let Some(courier) = &signed.courier {
+            let bytes = courier.to_bytes().for_file(&path)?;
+            files::replace(&path, &bytes).for_file(&path)?;
+            let shown = path.strip_prefix(".").unwrap_or(&path).display();
+            fields.push(("courier", format!("{shown}, until {}", courier.ends())));
+        } else {
+            files::optional(std::fs::remove_file(&path)).for_file(&path)?;
         }
         if let Some(rosters) = self.organisation.rosters() {
             fields.push(("digest", rosters.digest().to_string()));

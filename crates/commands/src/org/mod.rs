@@ -3,9 +3,11 @@
 
 mod admit;
 mod consequences;
+mod courier;
 pub mod folder;
 mod outages;
 mod publish;
+mod publisher;
 mod renew;
 mod revocations;
 mod safeguards;
@@ -138,8 +140,8 @@ pub fn run(options: &OrgOptions, output: Output) -> Result<(), Failure> {
         OrgVerb::Remove(options) => remove(open()?, options, output),
         OrgVerb::Trust(options) => trust(open()?, options, output),
         OrgVerb::Renew(options) => renew::run(open()?, options, output),
-        OrgVerb::Publish => publish::run(&open()?, output),
-        OrgVerb::Revocations => revocations::run(open()?, output),
+        OrgVerb::Publish => publish::run(&options.dir, output),
+        OrgVerb::Revocations => revocations::run(&options.dir, output),
         OrgVerb::Succeed(steps) => succession::succeed(&options.dir, steps, output),
         OrgVerb::Consent(options) => succession::consent(&open()?, options, output),
         OrgVerb::Show => {

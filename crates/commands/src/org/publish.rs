@@ -1,17 +1,20 @@
 //! `bailiwick org publish`: encrypts the organisation's newest bundle to its members, and gives it to
 //! the vaults, from which the members fetch it.
 
+use std::path::Path;
 use std::time::Duration;
 
 use bailiwick_ceremony::{Bundle, Kind, SealedBundle};
 use bailiwick_client::Cluster;
-use bailiwick_service::failure::{Failure, FailureKind, ForFile};
+use bailiwick_service::failure::{Failure, FailureKind};
 use bailiwick_service::publishing::{self, PART_TIMEOUT, PUBLISH_BUNDLE, UploadState};
-use bailiwick_service::{files, revocations};
+use bailiwick_service::revocations;
 use futures::future::join_all;
 
+use super::courier;
 use super::folder::{OrgFolder, refusal};
-use super::revocations::{publisher, read_from_all};
+use super::publisher::Publisher;
+use super::revocations::read_from_all;
 use crate::output::{Output, listed, note};
 use crate::runtime::block_on;
 
@@ -19,17 +22,34 @@ const WHAT: &str = "no bundle was published";
 /// The shortest limit that a daily revocation list meets without a warning from the services.
 const DAILY_LIMIT: Duration = Duration::from_secs(37 * 3600);
 
-pub(super) fn run(folder: &OrgFolder, output: Output) -> Result<(), Failure> {
-    let (text, bundle) = newest_bundle(folder)?;
+pub(super) fn run(path: &Path, output: Output) -> Result<(), Failure> {
+    if let Some(courier) = courier::find(path)? {
+        let bundle = courier.bundle().map_err(refusal(WHAT))?;
+        let sealed = courier.sealed_bundle().ok_or_else(publishing_is_off)?;
+        let list = (courier.list(bailiwick_client::now()))
+            .map_err(|error| Failure::refused(WHAT, error.to_string(), courier::REMEDY))?;
+        let publisher = Publisher::from_courier(&courier, path, WHAT)?;
+        return publish(&publisher, list, &bundle, sealed, output);
+    }
+    let folder = OrgFolder::open(path)?;
+    let (text, bundle) = newest_bundle(&folder)?;
     let key = &folder.organisation.keys().signing;
     let sealed =
         SealedBundle::seal(&text, key, &mut bailiwick_random::rng()).map_err(refusal(WHAT))?;
-    let own_list = bundle.own.revocations.as_deref().unwrap_or_default();
-    let (tls, vaults) =
-        publisher(folder, own_list, bailiwick_client::now()).map_err(|mut failure| {
-            failure.what = WHAT.to_owned();
-            failure
-        })?;
+    let list = bundle.own.revocations.as_deref().unwrap_or_default();
+    let publisher = Publisher::from_folder(&folder, WHAT)?;
+    publish(&publisher, list, &bundle, &sealed, output)
+}
+
+/// Gives the vaults a revocation list of the bundle's version, and then the bundle.
+fn publish(
+    publisher: &Publisher,
+    list: &str,
+    bundle: &Bundle,
+    sealed: &SealedBundle,
+    output: Output,
+) -> Result<(), Failure> {
+    let (tls, vaults) = (publisher.identity(list)?, publisher.vaults());
     let outcomes = block_on(async {
         let lists: Vec<String> = (read_from_all(&tls, &vaults).await.into_iter())
             .flat_map(|(_, lists)| lists.unwrap_or_default())
@@ -46,12 +66,10 @@ pub(super) fn run(folder: &OrgFolder, output: Output) -> Result<(), Failure> {
         // has ended. A vault that cannot be reached is reported below.
         revocations::publish(&tls, &vaults).await;
         let cluster = publishing::client(tls.clone());
-        let uploads = (vaults.iter()).map(|address| upload(&cluster, address, &sealed));
+        let uploads = (vaults.iter()).map(|address| upload(&cluster, address, sealed));
         Ok(join_all(uploads).await)
     })?;
-    // The timer for revocation lists runs as the folder's owner, and must be able to read this file.
-    let kept = folder.private().join(revocations::KEPT_LISTS);
-    files::optional(files::give_to_folder_owner(&kept)).for_file(&kept)?;
+    publisher.give_kept_lists_to_owner()?;
     let mut stored = 0;
     for (address, outcome) in vaults.iter().zip(outcomes) {
         match outcome {
@@ -105,14 +123,18 @@ fn newest_bundle(folder: &OrgFolder) -> Result<(String, Bundle), Failure> {
         return Err(Failure::refused(WHAT, why, "run `bailiwick org renew`"));
     }
     if !bundle.has_published() {
-        return Err(Failure::usage(
-            WHAT,
-            "publishing is off, so your machines take bundles only from their own folders",
-            "add [publishing] with `confirm_within = \"3d\"` to settings.toml, run `bailiwick org \
-             renew`, and copy that bundle to your machines by hand",
-        ));
+        return Err(publishing_is_off());
     }
     Ok((text, bundle))
+}
+
+fn publishing_is_off() -> Failure {
+    Failure::usage(
+        WHAT,
+        "publishing is off, so your machines take bundles only from their own folders",
+        "add [publishing] with `confirm_within = \"3d\"` to settings.toml, run `bailiwick org \
+         renew`, and copy that bundle to your machines by hand",
+    )
 }
 
 /// Gives a vault the parts in order, until it has the bundle.

@@ -27,6 +27,12 @@ pub struct RenewOptions {
     /// The pseudonym key of a jurisdiction that the restored folder lacks; may be repeated.
     #[arg(long = "pseudonym-key", value_name = "FILE", requires = "catch_up")]
     pub pseudonym_keys: Vec<PathBuf>,
+    /// Keep this folder offline: each bundle comes with a courier's file for the machine that publishes.
+    #[arg(long, conflicts_with = "online")]
+    pub offline: bool,
+    /// Undo --offline: this folder signs the daily revocation list again.
+    #[arg(long)]
+    pub online: bool,
     /// Give every jurisdiction a new pseudonym key for new records. Remove a stolen machine first.
     #[arg(long)]
     pub new_pseudonym_key: bool,
@@ -45,6 +51,9 @@ pub(super) fn run(
     }
     let now = bailiwick_client::now();
     let organisation = &mut folder.organisation;
+    if options.offline || options.online {
+        (organisation.set_offline(options.offline)).map_err(refusal("nothing was changed"))?;
+    }
     let mut names = Vec::new();
     for path in &options.requests {
         let what = format!(
