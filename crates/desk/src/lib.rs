@@ -10,6 +10,7 @@ mod accounts;
 mod arrivals;
 mod assignments;
 mod authorities;
+mod call_backs;
 mod cases;
 pub mod config;
 mod entry_reply;
@@ -22,6 +23,7 @@ mod mail;
 mod notices;
 mod objections;
 mod office;
+mod order_book;
 mod order_case;
 mod orders;
 mod others_requests;
@@ -34,6 +36,8 @@ mod requests;
 mod routes;
 mod sent;
 mod signers;
+mod user_notice;
+mod yearly_report;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::AtomicBool;
@@ -53,7 +57,7 @@ use bailiwick_service::health::{self, Health, ServiceKind};
 use bailiwick_service::http::local::{LocalCaller, serve_local};
 use bailiwick_service::reporting::{self, Reporting, TrustComparison};
 use bailiwick_service::trust_source::TrustSource;
-use bailiwick_service::{files, http, process, revocations, service};
+use bailiwick_service::{clock, files, http, process, revocations, service};
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_transport::{Operation, TlsIdentity};
 use bailiwick_types::{Jurisdiction, Name, PeerRole};
@@ -69,6 +73,7 @@ use inbox::Inbox;
 use inbox_keys::InboxKeys;
 use letters_due::LettersDue;
 use mail::Mailroom;
+use order_book::OrderBook;
 use others_requests::OthersRequests;
 use own_register::OwnRegister;
 use sent::SentReplies;
@@ -107,6 +112,7 @@ struct Desk {
     sent: Arc<SentReplies>,
     mailroom: Arc<Mailroom>,
     others: Arc<OthersRequests>,
+    order_book: Arc<OrderBook>,
     /// Whether all vaults are known to support passkey signatures on statements and panel
     /// decisions.
     has_passkeys: AtomicBool,
@@ -126,12 +132,12 @@ fn custodies(config: &DeskConfig) -> anyhow::Result<BTreeMap<Jurisdiction, Custo
     let mut custodies = BTreeMap::new();
     for (jurisdiction, path) in &config.pseudonym_keys {
         let named = || format!("pseudonym_keys.{jurisdiction}");
-        let key = files::read_secret(path).with_context(named)?;
+        let secrets = files::read_pseudonym_secrets(path).with_context(named)?;
         let mut salts = Zeroizing::new([0; 32]);
-        Hkdf::<Sha256>::new(Some(b"bailiwick desk salts"), key.as_slice())
+        Hkdf::<Sha256>::new(Some(b"bailiwick desk salts"), secrets.first.as_slice())
             .expand(jurisdiction.as_bytes(), salts.as_mut_slice())
             .map_err(|_| anyhow::anyhow!("derive the salts' key"))?;
-        let pseudonyms = PseudonymKey::new(files::PSEUDONYM_VERSION, *key);
+        let pseudonyms = secrets.to_key();
         let custody = Custody { pseudonyms, salts };
         custodies.insert(*jurisdiction, custody);
     }
@@ -189,10 +195,11 @@ fn register(config: &DeskConfig) -> anyhow::Result<OwnRegister> {
 pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, anyhow::Result<()>> {
     Box::pin(async move {
         service::begin(&config.log)?;
-        let tls = service::load_identity_in(&config.tls, &config.trust_domain, &config.data)?;
+        let tls = service::read_identity(&config.tls, &config.trust_domain, &config.data)?;
         service::ensure_own(&tls, PeerRole::Intake, &config.name)?;
         service::prepare_data(&config.data)?;
         let desk = Arc::new(Desk::start(config.clone(), &tls)?);
+        bailiwick_service::watcher::start(&tls, Some(&desk.source));
         revocations::follow_cluster(&desk.cluster, stop.clone());
         let mut registry = Registry::default();
         let metrics = reminders::ReminderMetrics::register(&mut registry);
@@ -270,6 +277,9 @@ impl Desk {
             letters,
             sent,
             others: Arc::default(),
+            order_book: OrderBook::open(&config.data, clock::now())
+                .context("cannot read the order book")?
+                .into(),
             has_passkeys: AtomicBool::new(false),
             console_fault: Arc::default(),
             config,
@@ -283,6 +293,7 @@ impl Desk {
     fn start_tasks(self: &Arc<Self>) -> JoinSet<()> {
         let mut tasks = JoinSet::new();
         tasks.spawn(arrivals::tidy(self.clone()));
+        tasks.spawn(yearly_report::keep_book(self.clone()));
         // Only the console needs to find requests that were entered elsewhere for this desk's
         // recipients. A case management system keeps track of its own requests.
         if self.config.console.is_some() {

@@ -42,7 +42,7 @@ use super::others_requests::records_wait;
 
 /// The maximum number of one jurisdiction's requests that appear in the clerks' to-do list, most
 /// urgent first. The rights panel has a separate limit of the same size.
-const MAX_TASKS: u32 = 200;
+pub(super) const MAX_TASKS: u32 = 200;
 /// The maximum number of requests in progress that are shown next to the clerks' to-do list.
 const MAX_LISTED_REQUESTS: usize = 100;
 
@@ -166,7 +166,7 @@ impl Desk {
 }
 
 /// Returns an authority's display name, or its id if the register has no display name for it.
-fn title(register: &Register, authority: &Name) -> String {
+pub(super) fn title(register: &Register, authority: &Name) -> String {
     register
         .titles()
         .get(authority)
@@ -417,6 +417,7 @@ pub(super) async fn mark_sent(
             let request = (asked.jurisdiction, asked.request);
             desk.sent.note(request, &desk.caller.id, clock::now());
         }
+        desk.refresh_notice_of(asked).await;
         Ok(Nothing {})
     } else {
         Err(Problem::missing("request", "no letter about it is due"))
@@ -436,8 +437,8 @@ pub(super) async fn holdings(
     })?;
     let lines = desk.lines(jurisdiction, &ask, &spellings)?;
     let looked = Intake::new(desk.cluster.clone())
-        .accounts_with_records(
-            jurisdiction,
+        .accounts_with_records_under(
+            (jurisdiction, &desk.custody(jurisdiction)?.pseudonyms),
             &lines,
             &attributed(&ask.reference, &desk.caller.id),
         )

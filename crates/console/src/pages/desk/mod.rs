@@ -14,6 +14,7 @@
 mod arrival;
 mod assignment;
 mod authority_search;
+mod call_back;
 mod citation;
 mod draft;
 mod drop;
@@ -55,6 +56,7 @@ use axum::Router;
 use axum::extract::DefaultBodyLimit;
 use axum::routing::{get, post};
 
+pub(super) use call_back::next_in_call;
 pub(crate) use draft::OrderDraft;
 pub(super) use tasks::next_for_panel;
 
