@@ -24,6 +24,7 @@ use zeroize::Zeroizing;
 use crate::card::Kind;
 use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::roster::{Member, Roster, Rosters};
+use crate::services::ServiceSettings;
 use crate::shared_keys::SharedKeys;
 use crate::signed::Document;
 
@@ -33,12 +34,19 @@ use crate::signed::Document;
 pub struct Bundle {
     /// The text of the organisation's trust file.
     pub trust: String,
+    /// How long a machine may go without a confirmation that this bundle is the newest. A bundle lacks
+    /// the key while publishing is off, so that earlier releases can read it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub confirm_within_seconds: Option<u64>,
     /// The text of the organisation's register of authorities.
     pub register: Option<String>,
     /// The section `[backup]` of each region's vaults, as TOML. A bundle without backups lacks the
     /// key, so that earlier releases can read it.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub backups: BTreeMap<Region, String>,
+    /// The settings for metrics, consoles and the public log. A bundle without any lacks this key too.
+    #[serde(default, skip_serializing_if = "ServiceSettings::is_empty")]
+    pub services: ServiceSettings,
     /// Each member's certificate, as PEM. It is empty if the organisation has its own issuer.
     pub certificates: BTreeMap<Name, String>,
     /// The shared keys of each member that needs some, sealed to that member.
