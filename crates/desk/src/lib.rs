@@ -10,6 +10,7 @@ mod accounts;
 mod arrivals;
 mod assignments;
 mod authorities;
+mod call_backs;
 mod cases;
 pub mod config;
 mod entry_reply;
@@ -131,12 +132,12 @@ fn custodies(config: &DeskConfig) -> anyhow::Result<BTreeMap<Jurisdiction, Custo
     let mut custodies = BTreeMap::new();
     for (jurisdiction, path) in &config.pseudonym_keys {
         let named = || format!("pseudonym_keys.{jurisdiction}");
-        let key = files::read_secret(path).with_context(named)?;
+        let secrets = files::read_pseudonym_secrets(path).with_context(named)?;
         let mut salts = Zeroizing::new([0; 32]);
-        Hkdf::<Sha256>::new(Some(b"bailiwick desk salts"), key.as_slice())
+        Hkdf::<Sha256>::new(Some(b"bailiwick desk salts"), secrets.first.as_slice())
             .expand(jurisdiction.as_bytes(), salts.as_mut_slice())
             .map_err(|_| anyhow::anyhow!("derive the salts' key"))?;
-        let pseudonyms = PseudonymKey::new(files::PSEUDONYM_VERSION, *key);
+        let pseudonyms = secrets.to_key();
         let custody = Custody { pseudonyms, salts };
         custodies.insert(*jurisdiction, custody);
     }
@@ -194,10 +195,11 @@ fn register(config: &DeskConfig) -> anyhow::Result<OwnRegister> {
 pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, anyhow::Result<()>> {
     Box::pin(async move {
         service::begin(&config.log)?;
-        let tls = service::load_identity_in(&config.tls, &config.trust_domain, &config.data)?;
+        let tls = service::read_identity(&config.tls, &config.trust_domain, &config.data)?;
         service::ensure_own(&tls, PeerRole::Intake, &config.name)?;
         service::prepare_data(&config.data)?;
         let desk = Arc::new(Desk::start(config.clone(), &tls)?);
+        bailiwick_service::watcher::start(&tls, Some(&desk.source));
         revocations::follow_cluster(&desk.cluster, stop.clone());
         let mut registry = Registry::default();
         let metrics = reminders::ReminderMetrics::register(&mut registry);

@@ -80,6 +80,7 @@ table! {
     "POST /v1/user-notices/{notice}/delivery", Program | Backend, Always, "report-notice";
     "GET /v1/arrivals/{arrival}/letter", Clerk, Always;
     "POST /v1/arrivals/{arrival}/letter", Clerk, Always, "send-mail";
+    "GET /v1/requests/{jurisdiction}/{request}/call", Clerk, Jurisdiction;
     "GET /v1/mail", Clerk, Always;
     "POST /v1/mail/{arrival}", Clerk, Always, "sort-mail";
     "GET /v1/requests/{jurisdiction}/{request}/mail", Clerk, Jurisdiction;
