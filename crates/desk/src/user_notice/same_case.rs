@@ -37,8 +37,7 @@ impl Inbox {
         let is_own = |name: CaseName| {
             own.iter().any(|own| {
                 own.authority == name.authority
-                    && (own.reference == name.reference
-                        || is_same_reference(&own.reference, &name.reference))
+                    && is_same_reference(&own.reference, &name.reference)
             })
         };
         self.collect(|other, arrival| {
