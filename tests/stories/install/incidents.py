@@ -108,6 +108,9 @@ def follow_outages(cluster):
     cluster.follow("An approver is replaced")
     cluster.check_works()
 
+    for code in ["FR", "BE"]:
+        fetch = f"bailiwick operator snapshot checkpoint {code} --approver /etc/bailiwick/approver-*.toml --out {code}.checkpoint"
+        wait_for(lambda: cluster.hosts["legal-5"].run(fetch)[0] == 0, f"the successor does not cosign the log of {code}")
     cluster.follow("Snapshot files")
     cluster.lose("vault-2")
     cluster.lose("vault-3")
