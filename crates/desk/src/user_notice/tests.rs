@@ -2,6 +2,7 @@
 //! knows what happened at the vaults, counts time in whole days, and shares no code with the desk.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::LazyLock;
 use std::time::Duration;
 
 use bailiwick_api::desk::{ExtendSecrecy, NoticeStage};
@@ -25,6 +26,10 @@ const KEPT_DAYS: u32 = 6;
 const ARRIVAL: Digest = Digest([7; 32]);
 const ACCOUNTS: [&str; 3] = ["ada", "bob", "cyd"];
 const CLERKS: [&str; 2] = ["mila", "noah"];
+
+/// A request about each account. Building one generates a key, which is slow.
+static VIEWS: LazyLock<BTreeMap<&str, RequestView>> =
+    LazyLock::new(|| BTreeMap::from(ACCOUNTS.map(|id| (id, view_about(&[pseudonym(&key(), id)])))));
 
 fn time(day: u32) -> Timestamp {
     Timestamp::from_seconds(1_800_000_000).plus(DAY * day)
@@ -73,7 +78,7 @@ impl Request {
         let gag = self.gag.map(|day| time(day).to_string());
         let order =
             json!({"instrument": "warrant", "gag_until": gag, "scope": {"subjects": ACCOUNTS}});
-        let mut view = view_about(&[pseudonym(&key(), self.account)]);
+        let mut view = VIEWS[self.account].clone();
         view.logged_at = time(self.entered);
         view.state = match self.fate {
             Fate::InReview => RequestState::InReview,
@@ -228,7 +233,8 @@ impl History {
         let chosen = self.dice.roll(self.model.requests.len());
         let (model, arrival) = (&mut self.model, &mut self.arrival);
         match self.dice.roll(32) {
-            0 => self.enter(),
+            // Without limits on requests and extensions, few cases would ever end.
+            0 if model.requests.len() < 3 => self.enter(),
             1..=7 => model.today += 1,
             8..=13 => {
                 let request = &mut model.requests[chosen];
@@ -246,7 +252,7 @@ impl History {
                 let is_free = request.gag.is_none_or(|end| end <= model.today);
                 request.is_settled |= request.is_disclosed() && is_free;
             }
-            16 | 17 => {
+            16 | 17 if model.extensions.len() < 4 => {
                 let until = model.today + self.dice.roll(8) as u32;
                 let basis = format!("decision {}", model.extensions.len());
                 let asked = ExtendSecrecy::new(time(until).into(), basis);
