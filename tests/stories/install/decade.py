@@ -18,7 +18,7 @@ LONGEST_PAUSE = 60
 FIRST_DAY = [("install",), ("keep_backup_files",), ("register_court",), ("pass_day",), ("answer_first_order",)]
 SHORT = [
     ("replace_vault", 0, "lost"),
-    ("replace_organisation_key", "counsel", False),
+    ("replace_organisation_key", "counsel", "kept"),
     ("restore", True),
     ("replace_approver", "counsel", 0, "lost"),
     ("replace_reviewer", "counsel", 0),
@@ -37,13 +37,13 @@ def full_story():
         [("replace_vault", 0, "lost"), ("replace_person", "operator", 0)],
         [("replace_vault", 1, "retired"), ("replace_vault", 2, "retired")],
         [("replace_service", "edge"), ("replace_operators_machine",)],
-        [("replace_organisation_key", "counsel", False), *slot(0)],
+        [("replace_organisation_key", "counsel", "kept"), *slot(0)],
         slot(1),
         [("restore", True), *slot(2)],
         slot(3),
-        [("replace_organisation_key", "provider", True)],
+        [("replace_organisation_key", "provider", "lost")],
         [("replace_person", "operator", 1), ("replace_person", "clerk"), ("replace_person", "recipient"), ("replace_service", "desk")],
-        [("replace_organisation_key", "counsel", True), ("replace_organisation_key", "provider", False)],
+        [("replace_organisation_key", "counsel", "found"), ("replace_organisation_key", "provider", "kept")],
     ]
     year = [("store_number",), ("pass_half_year",), ("pass_half_year",)]
     return [step for changes in half_years for step in changes + year] + [("pass_half_year",)]
@@ -63,7 +63,7 @@ def random_steps(seed, count):
         lambda: ("replace_service", rng.choice(["edge", "desk"])),
         lambda: rng.choice([("replace_person", "operator", rng.randrange(2)), ("replace_operators_machine",)]),
         lambda: ("replace_person", rng.choice(["clerk", "recipient"])),
-        lambda: ("replace_organisation_key", side(), flag()),
+        lambda: ("replace_organisation_key", side(), rng.choice(["kept", "lost", "found"])),
         lambda: ("restore", flag()),
         lambda: ("pass_half_year",),
     ]

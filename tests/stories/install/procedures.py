@@ -6,6 +6,7 @@ from installation import BACKUPS, COMMITTEES, DAY, HOUR, Installation, require, 
 
 # Certificates last a year, and a bundle renews those that are past half of it.
 RENEWAL = 180 * DAY
+ACCEPTED = "/var/lib/bailiwick/bundle/accepted.bundle"
 PREFIXES = {("approver", "provider"): "workflow", ("approver", "counsel"): "legal"}
 
 
@@ -48,11 +49,13 @@ class Procedures(Installation):
 
     def wait_for_bundles(self, organisation):
         """Waits until all running services of an organisation have accepted its newest bundle."""
-        bundle = self.file(self.admin(organisation), f"{organisation}.bundle").read_text()
         for name in self.members(organisation):
             if name in self.hosts and self.hosts[name].services:
-                accepted = self.file(name, "/var/lib/bailiwick/bundle/accepted.bundle")
-                wait_for(lambda: accepted.read_text() == bundle, f"{name} does not accept the bundle")
+                self.wait_for_bundle(name, self.file(self.admin(organisation), f"{organisation}.bundle"))
+
+    def wait_for_bundle(self, name, bundle):
+        accepted = self.file(name, ACCEPTED)
+        wait_for(lambda: accepted.exists() and accepted.read_text() == bundle.read_text(), f"{name} does not accept {bundle}")
 
     def send_roster(self, organisation, options=""):
         """Has the other organisation accept the roster (install.md, "Changes")."""
@@ -169,8 +172,9 @@ class Procedures(Installation):
             self.wait_until_healthy()
             self.disclose()
 
-    def replace_organisation_key(self, organisation, is_lost):
-        """succession.md. The new key comes with a new certificate authority, on a new administrator's machine."""
+    def replace_organisation_key(self, organisation, old_key):
+        """succession.md. The new key comes with a new certificate authority, on a new administrator's machine. The old key is
+        `kept`, `lost`, or `found` again when it is too late for a veto."""
         old, peer, members = self.admin(organisation), self.admin(other(organisation)), self.members(organisation)
         new, request = self.add_host(organisation, is_admin=True), f"{organisation}.succession"
         self.copy(members[0], f"{self.folder(members[0])}/organisation.bundle", new)
@@ -182,8 +186,9 @@ class Procedures(Installation):
             for file in self.file(name, "").glob("*.consent"):
                 self.copy(name, file.name, new, f"{name}.consent")
 
-        if is_lost:
-            self.destroy(old)
+        if old_key == "kept":
+            consent(old, "org")
+        else:
             machines = self.office("approver", organisation)[:3] + (self.office("edge") if organisation == "provider" else [])
             for name in machines:
                 consent(name, "node")
@@ -193,12 +198,12 @@ class Procedures(Installation):
             for name in machines:
                 consent(name, "node")
             consent(peer, "org")
-        else:
-            consent(old, "org")
-            self.destroy(old)
         self.state["admins"][organisation] = new
         self.run(new, "bailiwick org succeed *.consent")
         self.send_roster(organisation)
+        if old_key == "found":
+            self.undo_late_veto(organisation, old)
+        self.destroy(old)
         self.hand_out_both()
         self.fire(new, "bailiwick-revocations")
 
@@ -211,6 +216,28 @@ class Procedures(Installation):
         for name in members:
             self.run(name, "bailiwick node join")
         self.wait_for_operator()
+
+    def undo_late_veto(self, organisation, old):
+        """Lets a late veto reach two approvers, and brings them back (succession.md, "When a machine refuses the successor's bundle")."""
+        new, peer, bundle = self.admin(organisation), self.admin(other(organisation)), f"{organisation}.bundle"
+        approvers = self.office("approver", organisation)[2:]
+
+        def give(sender, file):
+            for name in approvers:
+                self.copy(sender, file, name, "/etc/bailiwick/organisation.bundle")
+                self.wait_for_bundle(name, self.file(sender, file))
+
+        self.run(old, "bailiwick org renew")
+        self.copy(old, f"{organisation}.roster", peer, "veto.roster")
+        require("has been replaced" in self.attempt(peer, "bailiwick org trust veto.roster")[1], "the late veto is not refused")
+        give(old, bundle)
+        self.hand_out(organisation)
+        for name in approvers:
+            is_named = lambda line: name in line and "the old key has signed" in line
+            wait_for(lambda: any(map(is_named, self.status()[1]["problems"])), f"status does not say that {name} has the veto")
+            self.run(name, f"rm {ACCEPTED}")
+        give(new, "organisation.bundle")
+        give(new, bundle)
 
     def keep_backup_files(self):
         """Makes the offline copy of the backup's keys, on the one host that is never replaced."""
