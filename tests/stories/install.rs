@@ -1,6 +1,7 @@
 //! Follows docs/install.md on separate hosts, from nothing to an opened disclosure, and then through
 //! its changes. It then destroys all vaults under load, and follows docs/backup.md to restore them
-//! from a real S3 server. `install/follow.py` runs the pages' commands and makes the checks.
+//! from a real S3 server. `install/follow.py` runs those pages' commands and makes the checks.
+//! `install/incidents.py` then follows the runbooks and recovery guides on the restored cluster.
 //!
 //! `install/decade.py` replaces the people, keys and machines of the same cluster, with moved clocks.
 
@@ -33,7 +34,7 @@ fn run_script(script: &str, arguments: &str) -> anyhow::Result<()> {
 
 #[test]
 fn two_organisations_set_up_and_change_a_cluster_by_the_guide() -> anyhow::Result<()> {
-    run_script("follow.py", "")
+    run_script("incidents.py", "")
 }
 
 #[test]
