@@ -23,30 +23,28 @@ SHORT = [
     ("replace_approver", "counsel", 0, "lost"),
     ("replace_reviewer", "counsel", 0),
     ("replace_service", "edge"),
-    ("pass_half_year",),
+    ("pass_year",),
 ]
 
 
 def full_story():
-    """Returns the steps of ten years. Each half-year has some changes, and counsel's are those of a new law firm."""
+    """Returns the steps of ten years. In the first two, a new law firm takes over."""
     def slot(n):
         changes = [("replace_approver", side, n, "retired" if n % 2 else "lost") for side in COMMITTEES]
         return changes + [("replace_reviewer", side, n) for side in COMMITTEES]
 
-    half_years = [
-        [("replace_vault", 0, "lost"), ("replace_person", "operator", 0)],
-        [("replace_vault", 1, "retired"), ("replace_vault", 2, "retired")],
+    years = [
+        [("replace_organisation_key", "counsel", "kept"), *slot(0), *slot(1)],
+        [("restore", True), *slot(2), *slot(3)],
         [("replace_service", "edge"), ("replace_operators_machine",)],
-        [("replace_organisation_key", "counsel", "kept"), *slot(0)],
-        slot(1),
-        [("restore", True), *slot(2)],
-        slot(3),
+        [("replace_vault", n, "retired" if n else "lost") for n in range(3)],
         [("replace_organisation_key", "provider", "lost")],
-        [("replace_person", "operator", 1), ("replace_person", "clerk"), ("replace_person", "recipient"), ("replace_service", "desk")],
-        [("replace_organisation_key", "counsel", "found"), ("replace_organisation_key", "provider", "kept")],
+        [("replace_person", "operator", 0), ("replace_person", "operator", 1)],
+        [("replace_organisation_key", "counsel", "found")],
+        [("replace_person", "clerk"), ("replace_person", "recipient"), ("replace_service", "desk")],
+        [("replace_organisation_key", "provider", "kept")],
     ]
-    year = [("store_number",), ("pass_half_year",), ("pass_half_year",)]
-    return [step for changes in half_years for step in changes + year] + [("pass_half_year",)]
+    return [step for changes in years for step in [*changes, ("store_number",), ("pass_year",)]] + [("pass_year",)] * 2
 
 
 def random_steps(seed, count):
@@ -65,7 +63,7 @@ def random_steps(seed, count):
         lambda: ("replace_person", rng.choice(["clerk", "recipient"])),
         lambda: ("replace_organisation_key", side(), rng.choice(["kept", "lost", "found"])),
         lambda: ("restore", flag()),
-        lambda: ("pass_half_year",),
+        lambda: ("pass_year",),
     ]
     return [choice() for choice in rng.sample(choices, count)]
 

@@ -4,8 +4,8 @@ import re
 
 from installation import BACKUPS, COMMITTEES, DAY, HOUR, Installation, require, wait_for
 
-# Certificates last a year, and a bundle renews those that are past half of it.
-RENEWAL = 180 * DAY
+# Certificates last 365 days, and a bundle renews those that are past half of that. All changes are made early in a year.
+YEAR = 360 * DAY
 ACCEPTED = "/var/lib/bailiwick/bundle/accepted.bundle"
 PREFIXES = {("approver", "provider"): "workflow", ("approver", "counsel"): "legal"}
 
@@ -16,16 +16,12 @@ def other(organisation):
 
 class Procedures(Installation):
     def pass_time(self, seconds):
-        """Moves the clocks, and runs the daily timers (operations.md). The administrators renew the certificates twice a year."""
+        """Moves the clocks, and runs the daily timers (operations.md)."""
         # Approvers time their delays from the moment at which they have seen a change under a cosigned checkpoint.
         self.wait_for_cosignatures()
         self.move_clock(seconds)
         for organisation in COMMITTEES:
             self.fire(self.admin(organisation), "bailiwick-revocations")
-        if self.now() > self.state["renewed_at"] + RENEWAL - DAY:
-            self.state["renewed_at"] = self.now()
-            for organisation in COMMITTEES:
-                self.renew(organisation)
         self.fire(self.office("operator")[2], "bailiwick-key-rotate")
 
     def wait_for_cosignatures(self):
@@ -36,10 +32,13 @@ class Procedures(Installation):
     def pass_day(self):
         self.pass_time(DAY + HOUR)
 
-    def pass_half_year(self):
+    def pass_year(self):
         for organisation in COMMITTEES:
             self.finish_handover(organisation)
-        self.pass_time(self.state["renewed_at"] + RENEWAL - self.now())
+        self.state["renewed_at"] += YEAR
+        self.pass_time(self.state["renewed_at"] - self.now())
+        for organisation in COMMITTEES:
+            self.renew(organisation)
 
     def renew(self, organisation):
         """operations.md, "Certificate renewal"."""
