@@ -114,16 +114,23 @@ fn check_quarter(run: &Run, model: &Model, quarter: Quarter, seed: u64) -> BTree
     let expected = Vec::from_iter(model.classes(quarter));
     assert_eq!(classes, expected, "seed {seed}, {quarter}");
     let mut used = BTreeSet::new();
+    let mut differences = Vec::new();
     for (class, row) in classes.iter().zip(&report) {
         // The first six columns identify the row, and the last three describe the log.
         for (column, cell) in headings.iter().zip(row).take(row.len() - 3).skip(6) {
             let expected = model.cell(quarter, class, column);
-            assert_eq!(*cell, expected, "seed {seed}, {quarter}, {class}, {column}");
+            if *cell != expected {
+                differences.push(format!("{class}, {column}: {cell}, not {expected}"));
+            }
             if !["", "0"].contains(&cell.as_str()) {
                 used.insert(column.clone());
             }
         }
     }
+    assert!(
+        differences.is_empty(),
+        "seed {seed}, {quarter}: {differences:#?}"
+    );
     assert_eq!(
         rows(&files["short.csv"])[1..],
         model.countries(quarter),

@@ -272,6 +272,8 @@ impl Script {
     /// A hold is never agreed to, is released, or expires.
     fn add_hold(&mut self, placed_at: Timestamp, kind: u8) {
         let mut order = holds::order(&World::blank(), self.first_user, self.first_user + kind);
+        order.scope[0].from = self.stored;
+        order.scope[0].to = Minute(self.stored.0 + 1);
         order.placed_at = placed_at;
         order.expires_at = placed_at.plus(DAY * 60);
         let (id, until) = (order.id(), order.expires_at);
