@@ -23,6 +23,7 @@ SHORT = [
     ("replace_approver", "counsel", 0, "lost"),
     ("replace_reviewer", "counsel", 0),
     ("replace_service", "edge"),
+    ("replace_pseudonym_key",),
     ("pass_year",),
 ]
 
@@ -36,7 +37,7 @@ def full_story():
     years = [
         [("replace_organisation_key", "counsel", "kept"), *slot(0), *slot(1)],
         [("restore", True), *slot(2), *slot(3)],
-        [("replace_service", "edge"), ("replace_operators_machine",)],
+        [("replace_service", "edge"), ("replace_operators_machine",), ("replace_pseudonym_key",)],
         [("replace_vault", n, "retired" if n else "lost") for n in range(3)],
         [("replace_organisation_key", "provider", "lost")],
         [("replace_person", "operator", 0), ("replace_person", "operator", 1)],
@@ -63,6 +64,7 @@ def random_steps(seed, count):
         lambda: ("replace_person", rng.choice(["clerk", "recipient"])),
         lambda: ("replace_organisation_key", side(), rng.choice(["kept", "lost", "found"])),
         lambda: ("restore", flag()),
+        lambda: ("replace_pseudonym_key",),
         lambda: ("pass_year",),
     ]
     return [choice() for choice in rng.sample(choices, count)]
@@ -130,7 +132,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("form", choices=["short", "full", "random"])
     parser.add_argument("--seed", type=int, default=1, help="the seed of the first random sequence")
-    parser.add_argument("--steps", type=int, default=6, choices=range(1, 12), help="the length of a random sequence")
+    parser.add_argument("--steps", type=int, default=6, choices=range(1, 13), help="the length of a random sequence")
     parser.add_argument("--minutes", type=int, default=20, help="start no random sequence after this time")
     parser.add_argument("--resume", action="store_true", help="save the disks after each step, and go on from the last such copy")
     options, began = parser.parse_args(sys.argv[3:]), time.monotonic()

@@ -238,6 +238,19 @@ class Procedures(Installation):
         give(new, "organisation.bundle")
         give(new, bundle)
 
+    def replace_pseudonym_key(self):
+        """succession.md, "A new pseudonym key". It ends with a number under the new key."""
+        def starts():
+            return [row["starts"] for row in self.status()[1].get("pseudonym_keys", [])]
+
+        self.run(self.admin("provider"), "bailiwick org renew --new-pseudonym-key")
+        self.send_roster("provider")
+        self.hand_out_both()
+        wait_for(lambda: any(start > self.time() for start in starts()), "the approvers do not agree on the new key")
+        self.pass_day()
+        require(max(starts()) < self.time(-600), "the new key has not started")
+        self.store_number()
+
     def keep_backup_files(self):
         """Makes the offline copy of the backup's keys, on the one host that is never replaced."""
         for file in ["backup.key", "backup.writer"]:
