@@ -32,6 +32,7 @@ use crate::accepted_bundle;
 use crate::config::vault::NOTE_KEY;
 use crate::files;
 use crate::host::open_folder::OpenFolder;
+use crate::register_file::{Stamp, stamp};
 pub use usability::{MissingTlsKey, read_tls_keys};
 
 /// The name of the file that describes the member.
@@ -136,6 +137,11 @@ impl MemberFolder {
     /// Returns the path of the bundle that is in force.
     pub fn accepted_path(&self) -> PathBuf {
         self.paths().unpacked.join(ACCEPTED_FILE)
+    }
+
+    /// Returns the stamps of the two files that [`MemberFolder::refresh`] compares.
+    pub(crate) fn stamps(&self) -> [Option<Stamp>; 2] {
+        [&self.offered, &self.accepted_path()].map(|path| Some(stamp(&path.metadata().ok()?)))
     }
 
     fn verify(&self, text: &str) -> anyhow::Result<Bundle> {

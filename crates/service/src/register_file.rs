@@ -18,13 +18,13 @@ use bailiwick_policy::register::REGISTER_BYTES;
 use bailiwick_types::Digest;
 
 /// The coarsest resolution of a file's times. Two writes within it can leave the same [`Stamp`].
-const TIME_RESOLUTION: Duration = Duration::from_secs(2);
+pub(crate) const TIME_RESOLUTION: Duration = Duration::from_secs(2);
 
 /// The files that this process has read. All jurisdictions usually share one.
 static FILES: Mutex<BTreeMap<PathBuf, CachedFile>> = Mutex::new(BTreeMap::new());
 
 /// A file's device, inode, length, and time of last change. No program can set that time.
-type Stamp = (u64, u64, u64, i64, i64);
+pub(crate) type Stamp = (u64, u64, u64, i64, i64);
 
 #[derive(Clone)]
 struct CachedFile {
@@ -52,7 +52,7 @@ pub fn digest(path: &Path) -> Option<Digest> {
     load(path, Instant::now()).ok().map(|file| file.digest)
 }
 
-fn stamp(file: &Metadata) -> Stamp {
+pub(crate) fn stamp(file: &Metadata) -> Stamp {
     let changed = (file.ctime(), file.ctime_nsec());
     (file.dev(), file.ino(), file.len(), changed.0, changed.1)
 }

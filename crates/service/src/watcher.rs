@@ -25,6 +25,7 @@ use crate::joined::{self, MemberFolder, POLL_INTERVAL};
 use crate::lifecycle::Hangups;
 use crate::publishing::confirmation::{self, Confirmation};
 use crate::publishing::fetching::Fetcher;
+use crate::register_file::{Stamp, TIME_RESOLUTION};
 use crate::trust_source::TrustSource;
 
 /// How often the TLS files are compared. An issuer may replace them one after the other.
@@ -146,6 +147,10 @@ struct BundleWatch {
     stamp: Option<(u64, SystemTime)>,
     /// The time of the last refusal, and whether the attempt before it had failed too.
     refused: Option<(Instant, bool)>,
+    /// The stamps of the offered and the accepted bundle, and the time at which they were first seen.
+    seen: ([Option<Stamp>; 2], Instant),
+    /// Whether those files need no further comparison. With a register, each can have many megabytes.
+    is_settled: bool,
     /// The revocation lists with which the accepted bundle was last confirmed.
     lists: Option<Vec<String>>,
     warning: Option<String>,
@@ -158,6 +163,8 @@ impl BundleWatch {
             accepted,
             stamp: None,
             refused: None,
+            seen: ([None; 2], Instant::now()),
+            is_settled: false,
             lists: None,
             warning: None,
         }
@@ -181,7 +188,16 @@ impl BundleWatch {
         if !is_asked && self.refused.is_some_and(is_paused) {
             return;
         }
-        let Err(error) = self.member.refresh() else {
+        let stamps = self.member.stamps();
+        if stamps != self.seen.0 {
+            self.seen = (stamps, Instant::now());
+        } else if self.is_settled && !is_asked {
+            return;
+        }
+        let is_old = self.seen.1.elapsed() > TIME_RESOLUTION;
+        let refreshed = self.member.refresh();
+        self.is_settled = is_old && refreshed.is_ok();
+        let Err(error) = refreshed else {
             self.refused = None;
             joined::set_bundle_fault(None);
             return;
