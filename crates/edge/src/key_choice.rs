@@ -21,6 +21,8 @@ use super::Edge;
 
 /// The pause between two rounds of questions.
 const ASKED_EVERY: Duration = Duration::from_secs(10);
+/// How long a batch waits for a missing answer, which leaves time to store its other records.
+const LONGEST_WAIT: Duration = Duration::from_secs(8);
 /// How long an answer of the vaults is used. A key starts 15 minutes after it is scheduled at the
 /// earliest, which leaves ten minutes for clocks that are ahead.
 const VALID_FOR: Duration = Duration::from_secs(5 * 60);
@@ -100,7 +102,7 @@ impl Edge {
     ///
     /// An event that `ends_records`, such as a new number or a deletion, needs a recent answer, because
     /// it must reach every key in use. An address under an older key is still found by every order, so
-    /// addresses do not wait for the home group.
+    /// addresses need only some answer, and none while there is only one key.
     pub(super) async fn checked_schedule(
         &self,
         jurisdiction: Jurisdiction,
@@ -113,7 +115,9 @@ impl Edge {
         let schedule = match self.schedules.get(jurisdiction) {
             Some((asked_at, known)) if !ends_records || now < asked_at.plus(VALID_FOR) => known,
             None if !ends_records && !has_successors => Arc::from([]),
-            _ => self.ask_for_schedule(jurisdiction).await?,
+            _ => tokio::time::timeout(LONGEST_WAIT, self.ask_for_schedule(jurisdiction))
+                .await
+                .map_err(|error| unreachable(jurisdiction, &error))??,
         };
         let minute = until.max(now).minute();
         self.check_has_keys(jurisdiction, &schedule, minute)?;
@@ -154,9 +158,12 @@ impl Edge {
         &self,
         events: &[Event<'_>],
     ) -> Vec<Result<KeyChoice, FieldError>> {
-        let custodies: BTreeSet<_> = events.iter().map(|event| event.custody).collect();
-        let questions: Vec<_> = (custodies.into_iter())
-            .map(|custody| self.choose_keys_in(custody, events))
+        // Addresses are a group of their own, so that they do not fail with a batch's numbers.
+        let groups: BTreeSet<_> = (events.iter())
+            .map(|event| (event.custody, event.is_number))
+            .collect();
+        let questions: Vec<_> = (groups.into_iter())
+            .map(|group| self.choose_keys_in(group, events))
             .collect();
         let mut chosen = vec![Ok(KeyChoice::new(1)); events.len()];
         for (index, number) in join_all(questions).await.into_iter().flatten() {
@@ -165,14 +172,14 @@ impl Edge {
         chosen
     }
 
-    /// Chooses the keys for the events of one jurisdiction, each with its index in `events`.
+    /// Chooses the keys for one jurisdiction's numbers or addresses, each with its index in `events`.
     async fn choose_keys_in(
         &self,
-        custody: Jurisdiction,
+        (custody, is_number): (Jurisdiction, bool),
         events: &[Event<'_>],
     ) -> Vec<(usize, Result<KeyChoice, FieldError>)> {
         let own: Vec<usize> = (0..events.len())
-            .filter(|index| events[*index].custody == custody)
+            .filter(|index| (events[*index].custody, events[*index].is_number) == (custody, is_number))
             .collect();
         let own_events: Vec<Event<'_>> = own.iter().map(|index| events[*index]).collect();
         match self.keys_for(custody, &own_events).await {

@@ -36,7 +36,7 @@ use bailiwick_threshold::DecapsulationKey;
 use bailiwick_transport::tls::check_loadable;
 
 use super::courier;
-use crate::output::Output;
+use crate::output::{Output, note};
 
 const STATE: &str = "state.toml";
 const SETTINGS: &str = "settings.toml";
@@ -298,6 +298,7 @@ impl OrgFolder {
             files::replace(&path, &bytes).for_file(&path)?;
             let shown = path.strip_prefix(".").unwrap_or(&path).display();
             fields.push(("courier", format!("{shown}, until {}", courier.ends())));
+            note("no change takes effect through the courier until its machine has the new file");
         } else {
             files::optional(std::fs::remove_file(&path)).for_file(&path)?;
         }
