@@ -7,6 +7,7 @@ use bailiwick_casework::call_back::{CallPlan, WaitingCall, awaits_call_by, earli
 use bailiwick_client::intake::read_request;
 use bailiwick_client::office_queue::office_queue;
 use bailiwick_envelope::assessment::AssessedDisposition;
+use bailiwick_envelope::statement::Stated;
 use bailiwick_policy::RuleId;
 use bailiwick_service::access::Post;
 use bailiwick_service::http::{Call, Problem};
@@ -93,6 +94,19 @@ pub(super) async fn plan(desk: Call<Desk>, of: OfRequest) -> Result<CallPlan, Pr
             reference: entry.reference,
         })
         .collect();
-    let earlier = earlier_call(&desk.read_all(parts.into_iter()).await?, &contact);
+    let mut views = desk.read_all(parts.iter().copied()).await?;
+    // The caller may skip the call because of a confirmation, so the vaults' word is not enough.
+    for ((jurisdiction, request), view) in parts.iter().zip(&mut views) {
+        if let Some(case) = &mut view.case {
+            case.statements.retain(|statement| {
+                let mut trusted = desk.caseworkers(*jurisdiction);
+                let is_trusted =
+                    trusted.any(|it| it.person == statement.by && it.key == statement.key);
+                let is_denial = matches!(statement.what, Stated::CalledBack { confirmed: false, .. });
+                is_denial || (is_trusted && statement.request == *request && statement.verify().is_ok())
+            });
+        }
+    }
+    let earlier = earlier_call(&views, &contact);
     Ok(CallPlan { earlier, waiting })
 }

@@ -109,7 +109,11 @@ impl Desk {
                     facts.set_state(summary.state, summary.not_after <= now);
                     // A reply that bounces was not sent, and one that is sent again keeps its time.
                     let reply = sent.get((summary.jurisdiction, summary.id));
-                    facts.replied_at = reply.map(|(at, _)| facts.replied_at.unwrap_or(at));
+                    let is_forgotten =
+                        (facts.replied_at).is_some_and(|at| at.plus(super::sent::KEPT) <= now);
+                    if !is_forgotten {
+                        facts.replied_at = reply.map(|(at, _)| facts.replied_at.unwrap_or(at));
+                    }
                 }
                 add_inbox(requests, inbox);
             })

@@ -722,7 +722,10 @@ impl CaseAssembly<'_> {
             let reached = |entry: Option<&AuthorityEntry>, other| {
                 entry.is_some_and(|entry| contacts::reached(entry, other, &call.contact))
             };
-            if !reached(authority, validator) {
+            // A denial at a shared switchboard counts, whichever of the two authorities gave it.
+            let is_denied = !call.confirmed
+                && authority.is_some_and(|entry| contacts::names(entry, &call.contact));
+            if !is_denied && !reached(authority, validator) {
                 if !reached(validator, authority) {
                     return Some(call);
                 }

@@ -58,6 +58,8 @@ pub(super) struct Findings {
     pub(super) authority_informs: bool,
     /// The order of the latest disclosure, if there was one.
     pub(super) disclosed: Option<Disclosure>,
+    /// Whether different orders have disclosed records, so that one text would be false for some users.
+    pub(super) is_mixed: bool,
     /// The disclosures for which `notice-settled` has not been stated.
     pub(super) unsettled: Vec<OfRequest>,
 }
@@ -143,6 +145,9 @@ impl Findings {
             let request = &view.request;
             let decided = view.decisions.iter().map(|it| it.statement.decided_at);
             findings.authority_informs |= part.authority_informs(view);
+            findings.is_mixed |= findings.disclosed.as_ref().is_some_and(|earlier| {
+                earlier.authority != request.authority || earlier.reference != request.reference
+            });
             findings.disclosed = Some(Disclosure {
                 forum: request.forum,
                 authority: request.authority.clone(),

@@ -27,6 +27,7 @@ use bailiwick_import::account_list::look_in;
 use bailiwick_service::access::{Post, forbidden};
 use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem};
+use bailiwick_types::limits::NOTICE_AWAITED;
 use bailiwick_types::{Category, Digest, Identity, Timestamp};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
@@ -77,6 +78,14 @@ impl Desk {
             // The id covers the request's subjects, so a vault cannot have another user told.
             if (view.as_ref()).is_some_and(|view| view.request.id() != entry.request) {
                 let reason = "the vaults returned another request";
+                return Err(conflict("request", "conflict", reason));
+            }
+            let was_owed = arrival.findings().is_some_and(|it| {
+                !it.authority_informs && it.unsettled.iter().any(|of| of.request == entry.request)
+            });
+            // Vaults keep such a request for that long, unless a restore has lost it.
+            if view.is_none() && was_owed && clock::now() < arrival.received_at.plus(NOTICE_AWAITED) {
+                let reason = "the vaults have lost a disclosure whose users have not been told";
                 return Err(conflict("request", "conflict", reason));
             }
             let order = serde_json::from_str(&entry.order)
@@ -151,10 +160,13 @@ impl Desk {
 
     /// Returns the end of a request's extended secrecy, unless that has passed.
     fn extension_of(&self, of: OfRequest) -> Option<Timestamp> {
-        let ends = self.inbox.collect(|_, arrival| {
-            (arrival.notice.extended_until()).filter(|_| has_request(arrival, of))
+        let own = self.inbox.collect(|id, arrival| {
+            has_request(arrival, of).then(|| (id, arrival.notice.extended_until()))
         });
-        ends.into_iter().max().filter(|end| clock::now() < *end)
+        (own.into_iter())
+            .filter_map(|(id, end)| end.max(self.inbox.extended_elsewhere(id)))
+            .max()
+            .filter(|end| clock::now() < *end)
     }
 
     /// Refuses to settle a request's notice during an extension, of which the vaults do not know.
@@ -329,7 +341,10 @@ pub(super) async fn confirm(
     let (findings, users) = desk.refresh_notice(id).await?;
     // Before this check, the list would reveal the accounts of a case that is still secret.
     desk.own_case(&desk.caller, id)?.confirmable(clock::now())?;
-    let (replies, _) = (desk.inbox).measure(|it| it.is_unsorted() && it.mail.reply_to == Some(id));
+    let copies = desk.inbox.of_same_case(id, |_| true);
+    let is_of_case = |to: Digest| to == id || copies.iter().any(|(copy, _)| *copy == to);
+    let (replies, _) =
+        (desk.inbox).measure(|it| it.is_unsorted() && it.mail.reply_to.is_some_and(is_of_case));
     if replies > 0 {
         let reason = "an e-mail about this case is unread, and may extend its secrecy";
         return Err(conflict("notice", "unread_reply", reason));

@@ -206,6 +206,11 @@ impl Arrival {
         let disclosed = self.findings().and_then(|it| it.disclosed.as_ref());
         match (self.notice_stage(now), disclosed) {
             (NoticeStage::Secret, _) => Err(secret()),
+            _ if self.findings().is_some_and(|it| it.is_mixed) => {
+                let reason = "the case has several orders: tell each one's users yourself, and \
+                              state `notice-settled`";
+                Err(conflict("notice", "conflict", reason))
+            }
             (NoticeStage::Due | NoticeStage::Settled, Some(order))
                 if self.notice.confirmation.is_none() =>
             {

@@ -28,7 +28,7 @@ fn case_names(arrival: &Arrival) -> impl Iterator<Item = CaseName> {
 impl Inbox {
     /// Returns the other arrivals with the same authority and reference that match a condition,
     /// each with the end of its extensions.
-    fn of_same_case(
+    pub(super) fn of_same_case(
         &self,
         id: Digest,
         is_wanted: impl Fn(&Arrival) -> bool,
