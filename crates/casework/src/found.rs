@@ -504,6 +504,12 @@ impl Searched {
         self.other_ports.len()
     }
 
+    /// Returns whether one account may be listed several times, because the people have pseudonyms
+    /// under different keys. A result of [`FoundFile::people_of`] lists each account once.
+    pub fn mixes_keys(&self) -> bool {
+        (self.people.windows(2)).any(|pair| pair[0].key != pair[1].key)
+    }
+
     /// Returns whether the user must choose among the people.
     pub fn needs_choice(&self) -> bool {
         self.people.len() > 1 && !self.is_settled
@@ -753,6 +759,7 @@ mod tests {
         let file = FoundFile::parse(&serde_json::to_string(&file).expect("JSON")).expect("a file");
 
         let (_, result) = &file.people_of(&order, &key).expect("people")[0];
+        assert!(file.searched[0].mixes_keys() && !result.mixes_keys());
         assert_eq!(
             (result.accounts_found(), result.people[0].subject),
             (1, first)
