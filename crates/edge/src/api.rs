@@ -570,6 +570,11 @@ impl Edge {
                         Some(Ok(choice)) => choice,
                         failed => {
                             results[place].error = failed.and_then(Result::err);
+                            // A derived id is not known yet if it may depend on a successor.
+                            if own_ids[place] || (key.count() == 1 && !self.schedules.any(custody))
+                            {
+                                results[place].id = Some(format_record_id(&record.id));
+                            }
                             continue;
                         }
                     };

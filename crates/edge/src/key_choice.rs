@@ -62,6 +62,11 @@ type Reading = (Timestamp, Arc<[ScheduledKey]>);
 pub(super) struct Schedules(RwLock<BTreeMap<Jurisdiction, Reading>>);
 
 impl Schedules {
+    /// Returns whether a jurisdiction is known to have a successor.
+    pub(super) fn any(&self, jurisdiction: Jurisdiction) -> bool {
+        (self.get(jurisdiction)).is_some_and(|(_, schedule)| !schedule.is_empty())
+    }
+
     fn get(&self, jurisdiction: Jurisdiction) -> Option<Reading> {
         let known = self.0.read().unwrap_or_else(PoisonError::into_inner);
         known.get(&jurisdiction).cloned()

@@ -155,13 +155,13 @@ async fn put(profile: &Profile, options: &PutOptions, output: Output) -> Result<
             Err(Failure::refused("the record was refused", why, remedy))
         }
         RecordStatus::Unknown => {
-            let id = result.id.as_deref().unwrap_or("-");
+            let id = (result.id).map_or_else(String::new, |id| format!(" with --id {id}"));
             let lost = || "its jurisdiction's group lost its leader in the meantime".to_owned();
             Err(Failure::new(
                 FailureKind::Unknown,
                 "the record may be stored",
                 result.error.map_or_else(lost, |error| error.to_string()),
-                format!("repeat the same command with --id {id}"),
+                format!("repeat the same command{id}"),
             ))
         }
     }
