@@ -47,7 +47,8 @@ pub use card::{Card, EncryptionKey, Kind, Passkey};
 pub use code::Code;
 pub use error::CeremonyError;
 pub use organisation::{
-    CERTIFICATE_DAYS, COURIER_DAYS, Courier, LIST_DAYS, Organisation, OrganisationKeys, Proposal, Publication, State,
+    CERTIFICATE_DAYS, COURIER_DAYS, Courier, LIST_DAYS, Organisation, OrganisationKeys, Proposal,
+    Publication, State,
 };
 pub use pseudonym_successors::PseudonymSuccessor;
 pub use publishing::{BundleVersion, states_a_version};

@@ -1,9 +1,9 @@
 //! Tests the set-up between two organisations, with honest and with hostile files.
 #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
 
+mod couriers;
 mod pseudonym_successors;
 mod publishing;
-mod couriers;
 mod successions;
 
 use std::time::Duration;

@@ -102,8 +102,15 @@ pub(super) async fn plan(desk: Call<Desk>, of: OfRequest) -> Result<CallPlan, Pr
                 let mut trusted = desk.caseworkers(*jurisdiction);
                 let is_trusted =
                     trusted.any(|it| it.person == statement.by && it.key == statement.key);
-                let is_denial = matches!(statement.what, Stated::CalledBack { confirmed: false, .. });
-                is_denial || (is_trusted && statement.request == *request && statement.verify().is_ok())
+                let is_denial = matches!(
+                    statement.what,
+                    Stated::CalledBack {
+                        confirmed: false,
+                        ..
+                    }
+                );
+                is_denial
+                    || (is_trusted && statement.request == *request && statement.verify().is_ok())
             });
         }
     }

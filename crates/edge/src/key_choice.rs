@@ -184,7 +184,9 @@ impl Edge {
         events: &[Event<'_>],
     ) -> Vec<(usize, Result<KeyChoice, FieldError>)> {
         let own: Vec<usize> = (0..events.len())
-            .filter(|index| (events[*index].custody, events[*index].is_number) == (custody, is_number))
+            .filter(|index| {
+                (events[*index].custody, events[*index].is_number) == (custody, is_number)
+            })
             .collect();
         let own_events: Vec<Event<'_>> = own.iter().map(|index| events[*index]).collect();
         match self.keys_for(custody, &own_events).await {

@@ -84,7 +84,8 @@ impl Desk {
                 !it.authority_informs && it.unsettled.iter().any(|of| of.request == entry.request)
             });
             // Vaults keep such a request for that long, unless a restore has lost it.
-            if view.is_none() && was_owed && clock::now() < arrival.received_at.plus(NOTICE_AWAITED) {
+            if view.is_none() && was_owed && clock::now() < arrival.received_at.plus(NOTICE_AWAITED)
+            {
                 let reason = "the vaults have lost a disclosure whose users have not been told";
                 return Err(conflict("request", "conflict", reason));
             }

@@ -178,10 +178,7 @@ fn facts(visit: &Visit, case: &HoldCase, until: Timestamp) -> Vec<Fact> {
             .into_iter()
             .map(|kind| tables::kind(language, *kind))
             .collect();
-        facts.push(fact(
-            visit.say(w::ACCOUNT_COUNT),
-            accounts.to_string(),
-        ));
+        facts.push(fact(visit.say(w::ACCOUNT_COUNT), accounts.to_string()));
         let with_records = visit.say(crate::words::arrival::SUBJECTS_WITH_RECORDS);
         facts.extend(
             case.with_records
