@@ -83,7 +83,7 @@ pub(crate) const YEARLY: Text = [
 ];
 pub(crate) const YEARLY_INTRO: Text = [
     "This is sheet 3 of the Commission's template, with the member states' orders to provide information. Its figures come from the desk, so readers cannot verify them with the audit logs.",
-    "Il s'agit de la feuille 3 du modèle de la Commission, avec les injonctions de fournir des informations émises par les États membres. Ses chiffres viennent du guichet : les journaux d'audit ne permettent pas de les vérifier.",
+    "Il s'agit de la feuille 3 du modèle de la Commission, avec les injonctions de fournir des informations émises par les États membres. Ses chiffres viennent du guichet : les journaux d'audit ne permettent pas de les vérifier.",
     "Dies ist Blatt 3 der Vorlage der Kommission, mit den Auskunftsanordnungen der Mitgliedstaaten. Die Zahlen stammen von der Eingangsstelle und lassen sich nicht anhand der Protokolle nachprüfen.",
 ];
 pub(crate) const YEAR: Text = ["Year", "Année", "Jahr"];
@@ -104,7 +104,7 @@ pub(crate) const SERVICE_ERROR: Text = [
 ];
 pub(crate) const YEAR_UNFINISHED: Text = [
     "This year is not over, so the figures will still change. Do not publish them yet.",
-    "Cette année n'est pas terminée : les chiffres vont encore changer. Ne les publiez pas encore.",
+    "Cette année n'est pas terminée : les chiffres vont encore changer. Ne les publiez pas encore.",
     "Dieses Jahr ist nicht zu Ende, die Zahlen ändern sich also noch. Veröffentlichen Sie sie noch nicht.",
 ];
 pub(crate) const ORDERS: Text = [
@@ -114,7 +114,7 @@ pub(crate) const ORDERS: Text = [
 ];
 pub(crate) const WITHOUT_CASE_TYPE: Text = [
     "Of these, counted as “not specified” because the desk does not know the type of case",
-    "Dont classées « non précisé », le guichet ne connaissant pas le type d'affaire",
+    "Dont classées « non précisé », le guichet ne connaissant pas le type d'affaire",
     "Davon als „nicht angegeben“ gezählt, weil die Eingangsstelle die Art des Falls nicht kennt",
 ];
 pub(crate) const WAITING: Text = [
@@ -129,7 +129,7 @@ pub(crate) const COMPLETE_SINCE: Text = [
 ];
 pub(crate) const SMALL_NUMBERS: Text = [
     "The sheet shows exact numbers, even where a policy hides them in the quarterly report. A row with few orders can reveal a secret case, so have your lawyer read the sheet before you publish it.",
-    "Le tableau donne des nombres exacts, même si une politique les masque dans le rapport trimestriel. Une ligne comptant peu d'injonctions peut révéler une affaire secrète : faites-le relire par votre juriste avant de le publier.",
+    "Le tableau donne des nombres exacts, même si une politique les masque dans le rapport trimestriel. Une ligne comptant peu d'injonctions peut révéler une affaire secrète : faites-le relire par votre juriste avant de le publier.",
     "Die Tabelle nennt genaue Zahlen, auch wenn eine Richtlinie sie im Quartalsbericht verbirgt. Eine Zeile mit wenigen Anordnungen kann einen geheimen Fall verraten. Lassen Sie die Tabelle vor der Veröffentlichung juristisch prüfen.",
 ];
 pub(crate) const DOWNLOAD_SHEET: Text = [
