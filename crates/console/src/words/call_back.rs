@@ -25,11 +25,11 @@ pub(crate) const DENIED: Text = [
 ];
 pub(crate) const NEXT_PART: Text = [
     "This page shows another request of the same order. You have signed for:",
-    "Cette page montre une autre demande de la même injonction. Vous avez signé pour :",
+    "Cette page montre une autre demande de la même injonction. Vous avez signé pour :",
     "Diese Seite zeigt ein weiteres Ersuchen derselben Anordnung. Unterschrieben haben Sie für:",
 ];
 pub(crate) const NEXT_ORDER: Text = [
     "This page shows a different order of the same authority. Ask about it before you hang up. You have signed for:",
-    "Cette page montre une autre injonction de la même autorité. Demandez sa confirmation avant de raccrocher. Vous avez signé pour :",
+    "Cette page montre une autre injonction de la même autorité. Demandez sa confirmation avant de raccrocher. Vous avez signé pour :",
     "Diese Seite zeigt eine andere Anordnung derselben Behörde. Fragen Sie danach, bevor Sie auflegen. Unterschrieben haben Sie für:",
 ];

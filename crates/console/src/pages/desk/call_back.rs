@@ -110,7 +110,7 @@ mod tests {
     async fn one_signature_states_one_call_back_and_opens_the_next_request() {
         for (is_same_order, sentence) in [(true, "another request of"), (false, "different order")]
         {
-            let waiting = [0x21, 0x22].map(|byte| WaitingCall {
+            let waiting = [9, 10].map(|byte| WaitingCall {
                 jurisdiction: "DE".parse().expect("a state"),
                 request: RequestId([byte; 32]),
                 reference: format!("2026/{byte}"),
@@ -124,13 +124,13 @@ mod tests {
             let world = World::at(&desk);
             let ada = world.cookie();
             let page = world.get(&path(1), &ada).await;
-            assert!(page.text.contains(&path(0x22)), "{}", page.text);
+            assert!(page.text.contains(&path(10)), "{}", page.text);
             let fields = [("contact", "+49 30 1234567"), ("what", "confirmed")];
             let form = format!("{}/state", path(1));
             let page = world.upload(&form, &fields, &[], &ada).await;
             let signed = world.sign_here(&path(1), &page, &ada).await;
-            assert_eq!(signed.location(), path(0x21));
-            let page = world.get(&path(0x21), &ada).await;
+            assert_eq!(signed.location(), path(9));
+            let page = world.get(&path(9), &ada).await;
             assert!(page.text.contains(sentence), "{}", page.text);
             let taken = desk.statements.lock().expect("unpoisoned").clone();
             let requests: Vec<_> = taken.iter().map(|it| it.request).collect();
