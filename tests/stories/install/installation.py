@@ -136,8 +136,12 @@ class Installation:
             command = step.command
             for pattern, replacement in changes.items():
                 command = re.sub(pattern, replacement, command)
-            # Only the organisations' codes are needed from the output.
-            reader.follow(step._replace(command=command, output=step.output if "org init" in command else []))
+            if "operator bootstrap" in command:
+                # The guide says to run it again if it stops.
+                self.repeat(step.hosts[0], command)
+            else:
+                # Only the organisations' codes are needed from the output.
+                reader.follow(step._replace(command=command, output=step.output if "org init" in command else []))
 
     def register_court(self):
         """Enters the court whose orders the checks use, and raises the budgets for its many orders."""
