@@ -3,7 +3,7 @@
 //! 1. installs a bundle that was copied into the member's folder;
 //! 2. reloads the TLS files, if a bundle, a signal or their issuer has changed them;
 //! 3. offers a new version of a signed trust file to the service;
-//! 4. renews the [confirmation](crate::publishing::confirmation) of the bundle that is in force.
+//! 4. renews the [confirmation] of the bundle that is in force.
 //!
 //! Bundles from the vaults are [fetched](crate::publishing::fetching) beside the loop, so that a slow
 //! vault cannot delay a file that was copied by hand.
