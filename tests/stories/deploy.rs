@@ -8,7 +8,7 @@
 mod certificates;
 mod container;
 mod kubernetes;
-pub(crate) mod systemd;
+mod systemd;
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};

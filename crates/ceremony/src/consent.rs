@@ -43,10 +43,9 @@ pub(crate) fn policy_changes(roster: &Roster, accepted: &AcceptedPolicies<'_>) -
     let mut lines = Vec::new();
     for served in &roster.jurisdictions {
         let earlier = accepted.get(&served.code);
-        let describe = |text: &str| [unsigned_emergencies(text), admissions(text)].concat();
-        let known = earlier.map_or_else(Vec::new, |earlier| describe(&earlier.policy));
+        let known = earlier.map_or_else(Vec::new, |earlier| unsigned_emergencies(&earlier.policy));
         lines.extend(
-            describe(&served.policy)
+            unsigned_emergencies(&served.policy)
                 .into_iter()
                 .filter(|line| !known.contains(line)),
         );
@@ -68,23 +67,6 @@ pub(crate) fn policy_changes(roster: &Roster, accepted: &AcceptedPolicies<'_>) -
         );
     }
     lines
-}
-
-/// Describes the authorities that a policy admits without naming them.
-fn admissions(text: &str) -> Vec<String> {
-    let Ok(policy) = Policy::parse(text) else {
-        return Vec::new();
-    };
-    (policy.reach().registered.iter())
-        .map(|(forum, kinds)| {
-            let kinds: Vec<&str> = kinds.iter().map(|kind| kind.as_str()).collect();
-            format!(
-                "The policy of {} admits every authority of {forum} ({}) that is in both organisations' registers.",
-                policy.jurisdiction(),
-                kinds.join(", ")
-            )
-        })
-        .collect()
 }
 
 /// Describes each way in which a policy accepts an emergency order that no officer signed.
@@ -144,17 +126,6 @@ pub(crate) fn recipient_codes(roster: &Roster, earlier: Option<&Roster>) -> Vec<
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn admitted_authorities_are_described() {
-        let sample = include_str!("../../../config/policies/EU.toml");
-        assert_eq!(admissions(sample), Vec::<String>::new());
-        let lines = admissions(&sample.replace("# registered =", "registered ="));
-        assert!(
-            matches!(&lines[..], [line] if line.contains("of DE (court, prosecutor, police)")),
-            "{lines:?}"
-        );
-    }
 
     #[test]
     fn each_way_to_accept_an_unsigned_emergency_is_described() {

@@ -12,9 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use axum::http::StatusCode;
 use bailiwick_api::desk::{AccountList, NamedAccounts, OfRequest};
 use bailiwick_api::request::RequestView;
-use bailiwick_casework::correspondence::accounts::{
-    People, Person, copy_to_aliases, seal, subjects,
-};
+use bailiwick_casework::correspondence::accounts::{People, Person, seal, subjects};
 use bailiwick_client::JurisdictionTrust;
 use bailiwick_client::intake::read_request;
 use bailiwick_envelope::approval::Decision;
@@ -93,7 +91,7 @@ fn check(
     Err(refusal_problem(reason))
 }
 
-pub(super) fn unusable_list(fault: &FileFault) -> Problem {
+fn unusable_list(fault: &FileFault) -> Problem {
     let cause = (fault.kind == FaultKind::NoAccountColumn).then_some(ErrorCause::NoAccountColumn);
     Problem::input("list", "malformed", &fault.to_string())
         .because(cause)
@@ -134,9 +132,7 @@ fn find(
     ordered: &[String],
     list: Vec<u8>,
 ) -> Result<NamedAccounts, Problem> {
-    let aliases = key.aliases_in(&view.request.scope);
     let mut asked = subjects(view);
-    asked.retain(|subject| !aliases.contains_key(subject));
     for name in ordered
         .iter()
         .flat_map(|subject| account::named(subject))
@@ -153,14 +149,13 @@ fn find(
         account: Some(account::marked(id)),
         found_by: None,
     };
-    let mut people: People = looked
+    let people: People = looked
         .accounts
         .iter()
         .map(|(subject, id)| (*subject, person(id)))
         .collect();
     let mut named = NamedAccounts::default();
     named.missing = (wanted - people.len()) as u32;
-    copy_to_aliases(&mut people, &aliases);
     named.sealed = seal(view, &people)
         .map_err(|failure| Problem::input("request", "malformed", &failure.why))?;
     Ok(named)

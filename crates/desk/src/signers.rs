@@ -38,10 +38,7 @@ pub(super) async fn read(desk: Call<Desk>, asked: OfJurisdiction) -> Result<Sign
 }
 
 impl Desk {
-    pub(super) fn caseworkers(
-        &self,
-        jurisdiction: Jurisdiction,
-    ) -> impl Iterator<Item = &Caseworker> {
+    fn caseworkers(&self, jurisdiction: Jurisdiction) -> impl Iterator<Item = &Caseworker> {
         let trust = self.trust.jurisdiction(jurisdiction);
         trust.into_iter().flat_map(|trust| &trust.caseworkers)
     }

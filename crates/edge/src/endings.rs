@@ -1,7 +1,6 @@
 //! Handles a backend's statements that accounts no longer have their phone numbers. The edge
 //! replaces each account id with its pseudonym, and sends the statement to the group that has the
-//! account's records. Once that group has stored it, copies go to a UUID's other letter case, and to
-//! the other pseudonym keys.
+//! account's records. Once that group has stored it, a copy goes to a UUID's other letter case.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -26,7 +25,6 @@ use zeroize::Zeroizing;
 use super::Edge;
 use super::deferred::Queue;
 use super::elsewhere::Notice;
-use super::key_choice::Event;
 use super::metrics::AccountChange;
 use super::timed_event::TimedEvent;
 
@@ -61,19 +59,7 @@ impl Edge {
         let mut groups = BTreeMap::<ShardId, Group>::new();
         let mut copied = BTreeMap::<usize, CopiedEnding>::new();
         let mut results = Vec::with_capacity(inputs.len());
-        let endings: Vec<_> = (inputs.into_iter())
-            .map(|input| input.and_then(|input| normalise_named_ending(input, &self.rules, now)))
-            .collect();
-        let events: Vec<_> = (endings.iter().flatten())
-            .map(|ending| Event {
-                custody: ending.custody,
-                account: &ending.account,
-                at: ending.at,
-                is_number: true,
-            })
-            .collect();
-        let mut keys = self.choose_keys(&events).await.into_iter();
-        for (place, ending) in endings.into_iter().enumerate() {
+        for (place, input) in inputs.into_iter().enumerate() {
             let mut result = RecordResult {
                 id: None,
                 status: RecordStatus::Unknown,
@@ -82,17 +68,14 @@ impl Edge {
                 territory: None,
                 error: None,
             };
-            match ending {
+            match input.and_then(|input| normalise_named_ending(input, &self.rules, now)) {
                 Err(error) => (result.status, result.error) = (RecordStatus::Refused, Some(error)),
                 Ok(ending) => {
                     self.metrics.account_change(AccountChange::Ending);
                     (result.custody, result.basis) = (Some(ending.custody), Some(ending.basis));
-                    let key = keys.next().map_or(Ok(1), |key| key.map(|key| key.stored));
-                    result.error = key.as_ref().err().cloned();
                     // Until the edge knows the number of partitions, it cannot tell which one has
                     // the subject. The result then stays `Unknown`.
-                    if let Ok(key) = key
-                        && let Some((own, copies)) = self.address_ending(backend, &ending, key)
+                    if let Some((own, copies)) = self.address_ending(backend, &ending)
                         && let Ok(shard) = self.known_shard(own.0, &own.2.subject)
                     {
                         let (places, endings) = groups.entry(shard).or_default();
@@ -145,39 +128,31 @@ impl Edge {
         results
     }
 
-    /// Converts an ending for its account under the key `own_key`, and copies it for the other keys
-    /// and a UUID's other letter cases.
+    /// Converts an ending for its account, and copies it for a UUID's other letter cases.
     fn address_ending(
         &self,
         backend: Option<&Name>,
         ending: &NormalisedEnding,
-        own_key: u16,
     ) -> Option<CopiedEnding> {
-        let key = &self.custodies.get(&ending.custody)?.pseudonym_key;
-        let convert = |account: &str, number: u16| {
+        let served = self.custodies.get(&ending.custody)?;
+        let convert = |account: &str| {
             let kind = match (&ending.digits, ending.record) {
                 (Some(digits), _) => {
-                    let name = key.private_name(number, account);
-                    EndingKind::Number(self.record_key.tag_of_number(&name, digits))
+                    EndingKind::Number(self.record_key.tag_of_number(account, digits))
                 }
                 (None, Some(id)) => EndingKind::Record(id),
                 (None, None) => EndingKind::AnyNumber,
             };
-            let subject = key.pseudonym_under(number, pseudonym(key, account));
+            let subject = pseudonym(&served.pseudonym_key, account);
             let at = self.record_key.event_time(&subject, ending.at);
             Ending::new(subject, at, kind)
         };
         let address = |converted| (ending.custody, backend.cloned(), converted);
-        let own = convert(&ending.account, own_key);
-        let other_cases = Zeroizing::new(other_cases(&ending.account));
-        let copies = std::iter::once(&*ending.account)
-            .chain(other_cases.iter())
-            .flat_map(|account| (1..=key.count()).map(move |number| (account, number)))
-            .map(|(account, number)| convert(account, number))
-            .filter(|copy| copy.subject != own.subject)
-            .map(|copy| address(copy.for_other_case()))
+        let copies = Zeroizing::new(other_cases(&ending.account))
+            .iter()
+            .map(|account| address(convert(account).for_other_case()))
             .collect();
-        Some((address(own), copies))
+        Some((address(convert(&ending.account)), copies))
     }
 
     /// Returns a subject's shard, once the edge has learnt the jurisdiction's partitions.

@@ -1,7 +1,6 @@
-//! Reads a service's trust file, and offers each new version that its organisation has signed. The
-//! [watcher](crate::watcher) decides when.
+//! Watches a service's trust file, and offers each new version that its organisation has signed.
 //!
-//! Only the file on this machine's disk is ever read, and the cluster cannot change its content. If
+//! Only the file on this machine's disk is ever read, and nothing in it comes from the cluster. If
 //! the configuration names no signer, the file is read once, when the service starts. A successor of the
 //! signer counts once the bundle beside the file shows that it is one.
 
@@ -9,16 +8,16 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use bailiwick_ceremony::BundleVersion;
 use bailiwick_envelope::IdentityKey;
-use tokio::sync::watch;
-use tokio::time::Instant;
+use tokio::time::{Instant, timeout};
 
 use crate::accepted_bundle;
+use crate::lifecycle::Hangups;
 use crate::signed_trust::{SignedTrustError, verify};
 use crate::trust_in_use::{self, TrustInUse, copy_path, read};
-use crate::watcher::Watcher;
 
+/// How often the file is read.
+const POLL_PERIOD: Duration = Duration::from_secs(2);
 /// How long to wait before offering a version again that the service could not use, for example
 /// because a key file was missing.
 const RETRY_PERIOD: Duration = Duration::from_secs(10);
@@ -70,8 +69,6 @@ pub struct TrustSource {
     data: PathBuf,
     signer: Option<IdentityKey>,
     state: Mutex<State>,
-    /// The version that waits to be used, and whether to try it even if it has just failed.
-    offers: watch::Sender<Option<(Version, bool)>>,
 }
 
 #[derive(Debug, Default)]
@@ -83,7 +80,6 @@ struct State {
     /// The version that the service uses without a fault.
     in_use: Option<Number>,
     fault: Option<String>,
-    is_watched: bool,
 }
 
 impl TrustSource {
@@ -102,7 +98,6 @@ impl TrustSource {
             path: path.to_owned(),
             data: data.to_owned(),
             signer,
-            offers: watch::Sender::new(None),
             state: Mutex::new(State {
                 signers,
                 newest,
@@ -217,36 +212,12 @@ impl TrustSource {
         self.lock_state().fault.clone()
     }
 
-    /// Returns the new versions of the file. It starts a watcher if the service has none.
+    /// Starts to watch the file.
     pub fn updates(self: &Arc<Self>) -> Updates {
-        let is_watched = self.lock_state().is_watched;
-        if !is_watched {
-            Watcher::spawn(None, None, Some(self));
-        }
         Updates {
             source: self.clone(),
-            offers: self.offers.subscribe(),
+            hangups: Hangups::listen(),
             offered: None,
-        }
-    }
-
-    pub(crate) fn mark_watched(&self) {
-        self.lock_state().is_watched = true;
-    }
-
-    /// Returns the version that the service works with, if the file is signed and has no fault.
-    pub(crate) fn version_in_use(&self) -> Option<BundleVersion> {
-        self.lock_state().in_use.map(|number| BundleVersion {
-            generation: number.generation as u64,
-            version: number.version,
-        })
-    }
-
-    /// Reads a signed file, and passes a new version on to [`Updates`].
-    pub(crate) fn offer_new_version(&self, is_asked: bool) {
-        if self.is_signed() {
-            let offer = self.new_version_on_disk();
-            (self.offers).send_replace(offer.map(|version| (version, is_asked)));
         }
     }
 
@@ -302,7 +273,7 @@ fn signers_beside(path: &Path, signer: Option<IdentityKey>) -> Option<Vec<Identi
 #[derive(Debug)]
 pub struct Updates {
     source: Arc<TrustSource>,
-    offers: watch::Receiver<Option<(Version, bool)>>,
+    hangups: Hangups,
     /// The version that was offered last, and when.
     offered: Option<(Number, Instant)>,
 }
@@ -312,16 +283,17 @@ impl Updates {
     /// [`TrustSource::save`] and [`TrustSource::confirm`], or [`TrustSource::refuse`]. Never returns
     /// for a file that need not be signed.
     pub async fn next(&mut self) -> Version {
+        if self.source.signer.is_none() {
+            return std::future::pending().await;
+        }
         loop {
-            // The sender is part of the source, so the channel stays open.
-            let _ = self.offers.changed().await;
-            let Some((version, is_asked)) = self.offers.borrow_and_update().clone() else {
+            let is_asked = timeout(POLL_PERIOD, self.hangups.next()).await.is_ok();
+            let source = self.source.clone();
+            let Ok(Some(version)) =
+                tokio::task::spawn_blocking(move || source.new_version_on_disk()).await
+            else {
                 continue;
             };
-            // The watcher repeats its offer while the service is still switching.
-            if self.source.lock_state().in_use >= Some(version.number) {
-                continue;
-            }
             let has_just_failed = self.offered.is_some_and(|(number, offered_at)| {
                 number == version.number && offered_at.elapsed() < RETRY_PERIOD
             });

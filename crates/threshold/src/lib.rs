@@ -18,7 +18,6 @@ pub mod pseudonym;
 pub mod resupply;
 pub mod search;
 pub mod session;
-mod successors;
 
 mod deprecated;
 mod keys;

@@ -54,8 +54,7 @@ impl JurisdictionFollower {
             retry_at: None,
         };
         let keys = self.approver.keys.lock().await;
-        let pseudonyms = self.approver.pseudonyms.get(&self.shard.jurisdiction);
-        let signed = keys.sign_roster_with_keys(&self.trust, pseudonyms, clock::now());
+        let signed = keys.sign_roster_of_signers(&self.trust, clock::now());
         drop(keys);
         // The approver's slot was checked when the follower was created.
         let Ok(roster) = signed else { return };

@@ -3,7 +3,6 @@
 //! release. The checks themselves are in `bailiwick-disclosure`, and this module only fetches their
 //! inputs at the right time.
 
-use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_api::Refusal;
@@ -296,7 +295,7 @@ impl JurisdictionFollower {
         let register = if subjects.has_order() {
             self.register()
         } else {
-            Arc::default()
+            Register::default()
         };
         let files = self.fetch_attachments(link, &subjects).await?;
         let sources = self.case_sources(&register);
@@ -397,11 +396,11 @@ impl JurisdictionFollower {
 
     /// Reads this approver's register of authorities. If the file cannot be read, returns an empty
     /// register.
-    fn register(&self) -> Arc<Register> {
+    fn register(&self) -> Register {
         read_register(&self.approver.config, &self.trust).unwrap_or_else(|error| {
             let error = format!("{error:#}");
             tracing::error!(shard = %self.shard, error, "cannot use the register of authorities, so no authority is known");
-            Arc::default()
+            Register::default()
         })
     }
 }

@@ -65,7 +65,7 @@ impl NewHold<'_> {
         jurisdiction: Jurisdiction,
         key: &PseudonymKey,
         people: &[SubjectPseudonym],
-        mut salt: [u8; 32],
+        salt: [u8; 32],
     ) -> HoldOrder {
         let kinds = if self.kinds.is_empty() {
             &Category::ALL[..]
@@ -80,7 +80,8 @@ impl NewHold<'_> {
             .chain(people.iter().copied())
             .map(|subject| scope_line(subject, kinds.to_vec(), self.from, self.to))
             .collect();
-        key.cover(&mut scope, &mut salt);
+        scope.sort();
+        scope.dedup();
         HoldOrder {
             jurisdiction,
             scope,

@@ -7,7 +7,7 @@ use clap::{Command, CommandFactory};
 use super::Arguments;
 
 /// The guides to check. Every option that they mention belongs to `bailiwick`, except on lines that
-/// run another program.
+/// run `cargo` or `curl`.
 const PAGES: [&str; 8] = [
     "api",
     "backup",
@@ -18,8 +18,6 @@ const PAGES: [&str; 8] = [
     "runbooks",
     "transparency",
 ];
-
-const OTHER_PROGRAMS: [&str; 3] = ["cargo ", "curl ", "journalctl "];
 
 /// Returns the long options of a command and of all its subcommands.
 fn options(command: &Command) -> BTreeSet<String> {
@@ -41,7 +39,7 @@ fn guides_mention_only_existing_options() {
         let named: BTreeSet<String> = text
             .replace("\\\n", "")
             .lines()
-            .filter(|line| !OTHER_PROGRAMS.iter().any(|program| line.contains(program)))
+            .filter(|line| !line.contains("cargo ") && !line.contains("curl "))
             .flat_map(|line| line.split(|letter: char| letter != '-' && !letter.is_alphanumeric()))
             .filter_map(|word| word.strip_prefix("--"))
             .filter(|option| option.starts_with(char::is_alphabetic))

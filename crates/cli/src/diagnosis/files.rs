@@ -48,12 +48,7 @@ fn secret(key: &str, path: &Path) -> Finding {
                       anyone who could read it until now may have the key";
         return Finding::fail("permissions", found, remedy);
     }
-    let is_read = if key.starts_with("pseudonym_keys") {
-        bailiwick_service::files::read_pseudonym_key(path).is_ok()
-    } else {
-        key == "tls.key" || read_secret(path).is_ok()
-    };
-    if !is_read {
+    if key != "tls.key" && read_secret(path).is_err() {
         let found = format!("{what} does not hold 64 hexadecimal digits");
         return Finding::fail("files", found, "write it with `bailiwick key generate`");
     }

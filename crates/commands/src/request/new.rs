@@ -146,8 +146,7 @@ pub fn make(
             )
         })
         .collect();
-    let mut salt = draw()?;
-    key.cover(&mut scope, &mut salt);
+    scope.sort();
     let document = OrderDocument {
         reference: options.reference.clone(),
         pseudonym_version: key.version,
@@ -180,7 +179,7 @@ pub fn make(
         forum_policy: forum_policy.digest(),
         custody_policy: custody_policy.digest(),
         generation: 1,
-        salt,
+        salt: draw()?,
     };
     Ok((request, document))
 }

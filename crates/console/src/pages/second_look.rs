@@ -9,6 +9,7 @@
 //!                            <-- DecisionList --
 //! ```
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use askama::Template;
@@ -250,12 +251,13 @@ fn sentence(language: Language, decision: Decision, view: Option<&RequestView>) 
     };
     let addresses = selection.count.saturating_sub(selection.phones);
     let records = case::records_of(language, addresses, selection.phones);
+    let subjects: BTreeSet<_> = request.scope.iter().map(|line| line.subject).collect();
     let asked = DecisionSummary {
         authority: request.authority.as_str(),
         reference: &request.reference,
         recipient: request.recipient.name.as_str(),
         records: &records,
-        accounts: request.subject_count(),
+        accounts: subjects.len(),
     };
     describe_decision(language, decision, request.purpose, &asked)
 }

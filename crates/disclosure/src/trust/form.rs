@@ -54,8 +54,6 @@ pub(super) struct RecipientForm {
     #[serde(default)]
     authorities: Vec<Name>,
     #[serde(default)]
-    any_authority: bool,
-    #[serde(default)]
     searches: bool,
 }
 
@@ -354,7 +352,6 @@ fn parse_recipients(
             key,
             certificate: form.certificate,
             authorities: form.authorities,
-            any_authority: form.any_authority,
             searches: form.searches,
         });
     }

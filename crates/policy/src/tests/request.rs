@@ -90,7 +90,6 @@ impl Story {
             key: recipient.key.recipient_hash(),
             certificate: recipient.certificate,
             authorities: vec![name("tribunal-paris")],
-            any_authority: false,
             searches: false,
         }];
         let mut story = Self {

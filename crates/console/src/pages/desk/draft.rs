@@ -12,13 +12,11 @@ use bailiwick_policy::vocabulary::Priority;
 use bailiwick_policy::{Order, OrderRefusal};
 use bailiwick_types::{Digest, Jurisdiction, Name, Timestamp};
 
-use super::authority_search::is_search;
 use super::lists::Lists;
 use super::lookup::Lookup;
 use super::preservation;
 use super::targets::{SUBJECTS, TypedTarget, scope_of};
 use super::until;
-use crate::pages::case::facts::NOT_LISTED;
 
 /// The form field that says whether the authority asks for a disclosure or a preservation. It is
 /// not part of the order itself.
@@ -119,7 +117,7 @@ pub(super) struct DraftStatus {
 }
 
 impl DraftStatus {
-    pub(super) fn whole(&self) -> Option<&Order> {
+    fn whole(&self) -> Option<&Order> {
         self.order.as_ref()?.as_ref().ok().map(|(order, _)| order)
     }
 
@@ -128,21 +126,6 @@ impl DraftStatus {
         self.whole()
             .map(|order| order.forum)
             .or_else(|| self.filled.value("forum")?.parse().ok())
-    }
-
-    /// Returns the id of the order's authority, if it is known.
-    pub(super) fn authority(&self) -> Option<&str> {
-        (self.whole().map(|order| order.authority.as_str())).or(self.id("authority"))
-    }
-
-    /// Returns the value of a field that names an authority, if it is a valid id.
-    pub(super) fn id(&self, key: &str) -> Option<&str> {
-        (self.filled.value(key)).filter(|id| id.parse::<Name>().is_ok())
-    }
-
-    /// Returns whether the clerk has said that the register does not have the order's authority.
-    pub(super) fn is_unregistered(&self) -> bool {
-        self.filled.value("authority") == Some(NOT_LISTED)
     }
 
     pub(super) fn instrument(&self) -> Option<Name> {
@@ -226,8 +209,7 @@ impl OrderDraft {
         let filled = filled.with(&scope_of(&targets));
         // A preservation becomes an order only so that its numbers and addresses can be searched for.
         let is_order = !self.is_preservation() || preservation::needs_search(&filled);
-        let has_authority = filled.value("authority") != Some(NOT_LISTED);
-        let is_whole = filled.missing().is_empty() && wrong.is_empty() && is_order && has_authority;
+        let is_whole = filled.missing().is_empty() && wrong.is_empty() && is_order;
         DraftStatus {
             order: is_whole.then(|| filled.order()),
             stated: Some(stated),
@@ -251,13 +233,8 @@ impl OrderDraft {
 
     /// Returns the text of the time zone field, unless it is empty.
     pub(super) fn typed_zone(&self) -> Option<&str> {
-        self.typed_text(ZONE)
-    }
-
-    /// Returns the text of a form field, unless it is empty.
-    pub(super) fn typed_text(&self, name: &str) -> Option<&str> {
-        let (_, text) = self.typed.iter().find(|(key, _)| key == name)?;
-        Some(text)
+        let (_, zone) = self.typed.iter().find(|(key, _)| key == ZONE)?;
+        Some(zone)
     }
 
     /// Parses the typed fields into a draft, and also returns the invalid fields with their errors.
@@ -278,7 +255,7 @@ impl OrderDraft {
         for (key, text) in self
             .typed
             .iter()
-            .filter(|(key, _)| key != AIM && key != ZONE && !is_search(key))
+            .filter(|(key, _)| key != AIM && key != ZONE)
         {
             let is_local = matches!(input(key), Some(Input::Instant)) && until::is_local(text);
             for mut value in values(key, text, start) {
