@@ -2,9 +2,6 @@
 # Admits the cards that identities.sh has made, and lets every member join. It writes a configuration for each service and
 # a profile for each caller of the cluster in docs/operations.md. Each names its bundle and adds only this machine's settings.
 #
-#   files.sh            all of them
-#   files.sh vault 4    vault-4.toml, for one more node
-#
 # PORT is the first of 40 free ports.
 set -eu
 . "$(dirname "$0")/processes.sh"
@@ -14,13 +11,6 @@ join_as() { # ID FILE [HEALTH-PORT]
     echo "bundle = \"$PWD/nodes/$1/organisation.bundle\"" >"$2"
     [ $# -lt 3 ] || echo "health = \"127.0.0.1:$((PORT + $3))\"" >>"$2"
 }
-
-if [ "${1:-all}" = vault ]; then
-    bailiwick org admit "provider/vault-$2.card" --yes --dir provider
-    hand_out
-    join_as "vault-$2" "vault-$2.toml" $((10 + $2))
-    exit
-fi
 
 bailiwick org admit provider/*.card --policy policies/FR.toml --yes --dir provider
 bailiwick org admit counsel/*.card --yes --dir counsel

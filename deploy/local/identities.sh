@@ -4,14 +4,11 @@
 card() { # ORGANISATION ROLE ID [OPTION..]
   bailiwick node init "${@:2}" --dir nodes/$3 --out $1/$3.card
 }
-note_key() { # VAULT: its keys include the note key, which signs the checkpoints of its logs
-  card provider vault $1 --region eu --address 127.0.0.1:$((PORT + ${1#vault-}))
-}
 
 bailiwick org init provider --committee workflow --domain $BAILIWICK_TRUST_DOMAIN --dir provider
 bailiwick org init counsel --committee legal-review --domain $BAILIWICK_TRUST_DOMAIN --dir counsel
 for number in 1 2 3; do
-  note_key vault-$number
+  card provider vault vault-$number --region eu --address 127.0.0.1:$((PORT + number))
   card provider approver workflow-$number
   card counsel approver legal-$number
 done

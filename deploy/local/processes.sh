@@ -20,7 +20,3 @@ hand_out() { # each organisation accepts the other's newest roster, and copies i
     if [ -d $folder ]; then cp ${file%/*}/${file%/*}.bundle $folder/organisation.bundle; fi
   done
 }
-trust_instead() { # OLD-VAULT NEW-VAULT: the new one is already admitted
-  bailiwick org remove $1 --departure lost --yes --dir provider
-  hand_out
-}

@@ -55,7 +55,7 @@ lay_out() {
     install -D -m 0644 deploy/systemd/bailiwick.sysusers "$root/usr/lib/sysusers.d/bailiwick.conf"
     install -D -m 0644 deploy/systemd/bailiwick.tmpfiles "$root/usr/lib/tmpfiles.d/bailiwick.conf"
     install -D -m 0644 -t "$share/bailiwick/systemd" deploy/systemd/*-console.conf
-    cp -r config deploy/{prometheus,grafana,shippers,desktop} "$share/bailiwick"
+    cp -r config deploy/{prometheus,grafana,shippers,desktop,mail} "$share/bailiwick"
 
     "$program" manual-pages "$share/man/man1"
     gzip -9n "$share"/man/man1/*

@@ -3,7 +3,7 @@
 # docs/install.md does, starts each kind of service once, and removes the package again.
 set -euo pipefail
 dpkg --install /root/bailiwick.deb >/dev/null
-getent passwd bailiwick bailiwick-console
+getent passwd bailiwick bailiwick-console bailiwick-mail
 mkdir -p /root/provider /root/counsel /root/hosts
 echo "127.0.0.1 localhost" vault-{1..3}.example.org {edge,desk}-1.example.org >/etc/hosts
 

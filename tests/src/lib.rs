@@ -62,10 +62,9 @@ use bailiwick_types::{
     Digest, PeerRole, RequestId, ShardId, SubjectPseudonym, Threshold, Timestamp,
 };
 
-use crate::processes::process_with_argument;
 use crate::scrape::Scrape;
 
-pub use crate::processes::{Group, Pause, ending, signal, write_script};
+pub use crate::processes::{Group, Pause, ending, process_with_argument, signal, write_script};
 
 /// The number of ports that one test cluster reserves.
 const SPAN: u16 = 70;

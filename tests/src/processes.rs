@@ -92,7 +92,10 @@ impl Drop for Pause {
 }
 
 /// Returns the id of the first process that has `wanted` among its arguments.
-pub(crate) fn process_with_argument(wanted: &str) -> anyhow::Result<u32> {
+///
+/// # Errors
+/// Fails if there is none.
+pub fn process_with_argument(wanted: &str) -> anyhow::Result<u32> {
     for entry in std::fs::read_dir("/proc").context("list the processes")? {
         let entry = entry?;
         let Ok(process) = entry.file_name().to_string_lossy().parse::<u32>() else {

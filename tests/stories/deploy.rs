@@ -8,7 +8,7 @@
 mod certificates;
 mod container;
 mod kubernetes;
-mod systemd;
+pub(crate) mod systemd;
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};

@@ -1,6 +1,7 @@
 //! Follows docs/install.md on separate hosts, from nothing to an opened disclosure, and then through
 //! its changes. It then destroys all vaults under load, and follows docs/backup.md to restore them
-//! from a real S3 server. `install/follow.py` runs the pages' commands and makes the checks.
+//! from a real S3 server. `install/follow.py` runs those pages' commands and makes the checks.
+//! `install/incidents.py` then follows the runbooks and recovery guides on the restored cluster.
 
 use std::process::Command;
 
@@ -16,11 +17,11 @@ fn two_organisations_set_up_and_change_a_cluster_by_the_guide() -> anyhow::Resul
     let folder = tempfile::tempdir()?;
     let status = Command::new("python3")
         .arg("-B")
-        .arg(repository().join("tests/stories/install/follow.py"))
+        .arg(repository().join("tests/stories/install/incidents.py"))
         .arg(env!("CARGO_BIN_EXE_bailiwick-process"))
         .arg(folder.path())
         .status()
         .context("run python3 (apt-get install python3)")?;
-    ensure!(status.success(), "the guide could not be followed");
+    ensure!(status.success(), "the guides could not be followed");
     Ok(())
 }

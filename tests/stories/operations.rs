@@ -1,6 +1,6 @@
-//! Tests that docs/operations.md is accurate. Its `sh` blocks are run in order on the loopback
-//! interface, with the program that was just built. Every log message that it explains must exist
-//! in the code.
+//! Tests that docs/operations.md is accurate. The `sh` blocks of its practice cluster are run on
+//! the loopback interface, and the story `install` runs its other commands. Every log message that it
+//! explains must exist in the code.
 
 use std::path::Path;
 

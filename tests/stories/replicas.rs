@@ -33,16 +33,15 @@ fn run(cluster: &Running, block: &str, folder: &Path) -> anyhow::Result<(Option<
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/runbooks.md");
     let text = std::fs::read_to_string(path)?;
     let (_, rest) = text
-        .split_once(&format!("```sh {block}\n"))
+        .split_once(&format!("```console {block}\n"))
         .with_context(|| format!("docs/runbooks.md has no block {block}"))?;
     let (script, _) = rest.split_once("```").context("the block ends")?;
     let path = std::env::var("PATH").unwrap_or_default();
     let output = Command::new("sh")
-        .args(["-euc", script])
+        .args(["-euc", &script.replace("olga$ ", "")])
+        .current_dir(folder)
         .env("PATH", format!("{}:{path}", folder.join("bin").display()))
         .env("BAILIWICK_PROFILE", cluster.stage.layout.profile(OPERATOR))
-        .env("SAVED", folder.join("saved"))
-        .envs([("CODE", "FR"), ("RIGHT", "2"), ("WRONG", "1")])
         .stdin(Stdio::null())
         .output()?;
     let said = [output.stdout, output.stderr].concat();

@@ -27,6 +27,7 @@ mod reasons;
 pub mod reply;
 mod storage;
 pub mod unsearched;
+pub mod user_notice;
 
 pub use heading::Heading;
 pub use language::Language;

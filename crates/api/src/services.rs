@@ -40,7 +40,8 @@ pub struct JurisdictionReport {
     pub trust: Digest,
     /// The digests of the service's policies for this jurisdiction. An edge has none.
     pub policies: Vec<Digest>,
-    /// Whether an approver's budget allows no orders at all.
+    /// Whether an approver answers no orders at all, because its budget allows none or because it
+    /// cannot confirm that its bundle is current.
     pub lacks_order_budget: bool,
     /// Why an approver refused to sign the latest key certificate.
     pub refused_keys: Option<String>,

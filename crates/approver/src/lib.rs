@@ -47,9 +47,11 @@ use bailiwick_service::current::Current;
 use bailiwick_service::data_lock::DataLock;
 use bailiwick_service::hardening::lock_memory;
 use bailiwick_service::health::{self, Health, ServiceKind};
+use bailiwick_service::publishing::confirmation;
+use bailiwick_service::register_file;
 use bailiwick_service::trust_in_use::read_policy;
 use bailiwick_service::trust_source::TrustSource;
-use bailiwick_service::{files, process, reporting, revocations, service};
+use bailiwick_service::{files, process, reporting, revocations, service, watcher};
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_transport::TlsIdentity;
 use bailiwick_types::{Digest, Jurisdiction, Name, PeerRole, SelectionId};
@@ -152,7 +154,7 @@ pub fn run(
                 );
             }
         }
-        let tls = service::load_identity_in(&config.tls, &config.trust_domain, &config.data)?;
+        let tls = service::read_identity(&config.tls, &config.trust_domain, &config.data)?;
         service::ensure_own(&tls, PeerRole::approver(config.role), &config.name)?;
         service::prepare_data(&config.data)?;
         let _lock = DataLock::take(&config.data).context("cannot lock the data folder")?;
@@ -161,6 +163,7 @@ pub fn run(
         let source = own_trust::trust_source(&config);
         let trust_file =
             own_trust::read(&config, &source, &keystore).context("cannot use the trust file")?;
+        watcher::start(&tls, Some(&source));
         if rest_in_clear(&config) {
             tracing::warn!(
                 "private keys are stored unencrypted: anyone who has a copy of the data folder, \
@@ -252,6 +255,14 @@ impl Approver {
         Ok(follower)
     }
 
+    /// Returns whether people's decisions may take effect under this state's trust file. They may not
+    /// while a newer bundle could have been withheld for too long.
+    fn accepts_decisions(&self) -> bool {
+        // A new bundle renews the confirmation only after its state has replaced this one, so the
+        // order of the two tests matters.
+        !confirmation::has_lapsed() && !self.replaced.is_cancelled()
+    }
+
     /// Returns this approver's slot in a trust file, which must be the configured one.
     fn checked_seat(&self, keys: &MemberKeys, trust: &JurisdictionTrust) -> anyhow::Result<Seat> {
         let seat = keys
@@ -305,24 +316,22 @@ fn policy_copies(
     PolicyCopies::new(trust, policies).context("cannot check the policy copies")
 }
 
-/// Reads this approver's register of authorities from disk. It is not cached, because people edit
-/// it while the approver runs. If the trust file names no register, no authority is known.
-fn read_register(config: &ApproverConfig, trust: &JurisdictionTrust) -> anyhow::Result<Register> {
-    let Some(path) = trust.register() else {
-        return Ok(Register::default());
-    };
-    let path = beside_trust(config, path);
-    let text = std::fs::read_to_string(&path)
-        .with_context(|| format!("cannot read {}", path.display()))?;
-    Register::parse(&text).with_context(|| format!("cannot parse {}", path.display()))
+/// Returns this approver's register of authorities as it is on disk now, because people edit it
+/// while the approver runs. If the trust file names no register, no authority is known.
+fn read_register(
+    config: &ApproverConfig,
+    trust: &JurisdictionTrust,
+) -> anyhow::Result<Arc<Register>> {
+    match trust.register() {
+        Some(path) => register_file::read(&beside_trust(config, path)),
+        None => Ok(Arc::default()),
+    }
 }
 
 /// Returns the digest of this approver's register file, or `None` if there is none or it cannot be
 /// read.
 fn register_digest(config: &ApproverConfig, trust: &JurisdictionTrust) -> Option<Digest> {
-    let path = beside_trust(config, trust.register()?);
-    let register = std::fs::read(path).ok()?;
-    Some(bailiwick_envelope::sha256(&register))
+    register_file::digest(&beside_trust(config, trust.register()?))
 }
 
 impl Health for Approver {

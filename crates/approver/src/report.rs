@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use bailiwick_api::services::JurisdictionReport;
+use bailiwick_service::publishing::confirmation;
 use bailiwick_service::reporting::{Reporting, TrustComparison, trust_digest};
 use bailiwick_types::{Jurisdiction, RequestId};
 
@@ -84,7 +85,8 @@ impl Reporting for Approver {
                 .iter()
                 .map(|policy| policy.digest)
                 .collect();
-            report.lacks_order_budget = trust.budget().orders.allows_none();
+            report.lacks_order_budget =
+                trust.budget().orders.allows_none() || confirmation::has_lapsed();
             if let Some(waits) = all_waits.get(&jurisdiction) {
                 report.refused_keys.clone_from(&waits.keys);
                 report.waiting = waits

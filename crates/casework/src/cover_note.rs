@@ -29,7 +29,7 @@ use bailiwick_policy::{IntakeFindings, Order};
 use bailiwick_service::failure::{Failure, OrFail};
 use bailiwick_threshold::{DecapsulationKey, Identifier, PseudonymKey, hpke, named_pseudonym};
 use bailiwick_types::account::{stored, unmarked};
-use bailiwick_types::{Digest, RejectionCode, RequestId, Timestamp};
+use bailiwick_types::{Digest, RejectionCode, RequestId, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::connections;
@@ -48,6 +48,9 @@ const MUST_ENCRYPT: &[u8; 8] = b"encrypt:";
 pub struct CoverNote {
     /// The subjects of the request.
     pub people: People,
+    /// The subjects' pseudonyms under successors of the pseudonym key, each with its first pseudonym.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub aliases: BTreeMap<SubjectPseudonym, SubjectPseudonym>,
     /// The order's IP addresses by which subjects were found.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub addresses: BTreeMap<IpAddr, AddressNote>,
@@ -114,7 +117,9 @@ impl CoverNote {
         }
         let mut note = Self::of_document(&entered.document, key);
         note.received_at = received_at;
-        let proofs = entered.found.iter().flat_map(|found| &found.records);
+        note.aliases = key.aliases_in(&entered.request.scope);
+        let found = (entered.found.as_ref()).map(|found| key.by_first_pseudonyms(found));
+        let proofs = found.iter().flat_map(|found| &found.records);
         let links: BTreeSet<_> = proofs
             .map(|(text, record)| (record.label.subject, text))
             .collect();
@@ -240,7 +245,11 @@ impl CoverNote {
     pub fn bind(mut self, request: &mut DisclosureRequest) -> BoundNote {
         self.salt = Digest(request.salt);
         let bytes = serde_json::to_vec(&self).expect("all keys of a note are texts");
-        request.salt = salt_of(&bytes, self.certificates.is_some());
+        request.salt = salt_of(
+            &bytes,
+            self.certificates.is_some(),
+            request.pseudonym_keys(),
+        );
         BoundNote(bytes)
     }
 
@@ -268,7 +277,7 @@ impl CoverNote {
     ) -> Result<Self, Failure> {
         hpke::open(key, &info(request.id()), sealed)
             .ok()
-            .filter(|bytes| salt_of(bytes, must_encrypt(request)) == request.salt)
+            .filter(|bytes| salt_of(bytes, must_encrypt(request), request.pseudonym_keys()) == request.salt)
             .and_then(|bytes| serde_json::from_slice(&bytes).ok())
             .ok_or_else(|| {
                 Failure::refused(
@@ -350,13 +359,14 @@ pub fn must_encrypt(request: &DisclosureRequest) -> bool {
     request.salt.starts_with(MUST_ENCRYPT)
 }
 
-fn salt_of(note: &[u8], must_encrypt: bool) -> [u8; 32] {
+fn salt_of(note: &[u8], must_encrypt: bool, keys: u16) -> [u8; 32] {
     let Digest(mut salt) = hash(HashTag::Salt, |e| {
         e.text("cover note").bytes(note);
     });
     if must_encrypt {
         salt[..MUST_ENCRYPT.len()].copy_from_slice(MUST_ENCRYPT);
     }
+    bailiwick_envelope::pseudonym_keys::mark(&mut salt, keys);
     salt
 }
 

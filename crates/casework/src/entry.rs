@@ -320,7 +320,7 @@ impl Entry<'_> {
             salt: self.salts[0],
             case,
         };
-        let request = DisclosureRequest {
+        let mut request = DisclosureRequest {
             jurisdiction: self.custody.jurisdiction(),
             forum: order.forum,
             scope: asked.scope,
@@ -338,6 +338,9 @@ impl Entry<'_> {
             generation: ask.generation.unwrap_or(1),
             salt: self.salts[1],
         };
+        if request.purpose != Purpose::Search {
+            self.pseudonyms.cover(&mut request.scope, &mut request.salt);
+        }
         Ok(Entered {
             request,
             document,

@@ -8,6 +8,7 @@
 
 use bailiwick_api::desk::SignedErasure;
 use bailiwick_client::erasure::erase_subject;
+use bailiwick_client::pseudonym_keys::check_current;
 use bailiwick_client::{CallFailure, Cluster};
 use bailiwick_envelope::authorisation::VALID_FOR;
 use bailiwick_envelope::letter_case::all_spellings;
@@ -20,8 +21,8 @@ use bailiwick_types::{Digest, Jurisdiction, Minute, Timestamp};
 /// The case reference under which the audit logs record the lookup of the user's records.
 pub const CASE: &str = "erasure at the subject's request";
 
-/// Erases an account's records in one jurisdiction, under each of its spellings. The receipts are
-/// added to `receipts`, so that they survive a later failure.
+/// Erases an account's records in one jurisdiction, under each spelling and pseudonym key. The receipts
+/// are added to `receipts`, so that they survive a later failure.
 ///
 /// # Errors
 /// [`CallFailure`] when the cluster refuses or does not answer.
@@ -31,8 +32,11 @@ pub async fn erase(
     account: &str,
     receipts: &mut Vec<ErasureReceipt>,
 ) -> Result<(), CallFailure> {
+    check_current(cluster, jurisdiction, key).await?;
     for spelling in all_spellings(account) {
-        receipts.extend(erase_subject(cluster, jurisdiction, pseudonym(key, &spelling)).await?);
+        for subject in key.all_pseudonyms(pseudonym(key, &spelling)) {
+            receipts.extend(erase_subject(cluster, jurisdiction, subject).await?);
+        }
     }
     Ok(())
 }

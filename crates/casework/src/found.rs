@@ -78,6 +78,12 @@ pub struct Searched {
 pub struct FoundPerson {
     /// The person's pseudonym.
     pub subject: SubjectPseudonym,
+    /// The number of the pseudonym key, if `subject` is under a successor.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    key: Option<u16>,
+    /// The pseudonyms in the person's proofs that have been replaced with the first one.
+    #[serde(skip)]
+    aliases: Vec<SubjectPseudonym>,
     /// How many records of the person have the number or address.
     pub records: usize,
     /// The minute of the earliest matching record.
@@ -357,6 +363,11 @@ impl FoundFile {
         order: &Order,
         key: &PseudonymKey,
     ) -> Result<Vec<(String, Searched)>, FoundError> {
+        let mut listed = self.searched.iter().flat_map(|searched| &searched.people);
+        if listed.any(|person| person.key > Some(key.count())) {
+            let reason = "it needs a newer pseudonym key: give this machine the newest bundle";
+            return Err(FoundError::Damaged(reason.to_owned()));
+        }
         let people: Vec<(String, Searched)> = order
             .scope
             .subjects
@@ -442,7 +453,8 @@ impl FoundFile {
     }
 
     /// Returns the results for one identifier of an order, or `None` if it is an account or was not
-    /// searched for. The results for all forms of a phone number are merged into one list.
+    /// searched for. The results for all forms of a phone number are merged into one list, which
+    /// has each person once, by their first pseudonym.
     fn searched_for(&self, subject: &str, key: &PseudonymKey) -> Option<Searched> {
         let mut forms = Identifier::parse(subject)?.forms().filter_map(|form| {
             let identifier = form.pseudonym(key);
@@ -450,15 +462,19 @@ impl FoundFile {
                 .iter()
                 .find(|searched| searched.identifier == identifier)
         });
-        let mut searched = forms.next()?.clone();
-        for person in forms.flat_map(|form| &form.people) {
-            match searched
-                .people
-                .iter_mut()
-                .find(|known| known.subject == person.subject)
-            {
-                Some(known) => known.add(person),
-                None => searched.people.push(person.clone()),
+        let first = forms.next()?;
+        let mut searched = Searched::new(first.identifier, first.kind, Vec::new());
+        let mut positions = BTreeMap::<SubjectPseudonym, usize>::new();
+        for person in std::iter::once(first)
+            .chain(forms)
+            .flat_map(|form| &form.people)
+        {
+            let person = person.by_first_pseudonym(key);
+            let next = searched.people.len();
+            let position = *positions.entry(person.subject).or_insert(next);
+            match searched.people.get_mut(position) {
+                Some(known) => known.add(&person),
+                None => searched.people.push(person),
             }
         }
         Some(searched)
@@ -486,6 +502,12 @@ impl Searched {
     /// Returns how many accounts [`FoundFile::people_of`] ruled out by their ports.
     pub fn other_ports(&self) -> usize {
         self.other_ports.len()
+    }
+
+    /// Returns whether one account may be listed several times, because the people have pseudonyms
+    /// under different keys. A result of [`FoundFile::people_of`] lists each account once.
+    pub fn mixes_keys(&self) -> bool {
+        (self.people.windows(2)).any(|pair| pair[0].key != pair[1].key)
     }
 
     /// Returns whether the user must choose among the people.
@@ -520,10 +542,12 @@ impl Searched {
 
     fn choose_people(self, chosen: &[String]) -> Result<Vec<FoundPerson>, FoundError> {
         let is_chosen = |person: &FoundPerson| {
-            let digits = person.subject.to_string();
-            let means =
-                |prefix: &String| prefix.len() >= DIGITS && digits.starts_with(prefix.as_str());
-            chosen.iter().any(means)
+            person.pseudonyms().any(|subject| {
+                let digits = subject.to_string();
+                let means =
+                    |prefix: &String| prefix.len() >= DIGITS && digits.starts_with(prefix.as_str());
+                chosen.iter().any(means)
+            })
         };
         match self.people.len() {
             0 | 1 => Ok(self.people),
@@ -549,6 +573,8 @@ impl FoundPerson {
         let is_address = first.label.category == Category::Ip;
         Some(Self {
             subject,
+            key: Some(first.label.pseudonym_version).filter(|version| *version > 1),
+            aliases: Vec::new(),
             records: records.len(),
             first: first.label.minute.to_string(),
             last: last.label.minute.to_string(),
@@ -566,9 +592,27 @@ impl FoundPerson {
         })
     }
 
-    /// Merges in the same subject's search results for another way of writing the same phone
-    /// number.
+    fn by_first_pseudonym(&self, key: &PseudonymKey) -> Self {
+        let mut person = self.clone();
+        if let Some(first) = self
+            .key
+            .and_then(|number| key.first_pseudonym(number, self.subject))
+        {
+            (person.subject, person.key) = (first, None);
+            person.aliases.push(self.subject);
+        }
+        person
+    }
+
+    fn pseudonyms(&self) -> impl Iterator<Item = &SubjectPseudonym> {
+        std::iter::once(&self.subject).chain(&self.aliases)
+    }
+
+    /// Merges in the same subject's search results under another pseudonym key, or for another way of
+    /// writing the same phone number.
     fn add(&mut self, other: &Self) {
+        self.aliases.extend_from_slice(&other.aliases);
+        self.add_logins(other);
         self.confirmations = [self.confirmations(), other.confirmations()].concat();
         self.records += other.records;
         self.first = other.first.as_str().min(&self.first).to_owned();
@@ -612,7 +656,10 @@ impl FoundPerson {
     fn read(&self, proof: &str) -> Result<FoundRecord, String> {
         let bytes = hex::decode(proof).map_err(|error| error.to_string())?;
         let record = FoundRecord::from_bytes(&bytes).map_err(|error| error.to_string())?;
-        if record.label.subject == self.subject {
+        if self
+            .pseudonyms()
+            .any(|subject| *subject == record.label.subject)
+        {
             Ok(record)
         } else {
             Err("a proof is about another person".to_owned())
@@ -667,6 +714,8 @@ mod tests {
     pub(super) fn searched(people: &[u8]) -> Searched {
         let person = |first: &u8| FoundPerson {
             subject: SubjectPseudonym([*first; 16]),
+            key: None,
+            aliases: Vec::new(),
             records: 1,
             first: "2026-12-01T08:00:00Z".to_owned(),
             last: "2026-12-01T08:00:00Z".to_owned(),
@@ -687,6 +736,42 @@ mod tests {
             sessions: Vec::new(),
             incomplete: false,
         }
+    }
+
+    #[test]
+    fn a_person_who_was_found_under_two_keys_counts_once() {
+        let key = PseudonymKey::new(1, [1; 32]).with_successor(&[2; 32], Minute(0));
+        let mut order = Order::parse(ORDER).expect("an order");
+        order.scope.subjects = vec!["203.0.113.7".to_owned()];
+        let (start, _) = order.scope.minutes();
+        let first = SubjectPseudonym([1; 16]);
+        let records = [1, 2].map(|number| {
+            let mut login = record(start.0 + u32::from(number) - 1, 1);
+            login.label.category = Category::Ip;
+            login.label.pseudonym_version = number;
+            login.label.subject = key.pseudonym_under(number, first);
+            login
+        });
+        let address = Identifier::parse("203.0.113.7").expect("an address");
+        let mut file = file(Vec::new());
+        let people = people(records.iter(), &mut file.sessions);
+        file.searched = vec![Searched::new(address.pseudonym(&key), Category::Ip, people)];
+        let file = FoundFile::parse(&serde_json::to_string(&file).expect("JSON")).expect("a file");
+
+        let (_, result) = &file.people_of(&order, &key).expect("people")[0];
+        assert!(file.searched[0].mixes_keys() && !result.mixes_keys());
+        assert_eq!(
+            (result.accounts_found(), result.people[0].subject),
+            (1, first)
+        );
+        let proofs = file
+            .proofs(&order, None, &key, &[])
+            .expect("no choice is needed");
+        assert!(proofs.iter().map(|(_, proof)| proof).eq(&records));
+        assert!(
+            file.people_of(&order, &PseudonymKey::new(1, [1; 32]))
+                .is_err()
+        );
     }
 
     /// Returns a phone record that was confirmed in `minute` and stored in key period `period`.

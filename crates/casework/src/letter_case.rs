@@ -27,9 +27,12 @@ pub async fn cover_other_cases(
         return;
     }
     let with_records = Intake::new(cluster.clone())
-        .accounts_with_records(request.jurisdiction, &lines, case)
+        .accounts_with_records_under((request.jurisdiction, key), &lines, case)
         .await;
-    extend_scope(&mut request.scope, lines, with_records.ok().as_ref());
+    let mut added = Vec::new();
+    extend_scope(&mut added, lines, with_records.ok().as_ref());
+    let added = key.lines_under(request.pseudonym_keys(), &added);
+    extend_scope(&mut request.scope, added, None);
 }
 
 /// Copies the scope lines of each UUID for its other letter cases, unless the scope has them already.

@@ -19,6 +19,7 @@
 //! report          building a quarter's transparency report
 //! correspondence  the details that letters and answers share
 //! cover_note      what intake tells the recipient, who writes the answer
+//! call_back       the requests that one call to an authority can cover
 //! comparison      the second person whom a "no data" letter needs
 //! reading         the approvers' assessments that a "no data" letter needs
 //! losses          what a restore may have lost, as far as it affects a result
@@ -30,6 +31,7 @@
 //! keys, files     the key files and other files that people name
 //! ```
 
+pub mod call_back;
 pub mod comparison;
 mod compat;
 pub mod connections;
@@ -62,6 +64,7 @@ mod summary;
 pub mod target_line;
 pub mod time_zone;
 pub mod whole_order;
+pub mod yearly_report;
 
 pub use bailiwick_client::normalise::target;
 pub use summary::summary as order_summary;

@@ -11,7 +11,7 @@ use bailiwick_client::{JurisdictionTrust, TrustFile};
 use bailiwick_envelope::SigningKey;
 use bailiwick_policy::{Policy, Register};
 use bailiwick_service::failure::{Failure, ForFile, WithRemedy, chain};
-use bailiwick_service::files::{PSEUDONYM_VERSION, read_secret};
+use bailiwick_service::files::{read_pseudonym_key, read_secret};
 use bailiwick_service::joined::{MemberFolder, complete};
 use bailiwick_threshold::{DecapsulationKey, PseudonymKey};
 use bailiwick_transport::TlsFiles;
@@ -374,8 +374,7 @@ pub fn pseudonym_key(
                 &format!("the pseudonym key of {jurisdiction}"),
             )
         })?;
-    let secret = read_secret(path).for_file(path)?;
-    Ok(PseudonymKey::new(PSEUDONYM_VERSION, *secret))
+    read_pseudonym_key(path).for_file(path)
 }
 
 /// Reads the recipient's private key from the file that the profile names.

@@ -304,14 +304,18 @@ impl Entry<'_> {
         let order = self.read(ask)?;
         let mut named = Vec::new();
         let mut subjects = Vec::new();
+        let mut by_person = self.pseudonyms.by_first_pseudonyms(&found);
         for subject in accounts(&order, ask)? {
-            let people = self.people(&subject, &found);
+            let people = self.people(&subject, &by_person);
             if !people.is_empty() {
                 subjects.extend(people);
                 named.push(subject);
             }
         }
         found.records.retain(|(subject, _)| named.contains(subject));
+        by_person
+            .records
+            .retain(|(subject, _)| named.contains(subject));
         if found.records.is_empty() {
             let reason = "nobody was found by its numbers and addresses";
             return Err(refuse(RefusalCode::DataNotHeld, "scope.subjects", reason));
@@ -320,10 +324,10 @@ impl Entry<'_> {
             text.parse()
                 .is_ok_and(|address| order.scope.ports(address).is_some())
         };
-        self.check_people(found.most_people_by_port(|text, _| has_ports(text)))?;
+        self.check_people(by_person.most_people_by_port(|text, _| has_ports(text)))?;
         let mut scope = self.scope(&order, ask, subjects.into_iter())?;
         if order.scope.opens_matched_logins() {
-            scope.extend(matched_logins(&found));
+            scope.extend(matched_logins(&by_person));
             scope.sort();
         }
         let asked = RequestOptions {

@@ -17,13 +17,14 @@ use std::time::UNIX_EPOCH;
 
 use bailiwick_envelope::{IdentityKey, SigningKey};
 use bailiwick_threshold::DecapsulationKey;
-use bailiwick_types::{Digest, Name, Region, Timestamp};
+use bailiwick_types::{Digest, Minute, Name, Region, Timestamp};
 use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 
 use crate::card::Kind;
 use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::roster::{Member, Roster, Rosters};
+use crate::services::ServiceSettings;
 use crate::shared_keys::SharedKeys;
 use crate::signed::Document;
 
@@ -33,12 +34,19 @@ use crate::signed::Document;
 pub struct Bundle {
     /// The text of the organisation's trust file.
     pub trust: String,
+    /// How long a machine may go without a confirmation that this bundle is the newest. A bundle lacks
+    /// the key while publishing is off, so that earlier releases can read it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub confirm_within_seconds: Option<u64>,
     /// The text of the organisation's register of authorities.
     pub register: Option<String>,
     /// The section `[backup]` of each region's vaults, as TOML. A bundle without backups lacks the
     /// key, so that earlier releases can read it.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub backups: BTreeMap<Region, String>,
+    /// The settings for metrics, consoles and the public log. A bundle without any lacks this key too.
+    #[serde(default, skip_serializing_if = "ServiceSettings::is_empty")]
+    pub services: ServiceSettings,
     /// Each member's certificate, as PEM. It is empty if the organisation has its own issuer.
     pub certificates: BTreeMap<Name, String>,
     /// The shared keys of each member that needs some, sealed to that member.
@@ -171,8 +179,13 @@ impl Bundle {
             Some((sealed, key)) => SharedKeys::open(sealed, name, key)?,
             None => SharedKeys::default(),
         };
-        for (path, digest) in rosters.shared_keys_for_role(member.card.kind) {
-            add(&path, Some(hex::encode(keys.key(&digest)?) + "\n"));
+        for (path, lines) in rosters.shared_keys_for_role(member.card.kind) {
+            let mut text = String::with_capacity(128 * lines.len());
+            for (digest, not_before) in lines {
+                text += &Zeroizing::new(hex::encode(keys.key(&digest)?));
+                text += &not_before.map_or("\n".to_owned(), |minute| format!(" {minute}\n"));
+            }
+            add(&path, Some(text));
         }
         for recipient in rosters.provider.all(Kind::Recipient) {
             let card = recipient.card.encryption.as_ref().map(|key| {
@@ -199,18 +212,23 @@ impl Bundle {
     }
 }
 
+/// One line of a shared key's file: the key's digest, and the earliest start if it is a successor.
+type KeyLine = (Digest, Option<Minute>);
+
 impl Rosters<'_> {
-    /// Returns the path and the digest of each shared key that a role gets.
-    pub(crate) fn shared_keys_for_role(self, kind: Kind) -> Vec<(String, Digest)> {
+    /// Returns the path and the lines of each file of shared keys that a role gets.
+    pub(crate) fn shared_keys_for_role(self, kind: Kind) -> Vec<(String, Vec<KeyLine>)> {
         let provider = self.provider;
         let record = (provider.record_key)
             .filter(|_| kind == Kind::Edge)
-            .map(|digest| ("keys/record.key".to_owned(), digest));
+            .map(|digest| ("keys/record.key".to_owned(), vec![(digest, None)]));
         (provider.jurisdictions.iter())
             .filter(|_| kind.has_pseudonym_keys())
             .filter_map(|served| {
-                let digest = provider.pseudonym_keys.get(&served.code)?;
-                Some((format!("keys/pseudonym-{}.key", served.code), *digest))
+                let mut lines = vec![(*provider.pseudonym_keys.get(&served.code)?, None)];
+                let successors = provider.pseudonym_successors_of(served.code);
+                lines.extend(successors.map(|key| (key.digest, Some(key.not_before))));
+                Some((format!("keys/pseudonym-{}.key", served.code), lines))
             })
             .chain(record)
             .collect()

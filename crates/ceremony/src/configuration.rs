@@ -2,7 +2,7 @@
 //! describes the keys.
 
 use std::collections::BTreeMap;
-use std::net::SocketAddr;
+use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 
 use bailiwick_types::{Jurisdiction, Name};
@@ -13,6 +13,9 @@ use crate::bundle::Bundle;
 use crate::card::Kind;
 use crate::error::{CeremonyError, invalid_input_error};
 use crate::roster::Member;
+
+/// The port of a vault's health listener.
+pub const VAULT_HEALTH_PORT: u16 = 7421;
 
 /// The places of a machine's files, as its configuration names them.
 #[derive(Clone, Debug)]
@@ -52,15 +55,17 @@ impl Generator<'_> {
     pub fn configuration(self) -> Result<toml::Table, CeremonyError> {
         let card = &self.member.card;
         let (port, role_settings) = match card.kind {
-            Kind::Vault => (7421, self.vault_settings()?),
+            Kind::Vault => (VAULT_HEALTH_PORT, self.vault_settings()?),
             Kind::Approver => (7431, self.approver_settings()),
             Kind::Edge => (7401, self.edge_settings()),
             Kind::Desk => (7421, self.desk_settings()),
             _ => return self.profile(),
         };
+        let health = (self.bundle.services.metrics.as_ref())
+            .map_or(Ipv4Addr::LOCALHOST.into(), |metrics| metrics.listen);
         let service = json!({
             "data": path_text(&self.paths.data),
-            "health": format!("127.0.0.1:{port}"),
+            "health": SocketAddr::new(health, port).to_string(),
             "listen": card.address.as_deref().map(listen_address),
             "trust_signer": (card.kind != Kind::Vault).then_some(self.bundle.own.key),
         });
@@ -164,6 +169,7 @@ impl Generator<'_> {
             .map_err(invalid_input_error)?;
         Ok(json!({
             BACKUP_KEY: backup.as_ref().and_then(|file| file.get(BACKUP_KEY)),
+            "public": self.bundle.services.public,
             "node": self.member.node,
             "region": self.member.card.region,
             "seeds": self.bundle.own.vaults(),

@@ -43,9 +43,10 @@ pub(crate) fn policy_changes(roster: &Roster, accepted: &AcceptedPolicies<'_>) -
     let mut lines = Vec::new();
     for served in &roster.jurisdictions {
         let earlier = accepted.get(&served.code);
-        let known = earlier.map_or_else(Vec::new, |earlier| unsigned_emergencies(&earlier.policy));
+        let describe = |text: &str| [unsigned_emergencies(text), admissions(text)].concat();
+        let known = earlier.map_or_else(Vec::new, |earlier| describe(&earlier.policy));
         lines.extend(
-            unsigned_emergencies(&served.policy)
+            describe(&served.policy)
                 .into_iter()
                 .filter(|line| !known.contains(line)),
         );
@@ -67,6 +68,23 @@ pub(crate) fn policy_changes(roster: &Roster, accepted: &AcceptedPolicies<'_>) -
         );
     }
     lines
+}
+
+/// Describes the authorities that a policy admits without naming them.
+fn admissions(text: &str) -> Vec<String> {
+    let Ok(policy) = Policy::parse(text) else {
+        return Vec::new();
+    };
+    (policy.reach().registered.iter())
+        .map(|(forum, kinds)| {
+            let kinds: Vec<&str> = kinds.iter().map(|kind| kind.as_str()).collect();
+            format!(
+                "The policy of {} admits every authority of {forum} ({}) that is in both organisations' registers.",
+                policy.jurisdiction(),
+                kinds.join(", ")
+            )
+        })
+        .collect()
 }
 
 /// Describes each way in which a policy accepts an emergency order that no officer signed.
@@ -126,6 +144,17 @@ pub(crate) fn recipient_codes(roster: &Roster, earlier: Option<&Roster>) -> Vec<
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn admitted_authorities_are_described() {
+        let sample = include_str!("../../../config/policies/EU.toml");
+        assert_eq!(admissions(sample), Vec::<String>::new());
+        let lines = admissions(&sample.replace("# registered =", "registered ="));
+        assert!(
+            matches!(&lines[..], [line] if line.contains("of DE (court, prosecutor, police)")),
+            "{lines:?}"
+        );
+    }
 
     #[test]
     fn each_way_to_accept_an_unsigned_emergency_is_described() {

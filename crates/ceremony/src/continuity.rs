@@ -42,6 +42,11 @@ impl Roster {
                 "the roster of {organisation} forgets that {jurisdiction} was added: {REMEDY}"
             );
         }
+        if let Some(jurisdiction) = self.first_forgotten_successor(earlier) {
+            return Err(CeremonyError::Invalid(format!(
+                "the roster of {organisation} forgets a new pseudonym key of {jurisdiction}: {REMEDY}"
+            )));
+        }
         Ok(())
     }
 

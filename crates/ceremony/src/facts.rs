@@ -67,6 +67,13 @@ impl Roster {
             let key = self.pseudonym_keys.get(&served.code);
             new_fact("jurisdiction", text, &(served, key))
         }));
+        facts.extend(self.pseudonym_successors.iter().map(|key| {
+            let text = format!(
+                "a new pseudonym key of {}, for records from {} at the earliest",
+                key.jurisdiction, key.not_before
+            );
+            new_fact("pseudonym key", text, key)
+        }));
         facts.extend(
             (self.members.iter())
                 .filter(|member| !matches!(member.card.kind, Kind::Backend | Kind::Auditor))

@@ -28,8 +28,12 @@ mod facts;
 mod lists;
 mod membership;
 mod organisation;
+mod pseudonym_successors;
+mod publishing;
 mod renewal;
 mod roster;
+mod sealed_bundle;
+mod services;
 mod shared_keys;
 mod signed;
 mod succession;
@@ -43,10 +47,15 @@ pub use card::{Card, EncryptionKey, Kind, Passkey};
 pub use code::Code;
 pub use error::CeremonyError;
 pub use organisation::{
-    CERTIFICATE_DAYS, LIST_DAYS, Organisation, OrganisationKeys, Proposal, Publication, State,
+    CERTIFICATE_DAYS, COURIER_DAYS, Courier, LIST_DAYS, Organisation, OrganisationKeys, Proposal,
+    Publication, State,
 };
+pub use pseudonym_successors::PseudonymSuccessor;
+pub use publishing::{BundleVersion, states_a_version};
 pub use renewal::Renewal;
 pub use roster::{DepartedMember, Member, Roster, Rosters, ServedJurisdiction};
+pub use sealed_bundle::{BundleManifest, PART_BYTES, SealedBundle};
+pub use services::{ConsoleSettings, ConsoleTls, MetricsSettings, ServiceSettings};
 pub use signed::{DOCUMENT_BYTES, Document};
 pub use succession::{ConsentFile, RECOVERY_DAYS, Succession, SuccessionRequest, Wait};
 pub use trust::{DEFAULT_SETTINGS, OwnFiles};

@@ -5,7 +5,7 @@ use bailiwick_envelope::certificate::TrustedReviewer;
 use bailiwick_envelope::departed_members::FormerMember;
 use bailiwick_envelope::roster::Departure;
 use bailiwick_envelope::theft::{Sender, Theft};
-use bailiwick_types::{Jurisdiction, Name, NodeId, Slot, Timestamp};
+use bailiwick_types::{Identity, Jurisdiction, Name, NodeId, Slot, Timestamp};
 use rand_core::CryptoRng;
 
 use crate::card::{Card, Kind, Passkey};
@@ -29,6 +29,10 @@ impl Organisation {
         // Reviewers come last, because they need the slots of their approvers.
         cards.sort_by_key(|card| card.kind == Kind::Reviewer);
         for card in cards {
+            require!(
+                card.name.as_str() != Identity::COURIER,
+                "{card}: this name is reserved"
+            );
             let roster = self.roster();
             if roster.has(&card) {
                 continue;

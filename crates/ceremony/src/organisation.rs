@@ -2,6 +2,7 @@
 //! organisation, and the signing of its own roster and bundle.
 
 mod catch_up;
+mod courier;
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -21,12 +22,15 @@ use crate::card::{Card, EncryptionKey};
 use crate::code::Code;
 use crate::consent::{self, AcceptedPolicies};
 use crate::error::{CeremonyError, invalid_input_error, require};
+use crate::publishing::{first_list_number, limit_seconds, stated_version};
 use crate::renewal::Renewal;
 use crate::roster::{Roster, Rosters, ServedJurisdiction};
+use crate::services::ServiceSettings;
 use crate::shared_keys::SharedKeys;
 use crate::signed::Document;
 use crate::succession::Changeover;
 use crate::trust::{OwnFiles, trust_file};
+pub use courier::{COURIER_DAYS, Courier};
 
 /// The validity of a member's certificate, in days.
 pub const CERTIFICATE_DAYS: u64 = 365;
@@ -54,7 +58,7 @@ pub struct OrganisationKeys {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct State {
-    /// The number of the last revocation list.
+    /// The number of the last revocation list. It may [state a version](crate::publishing).
     list_number: u64,
     /// The number of the last vault. A number is never used twice.
     pub(crate) last_node: u64,
@@ -72,6 +76,9 @@ pub struct State {
     removed_jurisdictions: Vec<ServedJurisdiction>,
     /// The change of the certificate authority that is under way.
     pub(crate) changeover: Option<Changeover>,
+    /// Whether each bundle comes with a [`Courier`].
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_offline: bool,
 }
 
 impl State {
@@ -162,6 +169,7 @@ impl Organisation {
             record_key: None,
             sealed_keys: None,
             pseudonym_keys: BTreeMap::new(),
+            pseudonym_successors: Vec::new(),
             clerks: Vec::new(),
             jurisdictions: Vec::new(),
             members: Vec::new(),
@@ -187,6 +195,7 @@ impl Organisation {
                 issued: Vec::new(),
                 removed_jurisdictions: Vec::new(),
                 changeover: None,
+                is_offline: false,
             },
         };
         if committee == Role::Workflow {
@@ -266,6 +275,11 @@ impl Organisation {
                     "the roster changes the pseudonym key of {jurisdiction}, so stored records would be lost"
                 );
             }
+            if let Some(jurisdiction) = roster.first_forgotten_successor(accepted) {
+                return Err(invalid_input_error(format!(
+                    "the roster drops or changes a later pseudonym key of {jurisdiction}, so stored records would be lost"
+                )));
+            }
         }
         let rosters = Rosters::new(self.roster(), &roster);
         rosters.check()?;
@@ -341,16 +355,17 @@ impl Organisation {
         for card in &due {
             self.issue_certificate(card, now, rng)?;
         }
+        self.revoke(&courier::courier_name()?, now);
+        self.raise_version(own_files)?;
         self.state.roster.revocations =
             (self.revocation_list(now)?).or(own_files.revocations.clone());
-        self.state.roster.version += 1;
         self.roster().check()?;
         self.rosters().map(Rosters::check).transpose()?;
         let keys = self.open_shared_keys()?;
         if let (Some(peer), Some(keys)) = (self.peer(), &keys)
             && self.roster().is_provider()
         {
-            let digests: Vec<Digest> = self.roster().pseudonym_keys.values().copied().collect();
+            let digests = self.roster().pseudonym_digests();
             let sealed = keys.seal(&digests, &peer.organisation, &peer.encryption, rng)?;
             self.state.roster.sealed_keys = Some(sealed);
         }
@@ -361,6 +376,25 @@ impl Organisation {
             roster: Document::Roster.sign(self.roster(), &self.keys.signing)?,
             bundle,
         })
+    }
+
+    /// Begins the next version. If machines may rely on the revocation lists to confirm a bundle, all
+    /// further lists state this version. That continues after publishing is turned off, because a
+    /// machine may have missed that change.
+    fn raise_version(&mut self, own_files: &OwnFiles) -> Result<(), CeremonyError> {
+        let is_on = limit_seconds(own_files)?.is_some();
+        require!(
+            !is_on || self.keys.authority.is_some(),
+            "settings: [publishing] needs the daily revocation list of `bailiwick org revocations`, \
+             which an organisation with its own issuer does not have"
+        );
+        let stated = stated_version(self.state.list_number);
+        // A restored folder may know a later version only from a list, and must not use it again.
+        self.state.roster.version = self.state.roster.version.max(stated) + 1;
+        if is_on || stated > 0 {
+            self.state.list_number = first_list_number(self.state.roster.version)?;
+        }
+        Ok(())
     }
 
     fn build_bundle(
@@ -382,7 +416,8 @@ impl Organisation {
                 certificates.insert(name.clone(), certificate.clone());
             }
             let digests: Vec<Digest> = (rosters.shared_keys_for_role(card.kind).into_iter())
-                .map(|(_, digest)| digest)
+                .flat_map(|(_, lines)| lines)
+                .map(|(digest, _)| digest)
                 .collect();
             if let Some(to) = card.encryption.as_ref().filter(|_| !digests.is_empty()) {
                 sealed_keys.insert(name.clone(), keys.seal(&digests, name, to, rng)?);
@@ -390,8 +425,10 @@ impl Organisation {
         }
         Ok(Bundle {
             trust: trust_file(rosters, own_files)?,
+            confirm_within_seconds: limit_seconds(own_files)?,
             register: own_files.register.clone(),
             backups: backup_sections(self.roster(), own_files)?,
+            services: ServiceSettings::read(self.roster(), own_files)?,
             certificates,
             sealed_keys,
             own: self.roster().clone(),
@@ -405,6 +442,15 @@ impl Organisation {
     /// # Errors
     /// Fails if the TLS library cannot sign.
     pub fn revocation_list(&mut self, now: Timestamp) -> Result<Option<String>, CeremonyError> {
+        self.sign_list(now, now)
+    }
+
+    /// Signs a list with the revocations that are in force `now`, which becomes valid at `date`.
+    fn sign_list(
+        &mut self,
+        now: Timestamp,
+        date: Timestamp,
+    ) -> Result<Option<String>, CeremonyError> {
         self.state.list_number += 1;
         let number = self.state.list_number;
         let revoked = (self.state.issued.iter())
@@ -413,7 +459,7 @@ impl Organisation {
         let former = (self.state.changeover.as_ref()).map_or("", |change| &change.former_lists);
         (self.keys.authority.as_ref())
             .map(|authority| {
-                let validity = now..now.plus(days(LIST_DAYS));
+                let validity = date..date.plus(days(LIST_DAYS));
                 Ok(authority.revocation_list(number, revoked, validity)? + former)
             })
             .transpose()
@@ -553,7 +599,7 @@ impl Organisation {
         rng: &mut impl CryptoRng,
     ) -> Result<(), CeremonyError> {
         let roster = self.roster();
-        let digests: Vec<Digest> = (roster.pseudonym_keys.values().copied())
+        let digests: Vec<Digest> = (roster.pseudonym_digests().into_iter())
             .chain(roster.record_key)
             .collect();
         let sealed = keys.seal(&digests, &roster.organisation, &roster.encryption, rng)?;

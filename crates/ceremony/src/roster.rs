@@ -17,6 +17,7 @@ use crate::authority::{certificate_subjects, check_lists};
 use crate::card::{Card, EncryptionKey, Kind, Passkey};
 use crate::code::{Code, labelled_digest};
 use crate::error::{CeremonyError, invalid_input_error, require};
+use crate::pseudonym_successors::PseudonymSuccessor;
 use crate::signed::Document;
 use crate::succession::Succession;
 
@@ -74,6 +75,9 @@ pub struct Roster {
     /// that earlier releases can read it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub successions: Vec<Succession>,
+    /// The successors of the pseudonym keys, oldest first. A roster without any lacks the field too.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub pseudonym_successors: Vec<PseudonymSuccessor>,
 }
 
 /// A host or person that an organisation has admitted.
@@ -302,6 +306,7 @@ impl Roster {
             check_lists(lists, &self.authority)?;
         }
         self.check_members()?;
+        self.check_pseudonym_successors()?;
         let mut jurisdictions = BTreeSet::new();
         for served in &self.jurisdictions {
             let jurisdiction = served.code;
@@ -465,7 +470,7 @@ pub struct Rosters<'a> {
 
 impl<'a> Rosters<'a> {
     /// Puts two rosters in order.
-    pub(crate) fn new(own_roster: &'a Roster, peer: &'a Roster) -> Self {
+    pub fn new(own_roster: &'a Roster, peer: &'a Roster) -> Self {
         let (provider, counsel) = if own_roster.is_provider() {
             (own_roster, peer)
         } else {

@@ -19,9 +19,9 @@ use serde::de::DeserializeOwned;
 
 use crate::error::{CeremonyError, invalid_input_error, require};
 
-/// The maximum size of a card, roster or bundle in bytes. A member takes about 4 KB, and a
-/// jurisdiction about 40 KB.
-pub const DOCUMENT_BYTES: usize = 16 << 20;
+/// The maximum size of a card, roster or bundle in bytes. A member takes about 4 KB, a
+/// jurisdiction about 40 KB, and a bundle's register of authorities up to 64 MiB.
+pub const DOCUMENT_BYTES: usize = 80 << 20;
 
 const SIGNATURE_LINE: &str = "# signature ";
 

@@ -1,6 +1,9 @@
 //! Tests the set-up between two organisations, with honest and with hostile files.
 #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
 
+mod couriers;
+mod pseudonym_successors;
+mod publishing;
 mod successions;
 
 use std::time::Duration;
@@ -178,6 +181,27 @@ fn unpacked_file(bundle: &Bundle, id: &str, path: &str) -> Option<String> {
     let files = unpack(bundle, id).unwrap();
     let file = files.iter().find(|file| file.path == path)?;
     Some(file.content.as_str().to_owned())
+}
+
+#[test]
+fn a_recipient_serves_admitted_authorities_unless_its_card_names_some() {
+    let provider = TestOrganisation::provider();
+    let recipient = provider.organisation.roster().all(Kind::Recipient).next();
+    let mut member = recipient.unwrap().clone();
+    let closed = include_str!("../../../config/policies/EU.toml");
+    let open = closed.replace("# registered =", "registered =");
+    for (policy, named, listed, is_any) in [
+        (closed, vec![], 3, false),
+        (closed, vec![name("landgericht-kiel")], 0, false),
+        (&open, vec![], 3, true),
+        (&open, vec![name("landgericht-kiel")], 1, false),
+    ] {
+        member.card.authorities = named;
+        let policy = bailiwick_policy::Policy::parse(policy).unwrap();
+        let entry = crate::trust::recipient_entry(&member, &policy).unwrap();
+        assert_eq!(entry["authorities"].as_array().unwrap().len(), listed);
+        assert_eq!(entry.get("any_authority").is_some(), is_any);
+    }
 }
 
 #[test]

@@ -9,7 +9,9 @@ use crate::backups::BACKUP_KEY;
 use crate::bundle::Bundle;
 use crate::card::Kind;
 use crate::error::{CeremonyError, invalid_input_error, require};
+use crate::publishing::{LIMIT_KEY, PUBLISHING_KEY, format_limit};
 use crate::roster::{Member, Roster, Rosters, ServedJurisdiction};
+use crate::services::SERVICE_KEYS;
 
 /// The files that an organisation keeps for itself. The other organisation never sees the first two.
 #[derive(Clone, Debug, Default)]
@@ -36,6 +38,7 @@ pub const DEFAULT_SETTINGS: &str = "\
 # This organisation's own limits, which go into its trust file. The other organisation cannot change them.
 # docs/trust-files.md explains the keys. A table such as [FR.budget] replaces a key for one jurisdiction.
 # A table such as [backup.eu] turns on the backups of a region's vaults: see docs/backup.md.
+# docs/install.md explains the tables [metrics], [console] and [public], which a production cluster needs too.
 # After a change, run `bailiwick org renew` and copy the new bundle to your machines.
 
 second_look = { minutes = 10 }
@@ -71,7 +74,8 @@ pub(crate) fn trust_file(
     own_files: &OwnFiles,
 ) -> Result<String, CeremonyError> {
     let mut settings = own_files.parsed_settings()?;
-    settings.remove(BACKUP_KEY);
+    settings.remove(PUBLISHING_KEY);
+    settings.retain(|key, _| key != BACKUP_KEY && !SERVICE_KEYS.contains(&key.as_str()));
     let mut tables = Vec::new();
     for served in &rosters.provider.jurisdictions {
         let mut table = jurisdiction_section(rosters, served)?;
@@ -85,8 +89,10 @@ pub(crate) fn trust_file(
         for (key, value) in general.chain(special.into_iter().flatten()) {
             require!(
                 OWN_KEYS.contains(&key.as_str()),
-                "settings: unknown key `{key}`; expected a jurisdiction or one of {}",
-                OWN_KEYS.join(", ")
+                "settings: unknown key `{key}`; expected a jurisdiction or one of {}; or, outside \
+                 a jurisdiction, {BACKUP_KEY}, {}",
+                OWN_KEYS.join(", "),
+                SERVICE_KEYS.join(", ")
             );
             table[key] = value.clone();
         }
@@ -124,6 +130,13 @@ impl Bundle {
         }
         tables.retain(|(_, table)| !table.is_empty());
         settings.extend(tables.into_iter().map(|(code, table)| (code, table.into())));
+        if let Value::Object(tables) = json!(self.services) {
+            settings.extend(tables);
+        }
+        if let Some(seconds) = self.confirm_within_seconds {
+            let table = json!({LIMIT_KEY: format_limit(seconds)});
+            settings.insert(PUBLISHING_KEY.to_owned(), table);
+        }
         let mut settings = Value::Object(settings);
         for (region, text) in &self.backups {
             let mut table = (parse(text)?[BACKUP_KEY].as_object().cloned()).unwrap_or_default();
@@ -302,24 +315,30 @@ fn caseworker_entries(rosters: Rosters<'_>) -> Vec<Value> {
         .collect()
 }
 
-fn recipient_entry(member: &Member, policy: &Policy) -> Option<Value> {
+pub(crate) fn recipient_entry(member: &Member, policy: &Policy) -> Option<Value> {
     let card = &member.card;
     let reachable = &policy.reach().authorities;
+    let admits_others = !policy.reach().registered.is_empty();
     let authorities: Vec<&Name> = if card.authorities.is_empty() {
         reachable.iter().collect()
     } else {
         (card
             .authorities
             .iter()
-            .filter(|authority| reachable.contains(*authority)))
+            .filter(|authority| admits_others || reachable.contains(*authority)))
         .collect()
     };
     let key = hex::encode(card.encryption.as_ref()?.0.as_bytes());
-    Some(json!({
+    let mut entry = json!({
         "name": card.name,
         "key": key,
         "certificate": member.certificate,
         "authorities": authorities,
         "searches": card.searches && policy.search().is_some(),
-    }))
+    });
+    // Earlier releases refuse the key, so it is written only where it is needed.
+    if admits_others && card.authorities.is_empty() {
+        entry["any_authority"] = json!(true);
+    }
+    Some(entry)
 }

@@ -217,7 +217,8 @@ impl Cluster {
         *lock(&self.inner.seeds) = seeds;
     }
 
-    /// Returns the cluster's description from the first node that answers.
+    /// Returns the cluster's description from the first node that has one. The description is that of
+    /// an uninitialised cluster only if most nodes say so, and none knows better.
     ///
     /// # Errors
     /// [`CallFailure::Deadline`] when no seed answers.
@@ -273,6 +274,7 @@ impl Cluster {
         let mut waiting = addresses.iter();
         let mut asked = FuturesUnordered::new();
         let mut why = "no seeds".to_owned();
+        let mut blanks = Vec::new();
         loop {
             if let Some(address) = waiting.next() {
                 let ask = self.call_once(address, Procedure::Directory, Bytes::new(), deadline);
@@ -280,10 +282,15 @@ impl Cluster {
             }
             let answer = match tokio::time::timeout(STAGGER, asked.next()).await {
                 Ok(None) => {
-                    return Err(Attempt::Again {
+                    let failure = Attempt::Again {
                         unknown: false,
                         why,
-                    });
+                    };
+                    let is_uninitialised = blanks.len() * 2 > addresses.len();
+                    return (blanks.pop())
+                        .filter(|blank| is_uninitialised && wanted(blank))
+                        .inspect(|blank| self.cache_description(blank))
+                        .ok_or(failure);
                 }
                 Ok(Some(answer)) => answer,
                 Err(_) => continue,
@@ -293,6 +300,13 @@ impl Cluster {
                     let description: ClusterDescription = codec::decode(&reply).map_err(|_| {
                         Attempt::Failed(CallFailure::Malformed(Operation::Directory))
                     })?;
+                    // A new vault knows no group until it has joined. Callers would conclude that
+                    // the cluster has no jurisdictions, and so no records.
+                    if description.groups.is_empty() {
+                        why = format!("{address} has not joined a cluster");
+                        blanks.push(description);
+                        continue;
+                    }
                     self.cache_description(&description);
                     if wanted(&description) {
                         return Ok(description);

@@ -84,8 +84,8 @@ pub use administration::{erasure, holds, operator, register, rosters, signing, s
 pub use cluster::{CallFailure, Cluster, ClusterOptions, SendError};
 pub use records::{edge_http, leaders, normalise, retention, sealing};
 pub use requests::{
-    case, holdings, intake, large_files, named, numbers, office_queue, queue, recipient, related,
-    reviewer, search, storage_times,
+    case, holdings, intake, large_files, named, numbers, office_queue, pseudonym_keys, queue,
+    recipient, related, reviewer, search, storage_times,
 };
 pub use transparency::history::Forked;
 pub use transparency::{auditor, certificates, checkpoint, mirror, opened, receipt, web};

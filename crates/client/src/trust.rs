@@ -110,17 +110,36 @@ pub struct TrustedVoter {
 
 /// A recipient's entry in the trust file, without the fields that only approvers use.
 #[derive(Debug, Clone, Deserialize)]
+#[serde(from = "RecipientForm")]
 pub struct TrustedRecipient {
     /// The recipient's name, as it appears in its certificate.
     pub name: Name,
     /// The authorities on whose behalf the recipient may receive records, if the file restricts
     /// them.
-    #[serde(default)]
     pub authorities: Option<BTreeSet<Name>>,
     /// Whether the recipient may receive searches, which reveal the subject behind a phone number
     /// or IP address.
-    #[serde(default)]
     pub searches: bool,
+}
+
+#[derive(Deserialize)]
+struct RecipientForm {
+    name: Name,
+    authorities: Option<BTreeSet<Name>>,
+    #[serde(default)]
+    any_authority: bool,
+    #[serde(default)]
+    searches: bool,
+}
+
+impl From<RecipientForm> for TrustedRecipient {
+    fn from(form: RecipientForm) -> Self {
+        Self {
+            name: form.name,
+            authorities: form.authorities.filter(|_| !form.any_authority),
+            searches: form.searches,
+        }
+    }
 }
 
 /// The reason that a trust file is inconsistent.

@@ -100,7 +100,9 @@ pub fn run(verb: &AuthorityVerb, global: &GlobalOptions) -> Result<(), Failure> 
                 change,
                 confirm,
             } => {
-                let page = read(&caller.cluster, *jurisdiction).await?;
+                let page = register::read_register_page(&caller.cluster, *jurisdiction, None)
+                    .await
+                    .or_fail(UNREAD)?;
                 // Recompute the id of the proposed change of policy or register from the content
                 // that is displayed, so that the user cannot be made to confirm a different change.
                 let is_asked =
@@ -132,7 +134,9 @@ pub fn run(verb: &AuthorityVerb, global: &GlobalOptions) -> Result<(), Failure> 
                 confirm,
             } => suspend(caller, *jurisdiction, name, officer.as_ref(), *confirm).await,
             AuthorityVerb::List { code: jurisdiction } => {
-                let page = read(&caller.cluster, *jurisdiction).await?;
+                let page = register::read_register(&caller.cluster, *jurisdiction)
+                    .await
+                    .or_fail(UNREAD)?;
                 list(&page, caller.output);
                 Ok(())
             }
@@ -140,7 +144,7 @@ pub fn run(verb: &AuthorityVerb, global: &GlobalOptions) -> Result<(), Failure> 
                 code: jurisdiction,
                 name,
             } => {
-                let page = read(&caller.cluster, *jurisdiction).await?;
+                let page = read(&caller.cluster, *jurisdiction, name).await?;
                 let (row, entry) = find(&page, name)?;
                 caller.output.fields(&fields(row, &entry));
                 Ok(())
@@ -149,10 +153,17 @@ pub fn run(verb: &AuthorityVerb, global: &GlobalOptions) -> Result<(), Failure> 
     })
 }
 
-async fn read(cluster: &Cluster, jurisdiction: Jurisdiction) -> Result<RegisterPage, Failure> {
-    register::read_register(cluster, jurisdiction)
+const UNREAD: &str = "could not read the register";
+
+/// Reads the page of the register that has an authority, if any page has it.
+async fn read(
+    cluster: &Cluster,
+    jurisdiction: Jurisdiction,
+    name: &Name,
+) -> Result<RegisterPage, Failure> {
+    register::read_register_from(cluster, jurisdiction, name)
         .await
-        .or_fail("could not read the register")
+        .or_fail(UNREAD)
 }
 
 fn not_found_failure(what: &str, which: &str) -> Failure {
@@ -166,7 +177,7 @@ fn not_found_failure(what: &str, which: &str) -> Failure {
 fn entry_of(registered: &RegisteredAuthority) -> Result<AuthorityEntry, Failure> {
     AuthorityEntry::from_bytes(&registered.entry).map_err(|error| {
         Failure::refused(
-            "could not read the register",
+            UNREAD,
             format!("cannot parse one of its entries: {error}"),
             "use the nodes' version of bailiwick; `bailiwick status` shows it",
         )
@@ -203,7 +214,7 @@ async fn propose_entry(caller: &Caller, options: &ProposeAuthority) -> Result<()
         .called_back
         .clone()
         .map(|finding| (caller.profile.name.clone(), at, finding));
-    let page = read(&caller.cluster, options.code).await?;
+    let page = read(&caller.cluster, options.code, &entry.name).await?;
     let before = find(&page, &entry.name).ok().map(|(_, before)| before);
     let consequences = format!(
         "a day after another person confirms it, {} {} may order {}, with {} keys, {} seals and {} officers",
@@ -232,7 +243,7 @@ async fn suspend(
     officer: Option<&Name>,
     confirm: ConfirmOptions,
 ) -> Result<(), Failure> {
-    let page = read(&caller.cluster, jurisdiction).await?;
+    let page = read(&caller.cluster, jurisdiction, name).await?;
     let (_, mut entry) = find(&page, name)?;
     let before = entry.clone();
     let who = match officer {

@@ -28,6 +28,7 @@ use crate::key::rotation::{RotateOptions, rotate};
 use crate::options::GlobalOptions;
 use crate::org::folder::refusal;
 use crate::output::{listed, note, print_failure};
+use crate::published_bundle::Subscription;
 use crate::runtime;
 
 /// The command version from which a jurisdiction has a root, the list of keys that may sign
@@ -41,7 +42,7 @@ const RETRY_PAUSE: Duration = Duration::from_secs(10);
 /// `bailiwick operator bootstrap`.
 #[derive(Clone, Debug, Args)]
 pub struct BootstrapOptions {
-    /// Keep running, and apply each new bundle that is copied into the profile's folder.
+    /// Keep running, and apply each new bundle that is published, or copied into the profile's folder.
     #[arg(long)]
     pub watch: bool,
     /// How many seconds to wait for the approvers at each step.
@@ -89,7 +90,9 @@ fn watch(
     let path = joined.state().join("enrolled");
     let mut enrolled = read_enrolled(&path)?;
     let mut applied = None;
+    let mut subscription = Subscription::default();
     loop {
+        subscription.fetch_if_due(joined, &global.profile_path()?);
         let mut outcome = joined.refresh().map(drop).map_err(Failure::from);
         // Another command with the same profile may have installed the bundle.
         let stamp = std::fs::metadata(joined.accepted_path())

@@ -37,6 +37,7 @@ pub mod output;
 pub mod panel;
 pub mod policy;
 pub mod proposals;
+mod published_bundle;
 pub mod receipt;
 pub mod record;
 #[doc(hidden)]

@@ -71,7 +71,7 @@ impl GlobalOptions {
         &self,
         command: impl AsyncFnOnce(&Caller) -> Result<(), Failure>,
     ) -> Result<(), Failure> {
-        let profile = self.profile()?;
+        let profile = crate::published_bundle::load_profile(&self.profile_path()?)?;
         runtime::block_on(async { command(&Caller::new(profile, self.output())?).await })
     }
 }

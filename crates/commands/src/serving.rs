@@ -7,6 +7,7 @@ use bailiwick_service::config::ConfigError;
 use bailiwick_service::failure::{Failure, FailureKind, WithRemedy};
 use bailiwick_service::joined::MemberFolder;
 use bailiwick_service::lifecycle::supervise;
+use bailiwick_service::watcher;
 use clap::Args;
 use futures::future::BoxFuture;
 use tokio_util::sync::CancellationToken;
@@ -41,14 +42,11 @@ pub fn run(
     options: &ServiceOptions,
     start: impl FnOnce(CancellationToken) -> BoxFuture<'static, anyhow::Result<()>>,
 ) -> Result<(), Failure> {
-    let joined = MemberFolder::from_config(&options.config)?;
+    if let Some(member) = MemberFolder::from_config(&options.config)? {
+        watcher::set_member(member);
+    }
     let stop = options.exit_with_parent;
-    let service = async move {
-        if let Some(joined) = joined {
-            joined.watch();
-        }
-        check_exit(what, start(shutdown_token(stop)).await)
-    };
+    let service = async move { check_exit(what, start(shutdown_token(stop)).await) };
     block_on(supervise(Some(options.config.clone()), service))
 }
 

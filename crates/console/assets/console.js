@@ -122,6 +122,28 @@
     });
   }
 
+  // A large register is not in the page, so the list of authorities gets the matches of what is typed above it.
+  for (const [field, list] of [["authority_name", "authority"], ["validator_name", "validator.authority"]]) {
+    const input = document.querySelector(`#${field}[type=search]`);
+    const select = document.getElementById(list);
+    let timer;
+    const find = async () => {
+      const q = input.value;
+      const address = `${input.form.getAttribute("action")}/authorities?${new URLSearchParams({ q })}`;
+      const matches = await fetch(address).then((answer) => answer.json()).catch(() => null);
+      if (!matches || q !== input.value) return;
+      // Only the clerk changes the choice.
+      [...select.options].filter((it) => !it.selected && !["", "not-listed"].includes(it.value)).forEach((it) => it.remove());
+      const others = matches.filter(([id]) => id !== select.value);
+      select.options[0].after(...others.map(([id, title]) => new Option(title, id)));
+      select.size = Math.min(select.options.length, 8);
+    };
+    input?.addEventListener("input", () => {
+      clearTimeout(timer);
+      timer = setTimeout(find, 200);
+    });
+  }
+
   // The reader's own time, where it is not UTC.
   const own = (at) => {
     if (Number.isNaN(at.getTime()) || at.getTimezoneOffset() === 0) return "";

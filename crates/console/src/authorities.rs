@@ -6,6 +6,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use bailiwick_api::console::AuthorityTitles;
+use bailiwick_api::desk::AuthorityCard;
 use bailiwick_types::Name;
 
 use crate::page_error::PageError;
@@ -66,6 +67,13 @@ impl Console {
             Err(PageError::Away | PageError::Refused { .. }) => known.asked = None,
             Err(_) => {}
         }
+    }
+
+    /// Adds the titles of authorities that may be newer than the cache.
+    pub(crate) fn add_titles(&self, cards: &[AuthorityCard]) {
+        let titles =
+            (cards.iter()).filter_map(|it| Some((it.authority.clone(), it.title.clone()?)));
+        self.authorities.lock_cache().titles.extend(titles);
     }
 
     /// Returns an authority's title, or its id if it has none.

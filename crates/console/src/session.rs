@@ -42,10 +42,14 @@ pub(crate) enum SignedAction {
     DecidedForPanel,
     /// A statement of fact about a request.
     Stated,
+    /// A statement of what an authority said in a call-back.
+    CalledBack,
 }
 
-/// The case on which a user has just decided, before the next one opened.
+/// The case for which a user has just signed, before the next one opened.
 pub(crate) struct PreviousCase {
+    /// The heading of the confirmation, and the sentence that leads to the link.
+    pub(crate) texts: [&'static str; 2],
     pub(crate) link: String,
     /// The case's authority and reference.
     pub(crate) title: String,

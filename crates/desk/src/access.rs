@@ -7,7 +7,7 @@ use axum::http::StatusCode;
 use bailiwick_api::desk::OrderPackage;
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::intake::read_request;
-use bailiwick_client::register::read_register;
+use bailiwick_client::register::read_register_from;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::ticket::OrderTicket;
 use bailiwick_policy::vocabulary::AuthorityStatus;
@@ -42,6 +42,9 @@ impl Service for Desk {
         caller: &Identity,
         place: Option<Jurisdiction>,
     ) -> Result<Vec<AccessRole>, Problem> {
+        if caller.role == PeerRole::Backend && self.config.backends.contains(&caller.id) {
+            return Ok(vec![AccessRole::Backend]);
+        }
         if !self.config.callers.contains(&caller.id) {
             let reason = "this desk's configuration does not name it among its callers";
             let status = StatusCode::FORBIDDEN;
@@ -123,10 +126,7 @@ impl Desk {
             return Ok(());
         };
         let ticket: OrderTicket = canonical("order.ticket", ticket)?;
-        // The officer may have been added to the register's file since the desk started, so read it
-        // again.
-        if is_by_officer(&ticket, &self.register)
-            || super::register(&self.config).is_ok_and(|now| is_by_officer(&ticket, &now))
+        if is_by_officer(&ticket, &self.register.get())
             || self.is_by_enrolled_officer(&ticket).await?
         {
             return Ok(());
@@ -145,7 +145,8 @@ impl Desk {
     async fn is_by_enrolled_officer(&self, ticket: &OrderTicket) -> Result<bool, Problem> {
         let mut failure = None;
         for jurisdiction in self.custodies.keys() {
-            let authorities = match read_register(&self.cluster, *jurisdiction).await {
+            let page = read_register_from(&self.cluster, *jurisdiction, &ticket.authority);
+            let authorities = match page.await {
                 Ok(register) => register.authorities,
                 Err(error) => {
                     failure = Some(error);

@@ -12,7 +12,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use axum::http::StatusCode;
 use bailiwick_api::desk::{AccountList, NamedAccounts, OfRequest};
 use bailiwick_api::request::RequestView;
-use bailiwick_casework::correspondence::accounts::{People, Person, seal, subjects};
+use bailiwick_casework::correspondence::accounts::{
+    People, Person, copy_to_aliases, seal, subjects,
+};
 use bailiwick_client::JurisdictionTrust;
 use bailiwick_client::intake::read_request;
 use bailiwick_envelope::approval::Decision;
@@ -91,7 +93,7 @@ fn check(
     Err(refusal_problem(reason))
 }
 
-fn unusable_list(fault: &FileFault) -> Problem {
+pub(super) fn unusable_list(fault: &FileFault) -> Problem {
     let cause = (fault.kind == FaultKind::NoAccountColumn).then_some(ErrorCause::NoAccountColumn);
     Problem::input("list", "malformed", &fault.to_string())
         .because(cause)
@@ -132,7 +134,9 @@ fn find(
     ordered: &[String],
     list: Vec<u8>,
 ) -> Result<NamedAccounts, Problem> {
+    let aliases = key.aliases_in(&view.request.scope);
     let mut asked = subjects(view);
+    asked.retain(|subject| !aliases.contains_key(subject));
     for name in ordered
         .iter()
         .flat_map(|subject| account::named(subject))
@@ -149,13 +153,14 @@ fn find(
         account: Some(account::marked(id)),
         found_by: None,
     };
-    let people: People = looked
+    let mut people: People = looked
         .accounts
         .iter()
         .map(|(subject, id)| (*subject, person(id)))
         .collect();
     let mut named = NamedAccounts::default();
     named.missing = (wanted - people.len()) as u32;
+    copy_to_aliases(&mut people, &aliases);
     named.sealed = seal(view, &people)
         .map_err(|failure| Problem::input("request", "malformed", &failure.why))?;
     Ok(named)

@@ -7,16 +7,13 @@ use std::time::Duration;
 
 use axum::http::StatusCode;
 use bailiwick_api::desk::{
-    ArrivalDetail, ArrivalList, ArrivalNotes, ArrivalTime, AuthorityCard, AuthorityCards,
-    KeptOrder, NewArrival, Nothing, OfArrival, OfArrivalFile, OfOrderFile, OfRequest, OrderFile,
-    RequestDetail,
+    ArrivalDetail, ArrivalList, ArrivalNotes, ArrivalTime, KeptOrder, NewArrival, Nothing,
+    OfArrival, OfArrivalFile, OfOrderFile, OfRequest, OrderFile, RequestDetail,
 };
-use bailiwick_api::request::RequestState;
-use bailiwick_client::intake::find_request;
 use bailiwick_envelope::order::{ATTACHMENTS, ORIGINALS_BYTES};
 use bailiwick_envelope::sha256;
 use bailiwick_envelope::ticket::{DRILL, TicketPriority};
-use bailiwick_policy::vocabulary::{AuthorityStatus, DataCategory};
+use bailiwick_policy::vocabulary::DataCategory;
 use bailiwick_policy::{Order, Policy};
 use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem};
@@ -25,7 +22,7 @@ use bailiwick_types::{Digest, Jurisdiction, RequestId, Timestamp};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
 use super::Desk;
-use super::inbox::{Arrival, EnteredOrder, Inbox};
+use super::inbox::{Arrival, Inbox};
 
 /// The maximum number of arrivals that may be waiting to be entered.
 const MAX_WAITING_ARRIVALS: usize = 1000;
@@ -214,48 +211,15 @@ impl Desk {
             self.in_inbox(move |inbox| Ok(BASE64_STANDARD.encode(inbox.file(id, &digest)?)));
         Ok(OrderFile::new(files.len(), Some(contents.await?)))
     }
-
-    /// Returns whether all of an arrival's requests are finished. A request that cannot be read at
-    /// the moment counts as unfinished.
-    async fn is_over(&self, entries: &[EnteredOrder]) -> bool {
-        for entry in entries {
-            match find_request(&self.cluster, entry.jurisdiction, entry.request).await {
-                Ok(Some(view))
-                    if view.state == RequestState::Disclosed
-                        && view.request.not_after <= clock::now() => {}
-                Ok(Some(view))
-                    if !view.state.is_open() && view.state != RequestState::Disclosed => {}
-                Ok(None) => {}
-                _ => return false,
-            }
-        }
-        true
-    }
 }
 
-/// Runs every hour to close the arrivals whose requests are finished, and to delete those that were
-/// closed long ago.
+/// Runs every hour to find the notices that have become due, to close the arrivals on which no work
+/// remains, and to delete those that were closed long ago.
 pub(super) async fn tidy(desk: Arc<Desk>) {
     loop {
-        let mut over = Vec::new();
-        for (id, arrival) in desk
-            .inbox
-            .select(|arrival| !arrival.entries.is_empty() && arrival.closed_at.is_none())
-        {
-            if desk.is_over(&arrival.entries).await {
-                over.push((id, arrival.entries.len()));
-            }
-        }
-        let now = clock::now();
-        let tidied = desk.in_inbox(move |inbox| {
-            for (id, entries) in over {
-                // Keep the arrival open if a clerk has entered another request in the meantime.
-                inbox.update(id, |stored| {
-                    stored.closed_at = (stored.entries.len() == entries).then_some(now)
-                })?;
-            }
-            inbox.forget_closed(now)
-        });
+        desk.refresh_notices().await;
+        let kept = desk.config.kept_time();
+        let tidied = desk.in_inbox(move |inbox| inbox.forget_closed(kept, clock::now()));
         if tidied.await.is_err() {
             tracing::warn!("the desk cannot delete old arrivals from its inbox");
         }
@@ -414,35 +378,6 @@ pub(super) async fn order_file(desk: Call<Desk>, asked: OfOrderFile) -> Result<O
     desk.file(id, &entry.files, asked.file).await
 }
 
-pub(super) async fn register(desk: Call<Desk>, _: Nothing) -> Result<AuthorityCards, Problem> {
-    let mut cards = AuthorityCards::default();
-    for entry in desk.register.authorities() {
-        let is_own_office = desk
-            .policies
-            .get(&entry.forum)
-            .and_then(|file| file.policy.law())
-            .is_some_and(|law| law.is_own_office(&entry.name));
-        if entry.status != AuthorityStatus::Active || entry.name.as_str() == DRILL || is_own_office
-        {
-            continue;
-        }
-        let mut card = AuthorityCard::new(
-            entry.name.clone(),
-            entry.forum,
-            entry.kind.as_str().to_owned(),
-        );
-        card.officers = entry
-            .officers
-            .iter()
-            .filter(|officer| officer.status == AuthorityStatus::Active)
-            .map(|officer| officer.name.clone())
-            .collect();
-        card.seals = entry.seals.iter().copied().collect();
-        cards.authorities.push(card);
-    }
-    Ok(cards)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -472,6 +407,7 @@ mod tests {
     #[test]
     fn a_request_without_agreed_terms_is_due_within_the_policys_time() {
         use bailiwick_api::desk::CaseDetail;
+        use bailiwick_api::request::RequestState;
         use bailiwick_casework::review::views;
         use bailiwick_testkit::views::view_about;
 

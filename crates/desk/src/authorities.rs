@@ -4,7 +4,8 @@
 
 use bailiwick_api::desk::{
     AuthorityDetail, AuthorityList, AuthorityRecord, ChangeDetail, ChangeList, ChangeTaken,
-    OfChange, OfJurisdiction, ProposedChange, RegisterDetail, RegisterPart, SignedObject,
+    OfChange, OfJurisdiction, ProposedChange, RegisterDetail, RegisterPart, RegisterRange,
+    SignedObject,
 };
 use bailiwick_api::register::{ChangeByPasskey, HandInChange, RegisteredAuthority, WaitingChange};
 use bailiwick_client::{calls, register};
@@ -83,11 +84,23 @@ pub(super) async fn list_changes(
 
 pub(super) async fn read_register(
     desk: Call<Desk>,
-    asked: OfJurisdiction,
+    asked: RegisterRange,
 ) -> Result<RegisterDetail, Problem> {
-    desk.home_shard(asked.jurisdiction).await?;
-    let page = register::read_register(&desk.cluster, asked.jurisdiction).await?;
+    let (cluster, jurisdiction) = (&desk.cluster, asked.jurisdiction);
+    desk.home_shard(jurisdiction).await?;
+    let read = match (&asked.from, asked.limit) {
+        (Some(first), _) => register::read_register_from(cluster, jurisdiction, first),
+        (None, Some(_)) => register::read_register_page(cluster, jurisdiction, None),
+        (None, None) => register::read_register(cluster, jurisdiction),
+    };
+    let mut page = read.await?;
+    // If more pages follow, this page's last authority begins the next one.
+    let count = (page.authorities.len())
+        .saturating_sub(usize::from(page.more))
+        .min(asked.limit.map_or(usize::MAX, |limit| limit as usize));
     let mut detail = RegisterDetail::default();
+    let next = page.authorities.drain(count..).next();
+    detail.next = next.and_then(authority).map(|it| it.name);
     for stored in page.authorities {
         let entry = hex::encode(&stored.entry);
         let mut record = AuthorityRecord::new(

@@ -24,7 +24,7 @@ const PARALLEL_READS: usize = 50;
 
 impl Desk {
     /// Adds the facts that only the desk knows to a request: its deadline since the order arrived,
-    /// and whether its reply has been sent.
+    /// whether its reply has been sent, and an extension of its secrecy.
     pub(super) fn add_own_facts(&self, detail: &mut RequestDetail) {
         let jurisdiction = detail.jurisdiction;
         let request = detail.id;
@@ -33,6 +33,7 @@ impl Desk {
         if let Some(case) = &mut detail.case {
             case.due = case.due.map(|_| due);
         }
+        self.add_extension(detail);
         detail.unsent = if self.letters.has(jurisdiction, request) {
             Some(true)
         } else {
@@ -77,8 +78,8 @@ pub(super) async fn search(desk: Call<Desk>, asked: CaseSearch) -> Result<CaseLi
     places.retain(|jurisdiction| {
         as_clerk.covers(*jurisdiction) && desk.custodies.contains_key(jurisdiction)
     });
-    let titles = desk.register.titles().clone();
-    let mut list = search.run(&desk.cluster, &places, &titles).await;
+    let register = desk.register.get();
+    let mut list = search.run(&desk.cluster, &places, register.titles()).await;
     for detail in &mut list.requests {
         desk.add_own_facts(detail);
     }

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use bailiwick_casework::mail::is_address;
 use bailiwick_envelope::IdentityKey;
@@ -23,6 +24,12 @@ pub struct DeskConfig {
     /// The maximum size of the inbox in GiB, including closed cases that are still kept. A full inbox refuses new orders.
     #[serde(default = "default_inbox_gib")]
     pub inbox_gib: u32,
+    /// How many days a case's files are kept after the case is over and the notice to its users is settled.
+    #[serde(default = "default_kept_days")]
+    pub kept_days: u16,
+    /// How many days clerks have to tell a user, from the approval or from the end of the order's secrecy.
+    #[serde(default = "default_notice_days")]
+    pub notice_days: u16,
     /// The file with a key of the desk's own that encrypts the inbox. Without it, the inbox's key is derived from a
     /// pseudonym key, which auditors and approvers also have.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -37,6 +44,10 @@ pub struct DeskConfig {
     /// The ids of the certificates that may call the desk, and of the people who use its console. An empty list admits no
     /// one.
     pub callers: BTreeSet<Name>,
+    /// The ids of the backends that deliver notices to users. They can read only confirmed notices, and must not be among
+    /// the `callers`.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub backends: BTreeSet<Name>,
     /// The folder with the policies, each named `<CODE>.toml`.
     pub policies: PathBuf,
     /// The desk's own trust file, which says to whose keys it encrypts orders.
@@ -154,6 +165,14 @@ fn default_inbox_gib() -> u32 {
     20
 }
 
+fn default_kept_days() -> u16 {
+    30
+}
+
+fn default_notice_days() -> u16 {
+    7
+}
+
 fn default_due_within() -> BTreeSet<u32> {
     BTreeSet::from([2, 24])
 }
@@ -200,8 +219,23 @@ impl DeskConfig {
                 return Err(refuse(path, "mail.socket", "it is the console's socket"));
             }
         }
+        if config.kept_days == 0 {
+            return Err(refuse(path, "kept_days", "zero"));
+        }
+        if !config.backends.is_disjoint(&config.callers) {
+            let reason = "one of them is also among the callers, which can read secret cases";
+            return Err(refuse(path, "backends", reason));
+        }
         config.check_notices(path)?;
         Ok(config)
+    }
+
+    pub(crate) fn kept_time(&self) -> Duration {
+        Duration::from_secs(u64::from(self.kept_days) * 86_400)
+    }
+
+    pub(crate) fn notice_time(&self) -> Duration {
+        Duration::from_secs(u64::from(self.notice_days) * 86_400)
     }
 
     fn check_notices(&self, path: &Path) -> Result<(), ConfigError> {

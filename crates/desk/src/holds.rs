@@ -168,7 +168,7 @@ impl Desk {
         let case = &attributed(ask.case.as_ref().unwrap_or(&ask.basis), &caller.id);
         let intake = Intake::new(self.cluster.clone());
         let here = intake
-            .accounts_with_records(jurisdiction, &lines, case)
+            .accounts_with_records_under((jurisdiction, key), &lines, case)
             .await?;
         let accounts: Vec<String> = (0..doubtful.len())
             .filter(|index| !here.contains(index))
@@ -303,7 +303,7 @@ async fn place_with(
     }
     let order = desk.hold_order(&desk.caller, jurisdiction, &ask, &origin, people)?;
     if order.scope.len() > SCOPE_LINES {
-        let reason = "more than 256 accounts, if a UUID counts once for each letter case: place the hold in parts";
+        let reason = "more than 256 accounts, if a UUID counts once for each letter case and an account once for each pseudonym key: place the hold in parts";
         return Err(Problem::input("subjects", "length", reason).because(ErrorCause::AccountCount));
     }
     // Check that a vault will be able to decode the hold, so that a failure is reported as the

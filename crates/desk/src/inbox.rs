@@ -27,10 +27,8 @@ use bailiwick_types::{Digest, Jurisdiction, Name, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use super::mail::MailRecord;
+use super::user_notice::NoticeRecord;
 
-/// How long an arrival is kept after it is closed. Vaults keep their copies of an order for the
-/// same time.
-const KEPT_AFTER_CLOSING: Duration = Duration::from_secs(30 * 24 * 3600);
 const CASE: &str = "case";
 /// The room that an arrival takes in addition to its files, for the clerk's notes and the orders.
 const CASE_BYTES: u64 = 2 * ORDER_BYTES as u64;
@@ -54,6 +52,8 @@ pub(super) struct Arrival {
     pub(super) closed_at: Option<Timestamp>,
     #[serde(default)]
     pub(super) mail: MailRecord,
+    #[serde(default)]
+    pub(super) notice: NoticeRecord,
     /// The size of the arrival's files on disk.
     #[serde(skip)]
     bytes: u64,
@@ -87,6 +87,7 @@ impl Arrival {
                 .all(|known| known.request != entry.request)
         {
             self.entries.push(entry);
+            self.notice.reopen();
         }
         self.closed_at = self.entries.is_empty().then_some(now);
     }
@@ -94,6 +95,13 @@ impl Arrival {
     /// Returns whether a clerk still has to enter the arrival.
     pub(super) fn is_waiting(&self) -> bool {
         self.entries.is_empty() && self.closed_at.is_none() && !self.mail.is_aside
+    }
+
+    /// Returns whether the arrival has been closed for the time `kept`. Earlier releases closed a
+    /// case before its notice was settled, so that is checked again.
+    pub(super) fn has_expired(&self, kept: Duration, now: Timestamp) -> bool {
+        self.closed_at.is_some_and(|at| at.plus(kept) <= now)
+            && (self.entries.is_empty() || self.is_notice_over(now))
     }
 
     /// Returns whether the arrival has exactly these files, in any order.
@@ -257,6 +265,7 @@ impl Inbox {
             assignee: None,
             closed_at: None,
             mail,
+            notice: NoticeRecord::default(),
             bytes: needed as u64,
         };
         self.write(id, CASE, &serde_json::to_vec(&arrival)?)?;
@@ -296,6 +305,14 @@ impl Inbox {
             .collect()
     }
 
+    /// Collects a value from each arrival that has one, without copying the arrivals.
+    pub(super) fn collect<T>(&self, value: impl Fn(Digest, &Arrival) -> Option<T>) -> Vec<T> {
+        self.lock()
+            .iter()
+            .filter_map(|(id, arrival)| value(*id, arrival))
+            .collect()
+    }
+
     /// Returns the arrival from which a request was entered, with its id and the request's order.
     pub(super) fn of_request(
         &self,
@@ -330,13 +347,9 @@ impl Inbox {
         self.read(id, &number.to_string())
     }
 
-    /// Deletes the arrivals that have been closed for long enough. A reply is kept as long as its case.
-    pub(super) fn forget_closed(&self, now: Timestamp) -> io::Result<()> {
-        for (id, arrival) in self.select(|arrival| {
-            arrival
-                .closed_at
-                .is_some_and(|at| at.plus(KEPT_AFTER_CLOSING) <= now)
-        }) {
+    /// Deletes the arrivals that have been closed for the time `kept`. A reply is kept as long as its case.
+    pub(super) fn forget_closed(&self, kept: Duration, now: Timestamp) -> io::Result<()> {
+        for (id, arrival) in self.select(|arrival| arrival.has_expired(kept, now)) {
             let case = arrival.mail.reply_to.filter(|_| arrival.mail.is_aside);
             if !case.is_some_and(|case| self.lock().contains_key(&case)) {
                 self.remove(id)?;
@@ -390,6 +403,7 @@ impl Inbox {
 mod tests {
     use super::*;
 
+    const KEPT_AFTER_CLOSING: Duration = Duration::from_secs(30 * 24 * 3600);
     const MONDAY: Timestamp = Timestamp(1_800_000_000_000_000);
 
     fn open(data: &Path, seeds: &[u8]) -> Inbox {
@@ -418,7 +432,7 @@ mod tests {
         assert_eq!(add(&inbox, b"another"), None, "after a restart");
         assert_eq!(add(&inbox, &scan), Some(id), "known files need no room");
         inbox.update(id, |arrival| arrival.closed_at = Some(MONDAY))?;
-        inbox.forget_closed(MONDAY.plus(KEPT_AFTER_CLOSING))?;
+        inbox.forget_closed(KEPT_AFTER_CLOSING, MONDAY.plus(KEPT_AFTER_CLOSING))?;
         assert!(add(&inbox, b"another").is_some());
         Ok(())
     }
@@ -469,9 +483,9 @@ mod tests {
         let waiting = add(&inbox, b"one").expect("room");
         let closed = add(&inbox, b"two").expect("room");
         inbox.update(closed, |arrival| arrival.closed_at = Some(MONDAY))?;
-        inbox.forget_closed(MONDAY.plus(KEPT_AFTER_CLOSING / 2))?;
+        inbox.forget_closed(KEPT_AFTER_CLOSING, MONDAY.plus(KEPT_AFTER_CLOSING / 2))?;
         assert!(inbox.get(closed).is_some());
-        inbox.forget_closed(MONDAY.plus(KEPT_AFTER_CLOSING))?;
+        inbox.forget_closed(KEPT_AFTER_CLOSING, MONDAY.plus(KEPT_AFTER_CLOSING))?;
         let inbox = open(data.path(), &[1]);
         assert!(inbox.get(closed).is_none() && inbox.get(waiting).is_some());
         Ok(())

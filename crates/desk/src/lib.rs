@@ -10,6 +10,7 @@ mod accounts;
 mod arrivals;
 mod assignments;
 mod authorities;
+mod call_backs;
 mod cases;
 pub mod config;
 mod entry_reply;
@@ -22,9 +23,11 @@ mod mail;
 mod notices;
 mod objections;
 mod office;
+mod order_book;
 mod order_case;
 mod orders;
 mod others_requests;
+mod own_register;
 mod pending;
 mod reload;
 pub mod reminders;
@@ -33,6 +36,8 @@ mod requests;
 mod routes;
 mod sent;
 mod signers;
+mod user_notice;
+mod yearly_report;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::AtomicBool;
@@ -45,14 +50,14 @@ use bailiwick_api::services::JurisdictionReport;
 use bailiwick_client::leaders::LeaderWatch;
 use bailiwick_client::{Cluster, ClusterOptions, TrustFile};
 use bailiwick_envelope::request::Recipient;
-use bailiwick_policy::{Policy, Register};
+use bailiwick_policy::Policy;
 use bailiwick_service::access::{ACCESS_LOG, AccessLog, TrustedPeople};
 use bailiwick_service::current::Current;
 use bailiwick_service::health::{self, Health, ServiceKind};
 use bailiwick_service::http::local::{LocalCaller, serve_local};
 use bailiwick_service::reporting::{self, Reporting, TrustComparison};
 use bailiwick_service::trust_source::TrustSource;
-use bailiwick_service::{files, http, process, revocations, service};
+use bailiwick_service::{clock, files, http, process, revocations, service};
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_transport::{Operation, TlsIdentity};
 use bailiwick_types::{Jurisdiction, Name, PeerRole};
@@ -68,7 +73,9 @@ use inbox::Inbox;
 use inbox_keys::InboxKeys;
 use letters_due::LettersDue;
 use mail::Mailroom;
+use order_book::OrderBook;
 use others_requests::OthersRequests;
+use own_register::OwnRegister;
 use sent::SentReplies;
 
 pub use config::DeskConfig;
@@ -99,12 +106,13 @@ struct Desk {
     custodies: BTreeMap<Jurisdiction, Custody>,
     /// The register with the authorities' contacts for call-backs. It is empty if none is
     /// configured.
-    register: Register,
+    register: OwnRegister,
     inbox: Arc<Inbox>,
     letters: Arc<LettersDue>,
     sent: Arc<SentReplies>,
     mailroom: Arc<Mailroom>,
     others: Arc<OthersRequests>,
+    order_book: Arc<OrderBook>,
     /// Whether all vaults are known to support passkey signatures on statements and panel
     /// decisions.
     has_passkeys: AtomicBool,
@@ -124,12 +132,12 @@ fn custodies(config: &DeskConfig) -> anyhow::Result<BTreeMap<Jurisdiction, Custo
     let mut custodies = BTreeMap::new();
     for (jurisdiction, path) in &config.pseudonym_keys {
         let named = || format!("pseudonym_keys.{jurisdiction}");
-        let key = files::read_secret(path).with_context(named)?;
+        let secrets = files::read_pseudonym_secrets(path).with_context(named)?;
         let mut salts = Zeroizing::new([0; 32]);
-        Hkdf::<Sha256>::new(Some(b"bailiwick desk salts"), key.as_slice())
+        Hkdf::<Sha256>::new(Some(b"bailiwick desk salts"), secrets.first.as_slice())
             .expand(jurisdiction.as_bytes(), salts.as_mut_slice())
             .map_err(|_| anyhow::anyhow!("derive the salts' key"))?;
-        let pseudonyms = PseudonymKey::new(files::PSEUDONYM_VERSION, *key);
+        let pseudonyms = secrets.to_key();
         let custody = Custody { pseudonyms, salts };
         custodies.insert(*jurisdiction, custody);
     }
@@ -175,13 +183,8 @@ fn recipients(config: &DeskConfig) -> anyhow::Result<BTreeMap<Name, Recipient>> 
 }
 
 /// Loads the desk's own register of authorities, or returns an empty one if none is configured.
-fn register(config: &DeskConfig) -> anyhow::Result<Register> {
-    let Some(path) = &config.register else {
-        return Ok(Register::default());
-    };
-    let named = || format!("register {}", path.display());
-    let text = std::fs::read_to_string(path).with_context(named)?;
-    Register::parse(&text).with_context(named)
+fn register(config: &DeskConfig) -> anyhow::Result<OwnRegister> {
+    OwnRegister::open(config.register.clone()).context("cannot use the register")
 }
 
 /// Runs a desk until `stop` is cancelled.
@@ -192,10 +195,11 @@ fn register(config: &DeskConfig) -> anyhow::Result<Register> {
 pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, anyhow::Result<()>> {
     Box::pin(async move {
         service::begin(&config.log)?;
-        let tls = service::load_identity_in(&config.tls, &config.trust_domain, &config.data)?;
+        let tls = service::read_identity(&config.tls, &config.trust_domain, &config.data)?;
         service::ensure_own(&tls, PeerRole::Intake, &config.name)?;
         service::prepare_data(&config.data)?;
         let desk = Arc::new(Desk::start(config.clone(), &tls)?);
+        bailiwick_service::watcher::start(&tls, Some(&desk.source));
         revocations::follow_cluster(&desk.cluster, stop.clone());
         let mut registry = Registry::default();
         let metrics = reminders::ReminderMetrics::register(&mut registry);
@@ -273,6 +277,9 @@ impl Desk {
             letters,
             sent,
             others: Arc::default(),
+            order_book: OrderBook::open(&config.data, clock::now())
+                .context("cannot read the order book")?
+                .into(),
             has_passkeys: AtomicBool::new(false),
             console_fault: Arc::default(),
             config,
@@ -286,6 +293,7 @@ impl Desk {
     fn start_tasks(self: &Arc<Self>) -> JoinSet<()> {
         let mut tasks = JoinSet::new();
         tasks.spawn(arrivals::tidy(self.clone()));
+        tasks.spawn(yearly_report::keep_book(self.clone()));
         // Only the console needs to find requests that were entered elsewhere for this desk's
         // recipients. A case management system keeps track of its own requests.
         if self.config.console.is_some() {
@@ -376,6 +384,7 @@ impl Health for Desk {
             .chain(self.console_fault.get())
             .cloned()
             .chain(self.trust_comparison.faults())
+            .chain(self.register.fault())
             .chain(without_leader)
             .chain(mail.flat_map(|_| self.mailroom.faults(Instant::now())))
             .collect()

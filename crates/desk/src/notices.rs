@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use bailiwick_api::desk::TaskKind;
+use bailiwick_api::desk::{NoticeStage, TaskKind};
 use bailiwick_api::queue::{QUEUE_PAGE, QueueEntry, Urgency};
 use bailiwick_api::request::RequestState;
 use bailiwick_casework::mail::service::Outgoing;
@@ -143,8 +143,17 @@ fn work_of(entry: &QueueEntry) -> Vec<Work> {
     tasks.chain(decisions).map(work).collect()
 }
 
-/// Returns the arrivals that have to be entered or sorted, and the e-mails that have failed.
+/// Returns the arrivals that have to be entered or sorted, the e-mails that have failed, and the
+/// users who have to be told.
 fn work_in(inbox: &Inbox) -> BTreeSet<Work> {
+    let now = clock::now();
+    let users = inbox.collect(|id, arrival| {
+        (arrival.notice_stage(now) == NoticeStage::Due).then(|| Work {
+            audience: Audience::Clerks,
+            key: format!("{id} notice"),
+            is_emergency: false,
+        })
+    });
     inbox
         .select(|it| it.is_waiting() || it.is_unsorted() || it.open_failures().next().is_some())
         .into_iter()
@@ -153,6 +162,7 @@ fn work_in(inbox: &Inbox) -> BTreeSet<Work> {
             key: format!("{id} {:?}", arrival.open_failures().last().map(|it| it.id)),
             is_emergency: arrival.notes.emergency || arrival.mail.is_urgent,
         })
+        .chain(users)
         .collect()
 }
 

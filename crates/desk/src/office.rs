@@ -10,7 +10,7 @@ use bailiwick_answer::reply::is_wrongly_entered;
 use bailiwick_answer::{Heading, Reply};
 use bailiwick_api::desk::{
     AskedHoldings, EnteredRequest, LetterKind, LetterPart, LetterText, Nothing, OfJurisdiction,
-    OfRequest, OfficeDetail, Task, TaskKind, TaskList,
+    OfRequest, OfficeDetail, OfficePart, Task, TaskKind, TaskList,
 };
 use bailiwick_api::moment::Moment;
 use bailiwick_api::queue::{QueueEntry, Urgency};
@@ -42,11 +42,11 @@ use super::others_requests::records_wait;
 
 /// The maximum number of one jurisdiction's requests that appear in the clerks' to-do list, most
 /// urgent first. The rights panel has a separate limit of the same size.
-const MAX_TASKS: u32 = 200;
+pub(super) const MAX_TASKS: u32 = 200;
 /// The maximum number of requests in progress that are shown next to the clerks' to-do list.
 const MAX_LISTED_REQUESTS: usize = 100;
 
-pub(super) async fn office(desk: Call<Desk>, _: Nothing) -> Result<OfficeDetail, Problem> {
+pub(super) async fn office(desk: Call<Desk>, part: OfficePart) -> Result<OfficeDetail, Problem> {
     let as_clerk = desk.reach(&desk.caller, Post::Clerk)?;
     Ok(OfficeDetail {
         name: desk.config.name.clone(),
@@ -57,7 +57,10 @@ pub(super) async fn office(desk: Call<Desk>, _: Nothing) -> Result<OfficeDetail,
             .filter(|jurisdiction| as_clerk.covers(*jurisdiction))
             .collect(),
         recipients: desk.recipients.keys().cloned().collect(),
-        authorities: views::titles(&desk.register),
+        authorities: match part.titles {
+            Some(false) => Vec::new(),
+            _ => views::titles(&desk.register.get()),
+        },
     })
 }
 
@@ -65,7 +68,8 @@ impl Desk {
     /// Returns an authority's call-back contact from the desk's register. An order also gives a
     /// number, but a forger would supply a false one.
     pub(super) fn contact(&self, forum: Jurisdiction, authority: &Name) -> Option<String> {
-        let known = self.register.authority(authority)?;
+        let register = self.register.get();
+        let known = register.authority(authority)?;
         (known.forum == forum).then(|| known.callback_contact.clone())
     }
 
@@ -139,7 +143,7 @@ impl Desk {
             .as_ref()
             .and_then(|id| id.parse::<Name>().ok())
         {
-            said.validated_by = Some(title(&self.register, &id));
+            said.validated_by = Some(title(&self.register.get(), &id));
         }
         Ok(said)
     }
@@ -149,7 +153,7 @@ impl Desk {
         Heading {
             sender: self.config.letterhead.clone(),
             signatory: self.config.signatory.clone(),
-            authority: title(&self.register, &view.request.authority),
+            authority: title(&self.register.get(), &view.request.authority),
             reference: view.request.reference.clone(),
             case: self.case_number(view.request.jurisdiction, view.id),
             received_at: self
@@ -162,7 +166,7 @@ impl Desk {
 }
 
 /// Returns an authority's display name, or its id if the register has no display name for it.
-fn title(register: &Register, authority: &Name) -> String {
+pub(super) fn title(register: &Register, authority: &Name) -> String {
     register
         .titles()
         .get(authority)
@@ -413,6 +417,7 @@ pub(super) async fn mark_sent(
             let request = (asked.jurisdiction, asked.request);
             desk.sent.note(request, &desk.caller.id, clock::now());
         }
+        desk.refresh_notice_of(asked).await;
         Ok(Nothing {})
     } else {
         Err(Problem::missing("request", "no letter about it is due"))
@@ -432,8 +437,8 @@ pub(super) async fn holdings(
     })?;
     let lines = desk.lines(jurisdiction, &ask, &spellings)?;
     let looked = Intake::new(desk.cluster.clone())
-        .accounts_with_records(
-            jurisdiction,
+        .accounts_with_records_under(
+            (jurisdiction, &desk.custody(jurisdiction)?.pseudonyms),
             &lines,
             &attributed(&ask.reference, &desk.caller.id),
         )

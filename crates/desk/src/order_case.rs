@@ -22,7 +22,7 @@ use super::Desk;
 use super::access::Reach;
 use super::inbox::Arrival;
 
-fn no_case() -> Problem {
+pub(super) fn no_case() -> Problem {
     Problem::missing(
         "arrival",
         "the desk has no request that was entered from it",

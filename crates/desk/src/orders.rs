@@ -384,6 +384,10 @@ impl Desk {
             })
             .await?;
         }
+        if let Ok(order) = order {
+            self.note_in_book(view.clone(), order, arrival.zip(kept))
+                .await;
+        }
         // Only the console needs a list of the requests that still await a reply. A case management
         // system keeps its own.
         if self.config.console.is_some() {

@@ -1,4 +1,4 @@
-//! Lists the holds and the changes of a register that may need a clerk or the rights panel.
+//! Lists the holds, the notices to users and the changes of a register that may need a clerk or the rights panel.
 
 use bailiwick_api::desk::{Nothing, Pending, PendingChange};
 use bailiwick_casework::holds::cases::{self, Listing};
@@ -18,6 +18,7 @@ pub(super) async fn read(desk: Call<Desk>, _: Nothing) -> Result<Pending, Proble
     let urgent = cases::list(&desk.cluster, &as_clerk, Listing::Urgent, cases::case).await;
     pending.holds = urgent.holds;
     pending.missing = urgent.missing;
+    pending.notices = desk.notice_tasks(&desk.reach(&desk.caller, Post::Clerk)?);
     let reads: Vec<_> = on_panel
         .iter()
         .map(|jurisdiction| read_register_page(&desk.cluster, *jurisdiction, None))

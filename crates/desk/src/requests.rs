@@ -16,11 +16,9 @@ use bailiwick_client::calls;
 use bailiwick_client::intake::{Intake, list_requests, read_request, watch_request};
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::approval::Approval;
-use bailiwick_envelope::assessment::{AssessedDisposition, Assessment};
 use bailiwick_envelope::keys::SignatureError;
 use bailiwick_envelope::panel::PanelDecision;
-use bailiwick_envelope::statement::CaseStatement;
-use bailiwick_policy::RuleId;
+use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_service::http::{Call, Problem, check_signature, signed};
 use bailiwick_types::limits::TEXT_BYTES;
 use bailiwick_types::{Jurisdiction, Name, RequestId, ShardId};
@@ -98,22 +96,7 @@ pub(super) async fn read(desk: Call<Desk>, asked: WatchRequest) -> Result<Reques
         Some(state) => watch_request(&desk.cluster, jurisdiction, request, state).await?,
     };
     let mut detail = views::detail(&view);
-    let lacks_validator = |said: &Assessment| {
-        said.disposition
-            == AssessedDisposition::Incomplete {
-                rule: RuleId::R06 as u8,
-            }
-    };
-    detail.contact = if view
-        .case
-        .iter()
-        .flat_map(|case| &case.assessments)
-        .any(lacks_validator)
-    {
-        desk.validator_contact(jurisdiction, request)
-    } else {
-        desk.contact(view.request.forum, &view.request.authority)
-    };
+    detail.contact = desk.contact_to_call(&view);
     desk.add_own_facts(&mut detail);
     Ok(detail)
 }
@@ -166,9 +149,19 @@ pub(super) async fn state(
     }
     desk.check_statement(asked.jurisdiction, &statement)?;
     let shard = desk.home_shard(asked.jurisdiction).await?;
+    let settles_notice = statement.what == Stated::NoticeSettled;
+    if settles_notice {
+        desk.check_not_extended(asked)?;
+    }
     let message = StateCase { shard, statement };
-    let stated = desk.cluster.send(shard, calls::STATE_CASE, &message);
-    Ok(views::detail(&stated.await?))
+    let view = desk
+        .cluster
+        .send(shard, calls::STATE_CASE, &message)
+        .await?;
+    if settles_notice {
+        desk.refresh_notice_of(asked).await;
+    }
+    Ok(views::detail(&view))
 }
 
 pub(super) async fn decide_panel(

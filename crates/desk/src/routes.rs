@@ -7,8 +7,9 @@ use bailiwick_service::http::{Route, get, post};
 
 use super::Desk;
 use super::{
-    accounts, arrivals, assignments, authorities, cases, erasures, holds, mail, objections, office,
-    order_case, orders, pending, reports, requests, signers,
+    accounts, arrivals, assignments, authorities, call_backs, cases, erasures, holds, mail,
+    objections, office, order_case, orders, own_register, pending, reports, requests, signers,
+    user_notice, yearly_report,
 };
 
 /// Returns all of the desk's routes.
@@ -37,6 +38,12 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "readHistory",
             "List who did what with a request, the oldest event first.",
             cases::read_history,
+        ),
+        get(
+            "/v1/requests/{jurisdiction}/{request}/call",
+            "planCall",
+            "List the other requests that the call-back for this one can cover.",
+            call_backs::plan,
         ),
         post(
             "/v1/arrivals",
@@ -105,6 +112,42 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             order_case::note_search,
         ),
         get(
+            "/v1/arrivals/{arrival}/notice",
+            "readNotice",
+            "Say whether and when the users of an arrival's order are to be told.",
+            user_notice::read,
+        ),
+        post(
+            "/v1/arrivals/{arrival}/notice",
+            "confirmNotice",
+            "Confirm that the users are told now. Only a clerk can, in the console.",
+            user_notice::confirm,
+        ),
+        post(
+            "/v1/arrivals/{arrival}/secrecy",
+            "extendSecrecy",
+            "Record that an order stays secret for longer, and stop its notices.",
+            user_notice::extend,
+        ),
+        post(
+            "/v1/arrivals/{arrival}/secrecy/cancellation",
+            "cancelExtension",
+            "Cancel an extension of secrecy. Only a second clerk can, in the console.",
+            user_notice::cancel_extension,
+        ),
+        get(
+            "/v1/user-notices",
+            "listUserNotices",
+            "List the confirmed notices that the backend is to deliver to users.",
+            user_notice::fetch,
+        ),
+        post(
+            "/v1/user-notices/{notice}/delivery",
+            "reportUserNotice",
+            "Report that a notice was delivered, or never can be. It then leaves the list.",
+            user_notice::report,
+        ),
+        get(
             "/v1/mail",
             "listMail",
             "List the e-mails that a clerk has yet to sort.",
@@ -129,10 +172,22 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             mail::clerks::send,
         ),
         get(
+            "/v1/arrivals/{arrival}/letter",
+            "readStationery",
+            "Read the heading and the address for a letter about an order that is not entered yet.",
+            mail::interim::read,
+        ),
+        post(
+            "/v1/arrivals/{arrival}/letter",
+            "sendInterimLetter",
+            "Send such a letter to the authority's address in the register.",
+            mail::interim::send,
+        ),
+        get(
             "/v1/register",
             "listRegister",
-            "List the active authorities of the desk's own register, with their officers.",
-            arrivals::register,
+            "List or search the active authorities of the desk's own register, with their officers.",
+            own_register::search,
         ),
         get(
             "/v1/requests/{jurisdiction}/{request}/order",
@@ -344,10 +399,16 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "Build a quarter's transparency report from the audit logs.",
             reports::build,
         ),
+        post(
+            "/v1/yearly-reports",
+            "buildYearlyReport",
+            "Build a year's sheet on member states' orders, for the Digital Services Act.",
+            yearly_report::build,
+        ),
         get(
             "/v1/register/{jurisdiction}",
             "readRegister",
-            "Read a jurisdiction's whole register, with the changes that wait.",
+            "Read a jurisdiction's register or a part of it, with the changes that wait.",
             authorities::read_register,
         ),
         get(

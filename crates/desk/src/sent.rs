@@ -16,7 +16,7 @@ use bailiwick_types::{Name, Timestamp};
 use super::letters_due::RequestKey;
 
 /// How long a line is kept. Vaults delete most requests 400 days after their end.
-const KEPT: Duration = Duration::from_secs(2 * 365 * 24 * 3600);
+pub(super) const KEPT: Duration = Duration::from_secs(2 * 365 * 24 * 3600);
 
 /// The replies that have been sent to authorities.
 pub(super) struct SentReplies {

@@ -38,7 +38,10 @@ pub(super) async fn read(desk: Call<Desk>, asked: OfJurisdiction) -> Result<Sign
 }
 
 impl Desk {
-    fn caseworkers(&self, jurisdiction: Jurisdiction) -> impl Iterator<Item = &Caseworker> {
+    pub(super) fn caseworkers(
+        &self,
+        jurisdiction: Jurisdiction,
+    ) -> impl Iterator<Item = &Caseworker> {
         let trust = self.trust.jurisdiction(jurisdiction);
         trust.into_iter().flat_map(|trust| &trust.caseworkers)
     }

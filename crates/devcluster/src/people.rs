@@ -28,6 +28,9 @@ pub const PROSECUTOR: &str = "staatsanwaltschaft-berlin";
 /// The prosecutor's e-mail address. No other authority has one in the register.
 pub const PROSECUTORS_ADDRESS: &str = "poststelle@sta.example.org";
 
+/// A court that is in no register, for trying a first order. The policy names it, so that registering it does not take a day.
+pub const NEW_COURT: &str = "amtsgericht-potsdam";
+
 /// Returns the name of the officer who signs an authority's orders. The officer's key is stored in
 /// `keys/` under this name.
 pub fn officer(authority: &str) -> Name {

@@ -9,6 +9,7 @@
 //! [`SubjectsConfirmed`].
 
 pub mod assess;
+mod contacts;
 pub mod earlier_requests;
 pub mod found;
 pub(crate) mod received_files;
@@ -265,8 +266,7 @@ fn read_order(
     }
     // These subjects were already confirmed as the order's accounts, or as the users of its numbers
     // and addresses.
-    let subjects: BTreeSet<_> = request.scope.iter().map(|line| line.subject).collect();
-    if usize::from(logged.subjects) != subjects.len() {
+    if usize::from(logged.subjects) != request.subject_count() {
         return Err(CaseRefusal::SubjectCount);
     }
     if case.ticket.order != case.order_digest() {
@@ -560,9 +560,10 @@ impl CaseAssembly<'_> {
     /// call to its registered contact. A call by the clerk who entered the request does not count.
     fn validator_confirmed_by_call(&self, order: &Order) -> Option<Validator> {
         let entry = self.validator_to_call(order)?;
+        let issuer = self.sources.register.authority(&order.authority);
         let call = self
             .callback_statements()
-            .rfind(|call| entry.is_contact(&call.contact))?;
+            .rfind(|call| contacts::reached(entry, issuer, &call.contact))?;
         let counts = call.confirmed
             && call.by != self.request.entered_by
             && self.authority_status(entry) == AuthorityStatus::Active;
@@ -617,7 +618,9 @@ impl CaseAssembly<'_> {
 
     fn authority_fact(&self, entry: &AuthorityEntry) -> AuthorityFact {
         let is_unsigned = self.case.ticket.signature.is_none();
+        let logged = self.sources.follower.order_history().authority(&entry.name);
         AuthorityFact {
+            is_logged: logged == Some(entry.digest()),
             name: entry.name.clone(),
             kind: entry.kind,
             status: self.authority_status(entry),
@@ -716,9 +719,14 @@ impl CaseAssembly<'_> {
     ) -> Option<CallbackFact> {
         let validator = self.validator_to_call(order);
         self.callback_statements().rev().find_map(|call| {
-            let reached = |entry: &AuthorityEntry| entry.is_contact(&call.contact);
-            if !authority.is_some_and(reached) {
-                if !validator.is_some_and(reached) {
+            let reached = |entry: Option<&AuthorityEntry>, other| {
+                entry.is_some_and(|entry| contacts::reached(entry, other, &call.contact))
+            };
+            // A denial at a shared switchboard counts, whichever of the two authorities gave it.
+            let is_denied = !call.confirmed
+                && authority.is_some_and(|entry| contacts::names(entry, &call.contact));
+            if !is_denied && !reached(authority, validator) {
+                if !reached(validator, authority) {
                     return Some(call);
                 }
                 if call.confirmed {

@@ -17,7 +17,8 @@
 //!   slot = 1  name = "w1"  organisation = "desk-1"  identity = "<hex>"
 //!   reviewers = [{ person = "ada", key = "<hex>" }, { person = "ada", passkey = { rp_id, origin, algorithm, public_key } }]
 //! [jurisdictions.roster.legal-review] ...
-//! [[jurisdictions.recipients]]  name, key (hex or base64 of 1,216 bytes), certificate, authorities, searches
+//! [[jurisdictions.recipients]]  name, key (hex or base64 of 1,216 bytes), certificate, authorities,
+//!                               any_authority, searches
 //! [[jurisdictions.edges]]       name, key, retired = false, stolen_since = "<time>" (only if retired)
 //! [[jurisdictions.operators]]   person, key       unfreeze_signers = 2 goes next to `origin`
 //! [[jurisdictions.intakes]]     name, key
@@ -118,6 +119,8 @@ pub struct TrustedRecipient {
     pub certificate: Digest,
     /// The authorities for which it may receive records. An empty list allows none.
     pub authorities: Vec<Name>,
+    /// Whether it may also receive for every other authority that the policies admit.
+    pub any_authority: bool,
     /// Whether it may receive the results of searches, which reveal who used a phone number or an
     /// IP address.
     pub searches: bool,
@@ -306,6 +309,7 @@ impl JurisdictionTrust {
             key: recipient.key.recipient_hash(),
             certificate: recipient.certificate,
             authorities: recipient.authorities.clone(),
+            any_authority: recipient.any_authority,
             searches: recipient.searches,
         };
         self.recipients.iter().map(fact).collect()

@@ -24,10 +24,11 @@ use bailiwick_client::normalise::{
 };
 use bailiwick_client::retention::{check_retention, may_be_due, replaced_numbers};
 use bailiwick_client::sealing::{Appended, Sealed, SealingError};
+use bailiwick_envelope::record::Plaintext;
 use bailiwick_service::access::{AccessRole, Service, Table, forbidden, table};
 use bailiwick_service::clock;
 use bailiwick_service::http::{self, Problem, Route, refuse};
-use bailiwick_threshold::{Identifier, RecordToSeal};
+use bailiwick_threshold::{Identifier, RecordToSeal, pseudonym};
 use bailiwick_types::{
     Category, Identity, Jurisdiction, Name, PeerRole, ShardId, SubjectPseudonym,
 };
@@ -37,6 +38,7 @@ use super::Edge;
 use super::elsewhere::Confirmation;
 use super::endings::OverBudget;
 use super::guesses::Guess;
+use super::key_choice::{Event, KeyChoice};
 use super::metrics::AccountChange;
 use super::refusals::Tally;
 
@@ -317,6 +319,9 @@ struct Group {
     accounts: Vec<Option<zeroize::Zeroizing<String>>>,
 }
 
+/// The records of a call, by their shard and the number of their pseudonym key.
+type Groups = BTreeMap<(ShardId, u16), Group>;
+
 /// A normalised record with its content tag, or the reason that it is refused.
 type Admission = Result<(NormalisedRecord, ContentTag), FieldError>;
 
@@ -416,16 +421,25 @@ impl Edge {
         let own_ids = have_own_ids(&inputs);
         let records = self.admit(inputs).await?;
         let guesses = self.find_guesses(&records, &own_ids);
+        let events: Vec<_> = (records.iter().flatten())
+            .map(|(record, _)| Event {
+                custody: record.custody,
+                account: &record.account,
+                at: record.plaintext.observed_at(),
+                is_number: record.plaintext.category() == Category::Phone,
+            })
+            .collect();
+        let keys = self.choose_keys(&events).await;
         let edge = self.clone();
         let (mut results, mut groups) =
-            compute(records.len(), move || edge.prepare(records)).await?;
+            compute(records.len(), move || edge.prepare(records, &own_ids, keys)).await?;
         let confirmations: Vec<_> = groups
             .values_mut()
             .flat_map(|group| std::mem::take(&mut group.confirmations))
             .collect();
         let stored = groups
             .into_iter()
-            .map(|(shard, group)| self.store(shard, group));
+            .map(|((shard, key), group)| self.store(shard, key, group));
         let mut overloaded = false;
         let mut frozen = false;
         let mut has_stored = false;
@@ -513,15 +527,23 @@ impl Edge {
         guesses
     }
 
-    /// Pseudonymises the records, and sorts them by custody and partition.
-    fn prepare(&self, inputs: Vec<Admission>) -> (Vec<RecordResult>, BTreeMap<ShardId, Group>) {
-        let mut groups: BTreeMap<ShardId, Group> = BTreeMap::new();
+    /// Pseudonymises the records, and sorts them by custody, partition and key. `keys` has an entry for
+    /// each admitted record.
+    fn prepare(
+        &self,
+        inputs: Vec<Admission>,
+        own_ids: &[bool],
+        keys: Vec<Result<KeyChoice, FieldError>>,
+    ) -> (Vec<RecordResult>, Groups) {
+        let mut groups = Groups::new();
+        let mut keys = keys.into_iter();
         let mut results = Vec::with_capacity(inputs.len());
         let now = clock::now();
         for (place, normalised) in inputs.into_iter().enumerate() {
             match normalised {
-                Ok((record, content)) => {
+                Ok((mut record, mut content)) => {
                     let custody = record.custody;
+                    let choice = keys.next();
                     if record.is_unplanned {
                         self.metrics.unplanned(RecordStatus::Stored);
                     }
@@ -531,7 +553,7 @@ impl Edge {
                             .account_change(AccountChange::for_number(confirmed_at, now));
                     }
                     results.push(RecordResult {
-                        id: Some(format_record_id(&record.id)),
+                        id: None,
                         status: RecordStatus::Unknown,
                         custody: Some(custody),
                         basis: Some(record.basis),
@@ -543,17 +565,51 @@ impl Edge {
                     let Some(served) = self.custodies.get(&custody) else {
                         continue;
                     };
+                    let key = &served.pseudonym_key;
+                    let choice = match choice {
+                        Some(Ok(choice)) => choice,
+                        failed => {
+                            results[place].error = failed.and_then(Result::err);
+                            // A derived id is not known yet if it may depend on a successor.
+                            if own_ids[place] || (key.count() == 1 && !self.schedules.any(custody))
+                            {
+                                results[place].id = Some(format_record_id(&record.id));
+                            }
+                            continue;
+                        }
+                    };
+                    if choice.newest > 1 {
+                        let name = key.private_name(choice.newest, &record.account);
+                        let derived;
+                        (derived, content) = self.record_key.identify_as(&name, &record.plaintext);
+                        if !own_ids[place] {
+                            record.id = derived;
+                        }
+                    }
+                    results[place].id = Some(format_record_id(&record.id));
                     let is_searched = served.search.contains(&record.plaintext.category());
                     let identifier = is_searched.then(|| {
                         Identifier::from_plaintext(&record.plaintext)
                             .pseudonym(&served.pseudonym_key)
                     });
                     let account = is_searched.then(|| record.account.clone());
-                    let number = self.record_key.number_tag(&record);
-                    let confirmations = self.confirmations_for_others(&record, number);
-                    let record = record.pseudonymised(&served.pseudonym_key);
+                    let number = match &record.plaintext {
+                        Plaintext::Phone(phone) => {
+                            let name = key.private_name(choice.stored, &record.account);
+                            self.record_key.tag_of_number(&name, &phone.digits)
+                        }
+                        Plaintext::Ip(_) => NumberTag::NONE,
+                    };
+                    let subject =
+                        key.pseudonym_under(choice.stored, pseudonym(key, &record.account));
+                    let confirmations = self.confirmations_for_others(&record, subject, number);
+                    let record = RecordToSeal {
+                        record: record.id,
+                        subject,
+                        plaintext: record.plaintext,
+                    };
                     let shard = served.sealing.shard_of(&record.subject);
-                    let group = groups.entry(shard).or_default();
+                    let group = groups.entry((shard, choice.stored)).or_default();
                     group.places.push(place);
                     group
                         .numbers
@@ -590,13 +646,13 @@ impl Edge {
     async fn store(
         &self,
         shard: ShardId,
+        version: u16,
         group: Group,
     ) -> (Vec<usize>, Result<Vec<Appended>, SealingError>) {
         let served = self.custodies.get(&shard.jurisdiction);
         let lanes = served.and_then(|served| served.sealing.of(shard.partition));
-        let outcome = match served.zip(lanes) {
-            Some((served, lanes)) => {
-                let version = served.pseudonym_key.version;
+        let outcome = match lanes {
+            Some(lanes) => {
                 let tags = (group.contents, group.numbers);
                 lanes
                     .put_ranked(

@@ -147,13 +147,17 @@ impl Edge {
                 message,
             ));
         };
+        self.checked_schedule(jurisdiction, deletion.at, true)
+            .await
+            .map_err(|error| {
+                FieldError::new("account", FieldErrorCode::NOT_REACHED, &error.message)
+            })?;
+        let key = &custody.pseudonym_key;
         let calls: Vec<_> = deletion
             .spellings
             .iter()
-            .map(|account| {
-                let subject = pseudonym(&custody.pseudonym_key, account);
-                self.delete_subject(jurisdiction, backend, subject, deletion)
-            })
+            .flat_map(|account| key.all_pseudonyms(pseudonym(key, account)))
+            .map(|subject| self.delete_subject(jurisdiction, backend, subject, deletion))
             .collect();
         match try_join_all(calls).await {
             Ok(kept_until) => Ok(kept_until.into_iter().flatten().max()),

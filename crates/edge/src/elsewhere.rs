@@ -1,12 +1,12 @@
 //! Makes a new phone number end the account's old one in its other *places*: the other jurisdictions,
-//! and the other letter case of a UUID (docs/cryptography.md section 15).
+//! the other letter case of a UUID, and the other pseudonym keys (docs/cryptography.md section 15).
 //!
 //! ```text
 //! a number is stored in DE -> ask FR whether the account has a number there (nearly always: no)
 //!   -> tell FR of the confirmation, which ends FR's earlier number
 //!   -> if FR names a later confirmation of its own, end the number in DE at that time
 //! ```
-//! A backend's ending travels in the same way, but only between the letter cases in its jurisdiction.
+//! A backend's ending travels in the same way, but only between the places in its jurisdiction.
 //!
 //! The event is stored before the question is asked, so the result does not depend on the order of
 //! arrival. If a step fails, the outbox keeps the event, and the backend's call succeeds.
@@ -36,7 +36,7 @@ use super::timed_event::{BackendEvent, TimedEvent};
 const PATIENCE: Duration = Duration::from_secs(3);
 
 /// A jurisdiction, with an account's pseudonym there.
-type Place = (Jurisdiction, SubjectPseudonym);
+pub(super) type Place = (Jurisdiction, SubjectPseudonym);
 
 /// A confirmation that one other place must hear of.
 #[derive(Clone, Serialize, Deserialize)]
@@ -89,25 +89,25 @@ impl Edge {
     pub(super) fn confirmations_for_others(
         &self,
         record: &NormalisedRecord,
+        stored_as: SubjectPseudonym,
         tag: NumberTag,
     ) -> Vec<Confirmation> {
         let Plaintext::Phone(phone) = &record.plaintext else {
             return Vec::new();
         };
-        let Some(own) = self.custodies.get(&record.custody) else {
-            return Vec::new();
-        };
-        let stored_in = (
-            record.custody,
-            pseudonym(&own.pseudonym_key, &record.account),
-        );
+        let stored_in = (record.custody, stored_as);
         let other_cases = Zeroizing::new(other_cases(&record.account));
         let mut confirmations = Vec::new();
         for account in std::iter::once(&*record.account).chain(other_cases.iter()) {
-            let other_tag = self.record_key.tag_of_number(account, &phone.digits);
             for (jurisdiction, served) in &self.custodies {
-                let other = (*jurisdiction, pseudonym(&served.pseudonym_key, account));
-                if other != stored_in {
+                let key = &served.pseudonym_key;
+                for (number, subject) in (1..).zip(key.all_pseudonyms(pseudonym(key, account))) {
+                    let other = (*jurisdiction, subject);
+                    if other == stored_in {
+                        continue;
+                    }
+                    let name = key.private_name(number, account);
+                    let other_tag = self.record_key.tag_of_number(&name, &phone.digits);
                     confirmations.push(Confirmation {
                         backend: None,
                         stored_in,
@@ -174,34 +174,40 @@ impl Edge {
         }
     }
 
-    /// Returns the notices whose subject has a phone record or an ending at their destination. The
-    /// vaults get nothing but the pseudonym for all others.
-    async fn with_numbers<'a>(&self, notices: &'a [Notice]) -> anyhow::Result<Vec<&'a Notice>> {
-        let mut by_shard = BTreeMap::<ShardId, Vec<&Notice>>::new();
-        for notice in notices {
-            let (jurisdiction, subject) = notice.destination();
+    /// Returns whether each place has a phone record or an ending.
+    pub(super) async fn have_numbers(&self, places: &[Place]) -> anyhow::Result<Vec<bool>> {
+        let mut by_shard = BTreeMap::<ShardId, Vec<usize>>::new();
+        for (index, (jurisdiction, subject)) in places.iter().enumerate() {
             by_shard
-                .entry(self.known_shard(jurisdiction, &subject)?)
+                .entry(self.known_shard(*jurisdiction, subject)?)
                 .or_default()
-                .push(notice);
+                .push(index);
         }
-        let mut known = Vec::new();
+        let mut known = vec![true; places.len()];
         for (shard, asked) in by_shard {
             for page in asked.chunks(BATCH_RECORDS) {
-                let subjects = page.iter().map(|notice| notice.destination().1).collect();
+                let subjects = page.iter().map(|index| places[*index].1).collect();
                 let question = FindNumbers::new(shard, subjects);
                 let answers = self
                     .cluster
                     .send(shard, calls::FIND_NUMBERS, &question)
                     .await?;
-                for (index, notice) in page.iter().enumerate() {
-                    if answers.get(index) != Some(&false) {
-                        known.push(*notice);
-                    }
+                for (index, answer) in page.iter().zip(answers) {
+                    known[*index] = answer;
                 }
             }
         }
         Ok(known)
+    }
+
+    /// Returns the notices whose subject has a phone record or an ending at their destination. The
+    /// vaults get nothing but the pseudonym for all others.
+    async fn with_numbers<'a>(&self, notices: &'a [Notice]) -> anyhow::Result<Vec<&'a Notice>> {
+        let places: Vec<Place> = notices.iter().map(Notice::destination).collect();
+        let known = self.have_numbers(&places).await?;
+        Ok((notices.iter().zip(known))
+            .filter_map(|(notice, is_known)| is_known.then_some(notice))
+            .collect())
     }
 
     /// Ends the numbers that each notice ends at its destination, and ends a confirmed number itself if

@@ -1,6 +1,7 @@
 //! Handles a backend's statements that accounts no longer have their phone numbers. The edge
 //! replaces each account id with its pseudonym, and sends the statement to the group that has the
-//! account's records. Once that group has stored it, a copy goes to a UUID's other letter case.
+//! account's records. Once that group has stored it, copies go to a UUID's other letter case, and to
+//! the other pseudonym keys.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -25,6 +26,7 @@ use zeroize::Zeroizing;
 use super::Edge;
 use super::deferred::Queue;
 use super::elsewhere::Notice;
+use super::key_choice::Event;
 use super::metrics::AccountChange;
 use super::timed_event::TimedEvent;
 
@@ -59,7 +61,19 @@ impl Edge {
         let mut groups = BTreeMap::<ShardId, Group>::new();
         let mut copied = BTreeMap::<usize, CopiedEnding>::new();
         let mut results = Vec::with_capacity(inputs.len());
-        for (place, input) in inputs.into_iter().enumerate() {
+        let endings: Vec<_> = (inputs.into_iter())
+            .map(|input| input.and_then(|input| normalise_named_ending(input, &self.rules, now)))
+            .collect();
+        let events: Vec<_> = (endings.iter().flatten())
+            .map(|ending| Event {
+                custody: ending.custody,
+                account: &ending.account,
+                at: ending.at,
+                is_number: true,
+            })
+            .collect();
+        let mut keys = self.choose_keys(&events).await.into_iter();
+        for (place, ending) in endings.into_iter().enumerate() {
             let mut result = RecordResult {
                 id: None,
                 status: RecordStatus::Unknown,
@@ -68,14 +82,17 @@ impl Edge {
                 territory: None,
                 error: None,
             };
-            match input.and_then(|input| normalise_named_ending(input, &self.rules, now)) {
+            match ending {
                 Err(error) => (result.status, result.error) = (RecordStatus::Refused, Some(error)),
                 Ok(ending) => {
                     self.metrics.account_change(AccountChange::Ending);
                     (result.custody, result.basis) = (Some(ending.custody), Some(ending.basis));
+                    let key = keys.next().map_or(Ok(1), |key| key.map(|key| key.stored));
+                    result.error = key.as_ref().err().cloned();
                     // Until the edge knows the number of partitions, it cannot tell which one has
                     // the subject. The result then stays `Unknown`.
-                    if let Some((own, copies)) = self.address_ending(backend, &ending)
+                    if let Ok(key) = key
+                        && let Some((own, copies)) = self.address_ending(backend, &ending, key)
                         && let Ok(shard) = self.known_shard(own.0, &own.2.subject)
                     {
                         let (places, endings) = groups.entry(shard).or_default();
@@ -128,31 +145,39 @@ impl Edge {
         results
     }
 
-    /// Converts an ending for its account, and copies it for a UUID's other letter cases.
+    /// Converts an ending for its account under the key `own_key`, and copies it for the other keys
+    /// and a UUID's other letter cases.
     fn address_ending(
         &self,
         backend: Option<&Name>,
         ending: &NormalisedEnding,
+        own_key: u16,
     ) -> Option<CopiedEnding> {
-        let served = self.custodies.get(&ending.custody)?;
-        let convert = |account: &str| {
+        let key = &self.custodies.get(&ending.custody)?.pseudonym_key;
+        let convert = |account: &str, number: u16| {
             let kind = match (&ending.digits, ending.record) {
                 (Some(digits), _) => {
-                    EndingKind::Number(self.record_key.tag_of_number(account, digits))
+                    let name = key.private_name(number, account);
+                    EndingKind::Number(self.record_key.tag_of_number(&name, digits))
                 }
                 (None, Some(id)) => EndingKind::Record(id),
                 (None, None) => EndingKind::AnyNumber,
             };
-            let subject = pseudonym(&served.pseudonym_key, account);
+            let subject = key.pseudonym_under(number, pseudonym(key, account));
             let at = self.record_key.event_time(&subject, ending.at);
             Ending::new(subject, at, kind)
         };
         let address = |converted| (ending.custody, backend.cloned(), converted);
-        let copies = Zeroizing::new(other_cases(&ending.account))
-            .iter()
-            .map(|account| address(convert(account).for_other_case()))
+        let own = convert(&ending.account, own_key);
+        let other_cases = Zeroizing::new(other_cases(&ending.account));
+        let copies = std::iter::once(&*ending.account)
+            .chain(other_cases.iter())
+            .flat_map(|account| (1..=key.count()).map(move |number| (account, number)))
+            .map(|(account, number)| convert(account, number))
+            .filter(|copy| copy.subject != own.subject)
+            .map(|copy| address(copy.for_other_case()))
             .collect();
-        Some((address(convert(&ending.account)), copies))
+        Some((address(own), copies))
     }
 
     /// Returns a subject's shard, once the edge has learnt the jurisdiction's partitions.

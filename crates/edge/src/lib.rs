@@ -15,6 +15,7 @@ mod endings;
 mod guesses;
 mod high_water;
 mod ingest;
+mod key_choice;
 mod metrics;
 mod outbox;
 mod refusals;
@@ -93,6 +94,7 @@ struct Edge {
     record_key: Arc<RecordKey>,
     guesses: Arc<Guesses>,
     stolen: Arc<StolenBackends>,
+    schedules: Arc<key_choice::Schedules>,
     cluster: Cluster,
     metrics: Arc<EdgeMetrics>,
     outbox: Arc<Outbox>,
@@ -108,12 +110,13 @@ struct Edge {
 pub fn run(config: EdgeConfig, stop: CancellationToken) -> BoxFuture<'static, anyhow::Result<()>> {
     Box::pin(async move {
         service::begin(&config.log)?;
-        let tls = service::load_identity_in(&config.tls, &config.trust_domain, &config.data)?;
+        let tls = service::read_identity(&config.tls, &config.trust_domain, &config.data)?;
         service::ensure_own(&tls, PeerRole::Edge, &config.name)?;
         service::prepare_data(&config.data)?;
         let mut registry = prometheus_client::registry::Registry::default();
         let metrics = EdgeMetrics::register(&mut registry);
         let edge = Current::new(Arc::new(Edge::start(config.clone(), &tls, metrics)?));
+        bailiwick_service::watcher::start(&tls, Some(&edge.get().source));
         revocations::follow_cluster(&edge.get().cluster, stop.clone());
         let listener = service::listen(&config.listen).await?;
         process::register(&mut registry, edge.clone(), &tls, &config.data);
@@ -129,6 +132,10 @@ pub fn run(config: EdgeConfig, stop: CancellationToken) -> BoxFuture<'static, an
         tokio::spawn(
             stop.clone()
                 .run_until_cancelled_owned(thefts::follow(edge.clone())),
+        );
+        tokio::spawn(
+            stop.clone()
+                .run_until_cancelled_owned(key_choice::follow(edge.clone())),
         );
         tokio::spawn(
             stop.clone()
@@ -190,6 +197,7 @@ impl Edge {
             record_key,
             guesses: Arc::default(),
             stolen: Arc::default(),
+            schedules: Arc::default(),
             cluster,
             custodies,
             awaited: Custodies::new(),

@@ -172,6 +172,7 @@ impl Edge {
             record_key: self.record_key.clone(),
             guesses: self.guesses.clone(),
             stolen: self.stolen.clone(),
+            schedules: self.schedules.clone(),
             cluster: self.cluster.clone(),
             metrics: self.metrics.clone(),
             outbox: self.outbox.clone(),

@@ -34,8 +34,8 @@ pub use fields::Field;
 pub use keys::{EncapsulationKey, IdentityKey, Signature, SigningKey};
 pub use log::{change, continuation, leaf, report, step, tally, total};
 pub use records::{
-    acknowledgement, block, details, ending, header, label, loss, numbers, partition, rank, record,
-    search, session_state, theft,
+    acknowledgement, block, details, ending, header, label, loss, numbers, partition,
+    pseudonym_keys, rank, record, search, session_state, theft,
 };
 pub use requests::{
     approval, assessment, case, evidence, excerpt, found, letter_case, notice, order, panel,

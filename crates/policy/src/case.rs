@@ -22,6 +22,9 @@ pub struct AuthorityFact {
     pub kind: IssuerKind,
     /// The authority's enrolment status.
     pub status: AuthorityStatus,
+    /// Whether the audit log's latest entry for the authority is this one. An entry is logged only
+    /// after two people have signed it and its waiting time has passed.
+    pub is_logged: bool,
     /// Whether the register lists at least one key for the authority. For an order that no officer
     /// signed, a listed certificate for the authority's electronic seal is enough.
     pub key_pinned: bool,

@@ -61,6 +61,8 @@ pub struct RecipientFact {
     pub certificate: Digest,
     /// The authorities for which this recipient may receive records.
     pub authorities: Vec<Name>,
+    /// Whether this recipient may also receive for every other authority that the policies admit.
+    pub any_authority: bool,
     /// Whether this recipient may receive search results, which reveal who used a phone number or
     /// an IP address.
     pub searches: bool,

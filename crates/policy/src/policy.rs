@@ -12,6 +12,7 @@
 //! [quorum]   workflow = 2              legal-review = 2
 //! [limits]   max_subjects = 5          max_window_minutes = 525600     max_records = 10000
 //! [reach]    forums = ["FR"]           authorities = ["tribunal-paris"]
+//!            registered = { FR = ["court", "prosecutor"] }
 //! [search]   kinds = ["phone", "ip"]   max_minutes = 10          max_people = 1
 //! ```
 //! Without `[search]`, an order must name accounts. The digest is `H("policy", the file's bytes)`.
@@ -19,6 +20,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use bailiwick_envelope::ticket::DRILL;
 use bailiwick_envelope::{HashTag, hash};
 use bailiwick_types::limits::{SCOPE_LINES, SELECTION_RECORDS, TEXT_BYTES};
 use bailiwick_types::{Category, Digest, Jurisdiction, Name, Role, Slot, Timestamp};
@@ -26,6 +28,7 @@ use serde::Deserialize;
 
 use crate::law::{Instrument, Intake, Law, Notice, Preservation, Report, Retention, Safeguards};
 use crate::rule::RuleId;
+use crate::vocabulary::IssuerKind;
 
 /// The maximum size of a policy file in bytes. It leaves ample room for 256 authorities with
 /// 64-character names, and for the sources.
@@ -99,6 +102,19 @@ pub struct Reach {
     /// neither list is referred to mutual legal assistance.
     #[serde(default)]
     pub never: BTreeSet<Jurisdiction>,
+    /// For each state, the kinds of registered authority that may ask without being listed in
+    /// `authorities`.
+    #[serde(default)]
+    pub registered: BTreeMap<Jurisdiction, BTreeSet<IssuerKind>>,
+}
+
+impl Reach {
+    /// Returns whether an authority of this state and kind may ask once it is registered. The
+    /// authority for drills must always be listed.
+    pub fn admits(&self, authority: &Name, forum: Jurisdiction, kind: IssuerKind) -> bool {
+        authority.as_str() != DRILL
+            && (self.registered.get(&forum)).is_some_and(|kinds| kinds.contains(&kind))
+    }
 }
 
 /// The terms for searches, which find the subjects behind a phone number or IP address that an
@@ -203,6 +219,11 @@ impl Policy {
         }
         check_unverified(text, &file.unverified)?;
         let law = Law::from_sections(&mut file)?;
+        if law.is_none() && !file.reach.registered.is_empty() {
+            let reason =
+                "needs [instruments], without which no order is compared with the register";
+            return Err(field("reach.registered", reason));
+        }
         if law.is_some() && file.limits.max_identify_minutes.is_none() {
             let reason = "missing beside [instruments]: it separates identification from traffic";
             return Err(field("limits.max_identify_minutes", reason));
@@ -374,6 +395,16 @@ fn check_limits(limits: &Limits) -> Result<(), PolicyError> {
 }
 
 fn check_reach(reach: &Reach) -> Result<(), PolicyError> {
+    for (forum, kinds) in &reach.registered {
+        let reason = if kinds.is_empty() {
+            "has no kind of authority"
+        } else if reach.never.contains(forum) {
+            "is listed in `never` too"
+        } else {
+            continue;
+        };
+        return Err(field("reach.registered", format!("{forum} {reason}")));
+    }
     match reach.forums.intersection(&reach.never).next() {
         Some(both) => Err(field(
             "reach.never",

@@ -17,6 +17,7 @@ words! {
         AuthorityNotRegistered = "authority: not in the verifier's register",
         OtherAuthorityRegistered = "authority: the register's entry is of another one",
         AuthorityInactive = "authority: pending, suspended or revoked",
+        AuthorityNotConfirmed = "authority: the log has no entry for it that two people confirmed",
         AuthorityWithoutKey = "authority.keys: none is pinned",
         SubjectAccessByAuthority = "instrument: only the provider's own office may use subject-access",
         OfficeWithOtherInstrument = "instrument: the provider's own office may use no other instrument than subject-access",

@@ -36,14 +36,17 @@ use crate::policy::describe_toml_error;
 use crate::vocabulary::{AuthorityStatus, DataCategory, IssuerKind};
 
 /// The maximum number of authorities in a register.
-pub const AUTHORITIES: usize = 4096;
+pub const AUTHORITIES: usize = 65_536;
 /// The maximum number of officers of one authority.
 pub const OFFICERS: usize = 256;
 /// The maximum number of an authority's own keys, and separately of its seals.
 pub const AUTHORITY_KEYS: usize = 16;
-/// The maximum size of a register file in bytes. It leaves ample room for 4,096 authorities with
-/// ten officers of 300 bytes each.
-pub const REGISTER_BYTES: usize = 16 << 20;
+/// The maximum size of a register file in bytes. It leaves room for 65,536 authorities of
+/// 400 bytes, with three officers of 200 bytes each.
+pub const REGISTER_BYTES: usize = 64 << 20;
+/// The approximate size of the pieces in which a file is parsed. The TOML parser needs many times
+/// more memory than its input.
+const PIECE_BYTES: usize = 64 << 10;
 
 /// An officer who may send an authority's orders.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -126,10 +129,9 @@ impl Register {
         if text.len() > REGISTER_BYTES {
             return Err(RegisterError::TooLarge(text.len(), "bytes"));
         }
-        let file: RegisterFile = toml::from_str(text)
-            .map_err(|error| RegisterError::Form(describe_toml_error(text, &error)))?;
-        let titles = titles(&file.authorities)?;
-        let entries: Result<Vec<_>, _> = file.authorities.into_iter().map(entry).collect();
+        let authorities = parse_in_pieces(text)?;
+        let titles = titles(&authorities)?;
+        let entries: Result<Vec<_>, _> = authorities.into_iter().map(entry).collect();
         Ok(Self {
             titles,
             ..Self::new(entries?)?
@@ -150,14 +152,7 @@ impl Register {
         let mut seals = BTreeSet::new();
         for entry in entries {
             entry.check()?;
-            let officers = entry.officers.iter().map(|officer| officer.key);
-            if !entry
-                .keys
-                .iter()
-                .copied()
-                .chain(officers)
-                .all(|key| keys.insert(key))
-            {
+            if !entry.all_keys().all(|key| keys.insert(key)) {
                 return Err(entry.wrong("keys", "one appears twice in the register"));
             }
             if !entry.seals.iter().all(|seal| seals.insert(*seal)) {
@@ -210,6 +205,12 @@ impl AuthorityEntry {
     /// Returns the digest of the call-back contact, as it appears in a call-back statement.
     pub fn contact_digest(&self) -> Digest {
         contact_digest(&self.callback_contact)
+    }
+
+    /// Returns the authority's own keys, followed by those of its officers.
+    pub fn all_keys(&self) -> impl Iterator<Item = IdentityKey> {
+        let officers = self.officers.iter().map(|officer| officer.key);
+        self.keys.iter().copied().chain(officers)
     }
 
     /// Looks up an officer by name.
@@ -359,6 +360,26 @@ struct OfficerFile {
     status: AuthorityStatus,
     valid_from: String,
     valid_until: String,
+}
+
+/// Parses a file in pieces that each begin with an authority.
+fn parse_in_pieces(text: &str) -> Result<Vec<AuthorityFile>, RegisterError> {
+    let mut authorities = Vec::new();
+    let mut start = 0;
+    while start < text.len() {
+        let end = (text[start..].match_indices("\n[[authorities]]"))
+            .find(|(offset, _)| *offset >= PIECE_BYTES)
+            .map_or(text.len(), |(offset, _)| start + offset + 1);
+        let Ok(piece) = toml::from_str::<RegisterFile>(&text[start..end]) else {
+            // The cut may have split a text of several lines, and an error must name the right line.
+            return toml::from_str::<RegisterFile>(text)
+                .map(|file| file.authorities)
+                .map_err(|error| RegisterError::Form(describe_toml_error(text, &error)));
+        };
+        authorities.extend(piece.authorities);
+        start = end;
+    }
+    Ok(authorities)
 }
 
 /// Collects the authorities' titles, and checks that each is a single non-empty line.

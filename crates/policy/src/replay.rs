@@ -217,6 +217,7 @@ impl PastRequest {
             key: recipient.key.recipient_hash(),
             certificate: recipient.certificate,
             authorities: vec![request.authority.clone()],
+            any_authority: false,
             searches: false,
         }];
         let nobody = TrustedCommittee {
@@ -346,6 +347,7 @@ impl FindingsEntry {
             name: order.authority.clone(),
             kind: entry.kind,
             status: entry.status,
+            is_logged: true,
             key_pinned: entry.key_pinned,
             competences: entry.competences,
             callback_contact: Digest(STAND_IN),

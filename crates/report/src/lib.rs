@@ -6,7 +6,7 @@
 //!           ^ checked against a checkpoint         ^ verify: rebuilt and compared cell by cell
 //! ```
 //! `bailiwick-client` reads logs and verifies checkpoints. `bailiwick-commands` has the commands
-//! and writes the files.
+//! and writes the files. The module [`yearly`] builds the sheet for the Digital Services Act.
 
 pub mod countries;
 pub mod counts;
@@ -19,6 +19,7 @@ pub mod table;
 pub mod tables;
 pub mod totals;
 pub mod verify;
+pub mod yearly;
 
 pub use counts::Counts;
 pub use disclosures::{DisclosuresError, check_all_disclosures, check_disclosures};

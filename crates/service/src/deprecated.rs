@@ -7,12 +7,19 @@ use crate::access::TrustedPeople;
 use crate::exposition::Distribution;
 use crate::joined::MemberFolder;
 use crate::trust_source::TrustSource;
+use crate::watcher::Watcher;
 
 impl MemberFolder {
     #[doc(hidden)]
     #[deprecated(note = "use `from_config`")]
     pub fn of_config(path: &Path) -> anyhow::Result<Option<Self>> {
         Self::from_config(path)
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "use `watcher::set_member`")]
+    pub fn watch(self) {
+        Watcher::spawn(Some(self), None, None);
     }
 }
 

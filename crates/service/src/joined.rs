@@ -2,14 +2,15 @@
 //!
 //! ```text
 //! <folder>/node.toml              the member's name, and the organisation's key once it has joined
-//! <folder>/organisation.bundle    the newest bundle, which the owner copies here
+//! <folder>/organisation.bundle    the last bundle that the owner has copied here
 //! <folder>/identity.key, encryption.key, wrapping.key, tls/key.pem
 //! <state>/data/                   the service's data
 //! <state>/bundle/                 the files of the accepted bundle, and the bundle itself
 //! ```
 //! A configuration or profile with the key `bundle` gets all keys that it lacks from the accepted
 //! bundle. A bundle is accepted only if the organisation has signed it, it continues the previous one,
-//! and the member can work with it. Bundles come only from this folder, never from the cluster.
+//! and the member can work with it. Bundles come only from this folder, unless the accepted one has
+//! turned [publishing](crate::publishing) on.
 
 mod usability;
 
@@ -22,16 +23,16 @@ use std::time::Duration;
 use anyhow::Context;
 use bailiwick_ceremony::configuration::{Generator, Paths, overlay};
 use bailiwick_ceremony::{Bundle, DOCUMENT_BYTES, Kind, UnpackedFile};
-use bailiwick_envelope::IdentityKey;
+use bailiwick_envelope::{IdentityKey, sha256};
 use bailiwick_threshold::DecapsulationKey;
-use bailiwick_types::Name;
-use rustix::process::{Signal, getpid, kill_process};
+use bailiwick_types::{Digest, Name};
 use serde::{Deserialize, Serialize};
 
 use crate::accepted_bundle;
 use crate::config::vault::NOTE_KEY;
 use crate::files;
 use crate::host::open_folder::OpenFolder;
+use crate::register_file::{Stamp, stamp};
 pub use usability::{MissingTlsKey, read_tls_keys};
 
 /// The name of the file that describes the member.
@@ -46,11 +47,12 @@ pub(crate) const ACCEPTED_FILE: &str = "accepted.bundle";
 const BUNDLE_KEY: &str = "bundle";
 /// How often a running service looks for a new bundle.
 pub const POLL_INTERVAL: Duration = Duration::from_secs(1);
-/// The pause after a bundle was refused.
-const RETRY_PAUSE: Duration = Duration::from_secs(10);
 
 /// The reason that this process has refused the bundle in its folder.
 static FAULT: Mutex<Option<String>> = Mutex::new(None);
+/// The digests of the last copied bundle that was found to be superseded, and of the accepted one. It
+/// saves parsing both again every second.
+static SUPERSEDED: Mutex<Option<[Digest; 2]>> = Mutex::new(None);
 
 /// The content of `node.toml`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -137,6 +139,11 @@ impl MemberFolder {
         self.paths().unpacked.join(ACCEPTED_FILE)
     }
 
+    /// Returns the stamps of the two files that [`MemberFolder::refresh`] compares.
+    pub(crate) fn stamps(&self) -> [Option<Stamp>; 2] {
+        [&self.offered, &self.accepted_path()].map(|path| Some(stamp(&path.metadata().ok()?)))
+    }
+
     fn verify(&self, text: &str) -> anyhow::Result<Bundle> {
         let key = (self.node.organisation).context("run `bailiwick node join` first")?;
         Ok(accepted_bundle::verify(&self.paths().unpacked, key, text)?)
@@ -193,7 +200,9 @@ impl MemberFolder {
             return Ok(None);
         }
         let text = read_document(&self.offered)?;
-        if read_document(&self.accepted_path()).is_ok_and(|accepted| accepted == text) {
+        if read_document(&self.accepted_path())
+            .is_ok_and(|accepted| accepted == text || is_superseded(&text, &accepted))
+        {
             return Ok(None);
         }
         self.install(&text)
@@ -201,35 +210,49 @@ impl MemberFolder {
             .with_context(|| format!("bundle {} is not used", self.offered.display()))
     }
 
-    /// Starts a thread that installs each new bundle until the process ends. The process must already
-    /// listen for SIGHUP, which it gets after each new bundle.
-    pub fn watch(self) {
-        std::thread::spawn(move || {
-            loop {
-                std::thread::sleep(POLL_INTERVAL);
-                let refreshed = self.refresh().or_else(|_| {
-                    // The file may have been read while it was being copied.
-                    std::thread::sleep(POLL_INTERVAL);
-                    self.refresh()
-                });
-                if let Ok(Some(bundle)) = &refreshed {
-                    let digest = bundle.rosters().digest();
-                    tracing::info!(version = bundle.version(), %digest, "bundle accepted");
-                    // Load the bundle's certificate and revocation lists now, and not in 30 seconds.
-                    let _ = kill_process(getpid(), Signal::HUP);
-                }
-                let new_fault = refreshed.err().map(|error| format!("{error:#}"));
-                let before = bundle_fault();
-                new_fault.clone_into(&mut FAULT.lock().unwrap_or_else(PoisonError::into_inner));
-                if let Some(fault) = new_fault {
-                    if before.as_ref() != Some(&fault) {
-                        tracing::error!("{fault}");
-                    }
-                    std::thread::sleep(RETRY_PAUSE);
-                }
-            }
-        });
+    /// Reads the bundle in the member's folder, or the accepted one if that has superseded it.
+    ///
+    /// # Errors
+    /// Fails if the bundle in the member's folder cannot be read.
+    pub fn newest_text(&self) -> anyhow::Result<String> {
+        let copied = read_document(&self.offered)?;
+        let accepted = read_document(&self.accepted_path()).ok();
+        Ok(accepted
+            .filter(|accepted| is_superseded(&copied, accepted))
+            .unwrap_or(copied))
     }
+}
+
+/// Returns whether a copied bundle is just an earlier one of an organisation that publishes. A service
+/// cannot replace that file when it fetches a bundle.
+fn is_superseded(copied: &str, accepted: &str) -> bool {
+    let digests = Some([copied, accepted].map(|text| sha256(text.as_bytes())));
+    let mut known = SUPERSEDED.lock().unwrap_or_else(PoisonError::into_inner);
+    if *known == digests {
+        return true;
+    }
+    let is_earlier = |accepted: Bundle| {
+        accepted.has_published()
+            && Bundle::verify(copied, None).is_ok_and(|copied| {
+                accepted.own.signers().contains(&copied.own.key)
+                    && copied.own.bundle_version() < accepted.own.bundle_version()
+                    && copied.check_continues(&accepted).is_ok()
+            })
+    };
+    if !Bundle::verify(accepted, None).is_ok_and(is_earlier) {
+        return false;
+    }
+    *known = digests;
+    true
+}
+
+/// Records why this process has refused the bundle in its folder, and logs a new reason.
+pub(crate) fn set_bundle_fault(fault: Option<String>) {
+    let mut recorded = FAULT.lock().unwrap_or_else(PoisonError::into_inner);
+    if let Some(line) = fault.as_ref().filter(|_| fault != *recorded) {
+        tracing::error!("{line}");
+    }
+    *recorded = fault;
 }
 
 /// Returns the reason that this process has refused the bundle in its folder, if it has.

@@ -6,12 +6,15 @@
 //! calls          the calls to a vault whose replies the client library does not offer
 //! config         the parts that all configurations share, and the vault's configuration
 //! joined         a machine's folder, and the bundle from which its configuration is generated
+//! publishing     how bundles travel through the vaults, and are confirmed as current
+//! watcher        the loop that notices a new bundle, certificate or trust file
 //! service        how a service starts and listens
 //! lifecycle      how its process reacts to a panic and to SIGHUP
 //! http           the HTTPS server with its routes and errors; the local socket of a console
 //! trust_in_use   the trust file that a service uses, also while the file on disk is damaged
 //! trust_source   the new versions of that file, which `signed_trust` verifies
 //! current        a service's state, which is replaced when its trust file changes
+//! register_file  the register of authorities on disk, which is parsed again when it changes
 //! revocations    how revocation lists spread from one process to all
 //! host           the machine's clock, files, disk space, memory and terminal
 //! observability  health, metrics, log lines, and reports to the vaults
@@ -34,11 +37,14 @@ pub mod joined;
 pub mod lifecycle;
 mod observability;
 pub mod packed_evidence;
+pub mod publishing;
+pub mod register_file;
 pub mod revocations;
 pub mod service;
 pub mod signed_trust;
 pub mod trust_in_use;
 pub mod trust_source;
+pub mod watcher;
 
 pub use host::hardening::hide_memory;
 pub use host::{clock, data_lock, disk_space, files, hardening, terminal};

@@ -3,7 +3,6 @@
 
 use std::path::Path;
 use std::sync::Arc;
-use std::time::Duration;
 
 use anyhow::Context;
 use bailiwick_client::TrustFile;
@@ -15,13 +14,9 @@ use tokio::net::TcpListener;
 
 use crate::config::LogSection;
 use crate::hardening::hide_memory;
-use crate::lifecycle::Hangups;
 use crate::trust_in_use::TrustInUse;
 use crate::trust_source::TrustSource;
-use crate::{disk_space, files, revocations, telemetry};
-
-/// How often to check the certificate files for changes.
-const RELOAD_PERIOD: Duration = Duration::from_secs(30);
+use crate::{disk_space, files, revocations, telemetry, watcher};
 
 /// Protects the process's memory, starts logging, and raises the limit on open files. A service
 /// calls this before anything else.
@@ -60,24 +55,26 @@ pub fn load_identity_in(
     trust_domain: &Name,
     data: &Path,
 ) -> anyhow::Result<Arc<TlsIdentity>> {
-    let tls =
-        revocations::load(files, trust_domain, data).context("cannot load the TLS identity")?;
+    let tls = read_identity(files, trust_domain, data)?;
     keep_current(&tls);
     Ok(tls)
 }
 
-/// Reloads an identity when its files change and on SIGHUP, until it is dropped.
+/// Works like [`load_identity_in`], for a service that [starts its watcher](watcher::start) itself.
+///
+/// # Errors
+/// Returns an error if a file cannot be used.
+pub fn read_identity(
+    files: &TlsFiles,
+    trust_domain: &Name,
+    data: &Path,
+) -> anyhow::Result<Arc<TlsIdentity>> {
+    revocations::load(files, trust_domain, data).context("cannot load the TLS identity")
+}
+
+/// Starts the [watcher] of a service that has no signed trust file.
 pub fn keep_current(tls: &Arc<TlsIdentity>) {
-    tls.watch(RELOAD_PERIOD);
-    let tls = Arc::downgrade(tls);
-    let mut hangups = Hangups::listen();
-    tokio::spawn(async move {
-        loop {
-            hangups.next().await;
-            let Some(tls) = tls.upgrade() else { return };
-            tls.reload_and_log().await;
-        }
-    });
+    watcher::start(tls, None);
 }
 
 /// Checks that the service's certificate has the configured role and name.

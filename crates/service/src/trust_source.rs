@@ -1,6 +1,7 @@
-//! Watches a service's trust file, and offers each new version that its organisation has signed.
+//! Reads a service's trust file, and offers each new version that its organisation has signed. The
+//! [watcher](crate::watcher) decides when.
 //!
-//! Only the file on this machine's disk is ever read, and nothing in it comes from the cluster. If
+//! Only the file on this machine's disk is ever read, and the cluster cannot change its content. If
 //! the configuration names no signer, the file is read once, when the service starts. A successor of the
 //! signer counts once the bundle beside the file shows that it is one.
 
@@ -8,16 +9,16 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use bailiwick_ceremony::BundleVersion;
 use bailiwick_envelope::IdentityKey;
-use tokio::time::{Instant, timeout};
+use tokio::sync::watch;
+use tokio::time::Instant;
 
 use crate::accepted_bundle;
-use crate::lifecycle::Hangups;
 use crate::signed_trust::{SignedTrustError, verify};
 use crate::trust_in_use::{self, TrustInUse, copy_path, read};
+use crate::watcher::Watcher;
 
-/// How often the file is read.
-const POLL_PERIOD: Duration = Duration::from_secs(2);
 /// How long to wait before offering a version again that the service could not use, for example
 /// because a key file was missing.
 const RETRY_PERIOD: Duration = Duration::from_secs(10);
@@ -69,6 +70,8 @@ pub struct TrustSource {
     data: PathBuf,
     signer: Option<IdentityKey>,
     state: Mutex<State>,
+    /// The version that waits to be used, and whether to try it even if it has just failed.
+    offers: watch::Sender<Option<(Version, bool)>>,
 }
 
 #[derive(Debug, Default)]
@@ -80,6 +83,7 @@ struct State {
     /// The version that the service uses without a fault.
     in_use: Option<Number>,
     fault: Option<String>,
+    is_watched: bool,
 }
 
 impl TrustSource {
@@ -98,6 +102,7 @@ impl TrustSource {
             path: path.to_owned(),
             data: data.to_owned(),
             signer,
+            offers: watch::Sender::new(None),
             state: Mutex::new(State {
                 signers,
                 newest,
@@ -212,12 +217,36 @@ impl TrustSource {
         self.lock_state().fault.clone()
     }
 
-    /// Starts to watch the file.
+    /// Returns the new versions of the file. It starts a watcher if the service has none.
     pub fn updates(self: &Arc<Self>) -> Updates {
+        let is_watched = self.lock_state().is_watched;
+        if !is_watched {
+            Watcher::spawn(None, None, Some(self));
+        }
         Updates {
             source: self.clone(),
-            hangups: Hangups::listen(),
+            offers: self.offers.subscribe(),
             offered: None,
+        }
+    }
+
+    pub(crate) fn mark_watched(&self) {
+        self.lock_state().is_watched = true;
+    }
+
+    /// Returns the version that the service works with, if the file is signed and has no fault.
+    pub(crate) fn version_in_use(&self) -> Option<BundleVersion> {
+        self.lock_state().in_use.map(|number| BundleVersion {
+            generation: number.generation as u64,
+            version: number.version,
+        })
+    }
+
+    /// Reads a signed file, and passes a new version on to [`Updates`].
+    pub(crate) fn offer_new_version(&self, is_asked: bool) {
+        if self.is_signed() {
+            let offer = self.new_version_on_disk();
+            (self.offers).send_replace(offer.map(|version| (version, is_asked)));
         }
     }
 
@@ -273,7 +302,7 @@ fn signers_beside(path: &Path, signer: Option<IdentityKey>) -> Option<Vec<Identi
 #[derive(Debug)]
 pub struct Updates {
     source: Arc<TrustSource>,
-    hangups: Hangups,
+    offers: watch::Receiver<Option<(Version, bool)>>,
     /// The version that was offered last, and when.
     offered: Option<(Number, Instant)>,
 }
@@ -283,17 +312,16 @@ impl Updates {
     /// [`TrustSource::save`] and [`TrustSource::confirm`], or [`TrustSource::refuse`]. Never returns
     /// for a file that need not be signed.
     pub async fn next(&mut self) -> Version {
-        if self.source.signer.is_none() {
-            return std::future::pending().await;
-        }
         loop {
-            let is_asked = timeout(POLL_PERIOD, self.hangups.next()).await.is_ok();
-            let source = self.source.clone();
-            let Ok(Some(version)) =
-                tokio::task::spawn_blocking(move || source.new_version_on_disk()).await
-            else {
+            // The sender is part of the source, so the channel stays open.
+            let _ = self.offers.changed().await;
+            let Some((version, is_asked)) = self.offers.borrow_and_update().clone() else {
                 continue;
             };
+            // The watcher repeats its offer while the service is still switching.
+            if self.source.lock_state().in_use >= Some(version.number) {
+                continue;
+            }
             let has_just_failed = self.offered.is_some_and(|(number, offered_at)| {
                 number == version.number && offered_at.elapsed() < RETRY_PERIOD
             });

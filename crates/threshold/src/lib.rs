@@ -18,6 +18,7 @@ pub mod pseudonym;
 pub mod resupply;
 pub mod search;
 pub mod session;
+mod successors;
 
 mod deprecated;
 mod keys;

@@ -17,20 +17,26 @@ use bailiwick_types::{Category, SubjectPseudonym};
 use zeroize::Zeroizing;
 
 use crate::prf::Prf;
+use crate::successors::Successor;
 
-/// A jurisdiction's pseudonym key. It is zeroed on drop and is not `Clone`, and its `Debug` output
-/// is redacted.
+/// A jurisdiction's pseudonym key, with its successors. It is zeroed on drop and is not `Clone`, and
+/// its `Debug` output is redacted.
 pub struct PseudonymKey {
-    /// The key's version, which is stored in every label.
+    /// The first key's version. A label has this, or the number of a successor.
     pub version: u16,
     key: Prf,
+    pub(crate) successors: Vec<Successor>,
 }
 
 impl PseudonymKey {
     /// Creates a key from its version and bytes.
     pub fn new(version: u16, key: [u8; 32]) -> Self {
         let key = Prf::new(&Zeroizing::new(key));
-        Self { version, key }
+        Self {
+            version,
+            key,
+            successors: Vec::new(),
+        }
     }
 }
 
@@ -44,7 +50,7 @@ impl fmt::Debug for PseudonymKey {
     }
 }
 
-/// Computes the pseudonym of an account under a jurisdiction's key.
+/// Computes the pseudonym of an account under a jurisdiction's first key.
 pub fn pseudonym(key: &PseudonymKey, account: &str) -> SubjectPseudonym {
     first_bytes(key, &[account.as_bytes()])
 }

@@ -422,8 +422,18 @@ operations! {
     FindRecordPage = 0x0740, "find-record-page", &[Recipient] => Vault;
     /// Fetch the ciphertexts of a released selection with their search tokens and details.
     ReadWholeRecords = 0x0741, "read-whole-records", &[Recipient] => Vault;
+    /// Give a vault one part of an organisation's sealed bundle. An administrator has a reviewer's role.
+    PublishBundle = 0x0290, "publish-bundle", &[Reviewer] => Vault;
+    /// Read which sealed bundles a vault has, and report the version of the caller's own bundle.
+    ListBundles = 0x0291, "list-bundles", VAULT_CLIENTS => Vault;
+    /// Read one part of a sealed bundle.
+    ReadBundlePart = 0x0292, "read-bundle-part", VAULT_CLIENTS => Vault;
+    /// Read which versions of their bundles the members have reported to a vault.
+    ReadBundleHolders = 0x0293, "read-bundle-holders", &[Operator, Auditor] => Vault;
     /// Declare that a backend or an edge has been stolen.
     DeclareTheft = 0x0260, "declare-theft", OPERATORS => Vault;
+    /// Read when each successor of a jurisdiction's pseudonym key starts.
+    ReadPseudonymKeys = 0x026c, "read-pseudonym-keys", &[Edge, Intake, ApproverWorkflow, ApproverLegalReview, Reviewer, Recipient, Operator, Auditor] => Vault;
     /// Read which backends and edges have been declared stolen.
     ReadThefts = 0x0261, "read-thefts", &[Edge, Intake, ApproverWorkflow, ApproverLegalReview, Reviewer, Recipient, Operator, Auditor] => Vault;
     /// Read the times for which a restore or a recovery may have lost a group's writes.

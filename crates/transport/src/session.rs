@@ -173,7 +173,8 @@ impl Session {
     /// serves it. Every call and stream passes through here.
     fn authorise(&self, code: u16) -> Result<Procedure, (RefusalReason, ErrorClass)> {
         let operation = Procedure::from_code(code).ok_or(NOT_SERVED)?;
-        if !allowed(self.peer.role, operation) {
+        let is_beyond_courier = self.peer.is_courier() && operation != Procedure::PublishBundle;
+        if !allowed(self.peer.role, operation) || is_beyond_courier {
             return Err((RefusalReason::NotAuthorised, ErrorClass::NotAuthorised));
         }
         if operation.served_by() != self.context.role {

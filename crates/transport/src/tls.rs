@@ -411,17 +411,34 @@ impl TlsIdentity {
 
     /// Reloads on a thread that may block, logs the outcome, and returns whether it worked.
     pub async fn reload_and_log(self: Arc<Self>) -> bool {
-        match tokio::task::spawn_blocking(move || self.reload()).await {
-            Ok(Ok(())) => {
-                tracing::info!("certificate, authorities and revocations reloaded");
-                return true;
-            }
-            Ok(Err(error)) => {
+        tokio::task::spawn_blocking(move || self.reload_now_and_log())
+            .await
+            .inspect_err(
+                |error| tracing::error!(%error, "could not check the TLS files for changes"),
+            )
+            .unwrap_or(false)
+    }
+
+    /// Works like [`TlsIdentity::reload_and_log`], but blocks.
+    pub fn reload_now_and_log(&self) -> bool {
+        let outcome = self.reload();
+        match &outcome {
+            Ok(()) => tracing::info!("certificate, authorities and revocations reloaded"),
+            Err(error) => {
                 tracing::error!(%error, "cannot reload the TLS files; the old ones stay in use");
             }
-            Err(error) => tracing::error!(%error, "could not check the TLS files for changes"),
         }
-        false
+        outcome.is_ok()
+    }
+
+    /// Returns the modification time and the length that each TLS file has now.
+    pub fn file_stamps(&self) -> Vec<Option<(SystemTime, u64)>> {
+        self.files.stamps()
+    }
+
+    /// Logs a warning if the certificate or a revocation list expires soon.
+    pub fn warn_of_ends(&self) {
+        self.current.load().warn_of_ends();
     }
 }
 

@@ -83,6 +83,17 @@ pub struct Identity {
     pub id: Name,
 }
 
+impl Identity {
+    /// The name in the certificate of a *courier*, which publishes an offline organisation's revocation
+    /// lists and bundles. It has a reviewer's role, because both organisations may issue that.
+    pub const COURIER: &'static str = "bailiwick.courier";
+
+    /// Returns whether this is a courier, which has none of a reviewer's rights.
+    pub fn is_courier(&self) -> bool {
+        self.role == PeerRole::Reviewer && self.id.as_str() == Self::COURIER
+    }
+}
+
 impl fmt::Display for Identity {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(formatter, "spiffe://{}/{}/", self.trust_domain, self.role)?;

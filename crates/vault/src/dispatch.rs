@@ -15,7 +15,7 @@ use bailiwick_api::session::{AcknowledgeSession, OfferKeys, SignCertificate};
 use bailiwick_client::calls::{self, Call, SignedCall};
 use bailiwick_envelope::authorisation::Authorisation;
 use bailiwick_service::calls::{READ_DIRECTORY, READ_PACKED_EVIDENCE};
-use bailiwick_service::clock;
+use bailiwick_service::{clock, publishing};
 use bailiwick_shard::query::{lasting_certificates, newest_certificates};
 use bailiwick_shard::{CommandBody, Proof};
 use bailiwick_transport::{Handler, Operation, Procedure, StreamReceiver, StreamSender};
@@ -24,6 +24,7 @@ use bytes::Bytes;
 use futures::future::BoxFuture;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use tokio::task::spawn_blocking;
 use tokio::time::Instant;
 
 use super::Vault;
@@ -141,6 +142,7 @@ impl Vault {
             answer(calls::PUBLISH_SIGNERS, |m| self.publish_signers(peer, m));
             answer(calls::READ_ROOT, |m| self.read_root(peer, m));
             answer_signed(calls::DECLARE_THEFT, |m, p| self.declare_theft(call, m, p));
+            answer(calls::READ_PSEUDONYM_KEYS, |m| self.read_pseudonym_keys(m));
             answer(calls::READ_THEFTS, |m| self.read_thefts(m));
             answer(calls::READ_LOSSES, |m| self.query(m, |store| bailiwick_shard::query::losses(store)));
             answer_signed(calls::CONSENT_TO_DELETION, |m, p| self.consent_to_deletion(call, m, p));
@@ -154,6 +156,14 @@ impl Vault {
             answer(calls::REPORT_SERVICE, |m| ready(self.report_service(peer, &m)));
             reply(calls::READ_SERVICES, || ready(self.read_services()));
             answer(calls::READ_OBSTACLES, |m| self.read_obstacles(peer, m));
+            answer(publishing::PUBLISH_BUNDLE, |(manifest, index, part)| async move {
+                let bundles = self.bundles.clone();
+                let receiving = spawn_blocking(move || bundles.receive(manifest, index, part));
+                receiving.await.map_err(|_| Refusal::Unknown)
+            });
+            answer(publishing::LIST_BUNDLES, |m| ready(Ok(self.bundles.list(peer, m))));
+            answer(publishing::READ_BUNDLE_PART, |m| ready(Ok(self.bundles.part(&m))));
+            reply(publishing::READ_BUNDLE_HOLDERS, || ready(Ok(self.bundles.holders())));
             reply(calls::READ_CLOCK, || ready(Ok(clock::now())));
             reply(REPORT_GROUPS, || ready(Ok(self.host.group_reports())));
             answer(STEP_GROUP, |m| self.step_group(peer, m));

@@ -58,6 +58,7 @@ use bailiwick_client::Cluster;
 use bailiwick_consensus::Host;
 use bailiwick_envelope::SigningKey;
 use bailiwick_service::config::VaultConfig;
+use bailiwick_service::publishing::shelf::Shelf;
 use bailiwick_shard::directory::DiskId;
 use bailiwick_types::{GroupId, Jurisdiction, Name, Region, ShardId, Timestamp, VaultNode};
 use tokio::time::Instant;
@@ -91,6 +92,8 @@ pub struct Vault {
     peers: Cluster,
     note_key: SigningKey,
     spool: Spool,
+    /// The sealed bundles that the organisations have published.
+    bundles: Arc<Shelf>,
     cosigning: Mutex<BTreeMap<ShardId, Arc<Cosigning>>>,
     /// The time at which a voter's contradiction last raised an alarm about each group.
     comparisons: Mutex<BTreeMap<GroupId, Instant>>,

@@ -12,6 +12,8 @@ use bailiwick_envelope::{IdentityKey, SigningKey};
 use bailiwick_service::config::VaultConfig;
 use bailiwick_service::config::vault::NOTE_KEY;
 use bailiwick_service::data_lock::DataLock;
+use bailiwick_service::publishing::shelf::Shelf;
+use bailiwick_service::watcher;
 use bailiwick_service::{clock, files, health, lifecycle, process, service};
 use bailiwick_shard::CommandVersion;
 use bailiwick_transport::{Hello, Server, ServerOptions, TlsIdentity};
@@ -71,7 +73,8 @@ pub fn run(
 ) -> BoxFuture<'static, anyhow::Result<()>> {
     Box::pin(async move {
         service::begin(&config.log)?;
-        let tls = service::load_identity_in(&config.tls, &config.trust_domain, &config.data)?;
+        let tls = service::read_identity(&config.tls, &config.trust_domain, &config.data)?;
+        let accepted = watcher::start(&tls, None);
         service::prepare_data(&config.data)?;
         let _lock = DataLock::take(&config.data)?;
         anyhow::ensure!(
@@ -93,6 +96,7 @@ pub fn run(
         let vault = Arc::new(Vault {
             note_key: note_key(&config.data)?,
             spool: Spool::default(),
+            bundles: Shelf::open(watcher::bundle_folder(), accepted),
             services: ServiceBoard::default(),
             relays: Relays::default(),
             cosigning: Mutex::default(),
@@ -137,6 +141,8 @@ pub fn run(
             .filter(|seed| seed.id != vault.config.node)
             .map(|seed| seed.address);
         bailiwick_service::revocations::follow(&tls, others.collect(), stop.clone());
+        let mirror = vault.bundles.clone().mirror(vault.peers.clone());
+        tokio::spawn(stop.clone().run_until_cancelled_owned(mirror));
         let listener = service::listen(&vault.config.listen).await?;
         process::register(&mut registry, vault.clone(), &tls, &vault.config.data);
         let serving = ServerOptions {

@@ -2,6 +2,7 @@
 //! backend use other tools, to sign orders and to store records.
 
 mod one_order;
+mod user_notice;
 
 use std::path::{Path, PathBuf};
 
@@ -38,7 +39,7 @@ const STATE: &str = "main .lead .tag";
 const SUBMIT: &str = ".sheet form button";
 const ERRORS: &str = ".problem[role='alert'] a";
 /// A script that answers yes to every question of the checklist.
-const ALL_YES: &str = "document.querySelectorAll(`.question input[value='yes']`).forEach((one) => (one.checked = true));";
+pub(super) const ALL_YES: &str = "document.querySelectorAll(`.question input[value='yes']`).forEach((one) => (one.checked = true));";
 /// A script that submits the letter's form, and returns the PDF in hexadecimal.
 const LETTER_PDF: &str = "
 const form = document.querySelector(`form[action$='/letter.pdf']`);
@@ -98,7 +99,7 @@ impl<'a> Court<'a> {
 }
 
 /// Converts a URL of the clerk's console to the same page in another person's console.
-fn page_of(person: &str, address: &str) -> String {
+pub(super) fn page_of(person: &str, address: &str) -> String {
     let own = address.replace(&format!("/{CLERK}/"), &format!("/{person}/"));
     if REVIEWERS.contains(&person) {
         own.replace("/requests/", "/cases/")
@@ -139,6 +140,9 @@ impl Story<'_> {
         Box::pin(self.closed_case(&desk))
             .await
             .context("the closed case")?;
+        Box::pin(self.user_notice(cluster, &court, &desk))
+            .await
+            .context("the notice to the user")?;
         Box::pin(self.new_authority(&desk))
             .await
             .context("the new authority")?;
@@ -257,7 +261,7 @@ impl Story<'_> {
     }
 
     /// Clicks a button and waits for the next page, which may have the same elements as this one.
-    async fn submit(&self, button: &str) -> anyhow::Result<()> {
+    pub(super) async fn submit(&self, button: &str) -> anyhow::Result<()> {
         self.browser.find(button).await?;
         self.browser
             .script("document.body.dataset.left = 'yes';", json!([]))
@@ -527,7 +531,7 @@ impl Story<'_> {
     }
 
     /// Clicking is much faster than pressing Tab, and `inspect` checks that the keyboard reaches everything.
-    async fn click(&self, css: &str) -> anyhow::Result<()> {
+    pub(super) async fn click(&self, css: &str) -> anyhow::Result<()> {
         self.browser.find(css).await?.click().await
     }
 
@@ -538,7 +542,7 @@ impl Story<'_> {
     }
 
     /// Waits for a link, and returns its target.
-    async fn address(&self, css: &str) -> anyhow::Result<String> {
+    pub(super) async fn address(&self, css: &str) -> anyhow::Result<String> {
         self.browser.find(css).await?;
         let found = self.browser.script(ADDRESSES, json!([css])).await?;
         found[0].as_str().map(str::to_owned).context("an address")
@@ -575,7 +579,7 @@ impl Story<'_> {
         self.address(REQUEST).await
     }
 
-    async fn sign_here(&self) -> anyhow::Result<()> {
+    pub(super) async fn sign_here(&self) -> anyhow::Result<()> {
         self.click(DEVELOPMENT).await?;
         self.browser
             .find("[role='status'][autofocus]")
@@ -589,7 +593,7 @@ impl Story<'_> {
         self.sign_here().await
     }
 
-    async fn all_approve(&self, request: &str) -> anyhow::Result<()> {
+    pub(super) async fn all_approve(&self, request: &str) -> anyhow::Result<()> {
         for reviewer in REVIEWERS {
             self.wait_for(&page_of(reviewer, request), APPROVE).await?;
             self.browser.script(ALL_YES, json!([])).await?;

@@ -4,6 +4,7 @@
 //! downloads the answer. Everything after the import happens in the browser.
 
 mod correspondence;
+mod mail_system;
 
 use std::ffi::OsStr;
 use std::fmt::Write as _;
@@ -36,7 +37,7 @@ const DOWNLOAD: &str = "
 const address = document.querySelector(arguments[0]).href;
 return fetch(address).then((answer) => answer.arrayBuffer()).then((file) => new Uint8Array(file).toHex());";
 pub(super) const CHECK: &str = "form:has(#fill-in) button";
-const TRANSCRIBED: &str = "button[value='transcribed']";
+pub(super) const TRANSCRIBED: &str = "button[value='transcribed']";
 pub(super) const CONFIRMED: &str = "button[value='confirmed']";
 /// A script that fills in a form. It takes, for each field name, a value or a list of values to
 /// tick.

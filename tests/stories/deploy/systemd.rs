@@ -120,9 +120,11 @@ fn a_unit_without_hardening_is_seen() -> anyhow::Result<()> {
 fn systemd_understands_every_line() -> anyhow::Result<()> {
     let folder = tempfile::tempdir()?;
     for unit in units()? {
-        // Replace the program, which is not installed here. A template unit is verified as an
+        // Replace the programs that are not installed here. A template unit is verified as an
         // instance.
-        let text = std::fs::read_to_string(&unit)?.replace("/usr/bin/bailiwick", "/usr/bin/true");
+        let text = std::fs::read_to_string(&unit)?
+            .replace("/usr/bin/bailiwick", "/usr/bin/true")
+            .replace("/usr/bin/mbsync", "/usr/bin/true");
         let name = unit.file_name().context("a name")?.to_string_lossy();
         let copy = folder.path().join(name.replace('@', "@workflow"));
         std::fs::write(&copy, text)?;
@@ -161,8 +163,8 @@ fn every_timer_has_a_unit_and_a_time() -> anyhow::Result<()> {
         ensure!(text.contains("Persistent=yes"), "{}", path.display());
     }
     ensure!(
-        timers == 3,
-        "keys, revocation lists and the drill have timers"
+        timers == 4,
+        "keys, revocation lists, the drill and e-mails have timers"
     );
     Ok(())
 }
@@ -183,7 +185,7 @@ fn expand(set: &str, into: &mut BTreeSet<String>) -> anyhow::Result<()> {
 }
 
 /// Returns the values of a unit's `SystemCallFilter=` lines.
-fn filters(unit: &Path) -> anyhow::Result<Vec<String>> {
+pub(crate) fn filters(unit: &Path) -> anyhow::Result<Vec<String>> {
     let text = std::fs::read_to_string(unit)?;
     let filters = text
         .lines()
@@ -192,7 +194,7 @@ fn filters(unit: &Path) -> anyhow::Result<Vec<String>> {
 }
 
 /// Returns the system calls that a unit's filters allow, applied in order as systemd does.
-fn allowed_calls(filters: &[String]) -> anyhow::Result<BTreeSet<String>> {
+pub(crate) fn allowed_calls(filters: &[String]) -> anyhow::Result<BTreeSet<String>> {
     let mut allowed = BTreeSet::new();
     expand("@default", &mut allowed)?;
     for filter in filters {
@@ -215,20 +217,23 @@ fn allowed_calls(filters: &[String]) -> anyhow::Result<BTreeSet<String>> {
     Ok(allowed)
 }
 
-/// Writes a wrapper script that runs the product under `strace`, and records every system call that
+/// Writes a wrapper script that runs `program` under `strace`, and records every system call that
 /// is not in `allowed`. It also records `FIRST_CALL`, because `strace` stops a thread at every call
 /// until it has recorded one of them, which makes the product many times slower.
-fn watched(folder: &Path, allowed: &BTreeSet<String>) -> anyhow::Result<PathBuf> {
+pub(crate) fn watched(
+    folder: &Path,
+    allowed: &BTreeSet<String>,
+    program: &str,
+) -> anyhow::Result<PathBuf> {
     // The question mark makes `strace` ignore names that it does not know.
     let names: Vec<_> = allowed
         .iter()
         .filter(|name| *name != FIRST_CALL)
         .map(|name| format!("?{name}"))
         .collect();
-    let product = env!("CARGO_BIN_EXE_bailiwick-process");
     let script = format!(
         "#!/bin/sh\nexec strace -D -f --seccomp-bpf -qq -e signal=none -o '{}'/$$.calls \
-         -e 'trace=!{}' '{product}' \"$@\"\n",
+         -e 'trace=!{}' '{program}' \"$@\"\n",
         folder.display(),
         names.join(","),
     );
@@ -246,7 +251,7 @@ fn call_in(line: &str) -> &str {
 }
 
 /// Returns the number of processes whose calls were recorded, and the calls that are not `allowed`.
-fn forbidden_calls(
+pub(crate) fn forbidden_calls(
     folder: &Path,
     allowed: &BTreeSet<String>,
 ) -> anyhow::Result<(usize, Vec<String>)> {
@@ -274,11 +279,17 @@ async fn no_service_needs_a_system_call_that_its_unit_forbids() -> anyhow::Resul
     let units = units()?;
     let first = filters(&units[0])?;
     for unit in &units {
-        ensure!(filters(unit)? == first, "the units differ");
+        let mut own = filters(unit)?;
+        // The story of the mail service watches the commands of its two units.
+        if unit.display().to_string().contains("/bailiwick-mail") {
+            ensure!(own.pop().as_deref() == Some("pipe pipe2"));
+        }
+        ensure!(own == first, "the units differ");
     }
     let allowed = allowed_calls(&first)?;
     let folder = tempfile::tempdir()?;
-    let program = watched(folder.path(), &allowed)?;
+    let product = env!("CARGO_BIN_EXE_bailiwick-process");
+    let program = watched(folder.path(), &allowed, product)?;
     {
         let cluster = cluster(&program.display().to_string(), &[]).await?;
         let at = inside(window(), 3);

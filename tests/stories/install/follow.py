@@ -22,6 +22,7 @@ import traceback
 from pathlib import Path
 
 from bucket import Bucket
+from publishing import check_publishing
 
 REPOSITORY = Path(__file__).resolve().parents[3]
 UNITS = REPOSITORY / "deploy/systemd"
@@ -35,6 +36,8 @@ PEOPLE = "anna ben chloe dan dora emil fay finn gus olga omar mila answers backe
 NAMES = ADMINS + SERVERS + PEOPLE
 VAULTS = SERVERS[:3]
 STORAGE = "s3"
+# The machines that were added after the installation.
+SPARES = []
 CODE = r"[0-9A-Z]{5}(?:-[0-9A-Z]{5}){3,5}"
 # Ids and times differ in every run.
 VARYING = r"[0-9a-f-]{36,64}|\d{4}-\d\d-\d\dT[\d:.]+Z"
@@ -48,8 +51,12 @@ USERS = {"root": 0} | {
     for n, name in enumerate(re.findall(r"^u (\S+)", (UNITS / "bailiwick.sysusers").read_text(), re.M))
 }
 STAND_INS = {
-    "scp": 'for word; do case $word in *:*) ;; *) word=$PWD/$word ;; esac; printf "%s " "$word"; done >>/run/copies; echo >>/run/copies',
-    "systemctl": 'printf "%s\\n" "$@" | grep ^bailiwick- >>/run/units',
+    "scp": 'for word; do case $word in *:*) ;; /*) ;; *) word=$PWD/$word ;; esac; printf "%s " "$word"; done >>/run/copies; echo >>/run/copies',
+    "systemctl": """units=$(printf '%s\\n' "$@" | grep ^bailiwick- | sed '/[.]/!s/$/.service/') && [ "$units" ] && case $1 in
+        enable | start) echo "$units" | tee -a /run/enabled >>/run/units ;;
+        stop) echo "$units" >>/run/stops ;;
+        *) grep -Fx "$units" /run/enabled ;;
+    esac""",
     "journalctl": 'exec grep -- "$6" "/run/$2.service.log"',
 }
 
@@ -73,7 +80,7 @@ def ip(arguments, prefix=()):
 
 
 def address(name):
-    return f"192.0.2.{10 + [*NAMES, STORAGE].index(name)}"
+    return f"192.0.2.{10 + [*NAMES, STORAGE, *SPARES].index(name)}"
 
 
 class Host:
@@ -81,6 +88,8 @@ class Host:
 
     def __init__(self, name, authority="", program=("bailiwick", PROGRAM)):
         self.name, self.root, self.functions, self.services = name, WORK / name, "", {}
+        # The number of the user who types the commands.
+        self.login = 0
         self.home = "/var/lib/bailiwick-org" if name in ADMINS else f"/home/{name}"
         self.install(authority, program[0])
         mounts = f"mount --bind \"$0\" home/bin/{program[0]} && for d in etc run var/lib home; do mount --rbind $d /$d || exit; done"
@@ -99,8 +108,8 @@ class Host:
     def install(self, authority, program):
         for folder in ["/etc/ssl/certs", "/run", "/home/bin", f"/home/{self.name}", "/var/lib"]:
             self.path(folder).mkdir(parents=True)
-        hosts = "".join(f"{address(n)} {n}.example.org\n" for n in [*NAMES, STORAGE])
-        self.path("/etc/hosts").write_text("127.0.0.1 localhost\n" + hosts)
+        hosts = "".join(f"{address(n)} {n}.example.org\n" for n in [*NAMES, STORAGE, *SPARES])
+        self.path("/etc/hosts").write_text(f"127.0.0.1 localhost\n{address('desk-1')} desk.example.org\n" + hosts)
         self.path("/etc/ssl/certs/ca-certificates.crt").write_text(authority)
         self.path("/etc/nsswitch.conf").write_text("hosts: files\npasswd: files\ngroup: files\n")
         self.path("/etc/passwd").write_text("".join(f"{user}:x:{n}:{n}::/:/bin/sh\n" for user, n in USERS.items()))
@@ -110,6 +119,15 @@ class Host:
             self.path(f"/home/bin/{name}").write_text(f"#!/bin/sh\n{script}\n")
             self.path(f"/home/bin/{name}").chmod(0o755)
         shutil.copytree(REPOSITORY / "config/policies", self.path("/home/config/policies"))
+        if self.name.startswith(("legal-", "desk-")):
+            self.issue_console_certificate("desk.example.org" if self.name == "desk-1" else f"{self.name}.counsel.example")
+
+    def issue_console_certificate(self, name):
+        subprocess.run(
+            f"openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN={name} -keyout console.key -out console.pem"
+            f" -addext subjectAltName=DNS:{name} -addext basicConstraints=CA:FALSE".split(),
+            cwd=self.path(self.home), check=True, capture_output=True,
+        )
 
     def path(self, path):
         return self.root / path.lstrip("/")
@@ -122,13 +140,18 @@ class Host:
     def environment(self):
         return {"PATH": f"/home/bin:{os.environ['PATH']}", "HOME": self.home, "HOSTNAME": self.name, "USER": self.name}
 
+    def enter_as(self, user, options=()):
+        """Returns the prefix that runs a command on this machine as a user."""
+        switch = [shutil.which("setpriv"), f"--reuid={user}", f"--regid={user}", "--clear-groups", *options]
+        return self.enter + (switch if user else [])
+
     def run(self, command):
         """Runs a command as a person who answers yes to every question. Returns its exit code and output."""
         keyboard, terminal = pty.openpty()
         os.write(keyboard, b"yes\n" * 40)
         command = command.replace("/usr/share/bailiwick/config", "/home/config")
         done = subprocess.run(
-            [*self.enter, "bash", "-ec", f"cd {self.home}\n{self.functions}\n{command}"], env=self.environment(),
+            [*self.enter_as(self.login), "bash", "-ec", f"cd {self.home}\n{self.functions}\n{command}"], env=self.environment(),
             stdin=terminal, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=2 * PATIENCE,
         )
         os.close(keyboard)
@@ -155,13 +178,13 @@ class Host:
         """Starts a unit as systemd would, without its sandbox."""
         instance = re.search(r"@(.*)\.", unit)
         text = (UNITS / re.sub(r"@.*\.", "@.", unit)).read_text()
-        if unit.endswith(".timer"):
+        if unit.endswith(".timer") or (unit in self.services and self.services[unit].poll() is None):
             return
         text = text.replace("%i", instance[1] if instance else "").replace("/usr/bin/bailiwick", "/home/bin/bailiwick")
         settings = dict(re.findall(r"^(\w+)=(.*)", text, re.M))
         self.make_folder(f"/var/lib/{settings['StateDirectory']}", 0o700, settings["User"], settings["Group"])
-        user = USERS[settings["User"]]
-        prefix = self.enter + ([shutil.which("setpriv"), f"--reuid={user}", f"--regid={user}", "--clear-groups"] if HAS_USERS else [])
+        may_bind = settings.get("AmbientCapabilities") == "CAP_NET_BIND_SERVICE"
+        prefix = self.enter_as(USERS[settings["User"]], ["--inh-caps=+net_bind_service", "--ambient-caps=+net_bind_service"] * may_bind)
         log = self.path(f"/run/{unit}.log")
         with log.open("a") as file:
             options = dict(env=self.environment() | {"HOME": "/"}, stdin=subprocess.DEVNULL, stdout=file, stderr=file)
@@ -169,19 +192,29 @@ class Host:
                 checked = subprocess.run(prefix + shlex.split(settings["ExecStartPre"]), **options)
                 require(checked.returncode == 0, f"{self.name}: {unit} does not start:\n{log.read_text()}")
             self.services[unit] = subprocess.Popen(prefix + shlex.split(settings["ExecStart"]), **options)
+        if settings["Type"] == "oneshot":
+            require(self.services.pop(unit).wait() == 0, f"{self.name}: {unit} has failed:\n{log.read_text()}")
+
+    def stop(self, unit):
+        process = self.services.pop(unit)
+        process.terminate()
+        process.wait()
 
 
 def read_guide(page):
-    steps, headings, is_inside = [], {}, False
+    steps, headings, is_inside, indent = [], {2: "Introduction"}, False, ""
     for line in (REPOSITORY / "docs" / page).read_text().splitlines():
+        if fence := re.match(r"( *)```", line):
+            indent = fence[1]
+        line = line.removeprefix(indent)
         prompt = re.match(r"([a-z][a-z0-9*,-]*)[#$] (.*)", line)
         if line.startswith("```"):
-            is_inside, is_open = line == "```console", False
+            is_inside, is_open = line.startswith("```console"), False
         elif not is_inside:
             if heading := re.match(r"(##+) (.*)", line):
                 headings[len(heading[1])] = heading[2]
         elif prompt:
-            hosts = [name for pattern in prompt[1].split(",") for name in fnmatch.filter(NAMES, pattern)]
+            hosts = [name for pattern in prompt[1].split(",") for name in (fnmatch.filter(NAMES, pattern) if "*" in pattern else [pattern])]
             require(hosts, f"unknown hosts: {line}")
             steps.append(Step(headings[3] if headings[2] == "Changes" else headings[2], hosts, [prompt[2]], []))
             is_open = True
@@ -216,6 +249,8 @@ class Reader:
                 self.compare(step.output, output)
             if re.match("bailiwick|systemctl", command):
                 self.counts[step.section, "provider" if "operator bootstrap" in command else name] += 1
+            for unit in host.take("/run/stops"):
+                host.stop(unit)
             for unit in dict.fromkeys(host.take("/run/units")):
                 host.start(unit)
             for line in host.take("/run/copies"):
@@ -227,7 +262,9 @@ class Reader:
         name, path = target.split(":")
         receiver = self.hosts[name]
         self.copied.add(host.path(source).read_text())
-        shutil.copy(host.path(source), receiver.path(os.path.join(receiver.home, path)))
+        copy = shutil.copy(host.path(source), receiver.path(os.path.join(receiver.home, path)))
+        if receiver.login:
+            os.chown(copy, receiver.login, receiver.login)
 
     def compare(self, shown, output):
         """Checks the output against the guide, in which `...` stands for any lines."""
@@ -269,7 +306,7 @@ def check_counts(counts):
         count = counts["Set up", name]
         require(count <= (6 if name in ADMINS else 2) and (count or name == "gus"), f"{name} ran {count} commands")
     for section in ["Add a reviewer", "Remove a reviewer", "Add a jurisdiction"]:
-        require([counts[section, name] for name in ADMINS] == [1, 1], f"{section}: more than one command and one acceptance")
+        require([counts[section, name] for name in ADMINS] == [2, 2], f"{section}: more than one change or acceptance, and its publication")
         require(not any(counts[section, name] for name in SERVERS + ["olga"]), f"{section}: a command on a server")
 
 
@@ -382,7 +419,7 @@ def destroy_and_restore(hosts, reader, bucket, backend):
     hosts["answers"].path("/home/answers/restored.ndjson").unlink()
     # One approver misses the last leaves, as any can when the vaults are lost, so its checkpoint alone is too short.
     ip("link set dev legal-1 down")
-    reader.follow(order_steps(backend.subject(1), "2027/6")[0])
+    reader.follow(order_steps(backend.subject(1), "2027/20")[0])
     require(hosts["olga"].run("bailiwick log verify FR")[0] == 0, "the other approvers do not cosign the last leaves")
     require(not backend.refused, f"records were refused: {backend.refused}")
     lost_at = time.time()
@@ -427,6 +464,7 @@ def main(hosts):
     hosts[STORAGE] = Host(STORAGE, program=("weed", WEED))
     bucket = Bucket(hosts[STORAGE], REPOSITORY / "docs")
     hosts.update({name: Host(name, bucket.certificate) for name in NAMES})
+    hosts["mila"].path("/etc/ssl/certs/ca-certificates.crt").write_text(hosts["desk-1"].path("/home/desk-1/console.pem").read_text())
     bucket.create(PATIENCE)
     reader, backend = Reader(hosts), Backend(hosts["backend-1"])
     for step in read_guide("install.md"):
@@ -450,14 +488,18 @@ def main(hosts):
     check_keys(hosts, reader.copied)
     destroy_and_restore(hosts, reader, bucket, backend)
     print(f"the backups' part took {time.monotonic() - began:.0f} s")
+    hosts["answers"].path("/home/answers/restored.ndjson").unlink()
+    check_publishing(hosts, reader, order_steps(backend.subject(0), "2027/6"), require, wait_for)
+    return reader, bucket
 
 
-if __name__ == "__main__":
+def run_story(story):
+    """Runs a function that creates hosts. Prints their logs if it fails, and ends their processes."""
     all_hosts = {}
     try:
-        main(all_hosts)
+        story(all_hosts)
     except BaseException as error:
-        for name in [STORAGE, *VAULTS, "legal-1", "workflow-1", "edge-1", "desk-1", "ops-1"]:
+        for name in [STORAGE, *VAULTS, *SPARES, "legal-1", "workflow-1", "edge-1", "desk-1", "ops-1"]:
             for log in sorted((WORK / name / "run").glob("*.log")):
                 print(f"--- {name} {log.name}", *log.read_text().splitlines()[-12:], sep="\n")
         # The cause comes last, because a test's report may show only the end of its output.
@@ -467,3 +509,7 @@ if __name__ == "__main__":
         for process in [one for host in all_hosts.values() for one in [*host.services.values(), host.holder]]:
             process.kill()
             process.wait()
+
+
+if __name__ == "__main__":
+    run_story(main)

@@ -7,6 +7,7 @@ use anyhow::{Context, ensure};
 use bailiwick_api::desk::OrderPackage;
 use bailiwick_approver::config::ApproverConfig;
 use bailiwick_casework::entry::sign_order;
+use bailiwick_casework::yearly_report::YearlyReport;
 use bailiwick_cli::dev::ceremony::wait_ready;
 use bailiwick_cli::dev::console::{clerk, example};
 use bailiwick_cli::dev::layout::{AUDITOR, CONSOLE_SOCKET, INTAKE, RECIPIENT};
@@ -17,7 +18,7 @@ use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_service::access::{ACCESS_LOG, AccessLog, AccessRole, Table, table};
 use bailiwick_tests::socket::call_as;
 use bailiwick_tests::{Group, PATIENCE, Running, ending, eventually, failed};
-use bailiwick_types::{Jurisdiction, RequestId};
+use bailiwick_types::{Jurisdiction, Quarter, RequestId};
 use serde_json::{Value, json};
 
 use super::story;
@@ -208,6 +209,26 @@ async fn an_order(
     .await
 }
 
+/// The yearly sheet counts the desk's own orders with their type of case, and the others without.
+async fn the_yearly_sheet(desk: &Socket) -> anyhow::Result<()> {
+    let year = Quarter::of(bailiwick_client::now()).year();
+    let wanted = |year: u32| json!({"year": year, "service": "=Chat"});
+    let line = "POST /v1/yearly-reports";
+    desk.expect(422, "mila", line, wanted(year + 1)).await?;
+    let said = desk.expect(200, "mila", line, wanted(year)).await?;
+    let report: YearlyReport = serde_json::from_str(&said)?;
+    let (orders, unknown) = (report.orders, report.without_case_type);
+    ensure!((1..orders).contains(&unknown), "{unknown} of {orders}");
+    let total = report.csv.lines().nth(1).context("a total")?;
+    ensure!(
+        total.starts_with("All,'=Chat,")
+            && total.contains(&format!(",TOTAL,,TOTAL,,,,,{orders},"))
+            && total.contains("may be missing"),
+        "{total}"
+    );
+    Ok(())
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn only_the_right_people_read_orders_and_answers() -> anyhow::Result<()> {
     story(async |cluster| {
@@ -237,6 +258,7 @@ async fn only_the_right_people_read_orders_and_answers() -> anyhow::Result<()> {
         let id = view.id;
         let jurisdiction = view.request.jurisdiction;
         Box::pin(an_order(cluster, &desk, jurisdiction)).await?;
+        the_yearly_sheet(&desk).await?;
         let case = format!("/v1/cases/{jurisdiction}/{id}");
         approver.get(200, "anna", &case).await?;
         without(&config.trust, "anna", approver.get(403, "anna", &case)).await?;

@@ -23,6 +23,17 @@ shapes! {
         pub arrival: Digest,
     }
 
+    /// Identifies an arrival that has no request yet, and the authority that is written to about it.
+    #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+    #[serde(deny_unknown_fields)]
+    #[non_exhaustive]
+    pub struct OfArrivalLetter {
+        /// The arrival's id.
+        pub arrival: Digest,
+        /// The authority's id.
+        pub authority: Name,
+    }
+
     /// Identifies one file of an arrival.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[serde(deny_unknown_fields)]
@@ -193,12 +204,31 @@ shapes! {
         pub arrival: Digest,
     }
 
+    /// Selects authorities from the desk's own register. Without parameters, it selects all.
+    #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+    #[serde(deny_unknown_fields)]
+    #[non_exhaustive]
+    pub struct CardSearch {
+        /// Words that must all occur in an authority's title, id or state. Letter case, accents and
+        /// punctuation are ignored.
+        pub q: Option<String>,
+        /// The maximum number of matches to return.
+        pub limit: Option<u32>,
+        /// The id of an order's authority, to return even if it is not among the matches.
+        pub authority: Option<Name>,
+        /// The id of an order's validator, to return even if it is not among the matches.
+        pub validator: Option<Name>,
+    }
+
     /// The authorities in the desk's own register that may send orders.
     #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
     #[non_exhaustive]
     pub struct AuthorityCards {
-        /// The authorities, ordered by id.
+        /// The authorities, ordered by id. The matches of words come closest first.
         pub authorities: Vec<AuthorityCard>,
+        /// Whether more authorities match than `limit`.
+        #[serde(default)]
+        pub more: bool,
     }
 
     /// The details of an authority that a clerk needs in order to enter its orders.
@@ -215,6 +245,13 @@ shapes! {
         pub officers: Vec<Name>,
         /// SHA-256 of each certificate with which the authority electronically seals documents.
         pub seals: Vec<Digest>,
+        /// The authority's display name.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub title: Option<String>,
+        /// For the `authority` of a search: the jurisdictions that would admit it from their register,
+        /// where its entry has not taken effect.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        pub awaited_in: Vec<Jurisdiction>,
     }
 }
 
@@ -288,6 +325,8 @@ impl AuthorityCard {
             kind,
             officers: Vec::new(),
             seals: Vec::new(),
+            title: None,
+            awaited_in: Vec::new(),
         }
     }
 }

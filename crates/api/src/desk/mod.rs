@@ -11,6 +11,7 @@ mod found;
 mod holds;
 mod office;
 mod other_work;
+mod user_notices;
 
 use bailiwick_envelope::request::Purpose;
 use bailiwick_types::{Category, Digest, Jurisdiction, Name, RequestId, Role, Slot, worded_enum};
@@ -23,8 +24,8 @@ use crate::schema::{enumerations, shapes};
 
 pub use arrivals::{
     ARRIVAL_BODY_BYTES, ArrivalDetail, ArrivalList, ArrivalNotes, ArrivalTime, Assignment,
-    AuthorityCard, AuthorityCards, EnterIn, Handover, KeptOrder, NewArrival, OfArrival,
-    OfArrivalFile, OfOrderFile, OrderFile, TypedField,
+    AuthorityCard, AuthorityCards, CardSearch, EnterIn, Handover, KeptOrder, NewArrival, OfArrival,
+    OfArrivalFile, OfArrivalLetter, OfOrderFile, OrderFile, TypedField,
 };
 pub use authorities::{
     AuthorityDetail, AuthorityList, ChangeDetail, ChangeList, ChangeTaken, OfChange,
@@ -40,7 +41,12 @@ pub use office::{
 };
 pub use other_work::{
     AccountList, AuthorityRecord, ErasureReceipts, HoldCase, HoldCases, HoldLink, NamedAccounts,
-    OfQuarter, Pending, PendingChange, QuarterReport, RegisterDetail, ReportFile, SignedErasure,
+    OfQuarter, Pending, PendingChange, QuarterReport, RegisterDetail, RegisterRange, ReportFile,
+    SignedErasure,
+};
+pub use user_notices::{
+    CancelExtension, ConfirmNotice, ExtendSecrecy, NoticeCase, NoticeDelivery, NoticeStage,
+    NoticeTask, NoticeText, OfUserNotice, SecrecyExtension, UserNotice, UserNotices,
 };
 
 /// The maximum size of an HTTP body. It allows for an order of 128 KiB as a JSON string, and for
@@ -53,6 +59,15 @@ shapes! {
     #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
     #[serde(deny_unknown_fields)]
     pub struct Nothing {}
+
+    /// Selects what the description of a desk includes.
+    #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+    #[serde(deny_unknown_fields)]
+    #[non_exhaustive]
+    pub struct OfficePart {
+        /// Whether to list the titles of all authorities. The default is true.
+        pub titles: Option<bool>,
+    }
 
     /// Selects a page of the review queue.
     #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -4,7 +4,7 @@
 use bailiwick_types::{Jurisdiction, Name, RequestId};
 use serde::{Deserialize, Serialize};
 
-use super::{AskedElsewhere, ChangeDetail, HoldDetail, redacted_debug};
+use super::{AskedElsewhere, ChangeDetail, HoldDetail, NoticeTask, redacted_debug};
 use crate::moment::Moment;
 use crate::schema::shapes;
 
@@ -62,6 +62,9 @@ shapes! {
         pub holds: Vec<HoldCase>,
         /// For a member of the rights panel: the changes of a register that wait for a second person.
         pub changes: Vec<PendingChange>,
+        /// For a clerk: the most urgent notices to users.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        pub notices: Vec<NoticeTask>,
         /// The jurisdictions in which the caller works.
         pub jurisdictions: Vec<Jurisdiction>,
         /// The jurisdictions whose holds or changes could not be read.
@@ -78,7 +81,21 @@ shapes! {
         pub change: ChangeDetail,
     }
 
-    /// A jurisdiction's whole register of authorities.
+    /// Selects a jurisdiction's register of authorities, or a part of it.
+    #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+    #[serde(deny_unknown_fields)]
+    #[non_exhaustive]
+    pub struct RegisterRange {
+        /// The custody jurisdiction.
+        pub jurisdiction: Jurisdiction,
+        /// Begin with this authority, or with the next one if there is none of this name.
+        pub from: Option<Name>,
+        /// The maximum number of authorities. A page may end earlier. Without `from` and `limit`,
+        /// the whole register is returned.
+        pub limit: Option<u32>,
+    }
+
+    /// A jurisdiction's register of authorities, or a part of it.
     #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
     #[non_exhaustive]
     pub struct RegisterDetail {
@@ -86,6 +103,9 @@ shapes! {
         pub authorities: Vec<AuthorityRecord>,
         /// The changes of authorities that have not taken effect yet.
         pub changes: Vec<ChangeDetail>,
+        /// The value of `from` for the next page, if there is one.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub next: Option<Name>,
     }
 
     /// An authority's whole entry, with the people who vouch for it.

@@ -1,6 +1,8 @@
 //! Shows holds to this approver's reviewers, and forwards the decisions that they have signed with a
 //! passkey. The vaults and every approver check those decisions again.
 
+use std::collections::BTreeSet;
+
 use bailiwick_api::desk::{HoldCase, HoldCases, Nothing, OfHold, Pending, SignedObject};
 use bailiwick_api::hold::{DecideHoldByPasskey, HoldView};
 use bailiwick_casework::holds::cases::{self, Listing};
@@ -8,8 +10,11 @@ use bailiwick_client::calls;
 use bailiwick_client::intake::Intake;
 use bailiwick_envelope::change::PreservationPhase;
 use bailiwick_envelope::hold::SignedHoldDecision;
+use bailiwick_envelope::pseudonym_keys::marked_keys;
+use bailiwick_envelope::request::ScopeLine;
 use bailiwick_policy::AttributedText;
 use bailiwick_service::http::{Call, Problem, check_signature, signed};
+use bailiwick_threshold::PseudonymKey;
 use bailiwick_types::ShardId;
 
 use super::Console;
@@ -49,17 +54,39 @@ pub(super) async fn read(console: Call<Console>, params: OfHold) -> Result<HoldC
     let view = cases::read(&console.cluster, params.jurisdiction, params.hold).await?;
     let mut case = hold_case(&console, &view);
     if view.phase == PreservationPhase::Received {
+        let (scope, keys) = (&view.order.scope, marked_keys(&view.order.salt));
+        let key = console.approver.pseudonyms.get(&params.jurisdiction);
+        // The page divides the hold's pseudonyms by its number of keys, so that number must be true.
+        if keys > 1 && !key.is_some_and(|key| is_whole(key, keys, scope)) {
+            let reason = "it does not name each account under each pseudonym key, or this approver \
+                          lacks the newest bundle";
+            return Err(Problem::input("hold", "pseudonym_keys", reason));
+        }
+        let aliases = key.map(|key| key.aliases_in(scope)).unwrap_or_default();
         let reference = AttributedText {
             text: &view.order.basis,
             author: console.caller.id.as_str(),
         }
         .to_string();
         let lines = Intake::new(console.cluster.clone())
-            .accounts_with_records(params.jurisdiction, &view.order.scope, &reference)
+            .accounts_with_records(params.jurisdiction, scope, &reference)
             .await;
-        case.with_records = lines.ok().and_then(|lines| u32::try_from(lines.len()).ok());
+        case.with_records = lines.ok().and_then(|lines| {
+            let accounts: BTreeSet<_> = (lines.iter().filter_map(|index| scope.get(*index)))
+                .map(|line| aliases.get(&line.subject).unwrap_or(&line.subject))
+                .collect();
+            u32::try_from(accounts.len()).ok()
+        });
     }
     Ok(case)
+}
+
+/// Returns whether a scope has each of its lines under the first `keys` pseudonym keys.
+fn is_whole(key: &PseudonymKey, keys: u16, scope: &[ScopeLine]) -> bool {
+    let aliases = key.aliases_in(scope);
+    let mut first_lines = scope.to_vec();
+    first_lines.retain(|line| !aliases.contains_key(&line.subject));
+    keys <= key.count() && key.lines_under(keys, &first_lines) == scope
 }
 
 pub(super) async fn submit_hold_decision(

@@ -1,5 +1,6 @@
 //! The table of the HTTP calls that an approver serves to its console. The router is built from it.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use bailiwick_api::console::{AuthorityTitles, SeatDetail, SeatReviewer};
@@ -149,8 +150,12 @@ pub(super) async fn authority_titles(
 ) -> Result<AuthorityTitles, Problem> {
     let config = &console.approver.config;
     let mut authorities = Vec::new();
+    let mut files = BTreeSet::new();
     for jurisdiction in &config.jurisdictions {
         let (trust, _) = console.trust_and_custody(*jurisdiction)?;
+        if !files.insert(trust.register()) {
+            continue;
+        }
         // If the register cannot be read, the pages show authorities by their ids.
         let register = read_register(config, trust).unwrap_or_default();
         authorities.extend(views::titles(&register));

@@ -54,7 +54,8 @@ impl JurisdictionFollower {
             retry_at: None,
         };
         let keys = self.approver.keys.lock().await;
-        let signed = keys.sign_roster_of_signers(&self.trust, clock::now());
+        let pseudonyms = self.approver.pseudonyms.get(&self.shard.jurisdiction);
+        let signed = keys.sign_roster_with_keys(&self.trust, pseudonyms, clock::now());
         drop(keys);
         // The approver's slot was checked when the follower was created.
         let Ok(roster) = signed else { return };

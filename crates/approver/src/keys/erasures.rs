@@ -292,6 +292,8 @@ impl JurisdictionFollower {
         if has_work
             && !frozen
             && !is_too_soon
+            // A removed person may have ended a hold.
+            && self.approver.accepts_decisions()
             && let Some(checkpoint) = self.fresh_checkpoint(link)?
         {
             self.erasure_progress.unconfirmed = None;

@@ -3,6 +3,7 @@
 //! release. The checks themselves are in `bailiwick-disclosure`, and this module only fetches their
 //! inputs at the right time.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_api::Refusal;
@@ -295,7 +296,7 @@ impl JurisdictionFollower {
         let register = if subjects.has_order() {
             self.register()
         } else {
-            Register::default()
+            Arc::default()
         };
         let files = self.fetch_attachments(link, &subjects).await?;
         let sources = self.case_sources(&register);
@@ -396,11 +397,11 @@ impl JurisdictionFollower {
 
     /// Reads this approver's register of authorities. If the file cannot be read, returns an empty
     /// register.
-    fn register(&self) -> Register {
+    fn register(&self) -> Arc<Register> {
         read_register(&self.approver.config, &self.trust).unwrap_or_else(|error| {
             let error = format!("{error:#}");
             tracing::error!(shard = %self.shard, error, "cannot use the register of authorities, so no authority is known");
-            Register::default()
+            Arc::default()
         })
     }
 }

@@ -68,6 +68,9 @@ impl JurisdictionFollower {
         request: RequestId,
         due: &mut ReleaseToCheck,
     ) -> Result<ReleaseEvent, FollowerError> {
+        if !self.approver.accepts_decisions() {
+            return Ok(ReleaseEvent::Unanswered);
+        }
         let is_awaited = match &due.fetched.comparison {
             Some(comparison) => !comparison.is_finished(),
             None => due.is_disputed() && !has_room(&self.releases),

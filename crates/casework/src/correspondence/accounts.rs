@@ -84,6 +84,18 @@ pub fn subjects(view: &RequestView) -> BTreeSet<SubjectPseudonym> {
     view.request.scope.iter().map(|line| line.subject).collect()
 }
 
+/// Gives each of a request's `aliases` the entry of its subject's first pseudonym.
+pub fn copy_to_aliases<T: Clone>(
+    entries: &mut BTreeMap<SubjectPseudonym, T>,
+    aliases: &BTreeMap<SubjectPseudonym, SubjectPseudonym>,
+) {
+    for (alias, first) in aliases {
+        if let Some(entry) = entries.get(first).cloned() {
+            entries.insert(*alias, entry);
+        }
+    }
+}
+
 /// Identifies each subject of a request. `found` gives the phone number or IP address by which a
 /// search found a subject.
 ///

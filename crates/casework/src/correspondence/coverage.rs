@@ -135,14 +135,16 @@ impl Coverage {
             let mut lines = request.scope.iter().filter(is_ordered);
             lines.any(|line| is_narrower(line, scope, is_search))
         });
-        let mut unnamed = subjects(view);
         let Some(key) = key else {
             return Self {
-                has_other_targets: unnamed.len() < order.targets.len(),
+                has_other_targets: request.subject_count() < order.targets.len(),
                 is_narrowed,
                 ..Self::default()
             };
         };
+        let aliases = key.aliases_in(&request.scope);
+        let mut unnamed = subjects(view);
+        unnamed.retain(|subject| !aliases.contains_key(subject));
         let mut targets = Vec::new();
         let mut omitted = Vec::new();
         for target in &order.targets {

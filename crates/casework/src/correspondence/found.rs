@@ -76,6 +76,12 @@ pub fn in_words(searched: &Searched) -> String {
             let people: Vec<String> = several.iter().map(person).collect();
             let count = several.len();
             let people = people.join("; ");
+            if searched.mixes_keys() {
+                return format!(
+                    "up to {count} accounts {did}, because an account has one pseudonym for each \
+                     key, and intake will count it once: {people}"
+                );
+            }
             let meant = match searched.kind {
                 Category::Phone => "an order means the one that had it during its period",
                 Category::Ip => "only one may be meant",

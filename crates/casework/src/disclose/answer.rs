@@ -68,6 +68,10 @@ pub struct Answer {
     salt: Digest,
     /// The request's subjects, keyed by their pseudonymous display names.
     people: BTreeMap<String, Person>,
+    /// The display names of the subjects' further pseudonyms, each with its key in `people`.
+    aliases: BTreeMap<String, String>,
+    /// Whether `people` has a subject once for each pseudonym key, because the cover note is missing.
+    has_unmatched_aliases: bool,
     /// The accounts that the order itself names, as far as the cover note says.
     named: BTreeSet<String>,
     /// Whether the request's cover note was read.
@@ -210,7 +214,18 @@ impl Answer {
             person.account = noted.account.or(person.account.take());
             person.found_by = noted.found_by.or(person.found_by.take());
         }
-        let subjects = subjects(view);
+        let mut subjects = subjects(view);
+        let mut aliases = note.aliases;
+        if let (true, 1, Some(first)) = (
+            aliases.is_empty(),
+            view.request.subject_count(),
+            subjects.first(),
+        ) {
+            aliases.extend(subjects.iter().skip(1).map(|alias| (*alias, *first)));
+        }
+        subjects.retain(|subject| !aliases.contains_key(subject));
+        let mut scope = view.request.scope.clone();
+        scope.retain(|line| subjects.contains(&line.subject));
         let only = match (subjects.len(), &order.accounts[..], &order.identifiers[..]) {
             (1, [name], []) | (1, [], [name]) => Person::named(name.clone()),
             _ => Person::default(),
@@ -263,7 +278,11 @@ impl Answer {
             addresses: note.addresses,
             opens_matched_logins: note.opens_matched_logins,
             logins: view.selection.count.saturating_sub(view.selection.phones) as usize,
-            scope: view.request.scope.clone(),
+            scope,
+            aliases: (aliases.iter())
+                .map(|(alias, first)| (unnamed(alias), unnamed(first)))
+                .collect(),
+            has_unmatched_aliases: subjects.len() > view.request.subject_count(),
             is_served: options.is_served,
             request: view.id.to_string(),
             salt: salt(profile, view.id)?,
@@ -297,7 +316,7 @@ impl Answer {
         }
         let has_account = |person: &Person| person.account.as_deref() == Some(called);
         self.people
-            .get_key_value(called)
+            .get_key_value(self.aliases.get(called).map_or(called, String::as_str))
             .or_else(|| self.people.iter().find(|(_, person)| has_account(person)))
     }
 
@@ -458,6 +477,14 @@ impl Answer {
     /// Returns a usage [`Failure`] if `kept` cannot be parsed as records, or if it is an earlier
     /// package's file that may lack the records of an account that was ruled out by its ports.
     pub fn make(&self, kept: &Kept<'_>) -> Result<Package<'_>, Failure> {
+        if self.has_unmatched_aliases && self.people.values().any(|person| person.account.is_none())
+        {
+            return Err(Failure::usage(
+                "cannot write the answer",
+                "each account has several pseudonyms, and nothing says which belong together",
+                "give --accounts the file that `bailiwick request accounts` writes",
+            ));
+        }
         let mut records = kept.records()?;
         for record in &mut records {
             self.name(record);

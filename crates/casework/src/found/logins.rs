@@ -99,6 +99,11 @@ impl FoundPerson {
             .min()
     }
 
+    pub(super) fn add_logins(&mut self, other: &Self) {
+        self.logins.extend_from_slice(&other.logins);
+        self.logins.sort_by_key(|login| login.minute);
+    }
+
     /// Keeps only the logins in the order's window. Returns whether the person may have any.
     pub(super) fn keep_logins_within(&mut self, (start, end): (Minute, Minute)) -> bool {
         let is_listed = !self.logins.is_empty();

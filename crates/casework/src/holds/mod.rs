@@ -65,7 +65,7 @@ impl NewHold<'_> {
         jurisdiction: Jurisdiction,
         key: &PseudonymKey,
         people: &[SubjectPseudonym],
-        salt: [u8; 32],
+        mut salt: [u8; 32],
     ) -> HoldOrder {
         let kinds = if self.kinds.is_empty() {
             &Category::ALL[..]
@@ -80,8 +80,7 @@ impl NewHold<'_> {
             .chain(people.iter().copied())
             .map(|subject| scope_line(subject, kinds.to_vec(), self.from, self.to))
             .collect();
-        scope.sort();
-        scope.dedup();
+        key.cover(&mut scope, &mut salt);
         HoldOrder {
             jurisdiction,
             scope,

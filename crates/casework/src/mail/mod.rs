@@ -34,6 +34,19 @@ pub struct CaseMail {
     pub replies: Vec<MailItem>,
 }
 
+/// What a clerk needs for a letter about an order that has not been entered.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct Stationery {
+    /// The provider's name and address, line by line.
+    pub letterhead: Vec<String>,
+    /// The name and position of the person who signs.
+    pub signatory: Vec<String>,
+    /// The authority's address in the desk's register, if the letter can be e-mailed.
+    pub address: Option<String>,
+    /// The e-mails that have been sent about the order.
+    pub sent: Vec<SentMail>,
+}
+
 /// An e-mail to an authority.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct SentMail {
@@ -160,7 +173,7 @@ macro_rules! described_for_the_console {
         }
     )+};
 }
-described_for_the_console!(CaseMail, Mailbox, Sorting, NewMail);
+described_for_the_console!(CaseMail, Mailbox, Sorting, NewMail, Stationery);
 
 /// Returns whether a text is a plain e-mail address, which is safe in a header and as an argument.
 pub fn is_address(text: &str) -> bool {

@@ -129,6 +129,8 @@ impl Search {
                 let authorities = titles
                     .iter()
                     .filter(|(_, title)| unaccented(title).contains(&wanted))
+                    // Vaults match ids themselves, and a common word would name thousands.
+                    .filter(|(id, _)| !searchable(id.as_str()).contains(&searchable(word)))
                     .map(|(authority, _)| authority.clone());
                 (word.clone(), authorities.collect())
             })
@@ -187,7 +189,7 @@ impl Search {
 }
 
 /// Returns the searchable form of a name without its accents, so that `Creteil` finds `Créteil`.
-fn unaccented(text: &str) -> String {
+pub fn unaccented(text: &str) -> String {
     searchable(&text.nfd().collect::<String>())
 }
 

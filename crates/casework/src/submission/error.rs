@@ -57,7 +57,7 @@ impl From<SubmissionError> for Failure {
             SubmissionError::Namesake(failure) => failure,
             SubmissionError::TooManySpellings => Self::refused(
                 "nothing was entered",
-                "with both letter cases of its UUIDs, the order names more than 256 accounts",
+                "with both letter cases of its UUIDs and all pseudonym keys, the order names more than 256 accounts",
                 "enter the order in parts (--subject)",
             ),
             SubmissionError::ProofsTooLarge => Self::refused(

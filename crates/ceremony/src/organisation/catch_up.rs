@@ -4,13 +4,15 @@
 use bailiwick_types::{Name, Timestamp};
 use rand_core::CryptoRng;
 
-use super::{CERTIFICATE_DAYS, IssuedCertificate, Organisation, days};
+use super::{CERTIFICATE_DAYS, COURIER_DAYS, IssuedCertificate, Organisation, days};
 use crate::authority::{certificate_validity, check_lists};
 use crate::backups::backup_sections;
 use crate::bundle::Bundle;
 use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::lists::{CertificateName, ListContent};
+use crate::publishing::limit_seconds;
 use crate::roster::Roster;
+use crate::services::ServiceSettings;
 use crate::trust::{OwnFiles, trust_file};
 
 const REMEDY: &str = "use the newest bundle; if it is the newest, restore the folder again and \
@@ -99,6 +101,10 @@ impl Organisation {
             self.make_current(name, certificate)?;
         }
         self.continue_lists(bundle.own.revocations.as_deref().unwrap_or_default());
+        if self.state.is_offline {
+            // That bundle's courier has lists with the following numbers.
+            self.state.list_number += COURIER_DAYS;
+        }
         if !bundle.own.is_provider() {
             return Ok(());
         }
@@ -108,7 +114,9 @@ impl Organisation {
         }
         for (jurisdiction, digest) in &bundle.own.pseudonym_keys {
             require!(
-                keys.key(digest).is_ok(),
+                keys.key(digest).is_ok()
+                    && (bundle.own.pseudonym_successors_of(*jurisdiction))
+                        .all(|key| keys.key(&key.digest).is_ok()),
                 "the folder lacks the pseudonym key of {jurisdiction}: give an edge's file \
                  keys/pseudonym-{jurisdiction}.key with --pseudonym-key"
             );
@@ -158,9 +166,11 @@ impl Organisation {
 }
 
 impl Bundle {
-    /// Returns whether these files give this bundle's trust file and backups.
+    /// Returns whether these files give this bundle's trust file and the settings of its services.
     pub fn has_settings_of(&self, own_files: &OwnFiles) -> bool {
         trust_file(self.rosters(), own_files).is_ok_and(|text| self.trust.ends_with(&text))
+            && limit_seconds(own_files).is_ok_and(|limit| limit == self.confirm_within_seconds)
             && backup_sections(&self.own, own_files).is_ok_and(|backups| backups == self.backups)
+            && ServiceSettings::read(&self.own, own_files).is_ok_and(|read| read == self.services)
     }
 }

@@ -165,7 +165,9 @@ impl Organisation {
         for served in &provider.jurisdictions {
             let digest = provider.pseudonym_keys.get(&served.code);
             require!(
-                digest.is_some_and(|digest| keys.key(digest).is_ok()),
+                digest.is_some_and(|digest| keys.key(digest).is_ok())
+                    && (provider.pseudonym_successors_of(served.code))
+                        .all(|key| keys.key(&key.digest).is_ok()),
                 "no consent has the pseudonym key of {}",
                 served.code
             );
@@ -173,6 +175,13 @@ impl Organisation {
         let roster = &mut self.state.roster;
         // The key of a removed jurisdiction is gone if the other organisation never received it.
         (roster.pseudonym_keys).retain(|_, digest| keys.key(digest).is_ok());
+        for successor in &roster.pseudonym_successors {
+            if keys.key(&successor.digest).is_err() {
+                roster.pseudonym_keys.remove(&successor.jurisdiction);
+            }
+        }
+        (roster.pseudonym_successors)
+            .retain(|key| roster.pseudonym_keys.contains_key(&key.jurisdiction));
         if (roster.record_key).is_some_and(|digest| keys.key(&digest).is_err()) {
             require!(
                 new_record_key,

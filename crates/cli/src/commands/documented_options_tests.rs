@@ -7,7 +7,7 @@ use clap::{Command, CommandFactory};
 use super::Arguments;
 
 /// The guides to check. Every option that they mention belongs to `bailiwick`, except on lines that
-/// run `cargo` or `curl`.
+/// run another program.
 const PAGES: [&str; 8] = [
     "api",
     "backup",
@@ -18,6 +18,8 @@ const PAGES: [&str; 8] = [
     "runbooks",
     "transparency",
 ];
+
+const OTHER_PROGRAMS: [&str; 3] = ["cargo ", "curl ", "journalctl "];
 
 /// Returns the long options of a command and of all its subcommands.
 fn options(command: &Command) -> BTreeSet<String> {
@@ -39,7 +41,7 @@ fn guides_mention_only_existing_options() {
         let named: BTreeSet<String> = text
             .replace("\\\n", "")
             .lines()
-            .filter(|line| !line.contains("cargo ") && !line.contains("curl "))
+            .filter(|line| !OTHER_PROGRAMS.iter().any(|program| line.contains(program)))
             .flat_map(|line| line.split(|letter: char| letter != '-' && !letter.is_alphanumeric()))
             .filter_map(|word| word.strip_prefix("--"))
             .filter(|option| option.starts_with(char::is_alphabetic))

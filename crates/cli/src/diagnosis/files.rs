@@ -48,7 +48,12 @@ fn secret(key: &str, path: &Path) -> Finding {
                       anyone who could read it until now may have the key";
         return Finding::fail("permissions", found, remedy);
     }
-    if key != "tls.key" && read_secret(path).is_err() {
+    let is_read = if key.starts_with("pseudonym_keys") {
+        bailiwick_service::files::read_pseudonym_key(path).is_ok()
+    } else {
+        key == "tls.key" || read_secret(path).is_ok()
+    };
+    if !is_read {
         let found = format!("{what} does not hold 64 hexadecimal digits");
         return Finding::fail("files", found, "write it with `bailiwick key generate`");
     }

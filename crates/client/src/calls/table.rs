@@ -13,6 +13,7 @@ use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::leaf::OpenedLeaf;
 use bailiwick_envelope::loss::Loss;
 use bailiwick_envelope::proposal::RetentionTerms;
+use bailiwick_envelope::pseudonym_keys::ScheduledKey;
 use bailiwick_envelope::search::SearchGap;
 use bailiwick_envelope::theft::{DeclaredTheft, Theft};
 use bailiwick_transport::Procedure;
@@ -63,6 +64,7 @@ calls! {
     PUBLISH_SIGNERS = PublishSigners: Call<root::PublishSigners, Accepted>;
     READ_ROOT = ReadRoot: Call<ShardId, root::RootStatus>;
     DECLARE_THEFT = DeclareTheft: SignedCall<(ShardId, Theft), bool>;
+    READ_PSEUDONYM_KEYS = ReadPseudonymKeys: Call<ShardId, Vec<ScheduledKey>>;
     READ_THEFTS = ReadThefts: Call<ShardId, Vec<DeclaredTheft>>;
     READ_LOSSES = ReadLosses: Call<ShardId, Vec<Loss>>;
     CONSENT_TO_DELETION = ConsentToDeletion: SignedCall<root::ConsentToDeletion, Accepted>;

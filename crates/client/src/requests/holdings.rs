@@ -133,7 +133,7 @@ async fn look_up_in_jurisdiction(
             });
         }
     }
-    let looked = intake.accounts_with_records(jurisdiction, &lines, asked.case);
+    let looked = intake.accounts_with_records_under((jurisdiction, key), &lines, asked.case);
     match tokio::time::timeout(LOOKUP_TIMEOUT, looked).await {
         Ok(Ok(with_records)) => Ok(with_records
             .into_iter()

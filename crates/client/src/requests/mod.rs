@@ -9,6 +9,7 @@ pub mod named;
 pub mod numbers;
 pub mod office_queue;
 mod own_data;
+pub mod pseudonym_keys;
 pub mod queue;
 pub(crate) mod received_partials;
 pub mod recipient;

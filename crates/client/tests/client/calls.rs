@@ -78,6 +78,25 @@ async fn a_leader_that_only_a_follower_can_reach_is_called_through_that_follower
 }
 
 #[tokio::test]
+async fn a_vault_that_has_not_joined_does_not_hide_the_jurisdictions() {
+    let mut blank = directory(&[]);
+    blank.groups.clear();
+    let new = Vault::start(move |_, _| answer(&blank)).await;
+    let old = alone(Vec::new()).await;
+    // Clients ask the vaults in random order, so go on until one has begun with the new vault.
+    while new.asked(Operation::Directory).is_empty() {
+        let described = cluster(&[&new, &old], "edge", SOON).describe().await;
+        let jurisdictions = described.expect("described").jurisdictions();
+        assert_eq!(jurisdictions, [home().jurisdiction]);
+    }
+    let busy = Vault::start(|_, _| Err(Refusal::Unavailable)).await;
+    let described = cluster(&[&new, &busy], "edge", SHORT).describe().await;
+    assert!(described.is_err(), "{described:?}");
+    let described = cluster(&[&new], "edge", SOON).describe().await;
+    assert!(described.expect("described").groups.is_empty());
+}
+
+#[tokio::test]
 async fn a_follower_is_left_for_its_leader_and_not_asked_again() {
     let leader = Arc::new(std::sync::OnceLock::<String>::new());
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("binds");

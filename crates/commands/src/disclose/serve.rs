@@ -161,6 +161,11 @@ pub(super) async fn run_with_profile_file(
         .clone()
         .ok_or_else(|| missing("trust", "a trust file"))?;
     let tls = identity(&profile)?;
+    if let Some(path) = profile_file
+        && let Some(member) = bailiwick_service::joined::MemberFolder::from_config(path)?
+    {
+        bailiwick_service::watcher::set_member(member);
+    }
     bailiwick_service::service::keep_current(&tls);
     let caller = Caller {
         cluster: Cluster::new(ClusterOptions {

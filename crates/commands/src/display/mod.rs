@@ -52,6 +52,10 @@ pub fn summary(view: &RequestView) -> Vec<(&'static str, String)> {
         let to = line.to;
         fields.push(("scope", format!("{asked} from {from} until before {to}")));
     }
+    if let keys @ 2.. = request.pseudonym_keys() {
+        let note = format!("{keys}, so each account has {keys} subjects above");
+        fields.push(("pseudonym keys", note));
+    }
     let count = view.selection.count;
     let phones = view.selection.phones;
     let ips = count.saturating_sub(phones);

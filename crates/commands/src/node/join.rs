@@ -4,7 +4,7 @@
 
 use std::path::{Path, PathBuf};
 
-use bailiwick_ceremony::{Bundle, CeremonyError, Kind};
+use bailiwick_ceremony::{Bundle, CeremonyError, ConsoleSettings, Kind};
 use bailiwick_console::ConsoleConfig;
 use bailiwick_service::accepted_bundle;
 use bailiwick_service::failure::{Failure, ForFile, WithRemedy};
@@ -18,7 +18,7 @@ use crate::org::folder::{refusal, write_public};
 use crate::org::read;
 use crate::output::Output;
 
-/// The address on which a console listens, for a proxy with TLS on the same machine.
+/// The address on which a console listens by default, for a proxy with TLS on the same machine.
 const CONSOLE_LISTEN: &str = "127.0.0.1:7443";
 
 /// `bailiwick node join`.
@@ -58,7 +58,10 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
         let why = format!("only a service or an operator in {CONFIGURATION} has systemd units");
         return Err(Failure::usage(what, why, "leave --start out"));
     }
-    let text = read(&source)?;
+    let text = match joined.newest_text() {
+        Ok(text) if options.bundle.is_none() => text,
+        _ => read(&source)?,
+    };
     let bundle = match joined.node.organisation {
         Some(pinned) => accepted_bundle::verify(&joined.paths().unpacked, pinned, &text),
         None => Bundle::verify(&text, None),
@@ -126,6 +129,9 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
     let mut units = system::units(kind, committee);
     if let Some(origin) = &options.console {
         let path = add_console(&joined, &config, origin, is_system)?;
+        if let Some(settings) = &bundle.services.console {
+            apply_console_settings(&path, settings)?;
+        }
         fields.push(("console", path.display().to_string()));
         units.push("bailiwick-console.service".to_owned());
     }
@@ -227,4 +233,17 @@ fn add_console(
         write_public(config, &text)?;
     }
     Ok(place.config)
+}
+
+/// Puts the organisation's `listen` and `tls` into a console's configuration, and keeps its other
+/// keys. The console cannot take them from the bundle, because its user may not read that folder.
+fn apply_console_settings(path: &Path, settings: &ConsoleSettings) -> Result<(), Failure> {
+    let before: toml::Table = read(path)?.parse().for_file(path)?;
+    let mut config = before.clone();
+    config.remove("tls");
+    config.extend(toml::Table::try_from(settings).for_file(path)?);
+    if config != before {
+        write_public(path, &config.to_string())?;
+    }
+    Ok(())
 }

@@ -1,6 +1,8 @@
 //! Runs `bailiwick org` and `bailiwick node` on folders, and loads the files that they write.
 #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
 
+mod publishing;
+mod settings;
 mod succession;
 
 use std::path::Path;

@@ -479,5 +479,8 @@ mod tests {
             ["tribunal-paris", "polizei-berlin"].map(|name| name.parse::<Name>().expect("a name"));
         assert!(silent.may_receive_for(&desk, &court) && !silent.may_receive_for(&desk, &police));
         assert!(silent.may_receive_for(&stranger, &police));
+        let open = TRUST.replace("# any_authority", "any_authority");
+        let open: TrustFile = toml::from_str(&open).expect("the sample");
+        assert!(open.jurisdictions[0].may_receive_for(&desk, &police));
     }
 }

@@ -3,36 +3,40 @@
 //! ```text
 //! private/         organisation.key, encryption.key, authority.key: they never leave this machine
 //! state.toml       the roster, the accepted roster of the other organisation, issued certificates
-//! settings.toml    the organisation's own budgets, and the places of its backups
+//! settings.toml    the organisation's own budgets, and the settings of its services
 //! register.toml    its own register of authorities, if it has one
 //! revocations.pem  the revocation lists of its own issuer, if it has one
 //! authority.pem    its certificate authority, for programs that call an edge or a desk
 //! <name>.roster    for the other organisation
 //! <name>.bundle    for its own machines
+//! <name>.courier   if the folder is offline: for the machine that publishes; it is secret
 //! <name>.succession, <name>.consent  a successor's request, and this organisation's consent to one
 //! backup-<region>.toml  the place of a region's backups, for a rehearsal
 //! ```
 
 use std::fs::{File, Permissions};
+use std::net::SocketAddr;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
 use bailiwick_casework::files::{parse, write_new};
+use bailiwick_ceremony::configuration::VAULT_HEALTH_PORT;
 use bailiwick_ceremony::{
-    Authority, CeremonyError, Code, DEFAULT_SETTINGS, Organisation, OrganisationKeys, OwnFiles,
-    State,
+    Authority, Bundle, CeremonyError, Code, Courier, DEFAULT_SETTINGS, Organisation,
+    OrganisationKeys, OwnFiles, State,
 };
 use bailiwick_disclosure::TrustFile;
 use bailiwick_policy::Register;
-use bailiwick_service::config::BackupSection;
+use bailiwick_service::config::{BackupSection, PublicSection};
 use bailiwick_service::failure::{Failure, FailureKind, ForFile, WithRemedy};
 use bailiwick_service::files::{self, read_secret, read_signing_key, write_secret};
 use bailiwick_service::signed_trust;
 use bailiwick_threshold::DecapsulationKey;
 use bailiwick_transport::tls::check_loadable;
 
-use crate::output::Output;
+use super::courier;
+use crate::output::{Output, note};
 
 const STATE: &str = "state.toml";
 const SETTINGS: &str = "settings.toml";
@@ -59,6 +63,7 @@ pub struct OrgFolder {
 pub struct Signed {
     roster: String,
     bundle: Option<String>,
+    courier: Option<Courier>,
     /// The name and text of each region's backup file.
     backups: Vec<(PathBuf, String)>,
 }
@@ -120,12 +125,17 @@ impl OrgFolder {
         Ok(folder)
     }
 
+    /// Returns whether a folder holds an organisation.
+    pub(super) fn exists(path: &Path) -> bool {
+        path.join(STATE).exists()
+    }
+
     /// Opens an organisation's folder.
     ///
     /// # Errors
     /// Fails if the folder holds no organisation, or one of its files is damaged.
     pub fn open(path: &Path) -> Result<Self, Failure> {
-        if !path.join(STATE).exists() {
+        if !Self::exists(path) {
             return Err(Failure::usage(
                 format!("{} is not an organisation's folder", path.display()),
                 format!("it has no {STATE}"),
@@ -157,10 +167,15 @@ impl OrgFolder {
         self.path.join("private")
     }
 
+    /// Returns the path of the file `<organisation>.<kind>`.
+    pub(super) fn document_path(&self, kind: &str) -> PathBuf {
+        let name = &self.organisation.roster().organisation;
+        self.path.join(format!("{name}.{kind}"))
+    }
+
     /// Writes the file `<organisation>.<kind>`, and returns its path for the user.
     pub(super) fn write_document(&self, kind: &str, text: &str) -> Result<String, Failure> {
-        let name = &self.organisation.roster().organisation;
-        let path = self.path.join(format!("{name}.{kind}"));
+        let path = self.document_path(kind);
         write_public(&path, text)?;
         Ok(path
             .strip_prefix(".")
@@ -230,6 +245,7 @@ impl OrgFolder {
         let mut signed = Signed {
             roster: published.roster,
             bundle: None,
+            courier: None,
             backups: Vec::new(),
         };
         if let Some(mut bundle) = published.bundle {
@@ -241,8 +257,13 @@ impl OrgFolder {
                 let name = format!("backup-{region}.toml");
                 signed.backups.push((name.into(), text.clone()));
             }
+            check_public_log(&bundle).or_usage(what, format!("correct [public] in {SETTINGS}"))?;
             bundle.trust = signed_trust::sign(&bundle.trust, bundle.version(), key);
-            signed.bundle = Some(bundle.sign(key).map_err(refusal(what))?);
+            let text = bundle.sign(key).map_err(refusal(what))?;
+            let (now, rng) = (bailiwick_client::now(), &mut bailiwick_random::rng());
+            signed.courier =
+                (self.organisation.make_courier(&text, now, rng)).map_err(refusal(what))?;
+            signed.bundle = Some(text);
         }
         Ok(signed)
     }
@@ -270,6 +291,16 @@ impl OrgFolder {
             if let Some(text) = text {
                 fields.push((kind, self.write_document(kind, text)?));
             }
+        }
+        let path = self.document_path(courier::EXTENSION);
+        if let Some(courier) = &signed.courier {
+            let bytes = courier.to_bytes().for_file(&path)?;
+            files::replace(&path, &bytes).for_file(&path)?;
+            let shown = path.strip_prefix(".").unwrap_or(&path).display();
+            fields.push(("courier", format!("{shown}, until {}", courier.ends())));
+            note("no change takes effect through the courier until its machine has the new file");
+        } else {
+            files::optional(std::fs::remove_file(&path)).for_file(&path)?;
         }
         if let Some(rosters) = self.organisation.rosters() {
             fields.push(("digest", rosters.digest().to_string()));
@@ -312,6 +343,26 @@ pub(crate) fn write_public(path: &Path, text: &str) -> Result<(), Failure> {
     files::replace(path, text.as_bytes())
         .and_then(|()| std::fs::set_permissions(path, Permissions::from_mode(0o644)))
         .for_file(path)
+}
+
+/// Checks that the vaults can start with a bundle's section `[public]`.
+fn check_public_log(bundle: &Bundle) -> anyhow::Result<()> {
+    let Some(table) = bundle.services.public.clone() else {
+        return Ok(());
+    };
+    let public: PublicSection = toml::Table::try_from(table)?.try_into()?;
+    public.check(Path::new(SETTINGS))?;
+    let Ok(listen) = public.listen.parse::<SocketAddr>() else {
+        anyhow::bail!("public.listen: expected an IP address with a port, such as 0.0.0.0:7431");
+    };
+    let port = listen.port();
+    let suffix = format!(":{port}");
+    anyhow::ensure!(
+        port != VAULT_HEALTH_PORT
+            && !(bundle.own.vaults().iter()).any(|vault| vault.address.ends_with(&suffix)),
+        "public.listen: a vault already listens on port {port}"
+    );
+    Ok(())
 }
 
 fn own_files(path: &Path) -> Result<OwnFiles, Failure> {

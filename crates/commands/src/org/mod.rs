@@ -1,10 +1,13 @@
 //! `bailiwick org`: the commands of an organisation's administrator. They work on the organisation's
-//! folder, and only `revocations` needs the cluster.
+//! folder, and only `publish` and `revocations` need the cluster.
 
 mod admit;
 mod consequences;
+mod courier;
 pub mod folder;
 mod outages;
+mod publish;
+mod publisher;
 mod renew;
 mod revocations;
 mod safeguards;
@@ -51,6 +54,8 @@ pub enum OrgVerb {
     Trust(TrustOptions),
     /// Sign the roster and the bundle again, with your current settings and due or requested certificates.
     Renew(RenewOptions),
+    /// Give your newest bundle to the vaults, from which your machines and people fetch it.
+    Publish,
     /// Sign your next revocation list, and give it to the vaults.
     Revocations,
     /// Take over an organisation with a new key and a new certificate authority.
@@ -135,7 +140,8 @@ pub fn run(options: &OrgOptions, output: Output) -> Result<(), Failure> {
         OrgVerb::Remove(options) => remove(open()?, options, output),
         OrgVerb::Trust(options) => trust(open()?, options, output),
         OrgVerb::Renew(options) => renew::run(open()?, options, output),
-        OrgVerb::Revocations => revocations::run(open()?, output),
+        OrgVerb::Publish => publish::run(&options.dir, output),
+        OrgVerb::Revocations => revocations::run(&options.dir, output),
         OrgVerb::Succeed(steps) => succession::succeed(&options.dir, steps, output),
         OrgVerb::Consent(options) => succession::consent(&open()?, options, output),
         OrgVerb::Show => {

@@ -1,10 +1,11 @@
 //! `bailiwick org renew`: issues the certificates that are due, and those that members have asked for.
 
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use bailiwick_ceremony::{Bundle, Renewal};
 use bailiwick_service::failure::{Failure, ForFile};
-use bailiwick_service::files::read_secret;
+use bailiwick_service::files::read_pseudonym_secrets;
 use clap::Args;
 
 use super::folder::{OrgFolder, refusal};
@@ -26,6 +27,18 @@ pub struct RenewOptions {
     /// The pseudonym key of a jurisdiction that the restored folder lacks; may be repeated.
     #[arg(long = "pseudonym-key", value_name = "FILE", requires = "catch_up")]
     pub pseudonym_keys: Vec<PathBuf>,
+    /// Keep this folder offline: each bundle comes with a courier's file for the machine that publishes.
+    #[arg(long, conflicts_with = "online")]
+    pub offline: bool,
+    /// Undo --offline: this folder signs the daily revocation list again.
+    #[arg(long)]
+    pub online: bool,
+    /// Give every jurisdiction a new pseudonym key for new records. Remove a stolen machine first.
+    #[arg(long)]
+    pub new_pseudonym_key: bool,
+    /// The hours until the new key may start, by default 24. All machines and clerks need their bundle by then.
+    #[arg(long, value_name = "HOURS", requires = "new_pseudonym_key", value_parser = clap::value_parser!(u64).range(..=720))]
+    pub after_hours: Option<u64>,
 }
 
 pub(super) fn run(
@@ -38,6 +51,9 @@ pub(super) fn run(
     }
     let now = bailiwick_client::now();
     let organisation = &mut folder.organisation;
+    if options.offline || options.online {
+        (organisation.set_offline(options.offline)).map_err(refusal("nothing was changed"))?;
+    }
     let mut names = Vec::new();
     for path in &options.requests {
         let what = format!(
@@ -54,7 +70,21 @@ pub(super) fn run(
             .renew(renewal, now, &mut bailiwick_random::rng())
             .map_err(refusal(&what))?;
     }
+    let mut new_keys = None;
+    if options.new_pseudonym_key {
+        let delay = Duration::from_secs(3600 * options.after_hours.unwrap_or(24));
+        let replaced =
+            organisation.replace_pseudonym_keys(now, delay, &mut bailiwick_random::rng());
+        new_keys = Some(replaced.map_err(refusal("no pseudonym key was replaced"))?);
+    }
     folder.publish(output)?;
+    if let Some(not_before) = new_keys {
+        note(&format!(
+            "the new pseudonym keys start at {not_before} at the earliest, and only after the \
+             approvers of both organisations have them. Edges, desks and clerks that lack them are \
+             then refused. `bailiwick status` shows the start"
+        ));
+    }
     for name in names {
         note(&format!(
             "{name} has a certificate for its new key in this bundle"
@@ -69,9 +99,12 @@ fn catch_up(folder: &mut OrgFolder, path: &Path, key_files: &[PathBuf]) -> Resul
     let organisation = &mut folder.organisation;
     let before = organisation.roster().clone();
     let bundle = Bundle::verify(&read(path)?, Some(before.key)).map_err(refusal(&what))?;
-    let keys = (key_files.iter())
-        .map(|path| read_secret(path).for_file(path))
-        .collect::<Result<Vec<_>, _>>()?;
+    let mut keys = Vec::new();
+    for path in key_files {
+        let secrets = read_pseudonym_secrets(path).for_file(path)?;
+        keys.push(secrets.first);
+        keys.extend(secrets.successors.into_iter().map(|(key, _)| key));
+    }
     let (now, rng) = (bailiwick_client::now(), &mut bailiwick_random::rng());
     organisation
         .catch_up(&bundle, keys.iter().map(|key| &**key), now, rng)

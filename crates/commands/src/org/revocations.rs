@@ -1,19 +1,20 @@
 //! `bailiwick org revocations`: signs the organisation's next revocation list, and gives it to the
-//! vaults, from which every other process gets it. A timer runs this command every day.
+//! vaults, from which every other process gets it. A timer runs this command every day. While the
+//! organisation's folder is offline, the list comes from its courier's file.
 
+use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use bailiwick_ceremony::LIST_DAYS;
-use bailiwick_service::failure::{Failure, FailureKind, ForFile};
-use bailiwick_service::{files, revocations};
-use bailiwick_transport::{
-    AuthorityFamily, ExchangeError, ExpectedPeer, TlsFiles, TlsIdentity, read_lists,
-};
-use bailiwick_types::{PeerRole, Timestamp};
+use bailiwick_ceremony::{Courier, LIST_DAYS};
+use bailiwick_service::failure::{Failure, FailureKind};
+use bailiwick_service::revocations;
+use bailiwick_transport::{ExchangeError, ExpectedPeer, TlsIdentity, read_lists};
 use futures::future::join_all;
 
+use super::courier;
 use super::folder::{OrgFolder, refusal};
+use super::publisher::Publisher;
 use crate::output::{Output, listed, note};
 use crate::runtime::block_on;
 
@@ -24,7 +25,36 @@ const NOTICE_DAYS: u32 = 60;
 /// How often the lists are offered before a vault counts as having refused them.
 const ROUNDS: usize = 3;
 
-pub(super) fn run(mut folder: OrgFolder, output: Output) -> Result<(), Failure> {
+/// A vault's address, and whether it has taken the list.
+type Outcome = (String, Result<(), ExchangeError>);
+
+pub(super) fn run(folder: &Path, output: Output) -> Result<(), Failure> {
+    match courier::find(folder)? {
+        Some(courier) => give_due_list(&courier, folder, output),
+        None => sign_next_list(OrgFolder::open(folder)?, output),
+    }
+}
+
+fn give_due_list(courier: &Courier, folder: &Path, output: Output) -> Result<(), Failure> {
+    let now = bailiwick_client::now();
+    let list = (courier.list(now))
+        .map_err(|error| Failure::refused(WHAT, error.to_string(), courier::REMEDY))?;
+    let publisher = Publisher::from_courier(courier, folder, WHAT)?;
+    let outcomes = give_list(&publisher, list, &publisher.vaults())?;
+    if courier.ends() < now.plus(DAY * NOTICE_DAYS) {
+        let (ends, remedy) = (courier.ends(), courier::REMEDY);
+        note(&format!(
+            "warning: the courier's lists run out at {ends}: {remedy}"
+        ));
+    }
+    let remedy = format!(
+        "check that this machine can reach the vaults. Each new bundle revokes the courier, so {}",
+        courier::REMEDY
+    );
+    report(outcomes, &remedy, output)
+}
+
+fn sign_next_list(mut folder: OrgFolder, output: Output) -> Result<(), Failure> {
     let now = bailiwick_client::now();
     folder.warn_of_clock_jump();
     if folder.organisation.keys().authority.is_none() {
@@ -36,7 +66,9 @@ pub(super) fn run(mut folder: OrgFolder, output: Output) -> Result<(), Failure> 
         ));
     }
     let roster_list = folder.organisation.roster().revocations.clone();
-    let (tls, vaults) = publisher(&folder, &roster_list.unwrap_or_default(), now)?;
+    let publisher = Publisher::from_folder(&folder, WHAT)?;
+    let tls = publisher.identity(&roster_list.unwrap_or_default())?;
+    let vaults = publisher.vaults();
     // A folder that was restored from an older copy lacks the later revocations. A vault therefore gets
     // the new list only after it has shown the one in force.
     let (mut answered, mut outcomes) = (Vec::new(), Vec::new());
@@ -59,22 +91,7 @@ pub(super) fn run(mut folder: OrgFolder, output: Output) -> Result<(), Failure> 
     let list = (folder.organisation.revocation_list(now)).map_err(refusal(WHAT))?;
     // The list's number is saved first, so that it is never used twice.
     folder.save()?;
-    let (tls, _) = publisher(&folder, &list.unwrap_or_default(), now)?;
-    outcomes.extend(block_on(async { Ok(publish(&tls, &answered).await) })?);
-    if outcomes.iter().any(|(_, outcome)| outcome.is_ok()) {
-        // The next command compares its clock with these lists.
-        tls.save_kept_lists();
-    }
-    // The timer runs as the folder's owner, and must be able to read what root has kept.
-    let kept = folder.private().join(revocations::KEPT_LISTS);
-    files::optional(files::give_to_folder_owner(&kept)).for_file(&kept)?;
-    let mut accepted = Vec::new();
-    for (address, outcome) in outcomes {
-        match outcome {
-            Ok(()) => accepted.push(address),
-            Err(error) => note(&format!("warning: the vault at {address}: {error}")),
-        }
-    }
+    outcomes.extend(give_list(&publisher, &list.unwrap_or_default(), &answered)?);
     let expiring = folder
         .organisation
         .expiring_before(now.plus(DAY * NOTICE_DAYS));
@@ -85,31 +102,53 @@ pub(super) fn run(mut folder: OrgFolder, output: Output) -> Result<(), Failure> 
             listed(expiring, "")
         ));
     }
+    let remedy = "check that this machine can reach the vaults, and run the command again";
+    report(outcomes, remedy, output)
+}
+
+/// Gives the organisation's list to these vaults, and keeps the lists in force.
+fn give_list(
+    publisher: &Publisher,
+    list: &str,
+    vaults: &[String],
+) -> Result<Vec<Outcome>, Failure> {
+    let tls = publisher.identity(list)?;
+    let outcomes = block_on(async { Ok(publish(&tls, vaults).await) })?;
+    if outcomes.iter().any(|(_, outcome)| outcome.is_ok()) {
+        // The next command compares its clock with these lists.
+        tls.save_kept_lists();
+    }
+    publisher.give_kept_lists_to_owner()?;
+    Ok(outcomes)
+}
+
+/// Prints the outcomes at all vaults, and fails unless most of them have taken the list.
+fn report(outcomes: Vec<Outcome>, remedy: &str, output: Output) -> Result<(), Failure> {
+    let (mut accepted, vaults) = (0, outcomes.len());
+    for (address, outcome) in outcomes {
+        match outcome {
+            Ok(()) => accepted += 1,
+            Err(error) => note(&format!("warning: the vault at {address}: {error}")),
+        }
+    }
     // One vault would pass the list on, but a faulty one might only say that it has it.
-    if 2 * accepted.len() <= vaults.len() {
+    if 2 * accepted <= vaults {
         return Err(Failure::new(
             FailureKind::Unreachable,
             "the revocation list may not reach every process",
-            format!(
-                "only {} of {} vaults have confirmed it",
-                accepted.len(),
-                vaults.len()
-            ),
-            "check that this machine can reach the vaults, and run the command again",
+            format!("only {accepted} of {vaults} vaults have confirmed it"),
+            remedy,
         ));
     }
     output.fields(&[
-        (
-            "published",
-            format!("to {} of {} vaults", accepted.len(), vaults.len()),
-        ),
+        ("published", format!("to {accepted} of {vaults} vaults")),
         ("valid", format!("{LIST_DAYS} days")),
     ]);
     Ok(())
 }
 
 /// Returns the lists that each vault uses.
-async fn read_from_all(
+pub(super) async fn read_from_all(
     tls: &Arc<TlsIdentity>,
     vaults: &[String],
 ) -> Vec<(String, Result<Vec<String>, ExchangeError>)> {
@@ -123,10 +162,7 @@ async fn read_from_all(
 ///
 /// The other organisation's next list may be spreading at the same time, so that a vault and this
 /// command end an exchange with different editions of it. Another round settles that.
-async fn publish(
-    tls: &Arc<TlsIdentity>,
-    vaults: &[String],
-) -> Vec<(String, Result<(), ExchangeError>)> {
+async fn publish(tls: &Arc<TlsIdentity>, vaults: &[String]) -> Vec<Outcome> {
     let mut outcomes = Vec::new();
     for _ in 0..ROUNDS {
         outcomes = revocations::publish(tls, vaults).await;
@@ -138,56 +174,4 @@ async fn publish(
         }
     }
     outcomes
-}
-
-/// Returns a short-lived TLS identity that has `list`, and the addresses of the vaults.
-fn publisher(
-    folder: &OrgFolder,
-    list: &str,
-    now: Timestamp,
-) -> Result<(Arc<TlsIdentity>, Vec<String>), Failure> {
-    let organisation = &folder.organisation;
-    let (Some(rosters), Some(other_list)) = (
-        organisation.rosters(),
-        organisation
-            .peer()
-            .and_then(|peer| peer.revocations.as_ref()),
-    ) else {
-        return Err(Failure::usage(
-            WHAT,
-            "services check lists only once both organisations have one",
-            "accept a roster of the other organisation that has a list, with `bailiwick org trust`",
-        ));
-    };
-    let (certificate, key) = organisation
-        .publisher(now, &mut bailiwick_random::rng())
-        .map_err(refusal(WHAT))?;
-    let temporary = folder.private().join("publisher");
-    files::create_private_folder(&temporary).for_file(&temporary)?;
-    let write = |name: &str, text: &str| {
-        let path = temporary.join(name);
-        files::place(&path, text.as_bytes())
-            .for_file(&path)
-            .map(|()| path)
-    };
-    let tls_files = TlsFiles {
-        certificate: write("certificate.pem", &certificate)?,
-        key: write("key.pem", &key)?,
-        authorities: write("workflow.pem", &rosters.provider.authority)?,
-        families: vec![AuthorityFamily {
-            roles: vec![PeerRole::ApproverLegalReview],
-            authorities: write("legal-review.pem", &rosters.counsel.authority)?,
-        }],
-        revocations: Some(write("lists.pem", &format!("{list}\n{other_list}"))?),
-    };
-    let domain = organisation.roster().trust_domain.clone();
-    let kept = folder.private().join(revocations::KEPT_LISTS);
-    let loaded = TlsIdentity::load_with_kept_lists(tls_files, domain, kept);
-    std::fs::remove_dir_all(&temporary).for_file(&temporary)?;
-    let vaults = rosters
-        .provider
-        .vaults()
-        .into_iter()
-        .map(|vault| vault.address);
-    Ok((loaded.for_file(&temporary)?, vaults.collect()))
 }

@@ -81,7 +81,7 @@ pub(super) fn run(verb: &PolicyChangeVerb, global: &GlobalOptions) -> Result<(),
                 Ok(())
             }
             PolicyChangeVerb::Status { code: jurisdiction } => {
-                let page = register::read_register(&caller.cluster, *jurisdiction)
+                let page = register::read_register_page(&caller.cluster, *jurisdiction, None)
                     .await
                     .or_fail("could not read the policy")?;
                 let mut fields = vec![("jurisdiction", jurisdiction.to_string())];

@@ -189,7 +189,7 @@ fn missing_elements(policy: &Policy) -> Vec<String> {
         ),
         (
             "any authority in reach.authorities",
-            policy.reach().authorities.is_empty(),
+            policy.reach().authorities.is_empty() && policy.reach().registered.is_empty(),
         ),
     ] {
         if empty {

@@ -155,13 +155,13 @@ async fn put(profile: &Profile, options: &PutOptions, output: Output) -> Result<
             Err(Failure::refused("the record was refused", why, remedy))
         }
         RecordStatus::Unknown => {
-            let id = result.id.as_deref().unwrap_or("-");
+            let id = (result.id).map_or_else(String::new, |id| format!(" with --id {id}"));
             let lost = || "its jurisdiction's group lost its leader in the meantime".to_owned();
             Err(Failure::new(
                 FailureKind::Unknown,
                 "the record may be stored",
                 result.error.map_or_else(lost, |error| error.to_string()),
-                format!("repeat the same command with --id {id}"),
+                format!("repeat the same command{id}"),
             ))
         }
     }
@@ -242,11 +242,17 @@ async fn list(profile: &Profile, options: &ListOptions, output: Output) -> Resul
         Some(text) => Timestamp(instant("to", text)?.0.saturating_sub(1)).minute(),
         None => Minute(u32::MAX - 1),
     };
-    let intake = Intake::new(cluster(profile)?);
+    let cluster = cluster(profile)?;
+    bailiwick_client::pseudonym_keys::check_current(&cluster, jurisdiction, &key)
+        .await
+        .or_fail("could not list the records")?;
+    let intake = Intake::new(cluster);
     let mut labels = Vec::new();
     let mut more = false;
-    for account in all_spellings(&options.subject) {
-        let subject = pseudonym(&key, &account);
+    let subjects: Vec<_> = (all_spellings(&options.subject).iter())
+        .flat_map(|account| key.all_pseudonyms(pseudonym(&key, account)))
+        .collect();
+    for subject in subjects {
         let window = (from, Minute(to.0 + 1));
         let page = intake
             .look_up(

@@ -4,7 +4,7 @@
 use std::path::{Path, PathBuf};
 
 use bailiwick_casework::correspondence::accounts::{
-    Accounts, People, match_people, seal, subjects,
+    Accounts, People, copy_to_aliases, match_people, seal, subjects,
 };
 use bailiwick_casework::correspondence::{OrderSaid, found};
 use bailiwick_casework::files::write_new;
@@ -52,7 +52,8 @@ pub(super) async fn run(caller: &Caller, options: &AccountsOptions) -> Result<()
     let order = OrderSaid::read(&options.order)?;
     let view = read_named(caller, &options.request, options.jurisdiction).await?;
     let key = pseudonym_key(&caller.profile, view.request.jurisdiction)?;
-    let found = match &options.found {
+    let aliases = key.aliases_in(&view.request.scope);
+    let mut found = match &options.found {
         Some(file) => found::load(file)?.found_by(&order.identifiers, &key),
         None => Accounts::new(),
     };
@@ -75,14 +76,19 @@ pub(super) async fn run(caller: &Caller, options: &AccountsOptions) -> Result<()
     let looked = match &options.among {
         Some(list) => {
             let mut asked = subjects(&view);
-            asked.retain(|subject| !accounts.contains_key(subject));
+            asked.retain(|subject| {
+                !accounts.contains_key(subject) && !aliases.contains_key(subject)
+            });
             look(list, &key, asked)?
         }
         None => Looked::default(),
     };
     accounts.extend(looked.accounts);
-    let people = match_people(&view, &accounts, &found)?;
+    copy_to_aliases(&mut accounts, &aliases);
+    copy_to_aliases(&mut found, &aliases);
+    let mut people = match_people(&view, &accounts, &found)?;
     write_new(&options.out, seal(&view, &people)?.as_bytes())?;
+    people.retain(|subject, _| !aliases.contains_key(subject));
     let mut fields = found_people(&people);
     fields.extend([
         ("accounts", options.out.display().to_string()),

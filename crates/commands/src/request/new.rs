@@ -146,7 +146,8 @@ pub fn make(
             )
         })
         .collect();
-    scope.sort();
+    let mut salt = draw()?;
+    key.cover(&mut scope, &mut salt);
     let document = OrderDocument {
         reference: options.reference.clone(),
         pseudonym_version: key.version,
@@ -179,7 +180,7 @@ pub fn make(
         forum_policy: forum_policy.digest(),
         custody_policy: custody_policy.digest(),
         generation: 1,
-        salt: draw()?,
+        salt,
     };
     Ok((request, document))
 }

@@ -33,7 +33,7 @@ pub struct StateOptions {
     /// The custody jurisdiction; by default the request is looked for in all.
     #[arg(long)]
     pub jurisdiction: Option<Jurisdiction>,
-    /// The contact that was called back, as in the register. Only its digest is logged.
+    /// The contact that was called back, as in the register. For `called-back`, its telephone number is enough. Only its digest is logged.
     #[arg(long, required_if_eq("what", "called-back"))]
     pub contact: Option<String>,
     /// The contact did not confirm the order.

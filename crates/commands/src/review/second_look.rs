@@ -5,7 +5,6 @@
 //! from the audit log, and its details from the request whose hash was signed.
 
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
 use std::time::Duration;
 
 use bailiwick_api::request::RequestView;
@@ -283,13 +282,12 @@ fn matching_request(
 /// Summarises a request in one line.
 fn summarise_request(view: &RequestView) -> String {
     let request = &view.request;
-    let subjects: BTreeSet<_> = request.scope.iter().map(|line| line.subject).collect();
     let asked = match request.purpose {
         Purpose::Search => "whose a number or an address is,".to_owned(),
         Purpose::Identify | Purpose::History => format!(
             "{} of {}",
             counted(view.selection.count, "record", "records"),
-            counted(subjects.len() as u64, "account", "accounts")
+            counted(request.subject_count() as u64, "account", "accounts")
         ),
     };
     format!(

@@ -8,12 +8,12 @@ use serde::Serialize;
 use super::faults::group_name;
 
 /// The state of one group's backup.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub(super) struct BackupRow {
-    group: String,
-    configured: bool,
-    behind_seconds: Option<u64>,
-    error: Option<String>,
+    pub(super) group: String,
+    pub(super) configured: bool,
+    pub(super) behind_seconds: Option<u64>,
+    pub(super) error: Option<String>,
 }
 
 impl BackupRow {

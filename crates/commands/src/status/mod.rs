@@ -3,10 +3,13 @@
 //! if there is any problem that needs an operator.
 
 mod backups;
+mod bundles;
 mod faults;
 mod losses;
 mod margins;
 mod older_records;
+mod production;
+mod pseudonym_keys;
 mod services;
 mod thefts;
 mod unreported;
@@ -29,9 +32,11 @@ use tokio::time::Instant;
 use crate::options::GlobalOptions;
 use crate::output::{Output, listed, printable};
 use backups::{BackupRow, describe_backups};
+use bundles::BundleRow;
 use faults::{GroupFault, at_risk, ensure_no_faults, group_name, leaderless_groups};
 use margins::{FaultyReplica, describe_spares, spare_vaults};
 use older_records::OlderRecords;
+use production::MissingPart;
 use services::{JurisdictionRow, Overview};
 use thefts::TheftReport;
 use unreported::UncheckedJurisdiction;
@@ -159,6 +164,11 @@ struct Document {
     can_lose: BTreeMap<String, usize>,
     faulty_replicas: Vec<FaultyReplica>,
     backups: Vec<BackupRow>,
+    /// The published bundles, each with the members that lack it.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    bundles: Vec<BundleRow>,
+    /// What the cluster lacks for production, or `None` if the profile has no bundle.
+    missing_for_production: Option<Vec<MissingPart>>,
     /// Groups that do not work.
     faults: Vec<GroupFault>,
     /// Whether every jurisdiction can store records, or `None` if that is unknown because of the
@@ -177,6 +187,9 @@ struct Document {
     thefts: TheftReport,
     #[serde(flatten)]
     losses: losses::LossReport,
+    /// The successors of the jurisdictions' pseudonym keys.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pseudonym_keys: Vec<pseudonym_keys::KeyRow>,
     /// All problems that need an operator, one line each.
     problems: Vec<String>,
     /// The jurisdictions that lack a working group.
@@ -353,15 +366,10 @@ pub fn run(only: Option<Jurisdiction>, check: bool, global: &GlobalOptions) -> R
         let trust = caller.profile.trust_file().ok();
         let joined = MemberFolder::from_config(&global.profile_path()?)?;
         let refused_bundle = joined.as_ref().and_then(|joined| joined.refresh().err());
-        let thefts: Vec<Theft> = match &joined {
-            Some(joined) => joined
-                .accepted()?
-                .rosters()
-                .provider
-                .edge_thefts()
-                .collect(),
-            None => Vec::new(),
-        };
+        let bundle = joined.as_ref().map(MemberFolder::accepted).transpose()?;
+        let thefts: Vec<Theft> = (bundle.iter())
+            .flat_map(|bundle| bundle.rosters().provider.edge_thefts())
+            .collect();
         let until = Instant::now() + MAX_ELECTION_TIME;
         let (mut document, up) = loop {
             let (document, up) =
@@ -376,7 +384,13 @@ pub fn run(only: Option<Jurisdiction>, check: bool, global: &GlobalOptions) -> R
             }
             tokio::time::sleep(POLL_INTERVAL).await;
         };
+        if let Some(bundle) = &bundle {
+            document.bundles = BundleRow::read_all(&caller.cluster, bundle).await;
+        }
+        (document.problems).extend(document.bundles.iter().flat_map(BundleRow::problems));
         (document.problems).extend(refused_bundle.map(|error| format!("this profile: {error:#}")));
+        document.missing_for_production =
+            (bundle.as_ref()).map(|bundle| MissingPart::list(&bundle.services, &document.backups));
         if caller.output.is_json() {
             caller.output.document(&document, String::new);
         } else {
@@ -462,6 +476,7 @@ async fn read_status(
             .filter_map(|group| Some(group.shard?.jurisdiction))
             .collect(),
         faults,
+        bundles: Vec::new(),
         stores_records: None,
         answers_orders: None,
         system: services
@@ -470,11 +485,13 @@ async fn read_status(
         without_root: Vec::new(),
         thefts: TheftReport::default(),
         losses: losses::LossReport::default(),
+        pseudonym_keys: Vec::new(),
         problems: Vec::new(),
         at_risk: at_risk(&description, &nodes, only),
         can_lose: spare_vaults(&nodes, &faulty_replicas),
         faulty_replicas,
         backups,
+        missing_for_production: None,
         cluster: description.cluster.map(|id| id.to_string()),
         commands,
         groups: rows(&nodes),
@@ -502,7 +519,12 @@ async fn read_status(
         .filter_map(|group| group.shard)
         .filter(|shard| only.is_none_or(|jurisdiction| shard.jurisdiction == jurisdiction))
         .collect();
-    let (without_root, losses, thefts) = tokio::join!(
+    let homes = (shards.iter())
+        .filter(|shard| shard.partition == 0 && !document.stopped.contains(&shard.jurisdiction))
+        .map(|shard| shard.jurisdiction)
+        .collect();
+    let (pseudonym_keys, without_root, losses, thefts) = tokio::join!(
+        pseudonym_keys::KeyRow::read(cluster, homes),
         jurisdictions_without_root(cluster, working),
         losses::LossReport::read(cluster, shards.clone(), &document.stopped),
         TheftReport::read(cluster, shards, &document.stopped, expected_thefts)
@@ -510,6 +532,7 @@ async fn read_status(
     document.without_root = without_root;
     document.thefts = thefts;
     document.losses = losses;
+    document.pseudonym_keys = pseudonym_keys;
     document.conclude();
     Ok((document, nodes.len()))
 }
@@ -578,6 +601,12 @@ fn print(document: &Document, up: usize, output: Output) {
     for line in describe_backups(&document.backups) {
         say_wrapped(output, &line);
     }
+    for row in &document.bundles {
+        say_wrapped(output, &row.describe());
+    }
+    for part in document.missing_for_production.iter().flatten() {
+        output.say(&part.describe());
+    }
     if let Some(system) = &document.system {
         system.print(output);
     }
@@ -594,7 +623,12 @@ fn print(document: &Document, up: usize, output: Output) {
              erase on its own word. To fix this, run `bailiwick operator signers {jurisdiction}`."
         ));
     }
-    for line in [document.thefts.lines(), document.losses.lines()].concat() {
+    let keys = document
+        .pseudonym_keys
+        .iter()
+        .map(|row| row.line())
+        .collect();
+    for line in [document.thefts.lines(), document.losses.lines(), keys].concat() {
         output.say(&line);
     }
     // Lines about vaults are never wrapped, because scripts search them.

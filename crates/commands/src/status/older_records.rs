@@ -28,6 +28,8 @@ const READ_TIMEOUT: Duration = Duration::from_secs(30);
 const CONCURRENT_READS: usize = 16;
 /// The version of the replicated commands from which vaults let later reviewers decide.
 const LATER_REVIEWERS: u16 = 17;
+/// How long the vaults may take to close a key period that is due. They usually need seconds.
+const CLOSING_TIME: Duration = Duration::from_secs(600);
 
 /// The part of `bailiwick status` that says whether older records can be disclosed.
 #[derive(Debug, Default, Serialize)]
@@ -62,6 +64,8 @@ struct Margins<'a> {
     margins: Vec<Margin<'a>>,
     /// The reviewers whom the newest certificate does not name.
     uncertified: BTreeSet<&'a Name>,
+    /// The earliest time at which keys were due that the vaults have still not closed.
+    unclosed_since: Option<Timestamp>,
 }
 
 impl OlderRecords {
@@ -103,10 +107,19 @@ impl OlderRecords {
                 Ok(Margins {
                     margins,
                     uncertified,
+                    unclosed_since,
                 }) => {
                     found.note_new_reviewers(jurisdiction, &margins, &uncertified);
                     row.answers_orders =
                         found.evaluate(jurisdiction, &margins, &row.ready_approvers);
+                    if let Some(due) = unclosed_since {
+                        row.answers_orders = false;
+                        found.problems.push(format!(
+                            "{jurisdiction}: an order waits if it covers a record whose keys are \
+                             due, because the vaults have not begun to destroy those due since \
+                             {due}. After a jump of the clocks or a long outage, they wait for a day"
+                        ));
+                    }
                 }
                 Err(error) => {
                     found.unknown.insert(jurisdiction);
@@ -287,7 +300,19 @@ async fn read_margins<'a>(
         uncertified: (newest.iter())
             .flat_map(|newest| uncertified_reviewers(newest, in_office))
             .collect(),
+        unclosed_since: unclosed_since(&periods, now),
     })
+}
+
+/// Returns the earliest `erase_by` of the key periods that the vaults should have closed by now. A
+/// request selects the records of such a period, but approvers release none of that request's records
+/// until a closing says that it keeps the keys.
+fn unclosed_since(periods: &[PeriodEnd], now: Timestamp) -> Option<Timestamp> {
+    (periods.iter())
+        .filter(|period| period.closed.is_none() && period.shredded.is_none())
+        .map(|period| period.erase_by)
+        .filter(|due| now.since(*due) > CLOSING_TIME)
+        .min()
 }
 
 /// Returns the reviewers in `in_office` who have a key that a certificate does not name.
@@ -317,6 +342,7 @@ fn keeps_records(period: &PeriodEnd, now: Timestamp) -> bool {
 mod tests {
     #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
     use bailiwick_envelope::closing::PeriodClosed;
+    use bailiwick_envelope::schedule::LASTING;
     use bailiwick_types::{CertificateId, KeyId};
 
     use super::*;
@@ -395,19 +421,40 @@ mod tests {
         assert!(found.problems[1].contains("cannot be opened."));
     }
 
-    #[test]
-    fn expired_records_count_only_while_they_are_held() {
-        let kid = KeyId([1; 32]);
-        let mut period = PeriodEnd {
-            kid,
+    fn open_period(erase_by: Timestamp) -> PeriodEnd {
+        PeriodEnd {
+            kid: KeyId([1; 32]),
             certificate: CertificateId([2; 32]),
             not_after: Timestamp(10),
-            erase_by: Timestamp(20),
+            erase_by,
             closed: None,
             intents: Vec::new(),
             attested: Vec::new(),
             shredded: None,
-        };
+        }
+    }
+
+    #[test]
+    fn orders_wait_while_due_keys_are_not_closed() {
+        let [first, second] = [1000, 2000].map(Timestamp::from_seconds);
+        let mut periods = [LASTING, second, first].map(open_period);
+        let late = Timestamp::from_seconds(9000);
+        assert_eq!(unclosed_since(&periods, first.plus(CLOSING_TIME)), None);
+        assert_eq!(unclosed_since(&periods, late), Some(first));
+        for (index, next) in [(2, Some(second)), (1, None)] {
+            periods[index].closed = Some(PeriodClosed {
+                kid: periods[index].kid,
+                holds: Vec::new(),
+                others: 0,
+            });
+            assert_eq!(unclosed_since(&periods, late), next);
+        }
+    }
+
+    #[test]
+    fn expired_records_count_only_while_they_are_held() {
+        let mut period = open_period(Timestamp(20));
+        let kid = period.kid;
         assert!(keeps_records(&period, Timestamp(19)));
         assert!(!keeps_records(&period, Timestamp(20)));
         for others in [0, 1] {

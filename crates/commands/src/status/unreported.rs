@@ -239,6 +239,7 @@ mod tests {
             can_lose: Default::default(),
             faulty_replicas: Vec::new(),
             backups: Vec::new(),
+            missing_for_production: None,
             cluster: None,
             commands: None,
             groups: Vec::new(),
@@ -246,6 +247,7 @@ mod tests {
             down: Vec::new(),
             at_risk: Vec::new(),
             faults: Vec::new(),
+            bundles: Vec::new(),
             stores_records: None,
             answers_orders: None,
             system: services.map(|services| Overview::evaluate(services, None, None, day(0))),
@@ -253,6 +255,7 @@ mod tests {
             without_root: Vec::new(),
             thefts: Default::default(),
             losses: Default::default(),
+            pseudonym_keys: Vec::new(),
             problems: Vec::new(),
             stopped: BTreeSet::new(),
         };

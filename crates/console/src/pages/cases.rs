@@ -134,7 +134,7 @@ fn includes(filter: &str, state: RequestState) -> bool {
 }
 
 /// Builds a URL's query from the fields that are not empty.
-fn query(fields: &[(&str, &str)]) -> String {
+pub(crate) fn query(fields: &[(&str, &str)]) -> String {
     let escaped = |byte: u8| {
         if byte.is_ascii_alphanumeric() || byte == b'-' {
             char::from(byte).to_string()

@@ -9,7 +9,6 @@
 //!                            <-- DecisionList --
 //! ```
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use askama::Template;
@@ -251,13 +250,12 @@ fn sentence(language: Language, decision: Decision, view: Option<&RequestView>) 
     };
     let addresses = selection.count.saturating_sub(selection.phones);
     let records = case::records_of(language, addresses, selection.phones);
-    let subjects: BTreeSet<_> = request.scope.iter().map(|line| line.subject).collect();
     let asked = DecisionSummary {
         authority: request.authority.as_str(),
         reference: &request.reference,
         recipient: request.recipient.name.as_str(),
         records: &records,
-        accounts: subjects.len(),
+        accounts: request.subject_count(),
     };
     describe_decision(language, decision, request.purpose, &asked)
 }

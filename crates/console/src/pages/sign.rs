@@ -15,19 +15,19 @@ use bailiwick_envelope::approval::{Approval, ApprovalStatement};
 use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::passkey::Assertion;
 use bailiwick_envelope::second_look::{SecondLook, SecondLookStatement};
-use bailiwick_envelope::statement::CaseStatement;
+use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_types::{Digest, Name, RequestId};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use super::desk::next_for_panel;
+use super::desk::{next_for_panel, next_in_call};
 use super::queue::next_for_reviewer;
 use super::{Shell, page, signed_answers};
 use crate::ceremony::{PasskeyForm, PasskeyUse, SignedForm};
 use crate::page_error::PageError;
 use crate::session::{PreviousCase, SignedAction};
 use crate::visit::{CasePath, Fields, Visit};
-use crate::words::{self, case, decide, desk};
+use crate::words::{self, case, decide, desk, team};
 
 /// The maximum number of attempts to send a signed statement (`TIMES`), and the delay between
 /// attempts (`RETRY_DELAY`).
@@ -51,7 +51,10 @@ impl Statement {
             Self::Decision(_) => SignedAction::Decided,
             Self::SecondLook(_) => SignedAction::TakenBack,
             Self::Panel(_) => SignedAction::DecidedForPanel,
-            Self::Case(_) => SignedAction::Stated,
+            Self::Case(unsigned) => match unsigned.what {
+                Stated::CalledBack { .. } => SignedAction::CalledBack,
+                _ => SignedAction::Stated,
+            },
         }
     }
 
@@ -209,7 +212,7 @@ pub(super) fn path_of(deed: SignedAction) -> &'static str {
         SignedAction::Decided | SignedAction::ObjectedWithoutReason => "decisions",
         SignedAction::TakenBack => "second-look",
         SignedAction::DecidedForPanel => "panel-decisions",
-        SignedAction::Stated => "statements",
+        SignedAction::Stated | SignedAction::CalledBack => "statements",
     }
 }
 
@@ -227,7 +230,9 @@ pub(super) fn confirmation_texts(visit: &Visit, request: RequestId) -> Option<[&
             visit.say(case::TAKEN_BACK_HINT),
         ],
         SignedAction::DecidedForPanel => [visit.say(case::LOGGED), visit.say(desk::LOOK_AGAIN)],
-        SignedAction::Stated => [visit.say(desk::STATED), visit.say(desk::STATED_HINT)],
+        SignedAction::Stated | SignedAction::CalledBack => {
+            [visit.say(desk::STATED), visit.say(desk::STATED_HINT)]
+        }
     })
 }
 
@@ -235,6 +240,10 @@ async fn hand_in(visit: &Visit, signed: SignedStatement) -> Result<Response, Pag
     let console = &visit.console;
     let of = signed.of;
     let path = format!("{}/{}", visit.upstream_path(&of), path_of(signed.deed));
+    let in_call = match signed.deed {
+        SignedAction::CalledBack => next_in_call(visit, &of).await,
+        _ => None,
+    };
     let sent: Result<RequestDetail, PageError> = send(visit, &path, &signed.object).await;
     if sent.as_ref().is_err_and(is_transient) {
         return Err(PageError::Unconfirmed {
@@ -248,11 +257,18 @@ async fn hand_in(visit: &Visit, signed: SignedStatement) -> Result<Response, Pag
         .map_or(SignedAction::ObjectedWithoutReason, |()| signed.deed);
     visit.session.note_done(of.request, deed);
     let here = console.address(&visit.path);
-    let Some(next) = next_case(visit, of.request, deed).await else {
+    let next = match in_call {
+        Some((next, sentence)) => Some((next, [desk::STATED, sentence])),
+        None => next_case(visit, of.request, deed)
+            .await
+            .map(|next| (next, [team::PREVIOUS_LOGGED, team::NEXT_IS_OPEN])),
+    };
+    let Some((next, texts)) = next else {
         return Ok(Redirect::to(&here).into_response());
     };
     let authority = console.authority(&detail.authority);
     let previous = PreviousCase {
+        texts: texts.map(|text| visit.say(text)),
         link: here,
         title: format!("{authority}, {}", detail.reference),
     };
@@ -266,9 +282,10 @@ async fn next_case(visit: &Visit, decided: RequestId, deed: SignedAction) -> Opt
     match deed {
         SignedAction::Decided => next_for_reviewer(visit, decided).await.ok()?,
         SignedAction::DecidedForPanel => next_for_panel(visit, decided).await.ok()?,
-        SignedAction::ObjectedWithoutReason | SignedAction::TakenBack | SignedAction::Stated => {
-            None
-        }
+        SignedAction::ObjectedWithoutReason
+        | SignedAction::TakenBack
+        | SignedAction::Stated
+        | SignedAction::CalledBack => None,
     }
 }
 

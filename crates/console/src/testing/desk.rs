@@ -18,6 +18,7 @@ use bailiwick_api::desk::{
 use bailiwick_api::edge::{ErrorBody, FieldError};
 use bailiwick_api::objection::{ObjectionList, OpenedObjection};
 use bailiwick_api::packages::{PackageLine, PackageList, ToOpen};
+use bailiwick_casework::call_back::CallPlan;
 use bailiwick_casework::entry::read_package;
 use bailiwick_casework::found::FoundFile;
 use bailiwick_casework::lookup::{LookupReply, Spellings};
@@ -88,6 +89,8 @@ pub(crate) struct Desk {
     /// The signing rights of every user, or `None` to simulate an earlier release that does not
     /// report them.
     pub(crate) signer: Mutex<Option<SignerDetail>>,
+    /// The plan of every call-back.
+    pub(crate) call: Mutex<CallPlan>,
     /// Every statement that was submitted.
     pub(crate) statements: Mutex<Vec<CaseStatement>>,
     /// Every decision of the rights panel.
@@ -110,6 +113,7 @@ impl Desk {
             .route(of, get(read))
             .route("/v1/cases/read", post(read_several))
             .route(&format!("{of}/history"), get(|| async { Json(history()) }))
+            .route(&format!("{of}/call"), get(call))
             .route(&format!("{of}/withdrawal"), post(withdraw))
             .route(&format!("{of}/objections"), get(objections))
             .route(&format!("{of}/statements"), post(state))
@@ -446,6 +450,10 @@ async fn objections() -> Json<ObjectionList> {
     list.objections.push(objection);
     list.order = Some(include_str!("../../../../config/order.json").to_owned());
     Json(list)
+}
+
+async fn call(State(desk): State<Arc<Desk>>) -> Json<CallPlan> {
+    Json(desk.call.lock().expect("unpoisoned").clone())
 }
 
 async fn signer(State(desk): State<Arc<Desk>>) -> Response {

@@ -3,13 +3,13 @@
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use axum::extract::{DefaultBodyLimit, Path, State};
+use axum::extract::{DefaultBodyLimit, Path, Query, State};
 use axum::http::StatusCode;
 use axum::routing::{get, post};
 use axum::{Json, Router};
 use bailiwick_api::desk::{
     ArrivalDetail, ArrivalList, ArrivalNotes, ArrivalTime, Assignment, AuthorityCard,
-    AuthorityCards, Handover, NewArrival, Nothing, OfArrival, OfArrivalFile, OrderFile,
+    AuthorityCards, CardSearch, Handover, NewArrival, Nothing, OfArrival, OfArrivalFile, OrderFile,
 };
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_envelope::sha256;
@@ -20,12 +20,14 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 use super::approver::germany;
 use super::name;
 
-/// The mock inbox: each arrival with its files in base64, and the seals of the only registered
+/// The mock inbox: each arrival with its files in base64, and the seals of the first registered
 /// authority.
 #[derive(Default)]
 pub(crate) struct Inbox {
     pub(crate) arrivals: Mutex<Vec<(ArrivalDetail, Vec<String>)>>,
     pub(crate) seals: Mutex<Vec<Digest>>,
+    /// Further registered authorities.
+    pub(crate) others: Mutex<Vec<AuthorityCard>>,
 }
 
 impl Inbox {
@@ -58,12 +60,32 @@ impl Inbox {
     }
 }
 
-async fn register(State(inbox): State<Arc<Inbox>>) -> Json<AuthorityCards> {
+async fn register(
+    State(inbox): State<Arc<Inbox>>,
+    Query(asked): Query<CardSearch>,
+) -> Json<AuthorityCards> {
     let mut court = AuthorityCard::new(name("amtsgericht-berlin"), germany(), "court".to_owned());
     court.officers.push(name("judge-weber"));
     court.seals = inbox.seals.lock().expect("unpoisoned").clone();
     let mut cards = AuthorityCards::default();
-    cards.authorities.push(court);
+    let all = [
+        vec![court],
+        inbox.others.lock().expect("unpoisoned").clone(),
+    ]
+    .concat();
+    let words = asked.q.unwrap_or_default();
+    let mut matches =
+        (all.iter()).filter(|it| it.title.as_deref().unwrap_or_default().contains(&words));
+    let limit = asked
+        .limit
+        .expect("the console never asks for the whole register");
+    cards
+        .authorities
+        .extend(matches.by_ref().take(limit as usize).cloned());
+    cards.more = matches.next().is_some();
+    let named = (all.iter()).find(|it| Some(&it.authority) == asked.authority.as_ref());
+    let unlisted = named.filter(|it| !cards.authorities.contains(it)).cloned();
+    cards.authorities.extend(unlisted);
     Json(cards)
 }
 

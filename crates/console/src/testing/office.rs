@@ -46,16 +46,19 @@ impl Office {
     pub(super) fn router(self: &Arc<Self>) -> Router {
         [
             "/v1/pending",
+            "/v1/arrivals/{arrival}/notice",
             "/v1/preservations",
             "/v1/preservations/{*rest}",
             "/v1/holds/{jurisdiction}/{hold}/{step}",
             "/v1/requests/{jurisdiction}/{request}/order",
             "/v1/requests/{jurisdiction}/{request}/accounts",
             "/v1/requests/{jurisdiction}/{request}/mail",
+            "/v1/arrivals/{arrival}/letter",
             "/v1/register/{jurisdiction}",
             "/v1/changes/{*rest}",
             "/v1/erasures/{jurisdiction}",
             "/v1/reports/{quarter}",
+            "/v1/yearly-reports",
         ]
         .into_iter()
         .fold(Router::new(), |router, path| router.route(path, any(serve)))

@@ -87,9 +87,9 @@ pub(crate) const CHOOSE_AUTHORITY: Text = [
     "Wählen Sie zuerst die Behörde, die sie geschickt hat.",
 ];
 pub(crate) const AUTHORITY_HINT: Text = [
-    "An authority that is not listed must first be added to the register.",
-    "Une autorité absente de la liste doit d'abord être inscrite au registre.",
-    "Fehlt eine Behörde in der Liste, muss sie erst ins Register aufgenommen werden.",
+    "If the register does not have it, choose the last entry. You can then type the order already.",
+    "Si elle ne figure pas au registre, choisissez la dernière entrée. Vous pouvez alors déjà saisir l'injonction.",
+    "Fehlt sie im Register, wählen Sie den letzten Eintrag. Sie können die Anordnung dann schon abtippen.",
 ];
 pub(crate) const OTHER_OFFICER: Text = [
     "Somebody who is not in the register",

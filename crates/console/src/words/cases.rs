@@ -266,9 +266,9 @@ pub(crate) const REMARKS: Text = [
     "Einige Teile der Datei waren unklar. Vergleichen Sie die Anordnung mit dem Original.",
 ];
 pub(crate) const NO_REMINDERS: Text = [
-    "This list is incomplete: holds or changes to the register could not be read. Reload the page in a minute.",
-    "Cette liste est incomplète : des conservations ou des modifications du registre n'ont pas pu être lues. Rechargez la page dans une minute.",
-    "Diese Liste ist unvollständig: Sicherungen oder Änderungen des Registers konnten nicht gelesen werden. Laden Sie die Seite in einer Minute neu.",
+    "This list is incomplete: holds, notices to users or changes to the register could not be read. Reload the page in a minute.",
+    "Cette liste est incomplète : des conservations, des avis aux utilisateurs ou des modifications du registre n'ont pas pu être lus. Rechargez la page dans une minute.",
+    "Diese Liste ist unvollständig: Sicherungen, Mitteilungen an Nutzer oder Änderungen des Registers konnten nicht gelesen werden. Laden Sie die Seite in einer Minute neu.",
 ];
 pub(crate) const INCOMPLETE_LOOK: Text = [
     "Something could not be read or sent, so this page may be incomplete. Reload it in a minute.",

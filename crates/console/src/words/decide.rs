@@ -57,27 +57,32 @@ pub(crate) struct DecisionSummary<'a> {
     pub(crate) recipient: &'a str,
     /// The records to be disclosed, for example `2 IP addresses`.
     pub(crate) records: &'a str,
+    /// The number of accounts, or 0 if the approver could not read the order.
     pub(crate) accounts: usize,
 }
 
 pub(crate) fn approve(language: Language, asked: &DecisionSummary<'_>) -> String {
+    let accounts = |one, many, unknown: &str| match asked.accounts {
+        0 => unknown.to_owned(),
+        count => format_count(language, count as u32, one, many),
+    };
     match language {
         Language::English => {
-            let accounts = format_count(language, asked.accounts as u32, "account", "accounts");
+            let accounts = accounts("account", "accounts", "the order's accounts");
             format!(
                 "You approve the disclosure of {} of {accounts} to {}, as requested by {} ({}).",
                 asked.records, asked.recipient, asked.authority, asked.reference
             )
         }
         Language::French => {
-            let accounts = format_count(language, asked.accounts as u32, "compte", "comptes");
+            let accounts = accounts("compte", "comptes", "les comptes visés");
             format!(
                 "Vous approuvez la communication de {} concernant {accounts}. Destinataire : {}. Autorité requérante : {} ({}).",
                 asked.records, asked.recipient, asked.authority, asked.reference
             )
         }
         Language::German => {
-            let accounts = format_count(language, asked.accounts as u32, "Konto", "Konten");
+            let accounts = accounts("Konto", "Konten", "den genannten Konten");
             format!(
                 "Sie genehmigen die Herausgabe von {} zu {accounts}. Empfänger: {}. Ersuchende Behörde: {} ({}).",
                 asked.records, asked.recipient, asked.authority, asked.reference
@@ -182,5 +187,23 @@ pub(crate) fn take_back(language: Language, authority: &str, reference: &str) ->
                 "Sie nehmen Ihre Entscheidung über das Ersuchen {reference} ({authority}) zurück."
             )
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_order_that_cannot_be_read_is_not_said_to_have_no_accounts() {
+        let asked = DecisionSummary {
+            authority: "a court",
+            reference: "26/1",
+            recipient: "answers",
+            records: "1 phone number",
+            accounts: 0,
+        };
+        let sentence = approve(Language::English, &asked);
+        assert!(sentence.contains("of the order's accounts"), "{sentence}");
     }
 }

@@ -92,6 +92,21 @@ pub(super) fn for_code(code: &str, field: &str) -> Option<Text> {
             "L'inscription de l'autorité au registre a changé, et rien n'a été envoyé. Rouvrez le dossier.",
             "Der Eintrag der Behörde im Register hat sich geändert, daher wurde nichts gesendet. Öffnen Sie den Vorgang erneut.",
         ],
+        ("secret", "notice") => [
+            "The order is still secret, so nobody may tell the user. Nothing was changed.",
+            "L'injonction est encore secrète, et personne ne peut informer l'utilisateur. Rien n'a été modifié.",
+            "Die Anordnung ist noch geheim, daher darf niemand den Nutzer unterrichten. Es wurde nichts geändert.",
+        ],
+        ("not_due", "notice") => [
+            "The case has changed, or its notice has been confirmed already. Open the page again.",
+            "Le dossier a changé, ou son avis a déjà été confirmé. Rouvrez la page.",
+            "Der Vorgang hat sich geändert, oder seine Mitteilung ist schon bestätigt. Öffnen Sie die Seite erneut.",
+        ],
+        ("unread_reply", "notice") => [
+            "An e-mail about this case has not been sorted, and may extend its secrecy. Read it first.",
+            "Un courriel relatif à ce dossier n'a pas été trié, et pourrait prolonger le secret. Lisez-le d'abord.",
+            "Eine E-Mail zu diesem Vorgang ist noch nicht einsortiert und könnte die Geheimhaltung verlängern. Lesen Sie sie zuerst.",
+        ],
         ("inbox_full", _) => [
             "The desk's inbox is full. Enter or close some waiting cases, or ask the desk's operator for more room.",
             "La boîte de réception du bureau est pleine. Saisissez ou clôturez des dossiers en attente, ou demandez plus de place à l'exploitant.",
@@ -405,6 +420,11 @@ pub(super) fn for_code(code: &str, field: &str) -> Option<Text> {
             "A server cannot read or write its data. Tell the console's operator.",
             "Un serveur ne peut pas lire ou écrire ses données. Prévenez l'exploitant de la console.",
             "Ein Server kann seine Daten nicht lesen oder schreiben. Informieren Sie den Betreiber der Konsole.",
+        ],
+        ("unconfirmed", _) => [
+            "This server cannot confirm that its list of people is current, so nobody has access. Tell your organisation's administrator.",
+            "Ce serveur ne peut pas confirmer que sa liste de personnes est à jour, donc personne n'a accès. Prévenez l'administrateur de votre organisation.",
+            "Dieser Server kann nicht bestätigen, dass seine Personenliste aktuell ist, daher hat niemand Zugang. Informieren Sie den Administrator Ihrer Organisation.",
         ],
         ("version" | "upgrade_first", _) => [
             "This is not possible until every server has been updated.",

@@ -5,6 +5,7 @@
 //! for an enum are a `match` table. A missing translation is therefore a compile error.
 
 pub(crate) mod arrival;
+pub(crate) mod call_back;
 pub(crate) mod case;
 pub(crate) mod cases;
 pub(crate) mod codes;

@@ -60,6 +60,11 @@ fn texts_of(reason: Reason) -> Text {
             "L'inscription au registre concerne une autre autorité.",
             "Der Eintrag im Register gehört zu einer anderen Behörde.",
         ],
+        Reason::AuthorityNotConfirmed => [
+            "The authority's entry in this jurisdiction's register has not taken effect.",
+            "L'inscription de l'autorité au registre de cette juridiction n'est pas en vigueur.",
+            "Der Eintrag der Behörde im Register dieses Rechtsraums ist nicht wirksam.",
+        ],
         Reason::AuthorityInactive => [
             "The authority is not yet accepted, or is no longer accepted.",
             "L'autorité n'est pas encore admise, ou ne l'est plus.",

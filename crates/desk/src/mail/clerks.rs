@@ -31,11 +31,11 @@ use crate::office::Completion;
 use crate::order_case::covers;
 
 /// The maximum number of e-mails that are sent about one case.
-const MAX_DISPATCHES: usize = 100;
+pub(super) const MAX_DISPATCHES: usize = 100;
 const MAX_REFERENCE_CHARS: usize = 200;
 
 const REFERENCE: [&str; 3] = ["Your reference:", "Votre référence\u{a0}:", "Ihr Zeichen:"];
-const LETTER: [&str; 3] = [
+pub(super) const LETTER: [&str; 3] = [
     "Please find our letter attached.",
     "Veuillez trouver notre lettre en pièce jointe.",
     "Anbei erhalten Sie unser Schreiben.",
@@ -95,7 +95,7 @@ impl Desk {
     }
 }
 
-fn check_connected(desk: &Desk) -> Result<(), Problem> {
+pub(super) fn check_connected(desk: &Desk) -> Result<(), Problem> {
     let missing = || Problem::missing("mail", "the desk's configuration has no [mail] section");
     desk.config.mail.as_ref().map(drop).ok_or_else(missing)
 }
@@ -134,7 +134,8 @@ pub(crate) async fn sort(
 
 pub(crate) async fn read(desk: Call<Desk>, of: OfRequest) -> Result<CaseMail, Problem> {
     let (id, arrival) = case_of(&desk, of)?;
-    let authority = addressee(&desk.register, &arrival);
+    let register = desk.register.get();
+    let authority = addressee(&register, &arrival);
     let contact = authority.map_or("", |entry| entry.callback_contact.as_str());
     let dispatches = arrival.mail.dispatches.into_iter();
     Ok(CaseMail {
@@ -153,7 +154,8 @@ pub(crate) async fn send(
 ) -> Result<Nothing, Problem> {
     let conflict = |field, code, reason| Problem::new(StatusCode::CONFLICT, field, code, reason);
     let (id, arrival) = case_of(&desk, of)?;
-    let (authority, to) = addressee(&desk.register, &arrival)
+    let register = desk.register.get();
+    let (authority, to) = addressee(&register, &arrival)
         .and_then(|entry| Some((entry, addresses(&entry.callback_contact).next()?)))
         .filter(|(_, to)| *to == new.shown_address)
         .ok_or_else(|| {

@@ -6,10 +6,12 @@
 //! outgoing   the e-mails that wait to be sent, and what becomes of them
 //! socket     the calls of the mail service
 //! clerks     the calls of the console
+//! interim    its calls for a letter about an order that cannot be entered yet
 //! ```
 
 pub(super) mod clerks;
 mod incoming;
+pub(super) mod interim;
 mod outgoing;
 pub(super) mod socket;
 #[cfg(test)]

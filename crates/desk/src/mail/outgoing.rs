@@ -10,7 +10,7 @@ use bailiwick_casework::mail::{Delivery, MailKind};
 use bailiwick_types::{Digest, Timestamp};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
-use super::{Dispatch, Mailroom, lock};
+use super::{Dispatch, MailRecord, Mailroom, lock};
 
 /// How long a clerk's e-mail may wait. A request can be recalled at any time, and that is checked
 /// only when the clerk sends the answer.
@@ -39,6 +39,27 @@ impl Dispatch {
             MailKind::Acknowledgement => PATIENCE,
             _ => CLERKS_PATIENCE,
         })
+    }
+}
+
+impl MailRecord {
+    /// Returns when the automatic acknowledgement, or else the first of the clerks' e-mails, was
+    /// sent. An e-mail that failed or bounced does not count.
+    pub(crate) fn first_sent(&self, is_automatic: bool) -> Option<Timestamp> {
+        self.dispatches
+            .iter()
+            .filter(|it| {
+                it.is_delivered() && is_automatic == (it.mail.kind == MailKind::Acknowledgement)
+            })
+            // A confirmation overwrites `changed_at`, but a clerk's e-mail never waits for long.
+            .map(|it| {
+                if is_automatic {
+                    it.mail.changed_at
+                } else {
+                    it.mail.at
+                }
+            })
+            .min()
     }
 }
 

@@ -75,7 +75,7 @@ async fn receive(
     }
     let desk = current.get();
     let own = desk.clone();
-    desk.in_inbox(move |_| (own.mailroom).receive(&mail, &files, &own.register, clock::now()))
+    desk.in_inbox(move |_| (own.mailroom).receive(&mail, &files, &own.register.get(), clock::now()))
         .await?
         .map(|()| Json(Nothing {}))
         .map_err(|NoRoom(reason)| Problem::new(StatusCode::CONFLICT, "files", "inbox_full", reason))

@@ -207,8 +207,11 @@ fn a_request_is_answered_only_while_its_e_mail_is_delivered() -> io::Result<()> 
         references: vec![Digest([9; 32]), id],
         ..from("mailer-daemon@example.org")
     };
+    let first_sent = |is_automatic| room.inbox.get(arrival)?.mail.first_sent(is_automatic);
+    assert_eq!([true, false].map(first_sent), [Some(MONDAY); 2]);
     let bounce = deliver(&room, &bounce);
     assert!(delivery(&room, 1) == Delivery::Bounced && !is_answered(&room));
+    assert_eq!([true, false].map(first_sent), [Some(MONDAY), None]);
     assert_eq!(kinds(&room), [ItemKind::Bounce]);
     room.sort(bounce, false, MONDAY)?;
 
@@ -231,7 +234,8 @@ fn a_request_is_answered_only_while_its_e_mail_is_delivered() -> io::Result<()> 
         "only the order"
     );
 
-    room.inbox.forget_closed(Timestamp(u64::MAX))?;
+    room.inbox
+        .forget_closed(std::time::Duration::ZERO, Timestamp(u64::MAX))?;
     assert_eq!(room.items(|it| it.mail.reply_to == Some(arrival)).len(), 3);
     Ok(())
 }
@@ -300,4 +304,38 @@ fn only_the_active_authority_of_all_requests_is_written_to() -> io::Result<()> {
         );
     }
     Ok(())
+}
+
+#[test]
+fn a_letter_about_a_waiting_order_goes_only_to_a_registered_address() {
+    use base64::prelude::{BASE64_STANDARD, Engine};
+
+    let sample = include_str!("../../../../config/register.toml");
+    let pending = sample.replace("12 34\"", &format!("12 34, {COURT}\""));
+    let pending =
+        Register::parse(&pending.replacen("\"active\"", "\"pending\"", 1)).expect("valid");
+    for (register, authority, to, file, is_sent) in [
+        (register(), "tribunal-paris", COURT, "%PDF-1.7", true),
+        (
+            register(),
+            "tribunal-paris",
+            "thief@example.org",
+            "%PDF-1.7",
+            false,
+        ),
+        (register(), "tribunal-lyon", COURT, "%PDF-1.7", false),
+        (register(), "tribunal-paris", COURT, "records", false),
+        (pending, "tribunal-paris", COURT, "%PDF-1.7", false),
+    ] {
+        let new = bailiwick_casework::mail::NewMail {
+            id: Digest([1; 32]),
+            shown_address: to.to_owned(),
+            kind: MailKind::Letter,
+            file: BASE64_STANDARD.encode(file),
+            receipt: None,
+            requests: Vec::new(),
+        };
+        let checked = interim::check(&register, &authority.parse().expect("a name"), &new);
+        assert_eq!(checked.is_ok(), is_sent, "{authority} {to} {file}");
+    }
 }

@@ -101,6 +101,7 @@ pub(crate) fn write_desk(
         listen: create::local(ports.clerk()),
         health: create::local(ports.clerk_health()),
         callers: PEOPLE.map(name).into(),
+        backends: [name(crate::layout::BACKEND)].into(),
         console: Some(create::console()),
         ..create::desk(ports)
     };

@@ -23,7 +23,7 @@ use crate::layout::{
 };
 use crate::passkeys::DevelopmentPasskey;
 use crate::people::{self, PANEL, PANEL_KEY};
-use crate::policies::{authorities, policy};
+use crate::policies::policy;
 
 /// Both organisations' settings. The budgets are generous, and approvals count at once, so that a
 /// newcomer sees the answer without waiting.
@@ -140,10 +140,6 @@ impl Maker {
             });
         }
         cards.push(Card {
-            authorities: authorities()
-                .map(|(_, authority)| name(authority))
-                .chain([name(people::PROSECUTOR)])
-                .collect(),
             searches: true,
             ..self.card(Kind::Recipient, RECIPIENT)?
         });

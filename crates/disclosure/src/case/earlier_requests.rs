@@ -119,7 +119,7 @@ impl EarlierRequests {
             reference: request.reference.clone(),
             generation: request.generation,
             scope: request.scope.clone(),
-            subjects: count_subjects(&request.scope),
+            subjects: count_subjects(request),
             documents: request.documents,
             not_after: request.not_after,
         };
@@ -212,7 +212,7 @@ impl EarlierRequests {
             .collect();
         Asker {
             authority: request.authority.clone(),
-            subjects: count_subjects(&request.scope),
+            subjects: count_subjects(request),
             others,
             posted: Vec::new(),
             is_search: request.purpose == Purpose::Search,
@@ -344,10 +344,9 @@ fn first_day(follower: &LogFollower, seat: Seat, request: RequestId) -> u64 {
         .fold(utc_day(follower.log_time()), u64::min)
 }
 
-/// Returns the number of distinct subjects in a scope, which is at most 256.
-fn count_subjects(scope: &[ScopeLine]) -> u32 {
-    let subjects: BTreeSet<SubjectPseudonym> = scope.iter().map(|line| line.subject).collect();
-    u32::try_from(subjects.len()).unwrap_or(u32::MAX)
+/// Returns the number of a request's subjects, which is at most 256.
+fn count_subjects(request: &DisclosureRequest) -> u32 {
+    u32::try_from(request.subject_count()).unwrap_or(u32::MAX)
 }
 
 /// Returns whether the audit log has an order's ticket for the request.

@@ -208,7 +208,7 @@ impl SearchResultSources<'_> {
         )))
     }
 
-    /// Verifies that a record has the given number or address, and returns the record's subject.
+    /// Verifies that a record has the given number or address, and returns its subject's first pseudonym.
     fn verify_record_subject(
         &self,
         opened: &OpenedOrder<'_>,
@@ -230,10 +230,10 @@ impl SearchResultSources<'_> {
         let header = record.verify(certificate.body(), edge)?;
         let jurisdiction = self.trust.jurisdiction();
         let kind = identifier.category();
-        let expected = (jurisdiction, kind, self.pseudonyms.version);
-        if (label.jurisdiction, label.category, label.pseudonym_version) != expected {
-            return Err(SearchResultRefusal::Elsewhere);
-        }
+        let subject = (self.pseudonyms)
+            .first_pseudonym(label.pseudonym_version, label.subject)
+            .filter(|_| (label.jurisdiction, label.category) == (jurisdiction, kind))
+            .ok_or(SearchResultRefusal::Elsewhere)?;
         // A number belongs to its user until another user confirms it, so any confirmation before
         // the window's end counts.
         let is_seen = kind == Category::Phone || from <= label.minute;
@@ -264,7 +264,7 @@ impl SearchResultSources<'_> {
         for searched in forms.chain(late) {
             let claimed = (&search_input(&sid, kind, &searched), &record.values[..]);
             match confirm_values(&header, &certificate, part, key, claimed) {
-                Ok(true) => return Ok(label.subject),
+                Ok(true) => return Ok(subject),
                 Ok(false) => {}
                 Err(_) => return Err(no_part),
             }

@@ -111,6 +111,19 @@ pub enum SubjectRefusal {
     /// The request's search results failed verification.
     #[error(transparent)]
     Found(#[from] SearchResultRefusal),
+    /// The request covers fewer pseudonym keys than its windows need, or more than the approver has.
+    #[error(
+        "the request covers {got} pseudonym keys, but by this member's bundle it needs {needed}"
+    )]
+    Keys {
+        /// The number of the approver's keys that may be in use during the request's windows.
+        needed: u16,
+        /// The number that the request claims.
+        got: u16,
+    },
+    /// The scope does not ask for the same records under each pseudonym key.
+    #[error("the request does not ask for the same records under each pseudonym key")]
+    Aliases,
 }
 
 impl SubjectRefusal {
@@ -121,13 +134,16 @@ impl SubjectRefusal {
             | Self::NotAsked(_)
             | Self::Digest { .. }
             | Self::Reference
+            | Self::Aliases
             | Self::SearchedAccount
             | Self::Kind { .. } => RefusalCode::Authenticity,
             Self::Jurisdiction | Self::Malformed(_) => RefusalCode::ManifestErrors,
             // The subjects cannot be determined, and the authority is not at fault.
-            Self::OtherDocument | Self::Sealed(_) | Self::Version { .. } | Self::NotFound => {
-                RefusalCode::InsufficientInformation
-            }
+            Self::OtherDocument
+            | Self::Sealed(_)
+            | Self::Version { .. }
+            | Self::Keys { .. }
+            | Self::NotFound => RefusalCode::InsufficientInformation,
             Self::Found(refusal) => refusal.code(),
         }
     }
@@ -237,7 +253,7 @@ impl<'a> OpenedOrder<'a> {
                 self.named_pseudonyms(pseudonyms, found_subjects)?
             }
         };
-        check_subjects(&self.request.scope, &named_subjects)?;
+        check_keys(self.request, pseudonyms, &named_subjects)?;
         Ok(SubjectsConfirmed {
             request: self.request.id(),
             seat: self.seat,
@@ -344,14 +360,19 @@ impl SubjectsConfirmed {
         sources: &SearchResultSources<'_>,
     ) -> Result<Self, SubjectRefusal> {
         let subjects = find_subjects(&opened, search_results, sources)?;
+        let keys = sources.pseudonyms;
+        let search_results = keys.by_first_pseudonyms(search_results);
         Ok(Self {
-            people: most_people(&opened, search_results)?,
+            people: most_people(&opened, &search_results)?,
             logins: search_results
                 .records
                 .iter()
                 .map(|(_, record)| &record.label)
                 .filter(|label| label.category == Category::Ip)
-                .map(|label| (label.subject, label.minute))
+                .flat_map(|label| {
+                    keys.all_pseudonyms(label.subject)
+                        .map(|subject| (subject, label.minute))
+                })
                 .collect(),
             ..opened.confirm_subjects(sources.pseudonyms, &subjects)?
         })
@@ -402,6 +423,35 @@ impl SubjectsConfirmed {
     pub fn people(&self) -> u32 {
         self.people
     }
+}
+
+/// Checks that a request names exactly the subjects with the first pseudonyms `named_subjects`, and
+/// has each of their lines under every key that may be in use during its windows.
+///
+/// The approver's own keys decide that, and not the vaults' schedule. A vault could otherwise hide
+/// records by denying that a key has started.
+fn check_keys(
+    request: &DisclosureRequest,
+    pseudonyms: &PseudonymKey,
+    named_subjects: &BTreeSet<SubjectPseudonym>,
+) -> Result<(), SubjectRefusal> {
+    let (needed, got) = (
+        pseudonyms.needed_for(&request.scope),
+        request.pseudonym_keys(),
+    );
+    if request.purpose != Purpose::Search && needed != got {
+        return Err(SubjectRefusal::Keys { needed, got });
+    }
+    let all_subjects = (named_subjects.iter())
+        .flat_map(|first| pseudonyms.all_pseudonyms(*first).take(usize::from(got)))
+        .collect();
+    check_subjects(&request.scope, &all_subjects)?;
+    let mut first_lines = request.scope.clone();
+    first_lines.retain(|line| named_subjects.contains(&line.subject));
+    if got > 1 && pseudonyms.lines_under(got, &first_lines) != request.scope {
+        return Err(SubjectRefusal::Aliases);
+    }
+    Ok(())
 }
 
 /// Checks that a scope names all subjects in `named_subjects`, and no others.

@@ -12,7 +12,7 @@ use bailiwick_policy::emergency::{
 use bailiwick_policy::{AuthorityEntry, Order};
 use bailiwick_types::Name;
 
-use super::{CaseAssembly, CaseSources};
+use super::{CaseAssembly, CaseSources, contacts};
 use crate::facts::utc_day;
 use crate::order_history::CaseHistory;
 
@@ -73,7 +73,7 @@ impl CaseAssembly<'_> {
         case.statements()
             .iter()
             .find(|(statement, _)| {
-                matches!(&statement.what, Stated::CalledBack { contact, confirmed: true } if authority.is_contact(contact))
+                matches!(&statement.what, Stated::CalledBack { contact, confirmed: true } if contacts::names(authority, contact))
                     && self.is_trusted(statement)
             })
             .map(|(_, place)| place.index)

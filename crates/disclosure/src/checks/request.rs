@@ -167,7 +167,7 @@ fn check_recipient(
         .iter()
         .find(same)
         .ok_or(RequestRefusal::Recipient)?;
-    if trusted.authorities.contains(&request.authority) {
+    if trusted.any_authority || trusted.authorities.contains(&request.authority) {
         Ok(())
     } else {
         Err(RequestRefusal::RecipientAuthority)

@@ -729,6 +729,39 @@ fn a_logged_change_suspends_an_authority() {
     ));
 }
 
+/// Attack: one administrator adds an authority to an approver's register, or the vaults alone log
+/// one. A policy that admits its kind accepts it only if both have the same entry.
+#[test]
+fn an_admitted_authority_needs_the_log_and_the_own_register() {
+    let invalid = refusing_disposition(1, RefusalCode::InvalidIssuingAuthority);
+    let mut story = Story::new();
+    story.world.use_policy(|_| {
+        (POLICY.replace("[\"tribunal-paris\", ", "[")).replace("# registered =", "registered =")
+    });
+    let recipient = &mut story.world.trust.recipients[0];
+    (recipient.authorities, recipient.any_authority) = (Vec::new(), true);
+    let filing = story.filing(1);
+    let case = story.submit_filing(filing);
+    assert_eq!(story.assess(&case), invalid);
+
+    let authority = name("tribunal-paris");
+    let digest = story.world.register.authority(&authority).unwrap().digest();
+    let change = AuthorityChange { authority, digest };
+    story.world.log_leaf(LeafContent::AuthorityChange(change));
+    let own = std::mem::take(&mut story.world.register);
+    assert_eq!(story.assess(&case), invalid);
+    let abroad = register().replace("forum = \"FR\"", "forum = \"DE\"");
+    story.world.register = Register::parse(&abroad).unwrap();
+    assert_eq!(story.assess(&case), invalid);
+
+    story.world.register = own;
+    assert_eq!(story.assess(&case), AssessedDisposition::Review);
+    story.approve(&case);
+    story.run_release_checks(&case).unwrap();
+    story.world.trust.recipients[0].any_authority = false;
+    assert!(story.run_release_checks(&case).is_err());
+}
+
 /// Attack: outside witnesses are silenced after the checks, which delays the release. Meanwhile the
 /// authority is suspended, or its order expires.
 #[test]

@@ -194,3 +194,41 @@ fn only_a_uuid_may_also_be_asked_for_in_its_other_case() {
         assert_eq!(result.is_ok(), is_confirmed, "{accounts:?}");
     }
 }
+
+/// Attack: intake and a vault leave out the records under a successor, or slip in another person as
+/// an alias. The approver derives the aliases with its own keys.
+#[test]
+fn a_request_must_cover_exactly_the_keys_that_its_window_needs() {
+    let mut world = World::without_records();
+    let order = document(&["dissident-7", "suspect-1"]);
+    let member_seat = seat(Role::LegalReview, 2);
+    let sealed = seal(&mut world, &order.to_bytes(), order.digest(), member_seat);
+    let old = request(&world, &["dissident-7", "suspect-1"], order.digest());
+    let (start, end) = (old.scope[0].from, old.scope[0].to);
+    let check = |own: &PseudonymKey, request: &DisclosureRequest| {
+        let keys = &world.member(member_seat).keys;
+        SubjectsConfirmed::verify(keys, &world.trust, own, request, &sealed).err()
+    };
+    let own = key(1).with_successor(&[2; 32], start);
+    let mut whole = old.clone();
+    own.cover(&mut whole.scope, &mut whole.salt);
+    assert_eq!((check(&own, &whole), whole.subject_count()), (None, 2));
+    assert_eq!(check(&key(1).with_successor(&[2; 32], end), &old), None);
+
+    let keys = |needed, got| Some(SubjectRefusal::Keys { needed, got });
+    assert_eq!(check(&own, &old), keys(2, 1));
+    assert_eq!(check(&key(1), &whole), keys(1, 2));
+    let only_marked = DisclosureRequest {
+        salt: whole.salt,
+        ..old.clone()
+    };
+    assert_eq!(check(&own, &only_marked), Some(SubjectRefusal::NotAsked(2)));
+    for line in 0..whole.scope.len() {
+        let mut other = whole.clone();
+        other.scope[line].subject = subject(1);
+        assert_eq!(check(&own, &other), Some(SubjectRefusal::NotNamed { line }));
+        let mut shorter = whole.clone();
+        shorter.scope[line].from.0 += 1;
+        assert_eq!(check(&own, &shorter), Some(SubjectRefusal::Aliases));
+    }
+}

@@ -54,6 +54,8 @@ pub(super) struct RecipientForm {
     #[serde(default)]
     authorities: Vec<Name>,
     #[serde(default)]
+    any_authority: bool,
+    #[serde(default)]
     searches: bool,
 }
 
@@ -352,6 +354,7 @@ fn parse_recipients(
             key,
             certificate: form.certificate,
             authorities: form.authorities,
+            any_authority: form.any_authority,
             searches: form.searches,
         });
     }

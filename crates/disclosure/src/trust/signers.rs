@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 
 use bailiwick_envelope::signers::{Grant, Right, SignerRoster, Signers};
 use bailiwick_envelope::statement::Stated;
+use bailiwick_threshold::PseudonymKey;
 use bailiwick_types::{Role, Timestamp};
 
 use super::form::{JurisdictionForm, field_error};
@@ -91,12 +92,29 @@ impl MemberKeys {
         trust: &JurisdictionTrust,
         now: Timestamp,
     ) -> Result<SignerRoster, KeysError> {
+        self.sign_roster_with_keys(trust, None, now)
+    }
+
+    /// Works like [`Self::sign_roster_of_signers`], and also lists the successors of the member's
+    /// pseudonym key. The vaults start one only when a quorum of each committee has listed it.
+    ///
+    /// # Errors
+    /// Returns [`KeysError`] if the trust file does not list this member.
+    pub fn sign_roster_with_keys(
+        &self,
+        trust: &JurisdictionTrust,
+        pseudonyms: Option<&PseudonymKey>,
+        now: Timestamp,
+    ) -> Result<SignerRoster, KeysError> {
         let seat = self.seat(trust)?;
+        let mut signers = trust.signers.clone();
+        let successors = pseudonyms.into_iter().flat_map(PseudonymKey::successors);
+        signers.grants.extend(successors.map(|key| key.to_grant()));
         Ok(SignerRoster::sign(
             (trust.jurisdiction, &trust.origin),
             (seat.role, seat.slot),
             now,
-            trust.signers.clone(),
+            signers,
             self.signing_key(),
         ))
     }

@@ -41,6 +41,8 @@ pub enum Right {
     Reviewer,
     /// Makes the kind of statement that [`Stated::as_str`] names.
     States(&'static str),
+    /// Signs nothing. The grant names a [successor of the pseudonym key](crate::pseudonym_keys).
+    PseudonymKey,
 }
 
 impl Right {
@@ -53,6 +55,7 @@ impl Right {
             Self::Panel => "panel",
             Self::Reviewer => "reviewer",
             Self::States(word) => word,
+            Self::PseudonymKey => "pseudonym-key",
         }
     }
 }

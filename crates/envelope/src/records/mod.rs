@@ -11,6 +11,7 @@ mod leaf_hasher;
 pub mod loss;
 pub mod numbers;
 pub mod partition;
+pub mod pseudonym_keys;
 pub mod rank;
 pub mod record;
 pub mod search;

@@ -14,8 +14,8 @@ use crate::measurement::Measurement;
 use crate::reason::Reason;
 use crate::vocabulary::AuthorityStatus;
 
-/// Checks R01: the authority is on the policy's allow-list. If the verifier has the order, the
-/// authority must also be active in the verifier's own register, with a pinned key. A policy
+/// Checks R01: the policy lists the authority, or admits it from the register. If the verifier has the
+/// order, the authority must also be active in the verifier's own register, with a pinned key. A policy
 /// without instruments never accepts a call-back in place of that key. The instrument
 /// `subject-access` is reserved for the provider's own offices.
 pub(super) fn authority_known(context: &Context<'_>) -> Ruling {
@@ -24,12 +24,10 @@ pub(super) fn authority_known(context: &Context<'_>) -> Ruling {
     let evidence = format!("{} authorities allowed", listed.len());
     let fail = |code, reason| failed(code, reason, evidence.clone());
     let invalid = Code::InvalidIssuingAuthority;
-    if !listed.contains(asked) {
-        return if listed.iter().any(|known| look_alike(known, asked)) {
-            fail(Code::Authenticity, Reason::LookAlikeAuthority)
-        } else {
-            fail(invalid, Reason::AuthorityNotListed)
-        };
+    if !listed.contains(asked)
+        && let Some((code, reason)) = admission_fault(context)
+    {
+        return fail(code, reason);
     }
     let Some(case) = context.facts.case else {
         // The order is not available. A policy without instruments needs only its list of allowed
@@ -66,6 +64,30 @@ pub(super) fn authority_known(context: &Context<'_>) -> Ruling {
         }
         Some(_) => passed(evidence),
     }
+}
+
+/// Returns why the policy does not admit an authority that it does not list.
+///
+/// # Security
+/// The kind comes from the verifier's own register, and never from the order. A listed authority
+/// has passed two people and a day's wait with the policy. An admitted one must have passed them
+/// with its entry, so the log must have that entry too.
+fn admission_fault(context: &Context<'_>) -> Option<(Code, Reason)> {
+    let request = context.facts.request;
+    let (asked, reach) = (&request.authority, context.policy.reach());
+    let entry = context.facts.case.and_then(|case| case.authority.as_ref());
+    let reason = match entry {
+        Some(entry) if reach.admits(asked, request.forum, entry.kind) => {
+            let fault = (Code::InvalidIssuingAuthority, Reason::AuthorityNotConfirmed);
+            return (!entry.is_logged).then_some(fault);
+        }
+        _ if (reach.authorities.iter()).any(|known| look_alike(known, asked)) => {
+            return Some((Code::Authenticity, Reason::LookAlikeAuthority));
+        }
+        None if reach.registered.contains_key(&request.forum) => Reason::AuthorityNotRegistered,
+        _ => Reason::AuthorityNotListed,
+    };
+    Some((Code::InvalidIssuingAuthority, reason))
 }
 
 /// Returns whether the order was transcribed. It then relies on a call-back, and its authority

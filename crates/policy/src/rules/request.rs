@@ -188,12 +188,11 @@ pub(super) fn subjects_and_records(context: &Context<'_>) -> Ruling {
     }
     let limits = policy.limits();
     let request = facts.request;
-    let subjects: BTreeSet<_> = request.scope.iter().map(|line| line.subject).collect();
     let named = facts
         .case
         .and_then(|case| named_subjects(&case.order.scope.subjects, request.purpose))
         .unwrap_or(usize::MAX);
-    let count = subjects.len().min(named);
+    let count = request.subject_count().min(named);
     let most = context
         .terms()?
         .map_or(u32::MAX, |terms| terms.max_subjects);
@@ -211,7 +210,7 @@ pub(super) fn subjects_and_records(context: &Context<'_>) -> Ruling {
         selected: facts.selected,
     }
     .to_string();
-    let reason = if subjects.is_empty() {
+    let reason = if request.scope.is_empty() {
         Reason::SubjectsMissing
     } else if count > max_subjects as usize {
         Reason::TooManySubjects
@@ -449,7 +448,7 @@ pub(super) fn recipient_belongs(facts: &RequestFacts<'_>) -> Ruling {
     let reason = match known {
         None => Reason::OtherRecipientKey,
         Some(known) if known.certificate != asked.certificate => Reason::OtherRecipientCertificate,
-        Some(known) if !known.authorities.contains(&request.authority) => {
+        Some(known) if !known.any_authority && !known.authorities.contains(&request.authority) => {
             Reason::RecipientNotForAuthority
         }
         Some(known) if request.purpose == Purpose::Search && !known.searches => {

@@ -4,6 +4,7 @@
     reason = "a story that cannot be set up is a failed test"
 )]
 
+mod admission;
 mod arrival;
 mod bad_input;
 mod deadline;

@@ -254,3 +254,36 @@ fn an_entry_has_one_digest() {
     let other = Register::parse(&filled(&swapped.replace("\"pending\"", "\"active\""))).unwrap();
     assert_eq!(digest(&other), digest(&register));
 }
+
+/// A large file is parsed in pieces, which must not show in the result or in an error.
+#[test]
+fn a_large_register_is_read_as_a_whole() {
+    let station = |number: usize| {
+        format!(
+            "[[authorities]]\nname = \"ps-{number}\"\nforum = \"IN\"\nkind = \"police\"\ncompetences = []\n\
+             status = \"active\"\nkeys = []\ncallback_contact = \"{number}\"\n"
+        )
+    };
+    let text: String = (0..1500).map(station).collect();
+    let contact = |text: &str| {
+        let register = Register::parse(text).unwrap();
+        assert_eq!(register.authorities().count(), 1500);
+        let last = register.authority(&"ps-1499".parse().unwrap());
+        last.unwrap().callback_contact.clone()
+    };
+    assert_eq!(contact(&text), "1499");
+    let with_headings = text
+        .replace("contact = \"", "contact = \"\"\"x\n[[authorities]]\n")
+        .replace("\"\n[[authorities]]\nname", "\"\"\"\n[[authorities]]\nname")
+        + "\n";
+    let with_headings = with_headings.replace("1499\"\n\n", "1499\"\"\"\n");
+    assert_eq!(contact(&with_headings), "x\n[[authorities]]\n1499");
+
+    let error = |text: String| Register::parse(&text).unwrap_err().to_string();
+    assert!(error(text.clone() + &station(0)).contains("ps-0: listed twice"));
+    let wrong = error(text + "colour = 1\n");
+    assert!(
+        wrong.contains("12001") && wrong.contains("colour"),
+        "{wrong}"
+    );
+}

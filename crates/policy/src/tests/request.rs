@@ -90,6 +90,7 @@ impl Story {
             key: recipient.key.recipient_hash(),
             certificate: recipient.certificate,
             authorities: vec![name("tribunal-paris")],
+            any_authority: false,
             searches: false,
         }];
         let mut story = Self {

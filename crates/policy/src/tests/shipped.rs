@@ -174,7 +174,7 @@ fn spoilt_sections_are_refused_with_field_and_reason() {
         ("max_days = 180", "max_days = 0", "retention.ip"),
         ("band = 1", "band = 0", "report.band"),
         ("gag_max_days = 365", "gag_max_days = 4294967295", "notice"),
-        ("\"prosecutor\"", "\"sheriff\"", "sheriff"),
+        ("\"prosecutor\"]", "\"sheriff\"]", "sheriff"),
         ("\"political_offence\"", "\"because\"", "because"),
         ("never = []", "never = [\"DE\"]", "reach.never"),
         ("[report]", "[reports]", "reports"),

@@ -227,6 +227,7 @@ impl World {
             key: request.recipient.key.recipient_hash(),
             certificate: request.recipient.certificate,
             authorities: vec![request.authority.clone()],
+            any_authority: false,
             searches: self.searches,
         }];
         let facts = RequestFacts {
@@ -382,6 +383,7 @@ fn case(
             name: name(authority),
             kind: issuer,
             status: AuthorityStatus::Active,
+            is_logged: true,
             key_pinned: true,
             competences: DataCategory::ALL.iter().copied().collect(),
             callback_contact: Digest([9; 32]),

@@ -13,6 +13,7 @@ use bailiwick_types::{Jurisdiction, Name, Role, Slot};
 use serde::Deserialize;
 
 use crate::http::Problem;
+use crate::publishing::confirmation;
 use crate::trust_source::TrustSource;
 
 /// A position for which a trust file lists people.
@@ -160,8 +161,15 @@ impl TrustedPeople {
     ///
     /// # Errors
     /// Fails with status 503 while the file cannot be read or parsed. An earlier version is not
-    /// used instead, because the faulty edit may have been meant to remove a person.
+    /// used instead, because the faulty edit may have been meant to remove a person. It also
+    /// fails while the service cannot confirm that its bundle is current.
     pub fn now(&self) -> Result<Arc<People>, Problem> {
+        if confirmation::has_lapsed() {
+            let reason = "this service cannot confirm that its bundle is current, so no person has \
+                          access: your administrator must publish the newest bundle and revocation list";
+            let status = StatusCode::SERVICE_UNAVAILABLE;
+            return Err(Problem::new(status, "trust", "unconfirmed", reason));
+        }
         self.read().map_err(|error| {
             let path = self.source.path().display();
             let error = format!("{error:#}");

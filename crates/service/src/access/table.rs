@@ -72,6 +72,15 @@ table! {
     "POST /v1/arrivals/{arrival}/closed", Program | Clerk, Always, "close-arrival";
     "GET /v1/arrivals/{arrival}/case", Program | Clerk, Jurisdiction, "read-case";
     "POST /v1/arrivals/{arrival}/searches", Program | Clerk, Jurisdiction, "note-search";
+    "GET /v1/arrivals/{arrival}/notice", Program | Clerk, Jurisdiction, "read-notice";
+    "POST /v1/arrivals/{arrival}/notice", Clerk, Jurisdiction, "confirm-notice";
+    "POST /v1/arrivals/{arrival}/secrecy", Program | Clerk, Jurisdiction, "extend-secrecy";
+    "POST /v1/arrivals/{arrival}/secrecy/cancellation", Clerk, Jurisdiction, "cancel-extension";
+    "GET /v1/user-notices", Program | Backend, Always, "fetch-notices";
+    "POST /v1/user-notices/{notice}/delivery", Program | Backend, Always, "report-notice";
+    "GET /v1/arrivals/{arrival}/letter", Clerk, Always;
+    "POST /v1/arrivals/{arrival}/letter", Clerk, Always, "send-mail";
+    "GET /v1/requests/{jurisdiction}/{request}/call", Clerk, Jurisdiction;
     "GET /v1/mail", Clerk, Always;
     "POST /v1/mail/{arrival}", Clerk, Always, "sort-mail";
     "GET /v1/requests/{jurisdiction}/{request}/mail", Clerk, Jurisdiction;
@@ -106,6 +115,7 @@ table! {
     "GET /v1/pending", Clerk | Panel, Jurisdiction;
     "POST /v1/erasures/{jurisdiction}", Clerk, Jurisdiction, "erase";
     "GET /v1/reports/{quarter}", Clerk, Jurisdiction, "build-report";
+    "POST /v1/yearly-reports", Program | Clerk, Jurisdiction, "build-report";
     "GET /v1/register/{jurisdiction}", Clerk | Panel, Jurisdiction, "read-register";
     "GET /v1/authorities/{jurisdiction}", Program | Clerk, Jurisdiction;
     "GET /v1/changes/{jurisdiction}", Program, Always;
@@ -201,8 +211,15 @@ table! {
     "GET /orders/{order}/case", Clerk, Jurisdiction;
     "GET /orders/{order}/answer", Clerk, NotStopped;
     "POST /orders/{order}/sent", Clerk, Jurisdiction;
+    "GET /orders/{order}/notice", Clerk, Jurisdiction;
+    "POST /orders/{order}/notice", Clerk, Jurisdiction;
+    "POST /orders/{order}/secrecy", Clerk, Jurisdiction;
     "POST /orders/{order}/mail", Clerk, NotStopped;
     "POST /requests/{jurisdiction}/{request}/mail", Clerk, Jurisdiction;
+    "GET /orders/{order}/authorities", Clerk, Always;
+    "GET /orders/{order}/waiting", Clerk, Always;
+    "POST /orders/{order}/waiting", Clerk, Always;
+    "POST /orders/{order}/waiting/mail", Clerk, Always;
     "GET /mail", Clerk, Always;
     "POST /mail", Clerk, Always;
     "GET /requests/{jurisdiction}/{request}", Clerk | Panel, Jurisdiction;
@@ -244,5 +261,6 @@ table! {
     "POST /erasure", Clerk, Jurisdiction;
     "POST /erasure/decide", Clerk, Jurisdiction;
     "GET /report", Clerk, Jurisdiction;
+    "GET /report/yearly", Clerk, Jurisdiction;
     "GET /report/{quarter}", Clerk, Jurisdiction;
 }

@@ -104,23 +104,7 @@ impl VaultConfig {
             }
         }
         if let Some(public) = &config.public {
-            if public.period_seconds == 0 {
-                return Err(refuse(path, "public.period_seconds", "must be at least 1"));
-            }
-            if public.size_step > MAX_SIZE_STEP {
-                let reason = format!("must be at most {MAX_SIZE_STEP} leaves");
-                return Err(refuse(path, "public.size_step", &reason));
-            }
-            let addresses = [
-                ("public.url", &public.url),
-                ("public.policy_url", &public.policy_url),
-            ];
-            let is_web = |url: &String| url.starts_with("http://") || url.starts_with("https://");
-            for (key, url) in addresses {
-                if !url.as_ref().is_none_or(is_web) {
-                    return Err(refuse(path, key, "must be an http:// or https:// address"));
-                }
-            }
+            public.check(path)?;
         }
         let cosigns = |witness: &WitnessSection| witness.key.key_type() == KeyType::CosignatureV1;
         if !config.witnesses.iter().all(cosigns) {
@@ -231,6 +215,31 @@ fn default_size_step() -> u16 {
 }
 
 impl PublicSection {
+    /// Checks the section's values. `path` is named in errors.
+    ///
+    /// # Errors
+    /// Returns a [`ConfigError`] that names the key and the reason.
+    pub fn check(&self, path: &Path) -> Result<(), ConfigError> {
+        if self.period_seconds == 0 {
+            return Err(refuse(path, "public.period_seconds", "must be at least 1"));
+        }
+        if self.size_step > MAX_SIZE_STEP {
+            let reason = format!("must be at most {MAX_SIZE_STEP} leaves");
+            return Err(refuse(path, "public.size_step", &reason));
+        }
+        let addresses = [
+            ("public.url", &self.url),
+            ("public.policy_url", &self.policy_url),
+        ];
+        let is_web = |url: &String| url.starts_with("http://") || url.starts_with("https://");
+        for (key, url) in addresses {
+            if !url.as_ref().is_none_or(is_web) {
+                return Err(refuse(path, key, "must be an http:// or https:// address"));
+            }
+        }
+        Ok(())
+    }
+
     /// Returns the end of the publication period that contains `now`. Periods start at whole
     /// multiples of their length since 1970, so that all nodes publish at the same time.
     pub fn period_end(&self, now: Timestamp) -> Timestamp {

@@ -9,8 +9,8 @@ use std::path::{Path, PathBuf};
 use rustix::fs::OFlags;
 
 pub use super::key_files::{
-    CardError, KeyFileError, PSEUDONYM_VERSION, read_pseudonym_key, read_recipient, read_secret,
-    read_signing_key, write_secret,
+    CardError, KeyFileError, PSEUDONYM_VERSION, PseudonymSecrets, read_pseudonym_key,
+    read_pseudonym_secrets, read_recipient, read_secret, read_signing_key, write_secret,
 };
 
 /// Creates a folder and its missing parents, accessible only to their owner. An existing folder is

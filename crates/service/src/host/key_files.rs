@@ -6,10 +6,11 @@ use std::io::{self, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
+use bailiwick_envelope::pseudonym_keys::KEYS;
 use bailiwick_envelope::request::Recipient;
 use bailiwick_envelope::{EncapsulationKey, SigningKey};
 use bailiwick_threshold::PseudonymKey;
-use bailiwick_types::{Digest, Name};
+use bailiwick_types::{Digest, Minute, Name, Timestamp};
 use zeroize::Zeroizing;
 
 use super::files::sync_parent;
@@ -33,7 +34,7 @@ pub enum KeyFileError {
     },
 }
 
-/// The version of the keys in pseudonym key files. Another version would need a new file format.
+/// The version of the first key in a pseudonym key's file.
 pub const PSEUDONYM_VERSION: u16 = 1;
 
 /// Reads 32 secret bytes.
@@ -53,13 +54,64 @@ pub fn read_secret(path: &Path) -> Result<Zeroizing<[u8; 32]>, KeyFileError> {
     Ok(bytes)
 }
 
-/// Reads the key of a jurisdiction's pseudonyms.
+/// The content of a pseudonym key's file. The first line has the first key. Each further line has a
+/// successor, a space, and the time before which it does not start.
+pub struct PseudonymSecrets {
+    /// The first key.
+    pub first: Zeroizing<[u8; 32]>,
+    /// The successors, oldest first, each with its earliest start.
+    pub successors: Vec<(Zeroizing<[u8; 32]>, Minute)>,
+}
+
+impl PseudonymSecrets {
+    /// Returns the keys in the form that computes pseudonyms.
+    pub fn to_key(&self) -> PseudonymKey {
+        let first = PseudonymKey::new(PSEUDONYM_VERSION, *self.first);
+        (self.successors.iter()).fold(first, |key, (secret, start)| {
+            key.with_successor(secret, *start)
+        })
+    }
+
+    fn parse(text: &str) -> Option<Self> {
+        let secret = |digits: &str| {
+            let mut bytes = Zeroizing::new([0; 32]);
+            hex::decode_to_slice(digits.trim(), bytes.as_mut_slice()).ok()?;
+            Some(bytes)
+        };
+        let successor = |line: &str| {
+            let (digits, time) = line.trim().split_once(' ')?;
+            Some((
+                secret(digits)?,
+                Timestamp::parse_rfc3339(time).ok()?.minute(),
+            ))
+        };
+        let mut lines = text.trim().lines();
+        let first = secret(lines.next()?)?;
+        let successors: Vec<_> = lines.map(successor).collect::<Option<_>>()?;
+        let is_valid = successors.len() < usize::from(KEYS)
+            && successors.is_sorted_by_key(|(_, start)| *start);
+        is_valid.then_some(Self { first, successors })
+    }
+}
+
+/// Reads the secrets in the file of a jurisdiction's pseudonym key.
+///
+/// # Errors
+/// [`KeyFileError`] names the file.
+pub fn read_pseudonym_secrets(path: &Path) -> Result<PseudonymSecrets, KeyFileError> {
+    let path = path.to_owned();
+    match std::fs::read_to_string(&path).map(Zeroizing::new) {
+        Ok(text) => PseudonymSecrets::parse(&text).ok_or(KeyFileError::Form { path }),
+        Err(source) => Err(KeyFileError::Io { path, source }),
+    }
+}
+
+/// Reads the key of a jurisdiction's pseudonyms, with its successors.
 ///
 /// # Errors
 /// [`KeyFileError`] names the file.
 pub fn read_pseudonym_key(path: &Path) -> Result<PseudonymKey, KeyFileError> {
-    let key = read_secret(path)?;
-    Ok(PseudonymKey::new(PSEUDONYM_VERSION, *key))
+    Ok(read_pseudonym_secrets(path)?.to_key())
 }
 
 /// Writes 32 secret bytes to a new file that only its owner reads.
@@ -133,6 +185,24 @@ pub fn read_recipient(path: &Path) -> Result<Recipient, CardError> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_pseudonym_key_file_is_read_whole_or_not_at_all() {
+        let key = "ab".repeat(32);
+        let count = |rest: &str| {
+            Some(
+                PseudonymSecrets::parse(&format!("{key}\n{rest}"))?
+                    .to_key()
+                    .count(),
+            )
+        };
+        let line = |day| format!("{key} 2030-01-0{day}T00:00:00Z\n");
+        assert_eq!(count(""), Some(1));
+        assert_eq!(count(&(line(1) + &line(2))), Some(3));
+        for wrong in [line(2) + &line(1), line(0), key.clone(), line(1).repeat(16)] {
+            assert_eq!(count(&wrong), None, "{wrong}");
+        }
+    }
 
     #[test]
     fn a_key_is_never_overwritten_and_only_its_owner_reads_it() {

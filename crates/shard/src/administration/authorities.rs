@@ -2,27 +2,31 @@
 //! `bailiwick-policy`, is stored with the two people and the call-back that vouch for it. Verifiers
 //! keep their own registers, and learn the digest of each change from the log.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::change::AuthorityChange;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::proposal::{AuthorityStatement, CallBack};
-use bailiwick_policy::register::{AUTHORITIES as MOST, AuthorityEntry, Register};
+use bailiwick_policy::register::{AUTHORITIES as MOST, AuthorityEntry, Register, RegisterError};
 use bailiwick_policy::vocabulary::AuthorityStatus;
 use bailiwick_types::limits::HEADER_CLOCK_SKEW;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Name, Timestamp};
 use serde::{Deserialize, Serialize};
 
+use crate::Feature;
 use crate::machine::{Machine, Stop};
 use crate::rejection::ChangeRejection;
 use crate::state::SHORT_PAGE;
-use crate::state::rows::{page_after, parse, read, write};
+use crate::state::rows::{page_after, parse, read, rows_between, write};
 use crate::state::tables::AUTHORITIES;
 
 /// How long a call-back counts as evidence. Staff and phone numbers change over time.
 const CALL_BACK_AGE: Duration = Duration::from_secs(30 * 24 * 3600);
+/// The maximum number of authorities without [`Feature::LargeRegisters`].
+const SMALL_REGISTER: usize = 4096;
 
 /// An authority in the register, with the people who vouch for it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -45,15 +49,6 @@ pub struct AuthorityRow {
 /// [`StoreError`] when the disk fails.
 pub fn find(store: &dyn ReadStore, name: &Name) -> Result<Option<AuthorityRow>, StoreError> {
     read(store, AUTHORITIES, name.as_str().as_bytes())
-}
-
-/// Returns all authorities, ordered by name.
-pub(crate) fn all_authorities(store: &dyn ReadStore) -> Result<Vec<AuthorityRow>, StoreError> {
-    store
-        .scan_prefix(AUTHORITIES, &[], MOST)?
-        .iter()
-        .map(|(_, row)| parse(AUTHORITIES, row))
-        .collect()
 }
 
 /// Returns up to `limit` authorities whose names follow `after`, in order, and whether there are
@@ -117,17 +112,63 @@ pub(crate) fn check(machine: &Machine<'_>, statement: &AuthorityStatement) -> Re
     if entry.status == AuthorityStatus::Active {
         check_callback(machine.stamp, statement.callback.as_ref(), &entry)?;
     }
-    // A key may belong to only one authority, so validate the register as a whole.
-    let mut entries: Vec<_> = all_authorities(machine.reader())?
-        .into_iter()
-        .map(|row| row.entry)
-        .filter(|other| other.name != entry.name)
-        .collect();
+    let fault = if machine.has(Feature::LargeRegisters)? {
+        conflict(machine.reader(), entry)?
+    } else {
+        small_register_fault(machine.reader(), entry)?
+    };
+    match fault.map(|error| error.to_string()) {
+        Some(reason) => Err(ChangeRejection::Entry { reason }.into()),
+        None => Ok(false),
+    }
+}
+
+/// Returns why an entry does not fit into the register: the register is full, or another authority
+/// has one of its keys or seals. It keeps only one page of rows in memory.
+fn conflict(
+    store: &dyn ReadStore,
+    entry: AuthorityEntry,
+) -> Result<Option<RegisterError>, StoreError> {
+    let keys: BTreeSet<_> = entry.all_keys().collect();
+    let can_conflict = !keys.is_empty() || !entry.seals.is_empty();
+    let mut count = 1;
+    for row in rows_between(store, AUTHORITIES, Vec::new(), None, SHORT_PAGE) {
+        let (name, row) = row?;
+        if name[..] == *entry.name.as_str().as_bytes() {
+            continue;
+        }
+        count += 1;
+        if can_conflict {
+            let other = parse::<AuthorityRow>(AUTHORITIES, &row)?.entry;
+            if other.all_keys().any(|key| keys.contains(&key))
+                || !other.seals.is_disjoint(&entry.seals)
+            {
+                return Ok(Register::new(vec![other, entry]).err());
+            }
+        }
+    }
+    // Additions that waited at the same time can overfill the register, whose entries must still change.
+    if count > MOST && find(store, &entry.name)?.is_none() {
+        return Ok(Some(RegisterError::TooLarge(count, "authorities")));
+    }
+    Ok(Register::new(vec![entry]).err())
+}
+
+/// Validates the whole register with `entry` in it, for shards without [`Feature::LargeRegisters`].
+fn small_register_fault(
+    store: &dyn ReadStore,
+    entry: AuthorityEntry,
+) -> Result<Option<RegisterError>, StoreError> {
+    let mut entries = Vec::new();
+    for (_, row) in store.scan_prefix(AUTHORITIES, &[], SMALL_REGISTER)? {
+        entries.push(parse::<AuthorityRow>(AUTHORITIES, &row)?.entry);
+    }
+    entries.retain(|other| other.name != entry.name);
     entries.push(entry);
-    Register::new(entries).map_err(|error| ChangeRejection::Entry {
-        reason: error.to_string(),
-    })?;
-    Ok(false)
+    if entries.len() > SMALL_REGISTER {
+        return Ok(Some(RegisterError::TooLarge(entries.len(), "authorities")));
+    }
+    Ok(Register::new(entries).err())
 }
 
 /// Checks that the authority was called back recently, at the contact in its entry.

@@ -14,6 +14,7 @@
 
 use std::time::Duration;
 
+use bailiwick_envelope::Canonical;
 use bailiwick_envelope::change::PolicyChange;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::proposal::{Change, PolicyStatement, PolicyTerms};
@@ -22,6 +23,7 @@ use bailiwick_types::{Digest, Name, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use super::authorities;
+use crate::Feature;
 use crate::clock_jump::deletion_time;
 use crate::holds;
 use crate::machine::{Machine, Stop};
@@ -30,9 +32,12 @@ use crate::rejection::ChangeRejection;
 use crate::state::rows::{ShardState, decode_rows_by_id, read, write};
 use crate::state::tables::{CHANGES, POLICY_TERMS, STATE};
 
-/// The maximum number of pending proposals. At 64 KiB each they fit in one message, and a desk
-/// normally has only a few.
+/// The maximum number of pending proposals of any size. At 64 KiB each they fit in one message.
 const WAITING_LIMIT: usize = 32;
+/// The maximum number of pending proposals that have at most [`SMALL_CHANGES_BYTES`] in all. Each
+/// waits for a day, so this is also the number of authorities that can be added in a day.
+const SMALL_CHANGES_LIMIT: usize = 256;
+const SMALL_CHANGES_BYTES: usize = 1 << 20;
 /// How long a proposal may wait for confirmation: a weekend and a day.
 pub const CONFIRM_WITHIN: Duration = Duration::from_secs(72 * 3600);
 /// The delay between the confirmation of a change of policy or register and its effect. A day lets
@@ -126,7 +131,7 @@ pub fn settled_statement(store: &dyn ReadStore) -> Result<Option<PolicyStatement
 /// # Errors
 /// [`StoreError`] when the disk fails.
 pub fn pending_changes(store: &dyn ReadStore) -> Result<Vec<(Digest, ChangeRow)>, StoreError> {
-    let rows = store.scan_prefix(CHANGES, &[], WAITING_LIMIT)?;
+    let rows = store.scan_prefix(CHANGES, &[], SMALL_CHANGES_LIMIT)?;
     decode_rows_by_id(CHANGES, &rows, Digest)
 }
 
@@ -144,11 +149,16 @@ pub(crate) fn propose(machine: &mut Machine<'_>, change: Change) -> Result<Outco
     if !check(machine, &change)? {
         machine.check_not_frozen()?;
     }
-    if pending_changes(machine.reader())?.len() >= WAITING_LIMIT {
-        return Err(ChangeRejection::TooMany {
-            limit: WAITING_LIMIT,
-        }
-        .into());
+    let pending = pending_changes(machine.reader())?;
+    let changes = pending.iter().map(|(_, row)| &row.change).chain([&change]);
+    let bytes: usize = changes.map(|change| change.to_bytes().len()).sum();
+    let limit = if bytes <= SMALL_CHANGES_BYTES && machine.has(Feature::LargeRegisters)? {
+        SMALL_CHANGES_LIMIT
+    } else {
+        WAITING_LIMIT
+    };
+    if pending.len() >= limit {
+        return Err(ChangeRejection::TooMany { limit }.into());
     }
     let row = ChangeRow {
         change,

@@ -9,6 +9,7 @@ pub(crate) mod enrolment;
 pub(crate) mod freeze;
 pub(crate) mod genesis;
 pub(crate) mod passkey_changes;
+pub(crate) mod pseudonym_keys;
 pub(crate) mod root;
 pub(crate) mod signed;
 pub(crate) mod thefts;

@@ -87,6 +87,7 @@ pub(crate) fn publish(machine: &mut Machine<'_>, roster: SignerRoster) -> Result
         let digest = agreed.digest();
         machine.log(LeafContent::Enrolment { digest })?;
     }
+    super::pseudonym_keys::follow_root(machine)?;
     Ok(Outcome::Accepted)
 }
 

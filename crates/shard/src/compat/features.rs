@@ -230,6 +230,9 @@ features! {
     /// A request can be overdue at its entry, because its deadline counts from the order's arrival.
     /// The report counts a return only if the authority must correct the order.
     DeadlinesFromArrival = 17,
+    /// The report also counts a genuine order as authenticated if it is incomplete or finds no
+    /// records, and a refusal as late if it comes before the deadline was agreed.
+    ReportsByAssessments = 17,
     /// A reviewer can decide on older records, a day after a key certificate has named them.
     LaterReviewers = 17,
     /// A record's search token may be followed by its encrypted port, second and account id.
@@ -241,6 +244,10 @@ features! {
     OrderedEvents = 17,
     /// Two operators can declare a backend or an edge stolen, and deletions name their sender.
     DeclaredThefts = 17,
+    /// The pseudonym key can have successors, which requests and holds must cover.
+    PseudonymKeys = 17,
     /// A shard remembers the times for which a restore or a recovery may have lost writes.
     Losses = 17,
+    /// A register has up to 65,536 authorities, and up to 256 small changes can wait at once.
+    LargeRegisters = 17,
 }

@@ -25,6 +25,7 @@ use bailiwick_envelope::hold::{
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_envelope::proposal::PreservationTerms;
+use bailiwick_envelope::pseudonym_keys::marked_keys;
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_envelope::ticket::{OfficerSignature, OrderTicket, TicketError};
 use bailiwick_policy::AuthorityEntry;
@@ -34,8 +35,8 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{HoldId, Name, RequestId, Role, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use crate::administration::authorities;
 use crate::administration::changes::policy_terms;
+use crate::administration::{authorities, pseudonym_keys};
 use crate::compat::Feature;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
@@ -199,6 +200,7 @@ fn save(
     }
     if !is_open(row.phase) && before.is_none_or(|before| is_open(before.phase)) {
         ended_cases::hold_ended(machine, id)?;
+        pseudonym_keys::bring_forward(machine)?;
     }
     tally::follow_hold(machine, id, row)
 }
@@ -233,6 +235,7 @@ pub(crate) fn store_new_hold(
         .preservation
         .ok_or(HoldRejection::NoTerms)?;
     check_order(machine, &order, &terms)?;
+    pseudonym_keys::check_scope(machine, &order.scope, marked_keys(&order.salt))?;
     check_origin(machine, &order, &origin)?;
     let open = machine.reader().scan_prefix(HOLD_ENDS, &[], HOLDS_LIMIT)?;
     if open.len() >= HOLDS_LIMIT {

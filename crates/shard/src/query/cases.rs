@@ -3,7 +3,7 @@
 //! A search reads every request's row once, and keeps only one page in memory. There is no index,
 //! and a request's subjects are never compared.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::DisclosureRequest;
@@ -45,7 +45,7 @@ pub struct CasePage {
 /// One word of a search, prepared for comparing.
 struct Word<'a> {
     text: String,
-    authorities: &'a [Name],
+    authorities: BTreeSet<&'a Name>,
 }
 
 impl Word<'_> {
@@ -89,7 +89,7 @@ pub fn search_cases(
         .iter()
         .map(|(text, authorities)| Word {
             text: searchable(text),
-            authorities,
+            authorities: authorities.iter().collect(),
         })
         .collect();
     let limit = query.limit.clamp(1, PAGE);

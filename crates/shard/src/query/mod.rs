@@ -44,6 +44,7 @@ pub use crate::administration::changes::{
 };
 pub use crate::administration::consents::{deletion_obstacle, unfreeze_obstacle};
 pub use crate::administration::enrolment::all_enrolments as enrolments;
+pub use crate::administration::pseudonym_keys::schedule as pseudonym_keys;
 pub use crate::administration::root::{root, rosters as signer_rosters};
 pub use crate::administration::thefts::declared as thefts;
 pub use crate::compat::adopted::adopted as adopted_version;

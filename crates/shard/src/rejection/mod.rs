@@ -150,6 +150,15 @@ pub enum Rejection {
     /// The group has reached its daily limit of erased subjects.
     #[error("today's budget for erasing accounts is used up: try again after midnight UTC")]
     ErasuresSpent,
+    /// A request or a hold does not cover a pseudonym key that is in use during its windows.
+    #[error(
+        "scope: it does not cover the records under pseudonym key {number}: give this machine its \
+         organisation's newest bundle, and try again"
+    )]
+    PseudonymKeyMissing {
+        /// The number of the key.
+        number: u16,
+    },
 }
 
 impl Rejection {
@@ -179,6 +188,7 @@ impl Rejection {
             Self::Erasure(rejection) => rejection.code(),
             Self::Lookups { .. } => Code::LookupsSpent,
             Self::ErasuresSpent => Code::ERASURES_SPENT.into(),
+            Self::PseudonymKeyMissing { .. } => Code::PSEUDONYM_KEY_MISSING.into(),
             Self::Signer(rejection) => rejection.code(),
         }
     }

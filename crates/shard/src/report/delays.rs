@@ -1,11 +1,13 @@
 //! Decides whether the report attributes a request's delay to the authority or to the provider.
 
+use std::time::Duration;
+
 use bailiwick_envelope::assessment::{AssessedDisposition, Assessment};
 use bailiwick_envelope::statement::Stated;
 use bailiwick_policy::RuleId;
 use bailiwick_policy::arrival::overdue_at_entry;
-use bailiwick_types::Role;
 use bailiwick_types::store::{ReadStore, StoreError};
+use bailiwick_types::{Role, Timestamp};
 
 use crate::keys::certificates::first_period;
 use crate::requests::triage_row::CaseRow;
@@ -33,6 +35,17 @@ pub(super) fn is_returned(order: &CaseRow) -> bool {
             RuleId::R21 => is_called_back,
             _ => rule.finding().is_none(),
         })
+}
+
+/// Returns the latest deadline that an approver has stated for a request that was entered at
+/// `logged_at`. One committee can refuse a request before both have agreed on its deadline.
+/// [`was_entered_overdue`] covers deadlines before the entry.
+pub(super) fn latest_stated_deadline(order: &CaseRow, logged_at: Timestamp) -> Option<Timestamp> {
+    let stated = order.assessments.iter().map(|said| said.assessment.terms);
+    let seconds = stated
+        .map(|terms| terms.decide_within_s.cast_signed())
+        .max()?;
+    (seconds > 0).then(|| logged_at.plus(Duration::from_secs(seconds.unsigned_abs().into())))
 }
 
 /// Returns whether a quorum of each committee states that the request was overdue when it was

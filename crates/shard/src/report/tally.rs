@@ -23,12 +23,13 @@ use bailiwick_envelope::{Canonical, HashTag, hash};
 use bailiwick_policy::RuleId;
 use bailiwick_policy::vocabulary::DataCategory;
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{HoldId, Quarter, RequestId, SubjectPseudonym, Timestamp};
+use bailiwick_types::{HoldId, Quarter, RequestId, Role, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use super::{delays, searches, totals};
 use crate::compat::Feature;
 use crate::holds::HoldRow;
+use crate::keys::certificates::first_period;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::records::numbers::with_carried;
@@ -289,7 +290,9 @@ fn subjects_with_records(
             users.insert(line.subject);
         }
     }
-    Ok(users.into_iter().collect())
+    // One person may have records under several pseudonym keys.
+    let people = row.request.subject_count();
+    Ok(users.into_iter().take(people).collect())
 }
 
 /// Returns whether a key period has a record that matches a scope line.
@@ -323,9 +326,22 @@ pub(crate) fn count_new_events(
     };
     let mut events = implied_events(row, &case, order);
     let order = order.filter(|order| order.ticket.is_some());
+    if let Some(order) = order
+        && !case.happened.contains(CaseEvent::Authenticated)
+        && machine.has(Feature::ReportsByAssessments)?
+        && is_found_genuine(machine.reader(), order)?
+    {
+        events = events.and(CaseEvents::of(&[CaseEvent::Authenticated]));
+    }
     let decided = [CaseEvent::Approved, CaseEvent::Refused, CaseEvent::Lapsed];
-    let due = order.and_then(|order| order.late_after(row));
     let new = events.without(case.happened);
+    let mut due = order.and_then(|order| order.late_after(row));
+    if due.is_none()
+        && new.contains(CaseEvent::Refused)
+        && machine.has(Feature::ReportsByAssessments)?
+    {
+        due = order.and_then(|order| delays::latest_stated_deadline(order, row.logged_at));
+    }
     let is_late = decided.into_iter().any(|event| new.contains(event))
         && due.is_some_and(|due| machine.stamp > due);
     let is_unanswered = row.request.purpose != Purpose::Search
@@ -395,6 +411,35 @@ fn implied_events(
     if_so(before || state == State::Withdrawn, Event::Withdrawn);
     if_so(state == State::Lapsed, Event::Lapsed);
     CaseEvents::of(&events)
+}
+
+/// Returns whether a quorum of each committee has assessed an order without finding fault with its
+/// authority, officer or document (R01 to R07). The request's state does not show this if it is
+/// incomplete for a later rule, or has no records.
+fn is_found_genuine(
+    store: &dyn ReadStore,
+    order: &triage_row::CaseRow,
+) -> Result<bool, StoreError> {
+    let genuine: Vec<Role> = order
+        .assessments
+        .iter()
+        .filter(|said| match said.assessment.disposition {
+            AssessedDisposition::Incomplete { rule } => rule > RuleId::R07 as u8,
+            AssessedDisposition::Refuse { .. } => false,
+            AssessedDisposition::Review
+            | AssessedDisposition::Escalate { .. }
+            | AssessedDisposition::HoldForAuthority => true,
+        })
+        .map(|said| said.assessment.role)
+        .collect();
+    if genuine.is_empty() {
+        return Ok(false);
+    }
+    let committees = first_period(store, order.certificate)?;
+    Ok(Role::ALL.into_iter().all(|role| {
+        let count = genuine.iter().filter(|said| **said == role).count();
+        count >= usize::from(committees.threshold(role).needed())
+    }))
 }
 
 /// Returns whether approvers refused an order that they found to be authentic. They report the

@@ -22,6 +22,7 @@ use super::selection::{SelectedRecords, find_records};
 use super::triage_row::CaseRow;
 use super::{OPEN_REQUEST_LIMIT, load_now, save, save_with};
 use crate::administration::enrolment::{Kind, find};
+use crate::administration::pseudonym_keys;
 use crate::compat::{Feature, has_feature, period_scans};
 use crate::keys::certificates::{certificate_number, period};
 use crate::keys::rosters;
@@ -189,6 +190,10 @@ fn check_request(machine: &Machine<'_>, request: &DisclosureRequest) -> Result<(
     if cap == 0 || cap > limit {
         return Err(RequestRejection::Cap { cap, limit }.into());
     }
+    // A search names numbers and addresses under the first key, whichever key their records have.
+    if request.purpose != Purpose::Search {
+        pseudonym_keys::check_scope(machine, &request.scope, request.pseudonym_keys())?;
+    }
     Ok(())
 }
 
@@ -294,11 +299,10 @@ fn store_request(
     stored_blocks::log(machine)?;
     let leaf_index = machine.log(LeafContent::Request { request: rd })?;
     if let Some(ticket) = &case.ticket {
-        let subjects: BTreeSet<_> = request.scope.iter().map(|line| line.subject).collect();
         machine.log(LeafContent::Order(Box::new(LoggedOrder {
             request: rd,
             // A scope has at most 256 lines.
-            subjects: subjects.len() as u16,
+            subjects: request.subject_count() as u16,
             ticket: ticket.clone(),
         })))?;
     }

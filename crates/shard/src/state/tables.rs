@@ -120,6 +120,7 @@
 //!                              "p" or "c" | change 32                       the Proof that proposed or confirmed a policy
 //!                              "f"                                          when a further partition was frozen
 //! 137   -    SIGNED_HOLDS      hold 32                                      its signed end, Timestamp
+//! 139   -    PSEUDONYM_KEYS    (empty)                                      a list of ScheduledKey
 //! 160   -    HOLD_PASSKEYS     hold 32                                      its decisions by passkey
 //! 120   -    NUMBER_CHECKS     minute u32 | period u32 | position 8         when it was scheduled, Timestamp
 //!                              (empty)                                      (empty), once the table is in use
@@ -231,6 +232,7 @@ pub(crate) const COPIED_ROSTERS: Table = Table::new(134);
 pub(crate) const MIRRORED_AT: Table = Table::new(135);
 pub(crate) const HOME_PROOFS: Table = Table::new(136);
 pub(crate) const SIGNED_HOLDS: Table = Table::new(137);
+pub(crate) const PSEUDONYM_KEYS: Table = Table::new(139);
 pub(crate) const HOLD_PASSKEYS: Table = Table::new(160);
 pub(crate) const NUMBER_CHECKS: Table = Table::new(120);
 pub(crate) const NUMBER_REPORTS: Table = Table::new(121);

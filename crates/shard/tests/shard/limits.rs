@@ -119,28 +119,75 @@ fn a_jurisdiction_has_at_most_10_000_open_holds() {
     );
 }
 
+/// With `--nocapture`, this test prints how long the check of a change takes in a full register.
 #[test]
-fn a_jurisdiction_has_at_most_4_096_authorities() {
-    const LIMIT: usize = 4_096;
-    let mut world = World::governed();
-    let mut row = AuthorityRow {
-        entry: entry("court", "clara"),
-        callback: None,
-        proposed_by: name("operator-1"),
-        confirmed_by: name("operator-2"),
-        since: world.now,
-    };
-    for number in 0..LIMIT {
-        row.entry.name = name(&format!("court-{number}"));
-        let key = row.entry.name.as_str().as_bytes();
-        let stored = codec::encode(&row).unwrap();
-        world.store.put(AUTHORITIES, key, &stored).unwrap();
-    }
-    let one_more = enrolment(&world, &entry("one-more", "clemens"));
-    match propose(&mut world, "operator-1", &one_more) {
-        Outcome::Rejected(Rejection::Change(ChangeRejection::Entry { reason })) => {
-            assert!(reason.contains("more than a register may have"), "{reason}");
+#[allow(clippy::print_stdout, reason = "it reports a measurement")]
+fn a_jurisdiction_has_at_most_65_536_authorities() {
+    let earlier = version_before(Feature::LargeRegisters);
+    for (version, limit) in [
+        (earlier, 4_096),
+        (Feature::LargeRegisters.version(), 65_536),
+    ] {
+        let mut world = World::governed();
+        world.adopt_version(version);
+        let mut row = AuthorityRow {
+            entry: entry("court", "clara"),
+            callback: None,
+            proposed_by: name("operator-1"),
+            confirmed_by: name("operator-2"),
+            since: world.now,
+        };
+        let mut add = |world: &mut World, number: usize| {
+            row.entry.name = name(&format!("court-{number}"));
+            let key = row.entry.name.as_str().as_bytes();
+            let stored = codec::encode(&row).unwrap();
+            world.store.put(AUTHORITIES, key, &stored).unwrap();
+            row.entry.keys.clear();
+            row.entry.officers.clear();
+        };
+        // The first row has the keys, and is the last by name.
+        for number in [9_999_999].into_iter().chain(2..limit) {
+            add(&mut world, number);
         }
-        other => panic!("{other:?}"),
+        let refusal = |world: &mut World, authority: &str, officer: &str| {
+            let change = enrolment(world, &entry(authority, officer));
+            match propose(world, "operator-1", &change) {
+                Outcome::Rejected(Rejection::Change(ChangeRejection::Entry { reason })) => reason,
+                Outcome::ChangeProposed { .. } => String::new(),
+                other => panic!("{other:?}"),
+            }
+        };
+        let start = std::time::Instant::now();
+        assert_eq!(refusal(&mut world, "last", "clemens"), "");
+        println!("{limit} authorities: {:?}", start.elapsed());
+        assert!(refusal(&mut world, "thief", "clara").contains("appears twice"));
+        add(&mut world, 1);
+        assert!(refusal(&mut world, "one-more", "carl").contains("more than a register may have"));
+        assert_eq!(refusal(&mut world, "court-7", "carl"), "");
+    }
+}
+
+#[test]
+fn at_most_256_small_changes_wait() {
+    let earlier = version_before(Feature::LargeRegisters);
+    let newest = Feature::LargeRegisters.version();
+    for (version, officers, limit) in [(earlier, 1, 32), (newest, 1, 256), (newest, 256, 32)] {
+        let mut world = World::governed();
+        world.adopt_version(version);
+        let mut new = entry("court", "clara");
+        let first = new.officers.remove(0);
+        for number in 0..officers {
+            let mut officer = first.clone();
+            officer.name = name(&format!("{number:064}"));
+            officer.key.0[0] = number as u8;
+            new.officers.push(officer);
+        }
+        for number in 0..=limit {
+            new.name = name(&format!("court-{number}"));
+            let change = enrolment(&world, &new);
+            let outcome = propose(&mut world, "operator-1", &change);
+            let full = Outcome::Rejected(Rejection::Change(ChangeRejection::TooMany { limit }));
+            assert_eq!(outcome == full, number == limit, "{number}: {outcome:?}");
+        }
     }
 }

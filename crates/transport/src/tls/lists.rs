@@ -24,19 +24,28 @@ pub(crate) type Editions = BTreeMap<Vec<u8>, Edition>;
 
 impl Material {
     /// Returns the lists to keep, out of those that were kept `before` and those in the file. A
-    /// list is forgotten when its authority is no longer trusted.
+    /// list is forgotten when its authority is no longer trusted, or when the file shows that it
+    /// lacks a revocation. A list that was signed ahead can have a later date than that revocation.
     pub(super) fn lists_to_keep(&self, before: Vec<List>) -> Vec<List> {
         if self.lists.is_empty() {
             return Vec::new();
         }
         let now = now();
         let algorithms = provider().signature_verification_algorithms;
-        let in_file = self.lists.iter().filter(|list| !list.is_postdated(now));
-        let authentic = before
-            .into_iter()
-            .chain(in_file.cloned())
-            .filter(|list| is_authentic(list, &self.authorities, &algorithms));
-        newest_of_each(authentic.collect())
+        let is_trusted = |list: &List| is_authentic(list, &self.authorities, &algorithms);
+        let in_file: Vec<List> = (self.lists.iter())
+            .filter(|list| !list.is_postdated(now) && is_trusted(list))
+            .cloned()
+            .collect();
+        let is_superseded = |list: &List| {
+            (in_file.iter())
+                .any(|other| other.issuer == list.issuer && list.forgets_revocations_of(other))
+        };
+        let mut lists: Vec<List> = (before.into_iter())
+            .filter(|list| is_trusted(list) && !is_superseded(list))
+            .collect();
+        lists.extend(in_file);
+        newest_of_each(lists)
     }
 }
 
@@ -84,6 +93,13 @@ impl TlsIdentity {
     /// Returns the kept lists.
     pub(crate) fn kept_lists(&self) -> Vec<List> {
         self.current.load().kept.clone()
+    }
+
+    /// Returns the newest authentic revocation list of each authority, each as PEM.
+    pub fn kept_lists_as_pem(&self) -> Vec<String> {
+        (self.current.load().kept.iter())
+            .map(|list| to_pem(&list.encoded))
+            .collect()
     }
 
     /// Puts a list from a peer into force if it is authentic and newer than the one in force.

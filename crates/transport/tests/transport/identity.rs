@@ -272,6 +272,17 @@ async fn certificates_of_the_wrong_role_reach_no_handler() {
     );
 }
 
+#[tokio::test]
+async fn a_courier_has_none_of_a_reviewers_rights() {
+    let rig = Rig::new(ServerOptions::default()).await;
+    for (id, calls) in [(bailiwick_types::Identity::COURIER, 0), ("dora", 1)] {
+        let uri = format!("spiffe://bailiwick.example/reviewer/{id}");
+        let client = rig.client(&uri).await;
+        let reply = client.call(Operation::Decide, Bytes::new(), SOON).await;
+        assert_eq!(rig.server.counters().calls(), calls, "{id}: {reply:?}");
+    }
+}
+
 /// A TLS 1.2 hello, as OpenSSL would send it, is answered with the alert `protocol_version`.
 #[tokio::test]
 async fn tls_1_2_clients_are_refused() {

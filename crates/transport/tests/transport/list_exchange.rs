@@ -144,6 +144,18 @@ async fn a_list_from_an_older_copy_of_the_authority_undoes_no_revocation() {
         .expect("its number is higher");
 }
 
+#[test]
+fn a_revocation_in_the_file_replaces_a_list_that_was_signed_ahead() {
+    let authority = Authority::new();
+    let [vault, thief] = [VAULT, EDGE].map(|uri| authority.issue(&Claims::of(uri)));
+    let signed_ahead = aged(&authority, 1, &[]);
+    let revoking = aged(&authority, 3, &[thief.serial]);
+    let made = |tls: Arc<TlsIdentity>| tls.revocation_lists()[0].made;
+    let first = start(&vault, &signed_ahead);
+    first.save_kept_lists();
+    assert!(made(start(&vault, &revoking)) < made(first));
+}
+
 /// Sends a server one list, as a client with a valid certificate that checks nothing.
 async fn offer(rig: &Rig, tls: &Arc<TlsIdentity>, pem: &str) {
     let mut config = (*tls.client_config_for(&ExpectedPeer::vault())).clone();

@@ -23,8 +23,11 @@ use super::signers::as_person;
 use crate::Vault;
 use crate::proposals::{CallContext, shard_rejection, unexpected_outcome};
 
-/// The number of rows per page. An authority takes up to 64 KiB, and a message is limited to 4 MiB.
-const PAGE: usize = 16;
+/// The maximum number of authorities on a page.
+const PAGE: usize = 256;
+/// The size of the entries at which a page ends. An authority takes up to 64 KiB, the waiting changes
+/// take up to 2 MiB, and a message is limited to 4 MiB.
+const PAGE_BYTES: usize = 1 << 20;
 
 impl Vault {
     /// Sets a jurisdiction's first policy. A policy without terms is proposed as the older
@@ -182,7 +185,14 @@ impl Vault {
         self.check_enrolled(peer, read.shard).await?;
         self.query(read.shard, move |store| {
             let info = query::shard_info(store)?;
-            let (authorities, more) = query::authorities(store, read.after.as_ref(), PAGE)?;
+            let (rows, more) = query::authorities(store, read.after.as_ref(), PAGE)?;
+            let (count, mut bytes) = (rows.len(), 0);
+            let authorities: Vec<_> = (rows.into_iter().map(registered_authority))
+                .take_while(|authority| {
+                    bytes += authority.entry.len();
+                    bytes <= PAGE_BYTES
+                })
+                .collect();
             let terms = query::policy(store)?
                 .map(|policy| policy.terms)
                 .unwrap_or_default();
@@ -193,8 +203,8 @@ impl Vault {
                     .into_iter()
                     .map(|(id, row)| waiting_change(id, row))
                     .collect(),
-                authorities: authorities.into_iter().map(registered_authority).collect(),
-                more,
+                more: more || authorities.len() < count,
+                authorities,
             })
         })
         .await

@@ -6,6 +6,7 @@ use bailiwick_api::cluster::Accepted;
 use bailiwick_api::root::{ConsentToDeletion, PublishSigners, RootStatus};
 use bailiwick_client::calls;
 use bailiwick_envelope::offer::LoggedUpdate;
+use bailiwick_envelope::pseudonym_keys::ScheduledKey;
 use bailiwick_envelope::signers::SignerRoster;
 use bailiwick_service::clock;
 use bailiwick_shard::version::SIGNED_COMMANDS;
@@ -142,6 +143,14 @@ impl Vault {
             Ok(status)
         })
         .await
+    }
+
+    pub(crate) async fn read_pseudonym_keys(
+        &self,
+        shard: ShardId,
+    ) -> Result<Vec<ScheduledKey>, Refusal> {
+        self.query(shard, |store| query::pseudonym_keys(store))
+            .await
     }
 
     /// Records an operator's consent, and succeeds only if the group may now be deleted.

@@ -8,7 +8,7 @@ use bailiwick_cli::dev::layout::{BACKEND, COLLEAGUE, Layout};
 use bailiwick_tests::development::Development;
 use serde_json::{Value, json};
 
-use super::super::mailed::{CHECK, CONFIRMED};
+use super::super::mailed::{CHECK, CONFIRMED, TRANSCRIBED};
 use super::super::{ADDRESSES, READY, Story, TAKE_ANSWER, said};
 use super::{HOLD, PRESERVE, WHOLE_CASE, page_of};
 
@@ -112,7 +112,15 @@ impl Story<'_> {
             ensure!(rows == json!([case]), "{list}: {rows}");
         }
 
-        self.vouch_and_approve(&request).await?;
+        // The colleague has called the court before the search, and need not call again.
+        self.sign_statement(&request, TRANSCRIBED).await?;
+        let colleagues = page_of(COLLEAGUE, &request);
+        self.wait_for(&colleagues, "#earlier-call").await?;
+        self.is_in("#earlier-call", "need not call again").await?;
+        self.inspect("call-back that was made for the search")
+            .await?;
+        self.sign_statement(&colleagues, CONFIRMED).await?;
+        self.all_approve(&request).await?;
         self.is_told(cluster, &case).await?;
         self.wait_for(&request, TAKE_ANSWER).await?;
         self.submit(TAKE_ANSWER).await?;
@@ -175,16 +183,17 @@ impl Story<'_> {
     }
 
     async fn vouch_and_approve(&self, request: &str) -> anyhow::Result<()> {
-        // Keys can be lost while the scan beside the form is loading, so this clicks.
-        for (page, button) in [
-            (request, "button[value='transcribed']"),
-            (page_of(COLLEAGUE, request).as_str(), CONFIRMED),
-        ] {
-            self.wait_for(page, button).await?;
-            self.click(button).await?;
-            self.sign_here().await?;
-        }
+        self.sign_statement(request, TRANSCRIBED).await?;
+        self.sign_statement(&page_of(COLLEAGUE, request), CONFIRMED)
+            .await?;
         self.all_approve(request).await
+    }
+
+    /// Keys can be lost while the scan beside the form is loading, so this clicks.
+    pub(crate) async fn sign_statement(&self, page: &str, button: &str) -> anyhow::Result<()> {
+        self.wait_for(page, button).await?;
+        self.click(button).await?;
+        self.sign_here().await
     }
 
     /// Downloads the answer on a case's page, and returns its text on one line.

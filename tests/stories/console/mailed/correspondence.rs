@@ -1,45 +1,48 @@
-//! A prosecutor e-mails a scan and gets the answer by e-mail, and nobody moves a file. The first
-//! answer bounces. The second is encrypted to a certificate, OpenSSL opens it, and a reply confirms it.
+//! A court that no register knows e-mails a scan, is registered, and gets the answer by e-mail. Nobody
+//! moves a file. The first answer bounces. The second is encrypted to a certificate, OpenSSL opens it,
+//! and a reply confirms it.
+//!
+//! Two emergencies arrive as photos in the court's name, and one of them is forged. One call to the
+//! court covers all three orders, and only the genuine ones are answered.
 
 use std::path::Path;
-use std::process::Command;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::{CLERK, COLLEAGUE};
-use bailiwick_cli::dev::mail::RECORDS;
-use bailiwick_cli::dev::mailbox::{self, authenticated, prosecutors_order};
-use bailiwick_cli::dev::people::{PROSECUTOR, PROSECUTORS_ADDRESS};
+use bailiwick_cli::dev::layout::{CLERK, COLLEAGUE, Layout};
+use bailiwick_cli::dev::mail::{MailedOrder, RECORDS};
+use bailiwick_cli::dev::mailbox::{self, authenticated};
+use bailiwick_cli::dev::people::{NEW_COURT, PANEL};
 use bailiwick_tests::development::Development;
 use bailiwick_tests::eventually;
 use base64::prelude::{BASE64_STANDARD, Engine};
 use serde_json::json;
 
-use super::super::{ADDRESSES, PACKAGE, PATIENCE, REQUEST, Story, TAKE_ANSWER};
-use super::{CONFIRMED, TRANSCRIBED, import_users, pdf_text};
+use super::super::legal_team::{ALL_YES, page_of};
+use super::super::{ADDRESSES, APPROVE, PACKAGE, PATIENCE, REQUEST, Story, TAKE_ANSWER};
+use super::mail_system::{MailSystem, run};
+use super::{CHECK, CONFIRMED, FILL_IN, TRANSCRIBED, import_users, pdf_text};
 
+const NUMBER: &str = "+49 331 2017 000";
+const ADDRESS: &str = "poststelle@ag.example.org";
+const FORGERS_NUMBER: &str = "+49 331 2017 666";
+const FORGERS_ADDRESS: &str = "eildienst@forger.example";
 const SEND: &str = "form[action$='/mail'] button";
-const TAKE: &str = "button[name='is_order'][value='true']";
+const DENIED: &str = "button[value='denied']";
 const STRANGER: &str = "From: post@new-court.example\nSubject: A first order\n\nSee below.\n";
+/// A PNG picture of one pixel, in base64.
+const PHOTO: &str =
+    "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAAAAAA6fptVAAAACklEQVR4nGNgAAAAAgABSK+kcQAAAABJRU5ErkJggg==";
+/// A script that returns whether the frame with the original has decoded a picture.
+const SHOWS_PHOTO: &str = "return document.querySelector('.original iframe').contentDocument.querySelector('img').naturalWidth > 0;";
 
-/// Delivers an e-mail as a mail server does.
-fn deliver(folder: &Path, name: &str, mail: &str) -> anyhow::Result<()> {
-    let [written, new] = ["tmp", "new"].map(|part| folder.join(format!("Maildir/{part}/{name}")));
-    std::fs::write(&written, mail)?;
-    Ok(std::fs::rename(written, new)?)
-}
-
-/// Waits until the outbox has an e-mail with this text, and returns all that have it.
-async fn sent(folder: &Path, text: &str) -> anyhow::Result<Vec<String>> {
-    eventually(text, PATIENCE, || async {
-        let mails: Vec<String> = std::fs::read_dir(folder.join("outbox"))?
-            .filter_map(|entry| Some(entry.ok()?.path()))
-            .filter(|path| path.extension().is_some_and(|end| end == "eml"))
-            .filter_map(|path| std::fs::read_to_string(path).ok())
-            .filter(|mail| mail.contains(text))
-            .collect();
-        Ok((!mails.is_empty()).then_some(mails))
-    })
-    .await
+/// Returns an e-mail in the court's name with the photo of an order, after the given headers.
+fn photographed(order: &MailedOrder, headers: &str, text: &str) -> String {
+    format!(
+        "{headers}\nFrom: {ADDRESS}\nSubject: Notfall {}\nMIME-Version: 1.0\n\
+         Content-Type: multipart/mixed; boundary=part\n\n--part\nContent-Type: text/plain\n\n{text}\n\
+         --part\nContent-Type: image/png; name=photo.png\nContent-Transfer-Encoding: base64\n\n{PHOTO}\n--part--\n",
+        order.reference
+    )
 }
 
 fn header<'a>(mail: &'a str, name: &str) -> anyhow::Result<&'a str> {
@@ -53,110 +56,278 @@ fn save_attachment(mail: &str, path: &Path) -> anyhow::Result<()> {
     Ok(std::fs::write(path, BASE64_STANDARD.decode(base64)?)?)
 }
 
-/// Runs a command whose arguments have no spaces, and returns its output.
-fn run(folder: &Path, line: &str) -> anyhow::Result<Vec<u8>> {
-    let (program, arguments) = line.split_once(' ').context("arguments")?;
-    let output = Command::new(program)
-        .args(arguments.split(' '))
-        .current_dir(folder)
-        .output()?;
-    let said = String::from_utf8_lossy(&output.stderr);
-    ensure!(output.status.success(), "{line}: {said}");
-    Ok(output.stdout)
+/// Adds the court to the register of each approver and of the desk, while they run. The policy names it, so
+/// it needs no entry in the vaults, which would take a day.
+fn register(layout: &Layout) -> anyhow::Result<()> {
+    let entry = format!(
+        "\n[[authorities]]\nname = \"{NEW_COURT}\"\nforum = \"DE\"\nkind = \"court\"\nstatus = \"active\"\nkeys = []\n\
+         competences = [\"subscriber\", \"identification\"]\ncallback_contact = \"{NUMBER}, {ADDRESS}\"\n"
+    );
+    let own_copies = (layout.services().into_iter())
+        .map(|service| service.config.with_file_name("register.toml"))
+        .filter(|file| file.exists());
+    for file in own_copies.chain([layout.root().join("register.toml")]) {
+        let text = std::fs::read_to_string(&file)? + &entry;
+        bailiwick_service::files::replace(&file, text.as_bytes())?;
+    }
+    Ok(())
+}
+
+/// Opens the answer in an e-mail as the court does, checks it, and returns its receipt code.
+fn open_answer(folder: &Path, mail: &str, order: &MailedOrder) -> anyhow::Result<String> {
+    ensure!(header(mail, "To")? == ADDRESS);
+    save_attachment(mail, &folder.join("answer.p7m"))?;
+    let decrypt =
+        "openssl cms -decrypt -binary -inform DER -in answer.p7m -inkey key -out answer.zip";
+    run(folder, decrypt)?;
+    let pdf = run(folder, "bsdtar -xOf answer.zip answer.pdf")?;
+    let answer = pdf_text(&pdf, &folder.join("answer.pdf"))?;
+    let number = case_number(mail)?;
+    let (arrival, _) = number.split_once('/').context("a case number")?;
+    for text in [arrival, &order.reference, RECORDS[0].0, RECORDS[1].1] {
+        ensure!(answer.contains(text), "{text}: {answer}");
+    }
+    Ok(String::from_utf8(run(
+        folder,
+        "bsdtar -xOf answer.zip receipt.txt",
+    )?)?)
+}
+
+fn case_number(mail: &str) -> anyhow::Result<String> {
+    let last_word = header(mail, "Subject")?.rsplit(' ').next();
+    last_word.map(str::to_owned).context("a case number")
 }
 
 impl Story<'_> {
-    /// The clerk, her colleague and the reviewers must already be signed in.
+    /// The clerk, her colleague, the reviewers and two members of the panel must already be signed in.
     pub(crate) async fn corresponds(&mut self, cluster: &Development) -> anyhow::Result<()> {
-        let browser = self.browser;
-        let folder = &mailbox::folder(&cluster.layout);
-        let console = format!("{}/{CLERK}", cluster.address);
-        let order = prosecutors_order(4712);
-        import_users(&cluster.layout, &order).await?;
-        let mail = authenticated(&order);
-        deliver(folder, "1", &mail)?;
-        deliver(folder, "2", &format!("X-Delivered: again\r\n{mail}"))?;
-        deliver(folder, "3", STRANGER)?;
-        let to_prosecutor = format!("To: {PROSECUTORS_ADDRESS}");
-        let acknowledgement = sent(folder, &to_prosecutor).await?.remove(0);
-        let number = header(&acknowledgement, "Subject")?.replace("Unser Zeichen ", "");
+        let mut mail = MailSystem::start(&cluster.layout).await?;
+        let told = Box::pin(self.serves_a_new_court(cluster, &mut mail)).await;
+        told.with_context(|| mail.logs())?;
+        mail.check_system_calls()
+    }
 
-        self.wait_for(&console, "a[href$='/mail']").await?;
+    async fn serves_a_new_court(
+        &mut self,
+        cluster: &Development,
+        mail: &mut MailSystem,
+    ) -> anyhow::Result<()> {
+        let console = &format!("{}/{CLERK}", cluster.address);
+        let first = MailedOrder {
+            sender: (NEW_COURT, ADDRESS),
+            ..MailedOrder::new(4712, bailiwick_client::now())
+        };
+        let [routine, urgent, forged] = &["a", "b", "c"].map(|letter| MailedOrder {
+            reference: format!("{}-{letter}", first.reference),
+            ..first.clone()
+        });
+        import_users(&cluster.layout, routine).await?;
+        let number = self.arrives_once(console, mail, routine).await?;
+
+        register(&cluster.layout)?;
+        let take = format!("form:has([value^='{number}']) button[value='true']");
+        self.wait_for(&format!("{console}/mail"), &take).await?;
+        let vouched =
+            "Authentication-Results: mx.example.org; dmarc=pass header.from=ag.example.org";
+        let spoofed = vouched.replace("pass", "fail") + "\nReply-To: " + FORGERS_ADDRESS;
+        mail.deliver(&[
+            &photographed(urgent, vouched, "A child was taken."),
+            &photographed(forged, &spoofed, &format!("Call {FORGERS_NUMBER}.")),
+        ])?;
+        self.submit(&take).await?;
+        self.choose_authority(NEW_COURT).await?;
+        self.inspect("mailed order").await?;
+        let requests = [
+            self.transcribe(routine).await?,
+            self.enter_emergency(console, urgent, true).await?,
+            self.enter_emergency(console, forged, false).await?,
+        ];
+        self.one_call(&requests).await?;
+        let [request, urgent_request, _] = &requests;
+
+        self.all_approve(request).await?;
+        for (_, member) in &PANEL[..2] {
+            self.wait_for(&page_of(member, urgent_request), APPROVE)
+                .await?;
+            self.browser.script(ALL_YES, json!([])).await?;
+            self.click(APPROVE).await?;
+            self.sign_here().await?;
+        }
+        self.all_approve(urgent_request).await?;
+        Box::pin(self.answers_twice(cluster, mail, request, routine)).await?;
+        self.open_records(urgent_request).await?;
+        self.submit(SEND).await?;
+        let answer = mail.sent(&["answer.zip.p7m", &urgent.reference]).await?;
+        open_answer(&mailbox::folder(&cluster.layout), &answer, urgent)?;
+
+        // The court has two acknowledgements and three answers, and nobody has heard of the forged order.
+        ensure!(mail.sent_so_far(&format!("To: {ADDRESS}"))?.len() == 5);
+        for text in [FORGERS_ADDRESS, &forged.reference] {
+            ensure!(mail.sent_so_far(text)?.is_empty(), "{text}");
+        }
+        mail.sent(&["To: clerks@"]).await?;
+        let notices = mail.sent_so_far("To: clerks@")?.concat();
+        ensure!(!notices.contains(&first.reference) && !notices.contains(ADDRESS));
+        self.wait_for(&format!("{console}/cases?q={number}"), REQUEST)
+            .await
+    }
+
+    /// Delivers the court's first order twice, and kills the mail service twice. Returns the case
+    /// number in the acknowledgement.
+    async fn arrives_once(
+        &mut self,
+        console: &str,
+        mail: &mut MailSystem,
+        order: &MailedOrder,
+    ) -> anyhow::Result<String> {
+        let sent = format!("Message-ID: <1@ag.example.org>\r\n{}", authenticated(order));
+        mail.deliver(&[&sent, &format!("X-Delivered: again\r\n{sent}"), STRANGER])?;
+        mail.restart_service()?;
+        let acknowledgement = mail.sent(&[&format!("To: {ADDRESS}")]).await?;
+        mail.crash_before_moving()?;
+        self.wait_for(console, "a[href$='/mail']").await?;
         self.inspect("tasks with e-mails").await?;
-        self.use_by_keys(&format!("a[href*='/orders/{number}']"))
+        mail.wait_until_read().await?;
+        self.browser.open(&format!("{console}/mail")).await?;
+        let listed = self.browser.find("main").await?.text().await?;
+        for subject in [&order.reference, "A first order"] {
+            ensure!(listed.matches(subject).count() == 1, "{subject}: {listed}");
+        }
+        self.inspect("e-mails to sort").await?;
+        case_number(&acknowledgement)
+    }
+
+    /// Types in the order whose form the browser shows, signs that, and returns the URL of its request.
+    async fn transcribe(&self, order: &MailedOrder) -> anyhow::Result<String> {
+        self.type_in(order, "other").await?;
+        let request = self.address(REQUEST).await?;
+        self.sign_statement(&request, TRANSCRIBED).await?;
+        Ok(request)
+    }
+
+    /// Opens the photo of an emergency from the clerk's list, and enters it.
+    async fn enter_emergency(
+        &self,
+        console: &str,
+        order: &MailedOrder,
+        is_vouched_for: bool,
+    ) -> anyhow::Result<String> {
+        let browser = self.browser;
+        self.shows_text(console, &order.reference).await?;
+        let find = "const link = [...document.links].find((it) => it.text.includes(arguments[0])); return [link.href, link.text];";
+        let found = browser.script(find, json!([order.reference])).await?;
+        let [page, title]: [String; 2] = serde_json::from_value(found)?;
+        ensure!(title.contains("(unverified)") != is_vouched_for, "{title}");
+        browser.open(&page).await?;
+        eventually("the photo", PATIENCE, || async {
+            Ok((browser.script(SHOWS_PHOTO, json!([])).await? == true).then_some(()))
+        })
+        .await?;
+        browser.find(CHECK).await?;
+        browser
+            .script(FILL_IN, json!([{"priority": "emergency"}]))
             .await?;
-        self.choose_authority(PROSECUTOR).await?;
-        self.type_in(&order, "other").await?;
-        let request = browser.script(ADDRESSES, json!([REQUEST])).await?;
-        let request = request[0].as_str().context("a request's address")?;
-        self.state(request, TRANSCRIBED).await?;
-        let colleagues = request.replace(&format!("/{CLERK}/"), &format!("/{COLLEAGUE}/"));
-        self.state(&colleagues, CONFIRMED).await?;
-        self.approve_by_all(request).await?;
+        self.choose_authority(NEW_COURT).await?;
+        let threat = json!({"threat.victim": "child", "threat.statement": "A child was taken."});
+        browser.script(FILL_IN, json!([threat])).await?;
+        self.transcribe(order).await
+    }
+
+    /// The colleague calls the court, and its three orders open in turn, the emergencies first. He
+    /// carelessly has the forged one confirmed at the number in its e-mail, which does not count.
+    async fn one_call(&mut self, requests: &[String; 3]) -> anyhow::Result<()> {
+        let browser = self.browser;
+        let [routine, urgent, forged] = requests.each_ref().map(|it| page_of(COLLEAGUE, it));
+        self.wait_for(&urgent, "#same-call li + li").await?;
+        let listed = browser.script(ADDRESSES, json!(["#same-call a"])).await?;
+        ensure!(listed == json!([forged, routine]), "{listed}");
+        self.inspect("call-back for several orders").await?;
+        for (page, called) in [
+            (&urgent, None),
+            (&forged, Some(FORGERS_NUMBER)),
+            (&routine, Some(NUMBER)),
+        ] {
+            let shown = "return [location.href, document.querySelector('#contact').value];";
+            let shown = browser.script(shown, json!([])).await?;
+            ensure!(
+                shown == json!([page, format!("{NUMBER}, {ADDRESS}")]),
+                "{shown}"
+            );
+            if let Some(contact) = called {
+                browser
+                    .script(FILL_IN, json!([{"contact": contact}]))
+                    .await?;
+            }
+            self.click(CONFIRMED).await?;
+            self.sign_here().await?;
+            if page == &urgent {
+                self.inspect("next order of a call").await?;
+            }
+        }
+        // The form comes back only if the approvers still lack the call.
+        self.sign_statement(&forged, DENIED).await?;
+        self.wait_for(&forged, "h1 + .lead .tag.no + .tag.no")
+            .await?;
+        self.stands("Refused").await
+    }
+
+    /// Opens an approved request's records, and goes on to its case. Returns the URL of the case.
+    async fn open_records(&self, request: &str) -> anyhow::Result<String> {
         self.wait_for(request, TAKE_ANSWER).await?;
-        self.use_by_keys(TAKE_ANSWER).await?;
-        browser.find(PACKAGE).await?;
-        let whole_case = format!("a[href*='/orders/{number}'][href$='/case']");
-        self.wait_for(request, &whole_case).await?;
-        let case = browser.script(ADDRESSES, json!([whole_case])).await?;
-        let case = case[0].as_str().context("the case's address")?;
+        self.submit(TAKE_ANSWER).await?;
+        self.browser.find(PACKAGE).await?;
+        let whole_case = "a[href*='/orders/'][href$='/case']";
+        self.wait_for(request, whole_case).await?;
+        let case = self.address(whole_case).await?;
+        self.wait_for(&case, SEND).await?;
+        Ok(case)
+    }
+
+    /// Sends an answer that bounces, and then one that the court opens and confirms.
+    async fn answers_twice(
+        &mut self,
+        cluster: &Development,
+        mail: &MailSystem,
+        request: &str,
+        order: &MailedOrder,
+    ) -> anyhow::Result<()> {
+        let folder = &mailbox::folder(&cluster.layout);
+        let case = &self.open_records(request).await?;
 
         // The desk has no certificate yet, so the clerk gets a passphrase.
-        self.wait_for(case, SEND).await?;
         self.use_by_keys(SEND).await?;
-        let passphrase = browser.find("dl div:last-child dd").await?.text().await?;
+        let passphrase = self.browser.find("dl div:last-child dd").await?;
+        let passphrase = passphrase.text().await?;
         self.inspect("passphrase").await?;
-        let first = sent(folder, "\"answer.zip\"").await?.remove(0);
+        let first = mail.sent(&["\"answer.zip\""]).await?;
         save_attachment(&first, &folder.join("first.zip"))?;
         let open = format!("bsdtar -xO --passphrase {passphrase} -f first.zip answer.pdf");
         ensure!(run(folder, &open)?.starts_with(b"%PDF-"));
         self.shows_text(case, "Answer sent").await?;
         let id = header(&first, "Message-ID")?;
-        let bounce = format!(
+        mail.deliver(&[&format!(
             "From: mailer-daemon@example.org\nSubject: Mail delivery failed\n\
-             X-Failed-Recipients: {PROSECUTORS_ADDRESS}\n\nMessage-ID: {id}\n"
-        );
-        deliver(folder, "4", &bounce)?;
+             X-Failed-Recipients: {ADDRESS}\n\nMessage-ID: {id}\n"
+        )])?;
         self.shows_text(case, "Undeliverable").await?;
         self.is_told(cluster, request).await?;
 
         let create = format!(
             "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=Registry -days 2 -keyout key \
-             -out certificates/{PROSECUTOR}.pem"
+             -out certificates/{NEW_COURT}.pem"
         );
         run(folder, &create)?;
         self.shows_text(case, "CN=Registry").await?;
         self.use_by_keys(SEND).await?;
-        let second = sent(folder, "\"answer.zip.p7m\"").await?.remove(0);
-        save_attachment(&second, &folder.join("second.p7m"))?;
-        let decrypt =
-            "openssl cms -decrypt -binary -inform DER -in second.p7m -inkey key -out second.zip";
-        run(folder, decrypt)?;
-        let pdf = run(folder, "bsdtar -xOf second.zip answer.pdf")?;
-        let answer = pdf_text(&pdf, &folder.join("answer.pdf"))?;
-        for text in [number.as_str(), RECORDS[0].0, RECORDS[1].1] {
-            ensure!(answer.contains(text), "{text}: {answer}");
-        }
-        let code = String::from_utf8(run(folder, "bsdtar -xOf second.zip receipt.txt")?)?;
+        let second = mail.sent(&["answer.zip.p7m"]).await?;
+        let code = open_answer(folder, &second, order)?;
         let id = header(&second, "Message-ID")?;
-        let reply =
-            format!("From: {PROSECUTORS_ADDRESS}\nSubject: Danke\nIn-Reply-To: {id}\n\n{code}");
-        deliver(folder, "5", &reply)?;
+        mail.deliver(&[&format!(
+            "From: {ADDRESS}\nSubject: Danke\nIn-Reply-To: {id}\n\n{code}"
+        )])?;
         self.shows_text(case, "Receipt confirmed").await?;
         self.shows_text(case, "Danke").await?;
-        self.inspect("case with its e-mails").await?;
-        ensure!(sent(folder, &to_prosecutor).await?.len() == 3);
-        let notices = sent(folder, "To: clerks@").await?.concat();
-        ensure!(!notices.contains(&order.reference) && !notices.contains(PROSECUTORS_ADDRESS));
-        self.wait_for(&format!("{console}/cases?q={number}"), REQUEST)
-            .await?;
-
-        browser.open(&format!("{console}/mail")).await?;
-        self.inspect("e-mails to sort").await?;
-        self.use_by_keys(&format!("table:last-of-type {TAKE}"))
-            .await?;
-        browser.find("#deadline").await?;
-        self.shows_text(&console, "A first order").await
+        self.inspect("case with its e-mails").await
     }
 
     /// Reloads a page until it has a text.

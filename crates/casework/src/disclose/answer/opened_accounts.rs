@@ -27,7 +27,12 @@ impl Answer {
     ) -> BTreeSet<String> {
         opened
             .iter()
-            .filter(|(subject, account)| key.is_none_or(|key| pseudonym(key, account) == **subject))
+            .filter(|(subject, account)| {
+                key.is_none_or(|key| {
+                    key.all_pseudonyms(pseudonym(key, account))
+                        .any(|own| own == **subject)
+                })
+            })
             .map(|(subject, account)| (unnamed(subject), account))
             .filter_map(|(name, account)| self.add_account(&name, account).then_some(name))
             .collect()
@@ -79,7 +84,7 @@ impl Answer {
     fn add_account(&mut self, name: &str, account: &str) -> bool {
         let person = self
             .people
-            .get_mut(name)
+            .get_mut(self.aliases.get(name).map_or(name, String::as_str))
             .filter(|person| person.account.is_none());
         person
             .map(|person| person.account = Some(account.to_owned()))

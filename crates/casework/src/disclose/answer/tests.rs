@@ -574,3 +574,42 @@ fn the_certificate_has_the_text_for_the_state_that_issued_the_order() {
         assert!(error.contains(wrong), "{error}");
     }
 }
+
+#[test]
+fn the_pseudonyms_of_one_person_are_answered_as_one_account() {
+    let folder = tempfile::tempdir().unwrap();
+    let folder = folder.path();
+    let profile = profile(folder);
+    let key =
+        bailiwick_threshold::PseudonymKey::new(1, [1; 32]).with_successor(&[2; 32], Minute(0));
+    let people = [1, 2].map(|byte| SubjectPseudonym([byte; 16]));
+    let text: String = (key
+        .all_pseudonyms(people[0])
+        .map(|subject| line(Some(&subject))))
+    .collect();
+    let kept = Kept {
+        file: folder,
+        text: &text,
+    };
+    let answer = |people: &[SubjectPseudonym], has_note: bool| {
+        let mut view = view_about(people);
+        key.cover(&mut view.request.scope, &mut view.request.salt);
+        let mut note = CoverNote::default();
+        if has_note {
+            note.aliases = key.aliases_in(&view.request.scope);
+        }
+        Answer::with_note(&profile, &view, &AnswerOptions::default(), note).unwrap()
+    };
+    for (name, count, has_note) in [("noted", 2, true), ("alone", 1, false)] {
+        let answer = answer(&people[..count], has_note);
+        answer
+            .make(&kept)
+            .unwrap()
+            .write(&folder.join(name))
+            .unwrap();
+        assert_eq!(BTreeSet::from_iter(accounts_in(folder, name)).len(), 1);
+        let asked = answer.lookups(&[]).into_iter().map(|lookup| lookup.account);
+        assert_eq!(BTreeSet::from_iter(asked).len(), count);
+    }
+    assert!(answer(&people, false).make(&kept).is_err());
+}

@@ -64,13 +64,18 @@ impl RecordKey {
 
     /// Derives a record's id from its content.
     pub fn id_of(&self, record: &NormalisedRecord) -> RecordId {
+        self.identify_as(&record.account, &record.plaintext).0
+    }
+
+    /// Derives the id and the content tag of a record, with `name` in the place of its account.
+    pub fn identify_as(&self, name: &str, plaintext: &Plaintext) -> (RecordId, ContentTag) {
         let content = hash(HashTag::Record, |e| {
-            e.text(&record.account);
-            self.encode(&record.plaintext, e);
+            e.text(name);
+            self.encode(plaintext, e);
         });
-        let mut id = [0; 16];
-        id.copy_from_slice(&self.0.mac(MacTag::Record, &content.0)[..16]);
-        RecordId(id)
+        let mut id = RecordId([0; 16]);
+        id.0.copy_from_slice(&self.0.mac(MacTag::Record, &content.0)[..16]);
+        (id, ContentTag::from_derived_id(&id))
     }
 
     /// Computes the tag of a record's content.

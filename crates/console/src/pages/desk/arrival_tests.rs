@@ -23,7 +23,7 @@ Date: Fri, 01 Jan 2016 00:03:00 +0100\nContent-Type: multipart/mixed; boundary=b
 --b\n\nAnbei der Beschluss.\n\
 --b\nContent-Type: application/pdf; name=Beschluss.pdf\nContent-Transfer-Encoding: base64\n\nJVBERi0xLjc=\n--b--\n";
 
-fn desk(accepts: &'static str) -> Arc<Desk> {
+pub(super) fn desk(accepts: &'static str) -> Arc<Desk> {
     let desk = Desk::default();
     *desk.accepts.lock().expect("unpoisoned") = accepts;
     Arc::new(desk)
@@ -31,7 +31,12 @@ fn desk(accepts: &'static str) -> Arc<Desk> {
 
 /// Fills in an order for a current phone number, and returns the order's page. The fields in
 /// `more` are added, or replace the usual ones.
-async fn type_in(world: &World, order: &str, more: &[(&str, &str)], cookie: &str) -> Page {
+pub(super) async fn type_in(
+    world: &World,
+    order: &str,
+    more: &[(&str, &str)],
+    cookie: &str,
+) -> Page {
     let issued = clock::now().to_string();
     let fields = [
         ("authority", "amtsgericht-berlin"),

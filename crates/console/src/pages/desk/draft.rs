@@ -12,11 +12,13 @@ use bailiwick_policy::vocabulary::Priority;
 use bailiwick_policy::{Order, OrderRefusal};
 use bailiwick_types::{Digest, Jurisdiction, Name, Timestamp};
 
+use super::authority_search::is_search;
 use super::lists::Lists;
 use super::lookup::Lookup;
 use super::preservation;
 use super::targets::{SUBJECTS, TypedTarget, scope_of};
 use super::until;
+use crate::pages::case::facts::NOT_LISTED;
 
 /// The form field that says whether the authority asks for a disclosure or a preservation. It is
 /// not part of the order itself.
@@ -117,7 +119,7 @@ pub(super) struct DraftStatus {
 }
 
 impl DraftStatus {
-    fn whole(&self) -> Option<&Order> {
+    pub(super) fn whole(&self) -> Option<&Order> {
         self.order.as_ref()?.as_ref().ok().map(|(order, _)| order)
     }
 
@@ -126,6 +128,21 @@ impl DraftStatus {
         self.whole()
             .map(|order| order.forum)
             .or_else(|| self.filled.value("forum")?.parse().ok())
+    }
+
+    /// Returns the id of the order's authority, if it is known.
+    pub(super) fn authority(&self) -> Option<&str> {
+        (self.whole().map(|order| order.authority.as_str())).or(self.id("authority"))
+    }
+
+    /// Returns the value of a field that names an authority, if it is a valid id.
+    pub(super) fn id(&self, key: &str) -> Option<&str> {
+        (self.filled.value(key)).filter(|id| id.parse::<Name>().is_ok())
+    }
+
+    /// Returns whether the clerk has said that the register does not have the order's authority.
+    pub(super) fn is_unregistered(&self) -> bool {
+        self.filled.value("authority") == Some(NOT_LISTED)
     }
 
     pub(super) fn instrument(&self) -> Option<Name> {
@@ -209,7 +226,8 @@ impl OrderDraft {
         let filled = filled.with(&scope_of(&targets));
         // A preservation becomes an order only so that its numbers and addresses can be searched for.
         let is_order = !self.is_preservation() || preservation::needs_search(&filled);
-        let is_whole = filled.missing().is_empty() && wrong.is_empty() && is_order;
+        let has_authority = filled.value("authority") != Some(NOT_LISTED);
+        let is_whole = filled.missing().is_empty() && wrong.is_empty() && is_order && has_authority;
         DraftStatus {
             order: is_whole.then(|| filled.order()),
             stated: Some(stated),
@@ -233,8 +251,13 @@ impl OrderDraft {
 
     /// Returns the text of the time zone field, unless it is empty.
     pub(super) fn typed_zone(&self) -> Option<&str> {
-        let (_, zone) = self.typed.iter().find(|(key, _)| key == ZONE)?;
-        Some(zone)
+        self.typed_text(ZONE)
+    }
+
+    /// Returns the text of a form field, unless it is empty.
+    pub(super) fn typed_text(&self, name: &str) -> Option<&str> {
+        let (_, text) = self.typed.iter().find(|(key, _)| key == name)?;
+        Some(text)
     }
 
     /// Parses the typed fields into a draft, and also returns the invalid fields with their errors.
@@ -255,7 +278,7 @@ impl OrderDraft {
         for (key, text) in self
             .typed
             .iter()
-            .filter(|(key, _)| key != AIM && key != ZONE)
+            .filter(|(key, _)| key != AIM && key != ZONE && !is_search(key))
         {
             let is_local = matches!(input(key), Some(Input::Instant)) && until::is_local(text);
             for mut value in values(key, text, start) {

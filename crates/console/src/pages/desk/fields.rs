@@ -9,12 +9,14 @@ use bailiwick_intake::{Input, input};
 use bailiwick_policy::vocabulary::{IssuerKind, Priority};
 use bailiwick_types::{Name, Timestamp};
 
+use super::authority_search::{AUTHORITY_NAME, SEARCHES, label};
 use super::draft::{AIM, DraftStatus, OrderDraft, PRESERVE, Source, ZONE};
 use super::lists::asks_for_numbers_only;
 use super::{preservation, until};
 use crate::capitalised;
 use crate::pages::case::facts::NOT_LISTED;
 use crate::words::desk::tables;
+use crate::words::office::waiting;
 use crate::words::{arrival, cases, codes, errors, offences};
 
 /// The data for one form field, as `templates/desk/field.html` renders it.
@@ -152,8 +154,6 @@ pub(super) struct OrderForm<'a> {
     pub(super) language: Language,
     pub(super) draft: &'a OrderDraft,
     pub(super) stand: &'a DraftStatus,
-    /// A function that returns an authority's display title.
-    pub(super) title: &'a (dyn Fn(&Name) -> String + Sync),
 }
 
 impl OrderForm<'_> {
@@ -177,7 +177,7 @@ impl OrderForm<'_> {
             .filter(|key| self.is_asked(key));
         let mut fields: Vec<Field> = aim
             .into_iter()
-            .chain(asked.filter_map(|key| self.field(key)))
+            .chain(asked.flat_map(|key| self.search_field(key).into_iter().chain(self.field(key))))
             .collect();
         // Times that come from an authority's message are prefilled in UTC, so only paper has a zone.
         let is_time = |field: &Field| field.kind == "datetime-local";
@@ -188,6 +188,33 @@ impl OrderForm<'_> {
             fields.insert(first, self.zone_field());
         }
         fields
+    }
+
+    /// Returns the field in which the clerk types the name of the authority for `key`. A small register
+    /// needs one only to note an authority that it does not have.
+    fn search_field(&self, key: &str) -> Option<Field> {
+        let (_, name) = SEARCHES.into_iter().find(|(field, _)| *field == key)?;
+        let (is_large, is_issuer) = (self.draft.lists.matches.is_some(), name == AUTHORITY_NAME);
+        if !(is_large || (is_issuer && self.stand.is_unregistered())) {
+            return None;
+        }
+        let label = if is_issuer {
+            waiting::AUTHORITY_NAME
+        } else {
+            waiting::VALIDATOR_NAME
+        };
+        let (hint, kind) = match is_large {
+            true => (self.language.of(waiting::SEARCH_HINT), "search"),
+            false => ("", "text"),
+        };
+        let typed = self.draft.typed_text(name).unwrap_or_default().to_owned();
+        Some(Field::typed(
+            name,
+            self.language.of(label),
+            hint,
+            kind,
+            typed,
+        ))
     }
 
     fn zone_field(&self) -> Field {
@@ -208,6 +235,7 @@ impl OrderForm<'_> {
     pub(super) fn lacks_authority(&self) -> bool {
         let lists = &self.draft.lists;
         !lists.authorities.is_empty()
+            && !self.stand.is_unregistered()
             && lists
                 .authority(self.stand.filled.value("authority"))
                 .is_none()
@@ -291,23 +319,20 @@ impl OrderForm<'_> {
                 capitalised(&name.as_str().replace('-', " ")),
             )
         };
+        let not_listed = |text| (NOT_LISTED.to_owned(), self.language.of(text).to_owned());
         match (key, lists.authority(order.value("authority")), lists.law()) {
-            ("authority" | "validator.authority", ..) => lists
-                .authorities
-                .iter()
-                .map(|card| {
-                    (
-                        card.authority.to_string(),
-                        format!("{} ({})", (self.title)(&card.authority), card.forum),
-                    )
-                })
+            ("authority" | "validator.authority", ..) if !lists.authorities.is_empty() => {
+                let cards = lists.offered(key, order.value(key)).into_iter();
+                let missing = (key == "authority").then(|| not_listed(waiting::NOT_REGISTERED));
+                (cards.map(|card| (card.authority.to_string(), label(card))))
+                    .chain(missing)
+                    .collect()
+            }
+            ("officer", Some(card), _) => (card.officers.iter().map(in_words))
+                .chain([not_listed(arrival::OTHER_OFFICER)])
                 .collect(),
-            ("officer", Some(card), _) => {
-                let other = (
-                    NOT_LISTED.to_owned(),
-                    self.language.of(arrival::OTHER_OFFICER).to_owned(),
-                );
-                card.officers.iter().map(in_words).chain([other]).collect()
+            ("officer", None, _) if self.stand.is_unregistered() => {
+                vec![not_listed(arrival::OTHER_OFFICER)]
             }
             ("instrument", ..) => lists
                 .instruments()
@@ -419,6 +444,13 @@ impl OrderForm<'_> {
             }
             Input::Text => field.value = value,
         }
+        // The script fills this list, so it must be one even before anything has matched.
+        if key == "validator.authority"
+            && self.draft.lists.matches.is_some()
+            && field.options.is_empty()
+        {
+            field.options.push(Choice::new("", "", false));
+        }
         if key == "legal_basis"
             && let Some(instrument) = self
                 .draft
@@ -470,7 +502,6 @@ mod tests {
             language: Language::German,
             draft: &draft,
             stand: &draft.stand(),
-            title: &Name::to_string,
         };
         let fields = form.fields();
         assert_eq!(named(&fields, "issued_at").kind, "datetime-local");

@@ -9,7 +9,7 @@ use axum::response::{IntoResponse, Redirect, Response};
 use bailiwick_answer::pdf::print_letter;
 use bailiwick_api::desk::{LetterKind, LetterPart, LetterText, Nothing};
 use bailiwick_casework::mail::{CaseMail, MailKind, NewMail};
-use bailiwick_types::Digest;
+use bailiwick_types::{Digest, RequestId};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use serde::Deserialize;
 
@@ -131,24 +131,32 @@ pub(super) async fn send(
     CasePath(of): CasePath,
     Fields(edited): Fields<EditorFields>,
 ) -> Result<Response, PageError> {
-    let (id, shown_address) = (edited.id.zip(edited.to.clone())).ok_or(PageError::Malformed)?;
-    let pdf = match print(&visit, edited).await? {
-        Ok(pdf) => pdf,
+    let new = match as_mail(&visit, edited, vec![of.request]).await? {
+        Ok(new) => new,
         Err(warning) => return Ok(warning),
-    };
-    let new = NewMail {
-        id,
-        shown_address,
-        kind: MailKind::Letter,
-        file: BASE64_STANDARD.encode(pdf),
-        receipt: None,
-        requests: vec![of.request],
     };
     let path = case_mail::path(&visit, &of);
     let mail: CaseMail = visit.get(&path).await?;
     let _: Nothing = visit.post(&path, &new).await?;
     let next = format!("/orders/{}/case", mail.arrival);
     Ok(Redirect::to(&visit.console.address(&next)).into_response())
+}
+
+/// Prints an edited letter like [`print()`], as an e-mail that answers `requests`.
+pub(super) async fn as_mail(
+    visit: &Visit,
+    edited: EditorFields,
+    requests: Vec<RequestId>,
+) -> Result<Result<NewMail, Response>, PageError> {
+    let (id, shown_address) = (edited.id.zip(edited.to.clone())).ok_or(PageError::Malformed)?;
+    Ok(print(visit, edited).await?.map(|pdf| NewMail {
+        id,
+        shown_address,
+        kind: MailKind::Letter,
+        file: BASE64_STANDARD.encode(pdf),
+        receipt: None,
+        requests,
+    }))
 }
 
 /// Prints an edited letter. If the PDF cannot show some of its characters, first returns the page

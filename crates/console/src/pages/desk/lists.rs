@@ -1,6 +1,8 @@
 //! Provides the choices in the order form from the desk's register and policies, and derives the
 //! fields that follow from a choice so that the clerk need not type them.
 
+use std::collections::BTreeMap;
+
 use bailiwick_api::desk::{AuthorityCard, AuthorityCards, PolicyText};
 use bailiwick_envelope::ticket::DRILL;
 use bailiwick_intake::Draft;
@@ -10,15 +12,23 @@ use bailiwick_policy::{Law, Policy};
 use bailiwick_types::limits::REQUEST_LIFETIME;
 use bailiwick_types::{Jurisdiction, Name, Timestamp};
 
+use super::authority_search::{self, SEARCHES};
 use super::citation::with_listed_spelling;
 use super::draft::OrderDraft;
 use crate::page_error::PageError;
+use crate::pages::cases::query;
 use crate::visit::Visit;
+
+/// The size up to which the form lists the whole register.
+const SMALL_REGISTER: &str = "50";
 
 /// The registered authorities, and the policy of the state that issued an order.
 #[derive(Default)]
 pub(super) struct Lists {
+    /// All authorities of a small register. Of a large one, it has at least those that the order names.
     pub(super) authorities: Vec<AuthorityCard>,
+    /// For a large register, the matches that each field with an authority offers.
+    pub(super) matches: Option<BTreeMap<&'static str, Vec<AuthorityCard>>>,
     /// The issuing state's policy, or `None` if the state is not known yet or the desk has no
     /// policy for it.
     pub(super) policy: Option<Policy>,
@@ -41,11 +51,28 @@ pub(super) async fn policy(
 impl Lists {
     /// Fetches the register and the issuing state's policy from the desk.
     pub(super) async fn read(visit: &Visit, draft: &OrderDraft) -> Result<Self, PageError> {
-        let cards: AuthorityCards = visit.get("/v1/register").await?;
+        let stand = draft.stand_with(&Self::default());
+        let named = query(&[
+            ("limit", SMALL_REGISTER),
+            ("authority", stand.authority().unwrap_or_default()),
+            (
+                "validator",
+                stand.id("validator.authority").unwrap_or_default(),
+            ),
+        ]);
+        let cards: AuthorityCards = visit.get(&format!("/v1/register{named}")).await?;
+        visit.console.add_titles(&cards.authorities);
         let mut lists = Self {
             authorities: cards.authorities,
+            matches: cards.more.then(BTreeMap::new),
             policy: None,
         };
+        if let Some(matches) = &mut lists.matches {
+            for (key, search) in SEARCHES {
+                let words = draft.typed_text(search).unwrap_or_default();
+                matches.insert(key, authority_search::find(visit, words).await?);
+            }
+        }
         if let Some(forum) = draft.stand_with(&lists).forum() {
             lists.policy = policy(visit, forum).await?;
         }
@@ -60,6 +87,16 @@ impl Lists {
         self.authorities
             .iter()
             .find(|card| Some(card.authority.as_str()) == name)
+    }
+
+    /// Returns the authorities that the field `key` offers, if its value is `chosen`.
+    pub(super) fn offered(&self, key: &str, chosen: Option<&str>) -> Vec<&AuthorityCard> {
+        let Some(matches) = &self.matches else {
+            return self.authorities.iter().collect();
+        };
+        let others = (matches.get(key).into_iter().flatten())
+            .filter(|card| Some(card.authority.as_str()) != chosen);
+        self.authority(chosen).into_iter().chain(others).collect()
     }
 
     /// Returns the policy's instruments, except those for drills and for users' own requests.

@@ -13,6 +13,8 @@
 
 mod arrival;
 mod assignment;
+mod authority_search;
+mod call_back;
 mod citation;
 mod draft;
 mod drop;
@@ -42,6 +44,8 @@ mod upload;
 
 #[cfg(test)]
 mod arrival_tests;
+#[cfg(test)]
+mod register_tests;
 mod targets;
 #[cfg(test)]
 mod tests;
@@ -52,6 +56,7 @@ use axum::Router;
 use axum::extract::DefaultBodyLimit;
 use axum::routing::{get, post};
 
+pub(super) use call_back::next_in_call;
 pub(crate) use draft::OrderDraft;
 pub(super) use tasks::next_for_panel;
 
@@ -69,6 +74,10 @@ pub(crate) fn routes() -> Router<Arc<Console>> {
         .route("/orders", get(drop::show).post(drop::read).layer(files))
         .route("/orders/{order}", get(order::show).post(order::fill_in))
         .route("/orders/{order}/order.json", get(order::take))
+        .route(
+            "/orders/{order}/authorities",
+            get(authority_search::options),
+        )
         .route("/orders/{order}/enter", post(entry::enter))
         .route("/orders/{order}/preserve", post(preservation::enter))
         .route("/orders/{order}/arrived", post(arrival::correct_time))

@@ -18,16 +18,18 @@ use bailiwick_policy::vocabulary::Priority;
 use bailiwick_policy::{Order, is_same_reference};
 use bailiwick_sandbox::{SealFailure, find_seal};
 use bailiwick_service::clock;
-use bailiwick_types::{Digest, Jurisdiction, Name, Timestamp};
+use bailiwick_types::{Digest, Jurisdiction, Timestamp};
 
 use super::arrival;
 use super::assignment::{self, AssignmentForm};
+use super::authority_search::is_search;
 use super::draft::{AIM, DraftStatus, OrderDraft, ReplacedRequest, ZONE};
 use super::entry::{EntryForm, EntryKind, accounts_of, entry_form};
 use super::fields::{Field, OrderForm, local};
 use super::found::{self, SearchResults};
 use super::lookup::Lookup;
 use super::merge::{self, Merged};
+use super::office::waiting::Wait;
 use super::preservation;
 use super::rules::{self, RuleTrial};
 use super::said;
@@ -74,6 +76,8 @@ struct OrderPage {
     assignment: Option<AssignmentForm>,
     is_emergency: bool,
     can_preserve: bool,
+    /// Whether the order's authority waits to be registered.
+    is_waiting: bool,
     has_original: bool,
     /// The reasons why the order cannot be entered yet.
     problems: Vec<Problem>,
@@ -197,12 +201,10 @@ async fn order_page(
     {
         search.clear();
     }
-    let title = |name: &Name| visit.console.authority(name);
     let form = OrderForm {
         language: visit.language,
         draft: &draft,
         stand: &stand,
-        title: &title,
     };
     let fields = form.fields();
     let mut problems = if stand.order.is_none() && form.lacks_authority() {
@@ -213,6 +215,13 @@ async fn order_page(
     } else {
         problems(&visit, &draft, &stand, &evidence)
     };
+    let wait =
+        Wait::of(&draft, &stand).filter(|wait| wait.is_known() || evidence != Evidence::Signature);
+    let obstacle =
+        |places: &[Jurisdiction]| (wait.as_ref()?.obstacle(visit.language, places)).map(problem);
+    if !draft.is_preservation() || stand.is_unregistered() {
+        problems.extend(obstacle(&search));
+    }
     problems.extend(unsaved.iter().map(|(name, value)| {
         let field = fields.iter().find(|field| field.name == *name);
         let label = field.map_or(name.as_str(), |field| field.label);
@@ -243,7 +252,7 @@ async fn order_page(
     let can_preserve = draft.is_preservation() && (problems.is_empty() || stand.order.is_some());
     let (places, entry) = match order {
         _ if can_preserve => {
-            let office: OfficeDetail = visit.get("/v1/office").await?;
+            let office: OfficeDetail = visit.get("/v1/office?titles=false").await?;
             let ask = preservation::lookup_for(&stand.filled)?;
             let targets = ask.accounts.clone();
             let lookup = Lookup::for_order(&visit, &office, id, &draft, ask).await;
@@ -267,7 +276,7 @@ async fn order_page(
             (lines, entry)
         }
         Some(order) => {
-            let office: OfficeDetail = visit.get("/v1/office").await?;
+            let office: OfficeDetail = visit.get("/v1/office?titles=false").await?;
             let lookup = Lookup::for_order(&visit, &office, id, &draft, lookup_for(order)).await;
             let places = lookup.places();
             let entering = if search.is_empty() {
@@ -280,7 +289,8 @@ async fn order_page(
             let entry = entry_form(visit.language, &draft, order, &office, &entering);
             let mut lines = lookup.lines(visit.language, &order.scope.subjects, !people.is_empty());
             lines.extend(found::lines(visit.language, &people));
-            (lines, Some(entry))
+            problems.extend(obstacle(&places.found));
+            (lines, problems.is_empty().then_some(entry))
         }
         None => (Vec::new(), None),
     };
@@ -331,6 +341,7 @@ async fn order_page(
         assignment: assignment.map(|it| AssignmentForm::new(&visit, id, it)),
         is_emergency: stand.is_emergency(),
         can_preserve,
+        is_waiting: wait.is_some() && !is_entered,
         has_original: !draft.files.is_empty(),
         problems,
         facts,
@@ -560,7 +571,8 @@ pub(crate) async fn fill_in(
     Fields(typed): Fields<Vec<(String, String)>>,
 ) -> Result<Response, PageError> {
     let is_given = |(key, value): &(String, String)| {
-        !value.trim().is_empty() && (key == AIM || key == ZONE || input(key).is_some())
+        !value.trim().is_empty()
+            && (key == AIM || key == ZONE || is_search(key) || input(key).is_some())
     };
     let seen = typed.iter().find(|(key, _)| key == merge::SEEN).cloned();
     let submitted: Vec<_> = typed.into_iter().filter(is_given).collect();

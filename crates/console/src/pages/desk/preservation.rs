@@ -43,7 +43,7 @@ const INSTRUMENT: &str = "preservation-request";
 /// The number of holds that one order can get in a jurisdiction, including those that were corrected.
 const HOLDS_OF_ORDER: usize = 16;
 /// The states of a hold that had records to protect, and has ended.
-const ENDED: [&str; 4] = ["cancelled", "rejected", "released", "expired"];
+pub(super) const ENDED: [&str; 4] = ["cancelled", "rejected", "released", "expired"];
 
 /// Returns whether a request to preserve records names a phone number or an IP address.
 pub(super) fn needs_search(order: &Draft) -> bool {
@@ -78,6 +78,15 @@ pub(super) fn lookup_for(order: &Draft) -> Result<AskedHoldings, PageError> {
     })
 }
 
+/// Returns an account's id without the mark with which an order says that it is one.
+pub(super) fn account_id(name: &str) -> String {
+    if has_mark(name) {
+        unmarked(plain(name)).to_owned()
+    } else {
+        name.to_owned()
+    }
+}
+
 /// Builds the hold for a preservation order. The arrival's id serves as the order's digest, so
 /// entering the same files twice yields only one hold per jurisdiction.
 fn hold(order: &Draft, stated: Option<&Draft>, arrival: Digest) -> Result<PlaceHold, PageError> {
@@ -100,17 +109,10 @@ fn hold(order: &Draft, stated: Option<&Draft>, arrival: Digest) -> Result<PlaceH
     // not check that they are accounts. Any other subject could be a phone number, even one that the
     // authority states as a user id.
     let names = order.texts("scope.subjects");
-    let id = |name: &String| {
-        if has_mark(name) {
-            unmarked(plain(name)).to_owned()
-        } else {
-            name.clone()
-        }
-    };
     let are_accounts =
         stated("scope.subjects").is_none() && names.iter().all(|name| has_mark(name));
     Ok(PlaceHold {
-        subjects: names.iter().map(id).collect(),
+        subjects: names.iter().map(|name| account_id(name)).collect(),
         kinds: Some(kinds.collect::<Result<_, _>>()?),
         basis: format!("{} ({})", value("legal_basis")?, value("reference")?),
         days: 0,
@@ -201,7 +203,7 @@ async fn place_with_searches(
     mut ask: PlaceHold,
     searches: &BTreeMap<Jurisdiction, AskedFound>,
 ) -> Result<(Vec<EntryResult>, bool), PageError> {
-    let office: OfficeDetail = visit.get("/v1/office").await?;
+    let office: OfficeDetail = visit.get("/v1/office?titles=false").await?;
     let mut results = Vec::new();
     let mut is_taken = true;
     for jurisdiction in office.jurisdictions {

@@ -19,6 +19,7 @@ use bailiwick_types::{Digest, RequestState};
 use serde::Deserialize;
 
 use super::assignment::{self, AssignmentForm};
+use super::call_back::{self, CallNotes};
 use super::objections::{self, Objection};
 use super::panel::{panel_form, signed_answers};
 use super::rules::{self, RuleObjection};
@@ -62,6 +63,8 @@ struct RequestPage {
     replace: String,
     /// The URL of the page with all requests of the order, if the desk has the order.
     whole_case: Option<String>,
+    /// The URL of the page about the notice to the users, if the desk has the order and it is released or secret.
+    user_notice: Option<String>,
     has_answer: bool,
     /// The text of the link to the page that takes a list of accounts for older records, unless the order names only accounts.
     name_accounts: Option<&'static str>,
@@ -89,6 +92,7 @@ struct Step {
     /// The form with which the user signs a statement that this step towards answering the request,
     /// such as a call-back, is done.
     stating: Option<StateForm>,
+    call: CallNotes,
     /// An explanation of why this step towards answering the request needs the command line, and
     /// the commands to run.
     commands: Option<(&'static str, Vec<String>)>,
@@ -191,7 +195,10 @@ async fn request_page(
             .collect()
     };
     let steps = vec![
-        (visit.say(desk::NEXT), steps(true)),
+        (
+            visit.say(desk::NEXT),
+            with_call(visit, of, steps(true)).await,
+        ),
         (visit.say(cases::WAITING), steps(false)),
     ];
     let needs_no_reply = |next: &&NextStep| match next.duty {
@@ -225,6 +232,9 @@ async fn request_page(
         whole_case: arrival
             .filter(|_| is_clerk)
             .map(|id| visit.console.address(&format!("/orders/{id}/case"))),
+        user_notice: arrival
+            .filter(|_| is_clerk && (!detail.released.is_empty() || file.secret_until.is_some()))
+            .map(|id| visit.console.address(&format!("/orders/{id}/notice"))),
         has_answer: standing.asks(Duty::Open),
         name_accounts: (needs_list || file.order.is_none()).then(|| visit.say(accounts::LINK)),
         has_letter: match state {
@@ -241,6 +251,16 @@ async fn request_page(
         stating: state_form(visit, detail, signer, &facts_in(detail)),
         head,
     })
+}
+
+/// Tells a visitor who can make the call-back which other requests it covers.
+async fn with_call(visit: &Visit, of: &OfRequest, mut steps: Vec<Step>) -> Vec<Step> {
+    for step in &mut steps {
+        if (step.stating.as_ref()).is_some_and(|form| form.contact.is_some()) {
+            step.call = call_back::notes(visit, of).await;
+        }
+    }
+    steps
 }
 
 /// Wraps a request in the `CaseFile` that the reviewers' pages use. The fields that only an

@@ -33,6 +33,7 @@ fn preservation_facts(visit: &Visit, stand: &DraftStatus) -> Vec<Fact> {
     let authority = stand
         .filled
         .value("authority")
+        .filter(|_| !stand.is_unregistered())
         .and_then(|id| id.parse::<Name>().ok())
         .map(|id| visit.console.authority(&id));
     [

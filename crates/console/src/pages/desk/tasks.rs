@@ -306,7 +306,7 @@ fn row(
     }
 }
 
-/// Builds the row for a hold, or for a change to the register.
+/// Builds the row for a hold, a notice to users, or a change to the register.
 fn reminder_row(visit: &Visit, reminder: Reminder, now: Timestamp) -> Row {
     let due = reminder.due;
     Row {
@@ -315,7 +315,7 @@ fn reminder_row(visit: &Visit, reminder: Reminder, now: Timestamp) -> Row {
         reference: reminder.reference,
         jurisdiction: Some(reminder.jurisdiction),
         task: reminder.task,
-        in_charge: reminder.in_charge.to_owned(),
+        in_charge: reminder.in_charge,
         contact: String::new(),
         left: moments::time_left(visit.language, due, now),
         due: moments::at(visit.language, due),

@@ -9,3 +9,5 @@ pub(crate) mod order_case;
 pub(crate) mod register;
 pub(crate) mod report;
 pub(crate) mod search;
+pub(crate) mod user_notice;
+pub(crate) mod waiting;

@@ -286,9 +286,9 @@ pub(crate) const REMAINING: [[Text; 2]; 3] = [
     [
         ["Two operators", "Deux opérateurs", "Zwei Betreiber"],
         [
-            "If the jurisdiction's policy does not list the authority yet, change the policy. Both administrators must then install it.",
-            "Si la politique de la juridiction ne mentionne pas encore l'autorité, modifier cette politique. Les deux administrateurs doivent ensuite l'installer.",
-            "Die Richtlinie des Rechtsraums ändern, falls sie die Behörde noch nicht nennt. Beide Administratoren müssen sie danach installieren.",
+            "If the jurisdiction's policy neither lists the authority nor admits its state and kind, change the policy. Both administrators must then install it.",
+            "Si la politique de la juridiction ne mentionne pas l'autorité et n'admet pas son État et son type, modifier cette politique. Les deux administrateurs doivent ensuite l'installer.",
+            "Die Richtlinie des Rechtsraums ändern, falls sie die Behörde weder nennt noch deren Staat und Art zulässt. Beide Administratoren müssen sie danach installieren.",
         ],
     ],
 ];
@@ -302,3 +302,14 @@ pub(crate) const REPLACED: Text = [
     "Valeurs actuelles qu'elle remplace",
     "Bisherige Werte, die er ersetzt",
 ];
+pub(crate) const FROM: Text = [
+    "List from this id on",
+    "Lister à partir de cet identifiant",
+    "Ab dieser Kennung auflisten",
+];
+pub(crate) const FROM_HINT: Text = [
+    "Type an authority's id, or its first letters.",
+    "Saisissez l'identifiant d'une autorité, ou ses premières lettres.",
+    "Geben Sie die Kennung einer Behörde oder ihre ersten Buchstaben ein.",
+];
+pub(crate) const MORE: Text = ["More authorities", "Autres autorités", "Weitere Behörden"];

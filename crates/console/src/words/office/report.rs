@@ -1,4 +1,4 @@
-//! The translated texts for the page of the quarterly transparency report.
+//! The translated texts for the pages of the quarterly transparency report and the yearly sheet.
 
 use crate::words::Text;
 
@@ -76,3 +76,64 @@ pub(crate) const DOWNLOAD_HINT: Text = [
     "Die ZIP-Datei enthält die Webseite zur Veröffentlichung, die Tabellen und die Nachweise.",
 ];
 pub(crate) const NOT_COUNTED: Text = ["Not counted yet", "Pas encore compté", "Noch nicht gezählt"];
+pub(crate) const YEARLY: Text = [
+    "Yearly sheet for the Digital Services Act",
+    "Tableau annuel du règlement sur les services numériques",
+    "Jahrestabelle nach dem Gesetz über digitale Dienste",
+];
+pub(crate) const YEARLY_INTRO: Text = [
+    "This is sheet 3 of the Commission's template, with the member states' orders to provide information. Its figures come from the desk, so readers cannot verify them with the audit logs.",
+    "Il s'agit de la feuille 3 du modèle de la Commission, avec les injonctions de fournir des informations émises par les États membres. Ses chiffres viennent du guichet : les journaux d'audit ne permettent pas de les vérifier.",
+    "Dies ist Blatt 3 der Vorlage der Kommission, mit den Auskunftsanordnungen der Mitgliedstaaten. Die Zahlen stammen von der Eingangsstelle und lassen sich nicht anhand der Protokolle nachprüfen.",
+];
+pub(crate) const YEAR: Text = ["Year", "Année", "Jahr"];
+pub(crate) const YEAR_ERROR: Text = [
+    "Choose a year",
+    "Choisissez une année",
+    "Wählen Sie ein Jahr",
+];
+pub(crate) const SERVICE: Text = [
+    "Name of your service",
+    "Nom de votre service",
+    "Name Ihres Dienstes",
+];
+pub(crate) const SERVICE_ERROR: Text = [
+    "Enter the name of your service, in at most 200 characters",
+    "Saisissez le nom de votre service, en 200 caractères au plus",
+    "Geben Sie den Namen Ihres Dienstes mit höchstens 200 Zeichen ein",
+];
+pub(crate) const YEAR_UNFINISHED: Text = [
+    "This year is not over, so the figures will still change. Do not publish them yet.",
+    "Cette année n'est pas terminée : les chiffres vont encore changer. Ne les publiez pas encore.",
+    "Dieses Jahr ist nicht zu Ende, die Zahlen ändern sich also noch. Veröffentlichen Sie sie noch nicht.",
+];
+pub(crate) const ORDERS: Text = [
+    "Orders of member states",
+    "Injonctions des États membres",
+    "Anordnungen der Mitgliedstaaten",
+];
+pub(crate) const WITHOUT_CASE_TYPE: Text = [
+    "Of these, counted as “not specified” because the desk does not know the type of case",
+    "Dont classées « non précisé », le guichet ne connaissant pas le type d'affaire",
+    "Davon als „nicht angegeben“ gezählt, weil die Eingangsstelle die Art des Falls nicht kennt",
+];
+pub(crate) const WAITING: Text = [
+    "Arrivals that are not counted until you enter them",
+    "Arrivées qui ne seront comptées qu'une fois saisies",
+    "Eingänge, die erst nach ihrer Erfassung zählen",
+];
+pub(crate) const COMPLETE_SINCE: Text = [
+    "Orders may be missing if they arrived before",
+    "Des injonctions peuvent manquer si elles sont arrivées avant le",
+    "Anordnungen können fehlen bei Eingang vor dem",
+];
+pub(crate) const SMALL_NUMBERS: Text = [
+    "The sheet shows exact numbers, even where a policy hides them in the quarterly report. A row with few orders can reveal a secret case, so have your lawyer read the sheet before you publish it.",
+    "Le tableau donne des nombres exacts, même si une politique les masque dans le rapport trimestriel. Une ligne comptant peu d'injonctions peut révéler une affaire secrète : faites-le relire par votre juriste avant de le publier.",
+    "Die Tabelle nennt genaue Zahlen, auch wenn eine Richtlinie sie im Quartalsbericht verbirgt. Eine Zeile mit wenigen Anordnungen kann einen geheimen Fall verraten. Lassen Sie die Tabelle vor der Veröffentlichung juristisch prüfen.",
+];
+pub(crate) const DOWNLOAD_SHEET: Text = [
+    "Download the sheet",
+    "Télécharger le tableau",
+    "Tabelle herunterladen",
+];

@@ -208,23 +208,26 @@ fn no_call_helps_an_emergency_or_an_order_without_an_original() {
     }
 }
 
+/// Enters a typed order that the police issue and the prosecutor validates, with these contacts.
+fn validated_order(police: &str, prosecutor: &str) -> (Story, Case) {
+    let mut story = story_accepting_unsigned_orders();
+    let register_text = register().replacen("investigating-judge", "police", 1);
+    let (before, after) = register_text.rsplit_once(CONTACT).unwrap();
+    let before = before.replace(CONTACT, police);
+    story.world.register = Register::parse(&format!("{before}{prosecutor}{after}")).unwrap();
+    let mut filing = as_typed_in(story.filing(1));
+    let validated =
+        r#""police", "validator": {"kind": "prosecutor", "authority": "parquet-paris"}"#;
+    filing.order = filing.order.replace(r#""investigating-judge""#, validated);
+    let case = story.submit_filing(filing);
+    story.log_statement(&case, CLERK, Stated::Transcribed);
+    (story, case)
+}
+
 #[test]
 fn the_validator_of_a_typed_order_is_called_at_its_own_contact() {
     const VALIDATOR: &str = "+33 1 99 00 56 78";
-    let begin = || {
-        let mut story = story_accepting_unsigned_orders();
-        // The police issue the order, and the prosecutor validates it.
-        let register_text = register().replacen("investigating-judge", "police", 1);
-        let (issuer, validator) = register_text.rsplit_once(CONTACT).unwrap();
-        story.world.register = Register::parse(&format!("{issuer}{VALIDATOR}{validator}")).unwrap();
-        let mut filing = as_typed_in(story.filing(1));
-        let validated =
-            r#""police", "validator": {"kind": "prosecutor", "authority": "parquet-paris"}"#;
-        filing.order = filing.order.replace(r#""investigating-judge""#, validated);
-        let case = story.submit_filing(filing);
-        story.log_statement(&case, CLERK, Stated::Transcribed);
-        (story, case)
-    };
+    let begin = || validated_order(CONTACT, VALIDATOR);
     let waits_for_validator = AssessedDisposition::Incomplete { rule: 6 };
     let (mut story, case) = begin();
     story.log_statement(&case, COLLEAGUE, callback_statement(CONTACT, true));
@@ -239,4 +242,38 @@ fn the_validator_of_a_typed_order_is_called_at_its_own_contact() {
     assert_eq!(story.assess(&case), WAITS, "nobody has called the issuer");
     story.log_statement(&case, COLLEAGUE, callback_statement(VALIDATOR, false));
     assert_eq!(story.assess(&case), refusing_disposition(2, FORGED));
+}
+
+#[test]
+fn the_number_alone_names_a_contact_but_an_address_alone_does_not() {
+    let whole = format!("{CONTACT}, greffe@tribunal.example");
+    for (called, judged) in [
+        (whole.as_str(), AssessedDisposition::Review),
+        (CONTACT, AssessedDisposition::Review),
+        ("greffe@tribunal.example", WAITS),
+        ("+33 1 99 00 12 3", WAITS),
+    ] {
+        let mut story = story_accepting_unsigned_orders();
+        story.world.register = Register::parse(&register().replace(CONTACT, &whole)).unwrap();
+        let case = enter_typed_order(&mut story);
+        story.log_statement(&case, CLERK, Stated::Transcribed);
+        story.log_statement(&case, COLLEAGUE, callback_statement(called, true));
+        assert_eq!(story.assess(&case), judged, "{called}");
+    }
+}
+
+#[test]
+fn one_call_to_a_shared_number_does_not_stand_for_issuer_and_validator() {
+    let police = format!("{CONTACT}, police@justice.example");
+    let prosecutor = format!("{CONTACT}, parquet@justice.example");
+    let waits_for_validator = AssessedDisposition::Incomplete { rule: 6 };
+    for (issuer, judged) in [(CONTACT, waits_for_validator), (police.as_str(), WAITS)] {
+        let (mut story, case) = validated_order(issuer, &prosecutor);
+        story.log_statement(&case, COLLEAGUE, callback_statement(CONTACT, true));
+        assert_eq!(story.assess(&case), judged, "{issuer}");
+        for whole in [issuer, &prosecutor] {
+            story.log_statement(&case, COLLEAGUE, callback_statement(whole, true));
+        }
+        assert_eq!(story.assess(&case), AssessedDisposition::Review);
+    }
 }

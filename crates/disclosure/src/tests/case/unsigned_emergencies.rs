@@ -140,6 +140,9 @@ fn a_sealed_emergency_needs_the_call_but_not_the_panel() {
 fn the_daily_limit_counts_confirmed_orders_in_the_sequence_of_their_calls() {
     let mut story = story_with(BY_CALL_BACK);
     assert!(POLICY.contains("emergencies_per_officer_day = 2"));
+    // The calls name only the number in this contact, and must count all the same.
+    let contact = format!("{CONTACT}, greffe@tribunal.example");
+    story.world.register = Register::parse(&register().replace(CONTACT, &contact)).unwrap();
     let [denied, misdirected, first, second, third] =
         [1, 2, 3, 4, 5].map(|number| enter(&mut story, number));
     call(&mut story, &denied, COLLEAGUE, CONTACT, false);

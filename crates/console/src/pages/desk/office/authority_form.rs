@@ -140,7 +140,7 @@ pub(super) async fn show(
     PathParameters(jurisdiction): PathParameters<Jurisdiction>,
     Query(editing): Query<AuthorityQuery>,
 ) -> Result<Response, PageError> {
-    let register = Register::read(&visit, jurisdiction).await?;
+    let register = Register::read(&visit, jurisdiction, editing.authority.as_ref()).await?;
     let Some(name) = editing.authority else {
         let mut typed = FormInput::default();
         typed.set("forum", jurisdiction);
@@ -275,8 +275,9 @@ pub(super) async fn review(
     PathParameters(jurisdiction): PathParameters<Jurisdiction>,
     Fields(values): Fields<Vec<(String, String)>>,
 ) -> Result<Response, PageError> {
-    let register = Register::read(&visit, jurisdiction).await?;
     let mut typed = FormInput::new(values);
+    let name: Option<Name> = typed.text("name").parse().ok();
+    let register = Register::read(&visit, jurisdiction, name.as_ref()).await?;
     let before = match typed.text("replaces").as_str() {
         "" => None,
         // If the entry has changed since the form was shown, the form would undo that change.

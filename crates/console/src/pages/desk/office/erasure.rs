@@ -94,7 +94,7 @@ pub(super) async fn review(
     let Some(id) = id.filter(|_| typed.is_valid()) else {
         return Ok(form(&visit, &typed));
     };
-    let office: OfficeDetail = visit.get("/v1/office").await?;
+    let office: OfficeDetail = visit.get("/v1/office?titles=false").await?;
     let now = clock::now();
     let ask = AskedHoldings {
         accounts: vec![account::marked(&id)],

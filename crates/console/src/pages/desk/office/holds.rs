@@ -166,7 +166,9 @@ fn facts(visit: &Visit, case: &HoldCase, until: Timestamp) -> Vec<Fact> {
             .map(|name| fact(visit.say(w::OFFICER), name.as_str())),
     );
     if let Ok(order) = decode_canonical::<HoldOrder>(&hold.to_sign) {
-        let accounts: BTreeSet<_> = order.scope.iter().map(|line| line.subject).collect();
+        let pseudonyms: BTreeSet<_> = order.scope.iter().map(|line| line.subject).collect();
+        let keys = bailiwick_envelope::pseudonym_keys::marked_keys(&order.salt);
+        let accounts = pseudonyms.len().div_ceil(usize::from(keys));
         let kinds: BTreeSet<_> = order
             .scope
             .iter()
@@ -176,10 +178,7 @@ fn facts(visit: &Visit, case: &HoldCase, until: Timestamp) -> Vec<Fact> {
             .into_iter()
             .map(|kind| tables::kind(language, *kind))
             .collect();
-        facts.push(fact(
-            visit.say(w::ACCOUNT_COUNT),
-            accounts.len().to_string(),
-        ));
+        facts.push(fact(visit.say(w::ACCOUNT_COUNT), accounts.to_string()));
         let with_records = visit.say(crate::words::arrival::SUBJECTS_WITH_RECORDS);
         facts.extend(
             case.with_records

@@ -5,8 +5,10 @@
 //! /authorities                  the registers; /register/<state> proposes an entry, /changes/<state>/<id> confirms it
 //! /erasure                      a user's request for erasure, and the letter to the user
 //! /orders/<id>/case             all requests of an order; /orders/<id>/answer is the one letter that answers it
+//! /orders/<id>/notice           the notice to the users, and extensions of the order's secrecy
+//! /orders/<id>/waiting          a hold and a letter, while an order's authority waits to be registered
 //! /mail                         replies, and the e-mails of unknown senders
-//! /report                       the quarterly transparency report
+//! /report                       the quarterly transparency report, and the yearly sheet
 //! /requests/<state>/<id>/search the result of an approved search
 //! /requests/<state>/<id>/accounts   names the accounts of the people found, and opens their records
 //! ```
@@ -25,9 +27,12 @@ mod report;
 mod search;
 mod sheet;
 mod signing;
+mod user_notice;
+pub(super) mod waiting;
+mod yearly_report;
 
 #[cfg(test)]
-mod tests;
+pub(super) mod tests;
 
 use std::sync::Arc;
 
@@ -77,13 +82,26 @@ pub(super) fn routes() -> Router<Arc<Console>> {
         .route("/orders/{order}/case", get(order_case::show))
         .route("/orders/{order}/answer", get(order_case::download))
         .route("/orders/{order}/sent", post(order_case::mark_sent))
+        .route(
+            "/orders/{order}/notice",
+            get(user_notice::show)
+                .post(user_notice::confirm)
+                .layer(DefaultBodyLimit::max(DISCARDED)),
+        )
+        .route("/orders/{order}/secrecy", post(user_notice::change_secrecy))
         .route("/orders/{order}/mail", post(case_mail::send))
+        .route(
+            "/orders/{order}/waiting",
+            get(waiting::show).post(waiting::preserve),
+        )
+        .route("/orders/{order}/waiting/mail", post(waiting::send))
         .route("/mail", get(mailbox::show).post(mailbox::sort))
         .route(
             "/requests/{jurisdiction}/{request}/mail",
             post(super::letter::send),
         )
         .route("/report", get(report::show))
+        .route("/report/yearly", get(yearly_report::show))
         .route("/report/{quarter}", get(report::download))
         .route(
             "/requests/{jurisdiction}/{request}/search",

@@ -219,6 +219,9 @@ pub(super) async fn show(
         }
         case_mail::add_table(&visit, &mut sheet, &mail);
     }
+    let notice = super::user_notice::path(id);
+    let notice = link(&visit, &notice, visit.say(cases::NOTICE_TASK));
+    sheet.add(Part::Links(vec![notice]));
     Ok(sheet.show())
 }
 

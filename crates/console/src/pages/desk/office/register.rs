@@ -19,6 +19,8 @@ use super::signing::{self, NoticeQuery, SignableItem, decode_canonical};
 use crate::moments;
 use crate::page_error::PageError;
 use crate::pages::case::facts::{Fact, Value, fact, instant};
+use crate::pages::cases::query;
+use crate::pages::desk::fields::Field;
 use crate::pages::jurisdiction_sentence;
 use crate::visit::{PathParameters, Visit};
 use crate::words::Text;
@@ -32,21 +34,50 @@ const INSTRUCTIONS: &str = "\
 # 2. Put the entry into your register.toml, in place of any entry of the same name. You may add a `title`.
 #    Change nothing else, or your approvers will treat the authority as suspended.
 # 3. When the change takes effect, run `bailiwick org admit --register register.toml`, and hand out the bundles.
-#    Without bundles, copy the register to your approvers and desks, and restart the desks.
-# 4. A new authority must also be in the policy's `reach.authorities`, and in the `authorities` of its
-#    recipient if the trust file has such a list.
+#    Without bundles, copy the register to your approvers and desks. Nothing needs a restart.
+# 4. The policy must admit a new authority in `reach.registered`, or list it in `reach.authorities`. Its recipient
+#    needs `any_authority` in the trust file, or must list it too.
 
 ";
 
-/// One jurisdiction's register.
+/// The number of authorities that the list shows for each jurisdiction.
+const ROWS: u32 = 100;
+
+/// A part of one jurisdiction's register, with all its waiting changes.
 pub(super) struct Register {
     entries: Vec<(AuthorityEntry, AuthorityRecord)>,
     changes: Vec<ChangeDetail>,
+    /// The authority that follows `entries`, if there is one.
+    next: Option<Name>,
 }
 
 impl Register {
-    pub(super) async fn read(visit: &Visit, jurisdiction: Jurisdiction) -> Result<Self, PageError> {
-        let detail: RegisterDetail = visit.get(&format!("/v1/register/{jurisdiction}")).await?;
+    /// Reads the part that has `authority`, if the register has it.
+    pub(super) async fn read(
+        visit: &Visit,
+        jurisdiction: Jurisdiction,
+        authority: Option<&Name>,
+    ) -> Result<Self, PageError> {
+        Self::page(visit, jurisdiction, authority, 1).await
+    }
+
+    /// Reads the part that has the entry which a change replaces.
+    async fn of_change(visit: &Visit, of: &OfChange) -> Result<Self, PageError> {
+        let first = Self::read(visit, of.jurisdiction, None).await?;
+        let name = first.proposal(of)?.entry.name;
+        Self::read(visit, of.jurisdiction, Some(&name)).await
+    }
+
+    async fn page(
+        visit: &Visit,
+        jurisdiction: Jurisdiction,
+        from: Option<&Name>,
+        limit: u32,
+    ) -> Result<Self, PageError> {
+        let from = from.map_or("", Name::as_str);
+        let range = query(&[("from", from), ("limit", &limit.to_string())]);
+        let path = format!("/v1/register/{jurisdiction}{range}");
+        let detail: RegisterDetail = visit.get(&path).await?;
         let entries = detail
             .authorities
             .into_iter()
@@ -54,6 +85,7 @@ impl Register {
         Ok(Self {
             entries: entries.collect::<Result<_, PageError>>()?,
             changes: detail.changes,
+            next: detail.next,
         })
     }
 
@@ -208,15 +240,48 @@ fn change_state(change: &ChangeDetail) -> Text {
     }
 }
 
+/// The query of the list of authorities.
+#[derive(Deserialize)]
+pub(super) struct ListQuery {
+    /// The id at which each jurisdiction's list begins.
+    #[serde(default)]
+    from: String,
+}
+
 /// `GET /authorities`: lists the authorities and the waiting changes of each of the user's
 /// jurisdictions.
-pub(super) async fn list(visit: Visit) -> Result<Response, PageError> {
+pub(super) async fn list(
+    visit: Visit,
+    Query(asked): Query<ListQuery>,
+) -> Result<Response, PageError> {
+    let from: Option<Name> = asked
+        .from
+        .trim()
+        .to_lowercase()
+        .replace(' ', "-")
+        .parse()
+        .ok();
     let pending: Pending = visit.get("/v1/pending").await?;
     let mut sheet = Sheet::new(&visit, w::AUTHORITIES);
     sheet.text(visit.say(w::INTRO));
+    let mut registers = Vec::new();
     for jurisdiction in pending.jurisdictions {
+        let register = Register::page(&visit, jurisdiction, from.as_ref(), ROWS).await;
+        registers.push((jurisdiction, register));
+    }
+    let is_cut = (registers.iter()).any(|(_, it)| it.as_ref().is_ok_and(|it| it.next.is_some()));
+    if is_cut || from.is_some() {
+        let [label, hint] = [w::FROM, w::FROM_HINT].map(|text| visit.say(text));
+        let field = Field::typed("from", label, hint, "text", asked.from);
+        sheet.add(Part::Form(Form {
+            method: "get",
+            ..Form::new(&visit, "/authorities", vec![field], forms::CONTINUE)
+        }));
+    }
+    for (jurisdiction, register) in registers {
         sheet.subheading(format!("{} {jurisdiction}", visit.say(forms::JURISDICTION)));
-        match Register::read(&visit, jurisdiction).await {
+        match register {
+            Ok(register) if register.entries.is_empty() && from.is_some() => {}
             Ok(register) => add_register(&visit, jurisdiction, &register, &mut sheet),
             Err(_) => sheet.note(
                 jurisdiction_sentence(visit.language, &[jurisdiction], queue::missing)
@@ -248,6 +313,10 @@ fn add_register(visit: &Visit, jurisdiction: Jurisdiction, register: &Register, 
             &[w::AUTHORITY, w::FORUM, w::KIND, w::STATUS],
             register.entries.iter().map(row).collect(),
         );
+    }
+    if let Some(next) = &register.next {
+        let page = format!("/authorities?from={next}");
+        sheet.add(Part::Links(vec![link(visit, &page, visit.say(w::MORE))]));
     }
     let changes: Vec<Row> = register
         .changes
@@ -305,7 +374,7 @@ pub(super) async fn show(
     PathParameters(of): PathParameters<OfAuthority>,
     Query(done): Query<NoticeQuery>,
 ) -> Result<Response, PageError> {
-    let register = Register::read(&visit, of.jurisdiction).await?;
+    let register = Register::read(&visit, of.jurisdiction, Some(&of.authority)).await?;
     let (entry, record) = register.record(&of.authority).ok_or(PageError::NotFound)?;
     let mut sheet = Sheet::below(&visit, w::AUTHORITY, "/authorities");
     sheet.heading = visit.console.authority(&entry.name);
@@ -337,7 +406,7 @@ pub(super) async fn show_change(
     PathParameters(of): PathParameters<OfChange>,
     Query(done): Query<NoticeQuery>,
 ) -> Result<Response, PageError> {
-    let register = Register::read(&visit, of.jurisdiction).await?;
+    let register = Register::of_change(&visit, &of).await?;
     let proposal = register.proposal(&of)?;
     let detail = proposal.detail;
     let mut sheet = Sheet::below(&visit, w::A_CHANGE, "/authorities");
@@ -391,7 +460,7 @@ pub(super) async fn review(
     visit: Visit,
     PathParameters(of): PathParameters<OfChange>,
 ) -> Result<Response, PageError> {
-    let register = Register::read(&visit, of.jurisdiction).await?;
+    let register = Register::of_change(&visit, &of).await?;
     let proposal = register.proposal(&of)?;
     if proposal.detail.proposed_by == visit.person {
         return Ok(signing::redirect_with_notice(
@@ -434,7 +503,7 @@ pub(super) async fn download(
     visit: Visit,
     PathParameters(of): PathParameters<OfAuthority>,
 ) -> Result<Response, PageError> {
-    let register = Register::read(&visit, of.jurisdiction).await?;
+    let register = Register::read(&visit, of.jurisdiction, Some(&of.authority)).await?;
     register
         .entry(&of.authority)
         .map(section)
@@ -447,7 +516,7 @@ pub(super) async fn download_change(
     visit: Visit,
     PathParameters(of): PathParameters<OfChange>,
 ) -> Result<Response, PageError> {
-    let register = Register::read(&visit, of.jurisdiction).await?;
+    let register = Register::of_change(&visit, &of).await?;
     let proposal = register.proposal(&of)?;
     proposal
         .detail
@@ -465,7 +534,7 @@ pub(super) async fn page_after(
     authority: &Name,
 ) -> String {
     let jurisdiction = consent.jurisdiction;
-    match Register::read(visit, jurisdiction).await {
+    match Register::read(visit, jurisdiction, None).await {
         Ok(register)
             if register
                 .changes

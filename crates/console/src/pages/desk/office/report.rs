@@ -55,6 +55,8 @@ pub(super) async fn show(
     if let Some(quarter) = chosen {
         add_report(&visit, quarter, &build(&visit, quarter).await?, &mut sheet);
     }
+    let yearly = link(&visit, super::yearly_report::PATH, visit.say(w::YEARLY));
+    sheet.add(Part::Links(vec![yearly]));
     Ok(sheet.show())
 }
 

@@ -39,7 +39,7 @@ fn says(page: &Page, text: Text) -> bool {
     page.text.replace("&#39;", "'").contains(text[0])
 }
 
-fn hold(state: &str, days: u32, offers: &[HoldAction]) -> HoldCase {
+pub(in crate::pages::desk) fn hold(state: &str, days: u32, offers: &[HoldAction]) -> HoldCase {
     let until = clock::now().plus(DAY * days);
     let mut case = HoldCase::new(HoldDetail {
         id: ID,
@@ -528,6 +528,40 @@ async fn the_report_warns_before_it_is_published() {
             .starts_with(b"PK")
     );
     assert_eq!(world.get("/report?quarter=soon", &ada).await.status, 422);
+}
+
+#[tokio::test]
+async fn the_yearly_sheet_says_what_it_lacks_before_it_is_downloaded() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    let built = bailiwick_casework::yearly_report::YearlyReport {
+        orders: 4711,
+        waiting: 2,
+        csv: "Applicability,Service".to_owned(),
+        ..Default::default()
+    };
+    world.office.answer("/v1/yearly-reports", &built);
+    let year = bailiwick_types::Quarter::of(bailiwick_service::clock::now()).year();
+    let path = format!("/report/yearly?year={year}&service=%3Cb%3EChat");
+    let page = world.get(&path, &ada).await;
+    for text in [
+        report::YEAR_UNFINISHED,
+        report::WAITING,
+        report::SMALL_NUMBERS,
+    ] {
+        assert!(says(&page, text), "{}", text[0]);
+    }
+    assert!(!says(&page, report::COMPLETE_SINCE));
+    assert!(page.text.contains("4711") && !page.text.contains("<b>Chat"));
+    let file = world.get(&format!("{path}&download=csv"), &ada).await;
+    assert_eq!(file.text, built.csv);
+    for query in [
+        format!("year={year}&service="),
+        "year=1999&service=Chat".to_owned(),
+    ] {
+        let page = world.get(&format!("/report/yearly?{query}"), &ada).await;
+        assert_eq!(page.status, 422, "{query}");
+    }
 }
 
 #[tokio::test]

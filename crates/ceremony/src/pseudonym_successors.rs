@@ -1,0 +1,104 @@
+//! Gives pseudonym keys successors (docs/cryptography.md section 20). A roster lists them in order, and
+//! never drops or changes one, because records may be stored under each.
+
+use std::time::Duration;
+
+use bailiwick_envelope::pseudonym_keys::{KEYS, NOTICE};
+use bailiwick_types::{Digest, Jurisdiction, Minute, Timestamp};
+use rand_core::CryptoRng;
+use serde::{Deserialize, Serialize};
+
+use crate::error::{CeremonyError, require};
+use crate::organisation::Organisation;
+use crate::roster::Roster;
+
+/// A successor of a jurisdiction's pseudonym key.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct PseudonymSuccessor {
+    /// The jurisdiction.
+    pub jurisdiction: Jurisdiction,
+    /// The key's digest.
+    pub digest: Digest,
+    /// The earliest minute whose events may be stored under it.
+    pub not_before: Minute,
+}
+
+impl Roster {
+    /// Iterates over the successors of one jurisdiction's key, oldest first.
+    pub fn pseudonym_successors_of(
+        &self,
+        jurisdiction: Jurisdiction,
+    ) -> impl Iterator<Item = &PseudonymSuccessor> {
+        (self.pseudonym_successors.iter()).filter(move |key| key.jurisdiction == jurisdiction)
+    }
+
+    /// Returns the digests of all pseudonym keys, including the successors.
+    pub(crate) fn pseudonym_digests(&self) -> Vec<Digest> {
+        let successors = self.pseudonym_successors.iter().map(|key| key.digest);
+        let first = self.pseudonym_keys.values().copied();
+        first.chain(successors).collect()
+    }
+
+    /// Returns a jurisdiction whose successors in `earlier` this roster does not begin with.
+    pub(crate) fn first_forgotten_successor(&self, earlier: &Self) -> Option<Jurisdiction> {
+        self.pseudonym_keys.keys().copied().find(|jurisdiction| {
+            let mut own = self.pseudonym_successors_of(*jurisdiction);
+            (earlier.pseudonym_successors_of(*jurisdiction)).any(|key| own.next() != Some(key))
+        })
+    }
+
+    pub(crate) fn check_pseudonym_successors(&self) -> Result<(), CeremonyError> {
+        for successor in &self.pseudonym_successors {
+            let jurisdiction = successor.jurisdiction;
+            let starts: Vec<Minute> = (self.pseudonym_successors_of(jurisdiction))
+                .map(|key| key.not_before)
+                .collect();
+            require!(
+                self.pseudonym_keys.contains_key(&jurisdiction) && starts.is_sorted(),
+                "the pseudonym keys of {jurisdiction} are not in order"
+            );
+            require!(
+                starts.len() < usize::from(KEYS),
+                "{jurisdiction} can have at most {KEYS} pseudonym keys"
+            );
+        }
+        Ok(())
+    }
+}
+
+impl Organisation {
+    /// Gives the pseudonym key of every jurisdiction a successor, and returns its earliest start. That
+    /// is after `delay` and the earlier successors. Removed jurisdictions get one too, because they may
+    /// return.
+    ///
+    /// # Errors
+    /// Fails if this is not the provider, or it has no jurisdiction.
+    pub fn replace_pseudonym_keys(
+        &mut self,
+        now: Timestamp,
+        delay: Duration,
+        rng: &mut impl CryptoRng,
+    ) -> Result<Minute, CeremonyError> {
+        require!(
+            !self.roster().jurisdictions.is_empty(),
+            "only a provider that has jurisdictions can replace pseudonym keys"
+        );
+        let mut keys = self.open_shared_keys()?.unwrap_or_default();
+        let roster = &mut self.state.roster;
+        // The windows of requests that have been entered already must end before the key starts.
+        let earliest = now.plus(delay.max(NOTICE)).minute();
+        let not_before = (roster.pseudonym_successors.iter())
+            .map(|key| key.not_before)
+            .fold(earliest, Minute::max);
+        for jurisdiction in roster.pseudonym_keys.keys() {
+            roster.pseudonym_successors.push(PseudonymSuccessor {
+                jurisdiction: *jurisdiction,
+                digest: keys.generate(rng),
+                not_before,
+            });
+        }
+        self.keep_shared_keys(&keys, rng)?;
+        Ok(not_before)
+    }
+}

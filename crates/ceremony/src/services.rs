@@ -1,0 +1,106 @@
+//! The tables `[metrics]`, `[console]` and `[public]` of an organisation's settings, which say how
+//! its services are reached. Like the [backups](crate::backups), they are in the bundle but in no
+//! roster, so they do not change the organisations' digest.
+
+use std::net::{IpAddr, SocketAddr};
+
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+
+use crate::error::{CeremonyError, invalid_input_error, require};
+use crate::roster::Roster;
+use crate::trust::OwnFiles;
+
+/// The keys of the settings that [`ServiceSettings`] holds.
+pub(crate) const SERVICE_KEYS: [&str; 3] = ["metrics", "console", "public"];
+
+/// The settings that an organisation gives to all of its services.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct ServiceSettings {
+    /// Where services answer health checks and Prometheus. The default is the loopback interface.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub metrics: Option<MetricsSettings>,
+    /// How browsers reach the consoles. By default they need a proxy on the console's machine.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub console: Option<ConsoleSettings>,
+    /// The section `[public]` of every vault. The signer of the bundle checks its keys.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub public: Option<Map<String, Value>>,
+}
+
+/// The table `[metrics]`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct MetricsSettings {
+    /// The address of each service's health listener. The port depends on the service's role.
+    pub listen: IpAddr,
+}
+
+/// The table `[console]`, whose keys are those of a console's configuration.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct ConsoleSettings {
+    /// The address and port for browsers, or for a proxy on the same machine.
+    pub listen: SocketAddr,
+    /// The files for TLS. Without them, `listen` is a loopback address.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tls: Option<ConsoleTls>,
+}
+
+/// The paths of a console's certificate and key, relative to the console's configuration.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct ConsoleTls {
+    /// The certificate chain, as PEM.
+    pub certificate: String,
+    /// The private key, as PEM.
+    pub key: String,
+}
+
+impl ServiceSettings {
+    /// Reads the tables from the settings of the organisation that has the roster `own`.
+    pub(crate) fn read(own: &Roster, own_files: &OwnFiles) -> Result<Self, CeremonyError> {
+        let mut all = own_files.parsed_settings()?;
+        let settings = Self {
+            metrics: take_table(&mut all, "metrics", "an IP address without a port")?,
+            console: take_table(&mut all, "console", "an IP address with a port")?,
+            public: take_table(&mut all, "public", "an IP address with a port")?,
+        };
+        require!(
+            (settings.console.iter())
+                .all(|console| console.tls.is_some() || console.listen.ip().is_loopback()),
+            "settings: [console]: without `tls`, `listen` must be a loopback address"
+        );
+        require!(
+            settings.public.is_none() || own.is_provider(),
+            "settings: [public]: {} has no vaults that could publish a log",
+            own.organisation
+        );
+        Ok(settings)
+    }
+
+    /// Returns whether the organisation has none of the tables.
+    pub(crate) fn is_empty(&self) -> bool {
+        *self == Self::default()
+    }
+}
+
+/// Removes and parses one table. `listen` describes the value of the key that all three tables have.
+fn take_table<T: DeserializeOwned>(
+    settings: &mut Map<String, Value>,
+    key: &str,
+    listen: &str,
+) -> Result<Option<T>, CeremonyError> {
+    let table = settings.remove(key).map(serde_json::from_value);
+    table.transpose().map_err(|error| {
+        invalid_input_error(format!(
+            "settings: [{key}]: {error}; it must be a table whose `listen` is {listen}"
+        ))
+    })
+}

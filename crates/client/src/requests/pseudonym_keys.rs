@@ -1,0 +1,76 @@
+//! Reads when the successors of a pseudonym key start, and checks that the caller has them. The vaults
+//! check that for requests and holds, but a lookup or an erasure does not show it.
+
+use std::collections::BTreeSet;
+
+use bailiwick_api::Refusal;
+use bailiwick_envelope::pseudonym_keys::ScheduledKey;
+use bailiwick_envelope::request::ScopeLine;
+use bailiwick_threshold::PseudonymKey;
+use bailiwick_types::{Jurisdiction, RejectionCode};
+use futures::future::BoxFuture;
+
+use crate::cluster::{CallFailure, Cluster};
+use crate::compat;
+use crate::intake::Intake;
+
+/// Reads the successors that a jurisdiction's vaults have scheduled.
+///
+/// # Errors
+/// [`CallFailure`].
+pub fn read_schedule(
+    cluster: &Cluster,
+    jurisdiction: Jurisdiction,
+) -> BoxFuture<'_, Result<Vec<ScheduledKey>, CallFailure>> {
+    Box::pin(compat::read_pseudonym_keys(cluster, jurisdiction))
+}
+
+/// Checks that `key` includes every successor under which records may have been stored.
+///
+/// # Errors
+/// [`CallFailure`], which is a refusal with [`RejectionCode::PSEUDONYM_KEY_MISSING`] if one is missing.
+pub fn check_current<'a>(
+    cluster: &'a Cluster,
+    jurisdiction: Jurisdiction,
+    key: &'a PseudonymKey,
+) -> BoxFuture<'a, Result<(), CallFailure>> {
+    Box::pin(async move {
+        let schedule = read_schedule(cluster, jurisdiction).await?;
+        // The check starts early, because this machine's clock may be behind those of the edges.
+        let soon = crate::now().plus(bailiwick_envelope::pseudonym_keys::NOTICE);
+        match key.first_missing(&schedule, soon.minute()) {
+            None => Ok(()),
+            Some(number) => Err(CallFailure::Refused(Refusal::Rejected {
+                code: RejectionCode::PSEUDONYM_KEY_MISSING.into(),
+                message: format!(
+                    "this machine lacks pseudonym key {number} of {jurisdiction}, so it would miss \
+                     records: give it its organisation's newest bundle"
+                ),
+            })),
+        }
+    })
+}
+
+impl Intake {
+    /// Works like [`Self::accounts_with_records`], but also looks under the successors of `key`. The
+    /// `lines` name first pseudonyms.
+    ///
+    /// # Errors
+    /// [`CallFailure`], also if `key` lacks a successor.
+    pub fn accounts_with_records_under<'a>(
+        &'a self,
+        (jurisdiction, key): (Jurisdiction, &'a PseudonymKey),
+        lines: &'a [ScopeLine],
+        case: &'a str,
+    ) -> BoxFuture<'a, Result<BTreeSet<usize>, CallFailure>> {
+        Box::pin(async move {
+            check_current(&self.cluster, jurisdiction, key).await?;
+            let keys = key.needed_for(lines);
+            let all: Vec<ScopeLine> = (lines.chunks(1))
+                .flat_map(|line| key.lines_under(keys, line))
+                .collect();
+            let found = self.accounts_with_records(jurisdiction, &all, case).await?;
+            Ok(found.iter().map(|at| at / usize::from(keys)).collect())
+        })
+    }
+}

@@ -1,0 +1,105 @@
+//! Tests the tables of `settings.toml` that configure metrics, consoles and the public log.
+
+use bailiwick_ceremony::DEFAULT_SETTINGS;
+use bailiwick_console::ConsoleConfig;
+
+use super::*;
+
+const SETTINGS: &str = "
+[metrics]
+listen = '::'
+[console]
+listen = '0.0.0.0:443'
+tls = { certificate = 'console.pem', key = 'console.key' }
+[public]
+listen = '0.0.0.0:7431'
+size_step = 256
+";
+
+fn renew_with(root: &Path, side: &str, tables: &str) -> Result<(), Failure> {
+    let settings = format!("{DEFAULT_SETTINGS}{tables}");
+    std::fs::write(root.join(side).join("settings.toml"), settings).unwrap();
+    command(root, &format!("org renew --dir @{side}"))
+}
+
+#[test]
+fn the_settings_reach_the_services_and_keep_the_digest() {
+    let folder = tempfile::tempdir().unwrap();
+    let root = folder.path();
+    set_up(root);
+    let join = || {
+        command(root, "node join @p/p.bundle --yes --dir @v1").unwrap();
+        let line = "node join @p/p.bundle --yes --dir @p1 --console https://decide.example.org";
+        command(root, line).unwrap();
+        (
+            VaultConfig::load(&root.join("v1/vault.toml")).unwrap(),
+            ApproverConfig::load(&root.join("p1/approver-workflow.toml")).unwrap(),
+            ConsoleConfig::load(&root.join("p1/console.toml")).unwrap(),
+        )
+    };
+    let (vault, _, console) = join();
+    assert_eq!((&*vault.health, vault.public), ("127.0.0.1:7421", None));
+    assert_eq!((&*console.listen, console.tls), ("127.0.0.1:7443", None));
+    // Earlier releases refuse a bundle that has a key which they do not know.
+    let text = std::fs::read_to_string(root.join("p/p.bundle")).unwrap();
+    assert!(!text.lines().any(|line| line.starts_with("[services")));
+    let before = signed_bundle(root, "p");
+    let path = root.join("p1/console.toml");
+    let own_keys = std::fs::read_to_string(&path).unwrap() + "idle_minutes = 7\n";
+    std::fs::write(&path, own_keys).unwrap();
+
+    renew_with(root, "p", SETTINGS).unwrap();
+    let text = std::fs::read_to_string(root.join("p/p.bundle")).unwrap();
+    assert!(text.lines().any(|line| line.starts_with("[services")));
+    let bundle = signed_bundle(root, "p");
+    assert_eq!(bundle.rosters().digest(), before.rosters().digest());
+    let (vault, approver, console) = join();
+    assert_eq!([vault.health, approver.health], ["[::]:7421", "[::]:7431"]);
+    let public = vault.public.unwrap();
+    assert_eq!((&*public.listen, public.size_step), ("0.0.0.0:7431", 256));
+    assert_eq!((&*console.listen, console.idle_minutes), ("0.0.0.0:443", 7));
+    assert_eq!(console.tls.unwrap().key, root.join("p1/console.key"));
+
+    // A successor rebuilds the tables from the bundle, and a restored folder notices their absence.
+    assert!(bundle.has_settings_of(&bundle.own_files().unwrap()));
+    assert!(!bundle.has_settings_of(&before.own_files().unwrap()));
+
+    renew_with(root, "p", "[console]\nlisten = '127.0.0.1:8443'").unwrap();
+    let (vault, _, console) = join();
+    assert_eq!((&*vault.health, vault.public), ("127.0.0.1:7421", None));
+    assert_eq!((&*console.listen, console.tls), ("127.0.0.1:8443", None));
+}
+
+#[test]
+fn settings_with_which_a_service_cannot_start_are_not_signed() {
+    let folder = tempfile::tempdir().unwrap();
+    let root = folder.path();
+    set_up(root);
+    let before = signed_bundle(root, "p");
+    for (tables, reason) in [
+        ("[metrics]\nlisten = '0.0.0.0:7421'", "without a port"),
+        ("[metrics]\nlisten = '::'\nport = 1", "`port`"),
+        ("[FR.metrics]\nlisten = '::'", "unknown key `metrics`"),
+        ("[console]\nlisten = '0.0.0.0:443'", "without `tls`"),
+        (
+            "[console]\nlisten = '[::]:443'\ntls.key = 'k'",
+            "`certificate`",
+        ),
+        ("[public]\nsize_step = 1", "`listen`"),
+        ("[public]\nlisten = '7431'", "public.listen: expected"),
+        ("[public]\nlisten = '[::]:7411'", "on port 7411"),
+        ("[public]\nlisten = '[::]:7421'", "on port 7421"),
+        (
+            "[public]\nlisten = '[::]:7431'\nsize_step = -1",
+            "size_step",
+        ),
+        ("[public]\nlisten = '[::]:7431'\nurl = 'logs'", "public.url"),
+    ] {
+        let why = renew_with(root, "p", tables).unwrap_err().why;
+        assert!(why.contains(reason), "{tables}: {why}");
+    }
+    assert_eq!(signed_bundle(root, "p"), before);
+    command(root, "org trust @p/p.roster --yes --dir @c").unwrap();
+    let why = renew_with(root, "c", SETTINGS).unwrap_err().why;
+    assert!(why.contains("c has no vaults"), "{why}");
+}

@@ -1,0 +1,162 @@
+//! Lets one telephone call cover several requests. The page of a request names the others that wait
+//! for the same call, and the next of them opens after each signature.
+
+use bailiwick_api::desk::OfRequest;
+use bailiwick_casework::call_back::{CallPlan, EarlierCall};
+
+use crate::moments;
+use crate::pages::cases::case_number;
+use crate::visit::Visit;
+use crate::words::{Text, call_back as w, queue};
+
+/// What a request's page adds to the form for its call-back.
+#[derive(Default)]
+pub(super) struct CallNotes {
+    /// The CSS class and the text of a note about an earlier call for the same order.
+    pub(super) earlier: Option<(&'static str, String)>,
+    /// Whether the visitor made that call, and need not repeat it.
+    pub(super) is_made: bool,
+    /// The URL and the label of each request that the same call can cover.
+    pub(super) waiting: Vec<(String, String)>,
+}
+
+/// Reads the plan of a request's call. Without it the request only needs a call of its own, so a
+/// failure is ignored.
+async fn read_plan(visit: &Visit, of: &OfRequest) -> CallPlan {
+    let path = format!("{}/call", visit.upstream_path(of));
+    visit.get(&path).await.unwrap_or_default()
+}
+
+pub(super) async fn notes(visit: &Visit, of: &OfRequest) -> CallNotes {
+    let CallPlan { earlier, waiting } = read_plan(visit, of).await;
+    let is_own = |call: &EarlierCall| call.confirmed && call.by == visit.person;
+    let note = |call: &EarlierCall| {
+        let (class, text) = match call.confirmed {
+            false => ("problem", w::DENIED),
+            true if is_own(call) => ("note", w::CONFIRMED_TO_YOU),
+            true => ("note", w::CONFIRMED_TO_COLLEAGUE),
+        };
+        let text = visit
+            .say(text)
+            .replace("{time}", &moments::at(visit.language, call.at))
+            .replace("{person}", call.by.as_str());
+        (class, text)
+    };
+    let waiting = waiting.into_iter().map(|call| {
+        let mut details = vec![format!(
+            "{} {}",
+            call.jurisdiction,
+            case_number(call.request)
+        )];
+        details.extend((call.is_same_order).then(|| visit.say(w::SAME_ORDER).to_owned()));
+        details.extend((call.is_emergency).then(|| visit.say(queue::EMERGENCY).to_owned()));
+        let label = format!("{} ({})", call.reference, details.join(", "));
+        (visit.case_link(call.jurisdiction, call.request), label)
+    });
+    CallNotes {
+        is_made: earlier.as_ref().is_some_and(is_own),
+        earlier: earlier.as_ref().map(note),
+        waiting: waiting.collect(),
+    }
+}
+
+/// Returns the request to open after the call-back for `of`, and the sentence that introduces it.
+/// Call this before the statement is logged, because the request may then wait for another contact.
+pub(in crate::pages) async fn next_in_call(
+    visit: &Visit,
+    of: &OfRequest,
+) -> Option<(OfRequest, Text)> {
+    let next = read_plan(visit, of).await.waiting.into_iter().next()?;
+    let sentence = if next.is_same_order {
+        w::NEXT_PART
+    } else {
+        w::NEXT_ORDER
+    };
+    let next = OfRequest {
+        jurisdiction: next.jurisdiction,
+        request: next.request,
+    };
+    Some((next, sentence))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use bailiwick_api::desk::SignerDetail;
+    use bailiwick_casework::call_back::WaitingCall;
+    use bailiwick_types::{RequestId, Timestamp};
+
+    use super::*;
+    use crate::testing::desk::Desk;
+    use crate::testing::{World, name};
+
+    fn path(byte: u8) -> String {
+        format!("/requests/DE/{}", RequestId([byte; 32]))
+    }
+
+    fn desk(plan: CallPlan) -> Arc<Desk> {
+        let desk = Desk::default();
+        *desk.signer.lock().expect("unpoisoned") = Some(SignerDetail {
+            ready: true,
+            seat: None,
+            states: vec!["called-back".to_owned()],
+        });
+        *desk.call.lock().expect("unpoisoned") = plan;
+        Arc::new(desk)
+    }
+
+    #[tokio::test]
+    async fn one_signature_states_one_call_back_and_opens_the_next_request() {
+        for (is_same_order, sentence) in [(true, "another request of"), (false, "different order")]
+        {
+            let waiting = [9, 10].map(|byte| WaitingCall {
+                jurisdiction: "DE".parse().expect("a state"),
+                request: RequestId([byte; 32]),
+                reference: format!("2026/{byte}"),
+                is_same_order,
+                is_emergency: false,
+            });
+            let desk = desk(CallPlan {
+                earlier: None,
+                waiting: waiting.into(),
+            });
+            let world = World::at(&desk);
+            let ada = world.cookie();
+            let page = world.get(&path(1), &ada).await;
+            assert!(page.text.contains(&path(10)), "{}", page.text);
+            let fields = [("contact", "+49 30 1234567"), ("what", "confirmed")];
+            let form = format!("{}/state", path(1));
+            let page = world.upload(&form, &fields, &[], &ada).await;
+            let signed = world.sign_here(&path(1), &page, &ada).await;
+            assert_eq!(signed.location(), path(9));
+            let page = world.get(&path(9), &ada).await;
+            assert!(page.text.contains(sentence), "{}", page.text);
+            let taken = desk.statements.lock().expect("unpoisoned").clone();
+            let requests: Vec<_> = taken.iter().map(|it| it.request).collect();
+            assert_eq!(requests, [RequestId([1; 32])]);
+        }
+    }
+
+    #[tokio::test]
+    async fn only_the_person_who_heard_the_confirmation_is_spared_the_call() {
+        for (by, confirmed, note, must_call) in [
+            ("ada", true, "You need not call again", false),
+            ("ben", true, "this same order to ben", true),
+            ("ada", false, "may be forged", true),
+        ] {
+            let earlier = EarlierCall {
+                by: name(by),
+                at: Timestamp(1),
+                confirmed,
+            };
+            let world = World::at(&desk(CallPlan {
+                earlier: Some(earlier),
+                waiting: Vec::new(),
+            }));
+            let page = world.get(&path(1), &world.cookie()).await.text;
+            assert!(page.contains(note), "{page}");
+            assert_eq!(page.contains("Take the number from"), must_call, "{note}");
+        }
+    }
+}

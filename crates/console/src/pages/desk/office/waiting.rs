@@ -1,0 +1,294 @@
+//! The page for an order whose authority waits to be registered. The order cannot be entered yet, so
+//! the clerk preserves its accounts' records as a case of the provider's own, and writes to the authority.
+
+use std::collections::BTreeMap;
+
+use axum::response::{IntoResponse, Redirect, Response};
+use bailiwick_answer::Language;
+use bailiwick_answer::heading::PlainLetter;
+use bailiwick_api::desk::{HoldCases, HoldDetail, Nothing, PlaceHold};
+use bailiwick_casework::mail::{CaseMail, Stationery};
+use bailiwick_envelope::sha256;
+use bailiwick_policy::vocabulary::IssuerKind;
+use bailiwick_service::clock;
+use bailiwick_types::account::{has_mark, number_or_address};
+use bailiwick_types::{Digest, Jurisdiction, Name};
+
+use super::sheet::{Form, Part, Sheet, link};
+use super::{case_mail, holds};
+use crate::page_error::PageError;
+use crate::pages::case::facts::{Fact, NOT_LISTED, Value};
+use crate::pages::desk::arrival;
+use crate::pages::desk::authority_search::AUTHORITY_NAME;
+use crate::pages::desk::draft::{DraftStatus, OrderDraft};
+use crate::pages::desk::entry::entered_page;
+use crate::pages::desk::letter::{Editor, EditorFields, as_mail};
+use crate::pages::desk::preservation::{ENDED, account_id, place_everywhere};
+use crate::visit::{Fields, PathParameters, Visit};
+use crate::words::office::holds::SEE_HOLD;
+use crate::words::office::waiting as w;
+use crate::words::{self, Text};
+
+/// The step of its registration for which an order's authority waits.
+pub(in crate::pages::desk) enum Wait {
+    /// The desk's register has no active entry for it. `is_obstacle` is false if the order may be entered
+    /// all the same, because registering the authority would not change how the policy judges it.
+    Desk { is_obstacle: bool },
+    /// Its entry has not taken effect in these jurisdictions. `forum` is its own state.
+    Cluster {
+        forum: Jurisdiction,
+        places: Vec<Jurisdiction>,
+    },
+}
+
+impl Wait {
+    pub(in crate::pages::desk) fn of(draft: &OrderDraft, stand: &DraftStatus) -> Option<Self> {
+        let lists = &draft.lists;
+        let id = stand
+            .authority()
+            .filter(|_| !lists.authorities.is_empty())?;
+        if let Some(card) = lists.authority(Some(id)) {
+            return (!card.awaited_in.is_empty()).then(|| Self::Cluster {
+                forum: card.forum,
+                places: card.awaited_in.clone(),
+            });
+        }
+        let would_be_admitted = |id: Name, kind: IssuerKind| {
+            let reach = lists.policy.as_ref()?.reach();
+            Some(!reach.authorities.contains(&id) && reach.admits(&id, stand.forum()?, kind))
+        };
+        let is_admitted = (stand.whole())
+            .and_then(|order| would_be_admitted(order.authority.clone(), order.issuer));
+        Some(Self::Desk {
+            is_obstacle: stand.is_unregistered() || is_admitted == Some(true),
+        })
+    }
+
+    /// Returns whether the desk's register has the authority.
+    pub(in crate::pages::desk) fn is_known(&self) -> bool {
+        matches!(self, Self::Cluster { .. })
+    }
+
+    /// Says why the order must not be entered in its own state or in `wanted`. Approvers would refuse
+    /// it for good, and the authority would be told that it may not order this.
+    pub(in crate::pages::desk) fn obstacle(
+        &self,
+        language: Language,
+        wanted: &[Jurisdiction],
+    ) -> Option<String> {
+        match self {
+            Self::Desk { is_obstacle } => {
+                is_obstacle.then(|| language.of(w::NOT_AT_DESK).to_owned())
+            }
+            Self::Cluster { forum, places } => {
+                let codes: Vec<&str> = (places.iter())
+                    .filter(|place| *place == forum || wanted.contains(place))
+                    .map(Jurisdiction::as_str)
+                    .collect();
+                (!codes.is_empty()).then(|| {
+                    language
+                        .of(w::NOT_IN_EFFECT)
+                        .replace("{}", &codes.join(", "))
+                })
+            }
+        }
+    }
+}
+
+/// The hold that can be placed for an order before it is entered.
+struct OwnCase {
+    /// The order's accounts, as it names them.
+    accounts: Vec<String>,
+    /// Whether the order also names a phone number or an IP address, which needs a search.
+    has_others: bool,
+    /// The reference of the hold. It changes with the accounts, so the letter never speaks of a hold
+    /// that was placed before they were corrected.
+    reference: String,
+}
+
+impl OwnCase {
+    fn of(id: Digest, stand: &DraftStatus) -> Self {
+        let typed = stand.filled.texts("scope.subjects");
+        let subjects = stand
+            .whole()
+            .map_or(typed, |order| &order.scope.subjects[..]);
+        let (accounts, others): (Vec<String>, Vec<String>) =
+            (subjects.iter().cloned()).partition(|name| number_or_address(name).is_none());
+        let version = sha256(format!("{id}\n{}", accounts.join("\n")).as_bytes());
+        Self {
+            reference: format!("{}-{}", id.short(), version.short()),
+            has_others: !others.is_empty(),
+            accounts,
+        }
+    }
+
+    /// Returns the latest hold of this case in each jurisdiction. There is none if one of them has ended.
+    async fn holds(&self, visit: &Visit) -> Result<Vec<HoldDetail>, PageError> {
+        let HoldCases { mut holds, .. } = visit.get("/v1/preservations").await?;
+        holds.retain(|case| case.moderation_case.as_ref() == Some(&self.reference));
+        holds.sort_by_key(|case| case.hold.received_at);
+        let latest: BTreeMap<_, _> = (holds.into_iter())
+            .map(|case| (case.hold.jurisdiction, case.hold))
+            .collect();
+        let has_ended = (latest.values()).any(|hold| ENDED.contains(&hold.state.as_str()));
+        Ok(latest.into_values().filter(|_| !has_ended).collect())
+    }
+}
+
+fn letter_path(id: Digest, stand: &DraftStatus) -> String {
+    let authority = stand.authority().unwrap_or(NOT_LISTED);
+    format!("/v1/arrivals/{id}/letter?authority={authority}")
+}
+
+/// Drafts the letter. It is the same whether or not the accounts exist, because nobody has confirmed
+/// yet that the order is genuine.
+fn letter(
+    visit: &Visit,
+    id: Digest,
+    draft: &OrderDraft,
+    stationery: &Stationery,
+    body: &[Text],
+) -> Editor {
+    let stand = draft.stand();
+    let language = stand.forum().map_or(Language::English, Language::of_state);
+    let named = stand.authority().filter(|_| !stand.is_unregistered());
+    let addressee = match named.and_then(|name| name.parse().ok()) {
+        Some(name) => visit.console.authority(&name),
+        None => (draft.typed_text(AUTHORITY_NAME).unwrap_or_default()).to_owned(),
+    };
+    let theirs = (stand.whole().map(|order| order.reference.as_str()))
+        .or(stand.filled.value("reference"))
+        .map(|reference| format!("{} {reference}", language.of(w::YOUR_REFERENCE)));
+    let ours = format!("{} {}", language.of(w::OUR_CASE), id.short());
+    let text = PlainLetter {
+        sender: &stationery.letterhead,
+        addressee: &addressee,
+        written_at: clock::now(),
+        references: &Vec::from_iter(theirs.into_iter().chain([ours])),
+        subject: language.of(w::SUBJECT),
+        body: &Vec::from_iter(body.iter().map(|text| language.of(*text).to_owned())),
+        signatory: &stationery.signatory,
+    }
+    .write(language);
+    Editor {
+        mail: (stationery.address.clone()).map(|to| (Digest(bailiwick_random::bytes()), to)),
+        ..Editor::new(text, Some(language.to_string()))
+    }
+}
+
+/// `GET /orders/{order}/waiting`: offers the hold, and shows the draft of the letter.
+pub(super) async fn show(
+    mut visit: Visit,
+    PathParameters(id): PathParameters<Digest>,
+) -> Result<Response, PageError> {
+    let draft = arrival::load(&visit, id).await?;
+    let stand = draft.stand();
+    let order = visit.path.clone();
+    if Wait::of(&draft, &stand).is_none() {
+        return Ok(Redirect::to(&visit.console.address(&order)).into_response());
+    }
+    // The letter's form is posted below the path of its page.
+    visit.path = format!("{order}/waiting");
+    let own = OwnCase::of(id, &stand);
+    let placed = own.holds(&visit).await?;
+    let stationery: Stationery = visit.get(&letter_path(id, &stand)).await?;
+
+    let mut sheet = Sheet::below(&visit, w::TITLE, &order);
+    sheet.text(visit.say(w::INTRO));
+    sheet.subheading(visit.say(w::PRESERVE));
+    if own.has_others {
+        sheet.note(visit.say(w::ONLY_ACCOUNTS));
+    }
+    if own.accounts.is_empty() {
+        sheet.text(visit.say(w::NO_ACCOUNTS));
+    } else {
+        sheet.add(Part::Facts(vec![Fact {
+            name: visit.say(words::case::ACCOUNTS),
+            values: own.accounts.iter().cloned().map(Value::from).collect(),
+        }]));
+        sheet.text(visit.say(if placed.is_empty() {
+            w::PRESERVE_HINT
+        } else {
+            w::PLACED
+        }));
+    }
+    let see = |hold: &HoldDetail| {
+        let text = format!("{} ({})", visit.say(SEE_HOLD), hold.jurisdiction);
+        link(&visit, &holds::path(hold), text)
+    };
+    if !placed.is_empty() {
+        sheet.add(Part::Links(placed.iter().map(see).collect()));
+    } else if !own.accounts.is_empty() {
+        let mut form = Form::new(&visit, &visit.path, Vec::new(), w::PRESERVE);
+        form.hidden = vec![("case", own.reference.clone())];
+        sheet.add(Part::Form(form));
+    }
+
+    let sent = CaseMail {
+        sent: stationery.sent.clone(),
+        ..CaseMail::default()
+    };
+    case_mail::add_table(&visit, &mut sheet, &sent);
+    sheet.subheading(visit.say(w::LETTER));
+    if stationery.address.is_none() {
+        sheet.note(visit.say(w::NO_ADDRESS));
+    }
+    let body: Vec<Text> = [
+        Some(w::LETTER_WAIT),
+        (!placed.is_empty()).then_some(w::LETTER_PRESERVED),
+        own.has_others.then_some(w::LETTER_OTHERS),
+        Some(w::LETTER_NEXT),
+    ]
+    .into_iter()
+    .flatten()
+    .collect();
+    sheet.add(Part::Letter(letter(&visit, id, &draft, &stationery, &body)));
+    Ok(sheet.show())
+}
+
+/// `POST /orders/{order}/waiting`: enters the hold in each jurisdiction whose policy allows holds. The
+/// order stays on the task list.
+pub(super) async fn preserve(
+    visit: Visit,
+    PathParameters(id): PathParameters<Digest>,
+    Fields(form): Fields<Vec<(String, String)>>,
+) -> Result<Response, PageError> {
+    let draft = arrival::load(&visit, id).await?;
+    let own = OwnCase::of(id, &draft.stand());
+    let page = visit.console.address(&format!("{}/waiting", visit.path));
+    let is_shown = (form.iter()).any(|(key, value)| key == "case" && *value == own.reference);
+    if !is_shown || own.accounts.is_empty() {
+        return Ok(Redirect::to(&page).into_response());
+    }
+    let are_marked = own.accounts.iter().all(|name| has_mark(name));
+    let hold = PlaceHold {
+        subjects: own.accounts.iter().map(|name| account_id(name)).collect(),
+        kinds: None,
+        basis: visit.say(w::BASIS).to_owned(),
+        days: 0,
+        ticket: None,
+        case: Some(own.reference),
+        accounts_as_written: (are_marked && draft.typed_text("scope.subjects").is_some())
+            .then_some(true),
+    };
+    Ok(match place_everywhere(&visit, hold).await? {
+        (_, true) => Redirect::to(&page).into_response(),
+        (results, false) => entered_page(&visit, visit.say(words::arrival::NOT_PRESERVED), results),
+    })
+}
+
+/// `POST /orders/{order}/waiting/mail`: has the desk e-mail the edited letter.
+pub(super) async fn send(
+    visit: Visit,
+    PathParameters(id): PathParameters<Digest>,
+    Fields(edited): Fields<EditorFields>,
+) -> Result<Response, PageError> {
+    let new = match as_mail(&visit, edited, Vec::new()).await? {
+        Ok(new) => new,
+        Err(warning) => return Ok(warning),
+    };
+    let path = letter_path(id, &arrival::load(&visit, id).await?.stand());
+    let _: Nothing = visit.post(&path, &new).await?;
+    let page = visit.console.address(&format!("{}/waiting", visit.path));
+    Ok(Redirect::to(&page).into_response())
+}

@@ -1,0 +1,119 @@
+//! The desk's HTTP handler that says which requests one call to an authority can cover.
+
+use bailiwick_api::desk::OfRequest;
+use bailiwick_api::queue::Urgency;
+use bailiwick_api::request::RequestView;
+use bailiwick_casework::call_back::{CallPlan, WaitingCall, awaits_call_by, earlier_call};
+use bailiwick_client::intake::read_request;
+use bailiwick_client::office_queue::office_queue;
+use bailiwick_envelope::assessment::AssessedDisposition;
+use bailiwick_envelope::statement::Stated;
+use bailiwick_policy::RuleId;
+use bailiwick_service::access::Post;
+use bailiwick_service::http::{Call, Problem};
+use bailiwick_types::{Jurisdiction, RequestId};
+use futures::future::try_join_all;
+
+use super::Desk;
+use super::office::MAX_TASKS;
+
+/// The maximum number of waiting requests in a plan. Further ones appear as these are done.
+const MAX_WAITING: usize = 20;
+
+impl Desk {
+    /// Returns the contact to call for a request. It is the validating authority's once the approvers
+    /// lack only that authority's word.
+    pub(super) fn contact_to_call(&self, view: &RequestView) -> Option<String> {
+        let lacks_validator = AssessedDisposition::Incomplete {
+            rule: RuleId::R06 as u8,
+        };
+        let mut assessments = view.case.iter().flat_map(|case| &case.assessments);
+        if assessments.any(|said| said.disposition == lacks_validator) {
+            self.validator_contact(view.request.jurisdiction, view.id)
+        } else {
+            self.contact(view.request.forum, &view.request.authority)
+        }
+    }
+
+    /// Returns the other requests that were entered from the same files with the same text. A corrected
+    /// order is a different one, because the authority has not heard it.
+    fn other_parts(&self, of: OfRequest) -> Vec<(Jurisdiction, RequestId)> {
+        let Some((_, arrival, own)) = self.inbox.of_request(of.jurisdiction, of.request) else {
+            return Vec::new();
+        };
+        (arrival.entries.iter())
+            .filter(|entry| entry.request != own.request && entry.order == own.order)
+            .map(|entry| (entry.jurisdiction, entry.request))
+            .collect()
+    }
+
+    async fn read_all(
+        &self,
+        requests: impl Iterator<Item = (Jurisdiction, RequestId)>,
+    ) -> Result<Vec<RequestView>, Problem> {
+        let reads: Vec<_> = requests
+            .map(|(jurisdiction, request)| read_request(&self.cluster, jurisdiction, request))
+            .collect();
+        Ok(try_join_all(reads).await?)
+    }
+}
+
+pub(super) async fn plan(desk: Call<Desk>, of: OfRequest) -> Result<CallPlan, Problem> {
+    desk.home_shard(of.jurisdiction).await?;
+    let view = read_request(&desk.cluster, of.jurisdiction, of.request).await?;
+    let Some(contact) = desk.contact_to_call(&view) else {
+        return Ok(CallPlan::default());
+    };
+    let as_clerk = desk.reach(&desk.caller, Post::Clerk)?;
+    let mut parts = desk.other_parts(of);
+    parts.retain(|(jurisdiction, _)| as_clerk.covers(*jurisdiction));
+    let is_part = |request: RequestId| parts.iter().any(|part| part.1 == request);
+
+    let queue = office_queue(&desk.cluster, MAX_TASKS, &desk.letters.still_open()).await?;
+    let mut entries = queue.entries;
+    entries.retain(|entry| {
+        entry.id != of.request
+            && (entry.forum, &entry.authority) == (view.request.forum, &view.request.authority)
+            && as_clerk.covers(entry.jurisdiction)
+            && awaits_call_by(&entry.waits_for, &desk.caller.id)
+    });
+    entries.sort_by_key(|entry| {
+        let is_emergency = entry.priority == Some(Urgency::Emergency);
+        (!is_part(entry.id), !is_emergency, entry.due)
+    });
+    entries.truncate(MAX_WAITING);
+    let wanted: Vec<_> = entries.iter().map(|it| (it.jurisdiction, it.id)).collect();
+    let views = desk.read_all(wanted.into_iter()).await?;
+    let waiting = (entries.into_iter().zip(views))
+        .filter(|(_, view)| desk.contact_to_call(view).as_ref() == Some(&contact))
+        .map(|(entry, _)| WaitingCall {
+            jurisdiction: entry.jurisdiction,
+            request: entry.id,
+            is_same_order: is_part(entry.id),
+            is_emergency: entry.priority == Some(Urgency::Emergency),
+            reference: entry.reference,
+        })
+        .collect();
+    let mut views = desk.read_all(parts.iter().copied()).await?;
+    // The caller may skip the call because of a confirmation, so the vaults' word is not enough.
+    for ((jurisdiction, request), view) in parts.iter().zip(&mut views) {
+        if let Some(case) = &mut view.case {
+            case.statements.retain(|statement| {
+                let mut trusted = desk.caseworkers(*jurisdiction);
+                let is_trusted =
+                    trusted.any(|it| it.person == statement.by && it.key == statement.key);
+                let is_denial = matches!(
+                    statement.what,
+                    Stated::CalledBack {
+                        confirmed: false,
+                        ..
+                    }
+                );
+                is_denial
+                    || (is_trusted && statement.request == *request && statement.verify().is_ok())
+            });
+        }
+    }
+    let earlier = earlier_call(&views, &contact);
+    Ok(CallPlan { earlier, waiting })
+}

@@ -1,0 +1,118 @@
+//! The desk's HTTP handlers for a letter about an order whose authority waits to be registered.
+//!
+//! # Security
+//! As for every letter, the address comes from the desk's own register. Until that has the
+//! authority, the only known addresses are those that the order's sender chose, so nothing is sent.
+
+use axum::http::StatusCode;
+use bailiwick_answer::Language;
+use bailiwick_api::desk::{Nothing, OfArrivalLetter};
+use bailiwick_casework::mail::{
+    Delivery, MAILED_FILE_BYTES, MailKind, NewMail, SentMail, Stationery, addresses,
+};
+use bailiwick_policy::Register;
+use bailiwick_policy::vocabulary::AuthorityStatus;
+use bailiwick_service::clock;
+use bailiwick_service::http::{Call, Problem};
+use bailiwick_types::{Digest, Name};
+use base64::prelude::{BASE64_STANDARD, Engine};
+
+use super::Dispatch;
+use super::clerks::{LETTER, MAX_DISPATCHES, check_connected};
+use super::outgoing::subject;
+use crate::Desk;
+use crate::arrivals::no_such_arrival;
+use crate::inbox::Arrival;
+
+fn conflict(field: &str, code: &'static str, reason: &str) -> Problem {
+    Problem::new(StatusCode::CONFLICT, field, code, reason)
+}
+
+/// Returns the address and the language of an active authority.
+fn addressee<'a>(register: &'a Register, authority: &Name) -> Option<(&'a str, Language)> {
+    let entry =
+        (register.authority(authority)).filter(|it| it.status == AuthorityStatus::Active)?;
+    let address = addresses(&entry.callback_contact).next()?;
+    Some((address, Language::of_state(entry.forum)))
+}
+
+/// Returns an arrival that has no request. The letters of any other belong to its requests.
+fn unentered(desk: &Desk, id: Digest) -> Result<Arrival, Problem> {
+    let arrival = desk.inbox.get(id).ok_or_else(no_such_arrival)?;
+    if arrival.entries.is_empty() {
+        return Ok(arrival);
+    }
+    Err(conflict(
+        "arrival",
+        "conflict",
+        "the order has been entered",
+    ))
+}
+
+/// Checks a clerk's letter, and returns the authority's language and the PDF.
+pub(super) fn check(
+    register: &Register,
+    authority: &Name,
+    new: &NewMail,
+) -> Result<(Language, Vec<u8>), Problem> {
+    let (_, language) = addressee(register, authority)
+        .filter(|(to, _)| *to == new.shown_address)
+        .ok_or_else(|| {
+            let reason = "it is not the address of an active authority in the desk's register";
+            conflict("shown_address", "other_address", reason)
+        })?;
+    (BASE64_STANDARD.decode(&new.file).ok())
+        .filter(|file| file.len() <= MAILED_FILE_BYTES && MailKind::Letter.fits(file))
+        .map(|file| (language, file))
+        .ok_or_else(|| Problem::input("file", "malformed", "not a PDF of at most 16 MiB"))
+}
+
+pub(crate) async fn read(desk: Call<Desk>, of: OfArrivalLetter) -> Result<Stationery, Problem> {
+    let dispatches = unentered(&desk, of.arrival)?.mail.dispatches;
+    Ok(Stationery {
+        letterhead: desk.config.letterhead.clone(),
+        signatory: desk.config.signatory.clone(),
+        address: addressee(&desk.register.get(), &of.authority)
+            .filter(|_| desk.config.mail.is_some())
+            .map(|(address, _)| address.to_owned()),
+        sent: dispatches.into_iter().map(|it| it.mail).collect(),
+    })
+}
+
+pub(crate) async fn send(
+    desk: Call<Desk>,
+    of: OfArrivalLetter,
+    new: NewMail,
+) -> Result<Nothing, Problem> {
+    check_connected(&desk)?;
+    if unentered(&desk, of.arrival)?.mail.dispatches.len() >= MAX_DISPATCHES {
+        return Err(conflict("id", "length", "the case has 100 e-mails already"));
+    }
+    let (language, file) = check(&desk.register.get(), &of.authority, &new)?;
+    let now = clock::now();
+    let sender = desk.config.letterhead.join("\n");
+    let dispatch = Dispatch {
+        mail: SentMail {
+            id: new.id,
+            kind: MailKind::Letter,
+            to: new.shown_address,
+            by: Some(desk.caller.id.clone()),
+            at: now,
+            delivery: Delivery::Waiting,
+            changed_at: now,
+        },
+        subject: subject(language, &of.arrival.short()),
+        text: format!("{}\n\n{sender}", language.of(LETTER)),
+        in_reply_to: None,
+        receipt: None,
+        completes: Vec::new(),
+        is_noted: false,
+    };
+    let mailroom = desk.mailroom.clone();
+    let is_new = desk.in_inbox(move |_| mailroom.post(of.arrival, dispatch, &file));
+    if !is_new.await? {
+        let reason = "this form has been sent before: see the case's page";
+        return Err(conflict("id", "mailed_before", reason));
+    }
+    Ok(Nothing {})
+}

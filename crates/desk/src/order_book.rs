@@ -1,0 +1,234 @@
+//! Keeps the facts about each request that the yearly sheet needs. The inbox and the vaults delete
+//! their own copies before that sheet is due.
+//!
+//! ```text
+//! order-book    a line of JSON for the book's beginning, and one for each request
+//! ```
+//!
+//! A later line replaces an earlier one about the same request. The file names no user, authority
+//! or reference.
+
+use std::collections::BTreeMap;
+use std::fs::OpenOptions;
+use std::io::{self, Write};
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use bailiwick_api::request::RequestView;
+use bailiwick_policy::Order;
+use bailiwick_report::yearly::RequestFacts;
+use bailiwick_service::files;
+use bailiwick_types::{Digest, Quarter, RequestId, Timestamp};
+use serde::{Deserialize, Serialize};
+
+use super::inbox::{Arrival, Inbox};
+
+/// The number of past years for which the sheet can be built.
+pub(super) const PAST_YEARS: u32 = 3;
+
+/// The facts about all requests of recent years. Its methods block on the disk.
+pub(super) struct OrderBook {
+    path: PathBuf,
+    /// The time since which the book is complete.
+    pub(super) began_at: Timestamp,
+    requests: Mutex<BTreeMap<RequestId, RequestFacts>>,
+}
+
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+enum Line {
+    Began(Timestamp),
+    Request(RequestId, Box<RequestFacts>),
+}
+
+impl Line {
+    /// The line break comes first, so that a line never continues one that a crash has cut off.
+    fn write(&self, text: &mut Vec<u8>) -> io::Result<()> {
+        text.push(b'\n');
+        Ok(serde_json::to_writer(text, self)?)
+    }
+}
+
+impl OrderBook {
+    /// Reads the book of a data folder, or begins one. A damaged book keeps its readable lines, and
+    /// counts as complete only from `now` on.
+    pub(super) fn open(data: &Path, now: Timestamp) -> io::Result<Self> {
+        let path = data.join("order-book");
+        let text = files::optional(std::fs::read(&path))?.unwrap_or_default();
+        let mut began_at = None;
+        let mut is_damaged = false;
+        let mut requests = BTreeMap::new();
+        for line in text
+            .split(|byte| *byte == b'\n')
+            .filter(|line| !line.is_empty())
+        {
+            match serde_json::from_slice(line) {
+                Ok(Line::Began(at)) => began_at = Some(at),
+                Ok(Line::Request(id, facts)) => drop(requests.insert(id, *facts)),
+                Err(_) => is_damaged = true,
+            }
+        }
+        if is_damaged {
+            tracing::warn!(
+                "the order book is damaged, so the yearly sheet may lack earlier orders"
+            );
+        }
+        let began_at = began_at.filter(|_| !is_damaged);
+        let book = Self {
+            path,
+            began_at: began_at.unwrap_or(now),
+            requests: Mutex::new(requests),
+        };
+        // A full disk must not stop the desk. The next change writes the whole book.
+        if began_at.is_none()
+            && let Err(error) = book.change(now, |_| {})
+        {
+            tracing::warn!(%error, "cannot write the order book");
+        }
+        Ok(book)
+    }
+
+    pub(super) fn lock(&self) -> MutexGuard<'_, BTreeMap<RequestId, RequestFacts>> {
+        self.requests.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Records a request that the desk has entered. A repeated entry does not change its order.
+    pub(super) fn note_entry(
+        &self,
+        view: &RequestView,
+        order: &Order,
+        arrival: Option<(Digest, Arrival)>,
+        now: Timestamp,
+    ) -> io::Result<()> {
+        let mut requests = self.lock();
+        let facts = requests
+            .entry(view.id)
+            .or_insert_with(|| RequestFacts::new(view, now));
+        add_order(facts, order);
+        if let Some((id, arrival)) = &arrival {
+            add_arrival(facts, *id, arrival);
+        }
+        let mut text = Vec::new();
+        Line::Request(view.id, Box::new(facts.clone())).write(&mut text)?;
+        let mut file = OpenOptions::new().append(true).open(&self.path)?;
+        file.write_all(&text)?;
+        file.sync_data()
+    }
+
+    /// Changes the facts, deletes those that are too old for any sheet, and writes the whole book.
+    pub(super) fn change(
+        &self,
+        now: Timestamp,
+        change: impl FnOnce(&mut BTreeMap<RequestId, RequestFacts>),
+    ) -> io::Result<()> {
+        let mut requests = self.lock();
+        change(&mut requests);
+        // One more year is kept, so that a request in January still joins its order of December.
+        let first_year = Quarter::of(now).year() - PAST_YEARS - 1;
+        requests.retain(|_, facts| Quarter::of(facts.logged_at).year() >= first_year);
+        let mut text = Vec::new();
+        Line::Began(self.began_at).write(&mut text)?;
+        for (id, facts) in requests.iter() {
+            Line::Request(*id, Box::new(facts.clone())).write(&mut text)?;
+        }
+        files::replace(&self.path, &text)
+    }
+}
+
+/// Adds what the inbox knows about the requests: their orders, arrivals and e-mails.
+pub(super) fn add_inbox(requests: &mut BTreeMap<RequestId, RequestFacts>, inbox: &Inbox) {
+    for (id, arrival) in inbox.select(|arrival| !arrival.entries.is_empty()) {
+        for entry in &arrival.entries {
+            let Some(facts) = requests.get_mut(&entry.request) else {
+                continue;
+            };
+            if facts.case_type.is_none()
+                && let Ok(order) = Order::parse(&entry.order)
+            {
+                add_order(facts, &order);
+            }
+            add_arrival(facts, id, &arrival);
+        }
+    }
+}
+
+fn add_order(facts: &mut RequestFacts, order: &Order) {
+    if facts.case_type.is_none() {
+        facts.case_type = Some(order.case_type.to_string());
+        facts.set_instrument(&order.instrument);
+    }
+}
+
+/// If an order arrived twice, the first arrival counts. Its e-mails are read anew each time, because
+/// one may have bounced.
+fn add_arrival(facts: &mut RequestFacts, id: Digest, arrival: &Arrival) {
+    facts.order_ids.insert(id);
+    if facts
+        .arrived_at
+        .is_none_or(|known| arrival.received_at <= known)
+    {
+        facts.arrived_at = Some(arrival.received_at);
+        facts.acknowledged_at = arrival.mail.first_sent(true);
+        facts.written_at = arrival.mail.first_sent(false);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use bailiwick_testkit::views::view_about;
+
+    use super::*;
+
+    const MONDAY: Timestamp = Timestamp(1_800_000_000_000_000);
+    const YEAR: Duration = Duration::from_secs(366 * 24 * 3600);
+
+    fn enter(book: &OrderBook, number: u8) -> io::Result<()> {
+        let order = Order::parse(include_str!("../../../config/order.json")).expect("an order");
+        let mut view = view_about(&[]);
+        view.id = RequestId([number; 32]);
+        view.logged_at = MONDAY;
+        book.note_entry(&view, &order, None, MONDAY)
+    }
+
+    #[test]
+    fn an_entry_survives_restarts_until_no_sheet_needs_it() -> io::Result<()> {
+        let data = tempfile::tempdir()?;
+        enter(&OrderBook::open(data.path(), MONDAY)?, 1)?;
+        for (years, count) in [(PAST_YEARS + 1, 1), (PAST_YEARS + 2, 0)] {
+            let now = MONDAY.plus(YEAR * years);
+            OrderBook::open(data.path(), now)?.change(now, |_| {})?;
+            let book = OrderBook::open(data.path(), now)?;
+            assert_eq!(book.began_at, MONDAY);
+            let types: Vec<_> = book
+                .lock()
+                .values()
+                .map(|it| it.case_type.clone())
+                .collect();
+            assert_eq!(types, vec![Some("fraud".to_owned()); count]);
+        }
+        Ok(())
+    }
+
+    #[test]
+    fn a_damaged_book_keeps_its_other_lines_and_no_longer_claims_to_be_complete() -> io::Result<()>
+    {
+        let data = tempfile::tempdir()?;
+        let book = OrderBook::open(data.path(), MONDAY)?;
+        enter(&book, 1)?;
+        let text = std::fs::read(&book.path)?;
+        std::fs::write(&book.path, &text[..text.len() - 9])?;
+        enter(&book, 2)?;
+        let later = MONDAY.plus(YEAR);
+        for now in [later, later.plus(YEAR)] {
+            let book = OrderBook::open(data.path(), now)?;
+            assert_eq!(book.began_at, later);
+            assert_eq!(
+                Vec::from_iter(book.lock().keys().copied()),
+                [RequestId([2; 32])]
+            );
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,417 @@
+//! The desk's HTTP handlers for telling users that their records were disclosed. Clerks extend an
+//! order's secrecy and confirm its notice. The provider's backend fetches confirmed notices, and
+//! reports their delivery. The rules are in `record`.
+
+mod findings;
+mod record;
+mod same_case;
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeSet;
+
+use axum::http::StatusCode;
+use bailiwick_answer::Language;
+use bailiwick_answer::user_notice::NoticeLetter;
+use bailiwick_api::desk::{
+    CancelExtension, ConfirmNotice, ExtendSecrecy, Nothing, NoticeCase, NoticeDelivery,
+    NoticeStage, NoticeTask, NoticeText, OfArrival, OfRequest, OfUserNotice, RequestDetail,
+    UserNotice, UserNotices,
+};
+use bailiwick_api::request::{RequestState, RequestView};
+use bailiwick_casework::review::history::{self, Signers};
+use bailiwick_client::intake::find_request;
+use bailiwick_envelope::case::Awaited;
+use bailiwick_envelope::statement::Stated;
+use bailiwick_import::account_list::look_in;
+use bailiwick_service::access::{Post, forbidden};
+use bailiwick_service::clock;
+use bailiwick_service::http::{Call, Problem};
+use bailiwick_types::limits::NOTICE_AWAITED;
+use bailiwick_types::{Category, Digest, Identity, Timestamp};
+use base64::prelude::{BASE64_STANDARD, Engine};
+
+use super::Desk;
+use super::access::Reach;
+use super::accounts::unusable_list;
+use super::arrivals::no_such_arrival;
+use super::inbox::Arrival;
+use super::office::title;
+use super::order_case::{covers, no_case};
+use findings::{CasePart, Disclosure, Findings, Users};
+use record::{conflict, secret};
+use same_case::NOTICES_AT_ONCE;
+
+pub(super) use record::NoticeRecord;
+
+/// The maximum number of notices on the clerks' to-do list.
+const MAX_TASKS: usize = 200;
+
+fn count(number: usize) -> u32 {
+    u32::try_from(number).unwrap_or(u32::MAX)
+}
+
+fn has_request(arrival: &Arrival, of: OfRequest) -> bool {
+    (arrival.entries.iter())
+        .any(|entry| entry.jurisdiction == of.jurisdiction && entry.request == of.request)
+}
+
+impl Desk {
+    /// Returns an arrival with at least one request, if the caller works in all its jurisdictions.
+    fn own_case(&self, caller: &Identity, id: Digest) -> Result<Arrival, Problem> {
+        let arrival =
+            (self.inbox.get(id).filter(|it| !it.entries.is_empty())).ok_or_else(no_case)?;
+        if covers(&self.reach(caller, Post::Clerk)?, &arrival) {
+            return Ok(arrival);
+        }
+        Err(forbidden(
+            "the order has a request in a jurisdiction in which you are not a clerk",
+        ))
+    }
+
+    /// Reads a case's requests from the vaults, and stores what follows for its notice.
+    async fn refresh_notice(&self, id: Digest) -> Result<(Findings, Users), Problem> {
+        let mut arrival = self.inbox.get(id).ok_or_else(no_such_arrival)?;
+        let mut parts = Vec::new();
+        for entry in &arrival.entries {
+            let view = find_request(&self.cluster, entry.jurisdiction, entry.request).await?;
+            // The id covers the request's subjects, so a vault cannot have another user told.
+            if (view.as_ref()).is_some_and(|view| view.request.id() != entry.request) {
+                let reason = "the vaults returned another request";
+                return Err(conflict("request", "conflict", reason));
+            }
+            let was_owed = arrival.findings().is_some_and(|it| {
+                !it.authority_informs && it.unsettled.iter().any(|of| of.request == entry.request)
+            });
+            // Vaults keep such a request for that long, unless a restore has lost it.
+            if view.is_none() && was_owed && clock::now() < arrival.received_at.plus(NOTICE_AWAITED)
+            {
+                let reason = "the vaults have lost a disclosure whose users have not been told";
+                return Err(conflict("request", "conflict", reason));
+            }
+            let order = serde_json::from_str(&entry.order)
+                .map_err(|_| conflict("order", "malformed", "its secrecy cannot be read"))?;
+            let policy = (view.as_ref()).and_then(|view| self.policies.get(&view.request.forum));
+            let law = policy.and_then(|file| file.policy.law());
+            let is_settled_in_history = match &view {
+                Some(view) => self.is_settled_in_history(view).await?,
+                None => false,
+            };
+            parts.push(CasePart {
+                order,
+                view,
+                law,
+                is_settled_in_history,
+            });
+        }
+        let now = clock::now();
+        let mut findings = Findings::new(&parts, now);
+        findings.secret_until = (findings.secret_until).max(self.inbox.extended_elsewhere(id));
+        let users = Users::new(&parts, |place| {
+            Some(&self.custodies.get(&place)?.pseudonyms)
+        });
+        let before = (arrival.findings().cloned(), arrival.closed_at);
+        arrival.note_findings(findings.clone(), now);
+        if before != (Some(findings.clone()), arrival.closed_at) {
+            let new = findings.clone();
+            self.in_inbox(move |inbox| inbox.update(id, |it| it.note_findings(new, now)))
+                .await?;
+        }
+        Ok((findings, users))
+    }
+
+    /// Reads a request's history only if its view could not show that its notice is settled.
+    async fn is_settled_in_history(&self, view: &RequestView) -> Result<bool, Problem> {
+        let keeps_state = matches!(view.state, RequestState::Disclosed | RequestState::Recalled);
+        if view.case.is_some() || !keeps_state {
+            return Ok(false);
+        }
+        let of = OfRequest {
+            jurisdiction: view.request.jurisdiction,
+            request: view.id,
+        };
+        let events = history::events(&self.cluster, of, &Signers::default()).await?;
+        let settled = Some(Stated::NoticeSettled.as_str());
+        Ok((events.iter()).any(|it| it.what == "stated" && it.outcome.as_deref() == settled))
+    }
+
+    /// Updates the notice of every case that may have changed, and closes the cases that are over.
+    /// A case whose requests cannot be read stays as it is.
+    pub(super) async fn refresh_notices(&self) {
+        let now = clock::now();
+        self.refresh_where(|arrival| arrival.needs_findings(now))
+            .await;
+    }
+
+    /// Updates the notice of a request's case at once, because a clerk has just worked on it.
+    pub(super) async fn refresh_notice_of(&self, of: OfRequest) {
+        self.refresh_where(|arrival| has_request(arrival, of)).await;
+    }
+
+    async fn refresh_where(&self, is_wanted: impl Fn(&Arrival) -> bool + Send) {
+        let ids = (self.inbox).collect(|id, arrival| is_wanted(arrival).then_some(id));
+        let mut failures = 0;
+        for id in ids {
+            failures += usize::from(self.refresh_notice(id).await.is_err());
+        }
+        if failures > 0 {
+            tracing::warn!(failures, "cannot tell whether some cases need a notice");
+        }
+    }
+
+    /// Returns the end of a request's extended secrecy, unless that has passed.
+    fn extension_of(&self, of: OfRequest) -> Option<Timestamp> {
+        let own = self.inbox.collect(|id, arrival| {
+            has_request(arrival, of).then(|| (id, arrival.notice.extended_until()))
+        });
+        (own.into_iter())
+            .filter_map(|(id, end)| end.max(self.inbox.extended_elsewhere(id)))
+            .max()
+            .filter(|end| clock::now() < *end)
+    }
+
+    /// Refuses to settle a request's notice during an extension, of which the vaults do not know.
+    pub(super) fn check_not_extended(&self, of: OfRequest) -> Result<(), Problem> {
+        self.extension_of(of).map_or(Ok(()), |_| Err(secret()))
+    }
+
+    /// Makes a request show its extended secrecy in place of what the vaults say about the notice.
+    pub(super) fn add_extension(&self, detail: &mut RequestDetail) {
+        let Some(extended) = self.extension_of(OfRequest {
+            jurisdiction: detail.jurisdiction,
+            request: detail.id,
+        }) else {
+            return;
+        };
+        let ordered = detail.case.as_ref().and_then(|case| case.secret_until);
+        let until = ordered.map_or(extended, |ordered| ordered.0.max(extended));
+        if let Some(case) = &mut detail.case {
+            case.secret_until = Some(until.into());
+        }
+        detail.waits_for.retain(|line| {
+            !matches!(
+                Awaited::from_words(line),
+                Some(Awaited::Notice | Awaited::Secrecy(_))
+            )
+        });
+        detail.waits_for.push(Awaited::Secrecy(until).to_string());
+    }
+
+    /// Lists the notices that need a clerk, the most urgent first. One that waits for the backend
+    /// does so once it is overdue.
+    pub(super) fn notice_tasks(&self, reach: &Reach) -> Vec<NoticeTask> {
+        let now = clock::now();
+        let mut tasks = self.inbox.collect(|id, arrival| {
+            let due = arrival.notice_due(self.config.notice_time(), now)?;
+            let stage = arrival.notice_stage(now);
+            let needs_clerk = match stage {
+                NoticeStage::Secret => false,
+                NoticeStage::Confirmed => due <= now,
+                _ => true,
+            };
+            if !needs_clerk || !covers(reach, arrival) {
+                return None;
+            }
+            let order = arrival.findings()?.disclosed.clone()?;
+            let place = arrival.entries.first()?.jurisdiction;
+            let mut task = NoticeTask::new(id, place, order.authority, order.reference, due.into());
+            task.stage = stage;
+            task.assignee.clone_from(&arrival.assignee);
+            Some(task)
+        });
+        tasks.sort_by_key(|task| task.due);
+        tasks.truncate(MAX_TASKS);
+        tasks
+    }
+
+    fn notice_texts(&self, order: &Disclosure, kinds: &[Category]) -> Vec<NoticeText> {
+        let letter = NoticeLetter {
+            authority: &title(&self.register.get(), &order.authority),
+            forum: order.forum,
+            reference: &order.reference,
+            legal_basis: &order.legal_basis,
+            kinds,
+            sender: &self.config.letterhead,
+        };
+        let write = |language: Language| {
+            let mut text = NoticeText::default();
+            text.language = language.to_string();
+            text.subject = NoticeLetter::subject(language).to_owned();
+            text.text = letter.write(language);
+            text
+        };
+        Language::ALL.into_iter().map(write).collect()
+    }
+}
+
+pub(super) async fn read(desk: Call<Desk>, asked: OfArrival) -> Result<NoticeCase, Problem> {
+    desk.own_case(&desk.caller, asked.arrival)?;
+    let (findings, users) = desk.refresh_notice(asked.arrival).await?;
+    let arrival = desk.own_case(&desk.caller, asked.arrival)?;
+    let now = clock::now();
+    let record = &arrival.notice;
+    let reported = |report| record.reports.values().filter(|it| **it == report).count();
+    let mut case = NoticeCase::default();
+    case.stage = arrival.notice_stage(now);
+    case.assignee.clone_from(&arrival.assignee);
+    case.due = (arrival.notice_due(desk.config.notice_time(), now)).map(Into::into);
+    case.secret_until = arrival.secret_until().map(Into::into);
+    case.extensions.clone_from(&record.extensions);
+    case.can_confirm = arrival.confirmable(now).is_ok();
+    case.waiting = count(record.waiting().len());
+    case.delivered = count(reported(Some(true)));
+    case.undeliverable = count(reported(Some(false)));
+    case.stopped = count(reported(None)).saturating_sub(case.waiting);
+    case.kept_until = (arrival.closed_at).map(|at| at.plus(desk.config.kept_time()).into());
+    if let Some(confirmation) = &record.confirmation {
+        case.confirmed_by = Some(confirmation.by.clone());
+        case.confirmed_at = Some(confirmation.at.into());
+        case.skipped = count(confirmation.skipped);
+    }
+    if let Some(order) = &findings.disclosed {
+        case.authority = title(&desk.register.get(), &order.authority);
+        case.reference.clone_from(&order.reference);
+        if case.can_confirm {
+            let kinds = users.named.values().chain(users.unnamed.values());
+            let kinds: BTreeSet<Category> = kinds.flatten().copied().collect();
+            case.texts = desk.notice_texts(order, &Vec::from_iter(kinds));
+            case.unnamed = count(users.unnamed.len());
+            case.accounts = users.named.into_keys().collect();
+        }
+    }
+    case.unsettled = findings.unsettled;
+    Ok(case)
+}
+
+/// Needs no vault, so that an extension can be recorded during an outage.
+pub(super) async fn extend(
+    desk: Call<Desk>,
+    asked: OfArrival,
+    extension: ExtendSecrecy,
+) -> Result<Nothing, Problem> {
+    desk.own_case(&desk.caller, asked.arrival)?;
+    let by = desk.caller.id.clone();
+    desk.try_update(asked.arrival, move |arrival| {
+        arrival.extend_secrecy(extension, by, clock::now())
+    })
+    .await?;
+    desk.in_inbox(move |inbox| inbox.reopen_same_case(asked.arrival))
+        .await?;
+    Ok(Nothing {})
+}
+
+pub(super) async fn cancel_extension(
+    desk: Call<Desk>,
+    asked: OfArrival,
+    cancelled: CancelExtension,
+) -> Result<Nothing, Problem> {
+    desk.own_case(&desk.caller, asked.arrival)?;
+    let by = desk.caller.id.clone();
+    desk.try_update(asked.arrival, move |arrival| {
+        arrival.cancel_extension(cancelled.extension as usize, by)
+    })
+    .await?;
+    desk.in_inbox(move |inbox| inbox.reopen_same_case(asked.arrival))
+        .await?;
+    Ok(Nothing {})
+}
+
+/// Looks for the users whom a search has found in a list of accounts, which is not kept.
+fn name_users(desk: &Desk, mut users: Users, list: &str) -> Result<Users, Problem> {
+    let list = BASE64_STANDARD
+        .decode(list)
+        .map_err(|_| Problem::input("list", "malformed", "not base64"))?;
+    let places: BTreeSet<_> = users.unnamed.keys().map(|(place, _)| *place).collect();
+    for place in places {
+        let wanted = (users.unnamed.keys())
+            .filter_map(|(of, subject)| (*of == place).then_some(*subject))
+            .collect();
+        let looked = look_in(list.clone(), &desk.custody(place)?.pseudonyms, wanted);
+        users.name(place, looked.map_err(|it| unusable_list(&it))?.accounts);
+    }
+    Ok(users)
+}
+
+pub(super) async fn confirm(
+    desk: Call<Desk>,
+    asked: OfArrival,
+    sent: ConfirmNotice,
+) -> Result<Nothing, Problem> {
+    let id = asked.arrival;
+    desk.own_case(&desk.caller, id)?;
+    let (findings, users) = desk.refresh_notice(id).await?;
+    // Before this check, the list would reveal the accounts of a case that is still secret.
+    desk.own_case(&desk.caller, id)?.confirmable(clock::now())?;
+    let copies = desk.inbox.of_same_case(id, |_| true);
+    let is_of_case = |to: Digest| to == id || copies.iter().any(|(copy, _)| *copy == to);
+    let (replies, _) =
+        (desk.inbox).measure(|it| it.is_unsorted() && it.mail.reply_to.is_some_and(is_of_case));
+    if replies > 0 {
+        let reason = "an e-mail about this case is unread, and may extend its secrecy";
+        return Err(conflict("notice", "unread_reply", reason));
+    }
+    let search = move || {
+        let users = match &sent.list {
+            Some(list) => name_users(&desk, users, list)?,
+            None => users,
+        };
+        Ok::<_, Problem>((desk, users))
+    };
+    let (desk, users) = tokio::task::spawn_blocking(search).await.map_err(|_| {
+        let reason = "the search of the list was interrupted: try again";
+        Problem::new(StatusCode::SERVICE_UNAVAILABLE, "call", "stopping", reason)
+    })??;
+    if !users.unnamed.is_empty() && !sent.skip_unknown {
+        let reason = "it lacks the account of a user whom a search has found";
+        return Err(Problem::input("list", "incomplete", reason));
+    }
+    let by = desk.caller.id.clone();
+    desk.try_update(id, move |arrival| {
+        if arrival.findings() != Some(&findings) {
+            let reason = "the case has changed in the meantime: read it again";
+            return Err(conflict("notice", "not_due", reason));
+        }
+        arrival.confirm_notice(id, users, by, clock::now())
+    })
+    .await?;
+    Ok(Nothing {})
+}
+
+/// The reply depends on no case other than those in it, so it reveals nothing about secret ones.
+pub(super) async fn fetch(desk: Call<Desk>, _: Nothing) -> Result<UserNotices, Problem> {
+    let confirmed = desk.inbox.offered(clock::now());
+    let mut reply = UserNotices::default();
+    reply.notices = confirmed
+        .iter()
+        .flat_map(|it| it.waiting.iter().map(|user| (&it.order, user)))
+        .take(NOTICES_AT_ONCE)
+        .map(|(order, user)| {
+            let mut notice = UserNotice::default();
+            notice.id = user.notice;
+            notice.account.clone_from(&user.account);
+            notice.authority = title(&desk.register.get(), &order.authority);
+            notice.forum = order.forum.to_string();
+            notice.reference.clone_from(&order.reference);
+            notice.legal_basis.clone_from(&order.legal_basis);
+            notice.kinds.clone_from(&user.kinds);
+            notice.texts = desk.notice_texts(order, &user.kinds);
+            notice
+        })
+        .collect();
+    Ok(reply)
+}
+
+pub(super) async fn report(
+    desk: Call<Desk>,
+    asked: OfUserNotice,
+    delivery: NoticeDelivery,
+) -> Result<Nothing, Problem> {
+    let notice = asked.notice;
+    let id = (desk.inbox)
+        .collect(|id, arrival| arrival.notice.reports.contains_key(&notice).then_some(id))
+        .pop()
+        .ok_or_else(|| Problem::missing("notice", "the desk does not have it"))?;
+    desk.in_inbox(move |inbox| inbox.update(id, |it| it.note_delivery(notice, delivery.delivered)))
+        .await?;
+    Ok(Nothing {})
+}

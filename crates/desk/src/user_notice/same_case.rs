@@ -1,0 +1,71 @@
+//! Makes an extension of secrecy cover every arrival of its case. An order can arrive twice, for
+//! example by e-mail and on paper, and the second arrival must not be a way around the extension.
+
+use std::io;
+
+use bailiwick_policy::is_same_reference;
+use bailiwick_types::{Digest, Timestamp};
+use serde::Deserialize;
+
+use super::record::Confirmation;
+use crate::inbox::{Arrival, Inbox};
+
+/// The maximum number of notices that the backend gets at once.
+pub(super) const NOTICES_AT_ONCE: usize = 100;
+
+/// The fields by which an order names its case.
+#[derive(Deserialize)]
+struct CaseName {
+    authority: String,
+    #[serde(default)]
+    reference: String,
+}
+
+fn case_names(arrival: &Arrival) -> impl Iterator<Item = CaseName> {
+    (arrival.entries.iter()).filter_map(|entry| serde_json::from_str(&entry.order).ok())
+}
+
+impl Inbox {
+    /// Returns the other arrivals with the same authority and reference that match a condition,
+    /// each with the end of its extensions.
+    pub(super) fn of_same_case(
+        &self,
+        id: Digest,
+        is_wanted: impl Fn(&Arrival) -> bool,
+    ) -> Vec<(Digest, Option<Timestamp>)> {
+        let own: Vec<CaseName> = self.get(id).iter().flat_map(case_names).collect();
+        let is_own = |name: CaseName| {
+            own.iter().any(|own| {
+                own.authority == name.authority
+                    && is_same_reference(&own.reference, &name.reference)
+            })
+        };
+        self.collect(|other, arrival| {
+            (other != id && is_wanted(arrival) && case_names(arrival).any(is_own))
+                .then(|| (other, arrival.notice.extended_until()))
+        })
+    }
+
+    /// Returns the latest end of an extension that was recorded with another arrival of the case.
+    pub(super) fn extended_elsewhere(&self, id: Digest) -> Option<Timestamp> {
+        let others = self.of_same_case(id, |it| it.notice.extended_until().is_some());
+        others.into_iter().filter_map(|(_, until)| until).max()
+    }
+
+    /// Returns the oldest confirmations whose notices the backend may see now.
+    pub(super) fn offered(&self, now: Timestamp) -> Vec<Confirmation> {
+        let mut confirmed = self.collect(|id, arrival| Some((id, arrival.offered(now)?.clone())));
+        confirmed.sort_by_key(|(_, confirmation)| confirmation.at);
+        (confirmed.into_iter())
+            .filter(|(id, _)| self.extended_elsewhere(*id).is_none_or(|end| end <= now))
+            .map(|(_, confirmation)| confirmation)
+            .take(NOTICES_AT_ONCE)
+            .collect()
+    }
+
+    /// Stops the notices of the case's other arrivals, and has the desk work out their secrecy again.
+    pub(super) fn reopen_same_case(&self, id: Digest) -> io::Result<()> {
+        (self.of_same_case(id, |_| true).into_iter())
+            .try_for_each(|(other, _)| self.update(other, |arrival| arrival.notice.reopen()))
+    }
+}

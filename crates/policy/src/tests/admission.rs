@@ -1,0 +1,95 @@
+//! Tests how a policy admits registered authorities by state and kind.
+
+use bailiwick_envelope::ticket::DRILL;
+
+use super::world::{SHIPPED, World, european, name, shipped};
+use crate::vocabulary::{AuthorityStatus, IssuerKind};
+use crate::{Outcome, Policy, RuleId};
+
+const SETTING: &str = r#"# registered = { DE = ["court", "prosecutor", "police"] }"#;
+
+#[test]
+fn an_unlisted_authority_needs_its_state_its_kind_and_a_logged_entry() {
+    for (setting, admitted) in [
+        ("", None),
+        ("registered = { DE = [\"court\"] }", Some(IssuerKind::Court)),
+        (
+            "registered = { DE = [\"police\"], FR = [\"court\"] }",
+            Some(IssuerKind::Police),
+        ),
+    ] {
+        let mut world = World::new();
+        world.policy = european(SETTING, setting);
+        let lawful = world.case.authority.clone().unwrap();
+        // The order always claims to be a court's.
+        world.case.order.issuer = IssuerKind::Court;
+        for id in [
+            "amtsgericht-berlin",
+            "amtsgericht-berlim",
+            "landgericht-kiel",
+            DRILL,
+        ] {
+            (world.request.authority, world.case.order.authority) = (name(id), name(id));
+            for bits in 0..32 {
+                let [is_court, is_active, is_logged, is_registered, is_handed] =
+                    [1, 2, 4, 8, 16].map(|bit| bits & bit != 0);
+                let mut entry = lawful.clone();
+                entry.name = name(id);
+                entry.kind = if is_court {
+                    IssuerKind::Court
+                } else {
+                    IssuerKind::Police
+                };
+                entry.is_logged = is_logged;
+                if !is_active {
+                    entry.status = AuthorityStatus::Suspended;
+                }
+                let is_admitted = admitted == Some(entry.kind) && is_logged && id != DRILL;
+                world.case.authority = is_registered.then_some(entry);
+                world.handed = is_handed;
+                let expected = if id == "amtsgericht-berlin" {
+                    !is_handed || (is_registered && is_active)
+                } else {
+                    is_handed && is_registered && is_active && is_admitted
+                };
+                let passes = world.outcome(RuleId::R01) == Outcome::Pass;
+                assert_eq!(passes, expected, "{setting} {id} {bits:05b}");
+            }
+        }
+    }
+}
+
+#[test]
+fn the_samples_explain_the_setting_and_leave_it_off() {
+    for (file, text) in SHIPPED {
+        assert!(shipped(file).reach().registered.is_empty(), "{file}");
+        let on = Policy::parse(&text.replace("# registered =", "registered =")).unwrap();
+        assert!(
+            on.reach().registered.contains_key(&on.jurisdiction()),
+            "{file}"
+        );
+    }
+}
+
+#[test]
+fn a_wrong_setting_is_refused_with_its_cause() {
+    let sample = include_str!("../../../../config/policies/EU.toml");
+    let minimal = include_str!("../../../../config/policies/minimal.toml");
+    for (policy, setting, cause) in [
+        (sample, "{ DE = [] }", "DE has no kind"),
+        (sample, "{ DE = [\"bailiff\"] }", "bailiff"),
+        (
+            &sample.replace("never = []", "never = [\"FR\"]"),
+            "{ FR = [\"court\"] }",
+            "`never`",
+        ),
+        (minimal, "{ FR = [\"court\"] }", "needs [instruments]"),
+    ] {
+        let text = policy.replace(
+            "\n[reach]\n",
+            &format!("\n[reach]\nregistered = {setting}\n"),
+        );
+        let error = Policy::parse(&text).unwrap_err().to_string();
+        assert!(error.contains(cause), "{error}");
+    }
+}
