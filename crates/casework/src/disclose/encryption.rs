@@ -443,7 +443,8 @@ mod tests {
     fn what_cannot_be_encrypted_to_is_refused_by_name() {
         let folder = tempfile::tempdir().unwrap();
         let (folder, file) = (folder.path(), folder.path().join("certificate"));
-        let now = bailiwick_client::now();
+        // OpenSSL dates each certificate when it creates it, which is later than this line.
+        let now = bailiwick_client::now().plus(std::time::Duration::from_secs(3_600));
         let refused = |now| AuthorityCertificate::load(&file, now).err().unwrap().why;
         certificate(
             folder,
