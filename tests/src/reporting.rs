@@ -1,6 +1,7 @@
 //! Builds and verifies a running cluster's quarterly transparency report, as an auditor does.
 
 use std::path::Path;
+use std::time::Duration;
 
 use anyhow::Context;
 use bailiwick_cli::commands::report::BuildOptions;
@@ -10,6 +11,20 @@ use bailiwick_report::{Cell, Checked, Tables};
 use bailiwick_types::{Jurisdiction, Quarter};
 
 use crate::{Running, failed};
+
+/// The time that a story may need from its start to its report.
+const TIME_TO_REPORT: Duration = Duration::from_secs(10 * 60);
+
+/// Waits until this story may run a cluster, and then for the next quarter if that is near. The
+/// story's cases and its report then fall into the same quarter and year.
+pub async fn avoid_end_of_quarter() {
+    crate::places::take_one();
+    let now = bailiwick_client::now();
+    let left = Quarter::of(now).next().begin().since(now);
+    if left < TIME_TO_REPORT {
+        tokio::time::sleep(left).await;
+    }
+}
 
 /// Builds the current quarter's report in the new folder `out`. `unfinished` confirms that a report
 /// is wanted although the quarter has not ended.

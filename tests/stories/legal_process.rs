@@ -223,6 +223,7 @@ async fn tell(people: &People<'_>, window: Window) -> anyhow::Result<[RequestId;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn every_shipped_policy_from_order_to_end() -> anyhow::Result<()> {
+    bailiwick_tests::reporting::avoid_end_of_quarter().await;
     let (cluster, clocks) = world::start(env!("CARGO_BIN_EXE_bailiwick-process")).await?;
     let window = window();
     let all: Vec<People<'_>> = COUNTRIES

@@ -15,6 +15,7 @@ mod users;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_order_goes_the_way_that_the_script_shows() -> anyhow::Result<()> {
+    bailiwick_tests::reporting::avoid_end_of_quarter().await;
     let binary = env!("CARGO_BIN_EXE_bailiwick-process");
     let cluster = day::start(binary).await?;
     let folder = [("DEV", cluster.root().display().to_string())];

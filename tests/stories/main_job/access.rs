@@ -232,6 +232,7 @@ async fn the_yearly_sheet(desk: &Socket) -> anyhow::Result<()> {
 #[tokio::test(flavor = "multi_thread")]
 async fn only_the_right_people_read_orders_and_answers() -> anyhow::Result<()> {
     story(async |cluster| {
+        bailiwick_tests::reporting::avoid_end_of_quarter().await;
         let layout = &cluster.stage.layout;
         let folder = tempfile::tempdir()?;
         let (desk, _desk) = start_desk(cluster).await?;

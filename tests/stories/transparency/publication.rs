@@ -222,6 +222,7 @@ async fn another_client_agrees(
 /// even with both quorums. Afterwards, insiders and the public see the same log from every vault.
 #[tokio::test(flavor = "multi_thread")]
 async fn the_public_sees_the_log_and_a_release_waits_for_its_witness() -> anyhow::Result<()> {
+    bailiwick_tests::reporting::avoid_end_of_quarter().await;
     let cluster = prepared_cluster(BINARY, &[], prepare).await?;
     let trust = TrustFile::parse(&std::fs::read_to_string(cluster.root().join("trust.toml"))?)?;
     let text = policy_of(trust.jurisdiction(home()).context("France")?).map_err(failed)?;

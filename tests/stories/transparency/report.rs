@@ -139,6 +139,7 @@ async fn receipts(
 
 #[tokio::test(flavor = "multi_thread")]
 async fn report_matches_the_logs_and_changed_cells_are_identified() -> anyhow::Result<()> {
+    bailiwick_tests::reporting::avoid_end_of_quarter().await;
     let cluster = cluster(env!("CARGO_BIN_EXE_bailiwick-process"), &[]).await?;
     let at = |minutes| inside(window(), minutes);
     cluster
