@@ -1,6 +1,9 @@
 # Adds a desk, a jurisdiction and an edge to the practice cluster of docs/operations.md, removes the first edge as stolen,
 # and restores the provider's folder from before that.
 export SOURCE=$PWD BAILIWICK_TRUST_DOMAIN=bailiwick.example
+# Sessions end at midnight, and that of the first record must last until the theft.
+until_midnight=$((86400 - $(date +%s) % 86400))
+[ $until_midnight -gt 300 ] || sleep $until_midnight
 cd "$(mktemp -d)"
 mkdir policies logs
 . "$SOURCE/deploy/local/identities.sh"
