@@ -8,6 +8,7 @@ use std::ops::Bound;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::leaf::OpenedLeaf;
 use bailiwick_tlog::{Hash, NodeReader, ProofError, append};
+use bailiwick_types::limits::MESSAGE_BYTES;
 use bailiwick_types::store::{ReadStore, StoreError, Table, WriteStore};
 
 use crate::state::PAGE;
@@ -95,4 +96,48 @@ pub fn leaves(
         .iter()
         .map(|(_, leaf)| OpenedLeaf::from_bytes(leaf).map_err(|_| corrupt(LEAVES)))
         .collect()
+}
+
+/// Counts how many of the leaves that [`leaves`] returns fit in half a message, which leaves room for
+/// their proofs. The first leaf always counts. Most leaves are small, but a roster update takes up to
+/// 56 KiB, and one replacement of an approver logs an update for every key certificate.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn leaves_per_message(
+    store: &dyn ReadStore,
+    from: u64,
+    limit: usize,
+) -> Result<usize, StoreError> {
+    let from = from.to_be_bytes();
+    let keys = (Bound::Included(&from[..]), Bound::Unbounded);
+    let rows = store.scan(LEAVES, keys, limit.min(PAGE))?;
+    let mut bytes = 0;
+    let first_excess = rows.iter().position(|(_, leaf)| {
+        bytes += leaf.len();
+        bytes > MESSAGE_BYTES / 2
+    });
+    Ok(first_excess.map_or(rows.len(), |count| count.max(1)))
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_types::store::MemoryStore;
+
+    use super::*;
+
+    #[test]
+    fn large_leaves_are_split_between_messages() {
+        let mut store = MemoryStore::default();
+        let sizes = [vec![56 << 10; 100], vec![3 << 20], vec![100; 2000]].concat();
+        for (index, size) in (0u64..).zip(sizes) {
+            let put = store.put(LEAVES, &index.to_be_bytes(), &vec![0; size]);
+            put.expect("memory");
+        }
+        let count = |from| leaves_per_message(&store, from, 1000).expect("memory");
+        assert_eq!(
+            [0, 72, 100, 101, 2100, 2101].map(count),
+            [36, 28, 1, 1000, 1, 0]
+        );
+    }
 }

@@ -50,7 +50,7 @@ pub use crate::administration::thefts::declared as thefts;
 pub use crate::compat::adopted::adopted as adopted_version;
 pub use crate::holds::guard::kept_by_requests;
 pub use crate::holds::{count_ending as holds_ending, load as hold, open_count as open_holds};
-pub use crate::log::{leaves, log_size};
+pub use crate::log::{leaves, leaves_per_message, log_size};
 pub use crate::losses::all as losses;
 pub use crate::padding::padded;
 pub use crate::partitions::proofs::{policy_proof, unfreeze_proof};

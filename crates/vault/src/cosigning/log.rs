@@ -59,7 +59,8 @@ fn proven_leaves(
     limit: u64,
     size: u64,
 ) -> Result<Vec<ProvenLeaf>, StoreError> {
-    let leaves = query::leaves(store, from, limit as usize)?;
+    let limit = query::leaves_per_message(store, from, limit as usize)?;
+    let leaves = query::leaves(store, from, limit)?;
     let mut proven = Vec::with_capacity(leaves.len());
     for (index, leaf) in (from..).zip(leaves) {
         let proof = proof_digests(query::prove_inclusion(store, index, size)?);

@@ -37,6 +37,8 @@ const SHORT_READ: Duration = Duration::from_millis(1);
 /// The maximum number of leaves that are read on the async thread instead of a blocking one. One
 /// step of a request adds fewer.
 const INLINE_LEAVES: usize = 64;
+/// The number of leaves that fit in a message even if each takes 100 KiB.
+const UNMEASURED_LEAVES: u64 = 32;
 /// The delay for batching the cosignatures that arrive after a checkpoint is complete. They come
 /// within moments of each other, and are rarely waited for.
 const COSIGNATURE_DELAY: Duration = Duration::from_millis(100);
@@ -222,8 +224,7 @@ impl<'a> ApproverStream<'a> {
             if size < self.sent.leaves {
                 continue;
             }
-            while self.sent.leaves + (EVENT_LEAVES as u64) < size {
-                let step = self.sent.leaves + EVENT_LEAVES as u64;
+            while let Some(step) = self.intermediate_size(size).await? {
                 let event = self.intermediate(step).await?;
                 events.push(encode_message(&event)?);
                 self.sent.leaves = step;
@@ -267,6 +268,20 @@ impl<'a> ApproverStream<'a> {
             self.cosigning.state().cached_round = Some(((number, from), event.clone()));
         }
         Ok(event)
+    }
+
+    /// Returns the size of the next intermediate checkpoint, or `None` if one event can bring the
+    /// approver to `size` leaves.
+    async fn intermediate_size(&self, size: u64) -> Result<Option<u64>, Refusal> {
+        let from = self.sent.leaves;
+        if size - from <= UNMEASURED_LEAVES {
+            return Ok(None);
+        }
+        let store = self.vault.local_view(self.attend.shard)?;
+        match read_blocking(move || query::leaves_per_message(&store, from, EVENT_LEAVES)).await? {
+            0 => Err(Refusal::Unavailable),
+            count => Ok(Some(from + count as u64).filter(|step| *step < size)),
+        }
     }
 
     /// Builds an intermediate checkpoint, for an approver that lacks more leaves than one event can
