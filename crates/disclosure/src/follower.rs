@@ -500,7 +500,12 @@ impl LogFollower {
             self.order_history.fold_leaf(place, content);
             self.second_looks.fold_leaf(place, content);
         }
-        self.key_lifecycle.fold(leaf);
+        match content {
+            LeafContent::Roster(signed) if self.facts.certificates().next().is_none() => {
+                self.key_lifecycle.fold_repeated_update(signed, logged_at);
+            }
+            _ => self.key_lifecycle.fold(leaf),
+        }
         self.indexes.fold_leaf(index, leaf);
         Ok(())
     }

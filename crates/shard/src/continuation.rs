@@ -3,7 +3,7 @@
 //!
 //! ```text
 //! log --BeginAnew--> closed: no leaf, every command refused --SignContinuation, t of both roles--> new log:
-//! genesis | continuation | certificates | partitions | enrolments, policy | freeze
+//! genesis | continuation | roster updates | certificates | partitions | enrolments, policy | freeze
 //! ```
 //! Records, sessions, certificates and enrolments are kept. Requests are not, because an approver
 //! releases only requests that it finds in the log that it follows. The new log starts frozen,
@@ -19,6 +19,8 @@ use bailiwick_types::{Digest, Role};
 use serde::{Deserialize, Serialize};
 
 use crate::administration::enrolment;
+use crate::compat::Feature;
+use crate::keys::rosters;
 use crate::log::{log_nodes, store_error};
 use crate::machine::{Machine, Stop, check_text};
 use crate::outcome::Outcome;
@@ -210,6 +212,10 @@ fn begin(machine: &mut Machine<'_>, signed: SignedContinuation) -> Result<(), St
     let origin = machine.state.origin.clone();
     machine.log(LeafContent::Genesis { origin })?;
     machine.log(LeafContent::Continuation(Box::new(signed)))?;
+    // Approvers recognise a repeated update by its place before the first certificate.
+    if machine.has(Feature::RostersInNewLog)? {
+        rosters::log_all(machine)?;
+    }
     for (number, mut row) in read_numbered::<CertificateRow>(machine.reader(), CERTIFICATES)? {
         let certificate = row.certificate.body.id();
         row.leaf_index = machine.log(LeafContent::Certificate { certificate })?;

@@ -27,7 +27,7 @@ use crate::logged_capsules::LoggedCapsules;
 
 /// The maximum number of attestations kept for one period. It allows one from every occupant of
 /// each of 14 slots, with room to spare.
-const ATTESTATIONS: usize = 14 * ROSTER_UPDATES;
+const ATTESTATIONS: usize = 2 * ROSTER_UPDATES;
 /// The maximum number of holds kept, which is several times as many as a jurisdiction may have
 /// open. Ended holds are dropped to make room.
 const HOLDS: usize = 65_536;
@@ -211,6 +211,29 @@ impl KeyLifecycle {
                 self.keep_hold_decision(SignedHoldDecision::clone(decision));
             }
             _ => {}
+        }
+    }
+
+    /// Folds the log's next leaf, which repeats an update from the log that this one continues. A known
+    /// update keeps its time. The time of any other is not in this log, so it counts as logged when the
+    /// update before it came into force, because that one's successor may have signed it.
+    ///
+    /// # Security
+    /// A leader gains nothing by this early date, because it chooses the times of a new log's first
+    /// leaves anyway. The signatures are verified as for any update, and holders still wait a day by
+    /// their own clocks before they pass on a key.
+    pub(crate) fn fold_repeated_update(
+        &mut self,
+        signed: &SignedRosterUpdate,
+        repeated_at: Timestamp,
+    ) {
+        self.size += 1;
+        let updates = Arc::make_mut(&mut self.updates)
+            .entry(signed.update.certificate)
+            .or_default();
+        if updates.iter().all(|(known, _)| known != signed) {
+            let logged_at = (updates.last()).map_or(Timestamp(0), |(_, at)| at.plus(ROSTER_DELAY));
+            updates.push((signed.clone(), logged_at.min(repeated_at)));
         }
     }
 

@@ -9,7 +9,7 @@ use bailiwick_envelope::departed_members::{FormerMember, check_former};
 use bailiwick_envelope::header::SealedPart;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::offer::ProposedUpdate;
-use bailiwick_envelope::roster::{Departure, Roster};
+use bailiwick_envelope::roster::{Departure, Roster, SignedRosterUpdate};
 use bailiwick_envelope::{IdentityKey, SigningKey};
 use bailiwick_types::{Digest, Role, SessionId};
 use rand::SeedableRng as _;
@@ -17,6 +17,7 @@ use rand::rngs::StdRng;
 
 use super::world::{Case, World, name, seat, signing_key};
 use crate::checks::{LaterReviewers, QuorumRefusal, approvers_in_office};
+use crate::follower::LogFollower;
 use crate::key_lifecycle::KeyLifecycle;
 use crate::keys::{DraftKeys, MemberKeys};
 use crate::refusal::ReleaseRefusal;
@@ -376,4 +377,50 @@ fn a_successor_releases_old_records_with_what_it_was_given() {
     let stayed = world.run_checks(&case, signers[0]).unwrap();
     let dealt = stayed.dealt_to_another(&world.member(signers[0]).keys);
     assert!(dealt.is_empty(), "it was dealt its own part");
+}
+
+/// A new log repeats all updates at one time, although a successor can sign only after a day.
+#[test]
+fn an_approver_that_joins_after_a_restore_knows_the_earlier_successors() {
+    let mut world = World::without_records();
+    let after = trust_with_successor(&world.trust);
+    let (mut roster, first) = update(&mut world, &after);
+    sign_and_log_update(&mut world, &mut roster, first, &after);
+    world.now = world.now.plus(DAY);
+    let [leaving, stays, third, fourth] = signer_seats();
+    let update = (roster.propose((leaving.role, leaving.slot), Departure::Lost, None)).unwrap();
+    let sign =
+        |seat: Seat| update.sign(seat.role, seat.slot, world.member(seat).keys.signing_key());
+    let successor = seat(Role::Workflow, 3);
+    let by_successor = update.sign(successor.role, successor.slot, &signing_key("workflow-3-b"));
+    let signatures = vec![sign(stays), by_successor, sign(third), sign(fourth)];
+    world.log_leaf(LeafContent::Roster(Box::new(SignedRosterUpdate {
+        update,
+        signatures,
+    })));
+    world.sync();
+
+    let origin = world.trust.origin.clone();
+    let member = world.follower.for_continued_log(&origin);
+    for leaf in std::mem::take(&mut world.leaves) {
+        if matches!(
+            leaf.content,
+            LeafContent::Genesis { .. } | LeafContent::Roster(_)
+        ) {
+            world.log_leaf(leaf.content);
+        }
+    }
+    // A member of the old log still knows that the second update is pending.
+    for (follower, in_force) in [(LogFollower::new(&origin), 2), (member, 1)] {
+        let checkpoint = world.leader_checkpoint(&world.leaves);
+        let follower = follower
+            .replay(&world.leaves, &checkpoint, world.now)
+            .unwrap();
+        let lifecycle = follower.key_lifecycle();
+        let (rebuilt, refused) = lifecycle.roster(roster.certificate());
+        assert_eq!(refused, []);
+        assert_eq!(rebuilt.number_at(world.now), in_force);
+        assert_eq!(rebuilt.number_at(world.now.plus(DAY)), 2);
+        assert_eq!(lifecycle.size(), follower.size());
+    }
 }

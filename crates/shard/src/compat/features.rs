@@ -250,4 +250,8 @@ features! {
     Losses = 17,
     /// A register has up to 65,536 authorities, and up to 256 small changes can wait at once.
     LargeRegisters = 17,
+    /// A key certificate can have more than 32 roster updates.
+    LongRosters = 17,
+    /// An audit log that continues under a new origin repeats the roster updates.
+    RostersInNewLog = 17,
 }

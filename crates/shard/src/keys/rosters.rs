@@ -20,15 +20,16 @@ use bailiwick_types::{KeyId, Role, Slot, Timestamp};
 pub use bailiwick_envelope::offer::LoggedUpdate;
 
 use super::certificates::{certificate_number, find_period};
+use crate::compat::short_rosters;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::partitions::check_not_home;
 use crate::rejection::CertificateRejection;
 use crate::state::rows::{
-    CertificateRow, MemberRow, corrupt, decode_rows_by_id, parse, read_required, rows_after,
-    tail_u32, write,
+    CertificateRow, MemberRow, PeriodRow, corrupt, decode_rows_by_id, parse, read_required,
+    rows_after, tail_u32, write,
 };
-use crate::state::tables::{CERTIFICATES, COPIED_ROSTERS, ROSTERS, headers};
+use crate::state::tables::{CERTIFICATES, COPIED_ROSTERS, PERIODS, ROSTERS, headers};
 
 /// Returns whether a roster update changes this slot.
 fn changes_slot(logged: &LoggedUpdate, role: Role, slot: Slot) -> bool {
@@ -103,6 +104,7 @@ pub(crate) fn change(
         let takes_effect_at = row.in_force_at();
         return Ok(Outcome::RosterChanged { takes_effect_at });
     }
+    short_rosters::check_room(machine, known.len())?;
     let mut roster = replay(machine.reader(), number, known)?;
     roster
         .admit(signed.clone(), machine.stamp)
@@ -118,6 +120,33 @@ pub(crate) fn change(
     machine.log(LeafContent::Roster(Box::new(signed)))?;
     let takes_effect_at = row.in_force_at();
     Ok(Outcome::RosterChanged { takes_effect_at })
+}
+
+/// Logs all updates again, in an audit log that continues under a new origin. A successor reads only
+/// that log, and can verify its own update only after all earlier ones.
+pub(crate) fn log_all(machine: &mut Machine<'_>) -> Result<(), StoreError> {
+    for certificate in 1..=machine.state.certificates {
+        for update in load_updates(machine.reader(), certificate)? {
+            machine.log(LeafContent::Roster(Box::new(update.signed)))?;
+        }
+    }
+    Ok(())
+}
+
+/// Returns the number of approvers in the newest certificate, or 0 if there is none.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn approver_count(store: &dyn ReadStore) -> Result<usize, StoreError> {
+    (store.last(PERIODS)?).map_or(Ok(0), |(_, row)| approvers_of_period(&row))
+}
+
+/// Returns the number of approvers of a key period, given its encoded row.
+pub(crate) fn approvers_of_period(row: &[u8]) -> Result<usize, StoreError> {
+    let period: PeriodRow = parse(PERIODS, row)?;
+    Ok(usize::from(
+        period.workflow.members() + period.legal_review.members(),
+    ))
 }
 
 /// Returns the updates of a certificate that this partition has copied from the home group.
@@ -171,6 +200,7 @@ pub(crate) fn copy(machine: &mut Machine<'_>, logged: LoggedUpdate) -> Result<Ou
     let unknown = CertificateRejection::UnknownCertificate(id);
     let number = certificate_number(machine.reader(), &id)?.ok_or(unknown)?;
     let known = copied_updates(machine.reader(), number)?;
+    short_rosters::check_room(machine, known.len())?;
     replay(machine.reader(), number, known)?
         .admit(logged.signed.clone(), logged.logged_at)
         .map_err(|error| CertificateRejection::Roster {

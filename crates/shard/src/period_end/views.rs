@@ -14,7 +14,7 @@ use crate::state::SHORT_PAGE;
 use crate::state::rows::{PeriodRow, ShardState, parse, read_required, rows_after, tail_u32};
 use crate::state::tables::{ERASURES, PERIODS, STATE};
 
-/// The size limit of a page of key periods, which is half a message. One period takes at most 45
+/// The size limit of a page of key periods, which is half a message. One period takes at most 150
 /// KB. That covers the logged list of holds that need it, a second list that is being built, and
 /// the statements of every approver that ever occupied a slot.
 const PAGE_BYTES: usize = MESSAGE_BYTES / 2;

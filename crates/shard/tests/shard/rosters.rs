@@ -12,10 +12,12 @@ use bailiwick_envelope::{IdentityKey, SigningKey};
 use bailiwick_shard::rejection::{
     CertificateRejection, DecisionRejection, ErasureRejection, ReleaseRejection,
 };
-use bailiwick_shard::{CommandBody, Outcome, Rejection, query, rosters};
+use bailiwick_shard::{CommandBody, Feature, Outcome, Rejection, query, rosters};
 use bailiwick_types::store::MemoryStore;
 use bailiwick_types::{Digest, Minute, RequestId, Role};
 
+use crate::compat::version_before;
+use crate::continuation;
 use crate::erasures::{erase, first_period, found, settle};
 use crate::holds::{agree, order, place};
 use crate::replay::run;
@@ -229,4 +231,60 @@ fn everybody_who_sat_in_a_slot_attests_for_itself() {
     let attested = |leaf: &&LeafContent| matches!(leaf, LeafContent::Erased(_));
     let said = leaves.iter().map(|leaf| &leaf.content).filter(attested);
     assert_eq!(said.count(), 2);
+}
+
+/// Until every replica can accept a 33rd update, all must reject it with the released text.
+#[test]
+fn a_certificate_takes_a_33rd_update_once_the_shard_has_long_rosters() {
+    let mut home = World::partitioned(2);
+    let mut further = World::further(&home, 1);
+    let mut update = update(&home);
+    update.successor = None;
+    let reason =
+        "this certificate has reached its limit of 32 member changes: existing records keep \
+                  their current members; make a new certificate for new records"
+            .to_owned();
+    let full = Outcome::Rejected(CertificateRejection::Roster { reason }.into());
+    let apply = |world: &mut World, number: u32, body: CommandBody| {
+        if number == 33 {
+            world.adopt_version(version_before(Feature::LongRosters));
+            assert_eq!(world.by("operator", body.clone()), full);
+            world.adopt();
+        }
+        let outcome = world.by("operator", body);
+        assert!(!matches!(outcome, Outcome::Rejected(_)), "{outcome:?}");
+    };
+    for number in 1..=33 {
+        update.number = number;
+        apply(&mut home, number, signed(&update, &ENOUGH));
+        let (_, logged) = rosters::page(&home.store, None, 99).unwrap().pop().unwrap();
+        apply(
+            &mut further,
+            number,
+            CommandBody::CopyRosterUpdate(Box::new(logged)),
+        );
+        update.previous = update.id();
+    }
+}
+
+#[test]
+fn a_new_log_repeats_the_updates_before_its_certificates() {
+    let feature = Feature::RostersInNewLog;
+    for (version, repeats) in [(version_before(feature), false), (feature.version(), true)] {
+        let mut world = World::ready();
+        world.adopt_version(version);
+        let update = update(&world);
+        world.by("operator", signed(&update, &ENOUGH));
+        let statement = continuation::ended(&mut world, "a fire");
+        for (role, number) in ENOUGH {
+            continuation::sign(&mut world, &statement, role, number);
+        }
+        let third = query::leaves(&world.store, 2, 1).unwrap().remove(0).content;
+        let is_update = matches!(third, LeafContent::Roster(signed) if signed.update == update);
+        assert_eq!(is_update, repeats);
+        assert_eq!(
+            world.newest_certificate().leaf_index,
+            2 + u64::from(repeats)
+        );
+    }
 }

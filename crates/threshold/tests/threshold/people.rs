@@ -140,19 +140,20 @@ fn resupply_message(
 }
 
 #[test]
-fn a_certificate_has_at_most_32_updates() {
+fn a_certificate_takes_decades_of_updates_up_to_its_limit() {
     let mut world = World::new();
     let mut roster = Roster::new(world.certificate.clone());
     let mut last = None;
-    for number in 1..=33 {
-        let new = successor(&mut world, 1, &format!("w1-{number}"));
+    for number in 1..=1025 {
+        // The later updates leave the slot vacant, which saves making keys.
+        let new = (number <= 40).then(|| successor(&mut world, 1, &format!("w1-{number}")));
         let change = update(
             &roster,
             last,
             Role::Workflow,
             1,
             Departure::Retired,
-            Some(&new),
+            new.as_ref(),
         );
         let signed = sign(change, &world, &[2, 3], &[1, 2]);
         let admitted = roster.admit(signed, world.now.plus(ROSTER_DELAY * number));
@@ -162,7 +163,7 @@ fn a_certificate_has_at_most_32_updates() {
             assert_eq!(admitted, Err(RosterError::TooMany))
         }
     }
-    assert_eq!(last.map(|(number, _)| number), Some(32));
+    assert_eq!(last.map(|(number, _)| number), Some(1024));
 }
 
 /// Attack: a vault, a single committee, or the removed member tries to change the roster, or a
