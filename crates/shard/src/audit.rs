@@ -9,8 +9,9 @@ use bailiwick_types::codec;
 use bailiwick_types::store::Table;
 use bailiwick_types::{ClusterId, Digest, RecordId, ShardId, Timestamp};
 
+use crate::keys::rosters::approvers_of_period;
 use crate::state::rows::ShardState;
-use crate::state::tables::{HOLDS, LEAVES, REQUESTS, STATE, record_ids, records};
+use crate::state::tables::{HOLDS, LEAVES, PERIODS, REQUESTS, STATE, record_ids, records};
 
 /// The id of an item that every replica must have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -48,6 +49,8 @@ pub struct ShardFacts {
     pub last_stamp: Timestamp,
     /// Whether the shard is frozen.
     pub is_frozen: bool,
+    /// The number of approvers in the newest key certificate, or 0 if it is not known.
+    pub approvers: usize,
     /// The number of sealed records.
     pub records: u64,
     /// The number of leaves in the transparency log.
@@ -94,6 +97,7 @@ pub struct ShardAudit {
     log: TreeEdge,
     root_then: Option<Hash>,
     records: u64,
+    approvers: usize,
 }
 
 impl ShardAudit {
@@ -105,6 +109,7 @@ impl ShardAudit {
             log: TreeEdge::default(),
             root_then: (size == 0).then(empty_root),
             records: 0,
+            approvers: 0,
         }
     }
 
@@ -118,6 +123,8 @@ impl ShardAudit {
             self.state = Some(state);
         } else if table == LEAVES {
             self.check_leaf(key, value)?;
+        } else if table == PERIODS {
+            self.approvers = approvers_of_period(value).unwrap_or_default();
         } else if table.kind == records(0).kind {
             self.records += 1;
         }
@@ -156,6 +163,7 @@ impl ShardAudit {
             origin: state.origin,
             last_stamp: state.last_stamp,
             is_frozen: state.frozen.is_some(),
+            approvers: self.approvers,
             records: self.records,
             leaves,
             root: self.log.root(),

@@ -118,6 +118,21 @@ impl KnownCheckpoints {
             .max_by_key(|known| known.size)
     }
 
+    /// Returns a warning if a log has more approvers than checkpoints. A checkpoint does not say which
+    /// approver it came from, so they can only be counted.
+    pub(super) fn warn_if_too_few(&self, origin: &str, approvers: usize) -> Option<String> {
+        let given = (self.known.iter())
+            .filter(|known| known.origin == origin)
+            .count();
+        (given < approvers).then(|| {
+            format!(
+                "the log {origin} has {approvers} approvers, but you gave a checkpoint for only \
+                 {given} of them. An approver that has seen more leaves will refuse the log, which can \
+                 stop the jurisdiction. Give a fresh --checkpoint from every approver that is left"
+            )
+        })
+    }
+
     /// Checks that a log with `leaves` leaves may be restored. `root_then` is that log's root at
     /// the cosigned size.
     ///
@@ -162,6 +177,18 @@ mod tests {
         SignedCheckpoint::new(checkpoint, signature)
             .expect("a note")
             .to_text()
+    }
+
+    #[test]
+    fn a_warning_stays_until_every_approver_has_given_a_checkpoint() {
+        let mut known = KnownCheckpoints::default();
+        known.add(&note("a/DE", 7, 7)).expect("a note");
+        for given in 0..6 {
+            let warning = known.warn_if_too_few("a/FR", 6).expect("too few");
+            assert!(warning.contains(&format!("only {given} of")), "{warning}");
+            known.add(&note("a/FR", 7, 7)).expect("a note");
+        }
+        assert_eq!(known.warn_if_too_few("a/FR", 6), None);
     }
 
     #[test]

@@ -15,7 +15,7 @@ use bailiwick_consensus::{GroupKind, OfflineError, OfflineNode, Survey};
 use bailiwick_envelope::continuation::{Continuation, TreeHead};
 use bailiwick_service::config::VaultConfig;
 use bailiwick_service::data_lock::{DataLock, DataLockError};
-use bailiwick_shard::{CommandBody, Feature, directory, query};
+use bailiwick_shard::{CommandBody, Feature, directory, query, rosters};
 use bailiwick_types::store::StoreError;
 use bailiwick_types::{Digest, GroupId, Jurisdiction, NodeId, ShardId, Timestamp};
 use serde::{Deserialize, Serialize};
@@ -202,6 +202,8 @@ pub struct Recovery {
     pub continuations: Vec<(GroupId, Continuation)>,
     /// The possible loss of each shard that this vault takes over.
     pub losses: BTreeMap<GroupId, PlannedLoss>,
+    /// Warnings for the operator about missing checkpoints.
+    pub warnings: Vec<String>,
     kinds: BTreeMap<GroupId, GroupKind>,
     lost: Vec<NodeId>,
     data: PathBuf,
@@ -247,9 +249,11 @@ pub fn plan_recovery(
     let mut kinds = BTreeMap::from([(GroupId::DIRECTORY, kind)]);
     let mut continuations = Vec::new();
     let mut losses = BTreeMap::new();
+    let mut warnings = Vec::new();
     for entry in &view.groups {
         if node.has_opened(entry.id)? {
-            let (report, continuation) = examine_group(config.node, options, &node, entry)?;
+            let (report, continuation) =
+                examine_group(config.node, options, &node, entry, &mut warnings)?;
             if report.verdict.takes_over() {
                 losses.insert(entry.id, PlannedLoss::read(&node, entry)?);
             }
@@ -265,6 +269,7 @@ pub fn plan_recovery(
         },
         continuations,
         losses,
+        warnings,
         kinds,
         lost: options.lost.clone(),
         data: config.data.clone(),
@@ -279,6 +284,7 @@ fn examine_group(
     options: &RecoveryOptions,
     node: &OfflineNode,
     entry: &directory::GroupEntry,
+    warnings: &mut Vec<String>,
 ) -> Result<(GroupReport, Option<Continuation>), RecoverError> {
     let kind = GroupKind::Shard(entry.shard);
     let shard = Some(entry.shard);
@@ -295,6 +301,11 @@ fn examine_group(
     let refused = matches!(report.verdict, Verdict::Refused { .. });
     let jurisdiction = entry.shard.jurisdiction;
     let asked = refused && options.new_origins.contains(&jurisdiction);
+    if let (Some(facts), 0) = (&facts, entry.shard.partition)
+        && (asked || report.verdict.takes_over())
+    {
+        warnings.extend(known.warn_if_too_few(&facts.origin, facts.approvers));
+    }
     let (Some(facts), Err(LogFault::BelowCosigned { .. }), true) = (facts, log, asked) else {
         return Ok((report, None));
     };
@@ -313,6 +324,7 @@ struct LogFacts {
     leaves: u64,
     root_then: Option<Digest>,
     kept: TreeHead,
+    approvers: usize,
 }
 
 fn log_facts(
@@ -336,6 +348,7 @@ fn log_facts(
         origin: info.origin,
         leaves: info.leaves,
         root_then,
+        approvers: rosters::approver_count(rows)?,
     }))
 }
 

@@ -204,7 +204,7 @@ pub struct RestorePlan {
     pub groups: Vec<PlannedGroup>,
     /// The groups in the files that belong on other vaults, each with those vaults.
     pub elsewhere: Vec<(String, Vec<NodeId>)>,
-    /// Warnings for the operator about possible inconsistencies between the files.
+    /// Warnings for the operator about missing checkpoints, and about files that may not fit together.
     pub warnings: Vec<String>,
     node: NodeId,
     data: PathBuf,
@@ -397,6 +397,12 @@ impl RestorePlan {
             return Ok(());
         }
         let continuation = check_log(&snapshot, options)?;
+        if let (Some(origin), 0) = (&snapshot.origin, shard.partition) {
+            let warning = options
+                .checkpoints
+                .warn_if_too_few(origin, snapshot.approvers);
+            self.warnings.extend(warning);
+        }
         let lost_from = if options.stayed_frozen.contains(&shard.jurisdiction) {
             check_stayed_frozen(&snapshot, options)?;
             None
@@ -443,7 +449,7 @@ impl RestorePlan {
                 ));
             }
         }
-        self.warnings = warnings;
+        self.warnings.extend(warnings);
     }
 
     /// Checks that there is a file for every group placed on this vault. A group without one would

@@ -76,6 +76,8 @@ pub struct VerifiedSnapshot {
     pub directory: Option<ClusterView>,
     /// The number of rows in all tables.
     pub rows: u64,
+    /// The number of approvers in the newest key certificate, or 0 if there is none.
+    pub approvers: usize,
 }
 
 impl VerifiedSnapshot {
@@ -106,6 +108,7 @@ pub(crate) struct Contents {
     origin: Option<String>,
     directory: Option<ClusterView>,
     rows: u64,
+    approvers: usize,
 }
 
 /// Reads a whole snapshot file, and checks it against its header.
@@ -123,6 +126,7 @@ pub fn verify(path: &Path) -> Result<VerifiedSnapshot, VerifyError> {
         origin: contents.origin,
         directory: contents.directory,
         rows: contents.rows,
+        approvers: contents.approvers,
     })
 }
 
@@ -198,6 +202,7 @@ fn verify_shard(
     }
     Ok(Contents {
         origin: Some(facts.origin),
+        approvers: facts.approvers,
         directory: None,
         rows,
     })
@@ -247,6 +252,7 @@ fn verify_directory(
     let rows = snapshot.check()?.rows;
     Ok(Contents {
         origin: None,
+        approvers: 0,
         directory: Some(view),
         rows,
     })

@@ -162,8 +162,11 @@ fn check(plan: &Recovery) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Prints the loss that each recovered shard will remember.
+/// Prints the loss that each recovered shard will remember, and warns if it may be larger.
 fn print_losses(plan: &Recovery) {
+    for warning in &plan.warnings {
+        note(&format!("warning: {warning}"));
+    }
     for loss in plan.losses.values() {
         note(&format!("{}: {}", loss.shard, describe_loss(loss.from)));
     }

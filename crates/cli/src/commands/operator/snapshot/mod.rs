@@ -20,7 +20,7 @@ use bailiwick_service::failure::{
     Failure, FailureKind, ForFile, OrFail, ToFailure, WithRemedy, chain,
 };
 use bailiwick_shard::audit::RowId;
-use bailiwick_types::{Jurisdiction, NodeId, RejectionCode, ShardId};
+use bailiwick_types::{Digest, Jurisdiction, NodeId, RejectionCode, ShardId};
 use bailiwick_vault::backup::{
     self, CheckpointsError, KnownCheckpoints, VerifiedSnapshot, VerifyError,
 };
@@ -372,10 +372,14 @@ fn checkpoint(
         .add(&note)
         .or_refused("invalid checkpoint", "check the approver's disk")?;
     let size = note.lines().nth(1).unwrap_or_default().to_owned();
+    let root = (note.lines().next())
+        .and_then(|origin| known.of(origin))
+        .map(|checkpoint| Digest(checkpoint.root).to_string());
     output.fields(&[
         ("jurisdiction", jurisdiction.to_string()),
         ("cosigned by", config.name.to_string()),
         ("leaves", size),
+        ("root", root.unwrap_or_default()),
         ("file", out.display().to_string()),
     ]);
     Ok(())
