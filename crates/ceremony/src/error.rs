@@ -60,6 +60,14 @@ pub enum CeremonyError {
         /// The later version.
         accepted: u64,
     },
+    /// The file is signed with a key whose successor has already been accepted.
+    #[error("the {document} is signed with a key of {organisation} that has been replaced")]
+    ReplacedKey {
+        /// The kind of file.
+        document: Document,
+        /// The organisation.
+        organisation: Name,
+    },
     /// A machine's delay before a consent has not ended.
     #[error("the old key can veto until {0}")]
     TooEarly(Timestamp),
@@ -84,6 +92,11 @@ impl CeremonyError {
             Self::Vetoed { .. } => {
                 "ask the old key's holder whether this is a veto; if it is not, the successor starts \
                  again from the newest bundle and roster"
+            }
+            Self::ReplacedKey { .. } => {
+                "use the successor's file. If this one is a veto, tell its sender that it is too late: \
+                 handing out its bundle would split the organisation's machines between two keys, which \
+                 can stop the service"
             }
             Self::TooEarly(_) => "run the command again after that time",
             Self::Invalid(_) | Self::Certificate(_) => {

@@ -210,10 +210,13 @@ impl Roster {
         if !self.signers().starts_with(&known)
             || !self.successions.starts_with(&accepted.successions)
         {
-            require!(
-                self.key == accepted.key || !known.contains(&self.key),
-                "the {document} is signed with a key of {organisation} that has been replaced"
-            );
+            if self.key != accepted.key && known.contains(&self.key) {
+                let organisation = organisation.clone();
+                return Err(CeremonyError::ReplacedKey {
+                    document,
+                    organisation,
+                });
+            }
             return Err(CeremonyError::OtherSigner(document));
         }
         require!(

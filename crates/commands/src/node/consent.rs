@@ -53,8 +53,9 @@ pub(super) fn run(options: &ConsentOptions, output: Output) -> Result<(), Failur
         write_public(&path, &toml::to_string(&wait).for_file(&path)?)?;
         output.fields(&[("waiting", format!("until {}", wait.ends()))]);
         note(
-            "Tell the holder of the old key, who can veto with any new bundle. Run this command \
-             again when the time has passed.",
+            "Tell the holder of the old key, who can veto with `bailiwick org renew`. The other \
+             organisation must accept that roster before the bundle is handed out, or the machines may \
+             be split between two keys. Run this command again when the time has passed.",
         );
         return Ok(());
     };

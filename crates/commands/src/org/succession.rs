@@ -164,7 +164,10 @@ fn advance(
         && !options.outages.accept.contains(&Outage::CutOff)
     {
         let word = Outage::CutOff.word();
-        let remedy = format!("once every machine has that bundle, add --accept {word}");
+        let remedy = format!(
+            "check with `bailiwick status --check` that no service has refused that bundle, as it does \
+             after a veto of the old key; once every machine has it, add --accept {word}"
+        );
         return Err(Failure::refused(UNCHANGED, consequence, remedy));
     }
     folder.publish(output)

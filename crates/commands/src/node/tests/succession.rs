@@ -152,6 +152,14 @@ fn machines_follow_the_successor_of_a_lost_key_unless_they_have_its_veto() {
 
     // The third approver has a later bundle of the old key.
     run("org renew --dir @c");
+    let late = command(root, "org trust @c/c.roster --yes --dir @p").unwrap_err();
+    assert!(
+        late.remedy.contains("can stop the service"),
+        "{}",
+        late.remedy
+    );
+    let switch = command(root, "org succeed --switch --dir @next").unwrap_err();
+    assert!(switch.remedy.contains("veto"), "{}", switch.remedy);
     machines[2].offer(&root.join("c/c.bundle")).unwrap();
     assert!(why(&consent("c3")).contains("the old key has signed version"));
     let bundle = root.join("next/c.bundle");
