@@ -287,3 +287,49 @@ impl TlsWatch {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_ceremony::Kind;
+    use bailiwick_envelope::IdentityKey;
+
+    use super::*;
+    use crate::joined::{BUNDLE_FILE, NodeFile};
+
+    /// A bundle that went unread would keep a removed person in. The files here are not bundles, so a
+    /// refusal shows that the watcher has read them.
+    #[test]
+    fn settled_files_are_compared_again_when_either_is_replaced() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let member = MemberFolder {
+            folder: folder.path().to_owned(),
+            offered: folder.path().join(BUNDLE_FILE),
+            node: NodeFile {
+                name: "legal-1".parse().expect("a name"),
+                kind: Kind::Approver,
+                identity: IdentityKey([1; 32]),
+                state: None,
+                organisation: None,
+            },
+        };
+        std::fs::create_dir(member.paths().unpacked).expect("a folder");
+        let paths = [member.offered.clone(), member.accepted_path()];
+        for changed in &paths {
+            for path in &paths {
+                std::fs::write(path, "old").expect("written");
+            }
+            let mut bundle = BundleWatch::new(member.clone(), watch::channel(None).0);
+            // A second write could still leave the same stamp, so young files do not settle.
+            bundle.seen = (member.stamps(), Instant::now() + 1000 * TIME_RESOLUTION);
+            bundle.install_offered(false);
+            assert!(!bundle.is_settled);
+            bundle.seen.1 = Instant::now() - 2 * TIME_RESOLUTION;
+            bundle.install_offered(false);
+            assert!(bundle.is_settled && bundle.refused.is_none());
+
+            crate::files::replace(changed, b"new").expect("written");
+            bundle.install_offered(false);
+            assert!(!bundle.is_settled && bundle.refused.is_some());
+        }
+    }
+}

@@ -114,3 +114,30 @@ pub(super) async fn submit_hold_decision(
         .await?;
     Ok(hold_case(&console, &view))
 }
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_threshold::pseudonym;
+    use bailiwick_types::{Category, Minute};
+
+    use super::*;
+
+    /// A hold that claims too many keys would show a reviewer fewer accounts than it has.
+    #[test]
+    fn a_hold_must_name_each_account_under_each_key_that_it_claims() {
+        let key = PseudonymKey::new(1, [1; 32]).with_successor(&[2; 32], Minute(100));
+        let accounts = ["alice", "bob"].map(|account| ScopeLine {
+            subject: pseudonym(&key, account),
+            categories: vec![Category::Ip],
+            from: Minute(0),
+            to: Minute(200),
+        });
+        let mut scope = key.lines_under(2, &accounts);
+        assert!(is_whole(&key, 2, &scope));
+        assert!(!is_whole(&key, 4, &scope));
+        assert!(!is_whole(&key, 2, &key.lines_under(1, &accounts)));
+        assert!(!is_whole(&key, 2, &scope[1..]));
+        scope[0].to = Minute(300);
+        assert!(!is_whole(&key, 2, &scope));
+    }
+}
