@@ -22,6 +22,7 @@ pub mod emergency;
 pub mod evaluation;
 pub mod facts;
 pub mod findings;
+pub mod intake_note;
 pub mod law;
 pub mod lifecycle;
 mod measurement;

@@ -29,8 +29,10 @@ use crate::auditor::read_log;
 use crate::certificates::{needed, read_certificates};
 use crate::checkpoint::{LOOK, PATIENCE};
 use crate::cluster::Cluster;
+use crate::intake::find_request;
 use crate::receipt::{
-    ReceiptError, ReceiptLeaf, WrongReceipt, proven_leaves, settles_notice, verify_file_checkpoint,
+    ReceiptError, ReceiptLeaf, WrongReceipt, is_secret, proven_leaves, settles_notice,
+    verify_file_checkpoint,
 };
 use crate::trust::TrustFile;
 
@@ -58,7 +60,8 @@ pub struct OpenedRequest {
 ///
 /// # Errors
 /// Returns [`ReceiptError`]. It contains [`WrongReceipt::Missing`] until a person has stated that
-/// the subject has been notified, or may be.
+/// the subject has been notified, or may be. It is [`ReceiptError::NoNotice`] if the secrecy was
+/// extended after that statement.
 pub fn open_request<'a>(
     cluster: &'a Cluster,
     trust: &'a TrustFile,
@@ -70,7 +73,13 @@ pub fn open_request<'a>(
             let (jurisdiction, request) = which;
             let opened = read(cluster, trust, jurisdiction, request).await?;
             match opened.verify(trust) {
-                Ok(_) => return Ok(opened),
+                Ok(_) => {
+                    let view = find_request(cluster, jurisdiction, request).await?;
+                    if view.as_ref().is_some_and(is_secret) {
+                        return Err(ReceiptError::NoNotice("under an extended secrecy"));
+                    }
+                    return Ok(opened);
+                }
                 Err(WrongReceipt::Missing(_)) if Instant::now() < until => sleep(LOOK).await,
                 Err(error) => return Err(error.into()),
             }

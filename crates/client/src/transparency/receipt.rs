@@ -18,6 +18,7 @@ use std::collections::BTreeSet;
 
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_envelope::approval::{Approval, Decision};
+use bailiwick_envelope::case::Awaited;
 use bailiwick_envelope::excerpt::{RequestExcerpt, ShownRequest};
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_envelope::release::ReleaseIntent;
@@ -260,7 +261,7 @@ pub fn make_receipt<'a>(
             return Err(ReceiptError::NotDisclosed(state));
         }
         if form == ReceiptForm::Subject
-            && !leaves.iter().any(|leaf| settles_notice(id, leaf, known))
+            && (is_secret(&view) || !leaves.iter().any(|leaf| settles_notice(id, leaf, known)))
         {
             return Err(ReceiptError::NoNotice(state));
         }
@@ -282,6 +283,14 @@ pub fn make_receipt<'a>(
         receipt.verify(trust)?;
         Ok(receipt)
     })
+}
+
+/// Returns whether the vault says that a request is secret. An extension can follow the statement
+/// that its notice is settled.
+pub(crate) fn is_secret(view: &RequestView) -> bool {
+    view.awaited
+        .iter()
+        .any(|it| matches!(it, Awaited::Secrecy(_)))
 }
 
 /// Returns whether the vault says that notice to the request's subjects is settled.

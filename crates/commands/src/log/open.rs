@@ -39,6 +39,11 @@ pub async fn open(
                     "once the users have been told, or the gag order has ended, run `bailiwick \
                      request state REQUEST notice-settled`",
                 ),
+                ReceiptError::NoNotice(_) => Failure::refused(
+                    format!("{} may not be published", which.1),
+                    "the secrecy of its order has been extended".to_owned(),
+                    "run this again after the time that `bailiwick request show` gives",
+                ),
                 _ => receipt_failure(&error),
             })?;
     let mut file = std::fs::File::create_new(out).for_file(out)?;

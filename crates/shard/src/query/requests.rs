@@ -122,10 +122,24 @@ pub(super) fn request_view(
     } else {
         awaited::awaited_parties(&row, case.as_ref(), &certificates, now)
     };
-    let awaited = match &case {
+    let mut awaited = match &case {
         Some(case) if row.state == RequestState::Incomplete => looked_at_again(case, awaited),
         _ => awaited,
     };
+    if !row.state.is_open()
+        && let Some(until) = request_rows::intake_notes::extended_until(store, &row.request, now)?
+    {
+        let until = case
+            .as_ref()
+            .map_or(until, |case| until.max(case.notice.secret_until));
+        awaited.retain(|it| {
+            !matches!(
+                it,
+                Awaited::Notice | Awaited::AuthorityNotice | Awaited::Secrecy(_)
+            )
+        });
+        awaited.push(Awaited::Secrecy(until));
+    }
     Ok(RequestView {
         id,
         state: row.state,

@@ -33,7 +33,7 @@ use crate::keys::certificates::first_period;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::records::numbers::with_carried;
-use crate::requests::triage_row;
+use crate::requests::{intake_notes, triage_row};
 use crate::state::rows::{RequestRow, corrupt, parse, read, rows_between, write};
 use crate::state::tables::{
     OPEN_CASES, REPORT_PERIOD, TALLIES, subject_bound, subject_key_parts, subjects,
@@ -290,9 +290,23 @@ fn subjects_with_records(
             users.insert(line.subject);
         }
     }
-    // One person may have records under several pseudonym keys.
-    let people = row.request.subject_count();
-    Ok(users.into_iter().take(people).collect())
+    Ok(users.into_iter().collect())
+}
+
+/// Replaces the aliases among a request's users with their first pseudonyms, so that a user counts
+/// once in the request and in the quarter.
+fn by_first_pseudonyms(
+    store: &dyn ReadStore,
+    request: &DisclosureRequest,
+    users: &[SubjectPseudonym],
+) -> Result<Vec<SubjectPseudonym>, StoreError> {
+    let aliases = intake_notes::aliases(store, &request.id())?;
+    let users: BTreeSet<_> = users
+        .iter()
+        .map(|user| *aliases.get(user).unwrap_or(user))
+        .collect();
+    // This limit has an effect only if intake's note did not arrive.
+    Ok(users.into_iter().take(request.subject_count()).collect())
 }
 
 /// Returns whether a key period has a record that matches a scope line.
@@ -321,20 +335,28 @@ pub(crate) fn count_new_events(
     row: &RequestRow,
     order: Option<&triage_row::CaseRow>,
 ) -> Result<(), StoreError> {
-    let Some(case) = load(machine.reader(), &rd.0)? else {
+    let Some(mut case) = load(machine.reader(), &rd.0)? else {
         return Ok(());
     };
     let mut events = implied_events(row, &case, order);
     let order = order.filter(|order| order.ticket.is_some());
     if let Some(order) = order
         && !case.happened.contains(CaseEvent::Authenticated)
-        && machine.has(Feature::ReportsByAssessments)?
-        && is_found_genuine(machine.reader(), order)?
     {
-        events = events.and(CaseEvents::of(&[CaseEvent::Authenticated]));
+        let is_genuine = if machine.has(Feature::ReportsByAssessments)? {
+            is_found_genuine(machine.reader(), order)?
+        } else {
+            row.state == RequestState::Refused && is_refused_by_later_rules(order)
+        };
+        if is_genuine {
+            events = events.and(CaseEvents::of(&[CaseEvent::Authenticated]));
+        }
     }
     let decided = [CaseEvent::Approved, CaseEvent::Refused, CaseEvent::Lapsed];
     let new = events.without(case.happened);
+    if new.contains(CaseEvent::Disclosed) {
+        case.users = by_first_pseudonyms(machine.reader(), &row.request, &case.users)?;
+    }
     let mut due = order.and_then(|order| order.late_after(row));
     if due.is_none()
         && new.contains(CaseEvent::Refused)
@@ -386,9 +408,8 @@ fn implied_events(
         }
     };
     let is_ordered = order.is_some_and(|order| order.ticket.is_some());
-    let is_genuine = state == State::Refused && order.is_some_and(is_refused_as_genuine);
     if_so(
-        is_ordered && (approved || believed.contains(&state) || is_genuine),
+        is_ordered && (approved || believed.contains(&state)),
         Event::Authenticated,
     );
     let is_returned = state == State::Incomplete && order.is_none_or(delays::is_returned);
@@ -415,17 +436,26 @@ fn implied_events(
 
 /// Returns whether a quorum of each committee has assessed an order without finding fault with its
 /// authority, officer or document (R01 to R07). The request's state does not show this if it is
-/// incomplete for a later rule, or has no records.
+/// incomplete or refused under a later rule, or has no records.
+///
+/// A refusal hides every fault that can be corrected, such as a missing call-back. It therefore
+/// counts only for an order that an officer has signed, where a wrong signature is refused first.
 fn is_found_genuine(
     store: &dyn ReadStore,
     order: &triage_row::CaseRow,
 ) -> Result<bool, StoreError> {
+    let is_signed = order
+        .ticket
+        .as_ref()
+        .is_some_and(|ticket| ticket.signature.is_some());
     let genuine: Vec<Role> = order
         .assessments
         .iter()
         .filter(|said| match said.assessment.disposition {
             AssessedDisposition::Incomplete { rule } => rule > RuleId::R07 as u8,
-            AssessedDisposition::Refuse { .. } => false,
+            AssessedDisposition::Refuse { rule, code } => {
+                is_signed && rule > RuleId::R07 as u8 && code != RefusalCode::Authenticity
+            }
             AssessedDisposition::Review
             | AssessedDisposition::Escalate { .. }
             | AssessedDisposition::HoldForAuthority => true,
@@ -442,10 +472,9 @@ fn is_found_genuine(
     }))
 }
 
-/// Returns whether approvers refused an order that they found to be authentic. They report the
-/// first rule that fails, so a rule after R07 means that the authority, officer and document passed
-/// their checks. Such a request never reaches the other states that show authenticity.
-fn is_refused_as_genuine(order: &triage_row::CaseRow) -> bool {
+/// Returns whether all approvers that refused an order named a rule after R07. Without
+/// [`Feature::ReportsByAssessments`], such an order counts as authenticated.
+fn is_refused_by_later_rules(order: &triage_row::CaseRow) -> bool {
     let refusing: Vec<u8> = order
         .assessments
         .iter()

@@ -94,7 +94,7 @@ fn check_person(machine: &Machine<'_>, person: &Name) -> Result<(), Stop> {
     Ok(())
 }
 
-fn check_service(machine: &Machine<'_>) -> Result<(), Stop> {
+pub(super) fn check_service(machine: &Machine<'_>) -> Result<(), Stop> {
     match find(machine.reader(), Kind::Intake, &machine.by)? {
         Some(_) => Ok(()),
         None => Err(RequestRejection::NotIntake(machine.by.clone()).into()),

@@ -9,6 +9,7 @@ pub(crate) mod entry;
 pub(crate) mod evidence;
 pub(crate) mod file_parts;
 pub(crate) mod history;
+pub(crate) mod intake_notes;
 pub(crate) mod objections;
 pub mod office_queue;
 pub mod queue;

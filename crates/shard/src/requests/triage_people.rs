@@ -23,7 +23,7 @@ use bailiwick_types::{Name, Timestamp};
 use super::entry::has_entered;
 use super::triage::{advance, case_outcome, check_pending, illegal_event, load, load_any};
 use super::triage_row::{self, CaseRow};
-use super::{recall, unanswered};
+use super::{intake_notes, recall, unanswered};
 use crate::administration::authorities;
 use crate::administration::enrolment::{Kind, find, panel_seat, panel_seats};
 use crate::administration::root::root;
@@ -70,6 +70,13 @@ pub(crate) fn record_statement(
     }
     check_speaker(machine, &case, &statement, service.as_ref())?;
     check_allowed(machine.reader(), &case, &statement)?;
+    if statement.what == Stated::NoticeSettled
+        && let Some(until) =
+            intake_notes::extended_until(machine.reader(), &row.request, machine.stamp)?
+    {
+        let until = until.max(case.notice.secret_until);
+        return Err(CaseRejection::Secret { until }.into());
+    }
     if statement.what == Stated::NoticeSettled && unanswered::is_unanswered(machine, &row)? {
         return unanswered::settle(machine, row, case, statement);
     }

@@ -530,6 +530,7 @@ pub(crate) fn forget(
     if let Some(at) = case.timer {
         machine.store.delete(TIMERS, &timer_key(at, row.number))?;
     }
+    super::intake_notes::forget_extensions(machine, &row.request)?;
     machine.store.delete(NOTICES, &rd.0)?;
     machine.store.delete(CASES, &rd.0)
 }

@@ -53,6 +53,7 @@
 //! 47    -    PADDED            (empty)                                      PaddedLog
 //! 48    -    LOOKUPS           name                                         SpentRow
 //! 49    -    NOTICES           rd 32                                        NoticeTerms
+//!                              order 32 | rd 32 | name                      end of an extended secrecy
 //! 50    -    REMEMBERED        command key 16                               RememberedRow
 //! 51    -    REMEMBERED_ORDER  sequence u64                                 command key 16
 //! 52    -    ANSWERED          name                                         SpentRow

@@ -8,9 +8,11 @@ use bailiwick_envelope::assessment::{AssessedDisposition as Says, Assessment};
 use bailiwick_envelope::case::Awaited;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::notice::NoticeTerms;
+use bailiwick_envelope::order::FilePart;
 use bailiwick_envelope::statement::Stated;
 use bailiwick_envelope::tally::CaseEvent;
 use bailiwick_envelope::ticket::TicketPriority;
+use bailiwick_policy::intake_note::IntakeNote;
 use bailiwick_shard::rejection::CaseRejection;
 use bailiwick_shard::{
     CommandBody, CommandVersion, Feature, Outcome, RequestState as State, query,
@@ -111,6 +113,78 @@ fn nobody_tells_the_subject_before_secrecy_ends() {
     let (mut world, id) = delivered(secret, 1);
     assert_eq!(world.view(id).awaited, [Awaited::Notice]);
     assert_eq!(world.stated(id, "intake-2", settled()), State::Closed);
+}
+
+pub fn send_note(world: &mut World, by: &str, request: RequestId, note: &IntakeNote) -> Outcome {
+    let part = FilePart::of(&note.to_file()).next().unwrap();
+    world.by(by, CommandBody::KeepFilePart { request, part })
+}
+
+#[test]
+fn an_extension_keeps_the_whole_case_secret_until_it_ends_or_its_sender_cancels_it() {
+    let until = START_OF_CASE.plus(hours(9));
+    let [extension, cancellation] = [until, Timestamp(0)].map(IntakeNote::SecretUntil);
+    for is_cancelled in [false, true] {
+        let (mut world, id) = delivered(NoticeTerms::default(), 2);
+        world.adopt();
+        let reference = world.view(id).request.reference;
+        let same_case = world.enter(1, None, |request| {
+            (request.salt, request.reference) = ([9; 32], reference.clone());
+        });
+        assert_ne!(
+            send_note(&mut world, "stranger", id, &extension),
+            Outcome::Accepted
+        );
+        assert_eq!(
+            send_note(&mut world, "intake-1", same_case, &extension),
+            Outcome::Accepted
+        );
+        send_note(&mut world, "intake-2", same_case, &cancellation);
+        assert_eq!(world.view(id).awaited, [Awaited::Secrecy(until)]);
+        refused(
+            world.say(id, "intake-2", Stated::NoticeSettled),
+            CaseRejection::Secret { until },
+        );
+        if is_cancelled {
+            send_note(&mut world, "intake-1", same_case, &cancellation);
+        } else {
+            world.now = until;
+        }
+        assert_eq!(
+            world.stated(id, "intake-2", Stated::NoticeSettled),
+            State::Closed
+        );
+
+        // Auditors see an extension that follows the statement.
+        let later = until.plus(hours(1));
+        send_note(&mut world, "intake-1", id, &IntakeNote::SecretUntil(later));
+        assert_eq!(world.view(id).awaited, [Awaited::Secrecy(later)]);
+    }
+}
+
+#[test]
+fn a_note_cannot_shorten_the_orders_own_secrecy() {
+    let until = START_OF_CASE.plus(hours(9));
+    let (mut world, id) = delivered(
+        NoticeTerms {
+            secret_until: until,
+            ..INFORMING
+        },
+        2,
+    );
+    world.adopt();
+    for noted in [Timestamp(0), until.minus(hours(1))] {
+        let note = IntakeNote::SecretUntil(noted);
+        assert_eq!(
+            send_note(&mut world, "intake-1", id, &note),
+            Outcome::Accepted
+        );
+        assert_eq!(world.view(id).awaited, [Awaited::Secrecy(until)]);
+        refused(
+            world.say(id, "intake-2", Stated::NoticeSettled),
+            CaseRejection::Secret { until },
+        );
+    }
 }
 
 /// Recalling a disclosed request does not end its secrecy.

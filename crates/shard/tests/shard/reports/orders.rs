@@ -12,9 +12,11 @@ use bailiwick_envelope::search::TOKEN_BYTES;
 use bailiwick_envelope::statement::Stated;
 use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
 use bailiwick_envelope::{SigningKey, sha256};
+use bailiwick_policy::intake_note::IntakeNote;
 use bailiwick_policy::vocabulary::CaseType;
 use bailiwick_report::yearly::RequestFacts;
 use bailiwick_shard::{CONTENT_BYTES, CommandBody, Entry, OrderWithFiles, Outcome};
+use bailiwick_threshold::PseudonymKey;
 use bailiwick_types::{Category, Digest, Minute, RequestId, Role, Timestamp};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
@@ -22,6 +24,7 @@ use rand::{RngExt, SeedableRng};
 use super::Run;
 use super::model::{Fact, Model, STATES, YearlyOrder};
 use crate::holds;
+use crate::notices::send_note;
 use crate::orders::{ticket, validated};
 use crate::world::{DAY, World, edge_key, identity, name, slot, subject};
 
@@ -52,6 +55,8 @@ pub struct Script {
 struct Case {
     ticket: OrderTicket,
     is_signed: bool,
+    /// Whether the ticket has no signature, so that the order needs a call-back.
+    is_transcribed: bool,
     reference: String,
     category: &'static str,
     is_search: bool,
@@ -100,12 +105,18 @@ fn records_of(user: u8, kind: Category) -> usize {
     }
 }
 
+/// Returns the pseudonym keys. Phone numbers are stored under the first, and addresses under the second.
+fn keys() -> PseudonymKey {
+    PseudonymKey::new(1, [1; 32]).with_successor(&[2; 32], Minute(0))
+}
+
 /// Stores the users' records, and one address that a search can examine.
 fn store_records(world: &mut World, first_user: u8) {
     world.certificate();
     let minute = world.now.minute();
     let record = |world: &mut World, user: u8, category: Category| SealedRecord {
         category,
+        subject: keys().pseudonym_under(1 + u16::from(category == Category::Ip), subject(user)),
         ciphertext: vec![user; SealedRecord::ciphertext_length(category)],
         ..world.record(user, minute)
     };
@@ -150,10 +161,17 @@ fn submit(run: &mut Run, case: &Case, stored: Minute) {
         "traffic" => Purpose::History,
         _ => Purpose::Identify,
     };
-    let signed = case
+    if !case.is_search {
+        keys().cover(&mut request.scope, &mut request.salt);
+    }
+    let aliases = keys().aliases_in(&request.scope);
+    let mut signed = case
         .ticket
         .clone()
         .sign(&SigningKey::from_bytes(&[77; 32]), world.now);
+    if case.is_transcribed {
+        signed.signature = None;
+    }
     let order = world.order_of(request, case.is_signed.then_some(signed));
     let files = Vec::new();
     let body = if case.is_search {
@@ -165,6 +183,18 @@ fn submit(run: &mut Run, case: &Case, stored: Minute) {
         Outcome::RequestLogged { request, .. } => request,
         other => panic!("{other:?}"),
     };
+    if !case.is_search && world.view(id).state.is_open() {
+        // Intake cannot name a user outside the scope, or speak for another service.
+        let stranger = aliases.keys().map(|alias| (*alias, subject(0))).collect();
+        for (by, aliases, is_accepted) in [
+            ("intake-1", stranger, false),
+            ("intake-2", aliases.clone(), false),
+            ("intake-1", aliases, true),
+        ] {
+            let outcome = send_note(world, by, id, &IntakeNote::Aliases(aliases));
+            assert_eq!(outcome == Outcome::Accepted, is_accepted, "{outcome:?}");
+        }
+    }
     let mut facts = RequestFacts::new(&world.view(id), world.now);
     facts.case_type = case.case_type.map(|case_type| case_type.to_string());
     facts.order_ids.extend(case.arrival.map(|(id, _)| id));
@@ -326,6 +356,7 @@ impl Script {
                 case.reference = "one order for each suspect".to_owned();
                 self.handle(&mut case);
             }
+            12 | 13 => self.refuse_unproven(&mut case),
             _ => self.handle(&mut case),
         }
         let arrived_at = first.arrival.map(|(_, at)| at);
@@ -383,6 +414,7 @@ impl Script {
         Case {
             ticket,
             is_signed: true,
+            is_transcribed: false,
             reference: format!("case {number}"),
             category,
             is_search: false,
@@ -421,12 +453,17 @@ impl Script {
         self.note(case, Fact::Open("pending_end", 1));
     }
 
-    /// Has two approvers of each committee say the same, with the time that is left until the deadline.
     fn assess(&mut self, case: &mut Case, says: Says) {
+        self.assess_by(case, &Role::ALL, says);
+    }
+
+    /// Has two approvers of these committees say the same, with the time that is left until the deadline.
+    fn assess_by(&mut self, case: &mut Case, roles: &'static [Role], says: Says) {
         let left = case.due.seconds().wrapping_sub(case.entered_at.seconds()) as u32;
         self.then(case, 60, move |world, id| {
-            for (role, number) in Role::ALL
-                .into_iter()
+            for (role, number) in roles
+                .iter()
+                .copied()
                 .flat_map(|role| [(role, 1), (role, 2)])
             {
                 let mut unsigned = world.assessment(id, role, number, says);
@@ -440,10 +477,16 @@ impl Script {
                 );
             }
         });
-        let is_genuine = !matches!(
-            says,
-            Says::Refuse { rule: ..=7, .. } | Says::Incomplete { rule: ..=7 }
-        );
+        let is_genuine = roles == Role::ALL
+            && !case.is_transcribed
+            && !matches!(
+                says,
+                Says::Refuse {
+                    code: RefusalCode::Authenticity,
+                    ..
+                } | Says::Refuse { rule: ..=7, .. }
+                    | Says::Incomplete { rule: ..=7 }
+            );
         if is_genuine && !std::mem::replace(&mut case.is_authenticated, true) {
             self.count(case, "authenticated");
             self.note(
@@ -546,6 +589,24 @@ impl Script {
                 self.answer(case);
             }
         }
+    }
+
+    /// Approvers refuse an order under a later rule, although it has not been found genuine.
+    fn refuse_unproven(&mut self, case: &mut Case) {
+        let cause = self.pick(&["no call-back", "denied", "one committee"]);
+        case.is_transcribed = cause == "no call-back";
+        self.receive(case);
+        let (rule, code) = match cause {
+            "denied" => (21, RefusalCode::Authenticity),
+            _ => (10, RefusalCode::PoliticalOffence),
+        };
+        let roles = if cause == "one committee" {
+            &[Role::Workflow][..]
+        } else {
+            &Role::ALL
+        };
+        self.assess_by(case, roles, Says::Refuse { rule, code });
+        self.refuse(case, code);
     }
 
     fn refuse(&mut self, case: &mut Case, code: RefusalCode) {

@@ -1,0 +1,112 @@
+//! Stores and reads intake's [notes](bailiwick_policy::intake_note) about requests.
+//!
+//! Aliases are kept with the order's files. An extension of secrecy is kept under its case, because
+//! it covers every request with the same authority and reference.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use bailiwick_envelope::request::DisclosureRequest;
+use bailiwick_policy::intake_note::{Aliases, INTAKE_NOTE_FILE, IntakeNote};
+use bailiwick_types::limits::NOTICE_AWAITED;
+use bailiwick_types::store::{ReadStore, StoreError};
+use bailiwick_types::{RequestId, Timestamp, codec};
+
+use super::entry::{check_service, has_entered};
+use super::file_parts::part_key;
+use super::submission::order_digest;
+use super::triage::illegal_event;
+use crate::machine::{Machine, Stop};
+use crate::outcome::Outcome;
+use crate::rejection::{CaseRejection, RequestRejection};
+use crate::state::rows::{RequestRow, parse, read, write};
+use crate::state::tables::{FILES, NOTICES};
+
+/// Checks and stores an encoded note from an enrolled intake service.
+pub(crate) fn store_note(
+    machine: &mut Machine<'_>,
+    row: &RequestRow,
+    note: &[u8],
+) -> Result<Outcome, Stop> {
+    check_service(machine)?;
+    let request = &row.request;
+    match codec::decode(note).map_err(|_| RequestRejection::Files)? {
+        IntakeNote::Aliases(aliases) => {
+            let id = request.id();
+            if !has_entered(machine.reader(), &id.0, &request.entered_by, &machine.by)? {
+                return Err(CaseRejection::Person(machine.by.clone()).into());
+            }
+            let state = row.state_at(machine.stamp);
+            if !state.is_open() {
+                return Err(illegal_event(state, "keep a file").into());
+            }
+            if !fits_scope(request, &aliases) {
+                return Err(RequestRejection::Files.into());
+            }
+            write(
+                machine.store,
+                FILES,
+                &part_key(&id, INTAKE_NOTE_FILE, 0),
+                &aliases,
+            )?;
+        }
+        IntakeNote::SecretUntil(until) => {
+            // Each service has its own row, so that none can cancel another's extension.
+            let mut key = extension_prefix(request);
+            key.extend(machine.by.as_str().as_bytes());
+            let until = until.min(machine.stamp.plus(NOTICE_AWAITED));
+            write(machine.store, NOTICES, &key, &until)?;
+        }
+    }
+    Ok(Outcome::Accepted)
+}
+
+/// Returns whether the aliases divide a scope's pseudonyms into users who have one for each key.
+fn fits_scope(request: &DisclosureRequest, aliases: &Aliases) -> bool {
+    let subjects: BTreeSet<_> = request.scope.iter().map(|line| &line.subject).collect();
+    let mut counts: BTreeMap<_, u16> = BTreeMap::new();
+    for subject in &subjects {
+        *counts
+            .entry(aliases.get(*subject).unwrap_or(subject))
+            .or_default() += 1;
+    }
+    counts
+        .values()
+        .all(|count| *count == request.pseudonym_keys())
+        && aliases.iter().all(|(alias, first)| {
+            subjects.contains(alias) && subjects.contains(first) && !aliases.contains_key(first)
+        })
+}
+
+/// Returns the aliases that intake has stated for a request.
+pub(crate) fn aliases(store: &dyn ReadStore, id: &RequestId) -> Result<Aliases, StoreError> {
+    Ok(read(store, FILES, &part_key(id, INTAKE_NOTE_FILE, 0))?.unwrap_or_default())
+}
+
+fn extension_prefix(request: &DisclosureRequest) -> Vec<u8> {
+    [order_digest(request), request.id().0].concat()
+}
+
+/// Returns the end of the extended secrecy of a request's case, if that is after `now`.
+pub(crate) fn extended_until(
+    store: &dyn ReadStore,
+    request: &DisclosureRequest,
+    now: Timestamp,
+) -> Result<Option<Timestamp>, StoreError> {
+    let mut latest = now;
+    for (_, until) in store.scan_prefix(NOTICES, &order_digest(request), usize::MAX)? {
+        latest = latest.max(parse(NOTICES, &until)?);
+    }
+    Ok((now < latest).then_some(latest))
+}
+
+/// Deletes the extensions that were stated for a request.
+pub(crate) fn forget_extensions(
+    machine: &mut Machine<'_>,
+    request: &DisclosureRequest,
+) -> Result<(), StoreError> {
+    let prefix = extension_prefix(request);
+    for (key, _) in machine.reader().scan_prefix(NOTICES, &prefix, usize::MAX)? {
+        machine.store.delete(NOTICES, &key)?;
+    }
+    Ok(())
+}
