@@ -7,7 +7,7 @@ use bailiwick_casework::call_back::{CallPlan, WaitingCall, awaits_call_by, earli
 use bailiwick_client::intake::read_request;
 use bailiwick_client::office_queue::office_queue;
 use bailiwick_envelope::assessment::AssessedDisposition;
-use bailiwick_envelope::statement::Stated;
+use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_policy::RuleId;
 use bailiwick_service::access::Post;
 use bailiwick_service::http::{Call, Problem};
@@ -102,18 +102,49 @@ pub(super) async fn plan(desk: Call<Desk>, of: OfRequest) -> Result<CallPlan, Pr
                 let mut trusted = desk.caseworkers(*jurisdiction);
                 let is_trusted =
                     trusted.any(|it| it.person == statement.by && it.key == statement.key);
-                let is_denial = matches!(
-                    statement.what,
-                    Stated::CalledBack {
-                        confirmed: false,
-                        ..
-                    }
-                );
-                is_denial
-                    || (is_trusted && statement.request == *request && statement.verify().is_ok())
+                is_reliable(statement, *request, is_trusted)
             });
         }
     }
     let earlier = earlier_call(&views, &contact);
     Ok(CallPlan { earlier, waiting })
+}
+
+/// Returns whether a caller may rely on a statement. A denial can only make the caller more careful.
+fn is_reliable(statement: &CaseStatement, request: RequestId, is_trusted: bool) -> bool {
+    matches!(
+        statement.what,
+        Stated::CalledBack {
+            confirmed: false,
+            ..
+        }
+    ) || (is_trusted && statement.request == request && statement.verify().is_ok())
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_envelope::SigningKey;
+    use bailiwick_testkit::parties::name;
+    use bailiwick_types::{Digest, Timestamp};
+
+    use super::*;
+
+    #[test]
+    fn an_earlier_confirmation_needs_a_trusted_signature_for_its_request() {
+        let request = RequestId([1; 32]);
+        let [confirmation, mut denial] = [true, false].map(|confirmed| {
+            let what = Stated::CalledBack {
+                contact: Digest([2; 32]),
+                confirmed,
+            };
+            let key = SigningKey::from_bytes(&[3; 32]);
+            CaseStatement::sign(request, what, name("noah"), Timestamp(1), &key)
+        });
+        assert!(is_reliable(&confirmation, request, true));
+        assert!(!is_reliable(&confirmation, request, false));
+        assert!(!is_reliable(&confirmation, RequestId([4; 32]), true));
+        assert!(is_reliable(&denial, request, false));
+        denial.what = confirmation.what;
+        assert!(!is_reliable(&denial, request, true), "it was changed");
+    }
 }

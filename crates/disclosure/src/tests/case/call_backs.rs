@@ -277,3 +277,12 @@ fn one_call_to_a_shared_number_does_not_stand_for_issuer_and_validator() {
         assert_eq!(story.assess(&case), AssessedDisposition::Review);
     }
 }
+
+#[test]
+fn a_denial_at_a_shared_number_refuses_the_order() {
+    let police = format!("{CONTACT}, police@justice.example");
+    let prosecutor = format!("{CONTACT}, parquet@justice.example");
+    let (mut story, case) = validated_order(&police, &prosecutor);
+    story.log_statement(&case, COLLEAGUE, callback_statement(CONTACT, false));
+    assert_eq!(story.assess(&case), refusing_disposition(2, FORGED));
+}
