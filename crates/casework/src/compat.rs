@@ -27,6 +27,11 @@ pub(crate) async fn counts_from_arrival(cluster: &Cluster) -> Result<bool, CallF
     has_arrivals(cluster.send(None, calls::READ_VERSIONS, &()).await)
 }
 
+/// Returns whether the vaults accept intake's notes, which came in the same version as arrivals.
+pub(crate) async fn accepts_notes(cluster: &Cluster) -> Result<bool, CallFailure> {
+    counts_from_arrival(cluster).await
+}
+
 fn has_arrivals(reply: Result<VersionsInForce, SendError>) -> Result<bool, CallFailure> {
     match reply {
         Ok(versions) => Ok(versions.commands >= DEADLINES_FROM_ARRIVAL),

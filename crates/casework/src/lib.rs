@@ -45,6 +45,7 @@ pub mod erasure;
 pub mod files;
 pub mod found;
 pub mod holds;
+pub mod intake_notes;
 pub mod keys;
 pub mod letter;
 pub mod letter_case;

@@ -6,6 +6,7 @@ use bailiwick_api::schema::{Described, Object, Schemas};
 use bailiwick_casework::submission::{MissingFilesCause, SubmissionError, Warning};
 use bailiwick_service::failure::FailureKind;
 use bailiwick_service::http::Problem;
+use bailiwick_types::RequestId;
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -38,6 +39,17 @@ pub(super) struct WarningLine {
 }
 
 impl WarningLine {
+    /// Returns the warning that the desk knows of an answer which a restore has removed from the vaults.
+    pub(super) fn answered_before(request: RequestId) -> Self {
+        Self {
+            code: "answered_before",
+            message: format!(
+                "request {request}, with the same authority and reference, was answered before the vaults were \
+                 restored: withdraw the new request if it is for the same order"
+            ),
+        }
+    }
+
     /// Returns the warning that an order was answered with an open request whose order may differ.
     pub(super) fn not_applied() -> Self {
         let message = "a request for this order is already open and stays as it is, so changes in this entry were not \
@@ -87,7 +99,7 @@ fn log_warnings(warnings: &[Warning]) {
     for warning in warnings {
         if matches!(
             warning,
-            Warning::CoverNote(_) | Warning::MissingFiles { .. }
+            Warning::CoverNote(_) | Warning::AliasesMissing(_) | Warning::MissingFiles { .. }
         ) {
             tracing::warn!(target: "bailiwick_desk::orders", "{warning}");
         }

@@ -113,6 +113,8 @@ struct Desk {
     mailroom: Arc<Mailroom>,
     others: Arc<OthersRequests>,
     order_book: Arc<OrderBook>,
+    /// Held while an extension of secrecy goes to the vaults, so that an outdated one is not sent last.
+    sending_extension: Arc<tokio::sync::Mutex<()>>,
     /// Whether all vaults are known to support passkey signatures on statements and panel
     /// decisions.
     has_passkeys: AtomicBool,
@@ -276,6 +278,7 @@ impl Desk {
             register: register(&config)?,
             letters,
             sent,
+            sending_extension: Arc::default(),
             others: Arc::default(),
             order_book: OrderBook::open(&config.data, clock::now())
                 .context("cannot read the order book")?

@@ -92,6 +92,19 @@ impl OrderBook {
         self.requests.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
+    /// Returns an answered request of the same case as `view` that was entered before `since`.
+    pub(super) fn answered_before(
+        &self,
+        view: &RequestView,
+        since: Timestamp,
+    ) -> Option<RequestId> {
+        let new = RequestFacts::new(view, since);
+        self.lock()
+            .iter()
+            .find(|(_, facts)| facts.logged_at < since && facts.has_answered_case_of(&new))
+            .map(|(id, _)| *id)
+    }
+
     /// Records a request that the desk has entered. A repeated entry does not change its order.
     pub(super) fn note_entry(
         &self,
@@ -229,6 +242,33 @@ mod tests {
                 [RequestId([2; 32])]
             );
         }
+        Ok(())
+    }
+
+    #[test]
+    fn an_answer_from_before_a_restore_is_found_by_its_case() -> io::Result<()> {
+        use bailiwick_types::{RequestState, SubjectPseudonym};
+        let data = tempfile::tempdir()?;
+        let [entered, restored] = [1_800_000_000, 1_800_000_060].map(Timestamp::from_seconds);
+        let book = OrderBook::open(data.path(), entered)?;
+        let mut view = bailiwick_testkit::views::view_about(&[SubjectPseudonym([1; 16])]);
+        view.logged_at = entered;
+        for (state, found) in [
+            (RequestState::InReview, None),
+            (RequestState::Delivered, Some(view.id)),
+        ] {
+            view.state = state;
+            book.lock()
+                .insert(view.id, RequestFacts::new(&view, entered));
+            assert_eq!(book.answered_before(&view, restored), found);
+        }
+        assert_eq!(
+            book.answered_before(&view, entered),
+            None,
+            "the vaults have it"
+        );
+        view.request.reference.push('1');
+        assert_eq!(book.answered_before(&view, restored), None);
         Ok(())
     }
 }

@@ -19,7 +19,9 @@ use bailiwick_casework::losses::Inquiry;
 use bailiwick_casework::order_summary;
 use bailiwick_casework::review::views;
 use bailiwick_casework::search::{check_recipient, needs_search, search_places};
-use bailiwick_casework::submission::{Duplicates, NamesakeCheck, Options, add_arrival, submit};
+use bailiwick_casework::submission::{
+    Duplicates, NamesakeCheck, Options, Warning, add_arrival, submit,
+};
 use bailiwick_client::holdings::{AskedAccounts, look_for_records};
 use bailiwick_client::intake::find_requests;
 use bailiwick_envelope::request::Purpose;
@@ -347,6 +349,12 @@ impl Desk {
             .map_err(submission_problem)?;
         let mut warnings = warning_lines(&submission.warnings)?;
         let view = submission.view;
+        for warning in &submission.warnings {
+            if let Warning::BeforeRestore(since) = warning {
+                let answered = self.order_book.answered_before(&view, *since);
+                warnings.extend(answered.map(WarningLine::answered_before));
+            }
+        }
         let order = Order::parse(&ask.package.order);
         // The period of an order for current data depends on the moment of entry.
         let is_current = order.as_ref().is_ok_and(|order| order.scope.is_current);

@@ -99,6 +99,7 @@ impl Desk {
             inbox: self.inbox.clone(),
             letters: self.letters.clone(),
             sent: self.sent.clone(),
+            sending_extension: self.sending_extension.clone(),
             mailroom: self.mailroom.clone(),
             others: self.others.clone(),
             order_book: self.order_book.clone(),

@@ -89,6 +89,9 @@ shapes! {
         pub stopped: u32,
         /// The disclosures for which `notice-settled` has not been stated.
         pub unsettled: Vec<OfRequest>,
+        /// The unsettled disclosures that a restore has lost. They are not in `unsettled`, and need `settle_lost`.
+        #[serde(default)]
+        pub lost: Vec<OfRequest>,
         /// When the desk deletes the case's files. Absent while they are still needed.
         pub kept_until: Option<Moment>,
     }
@@ -160,6 +163,9 @@ shapes! {
         /// Whether to confirm although some of those users are not in the list.
         #[serde(default)]
         pub skip_unknown: bool,
+        /// Whether to record that the users of the lost disclosures have been told. No notice is then sent.
+        #[serde(default)]
+        pub settle_lost: bool,
     }
 
     /// A notice's text in one language.

@@ -5,12 +5,13 @@
 //! 2. Look for a request that was already entered for the same order.
 //! 3. Check that the order is unambiguous, and that the approvers can authenticate it.
 //! 4. Encrypt the order to the approvers, and submit it with the request and the small files.
-//! 5. Upload the cover note and the large files.
+//! 5. Upload the scope's aliases, the cover note and the large files.
 //! 6. End the requests that the new one replaces.
 
 mod arrival;
 mod attachments;
 mod error;
+mod restore;
 #[cfg(test)]
 mod tests;
 mod warning;
@@ -24,6 +25,7 @@ use bailiwick_client::normalise::target::{Reading, read_target};
 use bailiwick_client::{Cluster, TrustFile};
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_policy::Policy;
+use bailiwick_policy::intake_note::IntakeNote;
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_types::limits::SCOPE_LINES;
 use bailiwick_types::{Jurisdiction, RequestId, Timestamp};
@@ -33,6 +35,7 @@ use crate::cover_note::CoverNote;
 use crate::custody::check_marks;
 use crate::entered_before::{EnteredBefore, complete, withdraw_unsigned};
 use crate::entry::Entered;
+use crate::intake_notes::send_note;
 use crate::letter_case::cover_other_cases;
 use attachments::{SealedAttachments, missing_files_warning};
 
@@ -167,6 +170,11 @@ pub fn submit<'a>(
             .await
             .map_err(SubmissionError::Submit)?;
 
+        let aliases = options.pseudonyms.aliases_in(&view.request.scope);
+        if !aliases.is_empty() && view.state.is_open() {
+            let sent = send_note(cluster, &view, IntakeNote::Aliases(aliases)).await;
+            warnings.extend(sent.err().map(Warning::AliasesMissing));
+        }
         if let Some(note) = note {
             warnings.extend(note.submit(cluster, &view).await.map(Warning::CoverNote));
         }
@@ -183,6 +191,10 @@ pub fn submit<'a>(
             large: attachments.large.len(),
         };
         warnings.extend(missing_files_warning(&counts, &uploads));
+
+        warnings.extend(
+            restore::restore_warning(cluster, options.trust, &view, &entered.document).await,
+        );
 
         let closed = match intake.recall_earlier(&view.request).await {
             Ok(()) => withdraw_unsigned(&intake, jurisdiction, &before.unsigned)

@@ -1,7 +1,7 @@
 //! Warnings for a clerk about a request that was entered successfully.
 
 use bailiwick_client::CallFailure;
-use bailiwick_types::{Jurisdiction, Name, RequestId};
+use bailiwick_types::{Jurisdiction, Name, RequestId, Timestamp};
 
 /// A fact about an entered request that may need the clerk's attention.
 #[derive(Clone, Debug, thiserror::Error)]
@@ -30,6 +30,17 @@ pub enum Warning {
          (+49 171 3920077) and each address without its port or leading zeros"
     )]
     DoubtfulAccounts(usize),
+    /// The audit log has a new origin, and the order may be older than its first request, which has this time.
+    #[error(
+        "this order may have been answered already: after a restore, the vaults have no request from before {0}. Check \
+         your own files, and withdraw the new request if it was"
+    )]
+    BeforeRestore(Timestamp),
+    /// The vaults did not learn which pseudonyms belong to one user.
+    #[error(
+        "the vaults did not get the request's aliases ({0}), so the quarterly report may count a user twice"
+    )]
+    AliasesMissing(CallFailure),
     /// The vaults did not keep the cover note. The text gives the cause and the remedy.
     #[error("{0}")]
     CoverNote(String),
@@ -54,6 +65,8 @@ impl Warning {
             Self::ReplacesIncomplete(_) => "replaces_incomplete",
             Self::RecipientNotAllowed { .. } => "recipient_not_allowed",
             Self::DoubtfulAccounts(_) => "doubtful_accounts",
+            Self::BeforeRestore(_) => "before_restore",
+            Self::AliasesMissing(_) => "aliases_missing",
             Self::CoverNote(_) => "cover_note_missing",
             Self::MissingFiles { .. } => "files_missing",
         }

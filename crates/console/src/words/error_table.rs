@@ -102,6 +102,11 @@ pub(super) fn for_code(code: &str, field: &str) -> Option<Text> {
             "Le dossier a changé, ou son avis a déjà été confirmé. Rouvrez la page.",
             "Der Vorgang hat sich geändert, oder seine Mitteilung ist schon bestätigt. Öffnen Sie die Seite erneut.",
         ],
+        ("vaults_not_told", _) => [
+            "The desk has recorded the change of secrecy, but could not tell the vaults. It tries again every hour.",
+            "Le bureau a enregistré la modification du secret, mais n'a pas pu la transmettre aux serveurs. Il réessaie toutes les heures.",
+            "Die Änderung der Geheimhaltung ist vermerkt, hat die Server aber nicht erreicht. Sie wird stündlich erneut gesendet.",
+        ],
         ("unread_reply", "notice") => [
             "An e-mail about this case has not been sorted, and may extend its secrecy. Read it first.",
             "Un courriel relatif à ce dossier n'a pas été trié, et pourrait prolonger le secret. Lisez-le d'abord.",

@@ -171,6 +171,8 @@ pub(crate) async fn send(
     if arrival.mail.dispatches.len() >= MAX_DISPATCHES {
         return Err(conflict("id", "length", "the case has 100 e-mails already"));
     }
+    // The desk must know of a disclosure before a restore can lose it.
+    desk.refresh_notice_of(of).await;
     let mut completes = Vec::new();
     for entry in (arrival.entries.iter()).filter(|it| new.requests.contains(&it.request)) {
         let view = read_request(&desk.cluster, entry.jurisdiction, entry.request).await?;

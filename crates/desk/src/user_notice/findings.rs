@@ -19,14 +19,14 @@ use serde::{Deserialize, Serialize};
 
 /// The fields of an entered order that concern its notice. They are read without the checks of
 /// `Order::parse`, which an order from an earlier release may no longer pass.
-#[derive(Deserialize)]
+#[derive(Clone, Deserialize)]
 pub(super) struct OrderTerms {
     instrument: Name,
     gag_until: Option<Moment>,
     scope: OrderSubjects,
 }
 
-#[derive(Deserialize)]
+#[derive(Clone, Deserialize)]
 struct OrderSubjects {
     subjects: Vec<String>,
 }
@@ -41,6 +41,9 @@ pub(super) struct CasePart<'a> {
     /// Whether the request's history has `notice-settled`. The view shows no statements about a
     /// request without a ticket.
     pub(super) is_settled_in_history: bool,
+    /// Whether `view` is the desk's copy of a disclosure that a restore has lost. Such a part is in
+    /// addition to the one for its entry, because the same request may have been entered again.
+    pub(super) is_lost: bool,
 }
 
 /// What the desk has last learned about a case's requests.
@@ -62,6 +65,9 @@ pub(super) struct Findings {
     pub(super) is_mixed: bool,
     /// The disclosures for which `notice-settled` has not been stated.
     pub(super) unsettled: Vec<OfRequest>,
+    /// The unsettled disclosures that the vaults have lost. They are not in `unsettled`.
+    #[serde(default)]
+    pub(super) lost: Vec<OfRequest>,
 }
 
 /// The order behind a disclosure.
@@ -84,15 +90,16 @@ pub(super) struct Users {
 
 impl CasePart<'_> {
     fn is_over(&self, now: Timestamp) -> bool {
-        self.view.as_ref().is_none_or(|view| match view.state {
-            RequestState::Disclosed => view.request.not_after <= now,
-            state => !state.is_open(),
-        })
+        self.is_lost
+            || self.view.as_ref().is_none_or(|view| match view.state {
+                RequestState::Disclosed => view.request.not_after <= now,
+                state => !state.is_open(),
+            })
     }
 
     /// Returns the request if it has released records to an authority. Searches, drills and users'
     /// requests for their own data do not.
-    fn disclosure(&self) -> Option<&RequestView> {
+    pub(super) fn disclosure(&self) -> Option<&RequestView> {
         self.view.as_ref().filter(|view| {
             let request = &view.request;
             let is_own = request.purpose == Purpose::Search
@@ -102,6 +109,10 @@ impl CasePart<'_> {
             let is_recalled = view.state == RequestState::Recalled && !view.releases.is_empty();
             !is_own && (view.state.is_disclosed() || is_recalled)
         })
+    }
+
+    pub(super) fn is_settled(&self) -> bool {
+        self.is_settled_in_history || self.view.as_ref().is_some_and(is_settled)
     }
 
     /// The policy may have changed since the disclosure, so the approvers' view of that time
@@ -126,7 +137,7 @@ fn is_settled(view: &RequestView) -> bool {
 impl Findings {
     pub(super) fn new(parts: &[CasePart<'_>], now: Timestamp) -> Self {
         let mut findings = Self {
-            entries: parts.len(),
+            entries: parts.iter().filter(|part| !part.is_lost).count(),
             is_over: parts.iter().all(|part| part.is_over(now)),
             ..Self::default()
         };
@@ -155,8 +166,13 @@ impl Findings {
                 legal_basis: request.legal_basis.clone(),
                 approved_at: decided.fold(view.logged_at, Timestamp::max).min(now),
             });
-            if !is_settled(view) && !part.is_settled_in_history {
-                findings.unsettled.push(OfRequest {
+            if !part.is_settled() {
+                let list = if part.is_lost {
+                    &mut findings.lost
+                } else {
+                    &mut findings.unsettled
+                };
+                list.push(OfRequest {
                     jurisdiction: request.jurisdiction,
                     request: view.id,
                 });

@@ -3,6 +3,7 @@
 //! reports their delivery. The rules are in `record`.
 
 mod findings;
+mod lost;
 mod record;
 mod same_case;
 #[cfg(test)]
@@ -19,15 +20,16 @@ use bailiwick_api::desk::{
     UserNotice, UserNotices,
 };
 use bailiwick_api::request::{RequestState, RequestView};
+use bailiwick_casework::intake_notes::send_note;
 use bailiwick_casework::review::history::{self, Signers};
 use bailiwick_client::intake::find_request;
 use bailiwick_envelope::case::Awaited;
 use bailiwick_envelope::statement::Stated;
 use bailiwick_import::account_list::look_in;
+use bailiwick_policy::intake_note::IntakeNote;
 use bailiwick_service::access::{Post, forbidden};
 use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem};
-use bailiwick_types::limits::NOTICE_AWAITED;
 use bailiwick_types::{Category, Digest, Identity, Timestamp};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
@@ -39,6 +41,7 @@ use super::inbox::Arrival;
 use super::office::title;
 use super::order_case::{covers, no_case};
 use findings::{CasePart, Disclosure, Findings, Users};
+use lost::DisclosureCopy;
 use record::{conflict, secret};
 use same_case::NOTICES_AT_ONCE;
 
@@ -80,29 +83,30 @@ impl Desk {
                 let reason = "the vaults returned another request";
                 return Err(conflict("request", "conflict", reason));
             }
-            let was_owed = arrival.findings().is_some_and(|it| {
-                !it.authority_informs && it.unsettled.iter().any(|of| of.request == entry.request)
-            });
-            // Vaults keep such a request for that long, unless a restore has lost it.
-            if view.is_none() && was_owed && clock::now() < arrival.received_at.plus(NOTICE_AWAITED)
-            {
-                let reason = "the vaults have lost a disclosure whose users have not been told";
-                return Err(conflict("request", "conflict", reason));
-            }
             let order = serde_json::from_str(&entry.order)
                 .map_err(|_| conflict("order", "malformed", "its secrecy cannot be read"))?;
-            let policy = (view.as_ref()).and_then(|view| self.policies.get(&view.request.forum));
-            let law = policy.and_then(|file| file.policy.law());
             let is_settled_in_history = match &view {
                 Some(view) => self.is_settled_in_history(view).await?,
                 None => false,
             };
-            parts.push(CasePart {
+            let part = CasePart {
                 order,
                 view,
-                law,
+                law: None,
                 is_settled_in_history,
-            });
+                is_lost: false,
+            };
+            parts.extend(
+                arrival
+                    .notice
+                    .lost_parts(entry.request, &part, clock::now()),
+            );
+            parts.push(part);
+        }
+        for part in &mut parts {
+            let policy =
+                (part.view.as_ref()).and_then(|view| self.policies.get(&view.request.forum));
+            part.law = policy.and_then(|file| file.policy.law());
         }
         let now = clock::now();
         let mut findings = Findings::new(&parts, now);
@@ -112,10 +116,18 @@ impl Desk {
         });
         let before = (arrival.findings().cloned(), arrival.closed_at);
         arrival.note_findings(findings.clone(), now);
-        if before != (Some(findings.clone()), arrival.closed_at) {
+        let copies = DisclosureCopy::of_parts(&parts);
+        if arrival.notice.keep_copies(copies.clone())
+            || before != (Some(findings.clone()), arrival.closed_at)
+        {
             let new = findings.clone();
-            self.in_inbox(move |inbox| inbox.update(id, |it| it.note_findings(new, now)))
-                .await?;
+            self.in_inbox(move |inbox| {
+                inbox.update(id, |it| {
+                    it.notice.keep_copies(copies);
+                    it.note_findings(new, now);
+                })
+            })
+            .await?;
         }
         Ok((findings, users))
     }
@@ -139,8 +151,58 @@ impl Desk {
     /// A case whose requests cannot be read stays as it is.
     pub(super) async fn refresh_notices(&self) {
         let now = clock::now();
+        // This makes up for an outage, an upgrade or a restore. Cancellations are repeated too.
+        let extended = self.inbox.collect(|id, arrival| {
+            arrival
+                .notice
+                .extensions
+                .iter()
+                .any(|it| now < it.until.0)
+                .then_some(id)
+        });
+        for id in extended {
+            if self.send_extension(id).await.is_err() {
+                tracing::warn!("cannot tell the vaults of an extended secrecy");
+            }
+        }
         self.refresh_where(|arrival| arrival.needs_findings(now))
             .await;
+    }
+
+    /// Tells the vaults until when the secrecy of a case's requests is extended. A jurisdiction that
+    /// does not answer does not keep the others from being told.
+    async fn send_extension(&self, id: Digest) -> Result<(), Problem> {
+        let _sending = self.sending_extension.lock().await;
+        let mut is_complete = true;
+        let case = self.inbox.whole_case(id);
+        for id in &case {
+            let until = self.inbox.extended_until(*id).unwrap_or_default();
+            for entry in self.inbox.get(*id).map(|it| it.entries).unwrap_or_default() {
+                let sent =
+                    match find_request(&self.cluster, entry.jurisdiction, entry.request).await {
+                        Ok(Some(view)) => {
+                            send_note(&self.cluster, &view, IntakeNote::SecretUntil(until)).await
+                        }
+                        missing => missing.map(drop),
+                    };
+                is_complete &= sent.is_ok();
+            }
+        }
+        if !is_complete {
+            let reason = "the desk has recorded the change, but could not tell the vaults: it tries \
+                          again every hour, or you can repeat the call";
+            return Err(Problem::new(
+                StatusCode::SERVICE_UNAVAILABLE,
+                "secrecy",
+                "vaults_not_told",
+                reason,
+            ));
+        }
+        // The findings may still have an end of secrecy that the vaults no longer show.
+        for id in case {
+            self.refresh_notice(id).await?;
+        }
+        Ok(())
     }
 
     /// Updates the notice of a request's case at once, because a clerk has just worked on it.
@@ -161,16 +223,16 @@ impl Desk {
 
     /// Returns the end of a request's extended secrecy, unless that has passed.
     fn extension_of(&self, of: OfRequest) -> Option<Timestamp> {
-        let own = self.inbox.collect(|id, arrival| {
-            has_request(arrival, of).then(|| (id, arrival.notice.extended_until()))
-        });
-        (own.into_iter())
-            .filter_map(|(id, end)| end.max(self.inbox.extended_elsewhere(id)))
+        let own = self
+            .inbox
+            .collect(|id, arrival| has_request(arrival, of).then_some(id));
+        own.into_iter()
+            .filter_map(|id| self.inbox.extended_until(id))
             .max()
             .filter(|end| clock::now() < *end)
     }
 
-    /// Refuses to settle a request's notice during an extension, of which the vaults do not know.
+    /// Refuses to settle a request's notice during an extension, of which the vaults may not know yet.
     pub(super) fn check_not_extended(&self, of: OfRequest) -> Result<(), Problem> {
         self.extension_of(of).map_or(Ok(()), |_| Err(secret()))
     }
@@ -279,11 +341,12 @@ pub(super) async fn read(desk: Call<Desk>, asked: OfArrival) -> Result<NoticeCas
             case.accounts = users.named.into_keys().collect();
         }
     }
+    case.lost = findings.lost;
     case.unsettled = findings.unsettled;
     Ok(case)
 }
 
-/// Needs no vault, so that an extension can be recorded during an outage.
+/// Records the extension before it tells the vaults, so that it stops notices during an outage too.
 pub(super) async fn extend(
     desk: Call<Desk>,
     asked: OfArrival,
@@ -297,6 +360,7 @@ pub(super) async fn extend(
     .await?;
     desk.in_inbox(move |inbox| inbox.reopen_same_case(asked.arrival))
         .await?;
+    desk.send_extension(asked.arrival).await?;
     Ok(Nothing {})
 }
 
@@ -313,6 +377,7 @@ pub(super) async fn cancel_extension(
     .await?;
     desk.in_inbox(move |inbox| inbox.reopen_same_case(asked.arrival))
         .await?;
+    desk.send_extension(asked.arrival).await?;
     Ok(Nothing {})
 }
 
@@ -340,13 +405,14 @@ pub(super) async fn confirm(
     let id = asked.arrival;
     desk.own_case(&desk.caller, id)?;
     let (findings, users) = desk.refresh_notice(id).await?;
+    if sent.settle_lost {
+        desk.try_update(id, |arrival| arrival.settle_lost(clock::now()))
+            .await?;
+        return Ok(Nothing {});
+    }
     // Before this check, the list would reveal the accounts of a case that is still secret.
     desk.own_case(&desk.caller, id)?.confirmable(clock::now())?;
-    let copies = desk.inbox.of_same_case(id, |_| true);
-    let is_of_case = |to: Digest| to == id || copies.iter().any(|(copy, _)| *copy == to);
-    let (replies, _) =
-        (desk.inbox).measure(|it| it.is_unsorted() && it.mail.reply_to.is_some_and(is_of_case));
-    if replies > 0 {
+    if desk.inbox.has_unread_reply(id) {
         let reason = "an e-mail about this case is unread, and may extend its secrecy";
         return Err(conflict("notice", "unread_reply", reason));
     }

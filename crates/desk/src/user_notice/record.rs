@@ -18,6 +18,7 @@ use bailiwick_types::{Category, Digest, Name, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use super::findings::{Disclosure, Findings, Users};
+use super::lost::DisclosureCopy;
 use crate::inbox::Arrival;
 
 /// The maximum number of extensions of one order: one a month for twenty years.
@@ -28,6 +29,7 @@ const MAX_EXTENSIONS: usize = 240;
 #[serde(default)]
 pub(crate) struct NoticeRecord {
     findings: Option<Findings>,
+    pub(super) copies: Vec<DisclosureCopy>,
     pub(super) extensions: Vec<SecrecyExtension>,
     pub(super) confirmation: Option<Confirmation>,
     /// Every notice that was ever confirmed, with the backend's report on whether it was delivered.
@@ -112,7 +114,7 @@ impl Arrival {
             NoticeStage::Secret
         } else if is_waiting {
             NoticeStage::Confirmed
-        } else if findings.unsettled.is_empty() {
+        } else if findings.unsettled.is_empty() && findings.lost.is_empty() {
             NoticeStage::Settled
         } else if self.notice.confirmation.is_some() {
             NoticeStage::Reported
@@ -132,7 +134,7 @@ impl Arrival {
     }
 
     /// Returns whether the case's files are no longer needed for its notice. They also stay during
-    /// an extension, because only the desk knows of it.
+    /// an extension, because the desk keeps its record.
     pub(crate) fn is_notice_over(&self, now: Timestamp) -> bool {
         use NoticeStage::{ByAuthority, NotOwed, Settled};
         matches!(self.notice_stage(now), NotOwed | ByAuthority | Settled)

@@ -28,7 +28,7 @@ fn case_names(arrival: &Arrival) -> impl Iterator<Item = CaseName> {
 impl Inbox {
     /// Returns the other arrivals with the same authority and reference that match a condition,
     /// each with the end of its extensions.
-    pub(super) fn of_same_case(
+    fn of_same_case(
         &self,
         id: Digest,
         is_wanted: impl Fn(&Arrival) -> bool,
@@ -50,6 +50,32 @@ impl Inbox {
     pub(super) fn extended_elsewhere(&self, id: Digest) -> Option<Timestamp> {
         let others = self.of_same_case(id, |it| it.notice.extended_until().is_some());
         others.into_iter().filter_map(|(_, until)| until).max()
+    }
+
+    /// Returns the latest end of an extension that was recorded with any arrival of the case.
+    pub(super) fn extended_until(&self, id: Digest) -> Option<Timestamp> {
+        self.get(id)?
+            .notice
+            .extended_until()
+            .max(self.extended_elsewhere(id))
+    }
+
+    /// Returns all arrivals of the case, starting with `id`.
+    pub(super) fn whole_case(&self, id: Digest) -> Vec<Digest> {
+        let others = self
+            .of_same_case(id, |_| true)
+            .into_iter()
+            .map(|(other, _)| other);
+        std::iter::once(id).chain(others).collect()
+    }
+
+    /// Returns whether an unsorted e-mail replies to any arrival of the case.
+    pub(super) fn has_unread_reply(&self, id: Digest) -> bool {
+        let case = self.whole_case(id);
+        let (replies, _) = self.measure(|it| {
+            it.is_unsorted() && it.mail.reply_to.is_some_and(|to| case.contains(&to))
+        });
+        replies > 0
     }
 
     /// Returns the oldest confirmations whose notices the backend may see now.

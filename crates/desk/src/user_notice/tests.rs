@@ -18,6 +18,7 @@ use bailiwick_types::{Category, Digest, RequestId, Role, Timestamp};
 use serde_json::json;
 
 use super::findings::{CasePart, Findings, Users};
+use super::lost::DisclosureCopy;
 use crate::inbox::{Arrival, EnteredOrder, Inbox};
 
 const DAY: Duration = Duration::from_secs(86_400);
@@ -99,6 +100,7 @@ impl Request {
             order: serde_json::from_value(order).expect("an order"),
             view: Some(view),
             law: None,
+            is_lost: false,
             is_settled_in_history: self.is_settled && self.fate == Fate::Annulled,
         }
     }
@@ -490,7 +492,98 @@ fn an_extension_stops_the_notices_of_the_cases_other_arrivals() -> std::io::Resu
     let elsewhere: Vec<_> = ids.iter().map(|id| inbox.extended_elsewhere(*id)).collect();
     assert_eq!(elsewhere, [None, Some(time(5)), None, None]);
     assert_eq!(inbox.offered(time(1)).len(), 2);
+    let ends: Vec<_> = ids.iter().map(|id| inbox.extended_until(*id)).collect();
+    assert_eq!(ends, [Some(time(5)), Some(time(5)), None, None]);
+
+    // An e-mail about one copy of the order may extend the secrecy of both.
+    let reply = inbox.add(String::new(), time(1), &[b"a reply".to_vec()])?;
+    inbox.update(reply.expect("room"), |arrival| {
+        arrival.mail.is_aside = true;
+        arrival.mail.reply_to = Some(ids[1]);
+    })?;
+    let unread: Vec<_> = ids.iter().map(|id| inbox.has_unread_reply(*id)).collect();
+    assert_eq!(unread, [true, true, false, false]);
+
     inbox.reopen_same_case(ids[0])?;
     assert_eq!(inbox.offered(time(5)).len(), 2, "it needs a confirmation");
     Ok(())
+}
+
+#[test]
+fn no_user_gets_the_text_of_another_order() {
+    let mut other = answered();
+    view(&mut other).request.reference.push('1');
+    for (second, is_allowed) in [(answered(), true), (other, false)] {
+        let mut arrival = arrival();
+        enter(&mut arrival, 0);
+        enter(&mut arrival, 0);
+        arrival.note_findings(Findings::new(&[answered(), second], time(1)), time(1));
+        assert_eq!(arrival.confirmable(time(1)).is_ok(), is_allowed);
+    }
+}
+
+/// Takes note of what the vaults have for a case's only entry, and restarts the desk.
+fn refresh(arrival: &mut Arrival, current: CasePart<'_>, today: u32) -> Users {
+    let now = time(today);
+    let mut parts = arrival.notice.lost_parts(VIEWS["ada"].id, &current, now);
+    parts.push(current);
+    arrival.notice.keep_copies(DisclosureCopy::of_parts(&parts));
+    arrival.note_findings(Findings::new(&parts, now), now);
+    *arrival = serde_json::from_slice(&serde_json::to_vec(arrival).expect("JSON")).expect("a case");
+    let key = key();
+    Users::new(&parts, |_| Some(&key))
+}
+
+#[test]
+fn a_lost_disclosure_stays_secret_and_is_then_told_and_settled() {
+    let request = Request {
+        entered: 0,
+        account: "ada",
+        gag: Some(5),
+        fate: Fate::Answered,
+        is_settled: false,
+    };
+    let again = Request {
+        entered: 2,
+        fate: Fate::Refused,
+        ..request.clone()
+    };
+    for is_entered_again in [false, true] {
+        let restored = || {
+            let mut part = again.part(2);
+            part.view = part.view.filter(|_| is_entered_again);
+            part
+        };
+        let mut arrival = arrival();
+        enter(&mut arrival, 0);
+        refresh(&mut arrival, request.part(1), 1);
+        arrival.notice.reopen();
+        refresh(&mut arrival, restored(), 4);
+        assert_eq!(arrival.notice_stage(time(4)), NoticeStage::Secret);
+        assert!(arrival.settle_lost(time(4)).is_err());
+
+        let users = refresh(&mut arrival, restored(), 5);
+        assert_eq!(arrival.notice_stage(time(5)), NoticeStage::Due);
+        arrival
+            .confirm_notice(ARRIVAL, users, name("mila"), time(5))
+            .expect("it is due");
+        let user = arrival.offered(time(5)).expect("a notice").waiting[0].clone();
+        assert_eq!(user.account, "ada");
+        arrival.note_delivery(user.notice, true);
+        arrival.settle_lost(time(5)).expect("the user was told");
+        refresh(&mut arrival, restored(), 6);
+        assert_eq!(arrival.notice_stage(time(6)), NoticeStage::Settled);
+        assert_eq!(arrival.closed_at, Some(time(5)));
+    }
+}
+
+#[test]
+fn a_disclosure_that_the_vaults_have_needs_a_signed_statement() {
+    let mut arrival = arrival();
+    enter(&mut arrival, 0);
+    for day in [1, 2] {
+        refresh(&mut arrival, answered(), day);
+        assert_eq!(arrival.notice_stage(time(day)), NoticeStage::Due);
+        assert!(arrival.settle_lost(time(day)).is_err());
+    }
 }

@@ -83,6 +83,13 @@ impl RequestFacts {
         facts
     }
 
+    /// Returns whether this request was answered, and has the custody, authority and reference of
+    /// `other`.
+    pub fn has_answered_case_of(&self, other: &Self) -> bool {
+        (self.custody, self.case) == (other.custody, other.case)
+            && (self.was_delivered || self.replied_at.is_some())
+    }
+
     /// Records the order's instrument. The sheet leaves out drills, and users' own requests.
     pub fn set_instrument(&mut self, instrument: &Name) {
         self.is_of_authority = ![DRILL, SUBJECT_ACCESS].contains(&instrument.as_str());

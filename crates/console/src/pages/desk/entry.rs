@@ -531,8 +531,17 @@ async fn enter_in(
         }
     };
     let EntryReply { detail, warnings } = entered?;
-    let is_dropped = warnings.iter().any(|it| it.code == "not_applied");
-    let mut result = success_result(visit, &detail, is_dropped);
+    let has = |code: &str| warnings.iter().any(|it| it.code == code);
+    let mut result = success_result(visit, &detail, has("not_applied"));
+    if has("before_restore") {
+        let text = if has("answered_before") {
+            desk::ANSWERED_BEFORE
+        } else {
+            desk::BEFORE_RESTORE
+        };
+        result.lines.insert(0, visit.say(text).to_owned());
+        result.colour = "problem";
+    }
     if let Some(hold) = draft.follows.as_ref().filter(|_| ask.search.is_none()) {
         result
             .lines

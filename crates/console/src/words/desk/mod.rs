@@ -331,6 +331,16 @@ pub(crate) const NOT_ENTERED: Text = [
     "Elle n'a pas été saisie ici.",
     "Hier wurde sie nicht eingetragen.",
 ];
+pub(crate) const BEFORE_RESTORE: Text = [
+    "This order may have been answered already, because earlier requests were lost when a backup was restored. Check your files, and withdraw the new request if it was.",
+    "Cette injonction a peut-être déjà reçu une réponse, car des demandes antérieures ont été perdues lors de la restauration d'une sauvegarde. Vérifiez vos dossiers et, le cas échéant, retirez la nouvelle demande.",
+    "Diese Anordnung wurde vielleicht schon beantwortet, denn beim Einspielen einer Sicherung gingen frühere Ersuchen verloren. Prüfen Sie Ihre Akten und nehmen Sie das neue Ersuchen gegebenenfalls zurück.",
+];
+pub(crate) const ANSWERED_BEFORE: Text = [
+    "An order with this authority and reference was answered before a backup was restored. Withdraw the new request if it is for the same order.",
+    "Une injonction de cette autorité portant cette référence a reçu une réponse avant la restauration d'une sauvegarde. Retirez la nouvelle demande s'il s'agit de la même injonction.",
+    "Eine Anordnung dieser Behörde mit diesem Aktenzeichen wurde vor dem Einspielen einer Sicherung beantwortet. Nehmen Sie das neue Ersuchen zurück, wenn es dieselbe Anordnung betrifft.",
+];
 pub(crate) const NOT_APPLIED: Text = [
     "A request for this order is already open, so your changes were not applied. To correct it, replace it on the request's page.",
     "Une demande est déjà ouverte pour cette injonction : vos modifications n'ont pas été appliquées. Pour la corriger, remplacez-la depuis la page de la demande.",

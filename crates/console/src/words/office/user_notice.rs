@@ -24,6 +24,22 @@ pub(crate) const SETTLE_HINT: Text = [
     "Une fois les utilisateurs informés, ici ou par un autre moyen, signez la déclaration correspondante sur la page de chaque demande. La tâche prend alors fin, et les fichiers du dossier sont supprimés après le délai habituel.",
     "Sobald die Nutzer hier oder auf anderem Weg unterrichtet sind, unterschreiben Sie die Erklärung dazu auf der Seite jedes Ersuchens. Damit endet die Aufgabe, und die Dateien des Vorgangs werden nach der üblichen Frist gelöscht.",
 ];
+pub(crate) const LOST: Text = ["Lost request", "Demande perdue", "Verlorenes Ersuchen"];
+pub(crate) const LOST_HINT: Text = [
+    "A request of this case was lost when a backup was restored, so no statement can be signed for it. Once its users have been told, settle the notice here.",
+    "Une demande de ce dossier a été perdue lors de la restauration d'une sauvegarde, et aucune déclaration ne peut être signée à son sujet. Une fois ses utilisateurs informés, clôturez l'information ici.",
+    "Ein Ersuchen dieses Vorgangs ging beim Einspielen einer Sicherung verloren, daher lässt sich keine Erklärung dazu unterschreiben. Schließen Sie die Unterrichtung hier ab, sobald seine Nutzer unterrichtet sind.",
+];
+pub(crate) const TOLD: Text = [
+    "The users have been told.",
+    "Les utilisateurs ont été informés.",
+    "Die Nutzer wurden unterrichtet.",
+];
+pub(crate) const TOLD_ERROR: Text = [
+    "Confirm that the users have been told.",
+    "Confirmez que les utilisateurs ont été informés.",
+    "Bestätigen Sie, dass die Nutzer unterrichtet wurden.",
+];
 pub(crate) const CONFIRMED_BY: Text = ["Confirmed by", "Confirmé par", "Bestätigt von"];
 pub(crate) const CONFIRMED_AT: Text = ["Confirmed on", "Confirmé le", "Bestätigt am"];
 pub(crate) const WAITING: Text = [

@@ -116,6 +116,39 @@ fn add_confirmation(
     sheet.add(Part::Form(Form::new(visit, &path(id), fields, w::CONFIRM)));
 }
 
+fn add_settlement(
+    visit: &Visit,
+    sheet: &mut Sheet,
+    id: Digest,
+    notice: &NoticeCase,
+    typed: &FormInput,
+) {
+    sheet.subheading(visit.say(w::SETTLE));
+    if !notice.unsettled.is_empty() {
+        sheet.text(visit.say(w::SETTLE_HINT));
+        let links = notice.unsettled.iter().map(|of| Link {
+            url: visit.case_link(of.jurisdiction, of.request),
+            text: format!("{} ({})", case_number(of.request), of.jurisdiction),
+        });
+        sheet.add(Part::Links(links.collect()));
+    }
+    if !notice.lost.is_empty() {
+        sheet.text(visit.say(w::LOST_HINT));
+        let told = Field {
+            is_many: true,
+            ..typed.choice(
+                visit,
+                "told",
+                [w::LOST, NO_HINT],
+                [("yes", visit.say(w::TOLD))],
+            )
+        };
+        let mut form = Form::new(visit, &path(id), vec![told], w::SETTLE);
+        form.buttons[0].value = "settle";
+        sheet.add(Part::Form(form));
+    }
+}
+
 fn add_secrecy(
     visit: &Visit,
     sheet: &mut Sheet,
@@ -191,13 +224,7 @@ async fn page(visit: &Visit, id: Digest, typed: &FormInput) -> Result<Response, 
         add_confirmation(visit, &mut sheet, id, &notice, typed);
     }
     if matches!(notice.stage, NoticeStage::Due | NoticeStage::Reported) {
-        sheet.subheading(visit.say(w::SETTLE));
-        sheet.text(visit.say(w::SETTLE_HINT));
-        let links = notice.unsettled.iter().map(|of| Link {
-            url: visit.case_link(of.jurisdiction, of.request),
-            text: format!("{} ({})", case_number(of.request), of.jurisdiction),
-        });
-        sheet.add(Part::Links(links.collect()));
+        add_settlement(visit, &mut sheet, id, &notice, typed);
     }
     add_secrecy(visit, &mut sheet, id, &notice, typed);
     Ok(sheet.show())
@@ -211,8 +238,8 @@ pub(super) async fn show(
     page(&visit, id, &FormInput::default()).await
 }
 
-/// `POST /orders/{order}/notice`: confirms the notice. The form is multipart if it takes a list of
-/// accounts.
+/// `POST /orders/{order}/notice`: confirms the notice, or settles that of a lost request. The form
+/// is multipart if it takes a list of accounts.
 pub(super) async fn confirm(
     visit: Visit,
     PathParameters(id): PathParameters<Digest>,
@@ -228,11 +255,18 @@ pub(super) async fn confirm(
         (values, None)
     };
     let mut typed = FormInput::new(values);
-    if typed.text("checked") != "yes" {
-        typed.reject("checked", w::CHECK_ERROR);
+    let settle_lost = typed.text("action") == "settle";
+    let (check_box, error) = if settle_lost {
+        ("told", w::TOLD_ERROR)
+    } else {
+        ("checked", w::CHECK_ERROR)
+    };
+    if typed.text(check_box) != "yes" {
+        typed.reject(check_box, error);
         return page(&visit, id, &typed).await;
     }
     let mut asked = ConfirmNotice::default();
+    asked.settle_lost = settle_lost;
     asked.list = list.map(|list| BASE64_STANDARD.encode(list));
     asked.skip_unknown = typed.text("anyway") == "yes";
     let upstream = format!("/v1/arrivals/{id}/notice");
@@ -316,6 +350,28 @@ mod tests {
         world.upload(&path(id), &fields, &[], &ada).await;
         let posted: Vec<ConfirmNotice> = world.office.posted(&upstream);
         assert!(matches!(&posted[..], [asked] if asked.skip_unknown));
+    }
+
+    #[tokio::test]
+    async fn a_lost_request_is_settled_on_the_page() {
+        let world = World::at(&std::sync::Arc::default());
+        let ada = world.cookie();
+        let id = Digest([3; 32]);
+        let upstream = format!("/v1/arrivals/{id}/notice");
+        let mut notice = NoticeCase::default();
+        notice.stage = NoticeStage::Reported;
+        notice.lost.push(bailiwick_api::desk::OfRequest {
+            jurisdiction: "DE".parse().expect("a state"),
+            request: bailiwick_types::RequestId([4; 32]),
+        });
+        world.office.answer(&upstream, &notice);
+        let fields = [("action", "settle"), ("told", "yes")];
+        let page = world.upload(&path(id), &fields[..1], &[], &ada).await;
+        assert_eq!(page.status, 422);
+        assert!(page.text.contains(r#"value="settle""#));
+        world.upload(&path(id), &fields, &[], &ada).await;
+        let posted: Vec<ConfirmNotice> = world.office.posted(&upstream);
+        assert!(matches!(&posted[..], [asked] if asked.settle_lost));
     }
 
     #[test]
