@@ -164,15 +164,29 @@ pub async fn prepared_partitioned_cluster(
     partitions: u16,
     prepare: impl Fn(&Path) -> anyhow::Result<()>,
 ) -> anyhow::Result<Running> {
+    cluster_with_partitions_in(binary, 0, partitions, prepare).await
+}
+
+/// Works like [`prepared_partitioned_cluster`], for the jurisdiction at index `place` of the layout.
+///
+/// # Errors
+/// Fails in the same cases as [`cluster`], or with the error of `prepare`.
+pub async fn cluster_with_partitions_in(
+    binary: &str,
+    place: usize,
+    partitions: u16,
+    prepare: impl Fn(&Path) -> anyhow::Result<()>,
+) -> anyhow::Result<Running> {
     let mut running = prepared_blank_cluster(binary, prepare).await?;
     let operator = running.stage.operator().map_err(failed)?;
     let nodes = NodesFile::load(&running.root().join("nodes.toml")).map_err(failed)?;
     operator.initialise(nodes.nodes).await?;
-    let (code, region, _) = JURISDICTIONS[0];
-    let policy = read_new_policy(&running.stage.layout.policy(code), home()).map_err(failed)?;
+    let (code, region, _) = JURISDICTIONS[place];
+    let jurisdiction = code.parse()?;
+    let policy = read_new_policy(&running.stage.layout.policy(code), jurisdiction).map_err(failed)?;
     operator
         .create_partitioned(
-            home(),
+            jurisdiction,
             vec![region.parse()?],
             3,
             partitions,
@@ -187,7 +201,7 @@ pub async fn prepared_partitioned_cluster(
             let known = cluster_at(vec![address.clone()], tls.clone())
                 .describe()
                 .await?
-                .group(ShardId::home(home()))
+                .group(ShardId::home(jurisdiction))
                 .is_some();
             Ok(known.then_some(()))
         })

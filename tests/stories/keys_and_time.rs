@@ -13,6 +13,8 @@ mod late_recipient;
 mod long_history;
 mod lost_records;
 mod many_sessions;
+mod more_partitions;
+mod old_numbers;
 mod people;
 mod quarter;
 mod retention;

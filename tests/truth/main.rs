@@ -62,14 +62,18 @@ fn every_statement_to_a_court_is_true() -> Result<()> {
     let program: PathBuf =
         setting("PROGRAM")?.unwrap_or_else(|| env!("CARGO_BIN_EXE_bailiwick-process").into());
     let damage: Option<u8> = setting("DAMAGE")?;
+    let growth: Option<u8> = setting("GROWTH")?;
     let mut total = Tally::default();
     let mut seeds = first_seed..;
     // A cluster has daily budgets, so a long run needs several.
     'run: loop {
         let cluster = Cluster::start(&program.canonicalize()?, setting("PORT")?)?;
+        let mut partitions = 1;
         for seed in seeds.by_ref().take(WORLDS_PER_CLUSTER as usize) {
             let has_damage = damage.map_or(seed == first_seed, |switch| switch > 0);
-            let tally = test_world(&cluster, seed, has_damage)?;
+            let grows = growth.map_or(seed == first_seed + 1, |switch| switch > 0);
+            partitions += u16::from(grows);
+            let tally = test_world(&cluster, seed, has_damage, grows.then_some(partitions))?;
             println!(
                 "seed {seed}: {} statements, faults: {:?}",
                 tally.statements,
@@ -102,12 +106,30 @@ fn every_statement_to_a_court_is_true() -> Result<()> {
     Ok(())
 }
 
-fn test_world(cluster: &Cluster, seed: u64, has_damage: bool) -> Result<Tally> {
+/// Raises a jurisdiction's number of partitions, if a number is given.
+fn grow(cluster: &Cluster, code: &str, partitions: Option<u16>) -> Result<()> {
+    if let Some(count) = partitions {
+        let command = format!("operator jurisdiction change {code} --partitions {count} --yes");
+        cluster.run("operator-1", &command)?.checked()?;
+    }
+    Ok(())
+}
+
+fn test_world(
+    cluster: &Cluster,
+    seed: u64,
+    has_damage: bool,
+    partitions: Option<u16>,
+) -> Result<Tally> {
     let mut random = Random::new(seed);
     let start = time::now();
     let mut story = generator::generate(seed, start, &mut random);
     let mut tally = Tally::default();
-    backend::deliver(cluster, &story, &mut random, &mut tally)?;
+    std::thread::scope(|scope| {
+        let growth = scope.spawn(|| grow(cluster, "DE", partitions));
+        backend::deliver(cluster, &story, &mut random, &mut tally)?;
+        growth.join().map_err(|_| anyhow!("the growth panicked"))?
+    })?;
     let bad_disk = has_damage
         .then(|| BadDisk::damage_while_stopped(cluster, seed))
         .transpose()?;
@@ -154,6 +176,7 @@ fn test_world(cluster: &Cluster, seed: u64, has_damage: bool) -> Result<Tally> {
     };
     std::thread::scope(|scope| {
         let clerks: Vec<_> = (0..CLERKS).map(|_| scope.spawn(work)).collect();
+        grow(cluster, "FR", partitions)?;
         let repair = bad_disk.map_or(Ok(()), BadDisk::damage_while_running);
         for clerk in clerks {
             tally.add(

@@ -126,10 +126,10 @@ fn is_alive(summary: &RequestSummary, request: &DisclosureRequest) -> bool {
 /// Returns whether the scope of `request` covers the whole scope of `other`.
 fn asks_for_all(request: &DisclosureRequest, other: &DisclosureRequest) -> bool {
     let scope = &request.scope;
-    // A search for a phone number always extends to the present, so its window is not compared.
+    // A search for a phone number extends to the present by default, so the ends are not compared.
     let is_same_number = |wide: &ScopeLine, line: &ScopeLine| {
         let is_number = line.categories == [Category::Phone];
-        other.purpose == Purpose::Search && is_number && wide.subject == line.subject
+        other.purpose == Purpose::Search && is_number && wide.subject == line.subject && (wide.from..wide.to).contains(&line.from)
     };
     let has = |line: &ScopeLine| {
         let mut lines = scope.iter();
@@ -252,6 +252,10 @@ mod tests {
             let entered = search(kind, 60);
             assert_eq!(asks_for_all(&entered, &search(kind, 61)), is_same, "{kind}");
         }
+        let earlier = search(Category::Phone, 60);
+        let mut later = search(Category::Phone, 120);
+        later.scope[0].from = earlier.scope[0].to;
+        assert!(!asks_for_all(&earlier, &later) && !asks_for_all(&later, &earlier));
     }
 
     #[test]

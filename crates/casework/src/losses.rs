@@ -11,7 +11,6 @@ use bailiwick_answer::reply::is_unsearchable;
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::{CallFailure, Cluster, SendError, calls, partitions};
 use bailiwick_envelope::loss::Loss;
-use bailiwick_envelope::partition::partition_of;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
 use bailiwick_types::account::number_or_address;
 use bailiwick_types::{Category, Jurisdiction, ShardId, SubjectPseudonym, Timestamp};
@@ -106,10 +105,13 @@ impl Inquiry {
         cluster: &Cluster,
         jurisdiction: Jurisdiction,
     ) -> Result<Vec<Period>, CallFailure> {
-        let count = partitions::count(cluster, jurisdiction).await?;
+        let layout = partitions::layout(cluster, jurisdiction).await?;
         let asked: BTreeSet<u16> = match &self.subjects {
-            Some(subjects) => subjects.iter().map(|it| partition_of(it, count)).collect(),
-            None => (0..count).collect(),
+            Some(subjects) => subjects
+                .iter()
+                .flat_map(|it| layout.of_subject(it))
+                .collect(),
+            None => (0..layout.count()).collect(),
         };
         let mut reads = Vec::new();
         for partition in asked {

@@ -5,7 +5,6 @@
 //! The recipient runs the search itself, in `bailiwick_client::search`.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::Duration;
 
 use bailiwick_api::desk::EnterRequest;
 use bailiwick_client::JurisdictionTrust;
@@ -19,7 +18,7 @@ use bailiwick_policy::{ErrorCause, IntakeFindings, Order, OrderRefusal, Policy};
 use bailiwick_service::http::Problem;
 use bailiwick_threshold::{Identifier, named_pseudonym};
 use bailiwick_types::account::AccountError;
-use bailiwick_types::limits::SCOPE_LINES;
+use bailiwick_types::limits::{SCOPE_LINES, SELECTION_RECORDS};
 use bailiwick_types::{Category, Jurisdiction, Minute, Name, SubjectPseudonym, Timestamp};
 
 use super::entry::{
@@ -204,7 +203,7 @@ impl Entry<'_> {
             purpose: Purpose::Search,
             // For a search, the request's `cap` limits the number of edge sessions examined, rather
             // than the number of records.
-            cap: self.custody.limits().max_records,
+            cap: SELECTION_RECORDS,
             found: None,
         };
         self.enter(order, ask, asked)
@@ -273,17 +272,12 @@ impl Entry<'_> {
         Ok((from.max(earliest), to.min(latest)))
     }
 
-    /// Returns the search window for a phone number. By default it reaches from now as far back as
-    /// the policies allow, because the number may have been confirmed long before the order's
-    /// window, or imported after it.
+    /// Returns the search window for a phone number. By default it covers everything that was ever
+    /// stored, because the number may have been confirmed long before the order's window, or imported
+    /// after it.
     fn reach(&self, ask: &EnterRequest) -> Result<(Timestamp, Timestamp), OrderRefusal> {
-        let [custody, forum] = [self.custody, self.forum].map(|policy| policy.limits());
-        let most = custody.max_window_minutes.min(forum.max_window_minutes);
-        // Windows are rounded outwards by up to a minute.
-        let minutes = most.saturating_sub(1).max(1);
+        let from = ask.from.map_or(Timestamp(0), |from| from.0);
         let to = ask.to.map_or(self.now, |to| to.0);
-        let longest = to.minus(Duration::from_secs(60 * u64::from(minutes)));
-        let from = ask.from.map_or(longest, |from| from.0);
         if from < to {
             Ok((from, to))
         } else {
@@ -399,11 +393,13 @@ mod tests {
         let key = PseudonymKey::new(1, [1; 32]);
         // A phone number may have been confirmed long ago, while an address must have been used
         // within the order's window.
-        for (subject, minutes) in [("+33612345678", 525_599), ("203.0.113.7", 60)] {
+        let since_1970 = 20_781 * 24 * 60;
+        for (subject, minutes) in [("+33612345678", since_1970), ("203.0.113.7", 60)] {
             let entered = searched(allowed, subject).expect("a search");
             let named = Identifier::parse(subject).expect("no account");
             assert_eq!(entered.document.accounts, [subject]);
             assert_eq!(entered.request.purpose, Purpose::Search);
+            assert_eq!(entered.request.cap, 100_000);
             let [line] = &entered.request.scope[..] else {
                 panic!("{subject}: not one line");
             };

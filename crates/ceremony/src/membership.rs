@@ -154,7 +154,8 @@ impl Organisation {
                 let partitions = existing.partitions;
                 require!(
                     !is_in_use || served.partitions == partitions,
-                    "the number of partitions of {jurisdiction} is {partitions}, and cannot be changed"
+                    "{jurisdiction} was set up with {partitions} as its number of partitions, which cannot be changed \
+                     here: raise it with `bailiwick operator jurisdiction change {jurisdiction} --partitions`"
                 );
                 *existing = served;
             }

@@ -1,24 +1,39 @@
 //! Finds the partition that stores a subject's records (docs/decisions/0008-partitions.md).
 //!
-//! The number of partitions comes from the directory. A directory that lies about it is detected
+//! The number of partitions comes from the home group. A vault that lies about it is detected
 //! wherever the number matters. A group refuses records of another group's subjects, approvers know
 //! the number from the log, and a recipient would see that its records differ from the logged
 //! selection.
 
-use std::sync::{Arc, OnceLock};
+use std::collections::BTreeSet;
+use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use bailiwick_api::cluster::ClusterDescription;
-use bailiwick_envelope::partition::partition_of;
-use bailiwick_types::{Jurisdiction, ShardId, SubjectPseudonym};
-use futures::future::BoxFuture;
+use bailiwick_api::request::RequestView;
+use bailiwick_envelope::layout::{Layout, LayoutHistory};
+use bailiwick_envelope::partition::PARTITIONS;
+use bailiwick_types::{Category, Jurisdiction, Minute, ShardId, SubjectPseudonym, Timestamp};
+use futures::future::{BoxFuture, select_ok};
+use tokio::sync::watch;
 use tokio::time::Instant;
 
 use crate::cluster::{CallFailure, Cluster};
+use crate::compat::read_layout;
 use crate::sealing::{Sealing, SealingIdentity};
 
 /// How often to ask again when the cluster does not list a jurisdiction yet.
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
+
+/// How often an edge asks whether a jurisdiction has grown.
+const LAYOUT_INTERVAL: Duration = Duration::from_secs(10);
+
+/// The age up to which a layout may decide where a deletion goes.
+const LAYOUT_VALID_FOR: Duration = Duration::from_secs(5 * 60);
+
+/// A deletion also goes to the partitions that start within this time, because records may be dated ten
+/// minutes ahead. Together with [`LAYOUT_VALID_FOR`], it is less than a growth's notice.
+const DELETION_LEAD: Duration = Duration::from_secs(20 * 60);
 
 /// How long to keep asking for a jurisdiction that no node lists.
 const LOOKUP_TIMEOUT: Duration = Duration::from_secs(5);
@@ -37,8 +52,8 @@ pub fn partitions(description: &ClusterDescription, jurisdiction: Jurisdiction) 
 }
 
 /// Returns the number of partitions of a jurisdiction. It asks repeatedly, because a node that has
-/// just joined does not know the jurisdiction yet. The number never changes, so a cached
-/// description is used if there is one.
+/// just joined does not know the jurisdiction yet. A cached description is used if there is one,
+/// so the number can be from before a growth. Use [`layout`] to find records.
 ///
 /// # Errors
 /// Returns [`CallFailure`] if no node lists the jurisdiction within 5 seconds.
@@ -69,7 +84,47 @@ pub fn count(
     })
 }
 
-/// Returns the shard that stores a subject's records, according to the cluster's description.
+/// Reads a jurisdiction's first number of partitions and its growths from the home group.
+///
+/// # Errors
+/// [`CallFailure`].
+pub fn history(
+    cluster: &Cluster,
+    jurisdiction: Jurisdiction,
+) -> BoxFuture<'_, Result<LayoutHistory, CallFailure>> {
+    Box::pin(async move {
+        let groups = count(cluster, jurisdiction).await?;
+        read_layout(cluster, ShardId::home(jurisdiction), groups).await
+    })
+}
+
+/// Reads a jurisdiction's latest layout from the home group.
+///
+/// # Errors
+/// [`CallFailure`].
+pub fn layout(
+    cluster: &Cluster,
+    jurisdiction: Jurisdiction,
+) -> BoxFuture<'_, Result<Layout, CallFailure>> {
+    Box::pin(async move { Ok(history(cluster, jurisdiction).await?.latest()) })
+}
+
+/// Returns the partitions that have a part of a request's selection.
+///
+/// # Errors
+/// [`CallFailure`].
+pub fn of_request<'a>(
+    cluster: &'a Cluster,
+    view: &'a RequestView,
+) -> BoxFuture<'a, Result<BTreeSet<u16>, CallFailure>> {
+    Box::pin(async move {
+        let history = history(cluster, view.request.jurisdiction).await?;
+        Ok(history.at_time(view.logged_at).of_request(&view.request))
+    })
+}
+
+/// Returns a subject's first shard. It has all the subject's records unless the jurisdiction has
+/// [grown](layout).
 ///
 /// # Errors
 /// Returns [`CallFailure`] if no node lists the jurisdiction's groups.
@@ -81,7 +136,7 @@ pub fn shard_of<'a>(
     Box::pin(async move {
         Ok(ShardId {
             jurisdiction,
-            partition: partition_of(subject, count(cluster, jurisdiction).await?),
+            partition: layout(cluster, jurisdiction).await?.of_numbers(subject),
         })
     })
 }
@@ -90,107 +145,202 @@ pub fn shard_of<'a>(
 /// reported the number of partitions.
 pub struct CustodySealing {
     jurisdiction: Jurisdiction,
-    parts: Arc<OnceLock<Vec<Sealing>>>,
+    shared: Arc<PartitionLanes>,
+}
+
+/// The state that [`CustodySealing`] shares with its background task.
+struct PartitionLanes {
+    /// One cell for each possible partition. It is set before `known` names that partition.
+    lanes: Vec<OnceLock<Sealing>>,
+    /// The layout, and when the home group was asked for it, if it was.
+    known: watch::Sender<(LayoutHistory, Option<Timestamp>)>,
+}
+
+/// Reads the layout from whichever group answers first, so that an edge can start without the home group.
+async fn first_layout(cluster: &Cluster, jurisdiction: Jurisdiction) -> Option<LayoutHistory> {
+    match partitions(&cluster.describe().await.ok()?, jurisdiction) {
+        0 => None,
+        1 => Some(LayoutHistory::new(1, Vec::new())),
+        groups => {
+            let mut reads = Vec::new();
+            for partition in 0..groups {
+                reads.push(Box::pin(read_layout(
+                    cluster,
+                    ShardId {
+                        jurisdiction,
+                        partition,
+                    },
+                    groups,
+                )));
+            }
+            Some(select_ok(reads).await.ok()?.0)
+        }
+    }
+}
+
+/// Keeps the layout up to date and starts each partition's lanes, until their owner is dropped.
+async fn follow_layout(
+    shared: Weak<PartitionLanes>,
+    cluster: Cluster,
+    jurisdiction: Jurisdiction,
+    start_lanes: impl Fn(ShardId) -> Sealing,
+) {
+    let mut has_started = false;
+    while shared.strong_count() > 0 {
+        let asked_at = has_started.then(crate::now);
+        let found = if has_started {
+            history(&cluster, jurisdiction).await.ok()
+        } else {
+            first_layout(&cluster, jurisdiction).await
+        };
+        if let Some((history, shared)) = found.zip(shared.upgrade()) {
+            // The lock keeps readers from seeing lanes together with an older layout.
+            shared.known.send_modify(|known| {
+                for (partition, cell) in (0..history.latest().count()).zip(&shared.lanes) {
+                    cell.get_or_init(|| {
+                        start_lanes(ShardId {
+                            jurisdiction,
+                            partition,
+                        })
+                    });
+                }
+                *known = (history, asked_at);
+            });
+            has_started = true;
+        }
+        tokio::time::sleep(if asked_at.is_some() {
+            LAYOUT_INTERVAL
+        } else {
+            POLL_INTERVAL
+        })
+        .await;
+    }
 }
 
 impl CustodySealing {
     /// Starts a background task that asks the cluster until it lists the jurisdiction, and then
-    /// starts `lanes` lanes for each partition.
+    /// starts `lanes` lanes for each partition, including those that are added later.
     pub fn start(
         cluster: Cluster,
         jurisdiction: Jurisdiction,
         identity: Arc<SealingIdentity>,
         lanes: usize,
     ) -> Self {
-        let parts = Arc::new(OnceLock::new());
-        let weak = Arc::downgrade(&parts);
-        tokio::spawn(async move {
-            while let Some(parts) = weak.upgrade() {
-                let count = cluster
-                    .describe()
-                    .await
-                    .map_or(0, |described| partitions(&described, jurisdiction));
-                if count > 0 {
-                    let sealing = |partition| {
-                        let shard = ShardId {
-                            jurisdiction,
-                            partition,
-                        };
-                        Sealing::start(cluster.clone(), shard, identity.clone(), lanes)
-                    };
-                    // This cannot fail, because no other task sets the cell.
-                    let _ = parts.set((0..count).map(sealing).collect());
-                    return;
-                }
-                drop(parts);
-                tokio::time::sleep(POLL_INTERVAL).await;
-            }
+        let shared = Arc::new(PartitionLanes {
+            lanes: (0..PARTITIONS).map(|_| OnceLock::new()).collect(),
+            known: watch::Sender::new((LayoutHistory::new(1, Vec::new()), None)),
         });
+        let vaults = cluster.clone();
+        let start_lanes =
+            move |shard| Sealing::start(vaults.clone(), shard, identity.clone(), lanes);
+        tokio::spawn(follow_layout(
+            Arc::downgrade(&shared),
+            cluster,
+            jurisdiction,
+            start_lanes,
+        ));
         Self {
             jurisdiction,
-            parts,
+            shared,
         }
     }
 
-    /// Returns the lanes of all partitions. The list is empty until the cluster has described the
-    /// jurisdiction.
-    fn parts(&self) -> &[Sealing] {
-        self.parts.get().map(Vec::as_slice).unwrap_or_default()
+    /// Returns the lanes of the partitions that take records now. The list is empty until the cluster has
+    /// described the jurisdiction.
+    fn parts(&self) -> Vec<&Sealing> {
+        let layout = self
+            .shared
+            .known
+            .borrow()
+            .0
+            .at_minute(crate::now().minute());
+        (0..layout.count())
+            .filter_map(|partition| self.of(partition))
+            .collect()
     }
 
-    /// Returns the shard for a subject's records. Until the number of partitions is known, this is
-    /// the home group, and [`CustodySealing::of`] returns no lanes for any partition.
+    /// Returns a subject's first shard, which has its phone numbers and accepts all its records. Until the
+    /// number of partitions is known, this is the home group, and [`CustodySealing::of`] returns no lanes.
     pub fn shard_of(&self, subject: &SubjectPseudonym) -> ShardId {
-        let count = self.parts().len().max(1);
+        self.shard_for(subject, Category::Phone, Minute(0))
+    }
+
+    /// Works like [`Self::shard_of`], but spreads addresses over the partitions that were added later.
+    pub fn shard_for(&self, subject: &SubjectPseudonym, kind: Category, minute: Minute) -> ShardId {
         ShardId {
             jurisdiction: self.jurisdiction,
-            partition: partition_of(subject, count.min(usize::from(u16::MAX)) as u16),
+            partition: self.shared.known.borrow().0.route(subject, kind, minute),
         }
+    }
+
+    /// Returns the layout whose partitions must hear of an account's deletion now.
+    ///
+    /// # Errors
+    /// [`CallFailure`] if the home group has not answered for five minutes.
+    pub fn layout_for_deletion<'a>(
+        &'a self,
+        cluster: &'a Cluster,
+    ) -> BoxFuture<'a, Result<Layout, CallFailure>> {
+        Box::pin(async move {
+            let now = crate::now();
+            let (mut known, asked_at) = self.shared.known.borrow().clone();
+            if asked_at.is_none_or(|at| at.plus(LAYOUT_VALID_FOR) < now) {
+                known = history(cluster, self.jurisdiction).await?;
+            }
+            Ok(known.at_minute(now.plus(DELETION_LEAD).minute()))
+        })
     }
 
     /// Calls [`Sealing::refresh_certificate`] for every partition.
     pub fn refresh_certificate(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
-            futures::future::join_all(self.parts().iter().map(Sealing::refresh_certificate)).await;
+            futures::future::join_all(
+                self.shared
+                    .lanes
+                    .iter()
+                    .filter_map(OnceLock::get)
+                    .map(Sealing::refresh_certificate),
+            )
+            .await;
         })
     }
 
     /// Returns the lanes of a partition, or `None` until the cluster has described the
     /// jurisdiction.
     pub fn of(&self, partition: u16) -> Option<&Sealing> {
-        self.parts().get(usize::from(partition))
+        self.shared.lanes.get(usize::from(partition))?.get()
     }
 
     /// Returns whether every partition has a confirmed session.
     pub fn is_ready(&self) -> bool {
-        !self.parts().is_empty() && self.parts().iter().all(Sealing::is_ready)
+        !self.parts().is_empty() && self.parts().into_iter().all(Sealing::is_ready)
     }
 
     /// Returns whether any partition's latest answer was that the jurisdiction is frozen.
     pub fn is_frozen(&self) -> bool {
-        self.parts().iter().any(Sealing::is_frozen)
+        self.parts().into_iter().any(Sealing::is_frozen)
     }
 
     /// Returns the reason that some partition has no session, as given by [`Sealing::fault`].
     pub fn fault(&self) -> Option<String> {
-        match self.parts() {
+        match &self.parts()[..] {
             [] => Some("the edge has not learnt the cluster's groups yet".to_owned()),
             _ if self.is_frozen() => None,
-            parts => parts.iter().find_map(Sealing::fault),
+            parts => parts.iter().copied().find_map(Sealing::fault),
         }
     }
 
     /// Returns how many times a vault acknowledged data that no other voter had, summed over all
     /// partitions.
     pub fn contradictions(&self) -> u64 {
-        self.parts().iter().map(Sealing::contradictions).sum()
+        self.parts().into_iter().map(Sealing::contradictions).sum()
     }
 
     /// Returns the longest time that an acknowledged block has been waiting for a second voter to
     /// confirm it, over all partitions.
     pub fn unconfirmed(&self) -> Duration {
         self.parts()
-            .iter()
+            .into_iter()
             .map(Sealing::unconfirmed)
             .max()
             .unwrap_or_default()
@@ -199,6 +349,6 @@ impl CustodySealing {
     /// Returns the number of batches of records that are waiting for a lane to seal them, summed
     /// over all partitions.
     pub fn queued(&self) -> usize {
-        self.parts().iter().map(Sealing::queued).sum()
+        self.parts().into_iter().map(Sealing::queued).sum()
     }
 }

@@ -174,7 +174,7 @@ pub enum FollowError {
         /// The leaf's index.
         index: u64,
     },
-    /// A partition's root does not extend its previous root, or the number of partitions changed.
+    /// A partition's root does not extend its previous root, or the number of partitions did not rise.
     /// That partition's log is forked.
     #[error("leaf {index}: it contradicts what earlier leaves say about partitions")]
     Partitions {

@@ -608,7 +608,11 @@ impl Edge {
                         subject,
                         plaintext: record.plaintext,
                     };
-                    let shard = served.sealing.shard_of(&record.subject);
+                    let shard = served.sealing.shard_for(
+                        &record.subject,
+                        record.plaintext.category(),
+                        record.plaintext.observed_at().minute(),
+                    );
                     let group = groups.entry((shard, choice.stored)).or_default();
                     group.places.push(place);
                     group

@@ -15,13 +15,14 @@ use bailiwick_api::account::{
 };
 use bailiwick_api::edge::{ErrorBody, FieldError, FieldErrorCode};
 use bailiwick_client::normalise::{NormalisedDeletion, parse_deletion};
-use bailiwick_client::partitions::shard_of;
 use bailiwick_client::{SendError, calls};
 use bailiwick_envelope::authorisation::Action;
 use bailiwick_service::clock;
 use bailiwick_service::http::Route;
 use bailiwick_threshold::pseudonym;
-use bailiwick_types::{Identity, Jurisdiction, Name, RejectionCode, SubjectPseudonym, Timestamp};
+use bailiwick_types::{
+    Identity, Jurisdiction, Name, RejectionCode, ShardId, SubjectPseudonym, Timestamp,
+};
 use futures::future::{join_all, try_join_all};
 
 use super::Edge;
@@ -152,13 +153,26 @@ impl Edge {
             .map_err(|error| {
                 FieldError::new("account", FieldErrorCode::NOT_REACHED, &error.message)
             })?;
+        let layout = custody
+            .sealing
+            .layout_for_deletion(&self.cluster)
+            .await
+            .map_err(|failure| {
+                FieldError::new("account", FieldErrorCode::NOT_REACHED, &failure.to_string())
+            })?;
         let key = &custody.pseudonym_key;
-        let calls: Vec<_> = deletion
-            .spellings
-            .iter()
-            .flat_map(|account| key.all_pseudonyms(pseudonym(key, account)))
-            .map(|subject| self.delete_subject(jurisdiction, backend, subject, deletion))
-            .collect();
+        let mut calls = Vec::new();
+        for account in deletion.spellings.iter() {
+            for subject in key.all_pseudonyms(pseudonym(key, account)) {
+                for partition in layout.of_subject(&subject) {
+                    let shard = ShardId {
+                        jurisdiction,
+                        partition,
+                    };
+                    calls.push(self.delete_subject(shard, backend, subject, deletion));
+                }
+            }
+        }
         match try_join_all(calls).await {
             Ok(kept_until) => Ok(kept_until.into_iter().flatten().max()),
             Err(failure) => {
@@ -170,14 +184,11 @@ impl Edge {
 
     async fn delete_subject(
         &self,
-        jurisdiction: Jurisdiction,
+        shard: ShardId,
         backend: &Name,
         subject: SubjectPseudonym,
         deletion: &NormalisedDeletion,
     ) -> Result<Option<Timestamp>, SendError> {
-        let shard = shard_of(&self.cluster, jurisdiction, &subject)
-            .await
-            .map_err(SendError::Failed)?;
         let at = self.record_key.event_time(&subject, deletion.at);
         let (backend, covers_stored) = (Some(backend.clone()), !deletion.is_stated);
         let message = DeleteAccountAt::new(shard, backend.clone(), subject, at, covers_stored);

@@ -34,7 +34,7 @@ pub use fields::Field;
 pub use keys::{EncapsulationKey, IdentityKey, Signature, SigningKey};
 pub use log::{change, continuation, leaf, report, step, tally, total};
 pub use records::{
-    acknowledgement, block, details, ending, header, label, loss, numbers, partition,
+    acknowledgement, block, details, ending, header, label, layout, loss, numbers, partition,
     pseudonym_keys, rank, record, search, session_state, theft,
 };
 pub use requests::{

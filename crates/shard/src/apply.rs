@@ -12,6 +12,7 @@ use crate::compat::adopted::adopted;
 use crate::compat::adoption::{ShardHead, adopt, check_undecodable};
 use crate::compat::conversion::into_job;
 use crate::compat::wire::{Command, CommandBody};
+use crate::compat::{Feature, has_feature};
 use crate::continuation;
 use crate::holds;
 use crate::job::Job;
@@ -20,7 +21,7 @@ use crate::losses;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::padding;
-use crate::partitions::{self, parts};
+use crate::partitions::{self, growth, parts};
 use crate::period_end;
 use crate::records::numbers::{endings, reports};
 use crate::records::{blocks, indexes, lookups, sessions, stored_blocks};
@@ -51,7 +52,9 @@ pub fn apply(
         check_undecodable::<ShardHead, CommandBody>(command, adopted(store)?)?;
         return Ok(Outcome::Rejected(Rejection::Malformed).to_bytes());
     };
-    if command.body.is_unreadable_by_earlier_builds() {
+    if command.body.is_unreadable_by_earlier_builds()
+        || (command.body.freezes_search() && !has_feature(store, Feature::PartitionedSearches)?)
+    {
         return Ok(Outcome::Rejected(Rejection::Malformed).to_bytes());
     }
     match apply_command(store, stamp, command) {
@@ -256,6 +259,8 @@ fn dispatch(machine: &mut Machine<'_>, key: CommandKey, job: Job) -> Result<Outc
         Job::Forget => ended_cases::forget(machine),
 
         Job::SetPartitions { count } => partitions::set_count(machine, count),
+        Job::Grow(count, first_at) => growth::grow(machine, count, first_at),
+        Job::CopyLayout(copied) => growth::copy(machine, copied),
         Job::MirrorHome(home) => partitions::mirror(machine, home),
         Job::InstallCertificate(certificate) => partitions::install(machine, *certificate),
         Job::CopyRosterUpdate(update) => rosters::copy(machine, *update),

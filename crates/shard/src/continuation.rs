@@ -215,10 +215,7 @@ fn begin(machine: &mut Machine<'_>, signed: SignedContinuation) -> Result<(), St
         row.leaf_index = machine.log(LeafContent::Certificate { certificate })?;
         write(machine.store, CERTIFICATES, &number.to_be_bytes(), &row)?;
     }
-    let count = partitions::count(machine.reader())?;
-    if count > 1 {
-        machine.log(LeafContent::Partitions { count })?;
-    }
+    partitions::growth::log_all(machine)?;
     enrolment::log_all(machine)?;
     if let Some((reason, by)) = machine.state.frozen.clone() {
         machine.log(LeafContent::Freeze { reason, by })?;

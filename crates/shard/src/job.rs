@@ -35,6 +35,7 @@ use bytes::Bytes;
 use crate::administration::enrolment::Kind;
 use crate::command_version::CommandVersion;
 use crate::compat::StatementRules;
+use crate::partitions::growth::CopiedLayout;
 use crate::partitions::proofs::HomeProof;
 use crate::payloads::{CertificatePlan, HomeState, MemberRefusal, SubmittedOrder};
 use crate::period_end::Groups;
@@ -174,6 +175,8 @@ pub(crate) enum Job {
     SetPartitions {
         count: u16,
     },
+    Grow(u16, Option<Timestamp>),
+    CopyLayout(CopiedLayout),
     MirrorHome(HomeState),
     InstallCertificate(Box<KeyCertificate>),
     CopyRosterUpdate(Box<LoggedUpdate>),
@@ -231,6 +234,7 @@ impl Job {
                 | Self::PurgeErased
                 | Self::Forget
                 | Self::SetPartitions { .. }
+                | Self::CopyLayout(_)
                 | Self::MirrorHome(_)
                 | Self::InstallCertificate(_)
                 | Self::CopyRosterUpdate(_)

@@ -59,6 +59,7 @@ pub use log::tiles;
 pub use losses::record as record_loss;
 pub use outcome::{BlockStored, Outcome};
 pub use padding::{PADDING_STEP, PaddedLog};
+pub use partitions::growth::CopiedLayout;
 pub use partitions::proofs::HomeProof;
 pub use partitions::signed_holds::SignedHold;
 pub use period_end::OverdueKeys;

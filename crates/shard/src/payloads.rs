@@ -90,7 +90,8 @@ pub struct PartClaim {
     pub selection: Selection,
     /// The index of the leaf that logs this part in the partition's own log.
     pub leaf_index: u64,
-    /// The key periods of the selected records.
+    /// The key periods of the selected records. If a search selects nothing in the partition, they
+    /// are the periods whose records it had to skip.
     pub kids: Vec<KeyId>,
 }
 

@@ -38,6 +38,15 @@ pub struct ClusterView {
 }
 
 impl ClusterView {
+    /// Returns the number of a jurisdiction's groups, including those that were added later.
+    pub fn group_count(&self, jurisdiction: Jurisdiction) -> u16 {
+        let shards = self.groups.iter().map(|group| group.shard);
+        // A jurisdiction has at most 64 groups.
+        shards
+            .filter(|shard| shard.jurisdiction == jurisdiction)
+            .count() as u16
+    }
+
     /// Returns the node with this id.
     pub fn node(&self, id: NodeId) -> Option<&VaultNode> {
         self.nodes.iter().find(|node| node.id == id)
@@ -196,7 +205,7 @@ pub struct JurisdictionEntry {
     pub allowed_regions: Vec<Region>,
     /// The number of voters in each group.
     pub replicas: u8,
-    /// The number of groups.
+    /// The number of groups with which it was created. [`ClusterView::group_count`] includes later ones.
     pub partitions: u16,
     /// The digest of the policy that the jurisdiction's groups start with.
     pub policy: Digest,

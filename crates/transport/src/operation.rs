@@ -248,7 +248,7 @@ operations! {
     /// destruction.
     ReadHeld = 0x0409, "read-held", APPROVERS => Vault;
     /// Ask any vault what its own replica has of a key period whose keys are due.
-    ConfirmClosing = 0x040a, "confirm-closing", APPROVERS => Vault;
+    ConfirmClosing = 0x040a, "confirm-closing", &[Vault, ApproverWorkflow, ApproverLegalReview] => Vault;
     /// Read all key certificates and their proofs, page by page.
     ListCertificates = 0x040b, "list-certificates", VAULT_CLIENTS => Vault;
     /// Submit an approver's cosignature on a checkpoint.
@@ -422,6 +422,8 @@ operations! {
     FindRecordPage = 0x0740, "find-record-page", &[Recipient] => Vault;
     /// Fetch the ciphertexts of a released selection with their search tokens and details.
     ReadWholeRecords = 0x0741, "read-whole-records", &[Recipient] => Vault;
+    /// Ask a partition which of its records a search cannot cover.
+    ReadPartGaps = 0x0742, "read-part-gaps", VAULTS => Vault;
     /// Give a vault one part of an organisation's sealed bundle. An administrator has a reviewer's role.
     PublishBundle = 0x0290, "publish-bundle", &[Reviewer] => Vault;
     /// Read which sealed bundles a vault has, and report the version of the caller's own bundle.
@@ -436,6 +438,18 @@ operations! {
     ReadPseudonymKeys = 0x026c, "read-pseudonym-keys", &[Edge, Intake, ApproverWorkflow, ApproverLegalReview, Reviewer, Recipient, Operator, Auditor] => Vault;
     /// Read which backends and edges have been declared stolen.
     ReadThefts = 0x0261, "read-thefts", &[Edge, Intake, ApproverWorkflow, ApproverLegalReview, Reviewer, Recipient, Operator, Auditor] => Vault;
+    /// Raise the number of a jurisdiction's partitions, and ask whether the new ones are ready.
+    Grow = 0x0750, "grow", OPERATORS => Vault;
+    /// Read every number of partitions that a jurisdiction has had.
+    ReadLayout = 0x0751, "read-layout", &[Vault, Edge, Intake, ApproverWorkflow, ApproverLegalReview, Reviewer, Recipient, Operator, Auditor] => Vault;
+    /// Tell a partition that its jurisdiction has grown.
+    CopyLayout = 0x0752, "copy-layout", VAULTS => Vault;
+    /// Look up a subject in one of its several partitions. The caller asks the others too.
+    LookUpPart = 0x0753, "look-up-part", &[Intake, Auditor] => Vault;
+    /// Look up an order's accounts in one of their several partitions. The caller asks the others too.
+    LookUpAccountsPart = 0x0754, "look-up-accounts-part", &[Intake, ApproverWorkflow, ApproverLegalReview, Auditor] => Vault;
+    /// Erase a subject's records in one of its several partitions. The caller asks the others too.
+    EraseSubjectPart = 0x0755, "erase-subject-part", &[Intake] => Vault;
     /// Read the times for which a restore or a recovery may have lost a group's writes.
     ReadLosses = 0x0268, "read-losses", &[Intake, ApproverWorkflow, ApproverLegalReview, Reviewer, Recipient, Operator, Auditor] => Vault;
 }

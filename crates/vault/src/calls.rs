@@ -4,6 +4,7 @@
 use bailiwick_api::cluster::Accepted;
 use bailiwick_client::calls::Call;
 use bailiwick_consensus::{GroupReport, ReplicaComparison};
+use bailiwick_shard::CopiedLayout;
 use bailiwick_shard::directory::DirectoryCommandBody;
 use bailiwick_transport::Procedure;
 use bailiwick_types::{CommandKey, ShardId};
@@ -28,3 +29,6 @@ pub(crate) const STEP_GROUP: Call<StepGroup, Accepted> = Call::new(Procedure::St
 /// approver.
 pub(crate) const COPY_SIGNERS: Call<(ShardId, SignerUpdate), Accepted> =
     Call::new(Procedure::PublishSigners);
+/// The call of [`Procedure::CopyLayout`].
+pub(crate) const COPY_LAYOUT: Call<(ShardId, CopiedLayout), Accepted> =
+    Call::new(Procedure::CopyLayout);

@@ -29,7 +29,8 @@ use tokio::time::Instant;
 
 use super::Vault;
 use super::calls::{
-    CHANGE_DIRECTORY, COPY_SIGNERS, READ_REPLICAS, REPEAT_READING, REPORT_GROUPS, STEP_GROUP,
+    CHANGE_DIRECTORY, COPY_LAYOUT, COPY_SIGNERS, READ_REPLICAS, REPEAT_READING, REPORT_GROUPS,
+    STEP_GROUP,
 };
 use super::cluster::services::check_report_size;
 use super::proposals::CallContext;
@@ -185,7 +186,7 @@ impl Vault {
             answer_signed(calls::REPORT_ENDINGS, |m, p| self.report_endings(call, m, p));
             answer_signed(calls::DELETE_ACCOUNT_AT, |m, p| self.delete_account_at(call, m, p));
             answer_signed(calls::END_NUMBERS, |m, p| self.end_numbers(call, m, p));
-            answer_signed(calls::DELETE_ACCOUNT, |m, p| self.delete_account(call, m, p));
+            answer_signed(calls::DELETE_ACCOUNT, |m, p| self.unless_grown(m.shard, self.delete_account(call, m, p)));
             answer(calls::READ_KEPT_BY_POLICY, |m| self.read_kept_by_policy(name, m));
             answer(calls::READ_RETENTION, |m| self.read_retention(m));
             answer(calls::READ_LOG_TIME, |m| self.read_log_time(m));
@@ -251,17 +252,21 @@ impl Vault {
             answer(calls::READ_OPEN_HOLDS, |m| self.read_open_holds(peer, m));
             answer(calls::DECIDE_HOLD_BY_PASSKEY, |m| self.decide_hold_by_passkey(call, m));
             answer(calls::CHANGE_BY_PASSKEY, |m| self.change_by_passkey(call, m));
-            answer_signed(calls::ERASE_SUBJECT, |m, p| self.erase_subject(call, m, p));
-            answer(calls::LIST_LABELS, |m| self.list_labels(peer, m));
-            answer(calls::LOOK_UP, |m| self.look_up(peer, m));
+            answer_signed(calls::ERASE_SUBJECT, |m, p| self.unless_grown(m.shard, self.erase_subject(call, m, p)));
+            answer(calls::LIST_LABELS, |m| self.unless_grown(m.shard, self.list_labels(peer, m)));
+            answer(calls::LOOK_UP, |m| self.unless_grown(m.list.shard, self.look_up(peer, m)));
             answer(calls::LOG_LOOKUP, |m| self.log_lookup(peer, m));
-            answer(calls::LOOK_UP_ACCOUNTS, |m| self.look_up_accounts(peer, m));
+            answer(calls::LOOK_UP_ACCOUNTS, |m| self.unless_grown(m.shard, self.look_up_accounts(peer, m)));
+            answer_signed(calls::ERASE_SUBJECT_PART, |m, p| self.erase_subject(call, m, p));
+            answer(calls::LOOK_UP_PART, |m| self.look_up(peer, m));
+            answer(calls::LOOK_UP_ACCOUNTS_PART, |m| self.look_up_accounts(peer, m));
             answer(calls::LOG_LOOKUPS, |m| self.log_lookups(peer, m));
             answer(calls::APPEND_RELEASE, |m| self.append_release(call, m));
             answer(calls::PUT_PARTIAL, |m| self.put_partial(peer, m));
             answer(calls::READ_PARTIALS, |m| self.read_partials(name, m));
-            answer(calls::READ_CIPHERTEXT, |m| self.read_ciphertext(name, m));
+            answer(calls::READ_CIPHERTEXT, |m| self.unless_grown(m.shard, self.read_ciphertext(name, m)));
             answer(calls::READ_SESSION_HEADERS, |m| self.read_session_headers(name, m));
+            answer(calls::READ_PART_GAPS, |m| self.read_part_gaps(peer, m));
             answer(calls::READ_SEARCH_GAPS, |m| self.read_search_gaps(m));
             answer(calls::READ_NUMBER_SPANS, |m| self.read_number_spans(name, m));
             answer(calls::FIND_RECORDS, |m| self.find_records(name, m));
@@ -269,6 +274,9 @@ impl Vault {
             answer(calls::READ_WHOLE_RECORDS, |m| self.read_whole_records(name, m));
             answer(calls::FREEZE_PART, |m| self.freeze_part(peer, m));
             answer(calls::READ_PART_INPUTS, |m| self.read_part_inputs(peer, m));
+            answer_signed(calls::GROW, |m, p| self.grow(call, m, p));
+            answer(calls::READ_LAYOUT, |m| self.read_layout(m));
+            answer(COPY_LAYOUT, |m| self.copy_layout(peer, m));
             answer(calls::MIRROR_HOME, |m| self.mirror_home(peer, m));
             answer(calls::CHECK_RELEASE, |m| self.check_release(peer, m));
             answer(calls::CHECK_NOTIFIED, |m| self.check_notified(peer, m));

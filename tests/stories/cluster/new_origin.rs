@@ -129,6 +129,9 @@ async fn a_log_goes_on_under_a_new_origin_once_both_committees_agree() -> anyhow
     let mut desk = Desk::new(&running)?;
     let saved = desk.folder.join("saved");
     put(&running, "early", 40).await?;
+    // The restore and the new log must also bring back a partition that was added later.
+    desk.shell("bailiwick operator jurisdiction change FR --partitions 2 --yes")?
+        .done()?;
     desk.set("BACKUPS", saved.display());
     desk.run("save")?.done()?;
     put(&running, "late", 30).await?;

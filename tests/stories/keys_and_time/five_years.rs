@@ -18,21 +18,21 @@ use super::{ENDS, Story, USUAL_MEMBERS, text};
 /// The index in `JURISDICTIONS` of the one whose policy keeps numbers in use.
 const PLACE: usize = 1;
 const CODE: &str = JURISDICTIONS[PLACE].0;
-const FIVE_YEARS: u32 = 1826;
+pub(super) const FIVE_YEARS: u32 = 1826;
 /// The accounts, each with its only record.
 const KEPT: (&str, &str) = ("kept", "+4915120000001");
 const ENDED: (&str, &str) = ("ended", "+4915120000002");
 const SEEN: (&str, &str) = ("seen", "192.0.2.7");
 
-/// Stops every process, lets five years pass, and starts the vaults and approvers again with new TLS
+/// Stops every process, moves the clocks `days` ahead, and starts the vaults and approvers again with new TLS
 /// certificates.
-async fn five_years_pass(story: &mut Story) -> anyhow::Result<()> {
+pub(super) async fn restart_after(story: &mut Story, days: u32) -> anyhow::Result<()> {
     let stage = &mut story.cluster.stage;
     let services = stage.layout.services();
     for service in &services {
         stage.stop(service.name.as_str()).map_err(failed)?;
     }
-    story.clocks.forward(24 * FIVE_YEARS)?;
+    story.clocks.forward(24 * days)?;
     Renewal::begin(&stage.layout, story.clocks.now())?.finish(&mut stage.layout)?;
     let needed: Vec<&str> = services
         .iter()
@@ -148,7 +148,7 @@ fn replace_every_reviewer(story: &Story) -> anyhow::Result<()> {
 
 /// Runs `key rotate` as the daily timer does. It is repeated while the cluster catches up with a
 /// jump of the clocks.
-async fn rotate(story: &Story) -> anyhow::Result<()> {
+pub(super) async fn rotate(story: &Story) -> anyhow::Result<()> {
     eventually("new keys", PATIENCE, || async {
         story
             .done(
@@ -185,7 +185,7 @@ async fn a_number_in_use_opens_after_five_years() -> anyhow::Result<()> {
         Ok(())
     })?;
 
-    five_years_pass(&mut story).await?;
+    restart_after(&mut story, FIVE_YEARS).await?;
     rotate(&story).await?;
     story.cluster.stage.kill(LOST).map_err(failed)?;
     std::fs::remove_dir_all(story.data(LOST))?;

@@ -46,7 +46,7 @@ const LATELY: Duration = Duration::from_secs(300);
 
 /// Changes the policy to keep records for one day, so that each day's keys are kept for one more.
 /// A number's day counts from its confirmation, so that numbers share the keys that are destroyed.
-fn keep_a_day(root: &Path) -> anyhow::Result<()> {
+pub(super) fn keep_a_day(root: &Path) -> anyhow::Result<()> {
     keep_a_day_from("confirmation", root)
 }
 
@@ -85,7 +85,7 @@ pub(super) fn listed(story: &Story, account: &str) -> anyhow::Result<usize> {
 }
 
 /// Places a hold on all of an account's records, and has a reviewer agree to it. Returns its id.
-fn hold(story: &Story, account: &str) -> anyhow::Result<String> {
+pub(super) fn hold(story: &Story, account: &str) -> anyhow::Result<String> {
     let place = ["hold", "place", "--subject", account, "--case", "mod-4711"];
     let why = ["--basis", "terms, section 4"];
     let place = [&place[..], &why, &["--jurisdiction", DRILLED, "--yes"]].concat();
@@ -95,7 +95,7 @@ fn hold(story: &Story, account: &str) -> anyhow::Result<String> {
 }
 
 /// Has `person` sign the action `what` on a hold. Returns the hold's new state.
-fn sign(story: &Story, person: &str, what: &str, hold: &str) -> anyhow::Result<String> {
+pub(super) fn sign(story: &Story, person: &str, what: &str, hold: &str) -> anyhow::Result<String> {
     let sign = ["hold", what, hold, "--jurisdiction", DRILLED, "--yes"];
     text(&story.done(person, &sign)?, "state")
 }
@@ -153,7 +153,11 @@ async fn reaches(
 
 /// Enters an authority's order for an account's phone numbers in `window`, and waits until it is in
 /// review.
-async fn order(story: &Story, account: &str, window: &[String; 2]) -> anyhow::Result<RequestId> {
+pub(super) async fn order(
+    story: &Story,
+    account: &str,
+    window: &[String; 2],
+) -> anyhow::Result<RequestId> {
     let request = enter_order(story, account, window)?;
     reaches(story, request, RequestState::InReview).await?;
     Ok(request)

@@ -27,19 +27,19 @@ const SESSIONS: usize = 300;
 /// The time limit for 100,000 sessions on two cores.
 const GOAL: Duration = Duration::from_secs(300);
 /// The kind of the tables that hold session headers. There is one per key period.
-const HEADERS: u16 = 21;
+pub(super) const HEADERS: u16 = 21;
 /// The first number for the added sessions. The edge's real sessions of the day have lower ones.
 const FIRST: u32 = 1_000;
 /// The number of headers written in one transaction.
-const AT_ONCE: usize = 2_000;
+pub(super) const AT_ONCE: usize = 2_000;
 /// The time limit for the default number of sessions, while other tests run too.
 const PATIENCE: Duration = Duration::from_secs(120);
 
 /// A session's id, and its header as a vault stores it.
-type Stored = (SessionId, Vec<u8>);
+pub(super) type Stored = (SessionId, Vec<u8>);
 
 /// Creates `count` sessions as the cluster's edge would.
-fn deal(
+pub(super) fn deal(
     live: &LiveCertificate,
     edge_key: &SigningKey,
     now: Timestamp,
@@ -50,7 +50,7 @@ fn deal(
             certificate: &live.certificate,
             period: live.period,
             high_water: None,
-            shard: ShardId::home(home()),
+            shard: ShardId::home(live.certificate.body().jurisdiction),
             edge: name(EDGE),
             edge_key,
             now,
@@ -105,7 +105,7 @@ async fn many_sessions(story: &mut Story, count: usize) -> anyhow::Result<Vec<Se
     });
     let sessions = [first_half?, second_half?].concat();
     story
-        .change_stores(None, |records| store(records, &sessions))
+        .change_stores(super::FRANCE, None, |records| store(records, &sessions))
         .await?;
     Ok(sessions.into_iter().map(|(sid, _)| sid).collect())
 }

@@ -8,15 +8,15 @@ use bailiwick_shard::query;
 use bailiwick_storage::{Disk, OsDisk, RecordStore, RecordStoreOptions};
 use bailiwick_tests::failed;
 
-use super::{FRANCE, Story};
+use super::Story;
 
-/// Opens the French record store in a stopped vault's data folder.
-fn french(data: &Path) -> anyhow::Result<Option<RecordStore>> {
+/// Opens a jurisdiction's record store in a stopped vault's data folder.
+fn open_store(data: &Path, code: &str) -> anyhow::Result<Option<RecordStore>> {
     for group in std::fs::read_dir(data.join("groups"))? {
         let disk: Arc<dyn Disk> = Arc::new(OsDisk::new(group?.path()));
         let store = RecordStore::open(&disk, "records.redb", &RecordStoreOptions::default())?;
         let info = query::shard_info(&store.read())?;
-        if info.is_some_and(|info| info.shard.jurisdiction.as_str() == FRANCE) {
+        if info.is_some_and(|info| info.shard.jurisdiction.as_str() == code) {
             return Ok(Some(store));
         }
     }
@@ -24,10 +24,11 @@ fn french(data: &Path) -> anyhow::Result<Option<RecordStore>> {
 }
 
 impl Story {
-    /// Stops all vaults, or only the named one, applies `change` to each French record store, and
+    /// Stops all vaults, or only the named one, applies `change` to each record store of `code`, and
     /// restarts them.
     pub(super) async fn change_stores(
         &mut self,
+        code: &str,
         only: Option<&str>,
         change: impl Fn(&RecordStore) -> anyhow::Result<()>,
     ) -> anyhow::Result<()> {
@@ -48,14 +49,14 @@ impl Story {
         }
         let mut changed = 0;
         for vault in &vaults {
-            if let Some(store) = french(&self.data(vault))? {
+            if let Some(store) = open_store(&self.data(vault), code)? {
                 change(&store)?;
                 store.checkpoint()?;
                 changed += 1;
             }
         }
         let least = if only.is_some() { 1 } else { 3 };
-        ensure!(changed >= least, "{changed} vaults have French records");
+        ensure!(changed >= least, "{changed} vaults have records of {code}");
         for vault in &vaults {
             self.cluster.stage.start_one(vault).map_err(failed)?;
         }

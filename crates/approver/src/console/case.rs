@@ -20,7 +20,7 @@ use bailiwick_client::related::related_requests;
 use bailiwick_client::{CallFailure, calls};
 use bailiwick_disclosure::{JurisdictionTrust, LogFollower, SubjectRefusal, SubjectsConfirmed};
 use bailiwick_envelope::approval::{Approval, Decision};
-use bailiwick_envelope::partition::partition_of;
+use bailiwick_envelope::layout::Layout;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::AttributedText;
 use bailiwick_service::http::{Call, Problem};
@@ -279,15 +279,21 @@ impl Console {
 /// Returns the partitions that hold a request's subjects, each with the size up to which the audit
 /// log has committed to that partition's log.
 fn touched_partitions(view: &RequestView, log: Option<&LogFollower>) -> BTreeMap<u16, u64> {
-    let count = log.map_or(1, |log| log.partitions().count());
+    let layout = log.map_or(Layout::new(1), |log| {
+        let logged = log
+            .facts()
+            .request(view.id)
+            .and_then(|history| history.logged());
+        log.partitions()
+            .layout_at(logged.map_or(u64::MAX, |place| place.index))
+    });
     let size = |partition: u16| {
         log.and_then(|log| log.partitions().root_at(partition, log.size()))
             .map_or(0, |root| root.size)
     };
-    view.request
-        .scope
-        .iter()
-        .map(|line| partition_of(&line.subject, count))
+    layout
+        .of_request(&view.request)
+        .into_iter()
         .map(|partition| (partition, size(partition)))
         .collect()
 }

@@ -7,6 +7,7 @@
 //!                                  and indexes, where the log has any; and second looks, where it has any of those
 //!                                  "bailiwick log 3\n" | the same, always with indexes and second looks | ended requests;
 //!                                  once there are any of those
+//!                                  "bailiwick log 4\n" | growths, one of the above; once partitions were added
 //! <data>/<jurisdiction>/log.steps  step ..
 //! step = complement of the length u32 | length u32 | (signed note, opened leaves, agreed) | first 8 bytes of its SHA-256
 //! agreed = the tree that both committees had cosigned last
@@ -53,6 +54,8 @@ const FORM: &[u8] = b"bailiwick log 2\n";
 /// The prefix of a follower's saved state from which ended requests have been dropped. Earlier
 /// builds refuse this prefix, which is intended: they would mistake those requests for new ones.
 const FORM_WITH_ENDED: &[u8] = b"bailiwick log 3\n";
+/// The prefix of the saved state of a jurisdiction that has grown, which earlier builds refuse.
+const FORM_WITH_GROWTHS: &[u8] = b"bailiwick log 4\n";
 /// The size that the file of appended checkpoints and leaves may reach before the follower's
 /// complete state is saved again. If that state is larger, its size is the limit instead.
 const STEPS_BYTES: u64 = 1 << 20;
@@ -249,6 +252,14 @@ type State = (
 );
 
 fn encode(follower: &LogFollower) -> Result<Vec<u8>, codec::CodecError> {
+    let state = encode_without_growths(follower)?;
+    match follower.partitions().growths() {
+        [] => Ok(state),
+        growths => Ok([FORM_WITH_GROWTHS, &codec::encode_file(&(growths, state))?].concat()),
+    }
+}
+
+fn encode_without_growths(follower: &LogFollower) -> Result<Vec<u8>, codec::CodecError> {
     let partitions = follower.partitions();
     let order_history = follower.order_history();
     let lifecycle = follower.key_lifecycle();
@@ -278,6 +289,16 @@ fn encode(follower: &LogFollower) -> Result<Vec<u8>, codec::CodecError> {
 /// Decodes a follower's saved state. Returns `None` if the bytes match no format that any build has
 /// written.
 fn decode(bytes: &[u8]) -> Option<LogFollower> {
+    let Some(bytes) = bytes.strip_prefix(FORM_WITH_GROWTHS) else {
+        return decode_without_growths(bytes);
+    };
+    let (growths, state): (Vec<(u16, u64)>, Vec<u8>) = codec::decode_file(bytes).ok()?;
+    let follower = decode_without_growths(&state)?;
+    let partitions = follower.partitions().clone().with_growths(growths);
+    Some(follower.with_partitions(partitions))
+}
+
+fn decode_without_growths(bytes: &[u8]) -> Option<LogFollower> {
     let Some(bytes) = bytes.strip_prefix(FORM_WITH_ENDED) else {
         let follower = decode_without_ended(bytes)?;
         return Some(follower.with_ended(EndedRequests::default()));

@@ -504,3 +504,16 @@ fn a_state_that_forgot_nothing_opens_as_one_that_did() {
     write(&member.state_path(), &form);
     assert_eq!(member.load_follower().expect("whole"), follower);
 }
+
+#[test]
+fn the_whole_state_has_a_jurisdictions_growths() {
+    let member = Member::new();
+    let mut log = leaves(4, "");
+    for (leaf, count) in log[1..].iter_mut().zip([1, 4, 9]) {
+        leaf.content = LeafContent::Partitions { count };
+    }
+    let follower = fold_and_store_step(&member.start(), &LogFollower::new(ORIGIN), &log, 4);
+    assert_eq!(follower.partitions().count(), 9);
+    assert!(read(&member.state_path()).starts_with(b"bailiwick log 4\n"));
+    assert_eq!(member.load_follower().expect("whole"), follower);
+}

@@ -107,8 +107,9 @@ impl Voters {
     }
 
     /// Asks the voters other than `leader` which holds and open requests they found to still need a
-    /// due key period. Returns the first answer, if any. The voters are asked in random order, so
-    /// that two colluding voters cannot predict which approver will detect them.
+    /// due key period. Returns the first answer of the home group, or the first two of another
+    /// partition. The voters are asked in random order, so that two colluding voters cannot predict
+    /// which approver will detect them.
     pub(crate) async fn ask_closing(
         &self,
         approver: &Approver,
@@ -122,6 +123,8 @@ impl Voters {
             .await;
         let mut places: Vec<_> = places.iter().collect();
         bailiwick_random::shuffle(&mut places);
+        let wanted = if shard.partition == 0 { 1 } else { 2 };
+        let mut answers = Vec::new();
         for (voter, addresses) in places {
             let answer = tokio::time::timeout(
                 PATIENCE,
@@ -135,16 +138,19 @@ impl Voters {
             if let Some(closed) = closing.closed {
                 let voter = voter.clone();
                 let intents = closing.intents;
-                return vec![ClosingAnswer {
+                answers.push(ClosingAnswer {
                     voter,
                     closed,
                     intents,
-                }];
+                });
+            }
+            if answers.len() == wanted {
+                return answers;
             }
         }
-        tracing::debug!(%shard, "no voter confirmed what it found in a period");
+        tracing::debug!(%shard, "too few voters confirmed what they found in a period");
         self.lock_cache().places.remove(&shard);
-        Vec::new()
+        answers
     }
 
     /// Reads a voter's differing selection, starting at the page `first`, and returns a record that

@@ -504,6 +504,9 @@ impl JurisdictionFollower {
         let Some(confirmed) = self.confirm_closing(link, checkpoint, kid).await else {
             return Ok(());
         };
+        if certificate.body().is_lasting() && !self.is_empty_in_partitions(&confirmed).await {
+            return Ok(());
+        }
         loop {
             let mut keys = approver.keys.lock().await;
             let lifecycle = self.log.follower().key_lifecycle();
@@ -591,6 +594,33 @@ impl JurisdictionFollower {
                 None
             }
         }
+    }
+
+    /// Returns whether two voters of each further partition with phone numbers confirm that a lasting
+    /// period has no records left there.
+    async fn is_empty_in_partitions(&mut self, confirmed: &ConfirmedClosing) -> bool {
+        let kid = confirmed.closed().kid;
+        for partition in 1..self.log.follower().partitions().layout().first() {
+            let shard = self.partition_shard(partition);
+            let query = ConfirmClosing { shard, kid, size: 0 };
+            let approver = &self.approver;
+            let answers = self
+                .voters
+                .ask_closing(approver, &self.trust, &approver.config.name, query)
+                .await;
+            if let Err(refusal) = confirmed.check_partition_is_empty(&answers, &self.trust) {
+                tracing::warn!(
+                    %shard,
+                    period = %kid,
+                    %refusal,
+                    "keys are due for destruction, but are kept: a partition may still have \
+                     phone numbers under them"
+                );
+                self.erasure_progress.unconfirmed = Some(Instant::now());
+                return false;
+            }
+        }
+        true
     }
 
     pub(crate) async fn post_erasure_step(

@@ -8,7 +8,6 @@ use bailiwick_disclosure::MemberKeys;
 use bailiwick_disclosure::release::dispute::{Dispute, DisputedSession, Revelation};
 use bailiwick_envelope::EncapsulationKey;
 use bailiwick_envelope::header::SessionHeader;
-use bailiwick_envelope::partition::partition_of;
 use bailiwick_service::access::{ACCESS_LOG, Access, AccessLog};
 use bailiwick_service::data_lock::DataLock;
 use bailiwick_service::files;
@@ -29,30 +28,32 @@ pub fn read_disputed_header<'a>(
 ) -> BoxFuture<'a, anyhow::Result<SessionHeader>> {
     Box::pin(async move {
         let label = &dispute.label;
-        let count = partitions::count(cluster, label.jurisdiction).await?;
-        let shard = ShardId {
-            jurisdiction: label.jurisdiction,
-            partition: partition_of(&label.subject, count),
-        };
-        let mut read = ReadEvidence {
-            shard,
-            request: dispute.selection.request,
-            from: 0,
-            limit: PAGE_RECORDS,
-        };
-        while read.from <= dispute.index {
-            let page: Evidence = cluster.send(shard, calls::READ_FROZEN, &read).await?;
-            if let Some(header) = page
-                .sessions
-                .into_iter()
-                .find(|header| header.id() == label.sid)
-            {
-                return Ok(header);
+        let layout = partitions::layout(cluster, label.jurisdiction).await?;
+        for partition in layout.of_kinds(&label.subject, &[label.category]) {
+            let shard = ShardId {
+                jurisdiction: label.jurisdiction,
+                partition,
+            };
+            let mut read = ReadEvidence {
+                shard,
+                request: dispute.selection.request,
+                from: 0,
+                limit: PAGE_RECORDS,
+            };
+            while read.from <= dispute.index {
+                let page: Evidence = cluster.send(shard, calls::READ_FROZEN, &read).await?;
+                if let Some(header) = page
+                    .sessions
+                    .into_iter()
+                    .find(|header| header.id() == label.sid)
+                {
+                    return Ok(header);
+                }
+                if page.records.is_empty() {
+                    break;
+                }
+                read.from = read.from.saturating_add(page.records.len() as u32);
             }
-            if page.records.is_empty() {
-                break;
-            }
-            read.from = read.from.saturating_add(page.records.len() as u32);
         }
         anyhow::bail!("the request's selection has no record of the disputed session")
     })

@@ -185,7 +185,8 @@ impl JurisdictionFollower {
         let mark = Some((lifecycle.updates_at(now), self.certificates.len()));
         if self.unverified_keys.is_some()
             || lifecycle.certificates_with_updates().next().is_none()
-            || self.announced == mark
+            || (self.announced == mark
+                && self.resupplied_partitions == follower.partitions().count())
         {
             return Ok(());
         }

@@ -3,12 +3,9 @@
 //! A saved record names neither its edge nor the sender of its number's end, so the marks here can
 //! cover more than those that the record would get if it were opened now.
 
-use std::collections::BTreeSet;
-
 use bailiwick_answer::package::AnswerRecord;
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::{CallFailure, Cluster, SendError, calls, partitions};
-use bailiwick_envelope::partition::partition_of;
 use bailiwick_envelope::theft::{DeclaredTheft, Sender};
 use bailiwick_service::failure::{Failure, OrFail};
 use bailiwick_types::{ShardId, Timestamp};
@@ -104,11 +101,7 @@ async fn ask_partitions(
     view: &RequestView,
 ) -> Result<Vec<DeclaredTheft>, CallFailure> {
     let jurisdiction = view.request.jurisdiction;
-    let count = partitions::count(cluster, jurisdiction).await?;
-    let mut asked = BTreeSet::new();
-    for line in &view.request.scope {
-        asked.insert(partition_of(&line.subject, count));
-    }
+    let asked = partitions::of_request(cluster, view).await?;
     let mut declared = Vec::new();
     for partition in asked {
         let shard = ShardId {

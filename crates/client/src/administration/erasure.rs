@@ -11,10 +11,10 @@ use futures::future::BoxFuture;
 use super::fresh_key;
 use crate::calls;
 use crate::cluster::{CallFailure, Cluster};
-use crate::partitions::shard_of;
+use crate::partitions::layout;
 
 /// Erases a subject's records at the subject's request. Returns one receipt for each step of at
-/// most 4,096 records.
+/// most 4,096 records, in each of the subject's partitions.
 ///
 /// # Errors
 /// Returns [`CallFailure`]. The steps before the failure stay in effect, and are logged.
@@ -24,23 +24,37 @@ pub fn erase_subject(
     subject: SubjectPseudonym,
 ) -> BoxFuture<'_, Result<Vec<ErasureReceipt>, CallFailure>> {
     Box::pin(async move {
-        let shard = shard_of(cluster, jurisdiction, &subject).await?;
+        let layout = layout(cluster, jurisdiction).await?;
+        let call = || {
+            if layout.has_grown() {
+                calls::ERASE_SUBJECT_PART
+            } else {
+                calls::ERASE_SUBJECT
+            }
+        };
         let mut receipts = Vec::new();
-        loop {
-            let key = fresh_key();
-            let message = EraseSubject {
-                key,
-                shard,
-                subject,
+        for partition in layout.of_subject(&subject) {
+            let shard = ShardId {
+                jurisdiction,
+                partition,
             };
-            let erased: Erased = cluster
-                .ask_signed(shard, calls::ERASE_SUBJECT, message, Action::Erase(subject))
-                .await?;
-            receipts.push(erased.receipt);
-            if !erased.more {
-                return Ok(receipts);
+            loop {
+                let key = fresh_key();
+                let message = EraseSubject {
+                    key,
+                    shard,
+                    subject,
+                };
+                let erased: Erased = cluster
+                    .ask_signed(shard, call(), message, Action::Erase(subject))
+                    .await?;
+                receipts.push(erased.receipt);
+                if !erased.more {
+                    break;
+                }
             }
         }
+        Ok(receipts)
     })
 }
 

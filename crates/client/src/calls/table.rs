@@ -10,6 +10,7 @@ use bailiwick_api::{
 };
 
 use bailiwick_envelope::header::SessionHeader;
+use bailiwick_envelope::layout::LayoutHistory;
 use bailiwick_envelope::leaf::OpenedLeaf;
 use bailiwick_envelope::loss::Loss;
 use bailiwick_envelope::proposal::RetentionTerms;
@@ -66,6 +67,8 @@ calls! {
     DECLARE_THEFT = DeclareTheft: SignedCall<(ShardId, Theft), bool>;
     READ_PSEUDONYM_KEYS = ReadPseudonymKeys: Call<ShardId, Vec<ScheduledKey>>;
     READ_THEFTS = ReadThefts: Call<ShardId, Vec<DeclaredTheft>>;
+    GROW = Grow: SignedCall<(ShardId, u16), bool>;
+    READ_LAYOUT = ReadLayout: Call<ShardId, LayoutHistory>;
     READ_LOSSES = ReadLosses: Call<ShardId, Vec<Loss>>;
     CONSENT_TO_DELETION = ConsentToDeletion: SignedCall<root::ConsentToDeletion, Accepted>;
     CHANGE_POLICY = ChangePolicy: Call<cluster::ChangePolicy, Accepted>;
@@ -103,6 +106,8 @@ calls! {
     LOOK_UP = LookUp: Call<request::LookUp, request::LabelList>;
     LOOK_UP_ACCOUNTS = LookUpAccounts: Call<request::LookUpAccounts, request::FoundAccounts>,
         too_old: "look-ups of several accounts, before all nodes are upgraded,";
+    LOOK_UP_PART = LookUpPart: Call<request::LookUp, request::LabelList>;
+    LOOK_UP_ACCOUNTS_PART = LookUpAccountsPart: Call<request::LookUpAccounts, request::FoundAccounts>;
     LOG_LOOKUP = LogLookup: Call<request::LogLookup, Accepted>;
     LOG_LOOKUPS = LogLookups: Call<request::LogLookups, Accepted>;
 
@@ -112,6 +117,7 @@ calls! {
         too_old: "support for deleting accounts";
     READ_KEPT_BY_POLICY = ReadKeptByPolicy: Call<account::ReadKeptByPolicy, Vec<bool>>;
     ERASE_SUBJECT = EraseSubject: SignedCall<hold::EraseSubject, hold::Erased>;
+    ERASE_SUBJECT_PART = EraseSubjectPart: SignedCall<hold::EraseSubject, hold::Erased>;
     HOLD = Hold: Call<hold::Hold, hold::HoldView>;
     DECIDE_HOLD = DecideHold: Call<hold::DecideHold, hold::HoldView>;
     DECIDE_HOLD_BY_PASSKEY = DecideHoldByPasskey: Call<hold::DecideHoldByPasskey, hold::HoldView>;
@@ -183,6 +189,7 @@ calls! {
     FIND_RECORDS = FindRecords: Call<search::FindRecords, search::FoundRecords>;
     FIND_RECORD_PAGE = FindRecordPage: Call<search::FindRecordPage, search::FoundRecords>;
     READ_WHOLE_RECORDS = ReadWholeRecords: Call<evidence::ReadCiphertext, evidence::Ciphertexts>;
+    READ_PART_GAPS = ReadPartGaps: Call<search::ReadPartGaps, Vec<SearchGap>>;
     READ_SEARCH_GAPS = ReadSearchGaps: Call<order::ReadOrder, Vec<SearchGap>>;
     READ_NUMBER_SPANS = ReadNumberSpans:
         Call<numbers::ReadNumberSpans, Vec<Option<numbers::NumberSpan>>>;

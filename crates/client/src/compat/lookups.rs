@@ -13,7 +13,7 @@ use crate::calls;
 use crate::cluster::{CallFailure, Cluster, SendError};
 use crate::holds::read_holds;
 use crate::intake::Intake;
-use crate::partitions::shard_of;
+use crate::partitions::layout;
 
 /// The number of accounts to look up concurrently on vaults of earlier releases.
 const CONCURRENT_LOOKUPS: usize = 16;
@@ -30,17 +30,27 @@ pub(crate) async fn accounts_with_records(
     case: &str,
 ) -> Result<BTreeSet<usize>, CallFailure> {
     let cluster = &intake.cluster;
-    let shards = lines
+    let layout = layout(cluster, jurisdiction).await?;
+    let call = if layout.has_grown() {
+        calls::LOOK_UP_ACCOUNTS_PART
+    } else {
+        calls::LOOK_UP_ACCOUNTS
+    };
+    let partitions: BTreeSet<u16> = lines
         .iter()
-        .map(|line| shard_of(cluster, jurisdiction, &line.subject));
-    let shards: BTreeSet<ShardId> = try_join_all(shards).await?.into_iter().collect();
-    let lookups = shards.into_iter().map(|shard| {
+        .flat_map(|line| layout.of_kinds(&line.subject, &line.categories))
+        .collect();
+    let lookups = partitions.into_iter().map(|partition| {
+        let shard = ShardId {
+            jurisdiction,
+            partition,
+        };
         let message = LookUpAccounts {
             shard,
             lines: lines.to_vec(),
             case: case.to_owned(),
         };
-        cluster.send(shard, calls::LOOK_UP_ACCOUNTS, &message)
+        cluster.send(shard, call, &message)
     });
     let replies = match try_join_all(lookups).await {
         Err(SendError::TooOld(_)) => return look_up_each(intake, jurisdiction, lines, case).await,

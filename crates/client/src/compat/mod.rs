@@ -19,7 +19,7 @@ pub use lookups::read_open_holds;
 pub(crate) use lookups::{accounts_with_records, read_office_queue};
 pub(crate) use orders::{read_file_part, submit_with_files};
 pub use orders::{read_files, read_objection};
-pub(crate) use records::{BlockBytes, append_block, is_unsupported, read_retention};
+pub(crate) use records::{BlockBytes, append_block, is_unsupported, read_layout, read_retention};
 
 use crate::cluster::{CallFailure, SendError};
 

@@ -12,7 +12,6 @@ use tokio::time::{Instant, timeout};
 use crate::calls::{self, Call};
 use crate::cluster::{Cluster, SendError};
 use crate::compat;
-use crate::partitions::partitions;
 use crate::trust::TrustFile;
 
 /// How long to remember that a shard does not accept searchable records before asking it again.
@@ -38,19 +37,12 @@ type Said = Mutex<Option<(bool, Instant)>>;
 impl TokenSupport {
     /// Creates the cache of whether a shard accepts searchable records, without asking it yet. The
     /// edge wants to make records searchable if the trust file enables search for some kind of
-    /// record. It does not if the jurisdiction has several partitions, because searches are refused
-    /// there.
+    /// record.
     pub(crate) fn new(cluster: &Cluster, shard: ShardId, trust: &TrustFile) -> Self {
-        let jurisdiction = shard.jurisdiction;
-        let groups = cluster
-            .cached_description()
-            .map_or(1, |described| partitions(&described, jurisdiction));
         Self {
             cluster: cluster.clone(),
             shard,
-            is_wanted: groups <= 1
-                && trust
-                    .jurisdiction(jurisdiction)
+            is_wanted: trust.jurisdiction(shard.jurisdiction)
                     .is_some_and(|trusted| !trusted.search.is_empty()),
             said: Mutex::default(),
             said_of_details: Mutex::default(),

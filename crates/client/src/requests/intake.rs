@@ -29,7 +29,7 @@ use crate::calls;
 use crate::certificates::{CertificatesError, live_certificate};
 use crate::cluster::{CallFailure, Cluster};
 use crate::compat;
-use crate::partitions::shard_of;
+use crate::partitions::layout;
 use crate::trust::TrustFile;
 
 /// The longest time that one call waits for a request's state to change.
@@ -340,15 +340,35 @@ impl Intake {
         case: Option<&'a str>,
     ) -> BoxFuture<'a, Result<LabelList, CallFailure>> {
         Box::pin(async move {
-            let shard = shard_of(&self.cluster, jurisdiction, &subject).await?;
+            let layout = layout(&self.cluster, jurisdiction).await?;
             let (from, to) = window;
-            let list = ListLabels {
-                shard,
+            let list_in = |partition| ListLabels {
+                shard: ShardId {
+                    jurisdiction,
+                    partition,
+                },
                 subject,
                 from,
                 to,
                 limit,
             };
+            if layout.has_grown() {
+                let mut pages = Vec::new();
+                for partition in layout.of_subject(&subject) {
+                    let message = LookUp {
+                        list: list_in(partition),
+                        case: case.unwrap_or_default().to_owned(),
+                    };
+                    pages.push(
+                        self.cluster
+                            .ask_shard(message.list.shard, calls::LOOK_UP_PART, &message)
+                            .await?,
+                    );
+                }
+                return Ok(merge_pages(pages));
+            }
+            let list = list_in(layout.of_numbers(&subject));
+            let shard = list.shard;
             let Some(case) = case else {
                 return self
                     .cluster
@@ -362,6 +382,23 @@ impl Intake {
                 .await
         })
     }
+}
+
+/// Joins the pages of a subject's partitions, up to the last day that all of them cover.
+fn merge_pages(pages: Vec<LabelList>) -> LabelList {
+    let last_day = pages
+        .iter()
+        .filter(|page| page.more)
+        .filter_map(|page| page.labels.last().map(|(_, day, _)| *day))
+        .min();
+    let more = pages.iter().any(|page| page.more);
+    let mut labels: Vec<_> = pages
+        .into_iter()
+        .flat_map(|page| page.labels)
+        .filter(|(_, day, _)| last_day.is_none_or(|last| *day <= last))
+        .collect();
+    labels.sort_by_key(|(_, day, id)| (*day, *id));
+    LabelList { labels, more }
 }
 
 /// Returns whether `earlier` is being released although `later`, a newer generation of the same
@@ -477,4 +514,29 @@ pub fn list_requests(
         open_only,
     };
     cluster.ask_shard(shard, calls::LIST_REQUESTS, &message)
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_types::{Category, RecordId};
+
+    use super::*;
+
+    #[test]
+    fn a_merged_page_ends_where_a_partitions_page_was_cut() {
+        let page = |days: &[u32], more| LabelList {
+            labels: days
+                .iter()
+                .map(|day| (Category::Ip, Minute(day * 1440), RecordId([0; 16])))
+                .collect(),
+            more,
+        };
+        for (is_cut, days) in [(true, &[1, 2, 3, 3][..]), (false, &[1, 2, 3, 3, 9])] {
+            let merged = merge_pages(vec![page(&[1, 3, 9], false), page(&[2, 3], is_cut)]);
+            assert_eq!(
+                (merged.labels, merged.more),
+                (page(days, is_cut).labels, is_cut)
+            );
+        }
+    }
 }

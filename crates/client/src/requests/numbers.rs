@@ -8,14 +8,13 @@ use std::collections::BTreeMap;
 
 use bailiwick_api::numbers::ReadNumberSpans;
 use bailiwick_envelope::label::Label;
-use bailiwick_envelope::partition::partition_of;
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_types::{Category, Minute, RecordId, ShardId, SubjectPseudonym};
 use futures::future::BoxFuture;
 
 use crate::cluster::CallFailure;
 use crate::compat::read_number_spans;
-use crate::partitions::count;
+use crate::partitions::layout;
 use crate::recipient::Recipient;
 
 pub use bailiwick_envelope::numbers::{NumberEnd, NumberSpan};
@@ -63,10 +62,10 @@ impl Recipient {
             if labels.is_empty() {
                 return Ok(spans);
             }
-            let partitions = count(&self.cluster, request.jurisdiction).await?;
+            let layout = layout(&self.cluster, request.jurisdiction).await?;
             let mut by_partition = BTreeMap::<u16, Vec<&Label>>::new();
             for label in labels {
-                let partition = partition_of(&label.subject, partitions);
+                let partition = layout.of_numbers(&label.subject);
                 by_partition.entry(partition).or_default().push(label);
             }
             for (partition, labels) in by_partition {

@@ -7,7 +7,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_api::account::ReadKeptByPolicy;
-use bailiwick_envelope::partition::partition_of;
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_threshold::OpenedRecord;
 use bailiwick_transport::Operation;
@@ -16,7 +15,7 @@ use futures::future::BoxFuture;
 
 use crate::calls;
 use crate::cluster::CallFailure;
-use crate::partitions::count;
+use crate::partitions::history;
 use crate::recipient::Recipient;
 
 /// The maximum number of records in one call.
@@ -35,11 +34,17 @@ impl Recipient {
         opened: &'a [OpenedRecord],
     ) -> BoxFuture<'a, Result<BTreeSet<u32>, CallFailure>> {
         Box::pin(async move {
-            let partitions = count(&self.cluster, request.jurisdiction).await?;
+            let history = history(&self.cluster, request.jurisdiction).await?;
             let mut by_partition = BTreeMap::<u16, Vec<&OpenedRecord>>::new();
             for record in opened {
-                let partition = partition_of(&record.label.subject, partitions);
-                by_partition.entry(partition).or_default().push(record);
+                // A partition that does not have the record answers that it is not kept.
+                let label = &record.label;
+                for partition in history
+                    .at_minute(label.minute)
+                    .of_kinds(&label.subject, &[label.category])
+                {
+                    by_partition.entry(partition).or_default().push(record);
+                }
             }
             let mut kept = BTreeSet::new();
             for (partition, records) in by_partition {

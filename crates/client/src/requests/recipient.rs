@@ -3,6 +3,7 @@
 //! the approvers' shares, and acknowledges the delivery.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -10,7 +11,6 @@ use bailiwick_api::evidence::{PAGE_RECORDS, ReadCiphertext, ReadPartials};
 use bailiwick_api::request::{AcknowledgeDelivery, LogAnswer, RequestState, RequestView};
 use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::leaf::LeafContent;
-use bailiwick_envelope::partition::partition_of;
 use bailiwick_envelope::release::{PartialPlace, ReleaseIntent};
 use bailiwick_threshold::{
     DecapsulationKey, OpenedAccounts, Opening, OpeningError, SelectedRecord, VerifiedPartial,
@@ -27,7 +27,7 @@ use crate::certificates::{CertificatesError, read_certificates};
 use crate::cluster::{CallFailure, Cluster};
 use crate::compat::read_whole_records;
 use crate::intake::read_request;
-use crate::partitions::count;
+use crate::partitions;
 use crate::receipt::Step;
 use crate::requests::received_partials::{ReceivedPartial, open_all};
 use crate::trust::TrustFile;
@@ -194,7 +194,7 @@ impl Recipient {
                 .await?;
             let disclosure = collected.disclosure(view, opening);
             let inputs = OpeningInputs {
-                records: collected.records.unwrap_or_default(),
+                records: collected.records.unwrap_or_default().records,
                 partials: collected.partials,
                 accounts,
             };
@@ -367,26 +367,23 @@ impl Recipient {
         &self,
         jurisdiction: Jurisdiction,
         view: &RequestView,
-    ) -> Result<Vec<SelectedRecord>, DiscloseError> {
-        let count = count(&self.cluster, jurisdiction).await?;
-        let touched: BTreeSet<u16> = view
-            .request
-            .scope
-            .iter()
-            .map(|line| partition_of(&line.subject, count))
-            .collect();
+    ) -> Result<FetchedSelection, DiscloseError> {
+        let touched = partitions::of_request(&self.cluster, view).await?;
         let mut records: Vec<SelectedRecord> = Vec::new();
+        let mut parts = Vec::new();
         for partition in touched {
             let shard = ShardId {
                 jurisdiction,
                 partition,
             };
+            let first = records.len() as u32;
             self.fetch_partition(shard, view, &mut records).await?;
+            parts.push((shard, first..records.len() as u32));
         }
         // Only the count is checked here. The selection's root later proves that these are the
         // right records, in order.
         if records.len() == view.selection.count as usize {
-            Ok(records)
+            Ok(FetchedSelection { records, parts })
         } else {
             Err(DiscloseError::OtherRequest(view.id))
         }
@@ -681,13 +678,27 @@ pub(super) struct ReleaseMaterial {
     arrived: Vec<ReceivedPartial>,
     partials: Vec<VerifiedPartial>,
     /// The selection's ciphertext.
-    records: Option<Vec<SelectedRecord>>,
+    records: Option<FetchedSelection>,
+}
+
+/// A selection's sealed records, with the range of indices that each group contributed.
+#[derive(Default)]
+struct FetchedSelection {
+    records: Vec<SelectedRecord>,
+    parts: Vec<(ShardId, Range<u32>)>,
 }
 
 impl ReleaseMaterial {
     /// Returns the selected records' ciphertext, as the shard sent it.
     pub(super) fn selected(&self) -> &[SelectedRecord] {
-        self.records.as_deref().unwrap_or_default()
+        self.records
+            .as_ref()
+            .map_or(&[], |fetched| &fetched.records)
+    }
+
+    /// Returns the range of the selection's indices that each group contributed.
+    pub(super) fn parts(&self) -> &[(ShardId, Range<u32>)] {
+        self.records.as_ref().map_or(&[], |fetched| &fetched.parts)
     }
 
     /// Returns the partials that have been decrypted and verified.

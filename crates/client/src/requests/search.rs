@@ -5,6 +5,7 @@
 //! Approvers do not rely on this result. Each verifies it separately before anything is disclosed.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 use std::time::Duration;
 
 use bailiwick_api::order::ReadOrder;
@@ -67,7 +68,15 @@ impl Recipient {
             let (tokens, view, collected) = self
                 .collect_and_combine(make_tokens, jurisdiction, request, patience, false)
                 .await?;
-            let (records, has_more) = self.find_matching_records(&view, &tokens).await?;
+            let mut records = Vec::new();
+            let mut has_more = false;
+            for (shard, indices) in collected.parts() {
+                let (matches, is_cut_short) = self
+                    .find_matching_records(*shard, view.id, indices, &tokens)
+                    .await?;
+                records.extend(matches);
+                has_more |= is_cut_short;
+            }
             let selected = collected.selected();
             let found = |record| finding(&view, selected, &tokens, record);
             let looked: BTreeSet<u32> = tokens.iter().map(|token| token.index).collect();
@@ -93,28 +102,32 @@ impl Recipient {
         acknowledge(&self.cluster, view.request.jurisdiction, view.id, 0)
     }
 
-    /// Reads the records that match these search tokens (keyed hashes of a phone number or
-    /// address). Also returns whether a single token matches more records than a search reads. If
-    /// the reply for several tokens is truncated, they are split into two smaller calls.
+    /// Reads the records that match the search tokens in one group, which has the selection's entries
+    /// with these `indices`. Also returns whether a single token matches more records than a search
+    /// reads. If the reply for several tokens is truncated, they are split into two smaller calls.
     async fn find_matching_records(
         &self,
-        view: &RequestView,
+        shard: ShardId,
+        request: RequestId,
+        indices: &Range<u32>,
         tokens: &[FoundToken],
     ) -> Result<(Vec<RecordOfToken>, bool), CallFailure> {
-        let shard = ShardId::home(view.request.jurisdiction);
+        // Each group numbers its own entries from zero.
+        let tokens: Vec<_> = tokens
+            .iter()
+            .filter(|found| indices.contains(&found.index))
+            .map(|found| (found.index - indices.start, found.token.0))
+            .collect();
         let mut records = Vec::new();
         let mut has_more = false;
         let mut places = BTreeSet::new();
         let parts = tokens.chunks(TOKENS_PER_CALL).rev();
-        let mut waiting: Vec<(&[FoundToken], u32)> = parts.map(|part| (part, 0)).collect();
+        let mut waiting: Vec<(_, u32)> = parts.map(|part| (part, 0)).collect();
         while let Some((part, skip)) = waiting.pop() {
             let find = FindRecords {
                 shard,
-                request: view.id,
-                tokens: part
-                    .iter()
-                    .map(|found| (found.index, found.token.0))
-                    .collect(),
+                request,
+                tokens: part.to_vec(),
             };
             let found = find_record_page(&self.cluster, &FindRecordPage::new(find, skip)).await?;
             if found.more && part.len() > 1 {
@@ -134,6 +147,9 @@ impl Recipient {
                 let label = &record.label;
                 places.insert((record.index, label.sid, label.block, label.index))
             }));
+        }
+        for record in &mut records {
+            record.index = record.index.saturating_add(indices.start);
         }
         Ok((records, has_more))
     }

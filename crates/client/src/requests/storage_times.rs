@@ -10,7 +10,6 @@ use bailiwick_api::evidence::{PAGE_RECORDS, ReadEvidence};
 use bailiwick_api::request::RequestView;
 use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::label::Label;
-use bailiwick_envelope::partition::partition_of;
 use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_threshold::SelectedRecord;
 use bailiwick_types::limits::{HEADER_CLOCK_SKEW, SESSION_GRACE};
@@ -19,7 +18,7 @@ use futures::future::BoxFuture;
 
 use crate::cluster::CallFailure;
 use crate::compat::{read_session_headers, read_thefts};
-use crate::partitions::count;
+use crate::partitions::history;
 use crate::recipient::Recipient;
 
 /// The whole minutes within which a record was stored.
@@ -90,17 +89,24 @@ impl Recipient {
     ) -> BoxFuture<'a, Result<StorageTimes, CallFailure>> {
         Box::pin(async move {
             let jurisdiction = view.request.jurisdiction;
-            let partitions = count(&self.cluster, jurisdiction).await?;
-            let mut by_partition = BTreeMap::<u16, Vec<&Label>>::new();
-            for record in selected {
-                let partition = partition_of(&record.label.subject, partitions);
-                by_partition
-                    .entry(partition)
-                    .or_default()
-                    .push(&record.label);
-            }
+            let layout = history(&self.cluster, jurisdiction)
+                .await?
+                .at_time(view.logged_at);
             let mut times = StorageTimes::default();
-            for (partition, labels) in by_partition {
+            for partition in layout.of_request(&view.request) {
+                // The selection is ordered by partition, so this partition's records come first among those
+                // that it may have and that no earlier partition had.
+                let labels: Vec<&Label> = selected
+                    .iter()
+                    .map(|record| &record.label)
+                    .filter(|label| {
+                        let mut partitions = layout.of_kinds(&label.subject, &[label.category]);
+                        times.period(label).is_none() && partitions.any(|found| found == partition)
+                    })
+                    .collect();
+                if labels.is_empty() {
+                    continue;
+                }
                 let shard = ShardId {
                     jurisdiction,
                     partition,
@@ -119,7 +125,7 @@ impl Recipient {
                     for header in read_session_headers(&self.cluster, &message).await? {
                         times.insert_with_thefts(&header, crate::now(), &thefts);
                     }
-                    // A vault that does not give the first header of a page will not give the others.
+                    // The partition's records end here, or its vault gives no headers.
                     if times.period(label).is_none() {
                         break;
                     }

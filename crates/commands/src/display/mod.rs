@@ -50,7 +50,12 @@ pub fn summary(view: &RequestView) -> Vec<(&'static str, String)> {
         };
         let from = line.from;
         let to = line.to;
-        fields.push(("scope", format!("{asked} from {from} until before {to}")));
+        let scope = if is_search && from.0 == 0 {
+            format!("{asked} at any time before {to}")
+        } else {
+            format!("{asked} from {from} until before {to}")
+        };
+        fields.push(("scope", scope));
     }
     if let keys @ 2.. = request.pseudonym_keys() {
         let note = format!("{keys}, so each account has {keys} subjects above");

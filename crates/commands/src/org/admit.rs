@@ -59,7 +59,7 @@ pub struct AdmitOptions {
     /// How many vaults hold each group of that jurisdiction; 3 by default.
     #[arg(long, value_name = "COUNT", requires = "policies")]
     pub replicas: Option<u8>,
-    /// How many groups that jurisdiction has; 1 by default. This cannot be changed later.
+    /// How many groups that jurisdiction starts with; 1 by default. An operator can add more later.
     #[arg(long, value_name = "COUNT", requires = "policies")]
     pub partitions: Option<u16>,
     /// The pseudonym key of a jurisdiction that already has records.

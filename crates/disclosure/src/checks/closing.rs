@@ -6,6 +6,8 @@
 //! therefore asks a second voting vault what its own replica found, as it does for a selection
 //! ([`crate::checks::ConfirmedSelection`]).
 
+use std::collections::BTreeSet;
+
 use bailiwick_envelope::closing::PeriodClosed;
 use bailiwick_types::{KeyId, Name, Role, Slot};
 
@@ -98,6 +100,31 @@ impl ConfirmedClosing {
         let needed = VOTERS.min(trust.voters().len());
         if confirmed >= needed {
             Ok(Self(closed.clone()))
+        } else {
+            Err(ClosingRefusal::TooFew { confirmed, needed })
+        }
+    }
+
+    /// Checks the `answers` of the vaults of a partition other than the home group. Two of them must
+    /// have no records left in this lasting period, because the home group cannot see that.
+    ///
+    /// # Errors
+    /// Returns [`ClosingRefusal::TooFew`] otherwise. The approver must then keep the keys.
+    pub fn check_partition_is_empty(
+        &self,
+        answers: &[ClosingAnswer],
+        trust: &JurisdictionTrust,
+    ) -> Result<(), ClosingRefusal> {
+        let confirms = |voter: &str| {
+            answers
+                .iter()
+                .any(|answer| answer.voter.as_str() == voter && answer.closed.kid == self.0.kid)
+        };
+        let voters: BTreeSet<&str> = trust.voters().iter().map(|voter| voter.name()).collect();
+        let needed = voters.len().clamp(1, VOTERS);
+        let confirmed = voters.into_iter().filter(|voter| confirms(voter)).count();
+        if confirmed >= needed {
+            Ok(())
         } else {
             Err(ClosingRefusal::TooFew { confirmed, needed })
         }

@@ -84,7 +84,8 @@ pub enum IndexRefusal {
 pub struct IndexVerifier {
     result: IndexedSelection,
     tree: CheckpointReference,
-    /// The indexes to check, each with the number of partitions at the time that it was logged.
+    /// The indexes to check, each with the first number of partitions as the log gave it then. A
+    /// growth does not change the home group's subjects.
     indexes: Vec<(PeriodIndex, u16)>,
     scope: Vec<ScopeLine>,
     subjects: Vec<SubjectPseudonym>,
@@ -142,7 +143,7 @@ impl IndexVerifier {
             },
             tree: checkpoint.reference(),
             indexes: indexes
-                .map(|(index, leaf)| (*index, partitions.count_at(*leaf)))
+                .map(|(index, leaf)| (*index, partitions.layout_at(*leaf).first()))
                 .collect(),
             scope,
             subjects: subjects.into_iter().collect(),

@@ -17,7 +17,6 @@ use bailiwick_envelope::header::{HeaderError, SessionHeader, VerifiedHeader};
 use bailiwick_envelope::keys::SignatureError;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::numbers::CarriedNumbers;
-use bailiwick_envelope::partition::partition_of;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
 use bailiwick_envelope::search::SearchEntry;
 use bailiwick_envelope::selection::{RecordPosition, Selection};
@@ -32,7 +31,7 @@ use crate::checks::quorum::QuorumCertificate;
 use crate::checks::request::LoggedRequest;
 use crate::evidence::{EvidenceBlock, EvidencePage, EvidenceRecord, PAGE_RECORDS, ProvenLeaf};
 use crate::key_lifecycle::KeptPeriods;
-use crate::trust::JurisdictionTrust;
+use crate::trust::{JurisdictionTrust, Seat};
 
 /// A record that an edge wrote and that lies within the request's scope. For a search, it is one
 /// number or address to look for in one session.
@@ -274,6 +273,8 @@ pub struct LabelVerifier<'a> {
     trust: &'a JurisdictionTrust,
     now: Timestamp,
     kept_periods: KeptPeriods,
+    /// The only approver whose parts of the sessions are kept, if the others' are not needed.
+    seat: Option<Seat>,
     /// The partitions' parts of the selection whose verification has begun, each with the number of
     /// records before it. Only the last can be incomplete.
     parts: Vec<Part>,
@@ -313,6 +314,7 @@ impl<'a> LabelVerifier<'a> {
             trust,
             now,
             kept_periods,
+            seat: None,
             parts: Vec::new(),
             sessions: BTreeMap::new(),
             blocks: BTreeMap::new(),
@@ -321,6 +323,14 @@ impl<'a> LabelVerifier<'a> {
             carried: CarriedNumbers::default(),
             records: Vec::new(),
         })
+    }
+
+    /// Keeps only this approver's part of each verified session. The whole headers of a search over
+    /// several years would take a gigabyte.
+    #[must_use]
+    pub fn for_seat(mut self, seat: Seat) -> Self {
+        self.seat = Some(seat);
+        self
     }
 
     /// Returns the index of the next expected record in a partition's part. Use it as the `from` of
@@ -532,10 +542,13 @@ impl<'a> LabelVerifier<'a> {
             return Err(LabelRefusal::EraseBy(sid));
         }
         let kid = body.kid;
-        let header = header
+        let mut header = header
             .clone()
             .verify_under(certificate.body(), &edge_key)
             .map_err(|source| LabelRefusal::Header { sid, source })?;
+        if let Some(seat) = self.seat {
+            header.keep_only_part(seat.role, seat.slot);
+        }
         let evidence = SessionEvidence {
             header,
             certificate: certificate.id(),
@@ -641,8 +654,12 @@ impl<'a> LabelVerifier<'a> {
         if !inside || label.edge != session.header.body().edge {
             return Err(LabelRefusal::OutOfScope { index });
         }
-        let home = partition_of(&label.subject, self.partitions.count());
-        if session.header.body().shard.partition != partition || home != partition {
+        let belongs_here = self
+            .partitions
+            .layout()
+            .of_kinds(&label.subject, &[label.category])
+            .any(|found| found == partition);
+        if session.header.body().shard.partition != partition || !belongs_here {
             return Err(LabelRefusal::Partition(partition));
         }
         let position = label.position(partition);

@@ -30,7 +30,7 @@ use std::time::Duration;
 use bailiwick_envelope::block::BatchManifest;
 use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::label::Label;
-use bailiwick_envelope::partition::partition_of;
+use bailiwick_envelope::layout::Layout;
 use bailiwick_envelope::proposal::RetentionTerms;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
 use bailiwick_envelope::selection::RecordPosition;
@@ -93,8 +93,8 @@ pub struct ListedRecords {
     trust: JurisdictionTrust,
     lifecycle: KeyLifecycle,
     retention: Option<RetentionTerms>,
-    /// The partition's number, and the total number of partitions.
-    partition: (u16, u16),
+    /// The partition's number, and the jurisdiction's layout.
+    partition: (u16, Layout),
     frozen_at: Timestamp,
     /// The positions of the listed records, in ascending order.
     positions: Vec<RecordPosition>,
@@ -131,7 +131,7 @@ impl ListedRecords {
             trust: trust.clone(),
             lifecycle: follower.key_lifecycle().clone(),
             retention: policy.and_then(|policy| policy.statement().terms.retention),
-            partition: (partition, follower.partitions().count()),
+            partition: (partition, follower.partitions().layout()),
             frozen_at: frozen.logged_at,
             positions: records.clone().map(|record| record.position).collect(),
             ids: records.map(|record| record.record).collect(),
@@ -213,8 +213,10 @@ impl ListedRecords {
         };
         let block = page.blocks.iter().find(|block| of_block(&block.manifest))?;
         let manifest = &block.manifest;
-        let (partition, count) = self.partition;
-        let is_here = partition_of(&label.subject, count) == partition
+        let (partition, layout) = self.partition;
+        let is_here = layout
+            .of_kinds(&label.subject, &[label.category])
+            .any(|found| found == partition)
             && body.shard.partition == partition
             && body.shard.jurisdiction == self.trust.jurisdiction()
             && body.edge == label.edge;

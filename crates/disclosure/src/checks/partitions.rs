@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use bailiwick_envelope::partition::partition_of;
+use bailiwick_envelope::layout::Layout;
 use bailiwick_envelope::selection::Selection;
 use bailiwick_tlog::{Hash, VerifyError, leaf_hash, verify_inclusion};
 use bailiwick_types::RequestId;
@@ -21,7 +21,7 @@ use crate::partitions::LoggedRoot;
 pub struct TouchedPartitions {
     request: RequestId,
     checkpoint: CheckpointReference,
-    count: u16,
+    layout: Layout,
     touched: BTreeMap<u16, Anchor>,
 }
 
@@ -75,11 +75,11 @@ impl TouchedPartitions {
         }
         let facts = follower.partitions();
         let size = reference.size;
-        let count = facts.count_at(size);
+        // Partitions that were added after the request had no records when its selection was fixed.
+        let layout = facts.layout_at(request.place().index);
         let mut touched = BTreeMap::new();
-        for line in &request.request().scope {
-            let partition = partition_of(&line.subject, count);
-            let anchor = match (count, partition) {
+        for partition in layout.of_request(request.request()) {
+            let anchor = match (layout.count(), partition) {
                 (1, _) => Anchor::Whole,
                 (_, 0) => {
                     let own_part = facts.own_part(request.id(), size);
@@ -95,7 +95,7 @@ impl TouchedPartitions {
         Ok(Self {
             request: request.id(),
             checkpoint: reference,
-            count,
+            layout,
             touched,
         })
     }
@@ -112,7 +112,12 @@ impl TouchedPartitions {
 
     /// Returns the number of partitions in the jurisdiction.
     pub fn count(&self) -> u16 {
-        self.count
+        self.layout.count()
+    }
+
+    /// Returns the layout under which the request was logged.
+    pub fn layout(&self) -> Layout {
+        self.layout
     }
 
     /// Iterates over the touched partitions in ascending order, which is the order in which they

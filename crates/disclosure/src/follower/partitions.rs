@@ -5,6 +5,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
+use bailiwick_envelope::layout::Layout;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::partition::PartitionRoot;
 use bailiwick_envelope::selection::Selection;
@@ -32,8 +33,11 @@ pub struct LoggedRoot {
 /// requests.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PartitionFacts {
-    /// The number of partitions, and the index of the leaf that states it.
+    /// The first number of partitions, and the index of the leaf that states it.
     count: Option<(u16, u64)>,
+    /// Each later number with its leaf. It is saved separately, to keep the older serialised form.
+    #[serde(skip)]
+    growths: Vec<(u16, u64)>,
     roots: BTreeMap<u16, Arc<VecDeque<LoggedRoot>>>,
     /// The home group's own parts, with their leaves.
     parts: SharedMap<RequestId, (Selection, u64)>,
@@ -47,14 +51,42 @@ pub struct PartitionsError;
 impl PartitionFacts {
     /// Returns the number of partitions in the jurisdiction.
     pub fn count(&self) -> u16 {
-        self.count.map_or(1, |(count, _)| count)
+        self.layout().count()
     }
 
     /// Returns the number of partitions according to the first `size` leaves of the home log.
     pub fn count_at(&self, size: u64) -> u16 {
-        self.count
+        self.layout_at(size).count()
+    }
+
+    /// Returns the jurisdiction's latest layout.
+    pub fn layout(&self) -> Layout {
+        self.layout_at(u64::MAX)
+    }
+
+    /// Returns the layout according to the first `size` leaves of the home log.
+    pub fn layout_at(&self, size: u64) -> Layout {
+        let mut counts = self
+            .count
+            .iter()
+            .chain(&self.growths)
             .filter(|(_, index)| *index < size)
-            .map_or(1, |(count, _)| count)
+            .map(|(count, _)| *count);
+        let first = Layout::new(counts.next().unwrap_or(1));
+        counts.fold(first, |layout, count| {
+            layout.grown_to(count).unwrap_or(layout)
+        })
+    }
+
+    /// Returns each number to which the jurisdiction has grown, with the index of its leaf.
+    pub fn growths(&self) -> &[(u16, u64)] {
+        &self.growths
+    }
+
+    /// Restores the [growths](Self::growths) after loading.
+    #[must_use]
+    pub fn with_growths(self, growths: Vec<(u16, u64)>) -> Self {
+        Self { growths, ..self }
     }
 
     /// Returns a partition's last root within the first `size` leaves of the home log.
@@ -92,7 +124,7 @@ impl PartitionFacts {
     /// Records the leaf with this index if it is about partitions.
     ///
     /// # Errors
-    /// Returns [`PartitionsError`] if the number of partitions is logged twice, or a partition's
+    /// Returns [`PartitionsError`] if a later number of partitions is not higher, or a partition's
     /// root does not extend its previous root.
     pub(crate) fn fold_leaf(
         &mut self,
@@ -102,6 +134,7 @@ impl PartitionFacts {
         match content {
             LeafContent::Partitions { count } => match self.count {
                 None => self.count = Some((*count, index)),
+                Some(_) if *count > self.count() => self.growths.push((*count, index)),
                 Some(_) => return Err(PartitionsError),
             },
             LeafContent::PartitionRoot(root) => self.add_root(index, root)?,

@@ -105,6 +105,12 @@ fn one_lying_voter_destroys_no_key() {
     assert_eq!(early, Err(ClosingRefusal::NotLogged(kid)), "not cosigned");
 
     let confirmed = confirm(&same).unwrap();
+    // One vault cannot claim either that a further partition has no numbers left.
+    for (second, is_empty) in [("vault-1", false), ("vault-9", false), ("vault-2", true)] {
+        let answers = ["vault-1", second].map(|voter| closing_answer(voter, &logged_closing, &[]));
+        let checked = confirmed.check_partition_is_empty(&answers, &trust);
+        assert_eq!(checked.is_ok(), is_empty, "{second}");
+    }
     let erase_by = world.certificate.body().periods[0].erase_by;
     let when = (DAY, erase_by);
     let next = |world: &World, confirmed: &ConfirmedClosing, lifecycle: &KeyLifecycle| {

@@ -448,3 +448,36 @@ fn partitions_are_persisted_beside_the_follower() {
     assert_eq!(&again, follower);
     assert_eq!(persist(again).follower(), follower);
 }
+
+/// A request from before a growth is released as it was logged. Attack: for a later one, a vault shows
+/// only the partition that the subject had first.
+#[test]
+fn a_request_after_a_growth_needs_the_added_partition_too() {
+    let seat = seat(Role::Workflow, 1);
+    let growth = LeafContent::Partitions { count: 64 };
+    let mut earlier = PartitionedWorld::new();
+    let case = earlier.approved_case();
+    earlier.world.log_leaf(growth.clone());
+    earlier.world.approvable(&case, seat).unwrap();
+    let layout = earlier.world.follower.partitions().layout();
+    let partition = layout.of_subject(&subject(1)).nth(1).unwrap();
+    assert!(fold_extra_leaf(&earlier.world, LeafContent::Partitions { count: 63 }).is_err());
+
+    let mut later = PartitionedWorld::new();
+    later.world.log_leaf(growth);
+    let case = later.approved_case();
+    let size = later.world.leaves.len() as u64;
+    assert_eq!(
+        later.release_refusal(&case),
+        ReleaseRefusal::Partitions(PartitionRefusal::NoRoot { partition, size })
+    );
+    let root = PartitionRoot {
+        partition,
+        ..later.first_root()
+    };
+    later.world.log_leaf(LeafContent::PartitionRoot(root));
+    assert_eq!(
+        later.label_refusal(&case),
+        LabelRefusal::PartNotLogged { partition }
+    );
+}

@@ -65,6 +65,8 @@ pub enum Action {
     },
     /// Declares that a backend or an edge has been stolen.
     DeclareTheft(Theft),
+    /// Raises the number of partitions to this one.
+    Grow(u16),
 }
 
 impl Action {
@@ -78,6 +80,7 @@ impl Action {
             Self::Propose(change) => e.text("propose").digest(change),
             Self::Confirm(change) => e.text("confirm").digest(change),
             Self::DeclareTheft(theft) => theft.encode(e),
+            Self::Grow(count) => e.text("grow").u16(*count),
             Self::DeleteGroup => e.text("delete-group"),
             Self::Erase(subject) => e.text("erase").bytes(&subject.0),
             Self::DeleteAccount(subject, last) => {

@@ -102,8 +102,8 @@ macro_rules! leaves {
                     _ => return Err(DecodeError::value("leaf.kind", "unknown kind")),
                 };
                 match content {
-                    Self::Partitions { count } if !(2..=PARTITIONS).contains(&count) => {
-                        Err(DecodeError::value("leaf.count", "not 2 to 64"))
+                    Self::Partitions { count } if !(1..=PARTITIONS).contains(&count) => {
+                        Err(DecodeError::value("leaf.count", "not 1 to 64"))
                     }
                     content => Ok(content),
                 }
@@ -174,9 +174,10 @@ leaves! {
         /// The identity that lifted the freeze.
         by: Name,
     },
-    /// The jurisdiction's subjects are spread over several partitions.
+    /// The jurisdiction's subjects are spread over several partitions. The first such leaf has the
+    /// number with which it was created, and each later one raises that number.
     Partitions = 32 "partitions" {
-        /// The number of partitions, from 2 to 64.
+        /// The number of partitions, up to 64. It is 1 only before the first growth of a single group.
         count: u16,
     },
     /// The size and root of another partition's log. Appears only in the home group's log.

@@ -255,6 +255,12 @@ impl VerifiedHeader {
     pub fn body(&self) -> &HeaderBody {
         &self.header.body
     }
+
+    /// Frees the other members' parts, which are most of a header. Afterwards only [`Self::sid`]
+    /// gives the session's id, because it can no longer be computed from the header.
+    pub fn keep_only_part(&mut self, role: Role, slot: Slot) {
+        self.header.parts = self.header.part(role, slot).into_iter().cloned().collect();
+    }
 }
 
 /// The reason that a header is rejected. It indicates a faulty edge or a forgery.

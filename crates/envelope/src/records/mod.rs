@@ -7,6 +7,7 @@ pub mod details;
 pub mod ending;
 pub mod header;
 pub mod label;
+pub mod layout;
 mod leaf_hasher;
 pub mod loss;
 pub mod numbers;

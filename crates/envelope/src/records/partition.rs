@@ -22,8 +22,8 @@ pub const PARTITIONS: u16 = 64;
 /// one.
 const PROOF_HASHES: usize = 65;
 
-/// Returns the partition that stores a subject's records, in a jurisdiction with `count`
-/// partitions.
+/// Returns the partition that stores a subject's records, in a jurisdiction that was created with
+/// `count` partitions. [`crate::layout::Layout`] also covers partitions that were added later.
 pub fn partition_of(subject: &SubjectPseudonym, count: u16) -> u16 {
     if count <= 1 {
         return 0;
@@ -31,6 +31,11 @@ pub fn partition_of(subject: &SubjectPseudonym, count: u16) -> u16 {
     let digest = hash(HashTag::Partition, |e| {
         e.bytes(&subject.0);
     });
+    scale(&digest, count)
+}
+
+/// Maps a hash evenly to a number below `count`.
+pub(super) fn scale(digest: &Digest, count: u16) -> u16 {
     let (head, _) = digest.0.split_first_chunk::<8>().expect("32 bytes");
     // The product is below count * 2^64, so that its upper half is below count.
     ((u128::from(u64::from_be_bytes(*head)) * u128::from(count)) >> 64) as u16

@@ -125,6 +125,7 @@ impl CommandBody {
             ),
             Self::Unfreeze => (Action::Unfreeze, OPERATOR),
             Self::DeclareTheft(theft) => (Action::DeclareTheft(theft.clone()), OPERATOR),
+            Self::Grow { count, .. } => (Action::Grow(*count), OPERATOR),
             Self::ConsentToDeletion => (Action::DeleteGroup, OPERATOR),
             Self::ProposeChange(change) | Self::ProposeSeals(change) => {
                 (Action::Propose(change.id()), PERSON)

@@ -78,6 +78,19 @@ pub(crate) fn declare(machine: &mut Machine<'_>, theft: Theft) -> Result<Outcome
     Ok(Outcome::Accepted)
 }
 
+/// Gives a new partition the thefts that were declared before it was added.
+pub(crate) fn inherit(
+    machine: &mut Machine<'_>,
+    mut thefts: Vec<DeclaredTheft>,
+) -> Result<(), StoreError> {
+    for own in declared(machine.reader())? {
+        if !thefts.iter().any(|known| known.theft == own.theft) {
+            thefts.push(own);
+        }
+    }
+    write(machine.store, THEFTS, DECLARED, &thefts)
+}
+
 /// Returns whether a service has been declared stolen.
 pub(crate) fn is_stolen(
     store: &dyn ReadStore,

@@ -23,6 +23,12 @@ use crate::retention::subject_erasure::DeletedAt;
 use crate::view::Enrolled;
 
 impl CommandBody {
+    /// Returns whether the command fixes a partition's part of a search. Until the group has
+    /// [`Feature::PartitionedSearches`], it is rejected like a command that does not decode.
+    pub(crate) fn freezes_search(&self) -> bool {
+        matches!(self, Self::FreezePart { request } if request.purpose == Purpose::Search)
+    }
+
     /// Returns whether the command carries a search, or a statement or panel decision signed with a
     /// passkey, in a variant that predates them. Earlier builds cannot decode such a command and
     /// reject it before any other check, so this build must do the same.
@@ -33,9 +39,7 @@ impl CommandBody {
                 is_search(&order.request)
             }
             Self::EnterWithFiles(entry) => is_search(&entry.order.request),
-            Self::FreezePart { request } | Self::FreezeLivePart { request, .. } => {
-                is_search(request)
-            }
+            Self::FreezeLivePart { request, .. } => is_search(request),
             Self::DecidePanel { decision } => decision.is_by_passkey(),
             Self::StateCase { statement } | Self::Vouch { statement } => statement.is_by_passkey(),
             _ => false,
@@ -290,6 +294,8 @@ pub(crate) fn into_job(machine: &Machine<'_>, body: CommandBody) -> Result<Job, 
         Wire::EraseSubject { shard, subject } => Job::EraseSubject(shard, subject),
         Wire::PurgeErased => Job::PurgeErased,
         Wire::Forget => Job::Forget,
+        Wire::Grow { count, first_at } => Job::Grow(count, first_at),
+        Wire::CopyLayout(copied) => Job::CopyLayout(copied),
         Wire::SetPartitions { count } => Job::SetPartitions { count },
         Wire::MirrorHome(home) => Job::MirrorHome(home),
         Wire::InstallCertificate { certificate } => Job::InstallCertificate(certificate),

@@ -250,4 +250,10 @@ features! {
     Losses = 17,
     /// A register has up to 65,536 authorities, and up to 256 small changes can wait at once.
     LargeRegisters = 17,
+    /// Each partition selects its own sessions for a search.
+    PartitionedSearches = 17,
+    /// The keys of an empty lasting period are destroyed with several partitions too.
+    PartitionedLastingKeys = 17,
+    /// An operator can raise the number of partitions.
+    Growth = 17,
 }

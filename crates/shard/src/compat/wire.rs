@@ -42,6 +42,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::administration::signed::Proof;
 use crate::command_version::CommandVersion;
+use crate::partitions::growth::CopiedLayout;
 use crate::payloads::{CertificatePlan, Entry, HomeState, MemberRefusal, OrderWithFiles, Unused};
 
 /// A command for a shard, with its idempotency key and its caller.
@@ -605,6 +606,15 @@ pub enum CommandBody {
         /// The last log time that the survivor is known to cover.
         from: Timestamp,
     },
+    /// An operator raises the number of partitions.
+    Grow {
+        /// The new number.
+        count: u16,
+        /// The time of the same growth before a restore of the home group undid it.
+        first_at: Option<Timestamp>,
+    },
+    /// The home group tells another partition that the jurisdiction has grown.
+    CopyLayout(CopiedLayout),
 }
 
 impl CommandBody {

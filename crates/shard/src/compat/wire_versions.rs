@@ -30,6 +30,7 @@ impl CommandBody {
     /// read this content, or treat it differently. The newest features come first.
     fn content_feature(&self) -> Option<Feature> {
         Some(match self {
+            _ if self.freezes_search() => Feature::PartitionedSearches,
             Self::CallForKeys(plan) if plan.periods.iter().any(Period::is_lasting) => {
                 Feature::NumbersInUse
             }
@@ -160,6 +161,7 @@ impl CommandBody {
             | Self::ReportEndings { .. }
             | Self::DeleteAccountAt { .. } => Feature::OrderedEvents,
             Self::DeclareTheft(_) => Feature::DeclaredThefts,
+            Self::Grow { .. } | Self::CopyLayout(_) => Feature::Growth,
             Self::RecordLoss { .. } => Feature::Losses,
             Self::KeepObjection { .. } => Feature::SealedObjections,
         }

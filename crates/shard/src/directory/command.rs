@@ -141,6 +141,15 @@ pub enum DirectoryCommandBody {
         /// The group that could not start.
         group: GroupId,
     },
+    /// Creates groups until a jurisdiction has `count`. They stay unused until its home group grows.
+    AddGroups {
+        /// The jurisdiction.
+        jurisdiction: Jurisdiction,
+        /// The version of the jurisdiction's entry as the caller last read it.
+        expected: u64,
+        /// The number of groups afterwards.
+        count: u16,
+    },
 }
 
 /// The settings of a new jurisdiction.
@@ -318,6 +327,7 @@ impl DirectoryCommandBody {
             | Self::DeleteJurisdiction { .. }
             | Self::ConfigureAutopilot(_)
             | Self::NodeCommands { .. } => Feature::Basics.version(),
+            Self::AddGroups { .. } => Feature::Growth.version(),
             Self::PlaceAnew { .. } => Feature::NewPlacements.version(),
         }
     }

@@ -63,18 +63,12 @@ impl DirectoryState {
             return Err(DirectoryRejection::Partitions(plan.partitions));
         }
         let allowed_regions = sort_and_check_regions(plan.allowed_regions)?;
-        let mut groups = Vec::new();
-        for partition in 0..plan.partitions {
-            let voters = place(&self.view, &allowed_regions, plan.replicas)?;
-            let shard = ShardId {
-                jurisdiction,
-                partition,
-            };
-            self.last_group.0 += 1;
-            let id = self.last_group;
-            groups.push((id, shard));
-            self.view.groups.push(GroupEntry::new(id, shard, voters));
-        }
+        let groups = self.place_groups(
+            jurisdiction,
+            plan.partitions,
+            &allowed_regions,
+            plan.replicas,
+        )?;
         self.view.jurisdictions.push(JurisdictionEntry {
             jurisdiction,
             allowed_regions,
@@ -87,6 +81,45 @@ impl DirectoryState {
         });
         let jurisdictions = &mut self.view.jurisdictions;
         jurisdictions.sort_by_key(|entry| entry.jurisdiction);
+        Ok(groups)
+    }
+
+    pub(super) fn add_groups(
+        &mut self,
+        jurisdiction: Jurisdiction,
+        expected: u64,
+        count: u16,
+    ) -> Result<(), DirectoryRejection> {
+        if !(1..=PARTITION_LIMIT).contains(&count) {
+            return Err(DirectoryRejection::Partitions(count));
+        }
+        let entry = self
+            .entry_to_change(jurisdiction, expected, JurisdictionState::Serving)?
+            .clone();
+        self.place_groups(jurisdiction, count, &entry.allowed_regions, entry.replicas)?;
+        Ok(())
+    }
+
+    /// Places new groups until a jurisdiction has `count`, and returns them.
+    fn place_groups(
+        &mut self,
+        jurisdiction: Jurisdiction,
+        count: u16,
+        regions: &[Region],
+        replicas: u8,
+    ) -> Result<Vec<(GroupId, ShardId)>, DirectoryRejection> {
+        let mut groups = Vec::new();
+        for partition in self.view.group_count(jurisdiction)..count {
+            let voters = place(&self.view, regions, replicas)?;
+            let shard = ShardId {
+                jurisdiction,
+                partition,
+            };
+            self.last_group.0 += 1;
+            let id = self.last_group;
+            groups.push((id, shard));
+            self.view.groups.push(GroupEntry::new(id, shard, voters));
+        }
         Ok(groups)
     }
 

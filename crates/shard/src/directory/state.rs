@@ -139,6 +139,11 @@ fn change(
         } => state.delete(jurisdiction, expected)?,
         Body::ConfigureAutopilot(autopilot) => state.configure_autopilot(autopilot)?,
         Body::NodeCommands { node, newest } => versions.record_report(&state.view, node, newest)?,
+        Body::AddGroups {
+            jurisdiction,
+            expected,
+            count,
+        } => state.add_groups(jurisdiction, expected, count)?,
         Body::PlaceAnew { group } => state.place_anew(group)?,
     }
     state.view.version += 1;

@@ -4,6 +4,7 @@
 //!
 //! No group reads another group's state. Data passes between them only in commands.
 
+pub(crate) mod growth;
 pub(crate) mod part_evidence;
 pub(crate) mod parts;
 pub(crate) mod proofs;
@@ -15,22 +16,25 @@ use std::time::Duration;
 use bailiwick_envelope::block::BorrowedRecord;
 use bailiwick_envelope::certificate::KeyCertificate;
 use bailiwick_envelope::leaf::LeafContent;
-use bailiwick_envelope::partition::{PARTITIONS, PartitionRoot, partition_of};
+use bailiwick_envelope::partition::{PARTITIONS, PartitionRoot};
 use bailiwick_types::store::{ReadStore, Row, StoreError};
 use bailiwick_types::{Digest, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::administration::enrolment::{self, Kind};
-use crate::administration::freeze;
+use crate::administration::{freeze, root};
 use crate::compat::Feature;
 use crate::keys::{certificates, succession};
 use crate::machine::{Machine, Stop, check_text};
 use crate::outcome::Outcome;
 use crate::payloads::HomeState;
+use crate::period_end;
 use crate::rejection::{CertificateRejection, EnrolmentRejection, PartitionRejection, TextField};
 use crate::state::rows::{array, parse, read, write};
 use crate::state::tables::{ERASURES, MIRRORED_AT, PARTITION_ROOTS, PARTITIONING};
 use crate::view::Enrolled;
+
+pub(crate) use growth::{is_home_only, layout, layout_history};
 
 /// How long a message from the home group outranks those that name a shorter log. A deposed
 /// leader's call times out much sooner. Without a limit, one false size would block all later ones.
@@ -39,6 +43,7 @@ pub(crate) const OUTRANKS_FOR: Duration = Duration::from_secs(10 * 60);
 /// A shard's partitioning state. There is no row if the jurisdiction has only one partition.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub(crate) struct PartitioningRow {
+    /// The number of partitions with which the jurisdiction was created.
     pub(crate) count: u16,
     /// The size of the home group's log when its state was last copied.
     pub(crate) home_leaves: u64,
@@ -56,8 +61,7 @@ pub(crate) struct RootRow {
 /// # Errors
 /// [`StoreError`] when the disk fails.
 pub fn count(store: &dyn ReadStore) -> Result<u16, StoreError> {
-    let row: Option<PartitioningRow> = read(store, PARTITIONING, &[])?;
-    Ok(row.map_or(1, |row| row.count))
+    Ok(layout(store)?.count())
 }
 
 /// Returns the size of each other partition's log, as last recorded in the home group's log.
@@ -99,11 +103,16 @@ pub(crate) fn check_subjects(
     records: &[BorrowedRecord<'_>],
 ) -> Result<(), Stop> {
     let here = machine.state.shard.partition;
-    let count = count(machine.reader())?;
-    if count == 1 {
+    let history = layout_history(machine.reader())?;
+    if history.latest().count() == 1 {
         return Ok(());
     }
-    let stray = |record: &BorrowedRecord<'_>| partition_of(&record.subject, count) != here;
+    let stray = |record: &BorrowedRecord<'_>| {
+        !history
+            .at_minute(record.minute)
+            .of_kinds(&record.subject, &[record.category])
+            .any(|partition| partition == here)
+    };
     match records.iter().position(stray) {
         None => Ok(()),
         // A block has at most 4,096 records.
@@ -199,13 +208,25 @@ pub(crate) fn install(
     certificate
         .check_signed_by_its_members()
         .map_err(|error| body(error.to_string()))?;
-    succession::check_certificate(machine, &certificate.body)?;
+    let added_at = growth::added_at(machine)?;
+    // An added partition starts with the whole history, which may be older than the rule of succession.
+    if added_at.is_none() || root::root(machine.reader())?.is_some() {
+        succession::check_certificate(machine, &certificate.body)?;
+    }
     // The home group has already checked the limit. Earlier builds check it here too, and have
     // no rows about a period's end.
     if machine.store.last(ERASURES)?.is_none() {
         certificates::check_live(machine, &certificate.body.periods)?;
     }
+    let first = machine.state.periods + 1;
     let leaf_index = certificates::install(machine, id, certificate)?;
+    if let Some(added_at) = added_at {
+        for number in first..=machine.state.periods {
+            if certificates::period(machine.reader(), number)?.not_after <= added_at {
+                period_end::end_unused(machine, number)?;
+            }
+        }
+    }
     Ok(Outcome::CertificateValid {
         certificate: id,
         leaf_index,

@@ -16,6 +16,7 @@ use crate::keys::certificates::period;
 use crate::log::{log_nodes, store_error};
 use crate::records::reader::RecordReader;
 use crate::requests::evidence as pages;
+use crate::requests::searches::searched_category;
 use crate::requests::selection::entries;
 use crate::state::rows::{ShardState, corrupt, read_array, read_required};
 use crate::state::tables::{LEAVES, STATE, block_key, block_leaves};
@@ -91,8 +92,11 @@ pub fn part_inputs(
     let mut reader = RecordReader::new(store, state.shard);
     let mut inputs = Vec::new();
     for entry in entries(store, &request, from, INPUTS_PER_PAGE)? {
-        let (record, _) = reader.read(entry.period, entry.position)?;
-        inputs.push((entry.input, record.category));
+        let category = match searched_category(&entry) {
+            Some(category) => category,
+            None => reader.read(entry.period, entry.position)?.0.category,
+        };
+        inputs.push((entry.input, category));
     }
     Ok(inputs)
 }
@@ -155,6 +159,9 @@ fn leaf_indices(
     let mut reader = RecordReader::new(store, shard);
     let mut indices = BTreeMap::new();
     for entry in entries(store, request, from, count)? {
+        if searched_category(&entry).is_some() {
+            continue;
+        }
         let (_, place) = reader.block(entry.period, entry.position)?;
         let table = block_leaves(entry.period);
         let key = block_key(entry.position.session, entry.position.block);
@@ -201,4 +208,20 @@ pub fn part_ciphertexts(
         Some(_) => pages::ciphertexts(store, state.shard, &request, from, limit).map(Some),
         None => Ok(None),
     }
+}
+
+/// Works like [`part_ciphertexts`], but keeps each record's search token and details.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn part_records(
+    store: &dyn ReadStore,
+    request: RequestId,
+    from: u32,
+    limit: u32,
+) -> Result<Option<Ciphertexts>, StoreError> {
+    let state: ShardState = read_required(store, STATE, &[])?;
+    load_part(store, &request)?
+        .map(|_| pages::whole_records(store, state.shard, &request, from, limit))
+        .transpose()
 }

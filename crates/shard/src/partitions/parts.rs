@@ -5,25 +5,25 @@
 use std::collections::BTreeSet;
 
 use bailiwick_envelope::leaf::LeafContent;
-use bailiwick_envelope::partition::partition_of;
-use bailiwick_envelope::request::DisclosureRequest;
+use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_envelope::selection::Selection;
 use bailiwick_types::limits::SELECTION_RECORDS;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{KeyId, RequestId};
 use serde::{Deserialize, Serialize};
 
-use super::{check_roots, count, load_root};
+use super::{check_roots, is_home_only, layout, layout_history, load_root};
 use crate::keys::certificates::find_period;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::payloads::{FrozenParts, PartClaim};
 use crate::period_end;
 use crate::rejection::{PartitionRejection, RequestRejection};
+use crate::requests::search_gaps::skipped_periods;
 use crate::requests::selection::{SelectedRecords, find_records};
 use crate::retention::ended_cases;
 use crate::state::rows::{read, write};
-use crate::state::tables::{PARTS, SELECTIONS, selection_key};
+use crate::state::tables::{PART_SEARCHES, PARTS, SELECTIONS, selection_key};
 
 /// A partition's fixed part of a request's selection, with the index of its leaf in the partition's
 /// log.
@@ -31,7 +31,7 @@ use crate::state::tables::{PARTS, SELECTIONS, selection_key};
 pub(crate) struct PartRow {
     pub(crate) selection: Selection,
     pub(crate) leaf_index: u64,
-    /// The numbers of the selected records' key periods, in ascending order.
+    /// The numbers of the key periods of [`PartClaim::kids`], in ascending order.
     pub(crate) periods: Vec<u32>,
 }
 
@@ -61,7 +61,14 @@ pub(crate) fn freeze(
         0 => period_end::find_spent_periods(machine, &request.scope)?,
         _ => period_end::spent_by_home(machine, spent)?,
     };
-    let found = find_records(machine, &rd, request, &spent)?;
+    let mut found = find_records(machine, &rd, request, &spent)?;
+    if request.purpose == Purpose::Search {
+        // A search's entries have no labels, so they can be read only together with its scope.
+        write(machine.store, PART_SEARCHES, &rd.0, request)?;
+        if found.selection.count == 0 {
+            found.periods = skipped_periods(machine.reader(), request)?;
+        }
+    }
     store_entries(machine, &rd, &found)?;
     let leaf_index = machine.log(LeafContent::Part(found.selection.clone()))?;
     let row = PartRow {
@@ -95,21 +102,12 @@ fn check_part_request(machine: &Machine<'_>, request: &DisclosureRequest) -> Res
     if not_after <= machine.stamp {
         return Err(RequestRejection::Lapsed { not_after }.into());
     }
-    let count = count(machine.reader())?;
-    if count == 1 || !partitions_of_subjects(request, count).contains(&shard.partition) {
+    let layout = layout(machine.reader())?;
+    if layout.count() == 1 || !layout.of_request(request).contains(&shard.partition) {
         let partition = shard.partition;
         return Err(PartitionRejection::Part { partition }.into());
     }
     Ok(())
-}
-
-/// Returns the partitions that a request's subjects belong to.
-pub(crate) fn partitions_of_subjects(request: &DisclosureRequest, count: u16) -> BTreeSet<u16> {
-    request
-        .scope
-        .iter()
-        .map(|line| partition_of(&line.subject, count))
-        .collect()
 }
 
 /// Stores the list of records in a selection, or in this partition's part of one.
@@ -140,10 +138,15 @@ pub(crate) fn join(
 ) -> Result<SelectedRecords, Stop> {
     check_roots(machine, &parts.roots)?;
     check_parts(machine, rd, request, parts)?;
+    let (unsearched, selecting): (Vec<_>, Vec<_>) = parts
+        .parts
+        .iter()
+        .partition(|part| request.purpose == Purpose::Search && part.selection.count == 0);
     Ok(SelectedRecords {
         selection: parts.selection.clone(),
         entries: Vec::new(),
-        periods: period_numbers(machine, &parts.parts)?,
+        periods: period_numbers(machine, request, &selecting)?,
+        has_unsearchable_part: unsearched.iter().any(|part| !part.kids.is_empty()),
         empty: parts
             .parts
             .iter()
@@ -159,7 +162,12 @@ fn check_parts(
     request: &DisclosureRequest,
     parted: &FrozenParts,
 ) -> Result<(), Stop> {
-    let expected = partitions_of_subjects(request, count(machine.reader())?);
+    let history = layout_history(machine.reader())?;
+    // Readers tell by a request's log time whether it follows a growth. The leader tries again.
+    if history.at_time(machine.stamp) != history.latest() {
+        return Err(PartitionRejection::Root { partition: 0 }.into());
+    }
+    let expected = history.latest().of_request(request);
     let got = parted.parts.iter().map(|part| part.partition);
     if !got.eq(expected) {
         return Err(PartitionRejection::Touched.into());
@@ -228,7 +236,11 @@ fn check_claim(
 }
 
 /// Returns the home group's numbers for the key periods of the parts, in ascending order.
-fn period_numbers(machine: &Machine<'_>, parts: &[PartClaim]) -> Result<Vec<u32>, Stop> {
+fn period_numbers(
+    machine: &Machine<'_>,
+    request: &DisclosureRequest,
+    parts: &[&PartClaim],
+) -> Result<Vec<u32>, Stop> {
     let mut numbers = BTreeSet::new();
     for claim in parts {
         let partition = claim.partition;
@@ -238,7 +250,14 @@ fn period_numbers(machine: &Machine<'_>, parts: &[PartClaim]) -> Result<Vec<u32>
             // The partition may have selected its records long ago, when enough approvers could
             // still open this key period's records.
             if period_end::is_spent(machine, number, &period)? {
-                return Err(PartitionRejection::Spent { partition }.into());
+                // A period from before the first growth can have capsules.
+                let has_capsules = is_home_only(machine.reader(), period.not_after)?
+                    && period_end::find_spent_periods(machine, &request.scope)?
+                        .get(&number)
+                        .is_some_and(|openable| !openable.is_empty());
+                if !has_capsules {
+                    return Err(PartitionRejection::Spent { partition }.into());
+                }
             }
             numbers.insert(number);
         }

@@ -4,7 +4,7 @@
 
 use bailiwick_envelope::change::PreservationPhase;
 use bailiwick_envelope::hold::{HoldAction, HoldOrder, SignedHoldDecision};
-use bailiwick_envelope::partition::partition_of;
+use bailiwick_envelope::layout::Layout;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{HoldId, Role, Timestamp};
 use serde::{Deserialize, Serialize};
@@ -59,8 +59,15 @@ impl SignedHold {
 
     /// Returns whether one of the hold's subjects belongs to `partition` of `count`.
     pub fn concerns(&self, partition: u16, count: u16) -> bool {
-        let mut lines = self.order.scope.iter();
-        lines.any(|line| partition_of(&line.subject, count) == partition)
+        self.concerns_in(partition, Layout::new(count))
+    }
+
+    /// Returns whether `partition` may have records of the hold.
+    pub fn concerns_in(&self, partition: u16, layout: Layout) -> bool {
+        self.order
+            .scope
+            .iter()
+            .any(|line| layout.concerns(line, partition))
     }
 }
 

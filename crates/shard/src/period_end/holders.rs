@@ -13,7 +13,7 @@
 use bailiwick_envelope::closing::{HOLDS_OF_A_PERIOD, HeldInPeriod, PeriodClosed};
 use bailiwick_envelope::hold::HoldOrder;
 use bailiwick_envelope::leaf::LeafContent;
-use bailiwick_envelope::request::ScopeLine;
+use bailiwick_envelope::request::{Purpose, ScopeLine};
 use bailiwick_envelope::schedule::LASTING_PERIOD;
 use bailiwick_types::limits::SELECTION_RECORDS;
 use bailiwick_types::store::{ReadStore, StoreError};
@@ -27,7 +27,7 @@ use crate::holds::guard::{request_end, request_holds};
 use crate::keys::live_periods::{self, LivePeriod, Stage};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
-use crate::partitions::count;
+use crate::partitions::{count, is_home_only};
 use crate::requests::selection::records_in_period;
 use crate::retention::ended_cases;
 use crate::state::rows::{PeriodRow, RequestRow, array, parse, write};
@@ -202,13 +202,21 @@ fn request_needs(
     not_after: Timestamp,
 ) -> Result<bool, StoreError> {
     let is_selected = row.periods.contains(&number);
-    if count(store)? == 1 {
+    let is_search = row.request.purpose == Purpose::Search;
+    if is_home_only(store, not_after)? || is_search || is_empty_when_closed(store, number)? {
         return Ok(is_selected);
     }
     // A request also selects the phone number in use at the start of its window, which may be
     // stored in a key period that ended earlier.
     Ok(starts_before(&row.request.scope, not_after)
         || (is_selected && has_feature(store, Feature::NumbersInUse)?))
+}
+
+/// Returns whether a period is closed only once no partition has records in it. Nothing needs its
+/// keys then, even though the home group cannot see the other partitions.
+fn is_empty_when_closed(store: &dyn ReadStore, number: u32) -> Result<bool, StoreError> {
+    Ok(has_feature(store, Feature::PartitionedLastingKeys)?
+        && live_periods::load(store, number)?.is_some_and(|live| live.is_lasting()))
 }
 
 /// Returns whether a hold may keep a phone number from before its windows in a period, in a
@@ -370,7 +378,9 @@ fn holder_of_hold(
     order: &HoldOrder,
 ) -> Result<Option<Holder>, StoreError> {
     let store = machine.reader();
-    let (count, root) = if count(store)? == 1 {
+    let (count, root) = if is_home_only(store, period.not_after)?
+        || is_empty_when_closed(store, number)?
+    {
         records_in_period(store, machine.state.shard, number, &order.scope)?
     } else if starts_before(&order.scope, period.not_after) || may_carry(store, order, period)? {
         (u32::MAX, Digest::default())

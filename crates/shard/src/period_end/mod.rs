@@ -38,7 +38,7 @@ use crate::compat::wire::CommandBody;
 use crate::compat::{Feature, has_feature};
 use crate::holds::guard::request_holds;
 use crate::keys::certificates::{self, find_period, occupants};
-use crate::keys::live_periods::{self, Stage};
+use crate::keys::live_periods::{self, LivePeriod, Stage};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::partitions::count;
@@ -180,7 +180,7 @@ pub(crate) fn is_dropped(store: &dyn ReadStore, period: u32) -> Result<bool, Sto
 }
 
 /// Returns whether a period's keys are due at `now`. Those of a lasting period are due once it has
-/// ended and is empty. With several partitions no group knows that, so they are never due.
+/// ended and is empty in this group. The leader and each approver ask the other partitions themselves.
 fn is_due(
     store: &dyn ReadStore,
     number: u32,
@@ -194,7 +194,32 @@ fn is_due(
     let statistics: Option<PeriodStatistics> = read(store, STATISTICS, &number.to_be_bytes())?;
     Ok(period.erasable_from() <= now
         && statistics.is_none_or(|statistics| statistics.records == 0)
-        && count(store)? == 1)
+        && (count(store)? == 1 || has_feature(store, Feature::PartitionedLastingKeys)?))
+}
+
+/// Returns whether the home group may close a due period only if the other partitions confirm that it
+/// is empty there too.
+fn waits_for_partitions(store: &dyn ReadStore, live: &LivePeriod) -> Result<bool, StoreError> {
+    Ok(live.is_lasting() && live.stage == Stage::Open && count(store)? > 1)
+}
+
+/// Returns the lasting periods that have ended and are empty in the home group, and that its leader
+/// should close once they are empty in the other partitions too.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn emptied_lasting_periods(
+    store: &dyn ReadStore,
+    now: Timestamp,
+) -> Result<Vec<KeyId>, StoreError> {
+    let now = deletion_time(store, now)?;
+    let mut emptied = Vec::new();
+    for (number, live) in live_periods::all(store)? {
+        if waits_for_partitions(store, &live)? && is_due(store, number, live.erase_by, now)? {
+            emptied.push(live.kid);
+        }
+    }
+    Ok(emptied)
 }
 
 /// Loads a period with its erasure progress, and rejects the command if its keys are not due yet.
@@ -352,7 +377,7 @@ pub fn next_erasure(
     let mut dropped = None;
     for (number, live) in live_periods::all(store)? {
         let kid = live.kid;
-        if !is_due(store, number, live.erase_by, now)? {
+        if !is_due(store, number, live.erase_by, now)? || waits_for_partitions(store, &live)? {
             continue;
         }
         if is_home && is_whole && holders::must_close(store, number, &live, now)? {
@@ -434,6 +459,18 @@ pub(crate) fn begin_anew(machine: &mut Machine<'_>) -> Result<(), StoreError> {
         holders::begin_anew(machine)?;
     }
     Ok(())
+}
+
+/// Ends a period that was over before this partition was added. The home group may have ended it long
+/// ago, and would not say so again.
+pub(crate) fn end_unused(machine: &mut Machine<'_>, number: u32) -> Result<(), StoreError> {
+    let row = ErasureRow {
+        dropped: Some(machine.stamp),
+        shredded: Some(machine.stamp),
+        ..ErasureRow::default()
+    };
+    save(machine, number, &row)?;
+    live_periods::end(machine, number)
 }
 
 /// Returns whether all of a period's records and sessions have been deleted.

@@ -1,12 +1,12 @@
 //! Queries about the erasure of key periods: the progress of each period, the holds and requests
 //! that still need one, and the keys whose destruction is overdue.
 
-use bailiwick_envelope::closing::{ClosedPeriod, PeriodEnd};
+use bailiwick_envelope::closing::{ClosedPeriod, PeriodClosed, PeriodEnd};
 use bailiwick_types::limits::MESSAGE_BYTES;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{KeyId, Timestamp};
 
-use super::{ErasureRow, is_dropped, load, periods};
+use super::{ErasureRow, is_dropped, is_due, load, periods};
 use crate::compat::{Feature, has_feature, period_scans};
 use crate::keys::certificates::find_period;
 use crate::keys::live_periods;
@@ -86,12 +86,28 @@ pub(crate) fn count_shredded(store: &dyn ReadStore) -> Result<u64, StoreError> {
 /// replica, and the approvers that have announced their destruction. Returns `None` before that
 /// list is logged, and while it is being updated.
 ///
+/// A partition other than the home group closes no period. It returns an empty list for a lasting period
+/// that has no records and has ended by the replica's own log time, so that none can follow.
+///
 /// # Errors
 /// [`StoreError`] when the disk fails.
 pub fn closing(store: &dyn ReadStore, kid: &KeyId) -> Result<Option<ClosedPeriod>, StoreError> {
-    let Some((number, _)) = find_period(store, kid)? else {
+    let Some((number, period)) = find_period(store, kid)? else {
         return Ok(None);
     };
+    let state: ShardState = read_required(store, STATE, &[])?;
+    if state.shard.partition > 0 {
+        let is_empty =
+            period.is_lasting() && is_due(store, number, period.erase_by, state.last_stamp)?;
+        return Ok(is_empty.then(|| ClosedPeriod {
+            closed: Some(PeriodClosed {
+                kid: *kid,
+                holds: Vec::new(),
+                others: 0,
+            }),
+            intents: Vec::new(),
+        }));
+    }
     let row = load(store, number)?;
     let Some(closed) = row.last_closed(store, number)?.cloned() else {
         return Ok(None);
@@ -139,7 +155,7 @@ pub fn overdue_keys(store: &dyn ReadStore, now: Timestamp) -> Result<OverdueKeys
 #[cfg(test)]
 mod tests {
     use bailiwick_envelope::Signature;
-    use bailiwick_envelope::closing::{HOLDS_OF_A_PERIOD, HeldInPeriod, PeriodClosed};
+    use bailiwick_envelope::closing::{HOLDS_OF_A_PERIOD, HeldInPeriod};
     use bailiwick_envelope::erasure::ErasureAttestation;
     use bailiwick_envelope::roster::ROSTER_UPDATES;
     use bailiwick_types::store::MemoryStore;

@@ -86,7 +86,7 @@ pub fn kept_by_holds(
 
 /// Returns a page of a hold's records in a key period, as evidence for approvers. The page starts
 /// at `from` and has up to `limit` records, but no more than 1,024. Returns `None` if the hold or
-/// period is unknown, or if the jurisdiction has several partitions.
+/// period is unknown, or if other partitions may have records of the period.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
@@ -99,10 +99,10 @@ pub fn held_evidence(
     let info = shard_info(store)?;
     let hold = holds::load(store, hold)?;
     let period = certificates::find_period(store, &kid)?;
-    let (Some(info), Some(hold), Some((period, _))) = (info, hold, period) else {
+    let (Some(info), Some(hold), Some((period, row))) = (info, hold, period) else {
         return Ok(None);
     };
-    if partitions::count(store)? > 1 {
+    if !partitions::is_home_only(store, row.not_after)? {
         return Ok(None);
     }
     let scope = &hold.order.scope[..];

@@ -28,7 +28,7 @@ pub use crate::keys::certificate_pages::{
 use crate::keys::certificates as certificate_rows;
 use crate::log::{log_nodes, store_error};
 pub use crate::partitions::part_evidence::{
-    frozen_part, part_ciphertexts, part_inputs, part_page, partition_root,
+    frozen_part, part_ciphertexts, part_inputs, part_page, part_records, partition_root,
 };
 use crate::payloads::HomeState;
 use crate::records::sessions;
@@ -53,12 +53,13 @@ pub use crate::holds::{count_ending as holds_ending, load as hold, open_count as
 pub use crate::log::{leaves, log_size};
 pub use crate::losses::all as losses;
 pub use crate::padding::padded;
+pub use crate::partitions::growth::{layout, layout_history, layout_to_copy};
 pub use crate::partitions::proofs::{policy_proof, unfreeze_proof};
 pub use crate::partitions::signed_holds::{signed_hold, signed_holds};
 pub use crate::partitions::{count as partitions, sizes as partition_sizes};
 pub use crate::period_end::{
-    closing, dropped_periods, has_dropped as is_dropped, next_erasure, overdue_keys,
-    page as erasures, spent_in_groups as spent_periods,
+    closing, dropped_periods, emptied_lasting_periods, has_dropped as is_dropped, next_erasure,
+    overdue_keys, page as erasures, spent_in_groups as spent_periods,
 };
 pub use crate::records::indexes::must_build as must_index;
 pub use crate::records::numbers::expiring::count as expiring_numbers;
@@ -88,7 +89,7 @@ pub use requests::{
 pub use crate::requests::file_parts::cover_note_part;
 pub use crate::requests::history::history;
 pub use crate::requests::objections::sealed_objection;
-pub use crate::requests::search_gaps::search_gaps;
+pub use crate::requests::search_gaps::{find_gaps, merge_gaps, search_gaps};
 
 fn state(store: &dyn ReadStore) -> Result<Option<ShardState>, StoreError> {
     read(store, STATE, &[])

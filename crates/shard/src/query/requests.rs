@@ -478,8 +478,9 @@ pub fn whole_records(
 }
 
 /// Returns the records that have these search tokens. Each token comes with the index of the entry
-/// in the search's selection for which it was made. Returns `None` if the request is unknown, is
-/// not a search, or has no release in force.
+/// in this group's part of the search's selection for which it was made. Returns `None` if the request
+/// is unknown, is not a search, or has no release in force. Only the home group knows about the
+/// release, so a caller that reads another partition must ask it first.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
@@ -501,11 +502,17 @@ pub fn page_of_tokens(
     tokens: &[(u32, SearchToken)],
     skip: usize,
 ) -> Result<Option<FoundRecords>, StoreError> {
-    let stamp = state(store)?.map_or(Timestamp(0), |state| state.last_stamp);
-    load_released(store, id)?
-        .filter(|(_, row)| row.request.purpose == Purpose::Search)
-        .map(|(shard, row)| {
-            searches::records_of_tokens(store, shard, stamp, &row.request, tokens, skip)
+    let Some(state) = state(store)? else {
+        return Ok(None);
+    };
+    let request = match state.shard.partition {
+        0 => load_released(store, id)?.map(|(_, row)| row.request),
+        _ => searches::load_part_search(store, &id)?,
+    };
+    request
+        .filter(|request| request.purpose == Purpose::Search)
+        .map(|request| {
+            searches::records_of_tokens(store, state.shard, state.last_stamp, &request, tokens, skip)
         })
         .transpose()
 }

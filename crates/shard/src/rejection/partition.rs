@@ -45,11 +45,16 @@ reasons! {
              request again"
         )]
         Spent { partition: u16 } => PartitionSpent,
-        /// A search selects sessions, and no list combines the sessions of several partitions.
+        /// Vaults of earlier releases cannot search several partitions.
         #[error(
-            "a partitioned jurisdiction cannot be searched for phone numbers or IP addresses: ask \
-             about an account"
+            "a jurisdiction with several partitions cannot be searched until all vaults are upgraded"
         )]
         Search => PartitionSearch,
+        /// The new number of partitions is not higher than the present one, or is above 64.
+        #[error("partitions: the jurisdiction has {present}, and cannot grow to {count}: the number can only rise, up to 64")]
+        Growth { present: u16, count: u16 } => PartitionCount,
+        /// A single group cannot grow while a new policy is waiting.
+        #[error("a new policy is waiting: add partitions once it has taken effect or lapsed")]
+        PendingPolicy => PartitionCount,
     }
 }

@@ -11,7 +11,6 @@ use std::collections::BTreeSet;
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::assessment::AssessedDisposition;
 use bailiwick_envelope::leaf::LeafContent;
-use bailiwick_envelope::partition::partition_of;
 use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
 use bailiwick_envelope::step::{CaseStep, CountedStep};
@@ -275,14 +274,21 @@ fn subjects_with_records(
     row: &RequestRow,
     empty: &BTreeSet<u16>,
 ) -> Result<Vec<SubjectPseudonym>, StoreError> {
-    let partitions = crate::partitions::count(store)?;
-    let is_whole = partitions == 1;
+    let layout = crate::partitions::layout(store)?;
+    let is_whole = layout.count() == 1;
     let mut users = BTreeSet::new();
     for line in &with_carried(store, &row.request.scope)? {
-        if row.selection.count == 0 || users.contains(&line.subject) {
+        // The lines of a search name numbers and addresses, not people.
+        if row.selection.count == 0
+            || row.request.purpose == Purpose::Search
+            || users.contains(&line.subject)
+        {
             continue;
         }
-        let mut found = !is_whole && !empty.contains(&partition_of(&line.subject, partitions));
+        let mut found = !is_whole
+            && layout
+                .of_kinds(&line.subject, &line.categories)
+                .any(|partition| !empty.contains(&partition));
         for period in row.periods.iter().filter(|_| is_whole) {
             found = found || has_record(store, *period, line)?;
         }

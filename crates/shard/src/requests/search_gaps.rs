@@ -4,6 +4,8 @@
 //! A gap is only as precise as a key period's statistics. It means that some records of that time
 //! were not searched, but not necessarily all.
 
+use std::collections::BTreeMap;
+
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_envelope::search::{GapCause, LATE_HOURS, SearchGap, hour_of};
 use bailiwick_types::store::{ReadStore, StoreError};
@@ -42,23 +44,47 @@ pub(super) fn is_unsearchable(
         && !find_gaps(store, request)?.is_empty())
 }
 
-fn find_gaps(
+/// Returns the gaps of a search in this group, which need not be the one that has the request.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn find_gaps(
     store: &dyn ReadStore,
     request: &DisclosureRequest,
 ) -> Result<Vec<SearchGap>, StoreError> {
-    let mut gaps = Vec::new();
+    let gaps = gaps_by_period(store, request)?;
+    Ok(merge_gaps(gaps.into_values().flatten().collect()))
+}
+
+/// Returns the numbers of the key periods in which a search has gaps, in ascending order.
+pub(crate) fn skipped_periods(
+    store: &dyn ReadStore,
+    request: &DisclosureRequest,
+) -> Result<Vec<u32>, StoreError> {
+    Ok(gaps_by_period(store, request)?.into_keys().collect())
+}
+
+fn gaps_by_period(
+    store: &dyn ReadStore,
+    request: &DisclosureRequest,
+) -> Result<BTreeMap<u32, Vec<SearchGap>>, StoreError> {
+    let mut gaps = BTreeMap::<_, Vec<_>>::new();
     for (period, stored) in statistics(store)? {
         for category in Category::ALL {
             for (start, end) in windows(&request.scope, category) {
-                gaps.extend(find_gap(
-                    store, request, period, &stored, category, start, end,
-                )?);
+                if let Some(gap) = find_gap(store, request, period, &stored, category, start, end)? {
+                    gaps.entry(period).or_default().push(gap);
+                }
             }
         }
     }
+    Ok(gaps)
+}
+
+/// Merges the gaps of the same kind and cause, because each key period of each partition has its
+/// own, and the letter to the authority should not list hundreds.
+pub fn merge_gaps(mut gaps: Vec<SearchGap>) -> Vec<SearchGap> {
     gaps.sort_unstable();
-    // Merge the unsearched time spans of the same kind and cause, because each key period has its
-    // own and the letter to the authority should not list hundreds.
     gaps.dedup_by(|later, earlier| {
         let is_alike = (later.category, later.cause) == (earlier.category, earlier.cause);
         if is_alike {
@@ -66,7 +92,7 @@ fn find_gaps(
         }
         is_alike
     });
-    Ok(gaps)
+    gaps
 }
 
 /// Returns the time span with records that a search could not examine in one key period, for one

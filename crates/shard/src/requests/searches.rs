@@ -40,9 +40,9 @@ use crate::records::reader::RecordReader;
 use crate::records::sessions::load_header;
 use crate::records::tokens;
 use crate::retention::backdated;
-use crate::state::rows::{SessionRow, corrupt, read_required, rows_between, statistics, tail_u32};
+use crate::state::rows::{SessionRow, corrupt, read, read_required, rows_between, statistics, tail_u32};
 use crate::state::tables::{
-    Position, REQUESTS, SELECTIONS, selection_key, sessions, token_sessions,
+    PART_SEARCHES, Position, REQUESTS, SELECTIONS, selection_key, sessions, token_sessions,
 };
 
 /// The number of rows read at a time.
@@ -280,9 +280,26 @@ fn page(
     from: u32,
     entries: &[SelectionEntry],
 ) -> Result<Vec<ShownEntry>, StoreError> {
-    let row = load(store, rd)?.ok_or_else(|| corrupt(REQUESTS))?;
+    let request = match load(store, rd)? {
+        Some(row) => row.request,
+        None => load_part_search(store, rd)?.ok_or_else(|| corrupt(REQUESTS))?,
+    };
     let entries: Vec<_> = (from..).zip(entries.iter().copied()).collect();
-    label_entries(store, shard, &row.request.scope, &entries)
+    label_entries(store, shard, &request.scope, &entries)
+}
+
+/// Reads the search for which this partition has fixed a part.
+pub(crate) fn load_part_search(
+    store: &dyn ReadStore,
+    rd: &RequestId,
+) -> Result<Option<DisclosureRequest>, StoreError> {
+    read(store, PART_SEARCHES, &rd.0)
+}
+
+/// Returns the kind of record that an entry looks for, or `None` if it is not a search's entry.
+pub(crate) fn searched_category(entry: &SelectionEntry) -> Option<Category> {
+    let Position { block, index, .. } = entry.position;
+    (block == SEARCH_BLOCK).then_some(Category::ALL[usize::from(index % 2)])
 }
 
 /// Builds a page of a search's selection for approvers. It has the session headers, which contain

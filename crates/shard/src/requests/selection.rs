@@ -36,6 +36,8 @@ pub(crate) struct SelectedRecords {
     /// The partitions whose part is empty. This is filled only if the selection was joined from
     /// partitions' parts.
     pub(crate) empty: BTreeSet<u16>,
+    /// Whether one of those partitions has records that a search had to skip.
+    pub(crate) has_unsearchable_part: bool,
 }
 
 impl SelectedRecords {
@@ -51,6 +53,7 @@ impl SelectedRecords {
             entries: entries.into_iter().map(|(entry, _)| entry).collect(),
             periods: periods.into_iter().collect(),
             empty: BTreeSet::new(),
+            has_unsearchable_part: false,
         }
     }
 }

@@ -36,7 +36,7 @@ use crate::state::rows::{
 };
 use crate::state::tables::{
     AWAITING, CASE_LEAVES, DOCUMENTS, ENTERED_FOR, FILES, FORGETTING, HELD, HOLD_OF_ORDER,
-    HOLD_PASSKEYS, HOLDS, OLD_NONCES, ORDERS, OUTDATED, PARTS, REQUEST_NUMBERS, REQUESTS,
+    HOLD_PASSKEYS, HOLDS, OLD_NONCES, ORDERS, OUTDATED, PART_SEARCHES, PARTS, REQUEST_NUMBERS, REQUESTS,
     SECOND_LOOKS, SELECTIONS, STATE, TALLIES, held_key, member_key,
 };
 use crate::{holds, period_end};
@@ -310,6 +310,9 @@ fn forget_one(
         return Ok((gone, false));
     }
     machine.store.delete(PARTS, id)?;
+    if machine.store.get(PART_SEARCHES, id)?.is_some() {
+        machine.store.delete(PART_SEARCHES, id)?;
+    }
     if what == DeletionKind::Copies {
         forget_copies(machine, &RequestId(*id))?;
     }

@@ -12,7 +12,7 @@
 
 use std::time::Duration;
 
-use bailiwick_envelope::partition::{KeptScope, partition_of};
+use bailiwick_envelope::partition::KeptScope;
 use bailiwick_envelope::proposal::{PolicyStatement, RetentionTerms};
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_types::store::{ReadStore, StoreError};
@@ -24,10 +24,10 @@ use crate::compat::Feature;
 use crate::holds::guard::BY_HOME;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
-use crate::partitions::{OUTRANKS_FOR, count, proofs, signed_holds};
+use crate::partitions::{OUTRANKS_FOR, layout, proofs, signed_holds};
 use crate::rejection::{HoldRejection, RetentionRejection, SignerRejection};
-use crate::state::rows::{array, parse, read, write};
-use crate::state::tables::{DELETION, HELD, KEPT, SIGNED_HOLDS, held_key};
+use crate::state::rows::{ShardState, array, parse, read, write};
+use crate::state::tables::{DELETION, HELD, KEPT, SIGNED_HOLDS, STATE, held_key};
 
 /// How long a partition protects records after the home group has listed them.
 const KEEP_FOR: Duration = Duration::from_secs(48 * 3600);
@@ -92,9 +92,9 @@ pub(crate) fn protect(
     mut scope: Vec<ScopeLine>,
     until: Timestamp,
 ) -> Result<bool, StoreError> {
-    let count = count(machine.reader())?;
+    let layout = layout(machine.reader())?;
     let here = machine.state.shard.partition;
-    scope.retain(|line| partition_of(&line.subject, count) == here);
+    scope.retain(|line| layout.concerns(line, here));
     if scope.is_empty() {
         return Ok(false);
     }
@@ -228,15 +228,20 @@ pub(crate) fn retention_terms(
     store: &dyn ReadStore,
     now: Timestamp,
 ) -> Result<Result<RetentionTerms, RetentionRejection>, StoreError> {
-    let stated = match count(store)? {
-        1 => policy_terms(store)?.retention,
-        _ => {
-            let row: Option<DeletionRow> = read(store, DELETION, &[])?;
-            let Some(row) = row.filter(|row| now < row.until) else {
-                return Ok(Err(RetentionRejection::Partitioned));
-            };
-            row.policy.terms.retention
-        }
+    let layout = layout(store)?;
+    // A group that was alone goes on by its own policy and holds, so that a growth interrupts nothing.
+    let is_independent = layout.count() == 1
+        || (layout.first() == 1
+            && read::<ShardState>(store, STATE, &[])?
+                .is_some_and(|state| state.shard.partition == 0));
+    let stated = if is_independent {
+        policy_terms(store)?.retention
+    } else {
+        let row: Option<DeletionRow> = read(store, DELETION, &[])?;
+        let Some(row) = row.filter(|row| now < row.until) else {
+            return Ok(Err(RetentionRejection::Partitioned));
+        };
+        row.policy.terms.retention
     };
     Ok(stated.ok_or(RetentionRejection::NoTerms))
 }

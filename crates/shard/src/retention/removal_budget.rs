@@ -12,6 +12,7 @@ use serde::{Deserialize, Serialize};
 use crate::compat::Feature;
 use crate::daily_budget::{day_number, remaining, spend_budget, today};
 use crate::machine::Machine;
+use crate::partitions::growth::inherited_budget;
 use crate::state::rows::{parse, rows_after, write};
 use crate::state::tables::{DAILY_SIZES, ENDINGS, ERASED_TODAY};
 
@@ -79,8 +80,10 @@ impl Removal {
     }
 
     /// Returns the group's limit for today.
-    pub(super) fn limit(self, machine: &Machine<'_>) -> Result<u32, StoreError> {
-        Ok(self.limit_for(established_size(machine)?))
+    pub(crate) fn limit(self, machine: &Machine<'_>) -> Result<u32, StoreError> {
+        Ok(self
+            .limit_for(established_size(machine)?)
+            .max(inherited_budget(machine)?))
     }
 
     /// Returns the limit that the group's size at the end of the day of `time` gives.
@@ -94,7 +97,7 @@ impl Removal {
             Some((_, value)) => parse(DAILY_SIZES, &value)?,
             None => current_size(machine),
         };
-        Ok(self.limit_for(size))
+        Ok(self.limit_for(size).max(inherited_budget(machine)?))
     }
 
     fn limit_for(self, size: SizeRow) -> u32 {

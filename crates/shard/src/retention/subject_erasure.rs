@@ -11,7 +11,6 @@ use std::time::Duration;
 
 use bailiwick_envelope::change::SubjectErasure;
 use bailiwick_envelope::leaf::LeafContent;
-use bailiwick_envelope::partition::partition_of;
 use bailiwick_envelope::preservation::ErasureReceipt;
 use bailiwick_envelope::proposal::RetentionTerms;
 use bailiwick_envelope::rank::{EventTime, Rank};
@@ -33,7 +32,7 @@ use crate::compat::{Feature, has_feature};
 use crate::holds::guard::{Guard, note_requests};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
-use crate::partitions::count;
+use crate::partitions::layout;
 use crate::records::blocks::MINUTE_LEAD;
 use crate::records::indexes;
 use crate::records::numbers::checks::Place;
@@ -186,7 +185,10 @@ fn check_place(
         return Err(HoldRejection::OtherJurisdiction.into());
     }
     machine.check_not_frozen()?;
-    if partition_of(subject, count(machine.reader())?) != shard.partition {
+    if !layout(machine.reader())?
+        .of_subject(subject)
+        .any(|partition| partition == shard.partition)
+    {
         return Err(RetentionRejection::OtherPartition.into());
     }
     Ok(())

@@ -18,6 +18,7 @@
 //! 13    -    RATES             edge                                         recent stamps
 //! 14    -    UNANSWERED        role u8 | slot u8 | session u32              period u32
 //! 15    -    PARTITIONING      (empty)                                      PartitioningRow
+//!                              "growths" or "budget"                        a list of Growth, or u32
 //! 16    -    PARTITION_ROOTS   partition u16                                RootRow
 //! 17    -    CONTINUATION      (empty)                                      ContinuationRow
 //! 18    -    STORED            (empty)                                      the blocks stored, as one hash
@@ -121,6 +122,7 @@
 //!                              "f"                                          when a further partition was frozen
 //! 137   -    SIGNED_HOLDS      hold 32                                      its signed end, Timestamp
 //! 139   -    PSEUDONYM_KEYS    (empty)                                      a list of ScheduledKey
+//! 140   -    PART_SEARCHES     rd 32                                        the DisclosureRequest of a search's part
 //! 160   -    HOLD_PASSKEYS     hold 32                                      its decisions by passkey
 //! 120   -    NUMBER_CHECKS     minute u32 | period u32 | position 8         when it was scheduled, Timestamp
 //!                              (empty)                                      (empty), once the table is in use
@@ -233,6 +235,7 @@ pub(crate) const MIRRORED_AT: Table = Table::new(135);
 pub(crate) const HOME_PROOFS: Table = Table::new(136);
 pub(crate) const SIGNED_HOLDS: Table = Table::new(137);
 pub(crate) const PSEUDONYM_KEYS: Table = Table::new(139);
+pub(crate) const PART_SEARCHES: Table = Table::new(140);
 pub(crate) const HOLD_PASSKEYS: Table = Table::new(160);
 pub(crate) const NUMBER_CHECKS: Table = Table::new(120);
 pub(crate) const NUMBER_REPORTS: Table = Table::new(121);

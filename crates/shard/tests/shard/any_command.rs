@@ -325,6 +325,7 @@ fn stories() -> Vec<World> {
         crate::home_proofs::history(),
     ];
     worlds.extend(partitions());
+    worlds.extend(crate::growth::histories());
     worlds.extend(crate::office_passkeys::histories());
     for world in &mut worlds {
         let before = world.clone();

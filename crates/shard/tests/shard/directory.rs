@@ -690,3 +690,29 @@ fn a_command_of_a_newer_build_stops_a_replica() {
         );
     }
 }
+
+#[test]
+fn added_groups_follow_the_existing_ones() {
+    let mut directory = Directory::started();
+    directory.done(create("FR", &["eu"], 3, 2));
+    let jurisdiction = "FR".parse().unwrap();
+    let add = |expected, count| Body::AddGroups {
+        jurisdiction,
+        expected,
+        count,
+    };
+    assert_eq!(
+        directory.rejected(add(2, 65)),
+        DirectoryRejection::Partitions(65)
+    );
+    directory.done(add(2, 5));
+    directory.done(add(3, 4));
+    let view = directory.view();
+    assert!(
+        view.groups
+            .iter()
+            .map(|group| group.shard.partition)
+            .eq(0..5)
+    );
+    assert_eq!(view.jurisdiction(jurisdiction).unwrap().partitions, 2);
+}

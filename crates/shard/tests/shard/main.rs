@@ -20,6 +20,7 @@ mod directory;
 mod entries;
 mod erasures;
 mod finding;
+mod growth;
 mod held_model;
 mod holds;
 mod home_proofs;

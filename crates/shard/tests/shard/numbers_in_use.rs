@@ -6,6 +6,7 @@ use bailiwick_envelope::certificate::{Period, kid};
 use bailiwick_envelope::hold::HoldAction;
 use bailiwick_envelope::numbers::NumberEnd;
 use bailiwick_envelope::offer::KeyOffer;
+use bailiwick_envelope::partition::partition_of;
 use bailiwick_envelope::proposal::{Change, PolicyStatement};
 use bailiwick_envelope::schedule::LASTING;
 use bailiwick_envelope::{IdentityKey, SigningKey};
@@ -17,6 +18,7 @@ use crate::changes;
 use crate::compat::version_before;
 use crate::erasures::{self, closings, first_period, settle};
 use crate::holds::{agree, order, place};
+use crate::kept::allow;
 use crate::numbers::{ago, confirm, end, erase, hold, selected, spans, window};
 use crate::retention::{kept, sweep};
 use crate::world::*;
@@ -274,6 +276,46 @@ fn lasting_keys_are_destroyed_once_their_last_number_is_gone() {
     }
     settle(&mut world);
     assert!(query::is_dropped(&world.store, &kid).unwrap());
+}
+
+#[test]
+fn with_partitions_a_lasting_period_ends_only_if_each_of_them_is_empty() {
+    let count = (2..).find(|count| partition_of(&subject(1), *count) > 0).unwrap();
+    let mut home = World::partitioned(count);
+    home.adopt();
+    let mut empty = World::further(&home, partition_of(&subject(1), count));
+    empty.adopt();
+    let kid = lasting(&mut home);
+    let certificate = Box::new(home.newest_certificate().certificate);
+    empty.by("vault-1", CommandBody::InstallCertificate { certificate });
+    let mut in_use = empty.clone();
+    confirm(&mut in_use, &[(1, 3)]);
+    let confirms = |world: &mut World, day| {
+        world.now = START.plus(DAY * day);
+        world.catch_up();
+        allow(world, 1, 30);
+        query::closing(&world.store, &kid).unwrap().is_some()
+    };
+    assert!(!confirms(&mut empty, 90), "a number can still arrive");
+    assert!(confirms(&mut empty, 93));
+    assert!(!confirms(&mut in_use, 93));
+    let early = in_use.by("vault-1", CommandBody::EndPeriod { kid });
+    assert!(matches!(early, Outcome::Rejected(_)), "{early:?}");
+
+    home.now = empty.now;
+    settle(&mut home);
+    assert!(closings(&home).iter().all(|closed| closed.kid != kid));
+    let emptied = query::emptied_lasting_periods(&home.store, home.now).unwrap();
+    assert_eq!(emptied, [kid]);
+    home.by("vault-1", CommandBody::ClosePeriod { kid });
+    for number in 1..=3 {
+        erasures::erase(&mut home, (kid, LASTING), Role::Workflow, number);
+    }
+    empty.by("vault-1", CommandBody::EndPeriod { kid });
+    for world in [&mut home, &mut empty] {
+        settle(world);
+        assert!(query::is_dropped(&world.store, &kid).unwrap());
+    }
 }
 
 /// Has the first ordinary period's keys destroyed, and its records dropped.

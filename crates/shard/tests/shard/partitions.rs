@@ -47,7 +47,7 @@ pub struct Trio {
 }
 
 impl Trio {
-    fn new() -> Self {
+    pub fn new() -> Self {
         let home = World::partitioned(COUNT);
         let further = [World::further(&home, 1), World::further(&home, 2)];
         let [first, second] = further;
@@ -85,45 +85,8 @@ impl Trio {
         request
     }
 
-    /// Does the work of an honest leader: it has each partition fix its part, reads their roots and
-    /// lists of records, and joins them.
     pub fn parted(&mut self, request: &DisclosureRequest, partitions: &[u16]) -> RequestWithParts {
-        let rd = request.id();
-        let known = query::partition_sizes(&self.groups[0].store).unwrap();
-        let mut parts = Vec::new();
-        let mut roots = Vec::new();
-        let mut inputs = Vec::new();
-        for partition in partitions.iter().copied() {
-            let world = &mut self.groups[usize::from(partition)];
-            let outcome = freeze_part(world, request);
-            let Outcome::PartFrozen {
-                selection,
-                leaf_index,
-            } = outcome
-            else {
-                panic!("{outcome:?}");
-            };
-            let view = query::frozen_part(&world.store, rd).unwrap().unwrap();
-            assert_eq!((&view.selection, view.leaf_index), (&selection, leaf_index));
-            inputs.extend(query::part_inputs(&world.store, rd, 0).unwrap());
-            let size = known.get(&partition).copied().unwrap_or(0);
-            roots.extend(query::partition_root(&world.store, size).unwrap());
-            parts.push(PartClaim {
-                partition,
-                selection,
-                leaf_index,
-                kids: view.kids,
-            });
-        }
-        roots.retain(|root| root.partition > 0);
-        RequestWithParts {
-            request: request.clone(),
-            frozen: FrozenParts {
-                selection: Selection::of(rd, inputs),
-                parts,
-                roots,
-            },
-        }
+        collect_parts(&mut self.groups, request, partitions)
     }
 
     pub fn submit(&mut self, parted: &RequestWithParts) -> Outcome {
@@ -142,7 +105,52 @@ impl Trio {
     }
 }
 
-fn enter(home: &mut World, parted: &RequestWithParts) -> Outcome {
+/// Does the work of an honest leader: it has each partition fix its part, reads their roots and
+/// lists of records, and joins them.
+pub fn collect_parts(
+    groups: &mut [World],
+    request: &DisclosureRequest,
+    partitions: &[u16],
+) -> RequestWithParts {
+    let rd = request.id();
+    let known = query::partition_sizes(&groups[0].store).unwrap();
+    let mut parts = Vec::new();
+    let mut roots = Vec::new();
+    let mut inputs = Vec::new();
+    for partition in partitions.iter().copied() {
+        let world = &mut groups[usize::from(partition)];
+        let outcome = freeze_part(world, request);
+        let Outcome::PartFrozen {
+            selection,
+            leaf_index,
+        } = outcome
+        else {
+            panic!("{outcome:?}");
+        };
+        let view = query::frozen_part(&world.store, rd).unwrap().unwrap();
+        assert_eq!((&view.selection, view.leaf_index), (&selection, leaf_index));
+        inputs.extend(query::part_inputs(&world.store, rd, 0).unwrap());
+        let size = known.get(&partition).copied().unwrap_or(0);
+        roots.extend(query::partition_root(&world.store, size).unwrap());
+        parts.push(PartClaim {
+            partition,
+            selection,
+            leaf_index,
+            kids: view.kids,
+        });
+    }
+    roots.retain(|root| root.partition > 0);
+    RequestWithParts {
+        request: request.clone(),
+        frozen: FrozenParts {
+            selection: Selection::of(rd, inputs),
+            parts,
+            roots,
+        },
+    }
+}
+
+pub fn enter(home: &mut World, parted: &RequestWithParts) -> Outcome {
     let mut order = home.order_of(parted.request.clone(), None);
     order.parts = Some(parted.frozen.clone());
     let entry = Entry::Order(Box::new(order));

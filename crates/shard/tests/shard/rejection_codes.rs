@@ -311,6 +311,8 @@ fn partitions() {
         R::Missing => "partition-parts-missing",
         R::Spent { partition: 1 } => "partition-spent",
         R::Search => "partition-search",
+        R::Growth { present: 2, count: 1 } => "partition-count",
+        R::PendingPolicy => "partition-count",
     }
 }
 

@@ -13,7 +13,7 @@ use bailiwick_envelope::search::{
 use bailiwick_envelope::selection::Selection;
 use bailiwick_envelope::tally::{AskedCategory, CaseEvent, CaseEvents};
 use bailiwick_envelope::ticket::TicketPriority;
-use bailiwick_shard::rejection::BlockRejection;
+use bailiwick_shard::rejection::{BlockRejection, PartitionRejection};
 use bailiwick_shard::{
     BlockStored, CONTENT_BYTES, CommandBody, CommandVersion, Feature, OrderWithFiles, Outcome,
     Rejection, RequestState, query,
@@ -28,6 +28,7 @@ use crate::erasures::{closings, erase, first_period, settle};
 use crate::numbers::ago;
 use crate::numbers_in_use::without_lasting_keys;
 use crate::orders::{stocked, ticket};
+use crate::partitions::{Trio, second_subject_in, subject_in};
 use crate::retention::sweep;
 use crate::world::*;
 
@@ -334,13 +335,88 @@ fn tokens_go_with_their_records() {
 }
 
 #[test]
-fn a_partitioned_jurisdiction_refuses_searches() {
+fn partitions_refuse_searches_until_all_vaults_know_them() {
     let mut world = World::partitioned(2);
+    world.adopt_version(version_before(Feature::PartitionedSearches));
     let request = search(&world, Category::Phone);
+    let freeze = CommandBody::FreezePart {
+        request: Box::new(request.clone()),
+    };
+    assert_eq!(freeze.version(), Feature::PartitionedSearches.version());
+    assert_eq!(world.by("vault-1", freeze), Outcome::Rejected(Rejection::Malformed));
     let Outcome::Rejected(rejection) = enter(&mut world, request, Vec::new()) else {
         panic!("refused");
     };
     assert_eq!(rejection.code().as_str(), "partition-search");
+}
+
+fn upgraded_trio() -> Trio {
+    let mut trio = Trio::new();
+    trio.groups.iter_mut().for_each(World::adopt);
+    trio
+}
+
+/// Enters a search with the parts of these partitions.
+fn enter_parts(trio: &mut Trio, request: &DisclosureRequest, partitions: &[u16]) -> Outcome {
+    let parts = trio.parted(request, partitions).frozen;
+    let home = &mut trio.groups[0];
+    let mut order = home.order_of(request.clone(), None);
+    order.parts = Some(parts);
+    let files = Vec::new();
+    let entry = Box::new(OrderWithFiles { order, files });
+    home.by("intake-1", CommandBody::EnterSearch(entry))
+}
+
+#[test]
+fn a_search_finds_the_users_in_every_partition() {
+    for category in Category::ALL {
+        let mut trio = upgraded_trio();
+        for (partition, world) in (0..).zip(&mut trio.groups) {
+            let mut session = world.open("edge-1", 1);
+            let records = vec![
+                record(world, subject_in(partition), category, 8),
+                record(world, second_subject_in(partition), category, 9),
+            ];
+            send(world, &mut session, records);
+        }
+        let request = search(&trio.groups[0], category);
+        let incomplete = Outcome::Rejected(PartitionRejection::Touched.into());
+        assert_eq!(enter_parts(&mut trio, &request, &[0, 1]), incomplete);
+        let id = entered(enter_parts(&mut trio, &request, &[0, 1, 2]));
+        assert_eq!(trio.groups[0].view(id).selection.count, 3);
+        trio.groups[0].approve(id);
+        trio.groups[0].disclose(id);
+        for (partition, world) in (0..).zip(&trio.groups) {
+            let size = query::log_size(&world.store).unwrap();
+            let page = query::part_page(&world.store, id, 0, 9, size).unwrap().unwrap();
+            assert_eq!(page.evidence.sessions[0].body.shard, world.shard);
+            assert_eq!(page.evidence.records[0].label.category, category);
+            let tokens = [(0, SearchToken([8; TOKEN_BYTES]))];
+            let found = query::records_of_tokens(&world.store, id, &tokens).unwrap().unwrap();
+            let people: Vec<_> = found.records.iter().map(|found| found.label.subject).collect();
+            assert_eq!(people, [subject(subject_in(partition))]);
+        }
+    }
+}
+
+#[test]
+fn records_without_tokens_in_any_partition_rule_out_no_data() {
+    let state_of = |trio: &mut Trio| {
+        let request = search(&trio.groups[0], Category::Ip);
+        let id = entered(enter_parts(trio, &request, &[0, 1, 2]));
+        trio.groups[0].view(id).state
+    };
+    assert_eq!(state_of(&mut upgraded_trio()), RequestState::NoData);
+    for partition in 0..3 {
+        let mut trio = upgraded_trio();
+        let world = &mut trio.groups[usize::from(partition)];
+        let mut session = world.open("edge-1", 1);
+        let records = world.records_of(subject_in(partition), 3);
+        world.append(&mut session, records);
+        let gaps = query::find_gaps(&world.store, &search(world, Category::Ip)).unwrap();
+        assert_eq!(gaps[0].cause, GapCause::NoTokens);
+        assert_eq!(state_of(&mut trio), RequestState::Refused, "{partition}");
+    }
 }
 
 /// The follow-up request about a subject that a search found may have one more file than an

@@ -212,6 +212,7 @@ fn is_operator_change(body: &DirectoryCommandBody) -> bool {
         | B::ReplaceVoter { .. }
         | B::DrainNode { .. }
         | B::ChangeJurisdiction(_)
+        | B::AddGroups { .. }
         | B::RetireJurisdiction { .. }
         | B::DeleteJurisdiction { .. }
         | B::ConfigureAutopilot(_) => true,

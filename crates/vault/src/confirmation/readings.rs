@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use bailiwick_api::numbers::{NumberSpan, ReadNumberSpans};
 use bailiwick_api::request::{LabelList, ListLabels};
-use bailiwick_api::search::{FindRecordPage, FoundRecords};
+use bailiwick_api::search::{FindRecordPage, FoundRecords, ReadPartGaps};
 use bailiwick_envelope::leaf::OpenedLeaf;
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_envelope::search::{SearchGap, SearchToken};
@@ -75,6 +75,7 @@ readings![
     FindRecordPage,
     SearchGaps,
     ReadNumberSpans,
+    ReadPartGaps,
 ];
 
 /// Reads some leaves of the audit log, and the root hash of the log that ends with them. The result
@@ -174,6 +175,14 @@ impl Reading for SearchGaps {
 
     fn read(&self, store: &dyn ReadStore) -> Result<Self::Output, StoreError> {
         query::search_gaps(store, self.0)
+    }
+}
+
+impl Reading for ReadPartGaps {
+    type Output = Vec<SearchGap>;
+
+    fn read(&self, store: &dyn ReadStore) -> Result<Self::Output, StoreError> {
+        query::find_gaps(store, &self.request)
     }
 }
 

@@ -2,8 +2,10 @@
 //! and the group's leader proposes each due step in turn.
 
 use bailiwick_api::Refusal;
-use bailiwick_api::erasure::{ErasurePage, ReadErasures};
+use bailiwick_api::erasure::{ConfirmClosing, ErasurePage, ReadErasures};
 use bailiwick_api::evidence::{Evidence, PAGE_RECORDS, ReadHeld};
+use bailiwick_client::calls;
+use bailiwick_service::clock;
 use bailiwick_shard::{CommandBody, CommandVersion, query};
 use bailiwick_types::{Identity, KeyId, ShardId};
 
@@ -40,6 +42,30 @@ impl Vault {
         })
         .await?
         .ok_or_else(|| Refusal::NotFound(format!("hold {}", read.hold)))
+    }
+
+    /// Closes the lasting periods that have ended, and in which no partition has records left. Only
+    /// the home group's leader calls this.
+    pub(crate) async fn close_emptied_periods(&self, home: ShardId) -> Result<(), Refusal> {
+        let now = clock::now();
+        let (emptied, count) = self
+            .query(home, move |store| {
+                let emptied = query::emptied_lasting_periods(store, now)?;
+                Ok((emptied, query::layout(store)?.first()))
+            })
+            .await?;
+        'periods: for kid in emptied {
+            for partition in 1..count {
+                let shard = ShardId { partition, ..home };
+                let message = ConfirmClosing { shard, kid, size: 0 };
+                let reply = self.call_group(shard, calls::CONFIRM_CLOSING, &message).await?;
+                if reply.closed.is_none() {
+                    continue 'periods;
+                }
+            }
+            self.propose_step(home, CommandBody::ClosePeriod { kid }).await?;
+        }
+        Ok(())
     }
 
     /// Proposes the next step of ending a key period. Returns whether another step may follow at

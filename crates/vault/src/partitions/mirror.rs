@@ -17,6 +17,7 @@ use bailiwick_types::{CertificateId, GroupId, Identity, RejectionCode, ShardId};
 use tokio::time::Instant;
 
 use crate::Vault;
+use crate::calls::COPY_LAYOUT;
 
 /// How often the home group's log records the partitions' roots when no request needs them.
 const ROOT_PERIOD: Duration = Duration::from_secs(10 * 60);
@@ -32,7 +33,7 @@ struct MirrorProgress {
     leaves: u64,
     /// The state last mirrored to each partition, with its log size set to 0 so that only real
     /// changes differ.
-    states: BTreeMap<u16, (HomeState, usize, Option<Root>)>,
+    states: BTreeMap<u16, (HomeState, usize, Option<Root>, u16)>,
     rooted_at: Option<Instant>,
 }
 
@@ -40,22 +41,19 @@ impl Vault {
     /// Mirrors a home group's state to the other partitions while this vault leads it, and
     /// periodically logs their roots. Never returns.
     pub(crate) async fn mirror_to_partitions(&self, shard: ShardId, group: GroupId) {
-        let count = match shard.partition {
-            0 => self.wait_for_partition_count(shard).await,
-            _ => 1,
-        };
-        if count == 1 {
+        if shard.partition > 0 {
             std::future::pending::<()>().await;
         }
         let Some(mut applied) = self.host.watch_applied(group) else {
             return std::future::pending().await;
         };
+        self.wait_for_several_partitions(shard).await;
         let mut progress = MirrorProgress::default();
         let mut behind = false;
         loop {
             applied.borrow_and_update();
             let tended = if self.host.is_leader(group) {
-                self.mirror_once(shard, count, &mut progress).await
+                self.mirror_once(shard, &mut progress).await
             } else {
                 Ok(())
             };
@@ -72,19 +70,20 @@ impl Vault {
         }
     }
 
-    async fn wait_for_partition_count(&self, shard: ShardId) -> u16 {
+    async fn wait_for_several_partitions(&self, shard: ShardId) {
         loop {
-            if let Ok(count) = self.partitions(shard).await {
-                return count;
-            }
-            tokio::time::sleep(MIRROR_PERIOD).await;
+            let pause = match self.partitions(shard).await {
+                Ok(1) => IDLE_PERIOD,
+                Ok(_) => return,
+                Err(_) => MIRROR_PERIOD,
+            };
+            tokio::time::sleep(pause).await;
         }
     }
 
     async fn mirror_once(
         &self,
         shard: ShardId,
-        count: u16,
         progress: &mut MirrorProgress,
     ) -> Result<(), Refusal> {
         let leaves = self.query(shard, |store| query::log_size(store)).await?;
@@ -110,7 +109,8 @@ impl Vault {
             leaves: 0,
             ..state.ok_or(Refusal::Unavailable)?
         };
-        let state = (state, certificates, signers);
+        let count = self.partitions(shard).await?;
+        let state = (state, certificates, signers, count);
         let behind: Vec<u16> = (1..count)
             .filter(|partition| due || progress.states.get(partition) != Some(&state))
             .collect();
@@ -168,20 +168,30 @@ impl Vault {
     }
 
     /// Mirrors the home group's state to a partition, and returns the root of the partition's log.
-    async fn mirror_to(
+    pub(super) async fn mirror_to(
         &self,
         shard: ShardId,
         known: u64,
     ) -> Result<Option<PartitionRoot>, Refusal> {
         let home = ShardId::home(shard.jurisdiction);
-        let (state, certificates, unfreeze) = self
+        let (state, certificates, unfreeze, layout) = self
             .query(home, |store| {
                 let certificates = query::certificates(store)?;
                 let unfreeze = query::unfreeze_proof(store)?;
-                Ok((query::home_state(store)?, certificates, unfreeze))
+                Ok((
+                    query::home_state(store)?,
+                    certificates,
+                    unfreeze,
+                    query::layout_to_copy(store)?,
+                ))
             })
             .await?;
         let state = state.ok_or(Refusal::Unavailable)?;
+        if let Some(layout) = layout {
+            let Accepted = self
+                .call_group(shard, COPY_LAYOUT, &(shard, layout))
+                .await?;
+        }
         let what = Mirror::Settings(state);
         let message = MirrorHome { shard, what, known };
         let send = || self.call_group(shard, calls::MIRROR_HOME, &message);
@@ -227,6 +237,8 @@ impl Vault {
         let MirrorHome { shard, what, known } = message;
         self.check_region(peer, shard.jurisdiction)?;
         self.check_home(peer, shard.jurisdiction)?;
+        // A group that does not know its subjects would accept a hold without protecting anything.
+        self.check_has_joined(shard).await?;
         let body = mirror_command(shard, what);
         // Do not propose a second command for a key period that is already ending. The home group's
         // leader repeats its call for as long as another partition does not answer.

@@ -6,6 +6,7 @@
 //! a message changes a group only through a command, and is accepted only from the regions that the
 //! directory allows.
 
+mod growth;
 mod mirror;
 pub(super) mod notices;
 mod proofs;
@@ -15,6 +16,7 @@ mod selection;
 use bailiwick_api::Refusal;
 use bailiwick_client::calls::Call;
 use bailiwick_client::cluster::CallFailure;
+use bailiwick_envelope::layout::Layout;
 use bailiwick_shard::query;
 use bailiwick_types::{Identity, Jurisdiction, PeerRole, RejectionCode, ShardId};
 use serde::Serialize;
@@ -25,19 +27,23 @@ use super::proposals::refuse_unless;
 use super::queries::read_inline;
 
 impl Vault {
-    /// Returns the number of partitions in a shard's jurisdiction. The number never changes, so the
-    /// local replica's value is used unless the directory disagrees with it.
+    /// Returns the number of partitions in a shard's jurisdiction.
     pub(super) async fn partitions(&self, shard: ShardId) -> Result<u16, Refusal> {
+        Ok(self.layout(shard).await?.count())
+    }
+
+    /// Returns the latest layout of a shard's jurisdiction. The local replica's value is used unless the
+    /// directory lists another number of groups.
+    pub(super) async fn layout(&self, shard: ShardId) -> Result<Layout, Refusal> {
         let store = self.local_view(shard)?;
-        let applied = read_inline(|| query::partitions(&store))?;
-        let view = self.local_directory();
-        let entry = view
-            .as_ref()
-            .and_then(|view| view.jurisdiction(shard.jurisdiction));
-        if entry.is_none_or(|entry| entry.partitions == applied) {
+        let applied = read_inline(|| query::layout(&store))?;
+        let groups = self
+            .local_directory()
+            .map_or(0, |view| view.group_count(shard.jurisdiction));
+        if groups == 0 || groups == applied.count() {
             return Ok(applied);
         }
-        self.query(shard, |store| query::partitions(store)).await
+        self.query(shard, |store| query::layout(store)).await
     }
 
     pub(crate) async fn call_group<Request: Serialize, Reply: DeserializeOwned>(

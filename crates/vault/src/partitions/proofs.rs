@@ -3,6 +3,7 @@
 
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
+use bailiwick_envelope::layout::Layout;
 use bailiwick_service::clock;
 use bailiwick_shard::version::HOME_PROOFS_SINCE;
 use bailiwick_shard::{HomeProof, SignedHold, query};
@@ -33,7 +34,7 @@ impl Vault {
     pub(super) async fn prove_retention(
         &self,
         home: ShardId,
-        count: u16,
+        layout: Layout,
         waiting: &mut Vec<u16>,
     ) -> Result<(), Refusal> {
         let policy = self.query(home, |store| query::policy_proof(store)).await?;
@@ -44,7 +45,7 @@ impl Vault {
             let (holds, next) = self
                 .query(home, move |store| query::signed_holds(store, after, now))
                 .await?;
-            self.send_proofs(home, waiting, |to| holds_for_partition(&holds, to, count))
+            self.send_proofs(home, waiting, |to| holds_for_partition(&holds, to, layout))
                 .await;
             after = next;
             if after.is_none() {
@@ -58,7 +59,7 @@ impl Vault {
     pub(super) async fn prove_hold(
         &self,
         home: ShardId,
-        count: u16,
+        layout: Layout,
         hold: HoldId,
         waiting: &mut Vec<u16>,
     ) -> Result<(), Refusal> {
@@ -67,7 +68,7 @@ impl Vault {
             .query(home, move |store| query::signed_hold(store, hold, now))
             .await?;
         self.send_proofs(home, waiting, |to| {
-            holds_for_partition(signed.as_slice(), to, count)
+            holds_for_partition(signed.as_slice(), to, layout)
         })
         .await;
         Ok(())
@@ -92,10 +93,10 @@ impl Vault {
 }
 
 /// Returns the holds that concern one partition, or `None` if there are none.
-fn holds_for_partition(holds: &[SignedHold], partition: u16, count: u16) -> Option<HomeProof> {
+fn holds_for_partition(holds: &[SignedHold], partition: u16, layout: Layout) -> Option<HomeProof> {
     let part: Vec<SignedHold> = holds
         .iter()
-        .filter(|hold| hold.concerns(partition, count))
+        .filter(|hold| hold.concerns_in(partition, layout))
         .cloned()
         .collect();
     (!part.is_empty()).then_some(HomeProof::Holds(part))

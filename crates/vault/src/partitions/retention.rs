@@ -10,7 +10,8 @@ use bailiwick_api::cluster::Accepted;
 use bailiwick_api::hold::HoldView;
 use bailiwick_api::partition::{CheckNotified, Mirror, MirrorHome, Mirrored};
 use bailiwick_client::calls;
-use bailiwick_envelope::partition::{KeptScope, partition_of};
+use bailiwick_envelope::layout::Layout;
+use bailiwick_envelope::partition::{KeptScope, PARTITIONS};
 use bailiwick_service::clock;
 use bailiwick_shard::query;
 use bailiwick_storage::StoreView;
@@ -47,12 +48,11 @@ impl Drop for PendingDecision<'_> {
 }
 
 /// Filters the protected scopes down to the subjects that belong in one partition.
-fn scopes_for_partition(kept: &[KeptScope], partition: u16, count: u16) -> Vec<KeptScope> {
+fn scopes_for_partition(kept: &[KeptScope], partition: u16, layout: Layout) -> Vec<KeptScope> {
     kept.iter()
         .map(|entry| {
             let mut part = entry.clone();
-            part.scope
-                .retain(|line| partition_of(&line.subject, count) == partition);
+            part.scope.retain(|line| layout.concerns(line, partition));
             part
         })
         .filter(|part| !part.scope.is_empty())
@@ -62,7 +62,8 @@ fn scopes_for_partition(kept: &[KeptScope], partition: u16, count: u16) -> Vec<K
 impl Vault {
     /// Sends the full list of records to keep to each partition that needs it: periodically, after
     /// a change of policy, or after a missed hold. Only the home group's leader calls this.
-    pub(crate) async fn notify_partitions(&self, home: ShardId, count: u16) -> Result<(), Refusal> {
+    pub(crate) async fn notify_partitions(&self, home: ShardId) -> Result<(), Refusal> {
+        let layout = self.layout(home).await?;
         let (Some(policy), Some(state)) = self
             .query(home, |store| {
                 Ok((query::settled_policy(store)?, query::home_state(store)?))
@@ -74,7 +75,7 @@ impl Vault {
         if !self.versions.all_vaults_support(ENTRY_COMMANDS) {
             return Ok(());
         }
-        let mut waiting: Vec<u16> = (0..count)
+        let mut waiting: Vec<u16> = (0..layout.count())
             .filter(|&partition| self.notices().begin(ShardId { partition, ..home }, &policy))
             .collect();
         if waiting.is_empty() {
@@ -84,15 +85,27 @@ impl Vault {
         // applied, it either has been or never will be.
         self.send_to_group(home, Mirror::Keep(Vec::new())).await?;
         let asked = waiting.clone();
-        self.send_kept_scopes(home, count, &mut waiting, |store, after, now| {
+        // An added partition needs the layout, the certificates and the root to verify the holds.
+        for &partition in &asked {
+            if layout.has_grown()
+                && partition > 0
+                && self
+                    .mirror_to(ShardId { partition, ..home }, 0)
+                    .await
+                    .is_err()
+            {
+                waiting.retain(|other| *other != partition);
+            }
+        }
+        self.send_kept_scopes(home, layout, &mut waiting, |store, after, now| {
             query::kept_by_holds(store, after, PAGE, now)
         })
         .await?;
-        self.send_kept_scopes(home, count, &mut waiting, |store, after, now| {
+        self.send_kept_scopes(home, layout, &mut waiting, |store, after, now| {
             query::kept_by_requests(store, after.unwrap_or(0), PAGE, now)
         })
         .await?;
-        self.prove_retention(home, count, &mut waiting).await?;
+        self.prove_retention(home, layout, &mut waiting).await?;
         let leaves = state.leaves;
         for partition in asked {
             let shard = ShardId { partition, ..home };
@@ -151,7 +164,7 @@ impl Vault {
     async fn send_kept_scopes<Place: Copy + Send + 'static>(
         &self,
         home: ShardId,
-        count: u16,
+        layout: Layout,
         waiting: &mut Vec<u16>,
         kept_after: fn(&StoreView, Option<Place>, Timestamp) -> KeptPage<Place>,
     ) -> Result<(), Refusal> {
@@ -161,7 +174,7 @@ impl Vault {
             let (kept, next) = self
                 .query(home, move |store| kept_after(store, after, now))
                 .await?;
-            self.keep_in_partitions(home, count, &kept, waiting).await;
+            self.keep_in_partitions(home, layout, &kept, waiting).await;
             after = next;
             if after.is_none() {
                 return Ok(());
@@ -174,12 +187,12 @@ impl Vault {
     async fn keep_in_partitions(
         &self,
         home: ShardId,
-        count: u16,
+        layout: Layout,
         kept: &[KeptScope],
         waiting: &mut Vec<u16>,
     ) {
         for partition in std::mem::take(waiting) {
-            let kept = scopes_for_partition(kept, partition, count);
+            let kept = scopes_for_partition(kept, partition, layout);
             let shard = ShardId { partition, ..home };
             if kept.is_empty() || self.try_notify(shard, Mirror::Keep(kept)).await {
                 waiting.push(partition);
@@ -245,23 +258,29 @@ impl Vault {
         home: ShardId,
         decide: impl Future<Output = Result<HoldView, Refusal>>,
     ) -> Result<HoldView, Refusal> {
-        let count = self.partitions(home).await?;
-        if count == 1 {
-            return decide.await;
-        }
+        self.check_knows_partitions(home).await?;
         self.notices().begin_decision(home.jurisdiction);
         let mut pending = PendingDecision {
             vault: self,
             home,
-            unreached: (0..count).collect(),
+            unreached: (0..PARTITIONS).collect(),
         };
-        let hold = match decide.await {
+        let decided = decide.await;
+        // The layout is read afterwards, because the jurisdiction may have grown in the meantime.
+        let Ok(layout) = self.layout(home).await else {
+            return decided.and(Err(Refusal::Unknown));
+        };
+        pending.unreached.truncate(usize::from(layout.count()));
+        if layout.count() == 1 {
+            return decided;
+        }
+        let hold = match decided {
             Ok(hold) if hold.phase.holds() => hold,
             unheld @ (Ok(_) | Err(Refusal::Rejected { .. })) => {
                 let mut all = std::mem::take(&mut pending.unreached);
                 if let Ok(hold) = &unheld {
                     // A partition that misses a release hears of it with the next full list.
-                    let _ = self.prove_hold(home, count, hold.id, &mut all).await;
+                    let _ = self.prove_hold(home, layout, hold.id, &mut all).await;
                 }
                 return unheld;
             }
@@ -272,9 +291,9 @@ impl Vault {
             scope: hold.order.scope.clone(),
         };
         let mut reached = pending.unreached.clone();
-        self.keep_in_partitions(home, count, &[kept], &mut reached)
+        self.keep_in_partitions(home, layout, &[kept], &mut reached)
             .await;
-        self.prove_hold(home, count, hold.id, &mut reached).await?;
+        self.prove_hold(home, layout, hold.id, &mut reached).await?;
         pending
             .unreached
             .retain(|partition| !reached.contains(partition));

@@ -1,8 +1,6 @@
 //! Fixes ("freezes") a request's selection across partitions. The home group's leader asks each
 //! partition that the scope touches to fix its part, and then logs all parts together.
 
-use std::collections::BTreeSet;
-
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::evidence::{Ciphertexts, ReadCiphertext};
@@ -11,12 +9,13 @@ use bailiwick_api::partition::{
 };
 use bailiwick_api::request::{RequestView, SubmitRequest};
 use bailiwick_client::calls;
+use bailiwick_envelope::layout::Layout;
 use bailiwick_envelope::order::SealedFile;
-use bailiwick_envelope::partition::{KeptScope, partition_of};
-use bailiwick_envelope::request::DisclosureRequest;
+use bailiwick_envelope::partition::KeptScope;
+use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_envelope::selection::Selection;
 use bailiwick_service::clock;
-use bailiwick_shard::{CommandBody, CommandVersion, FrozenParts, PartClaim, query};
+use bailiwick_shard::{CommandBody, CommandVersion, Feature, FrozenParts, PartClaim, query};
 use bailiwick_types::{
     Category, Digest, Identity, KeyId, Name, RejectionCode, RequestId, RequestState, ShardId,
 };
@@ -24,6 +23,7 @@ use bailiwick_types::{
 use crate::Vault;
 use crate::confirmation::readings::Part;
 use crate::proposals::{CallContext, ENTRY_COMMANDS, refuse_unless};
+use crate::requests::release::PageQuery;
 
 /// The number of attempts to log a request, when other requests keep logging newer partition roots
 /// first.
@@ -41,7 +41,7 @@ impl Vault {
         call: &CallContext<'_>,
         message: SubmitRequest,
         files: Vec<SealedFile>,
-        count: u16,
+        layout: Layout,
     ) -> Result<RequestView, Refusal> {
         let shard = message.shard;
         let id = message.request.id();
@@ -56,7 +56,7 @@ impl Vault {
                 return self.entered_request(shard, id).await;
             }
             attempts += 1;
-            let parts = self.collect_parts(shard, &message.request, count).await?;
+            let parts = self.collect_parts(shard, &message.request, layout).await?;
 
             let entered =
                 self.enter_order(&call.peer.id, message.clone(), files.clone(), Some(parts));
@@ -77,7 +77,7 @@ impl Vault {
         &self,
         home: ShardId,
         request: &DisclosureRequest,
-        count: u16,
+        layout: Layout,
     ) -> Result<FrozenParts, Refusal> {
         let now = clock::now();
         let (known, spent) = self
@@ -86,18 +86,18 @@ impl Vault {
                 Ok((query::partition_sizes(store)?, spent))
             })
             .await?;
-        let touched: BTreeSet<u16> = request
-            .scope
-            .iter()
-            .map(|line| partition_of(&line.subject, count))
-            .collect();
         let mut parts = Vec::new();
         let mut roots = Vec::new();
         let mut inputs = Vec::new();
-        for partition in touched {
+        for partition in layout.of_request(request) {
             let known = known.get(&partition).copied().unwrap_or(0);
             let shard = ShardId { partition, ..home };
-            if partition > 0 {
+            // A partition that has just been added may not have heard of that yet.
+            if partition >= layout.first() && known == 0 {
+                self.mirror_to(shard, known).await?;
+            }
+            // A search leaves out every period whose keys are due, so it needs no list of them.
+            if partition > 0 && request.purpose != Purpose::Search {
                 self.freeze_readable_part(shard, request, &spent).await?;
             }
             let frozen = self.freeze_partition(shard, request, known).await?;
@@ -213,7 +213,15 @@ impl Vault {
         let shard = message.shard;
         let known = message.known;
         let id = message.request.id();
-        if self.versions.all_vaults_support(ENTRY_COMMANDS) {
+        if message.request.purpose == Purpose::Search {
+            // A new or newly upgraded group adopts the version within seconds.
+            let adopted = self
+                .query(shard, |store| query::adopted_version(store))
+                .await?;
+            if !Feature::PartitionedSearches.is_in(adopted) {
+                return Err(Refusal::Unavailable);
+            }
+        } else if self.versions.all_vaults_support(ENTRY_COMMANDS) {
             let kept = vec![kept_scope(&message.request)];
             let body = CommandBody::KeepRecords { shard, kept };
             self.propose_own(shard, body).await?;
@@ -277,6 +285,7 @@ impl Vault {
         &self,
         recipient: &Name,
         read: ReadCiphertext,
+        read_page: PageQuery,
     ) -> Result<Ciphertexts, Refusal> {
         let home = ShardId::home(read.shard.jurisdiction);
         let check = CheckRelease {
@@ -286,7 +295,7 @@ impl Vault {
         };
         let _: Accepted = self.call_group(home, calls::CHECK_RELEASE, &check).await?;
         self.query(read.shard, move |store| {
-            query::part_ciphertexts(store, read.request, read.from, read.limit)
+            read_page(store, read.request, read.from, read.limit)
         })
         .await?
         .ok_or(Refusal::NotFound(format!("request {}", read.request)))

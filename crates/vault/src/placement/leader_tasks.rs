@@ -71,7 +71,7 @@ impl Vault {
     async fn first_command(&self, shard: ShardId) -> Result<Option<CommandBody>, Refusal> {
         let (info, partitions) = self
             .query(shard, |store| {
-                Ok((query::shard_info(store)?, query::partitions(store)?))
+                Ok((query::shard_info(store)?, query::layout(store)?.first()))
             })
             .await?;
         let cluster = self.local_directory().ok_or(Refusal::Unavailable)?;
@@ -95,7 +95,10 @@ impl Vault {
         let count = entry.partitions;
         let digest = entry.policy;
         Ok(match (shard.partition, info.policy) {
-            _ if partitions != count => Some(CommandBody::SetPartitions { count }),
+            // A group that was added later gets the layout from the home group.
+            _ if partitions != count && shard.partition < count => {
+                Some(CommandBody::SetPartitions { count })
+            }
             (0, None) => Some(CommandBody::SetPolicy { digest, version: 1 }),
             _ => None,
         })

@@ -83,14 +83,16 @@ impl Vault {
     }
 
     /// Tells an edge whether to give records search tokens, the values by which a search finds a
-    /// phone number or IP address. That needs all vaults to support them, and a single partition,
-    /// because searches do not work across partitions.
+    /// phone number or IP address. That needs all vaults to be able to search this jurisdiction.
     pub(crate) async fn read_search_support(
         &self,
         message: ReadSearchSupport,
     ) -> Result<SearchSupport, Refusal> {
-        let is_whole = self.partitions(message.shard).await? == 1;
-        let is_supported = is_whole && self.versions.all_vaults_support(SEARCH_TOKENS);
+        let needed = match self.partitions(message.shard).await? {
+            1 => SEARCH_TOKENS,
+            _ => Feature::PartitionedSearches.version(),
+        };
+        let is_supported = self.versions.all_vaults_support(needed);
         Ok(SearchSupport { is_supported })
     }
 

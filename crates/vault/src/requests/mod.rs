@@ -6,7 +6,7 @@ mod evidence;
 mod finding;
 mod objections;
 mod reading;
-mod release;
+pub(crate) mod release;
 mod review_queue;
 pub(super) mod spool;
 mod submission;

@@ -12,7 +12,7 @@ use bailiwick_api::evidence::{
 };
 use bailiwick_api::order::ReadOrder;
 use bailiwick_api::request::{AcknowledgeDelivery, Freeze, LogAnswer, RequestView};
-use bailiwick_api::search::{FindRecordPage, FindRecords, FoundRecords, RecordOfToken};
+use bailiwick_api::search::{FindRecordPage, FindRecords, FoundRecords, ReadPartGaps, RecordOfToken};
 use bailiwick_client::calls;
 use bailiwick_envelope::details::SealedDetails;
 use bailiwick_envelope::header::SessionHeader;
@@ -41,7 +41,7 @@ const PARTIALS_BYTES: usize = 3 << 20;
 const EXPIRY_PERIOD: Duration = Duration::from_secs(60);
 
 /// A query for a page of a request's records, from an index and up to a limit.
-type PageQuery = fn(&dyn ReadStore, RequestId, u32, u32) -> Result<Option<Ciphertexts>, StoreError>;
+pub(crate) type PageQuery = fn(&dyn ReadStore, RequestId, u32, u32) -> Result<Option<Ciphertexts>, StoreError>;
 
 impl Vault {
     pub(crate) async fn append_release(
@@ -196,21 +196,20 @@ impl Vault {
         read: ReadCiphertext,
     ) -> Result<Ciphertexts, Refusal> {
         if read.shard.partition > 0 {
-            return self.read_part_ciphertext(recipient, read).await;
+            return self.read_part_ciphertext(recipient, read, query::part_ciphertexts).await;
         }
         self.read_home_records(recipient, read, query::ciphertexts)
             .await
     }
 
-    /// Works like [`Self::read_ciphertext`], but keeps the records' search tokens and details. Only
-    /// a home group's records have any.
+    /// Works like [`Self::read_ciphertext`], but keeps the records' search tokens and details.
     pub(crate) async fn read_whole_records(
         &self,
         recipient: &Name,
         read: ReadCiphertext,
     ) -> Result<Ciphertexts, Refusal> {
         if read.shard.partition > 0 {
-            return self.read_part_ciphertext(recipient, read).await;
+            return self.read_part_ciphertext(recipient, read, query::part_records).await;
         }
         self.read_home_records(recipient, read, query::whole_records)
             .await
@@ -257,19 +256,21 @@ impl Vault {
     }
 
     /// Answers the search of a recipient of an earlier release. Such a recipient would ignore a
-    /// record with details, and report that nobody was found, so it is refused if there is one.
+    /// record with details, and report that nobody was found, so it is refused if there is one. It is
+    /// also refused with several partitions, because it asks only the home group.
     pub(crate) async fn find_records(
         &self,
         recipient: &Name,
         message: FindRecords,
     ) -> Result<FoundRecords, Refusal> {
+        let is_partitioned = self.partitions(message.shard).await? > 1;
         let found = self
             .find_record_page(recipient, FindRecordPage::new(message, 0))
             .await?;
         let has_details = |record: &RecordOfToken| {
             SealedDetails::behind(record.label.category, &record.ciphertext).is_some()
         };
-        if found.records.iter().any(has_details) {
+        if is_partitioned || found.records.iter().any(has_details) {
             return Err(Refusal::Rejected {
                 code: RejectionCode::UpgradeFirst,
                 message: "this program is too old to read the records that the search has found: \
@@ -288,7 +289,11 @@ impl Vault {
         page: FindRecordPage,
     ) -> Result<FoundRecords, Refusal> {
         let FindRecords { shard, request, .. } = page.find;
-        self.request_of_recipient(recipient, shard, request).await?;
+        if shard.partition == 0 {
+            self.request_of_recipient(recipient, shard, request).await?;
+        } else {
+            self.check_released(recipient, shard, request).await?;
+        }
         let store = self.linearizable_view(shard).await?;
         check_not_frozen(&store)?;
         self.confirm(shard, page)
@@ -302,9 +307,28 @@ impl Vault {
         message: ReadOrder,
     ) -> Result<Vec<SearchGap>, Refusal> {
         let ReadOrder { shard, request } = message;
-        self.confirmed_query(shard, SearchGaps(request))
+        let missing = || Refusal::NotFound(format!("search {request}"));
+        let mut gaps = self
+            .confirmed_query(shard, SearchGaps(request))
             .await?
-            .ok_or(Refusal::NotFound(format!("search {request}")))
+            .ok_or_else(missing)?;
+        let search = self.linearizable_request(shard, request).await?.ok_or_else(missing)?.request;
+        let partitions = self.layout(shard).await?.of_request(&search);
+        for partition in partitions.into_iter().filter(|partition| *partition > 0) {
+            let read = ReadPartGaps::new(ShardId { partition, ..shard }, search.clone());
+            gaps.extend(self.call_group(read.shard, calls::READ_PART_GAPS, &read).await?);
+        }
+        Ok(query::merge_gaps(gaps))
+    }
+
+    /// Tells the home group's leader which of this partition's records a search cannot cover.
+    pub(crate) async fn read_part_gaps(
+        &self,
+        peer: &Identity,
+        read: ReadPartGaps,
+    ) -> Result<Vec<SearchGap>, Refusal> {
+        self.check_home(peer, read.shard.jurisdiction)?;
+        self.confirmed_query(read.shard, read).await
     }
 
     /// Returns a request if `recipient` is its recipient, and `NotFound` otherwise.

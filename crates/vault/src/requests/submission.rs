@@ -6,11 +6,13 @@ use bailiwick_api::order::SubmitFilePart;
 use bailiwick_api::request::{RequestView, SubmitRequest, SubmitWithFiles};
 use bailiwick_client::calls;
 use bailiwick_envelope::found::FOUND_FILE;
+use bailiwick_envelope::layout::Layout;
 use bailiwick_envelope::order::SealedFile;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_shard::rejection::PartitionRejection;
 use bailiwick_shard::{
-    CommandBody, CommandVersion, Entry, FrozenParts, OrderWithFiles, Outcome, SubmittedOrder,
+    CommandBody, CommandVersion, Entry, Feature, FrozenParts, OrderWithFiles, Outcome,
+    SubmittedOrder,
 };
 use bailiwick_types::Name;
 
@@ -57,12 +59,36 @@ impl Vault {
         files: Vec<SealedFile>,
     ) -> Result<RequestView, Refusal> {
         self.open_report_period(message.shard).await;
-        let count = self.partitions(message.shard).await?;
-        if count > 1 && message.request.purpose == Purpose::Search {
+        let shard = message.shard;
+        self.check_knows_partitions(shard).await?;
+        let layout = self.layout(shard).await?;
+        match self.submit_under(call, message, files, layout).await {
+            // The jurisdiction has grown during this call, so the caller should send it again.
+            Err(Refusal::Rejected { .. }) if self.layout(shard).await? != layout => {
+                Err(Refusal::Unavailable)
+            }
+            submitted => submitted,
+        }
+    }
+
+    async fn submit_under(
+        &self,
+        call: &CallContext<'_>,
+        message: SubmitRequest,
+        files: Vec<SealedFile>,
+        layout: Layout,
+    ) -> Result<RequestView, Refusal> {
+        let count = layout.count();
+        if count > 1
+            && message.request.purpose == Purpose::Search
+            && !self
+                .versions
+                .all_vaults_support(Feature::PartitionedSearches.version())
+        {
             return Err(shard_rejection(&PartitionRejection::Search.into()));
         }
         if count > 1 {
-            return self.submit_parts(call, message, files, count).await;
+            return self.submit_parts(call, message, files, layout).await;
         }
         let shard = message.shard;
         let id = message.request.id();

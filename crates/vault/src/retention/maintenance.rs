@@ -65,6 +65,7 @@ impl Vault {
         let state = state.get_or_insert_with(|| LeaderState {
             allowed_before: due.may_delete_until,
             ends_after: Instant::now(),
+            asks_after: Instant::now(),
             pace: Pace::default(),
         });
         if due.count {
@@ -84,9 +85,15 @@ impl Vault {
         // maintenance here.
         if shard.partition == 0
             && due.partitions > 1
-            && let Err(refusal) = self.notify_partitions(shard, due.partitions).await
+            && let Err(refusal) = self.notify_partitions(shard).await
         {
             tracing::warn!(%shard, %refusal, "cannot tell the partitions which records to keep");
+        }
+        if due.has_emptied_periods && state.asks_after <= Instant::now() {
+            if let Err(refusal) = self.close_emptied_periods(shard).await {
+                tracing::debug!(%shard, %refusal, "a lasting period is not closed yet");
+            }
+            state.asks_after = Instant::now() + ERASURE_RETRY;
         }
         let has_new_notice = due.may_delete_until != state.allowed_before;
         let may_delete =
@@ -230,6 +237,8 @@ struct LeaderState {
     /// The earliest time at which to retry ending the key periods that are waiting for other
     /// partitions.
     ends_after: Instant,
+    /// The earliest time at which to ask the other partitions again whether lasting periods are empty.
+    asks_after: Instant,
     pace: Pace,
 }
 
@@ -253,6 +262,8 @@ struct DueWork {
     count: bool,
     activations: Vec<CommandBody>,
     erase: Option<CommandBody>,
+    /// Whether a lasting period is empty in the home group, and may be in the other partitions too.
+    has_emptied_periods: bool,
     index: bool,
     forget: bool,
 }
@@ -282,6 +293,7 @@ impl DueWork {
             count: is_home && behind && !query::certificates(store)?.is_empty(),
             activations: activations(store, shard)?,
             erase: query::next_erasure(store, now)?,
+            has_emptied_periods: is_home && !query::emptied_lasting_periods(store, now)?.is_empty(),
             index: is_home && query::must_index(store, now)?,
             ..known
         })

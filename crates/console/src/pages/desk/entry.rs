@@ -458,7 +458,7 @@ pub(crate) async fn enter(
     let mut requests = Vec::new();
     let mut raisable = Vec::new();
     for (jurisdiction, outcome) in places.iter().copied().zip(outcomes) {
-        // The limit of a search counts sessions, and is always the highest that the policy allows.
+        // The limit of a search counts sessions, and is always the highest possible.
         let error = outcome.as_ref().err().filter(|_| ask.search.is_none());
         let matched = error.and_then(over_cap::matched_records);
         let mut result = outcome.unwrap_or_else(|error| not_done(&visit, jurisdiction, error));

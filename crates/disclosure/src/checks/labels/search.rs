@@ -31,9 +31,8 @@ impl LabelVerifier<'_> {
         if session.erase_by < self.request.request().kept_until() {
             return Err(LabelRefusal::EndsBeforeSearch(label.sid));
         }
-        // With several partitions, no single group could find all records of a number.
         let shard = session.header.body().shard;
-        if self.partitions.count() != 1 || shard.partition != partition {
+        if shard.partition != partition {
             return Err(LabelRefusal::Partition(partition));
         }
         let outside = LabelRefusal::OutOfScope { index };

@@ -9,7 +9,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_envelope::numbers::{EndingOutcome, NumberEnd};
-use bailiwick_envelope::partition::partition_of;
 use bailiwick_types::store::StoreError;
 use bailiwick_types::{Category, Minute, ShardId, SubjectPseudonym};
 
@@ -20,7 +19,7 @@ use crate::compat::Feature;
 use crate::holds::guard::{held_subjects, is_named};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
-use crate::partitions::count;
+use crate::partitions::layout;
 use crate::rejection::{BlockRejection, HoldRejection, Rejection, RetentionRejection};
 use crate::retention::removal_budget::Removal;
 use crate::retention::{PlacedRecord, tombstones};
@@ -125,8 +124,8 @@ pub(super) fn check<'a>(
     if edge_key(machine.reader(), &machine.by)?.is_none() {
         return Err(BlockRejection::NotEnrolled(machine.by.clone()).into());
     }
-    let partitions = count(machine.reader())?;
-    if subjects.any(|subject| partition_of(subject, partitions) != shard.partition) {
+    let layout = layout(machine.reader())?;
+    if subjects.any(|subject| layout.of_numbers(subject) != shard.partition) {
         return Err(RetentionRejection::OtherPartition.into());
     }
     Ok(())

@@ -1,6 +1,7 @@
 //! `bailiwick operator jurisdiction`: creates, lists, changes and retires jurisdictions.
 
 mod deletion;
+mod growth;
 
 use std::path::PathBuf;
 
@@ -42,6 +43,9 @@ pub enum JurisdictionVerb {
         /// The policy file that new groups start with.
         #[arg(long, value_name = "FILE")]
         policy: Option<PathBuf>,
+        /// Raise the number of partitions, up to 64. New IP addresses use them after half an hour.
+        #[arg(long, value_name = "COUNT", conflicts_with_all = ["regions", "replicas", "policy"])]
+        partitions: Option<u16>,
         /// Fail unless the jurisdiction is at this version; defaults to the current one.
         #[arg(long)]
         expected_version: Option<u64>,
@@ -81,7 +85,7 @@ pub struct CreateOptions {
     /// How many voters each group has.
     #[arg(long, default_value_t = 3)]
     pub replicas: u8,
-    /// How many groups its subjects are spread over, 1 to 64. This cannot be changed later.
+    /// How many groups its subjects are spread over, 1 to 64. You can add more later.
     #[arg(long, default_value_t = 1)]
     pub partitions: u16,
     /// Its policy file.
@@ -114,14 +118,14 @@ fn texts(regions: &[Region]) -> Vec<String> {
     regions.iter().map(ToString::to_string).collect()
 }
 
-fn row(entry: &JurisdictionEntry) -> JurisdictionRow {
+fn row(view: &ClusterView, entry: &JurisdictionEntry) -> JurisdictionRow {
     JurisdictionRow {
         jurisdiction: entry.jurisdiction.to_string(),
         state: entry.state.to_string(),
         regions: texts(&entry.allowed_regions),
         leaving: texts(&entry.leaving_regions),
         replicas: entry.replicas,
-        partitions: entry.partitions,
+        partitions: view.group_count(entry.jurisdiction).max(entry.partitions),
         policy: entry.policy.to_string(),
         version: entry.version,
     }
@@ -143,7 +147,15 @@ impl Admin<'_> {
             JurisdictionVerb::Create(options) => self.create(options).await,
             JurisdictionVerb::List => self.list_jurisdictions().await,
             JurisdictionVerb::Change {
+                code,
+                partitions: Some(count),
+                expected_version,
+                confirm,
+                ..
+            } => self.grow(*code, *count, *expected_version, *confirm).await,
+            JurisdictionVerb::Change {
                 code: jurisdiction,
+                partitions: None,
                 regions,
                 replicas,
                 policy,
@@ -212,7 +224,12 @@ impl Admin<'_> {
     }
 
     async fn list_jurisdictions(&self) -> Result<(), Failure> {
-        let rows: Vec<_> = self.view().await?.jurisdictions.iter().map(row).collect();
+        let view = self.view().await?;
+        let rows: Vec<_> = view
+            .jurisdictions
+            .iter()
+            .map(|entry| row(&view, entry))
+            .collect();
         self.output.list(
             &rows,
             &[
@@ -273,7 +290,7 @@ impl Admin<'_> {
             return Err(Failure::usage(
                 format!("could not change {jurisdiction}"),
                 "no change was given",
-                "give --region, --replicas or --policy",
+                "give --region, --replicas, --policy or --partitions",
             ));
         }
         if !self.confirm(confirm, &consequences)? {

@@ -1,0 +1,100 @@
+//! `bailiwick operator jurisdiction change --partitions`: adds groups to the directory, and then has the
+//! home group take them into use. Running it again completes an interrupted run.
+
+use std::time::{Duration, Instant};
+
+use bailiwick_client::{CallFailure, SendError, calls};
+use bailiwick_commands::confirmation::ConfirmOptions;
+use bailiwick_envelope::authorisation::Action;
+use bailiwick_envelope::partition::PARTITIONS;
+use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_shard::directory::DirectoryCommandBody;
+use bailiwick_types::{Jurisdiction, ShardId};
+
+use super::{Admin, entry_of};
+
+/// How long the command waits for the new groups.
+const READY_WITHIN: Duration = Duration::from_secs(5 * 60);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+
+impl Admin<'_> {
+    pub(super) async fn grow(
+        &self,
+        jurisdiction: Jurisdiction,
+        count: u16,
+        expected: Option<u64>,
+        confirm: ConfirmOptions,
+    ) -> Result<(), Failure> {
+        let what = format!("could not raise the number of partitions of {jurisdiction}");
+        let view = self.view().await?;
+        let entry = entry_of(&view, jurisdiction)?;
+        let groups = view.group_count(jurisdiction);
+        if count <= entry.partitions || count > PARTITIONS {
+            return Err(Failure::usage(
+                what,
+                format!("--partitions is {count}, and {jurisdiction} has {groups}"),
+                format!("give a higher number, up to {PARTITIONS}"),
+            ));
+        }
+        let consequences = [
+            format!(
+                "new IP addresses of {jurisdiction} are spread over {count} partitions; this cannot be undone"
+            ),
+            format!("programs and services of earlier releases no longer work in {jurisdiction}"),
+        ];
+        if !self.confirm(confirm, &consequences)? {
+            return Ok(());
+        }
+        if groups < count {
+            let expected = expected.unwrap_or(entry.version);
+            self.change(
+                &what,
+                DirectoryCommandBody::AddGroups {
+                    jurisdiction,
+                    expected,
+                    count,
+                },
+            )
+            .await?;
+        }
+        let home = ShardId::home(jurisdiction);
+        let until = Instant::now() + READY_WITHIN;
+        loop {
+            match self
+                .cluster
+                .send_signed(home, calls::GROW, (home, count), Action::Grow(count))
+                .await
+            {
+                Ok(true) => break,
+                Ok(false) | Err(SendError::Failed(CallFailure::Deadline { .. })) => {}
+                Err(error) => return Err(error).or_fail(what),
+            }
+            if until < Instant::now() {
+                return Err(Failure::refused(
+                    what,
+                    "some of its groups are not ready after five minutes",
+                    "check them with `bailiwick status`, then run the same command again",
+                ));
+            }
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+        let last = ShardId {
+            partition: count - 1,
+            ..home
+        };
+        let history = self
+            .cluster
+            .send(last, calls::READ_LAYOUT, &last)
+            .await
+            .or_fail(what)?;
+        let start = history
+            .growth_of(last.partition)
+            .map(|growth| growth.start().start().to_string());
+        self.output.fields(&[
+            ("jurisdiction", jurisdiction.to_string()),
+            ("partitions", history.latest().count().to_string()),
+            ("from", start.unwrap_or_default()),
+        ]);
+        Ok(())
+    }
+}
