@@ -70,7 +70,7 @@ spec:
             failureThreshold: 2
           resources:
             requests: {cpu: 100m, memory: 128Mi}
-            limits: {cpu: "2", memory: 512Mi}
+            limits: {cpu: "2", memory: 1Gi}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
