@@ -254,4 +254,10 @@ features! {
     LongRosters = 17,
     /// An audit log that continues under a new origin repeats the roster updates.
     RostersInNewLog = 17,
+    /// Each partition selects its own sessions for a search.
+    PartitionedSearches = 17,
+    /// The keys of an empty lasting period are destroyed with several partitions too.
+    PartitionedLastingKeys = 17,
+    /// An operator can raise the number of partitions.
+    Growth = 17,
 }
