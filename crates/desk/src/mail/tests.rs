@@ -131,7 +131,9 @@ fn an_order_is_one_arrival_with_one_acknowledgement_across_restarts() -> io::Res
         sent[0].subject,
         format!("Notre dossier {}", arrival.short())
     );
-    assert!(sent[0].text.contains("2027-01-15 08:00 UTC") && !sent[0].text.contains("4711"));
+    // The case number is random, and can have the account's digits.
+    let text = sent[0].text.replace(arrival.short().as_str(), "");
+    assert!(text.contains("2027-01-15 08:00 UTC") && !text.contains("4711"));
     let room = open(&data);
     deliver(&room, &mail);
     assert!(send_all(&room).is_empty());
