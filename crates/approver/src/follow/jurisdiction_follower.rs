@@ -396,6 +396,10 @@ impl JurisdictionFollower {
                     self.advance_erasures(link).await?;
                     continue;
                 }
+                () = std::future::ready(()), if self.erasure_progress.has_queued() => {
+                    self.advance_next_erasure(link).await?;
+                    continue;
+                }
             };
             let bytes = match received {
                 Ok(Some(bytes)) => bytes,

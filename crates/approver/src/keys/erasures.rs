@@ -8,7 +8,7 @@
 //!
 //! Each step is derived from the log and the disk, so an interrupted step is simply repeated.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
 
 use bailiwick_api::cluster::Accepted;
@@ -69,9 +69,16 @@ pub(crate) struct ErasureProgress {
     unconfirmed: Option<Instant>,
     /// The log time of the next check for keys that decrypt old orders and can be destroyed.
     documents: Timestamp,
+    /// The due key periods that wait for their next step, each at most once.
+    queue: VecDeque<KeyId>,
 }
 
 impl ErasureProgress {
+    /// Returns whether a due key period waits for its next step.
+    pub(crate) fn has_queued(&self) -> bool {
+        !self.queue.is_empty()
+    }
+
     /// Returns whether a destruction is waiting for another voter's confirmation.
     pub(crate) fn are_unconfirmed(&self) -> bool {
         self.unconfirmed.is_some()
@@ -267,7 +274,27 @@ impl JurisdictionFollower {
         }
     }
 
-    /// Advances the destruction of every due key period by one step. This needs a checkpoint that
+    /// Advances the destruction of the first queued key period by one step. The caller reads the
+    /// leader's stream between two periods, so that many due periods do not hold up new sessions.
+    pub(crate) async fn advance_next_erasure(&mut self, link: &Link) -> Result<(), FollowerError> {
+        let next = self.erasure_progress.queue.pop_front();
+        let follower = self.log.follower();
+        let closed = (follower.key_lifecycle().due_periods())
+            .find(|closed| Some(closed.kid) == next)
+            .cloned();
+        if let Some(closed) = closed
+            && follower.facts().freeze().is_none()
+            && self.approver.accepts_decisions()
+            && let Some(checkpoint) = self.fresh_checkpoint(link)?
+            && let Some(certificate) = self.own_certificate(link, closed.kid).await?
+        {
+            self.advance_erasure(link, &checkpoint, &certificate, &closed)
+                .await?;
+        }
+        Ok(())
+    }
+
+    /// Queues the next step in the destruction of every due key period. This needs a checkpoint that
     /// other approvers have cosigned, and does nothing while the jurisdiction is frozen.
     pub(crate) async fn advance_erasures(&mut self, link: &Link) -> Result<(), FollowerError> {
         if self.unverified_keys.is_some() {
@@ -298,9 +325,8 @@ impl JurisdictionFollower {
         {
             self.erasure_progress.unconfirmed = None;
             for closed in &due {
-                if let Some(certificate) = self.own_certificate(link, closed.kid).await? {
-                    self.advance_erasure(link, &checkpoint, &certificate, closed)
-                        .await?;
+                if !self.erasure_progress.queue.contains(&closed.kid) {
+                    self.erasure_progress.queue.push_back(closed.kid);
                 }
             }
             self.destroy_ended(link, &checkpoint, &capsules).await?;
