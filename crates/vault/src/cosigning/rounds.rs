@@ -270,7 +270,9 @@ impl Rounds {
         if size <= newest.pending.size() {
             // Ask for fresh cosignatures even if the checkpoint never got enough. An approver is
             // asked only once in each round of cosigning, and its signature may not have counted.
-            return self.refresh || newest.opened_at.elapsed() > REFRESH_PERIOD;
+            // Edges judge a cosignature's age by the wall clock, which can jump ahead.
+            let age = clock::now().since(newest.since.plus(STAMP_LEAD));
+            return self.refresh || age.max(newest.opened_at.elapsed()) > REFRESH_PERIOD;
         }
         let mut waiting = self.open.iter().filter(|round| !round.complete);
         let oldest_is_old = waiting
@@ -515,6 +517,16 @@ mod tests {
         assert!(!rounds.should_open(3));
         rounds.refresh();
         assert!(rounds.should_open(3), "who signed it is asked again");
+    }
+
+    #[test]
+    fn a_checkpoint_is_cosigned_again_after_the_clock_has_jumped_ahead() {
+        let mut rounds = Rounds::default();
+        open(&mut rounds, 3);
+        assert!(!rounds.should_open(3));
+        let round = rounds.open.back_mut().unwrap();
+        round.since = round.since.minus(2 * REFRESH_PERIOD);
+        assert!(rounds.should_open(3));
     }
 
     /// A leader with a slow clock still accepts cosignatures. If instead an approver's clock is
