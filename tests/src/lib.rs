@@ -183,7 +183,8 @@ pub async fn cluster_with_partitions_in(
     operator.initialise(nodes.nodes).await?;
     let (code, region, _) = JURISDICTIONS[place];
     let jurisdiction = code.parse()?;
-    let policy = read_new_policy(&running.stage.layout.policy(code), jurisdiction).map_err(failed)?;
+    let policy =
+        read_new_policy(&running.stage.layout.policy(code), jurisdiction).map_err(failed)?;
     operator
         .create_partitioned(
             jurisdiction,

@@ -129,7 +129,10 @@ fn asks_for_all(request: &DisclosureRequest, other: &DisclosureRequest) -> bool 
     // A search for a phone number extends to the present by default, so the ends are not compared.
     let is_same_number = |wide: &ScopeLine, line: &ScopeLine| {
         let is_number = line.categories == [Category::Phone];
-        other.purpose == Purpose::Search && is_number && wide.subject == line.subject && (wide.from..wide.to).contains(&line.from)
+        other.purpose == Purpose::Search
+            && is_number
+            && wide.subject == line.subject
+            && (wide.from..wide.to).contains(&line.from)
     };
     let has = |line: &ScopeLine| {
         let mut lines = scope.iter();

@@ -61,7 +61,9 @@ async fn a_record_that_the_leader_has_lost_is_still_disclosed() -> anyhow::Resul
     let later = story.clocks.now().plus(SURELY_THERE);
     story.pass(&operator, later).await?;
     let leader = story.cluster.stage.leader().await.map_err(failed)?;
-    story.change_stores(super::FRANCE, Some(&leader), hide_a_record).await?;
+    story
+        .change_stores(super::FRANCE, Some(&leader), hide_a_record)
+        .await?;
     let transfer = ["operator", "transfer", "--jurisdiction", FRANCE];
     story.done(OPERATOR, &[&transfer[..], &["--to", &leader]].concat())?;
 
@@ -98,7 +100,9 @@ async fn a_record_that_all_vaults_have_lost_is_missed() -> anyhow::Result<()> {
     let opened = story.open(&request, "60")?.map_err(anyhow::Error::msg)?;
     ensure!(opened.to_string().contains("192.0.2.8"), "{opened}");
 
-    story.change_stores(super::FRANCE, None, hide_a_record).await?;
+    story
+        .change_stores(super::FRANCE, None, hide_a_record)
+        .await?;
 
     let request = story.request_old("lacking")?;
     story.approve(&request, &PEOPLE)?;

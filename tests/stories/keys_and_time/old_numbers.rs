@@ -46,21 +46,36 @@ async fn store_number(story: &Story, layout: Layout) -> anyhow::Result<String> {
     let key = pseudonym_key(&profile, CODE.parse()?).map_err(failed)?;
     let account = (0..)
         .map(|number| format!("account-{number}"))
-        .find(|account| layout.of_subject(&pseudonym(&key, account)).last() == Some(layout.count() - 1))
+        .find(|account| {
+            layout.of_subject(&pseudonym(&key, account)).last() == Some(layout.count() - 1)
+        })
         .context("an account")?;
     let record = phone(&account, CODE, NUMBER, &story.ago(5));
-    story.cluster.put(vec![record]).await?;
+    // A further partition gets the first key certificate a moment after the home group.
+    eventually("the number", ENDS, || async {
+        story.cluster.put(vec![record.clone()]).await.map(Some)
+    })
+    .await?;
     Ok(account)
 }
 
 /// Adds sessions to a store, with the rows of the only session that has a search token.
 fn copy_session(records: &RecordStore, sessions: &[Stored]) -> anyhow::Result<()> {
     let view = records.read();
-    let listed = view.tables()?.into_iter().find(|table| table.kind == TOKEN_SESSIONS).context("a period with tokens")?;
+    let listed = view
+        .tables()?
+        .into_iter()
+        .find(|table| table.kind == TOKEN_SESSIONS)
+        .context("a period with tokens")?;
     let table = |kind| Table { kind, ..listed };
-    let (key, tokens) = view.scan_prefix(listed, &[], 1)?.pop().context("a session with tokens")?;
+    let (key, tokens) = view
+        .scan_prefix(listed, &[], 1)?
+        .pop()
+        .context("a session with tokens")?;
     let (prefix, original) = key.split_at(key.len() - 4);
-    let row = view.get(table(SESSION_ROWS), original)?.context("its row")?;
+    let row = view
+        .get(table(SESSION_ROWS), original)?
+        .context("its row")?;
     drop(view);
     for (part, begin) in sessions.chunks(AT_ONCE).zip((FIRST..).step_by(AT_ONCE)) {
         records.write_durably(|rows| {
@@ -68,7 +83,11 @@ fn copy_session(records: &RecordStore, sessions: &[Stored]) -> anyhow::Result<()
                 let number = number.to_be_bytes();
                 rows.put(table(HEADERS), &number, header)?;
                 // A session's row begins with its id.
-                rows.put(table(SESSION_ROWS), &number, &[&sid.0[..], &row[32..]].concat())?;
+                rows.put(
+                    table(SESSION_ROWS),
+                    &number,
+                    &[&sid.0[..], &row[32..]].concat(),
+                )?;
                 rows.put(listed, &[prefix, &number[..]].concat(), &tokens)?;
             }
             Ok(())
@@ -80,7 +99,11 @@ fn copy_session(records: &RecordStore, sessions: &[Stored]) -> anyhow::Result<()
 /// Writes lasting sessions directly to the vaults' disks, because an edge opens only one an hour.
 async fn add_sessions(story: &mut Story, count: usize) -> anyhow::Result<()> {
     let stage = &story.cluster.stage;
-    let trust = stage.profile(INTAKE).map_err(failed)?.trust_file().map_err(failed)?;
+    let trust = stage
+        .profile(INTAKE)
+        .map_err(failed)?
+        .trust_file()
+        .map_err(failed)?;
     let cluster = stage.cluster(INTAKE).map_err(failed)?;
     let now = story.clocks.now();
     let certificate = read_certificates(&cluster, &trust, CODE.parse()?, now)
@@ -88,21 +111,36 @@ async fn add_sessions(story: &mut Story, count: usize) -> anyhow::Result<()> {
         .into_iter()
         .find(|certificate| certificate.body().is_lasting())
         .context("a lasting certificate")?;
-    let live = LiveCertificate { certificate, period: 0 };
-    let sessions = deal(&live, &read_signing_key(&stage.layout.key(EDGE))?, now, count)?;
-    story.change_stores(CODE, None, |records| copy_session(records, &sessions)).await
+    let live = LiveCertificate {
+        certificate,
+        period: 0,
+    };
+    let sessions = deal(
+        &live,
+        &read_signing_key(&stage.layout.key(EDGE))?,
+        now,
+        count,
+    )?;
+    story
+        .change_stores(CODE, None, |records| copy_session(records, &sessions))
+        .await
 }
 
 /// Runs a command line until it succeeds, because the cluster needs a moment after a jump of the clocks.
 async fn run(story: &Story, who: &str, line: &str) -> anyhow::Result<Value> {
     let arguments: Vec<&str> = line.split(' ').collect();
-    eventually(line, ENDS, || async { story.done(who, &arguments).map(Some) }).await
+    eventually(line, ENDS, || async {
+        story.done(who, &arguments).map(Some)
+    })
+    .await
 }
 
 async fn store_address(story: &Story, account: &str, address: &str) -> anyhow::Result<()> {
     let at = story.ago(1);
     let id = format!("{:032x}", rand::random::<u128>());
-    let put = format!("record put --account {account} --residence {CODE} --address {address} --port 4001 --at {at} --id {id}");
+    let put = format!(
+        "record put --account {account} --residence {CODE} --address {address} --port 4001 --at {at} --id {id}"
+    );
     run(story, BACKEND, &put).await.map(drop)
 }
 
@@ -110,7 +148,10 @@ async fn store_address(story: &Story, account: &str, address: &str) -> anyhow::R
 async fn enter_and_approve(story: &Story, line: &str) -> anyhow::Result<String> {
     let request = text(&run(story, INTAKE, line).await?, "request")?;
     eventually("the review", ENDS, || async {
-        let shown = story.done(INTAKE, &["request", "show", &request, "--jurisdiction", CODE])?;
+        let shown = story.done(
+            INTAKE,
+            &["request", "show", &request, "--jurisdiction", CODE],
+        )?;
         ensure!(shown["state"] == "in-review", "{shown}");
         Ok(Some(()))
     })
@@ -140,11 +181,16 @@ async fn answer(story: &Story, target: &str) -> anyhow::Result<Vec<[String; 2]>>
     std::fs::write(format!("{files}/order"), serde_json::to_string(&package)?)?;
     std::fs::write(format!("{files}/findings"), page("config/findings.json")?)?;
     let card = layout.recipient_card();
-    let options = format!("--jurisdiction {CODE} --recipient {} --findings {files}/findings", card.display());
+    let options = format!(
+        "--jurisdiction {CODE} --recipient {} --findings {files}/findings",
+        card.display()
+    );
 
     let search = format!("request search --order {files}/order {options}");
     let search = enter_and_approve(story, &search).await?;
-    let find = format!("disclose search {search} --jurisdiction {CODE} --out {files}/found --wait-seconds 600");
+    let find = format!(
+        "disclose search {search} --jurisdiction {CODE} --out {files}/found --wait-seconds 600"
+    );
     let found = run(story, RECIPIENT, &find).await?;
     ensure!(!found.to_string().contains("searched"), "{found}");
 
@@ -167,13 +213,17 @@ async fn usage(story: &Story) -> anyhow::Result<(f64, f64)> {
     let (_, metrics) = get(story.cluster.health_port("workflow-1")?, "/metrics").await?;
     let scrape = Scrape::parse(&metrics)?;
     let value = |name| scrape.value(name, &[]).context("a metric of the process");
-    Ok((value("process_cpu_seconds_total")?, value("process_resident_memory_bytes")? / 1e6))
+    Ok((
+        value("process_cpu_seconds_total")?,
+        value("process_resident_memory_bytes")? / 1e6,
+    ))
 }
 
 #[tokio::test(flavor = "multi_thread")]
 #[allow(clippy::print_stdout, reason = "a measurement is to be seen")]
 async fn a_search_finds_a_number_after_five_years_and_a_growth() -> anyhow::Result<()> {
-    let sessions = std::env::var("BAILIWICK_SESSIONS").map_or(Ok(SESSIONS), |count| count.parse())?;
+    let sessions =
+        std::env::var("BAILIWICK_SESSIONS").map_or(Ok(SESSIONS), |count| count.parse())?;
     let mut story = begin(|_| Ok(())).await?;
     let account = store_number(&story, Layout::new(1).grown_to(4).context("a growth")?).await?;
     add_sessions(&mut story, sessions).await?;
@@ -184,13 +234,16 @@ async fn a_search_finds_a_number_after_five_years_and_a_growth() -> anyhow::Resu
     store_address(&story, &account, ADDRESSES[0]).await?;
     let grow = format!("operator jurisdiction change {CODE} --partitions 4 --yes");
     run(&story, OPERATOR, &grow).await?;
-    story.clocks.set(story.clocks.now().plus(Duration::from_secs(33 * 60)))?;
+    story
+        .clocks
+        .set(story.clocks.now().plus(Duration::from_secs(33 * 60)))?;
     // The edge has had no real time in which to hear of the growth.
     story.cluster.stage.stop(EDGE).map_err(failed)?;
     story.cluster.stage.start_one(EDGE).map_err(failed)?;
     store_address(&story, &account, ADDRESSES[1]).await?;
 
-    let expected = [NUMBER, ADDRESSES[0], ADDRESSES[1]].map(|value| [account.clone(), value.to_owned()]);
+    let expected =
+        [NUMBER, ADDRESSES[0], ADDRESSES[1]].map(|value| [account.clone(), value.to_owned()]);
     let begun = Instant::now();
     let (before, _) = usage(&story).await?;
     assert_eq!(answer(&story, NUMBER).await?, expected);
@@ -224,7 +277,10 @@ async fn lasting_keys_end_only_when_every_partition_is_empty() -> anyhow::Result
     // Nothing is destroyed for a day after the clocks have jumped.
     story.clocks.forward(24 * 200 + 25)?;
     eventually("the end of the empty period", ENDS * 2, || async {
-        let ends = story.done(OPERATOR, &["erase", "status", "--jurisdiction", CODE, "--all"])?;
+        let ends = story.done(
+            OPERATOR,
+            &["erase", "status", "--jurisdiction", CODE, "--all"],
+        )?;
         let lasting: Vec<bool> = ends
             .as_array()
             .context("a list")?
@@ -236,6 +292,9 @@ async fn lasting_keys_end_only_when_every_partition_is_empty() -> anyhow::Result
         Ok(Some(()))
     })
     .await?;
-    assert_eq!(answer(&story, NUMBER).await?, [[account, NUMBER.to_owned()]]);
+    assert_eq!(
+        answer(&story, NUMBER).await?,
+        [[account, NUMBER.to_owned()]]
+    );
     Ok(())
 }

@@ -628,7 +628,11 @@ impl JurisdictionFollower {
         let kid = confirmed.closed().kid;
         for partition in 1..self.log.follower().partitions().layout().first() {
             let shard = self.partition_shard(partition);
-            let query = ConfirmClosing { shard, kid, size: 0 };
+            let query = ConfirmClosing {
+                shard,
+                kid,
+                size: 0,
+            };
             let approver = &self.approver;
             let answers = self
                 .voters

@@ -336,8 +336,9 @@ impl JurisdictionFollower {
         let trust = self.trust.clone();
         let now = clock::now();
         let dated = (now, self.log.follower().key_lifecycle().kept_periods(now));
-        let mut verifier =
-            LabelVerifier::new(request, quorum, touched, &trust, dated).map_err(refusal_error)?.for_seat(self.seat);
+        let mut verifier = LabelVerifier::new(request, quorum, touched, &trust, dated)
+            .map_err(refusal_error)?
+            .for_seat(self.seat);
         for partition in touched.partitions() {
             while !verifier.is_complete(partition) {
                 let from = verifier.next_index(partition);

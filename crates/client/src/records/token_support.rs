@@ -42,8 +42,9 @@ impl TokenSupport {
         Self {
             cluster: cluster.clone(),
             shard,
-            is_wanted: trust.jurisdiction(shard.jurisdiction)
-                    .is_some_and(|trusted| !trusted.search.is_empty()),
+            is_wanted: trust
+                .jurisdiction(shard.jurisdiction)
+                .is_some_and(|trusted| !trusted.search.is_empty()),
             said: Mutex::default(),
             said_of_details: Mutex::default(),
         }

@@ -244,7 +244,8 @@ features! {
     OrderedEvents = 17,
     /// Two operators can declare a backend or an edge stolen, and deletions name their sender.
     DeclaredThefts = 17,
-    /// The pseudonym key can have successors, which requests and holds must cover.
+    /// The pseudonym key can have successors, which requests and holds must cover. Intake can add
+    /// notes to a request, about its aliases under those keys and about an extended secrecy.
     PseudonymKeys = 17,
     /// A shard remembers the times for which a restore or a recovery may have lost writes.
     Losses = 17,

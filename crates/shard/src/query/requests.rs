@@ -526,7 +526,14 @@ pub fn page_of_tokens(
     request
         .filter(|request| request.purpose == Purpose::Search)
         .map(|request| {
-            searches::records_of_tokens(store, state.shard, state.last_stamp, &request, tokens, skip)
+            searches::records_of_tokens(
+                store,
+                state.shard,
+                state.last_stamp,
+                &request,
+                tokens,
+                skip,
+            )
         })
         .transpose()
 }

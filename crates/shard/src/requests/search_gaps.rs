@@ -72,7 +72,8 @@ fn gaps_by_period(
     for (period, stored) in statistics(store)? {
         for category in Category::ALL {
             for (start, end) in windows(&request.scope, category) {
-                if let Some(gap) = find_gap(store, request, period, &stored, category, start, end)? {
+                if let Some(gap) = find_gap(store, request, period, &stored, category, start, end)?
+                {
                     gaps.entry(period).or_default().push(gap);
                 }
             }

@@ -40,7 +40,9 @@ use crate::records::reader::RecordReader;
 use crate::records::sessions::load_header;
 use crate::records::tokens;
 use crate::retention::backdated;
-use crate::state::rows::{SessionRow, corrupt, read, read_required, rows_between, statistics, tail_u32};
+use crate::state::rows::{
+    SessionRow, corrupt, read, read_required, rows_between, statistics, tail_u32,
+};
 use crate::state::tables::{
     PART_SEARCHES, Position, REQUESTS, SELECTIONS, selection_key, sessions, token_sessions,
 };

@@ -63,7 +63,10 @@ pub(crate) fn take_order(
     let rd = request.id();
     machine.check_not_frozen()?;
     let partitions = count(machine.reader())?;
-    if partitions > 1 && request.purpose == Purpose::Search && !machine.has(Feature::PartitionedSearches)? {
+    if partitions > 1
+        && request.purpose == Purpose::Search
+        && !machine.has(Feature::PartitionedSearches)?
+    {
         return Err(PartitionRejection::Search.into());
     }
     if (partitions > 1) != parts.is_some() {
@@ -321,7 +324,9 @@ fn store_request(
     period_scans::rescan_for_request(machine, &found.periods)?;
     let mut state = first_state(found.selection.count, case.ticket.is_some());
     let mut refusal = None;
-    if state == RequestState::NoData && (found.has_unsearchable_part || is_unsearchable(machine.reader(), &request)?) {
+    if state == RequestState::NoData
+        && (found.has_unsearchable_part || is_unsearchable(machine.reader(), &request)?)
+    {
         state = RequestState::Refused;
         refusal = Some(RefusalCode::InsufficientInformation);
     }

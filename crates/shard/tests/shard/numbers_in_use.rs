@@ -280,7 +280,9 @@ fn lasting_keys_are_destroyed_once_their_last_number_is_gone() {
 
 #[test]
 fn with_partitions_a_lasting_period_ends_only_if_each_of_them_is_empty() {
-    let count = (2..).find(|count| partition_of(&subject(1), *count) > 0).unwrap();
+    let count = (2..)
+        .find(|count| partition_of(&subject(1), *count) > 0)
+        .unwrap();
     let mut home = World::partitioned(count);
     home.adopt();
     let mut empty = World::further(&home, partition_of(&subject(1), count));

@@ -343,7 +343,10 @@ fn partitions_refuse_searches_until_all_vaults_know_them() {
         request: Box::new(request.clone()),
     };
     assert_eq!(freeze.version(), Feature::PartitionedSearches.version());
-    assert_eq!(world.by("vault-1", freeze), Outcome::Rejected(Rejection::Malformed));
+    assert_eq!(
+        world.by("vault-1", freeze),
+        Outcome::Rejected(Rejection::Malformed)
+    );
     let Outcome::Rejected(rejection) = enter(&mut world, request, Vec::new()) else {
         panic!("refused");
     };
@@ -388,12 +391,20 @@ fn a_search_finds_the_users_in_every_partition() {
         trio.groups[0].disclose(id);
         for (partition, world) in (0..).zip(&trio.groups) {
             let size = query::log_size(&world.store).unwrap();
-            let page = query::part_page(&world.store, id, 0, 9, size).unwrap().unwrap();
+            let page = query::part_page(&world.store, id, 0, 9, size)
+                .unwrap()
+                .unwrap();
             assert_eq!(page.evidence.sessions[0].body.shard, world.shard);
             assert_eq!(page.evidence.records[0].label.category, category);
             let tokens = [(0, SearchToken([8; TOKEN_BYTES]))];
-            let found = query::records_of_tokens(&world.store, id, &tokens).unwrap().unwrap();
-            let people: Vec<_> = found.records.iter().map(|found| found.label.subject).collect();
+            let found = query::records_of_tokens(&world.store, id, &tokens)
+                .unwrap()
+                .unwrap();
+            let people: Vec<_> = found
+                .records
+                .iter()
+                .map(|found| found.label.subject)
+                .collect();
             assert_eq!(people, [subject(subject_in(partition))]);
         }
     }

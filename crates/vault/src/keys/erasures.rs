@@ -57,13 +57,20 @@ impl Vault {
         'periods: for kid in emptied {
             for partition in 1..count {
                 let shard = ShardId { partition, ..home };
-                let message = ConfirmClosing { shard, kid, size: 0 };
-                let reply = self.call_group(shard, calls::CONFIRM_CLOSING, &message).await?;
+                let message = ConfirmClosing {
+                    shard,
+                    kid,
+                    size: 0,
+                };
+                let reply = self
+                    .call_group(shard, calls::CONFIRM_CLOSING, &message)
+                    .await?;
                 if reply.closed.is_none() {
                     continue 'periods;
                 }
             }
-            self.propose_step(home, CommandBody::ClosePeriod { kid }).await?;
+            self.propose_step(home, CommandBody::ClosePeriod { kid })
+                .await?;
         }
         Ok(())
     }

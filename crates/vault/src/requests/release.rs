@@ -12,7 +12,9 @@ use bailiwick_api::evidence::{
 };
 use bailiwick_api::order::ReadOrder;
 use bailiwick_api::request::{AcknowledgeDelivery, Freeze, LogAnswer, RequestView};
-use bailiwick_api::search::{FindRecordPage, FindRecords, FoundRecords, ReadPartGaps, RecordOfToken};
+use bailiwick_api::search::{
+    FindRecordPage, FindRecords, FoundRecords, ReadPartGaps, RecordOfToken,
+};
 use bailiwick_client::calls;
 use bailiwick_envelope::details::SealedDetails;
 use bailiwick_envelope::header::SessionHeader;
@@ -41,7 +43,8 @@ const PARTIALS_BYTES: usize = 3 << 20;
 const EXPIRY_PERIOD: Duration = Duration::from_secs(60);
 
 /// A query for a page of a request's records, from an index and up to a limit.
-pub(crate) type PageQuery = fn(&dyn ReadStore, RequestId, u32, u32) -> Result<Option<Ciphertexts>, StoreError>;
+pub(crate) type PageQuery =
+    fn(&dyn ReadStore, RequestId, u32, u32) -> Result<Option<Ciphertexts>, StoreError>;
 
 impl Vault {
     pub(crate) async fn append_release(
@@ -196,7 +199,9 @@ impl Vault {
         read: ReadCiphertext,
     ) -> Result<Ciphertexts, Refusal> {
         if read.shard.partition > 0 {
-            return self.read_part_ciphertext(recipient, read, query::part_ciphertexts).await;
+            return self
+                .read_part_ciphertext(recipient, read, query::part_ciphertexts)
+                .await;
         }
         self.read_home_records(recipient, read, query::ciphertexts)
             .await
@@ -209,7 +214,9 @@ impl Vault {
         read: ReadCiphertext,
     ) -> Result<Ciphertexts, Refusal> {
         if read.shard.partition > 0 {
-            return self.read_part_ciphertext(recipient, read, query::part_records).await;
+            return self
+                .read_part_ciphertext(recipient, read, query::part_records)
+                .await;
         }
         self.read_home_records(recipient, read, query::whole_records)
             .await
@@ -312,11 +319,18 @@ impl Vault {
             .confirmed_query(shard, SearchGaps(request))
             .await?
             .ok_or_else(missing)?;
-        let search = self.linearizable_request(shard, request).await?.ok_or_else(missing)?.request;
+        let search = self
+            .linearizable_request(shard, request)
+            .await?
+            .ok_or_else(missing)?
+            .request;
         let partitions = self.layout(shard).await?.of_request(&search);
         for partition in partitions.into_iter().filter(|partition| *partition > 0) {
             let read = ReadPartGaps::new(ShardId { partition, ..shard }, search.clone());
-            gaps.extend(self.call_group(read.shard, calls::READ_PART_GAPS, &read).await?);
+            gaps.extend(
+                self.call_group(read.shard, calls::READ_PART_GAPS, &read)
+                    .await?,
+            );
         }
         Ok(query::merge_gaps(gaps))
     }
