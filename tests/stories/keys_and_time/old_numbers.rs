@@ -126,27 +126,27 @@ async fn add_sessions(story: &mut Story, count: usize) -> anyhow::Result<()> {
         .await
 }
 
+fn run(story: &Story, who: &str, line: &str) -> anyhow::Result<Value> {
+    story.done(who, &line.split(' ').collect::<Vec<_>>())
+}
+
 /// Runs a command line until it succeeds, because the cluster needs a moment after a jump of the clocks.
-async fn run(story: &Story, who: &str, line: &str) -> anyhow::Result<Value> {
-    let arguments: Vec<&str> = line.split(' ').collect();
-    eventually(line, ENDS, || async {
-        story.done(who, &arguments).map(Some)
-    })
-    .await
+async fn repeat(story: &Story, who: &str, line: &str) -> anyhow::Result<Value> {
+    eventually(line, ENDS, || async { run(story, who, line).map(Some) }).await
 }
 
 async fn store_address(story: &Story, account: &str, address: &str) -> anyhow::Result<()> {
     let at = story.ago(1);
-    let id = format!("{:032x}", rand::random::<u128>());
+    let id = format!("{:08x}-0000-4000-8000-000000000000", rand::random::<u32>());
     let put = format!(
         "record put --account {account} --residence {CODE} --address {address} --port 4001 --at {at} --id {id}"
     );
-    run(story, BACKEND, &put).await.map(drop)
+    repeat(story, BACKEND, &put).await.map(drop)
 }
 
 /// Runs a command that enters a request, and has both committees approve that. Returns the request's id.
 async fn enter_and_approve(story: &Story, line: &str) -> anyhow::Result<String> {
-    let request = text(&run(story, INTAKE, line).await?, "request")?;
+    let request = text(&repeat(story, INTAKE, line).await?, "request")?;
     eventually("the review", ENDS, || async {
         let shown = story.done(
             INTAKE,
@@ -191,13 +191,13 @@ async fn answer(story: &Story, target: &str) -> anyhow::Result<Vec<[String; 2]>>
     let find = format!(
         "disclose search {search} --jurisdiction {CODE} --out {files}/found --wait-seconds 600"
     );
-    let found = run(story, RECIPIENT, &find).await?;
+    let found = run(story, RECIPIENT, &find)?;
     ensure!(!found.to_string().contains("searched"), "{found}");
 
     let enter = format!("order enter {files}/order --found {files}/found {options}");
     let request = enter_and_approve(story, &enter).await?;
     let open = format!("disclose open {request} --jurisdiction {CODE} --package {files}/answer");
-    run(story, RECIPIENT, &open).await?;
+    run(story, RECIPIENT, &open)?;
     let opened = std::fs::read_to_string(format!("{files}/answer/records.json"))?;
     let opened: Vec<Value> = serde_json::from_str(&opened)?;
     let mut records = Vec::new();
@@ -233,7 +233,7 @@ async fn a_search_finds_a_number_after_five_years_and_a_growth() -> anyhow::Resu
     story.cluster.stage.start_one(EDGE).map_err(failed)?;
     store_address(&story, &account, ADDRESSES[0]).await?;
     let grow = format!("operator jurisdiction change {CODE} --partitions 4 --yes");
-    run(&story, OPERATOR, &grow).await?;
+    repeat(&story, OPERATOR, &grow).await?;
     story
         .clocks
         .set(story.clocks.now().plus(Duration::from_secs(33 * 60)))?;
