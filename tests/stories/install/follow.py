@@ -7,6 +7,7 @@ scp, systemctl and journalctl are stand-ins: this script copies the files, and r
 """
 
 import collections
+import contextlib
 import fnmatch
 import json
 import os
@@ -42,8 +43,8 @@ CODE = r"[0-9A-Z]{5}(?:-[0-9A-Z]{5}){3,5}"
 # Ids and times differ in every run.
 VARYING = r"[0-9a-f-]{36,64}|\d{4}-\d\d-\d\dT[\d:.]+Z"
 PATIENCE = 120
-# The reader repeats these commands until they succeed.
-REPEATED = ("journalctl", "bailiwick log verify", "bailiwick status --check")
+# The reader repeats these commands until they succeed, and print what the guide shows. They change nothing.
+REPEATED = ("journalctl", "bailiwick log verify", "bailiwick status", "bailiwick roster status")
 # A user namespace has only root. Otherwise the services run as their own users, which tests the files' owners too.
 HAS_USERS = int(Path("/proc/self/uid_map").read_text().split()[2]) > 1
 USERS = {"root": 0} | {
@@ -238,15 +239,14 @@ class Reader:
             if re.match(r"\w+\(\) \{", command):
                 host.functions += command + "\n"
                 continue
-            began = time.monotonic()
+            began, shown = time.monotonic(), step.output if name == step.hosts[0] else []
             code, output = host.run(command)
-            while code and command.startswith(REPEATED) and time.monotonic() < began + PATIENCE:
+            while command.startswith(REPEATED) and (code or not self.match(shown, output)) and time.monotonic() < began + PATIENCE:
                 time.sleep(0.3)
                 code, output = host.run(command)
             print(f"[{time.monotonic() - began:.1f} s] {name}$ {command}\n{output}", end="", flush=True)
             require(code == 0, f"{name}$ {command}\nended with {code}:\n{output[-2000:]}")
-            if name == step.hosts[0] and step.output:
-                self.compare(step.output, output)
+            self.compare(shown, output)
             if re.match("bailiwick|systemctl", command):
                 self.counts[step.section, "provider" if "operator bootstrap" in command else name] += 1
             for unit in host.take("/run/stops"):
@@ -266,17 +266,20 @@ class Reader:
         if receiver.login:
             os.chown(copy, receiver.login, receiver.login)
 
-    def compare(self, shown, output):
-        """Checks the output against the guide, in which `...` stands for any lines."""
-        pattern, codes = "", []
+    @staticmethod
+    def match(shown, output):
+        """Matches the output against the guide, in which `...` stands for any lines. The groups are the real codes."""
+        pattern = "" if shown else "(?s).*"
         for line in shown:
             parts = re.split(f"({CODE})", line)
-            codes += parts[1::2]
             plain = (r"\S+".join(map(re.escape, re.split(VARYING, part))) for part in parts[::2])
             pattern += r"(?:.*\n)*?" if line == "..." else f"({CODE})".join(plain) + " *\n"
-        found = re.fullmatch(pattern, output)
+        return re.fullmatch(pattern, output)
+
+    def compare(self, shown, output):
+        found = self.match(shown, output)
         require(found, "the guide shows instead:\n" + "\n".join(shown))
-        for code, real in zip(codes, found.groups()):
+        for code, real in zip(re.findall(CODE, "\n".join(shown)), found.groups()):
             require(self.codes.setdefault(code, real) == real, f"{code} was {self.codes[code]}, and is now {real}")
 
 
@@ -344,8 +347,8 @@ def check_paused_bucket(hosts, bucket, backend):
     moment, count = time.time(), len(backend.stored)
     wait_for(lambda: len(backend.stored) >= count + 5, "no record is stored while the bucket is paused")
     for name in VAULTS:
-        code, output = hosts[name].run("curl --silent --fail-with-body http://127.0.0.1:7421/readyz")
-        require(code == 0, f"{name} is not ready while the bucket is paused: {output}")
+        probe = "curl --silent --fail http://127.0.0.1:7421/readyz"
+        wait_for(lambda: hosts[name].run(probe)[0] == 0, f"{name} is not ready while the bucket is paused")
     require(not backups_reach(hosts["olga"], moment), "status reports backups that the bucket has not taken")
     bucket.resume()
     wait_for(lambda: backups_reach(hosts["olga"], moment), "the backups do not catch up")
@@ -378,8 +381,11 @@ def check_replayed_object(admin, bucket, rehearsal):
 
 
 def check_owners(host):
-    paths = [path for path in host.path("/var/lib/bailiwick").rglob("*") if path.lstat().st_uid != USERS["bailiwick"]]
-    require(not paths, f"root has left {paths}")
+    for folder, folders, files in os.walk(host.path("/var/lib/bailiwick")):
+        for path in (Path(folder, name) for name in folders + files):
+            # A running service deletes files at any time.
+            with contextlib.suppress(FileNotFoundError):
+                require(path.lstat().st_uid == USERS["bailiwick"], f"root has left {path}")
 
 
 def check_lost_record(clerk, subject):
@@ -420,7 +426,7 @@ def destroy_and_restore(hosts, reader, bucket, backend):
     # One approver misses the last leaves, as any can when the vaults are lost, so its checkpoint alone is too short.
     ip("link set dev legal-1 down")
     reader.follow(order_steps(backend.subject(1), "2027/20")[0])
-    require(hosts["olga"].run("bailiwick log verify FR")[0] == 0, "the other approvers do not cosign the last leaves")
+    wait_for(lambda: hosts["olga"].run("bailiwick log verify FR")[0] == 0, "the other approvers do not cosign the last leaves")
     require(not backend.refused, f"records were refused: {backend.refused}")
     lost_at = time.time()
     for name in VAULTS:

@@ -132,6 +132,9 @@ def follow_thefts(cluster):
     cluster.follow("An edge is stolen")
     cluster.check_works()
 
+    newest = provider.path(f"{provider.home}/provider.bundle").read_text()
+    accepted = cluster.hosts["vault-1"].path("/var/lib/bailiwick/bundle/accepted.bundle")
+    wait_for(lambda: accepted.read_text() == newest, "vault-1 does not accept the newest bundle")
     cluster.run("provider", "cp -a /run/older/. .")
     cluster.follow("An organisation's folder is restored")
     require("edge-2" in provider.run("bailiwick org show")[1], "the restored folder has not caught up")

@@ -38,12 +38,12 @@ def check_publishing(hosts, reader, steps, require, wait_for):
     # Services fetch by themselves, and people with their next command.
     wait_for(lambda: behind() == {"dora", "emil", "fay", "finn"}, "status does not list exactly the reviewers as behind")
     wait_for(lambda: status()["answers_orders"] is False, "status says that unconfirmed approvers answer orders")
-    require(any("legal-1: it cannot confirm" in line for line in status()["problems"]), "status does not name the cause")
-    require("bailiwick_degraded 1" in hosts["legal-1"].run("curl --silent http://127.0.0.1:7431/metrics")[1], "no alert")
+    wait_for(lambda: any("legal-1: it cannot confirm" in line for line in status()["problems"]), "status does not name the cause")
+    wait_for(lambda: "bailiwick_degraded 1" in hosts["legal-1"].run("curl --silent http://127.0.0.1:7431/metrics")[1], "no alert")
     run(hosts["backend-1"], "bailiwick record put --account meanwhile --residence FR --phone +33199009998 --at $(date -u +%FT%TZ)")
     reader.follow(request)
     reader.follow(approval)
-    require(behind() == {"finn"}, "the reviewers' commands have not fetched the bundle")
+    wait_for(lambda: behind() == {"finn"}, "the reviewers' commands have not fetched the bundle")
     require(hosts["answers"].run(f"timeout 8 {opening.command}")[0] == 124, "unconfirmed approvers have released a record")
 
     # The bundle that restores the limit comes from an offline folder, through a machine that has only the courier's file.
