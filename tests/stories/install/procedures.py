@@ -39,12 +39,13 @@ class Procedures(Installation):
         self.pass_time(self.state["renewed_at"] - self.now())
         for organisation in COMMITTEES:
             self.renew(organisation)
+        for organisation in COMMITTEES:
+            self.wait_for_bundles(organisation)
 
     def renew(self, organisation):
         """operations.md, "Certificate renewal"."""
         self.run(self.admin(organisation), "bailiwick org renew")
         self.hand_out(organisation)
-        self.wait_for_bundles(organisation)
 
     def wait_for_bundles(self, organisation):
         """Waits until all running services of an organisation have accepted its newest bundle."""
@@ -56,11 +57,11 @@ class Procedures(Installation):
         accepted = self.file(name, ACCEPTED)
         wait_for(lambda: accepted.exists() and accepted.read_text() == bundle.read_text(), f"{name} does not accept {bundle}")
 
-    def send_roster(self, organisation, options=""):
+    def send_roster(self, organisation):
         """Has the other organisation accept the roster (install.md, "Changes")."""
         receiver = self.admin(other(organisation))
         self.copy(self.admin(organisation), f"{organisation}.roster", receiver)
-        self.run(receiver, f"bailiwick org trust {organisation}.roster {options}")
+        self.run(receiver, f"bailiwick org trust {organisation}.roster")
 
     def hand_out_both(self):
         for organisation in COMMITTEES:
@@ -93,8 +94,8 @@ class Procedures(Installation):
         self.hand_out(organisation, [name])
         self.run(name, f"bailiwick node join --code {self.show(organisation, 'code')} {options}")
 
-    def complete_change(self, organisation, old, new, join_options="", trust_options=""):
-        self.send_roster(organisation, trust_options)
+    def complete_change(self, organisation, old, new, join_options=""):
+        self.send_roster(organisation)
         self.join(organisation, new, join_options)
         self.hand_out_both()
         if old in self.hosts:
@@ -213,8 +214,18 @@ class Procedures(Installation):
         self.send_roster(organisation)
         self.hand_out_both()
         for name in members:
-            self.run(name, "bailiwick node join")
+            self.pin_new_key(organisation, name)
         self.wait_for_operator()
+
+    def pin_new_key(self, organisation, name):
+        """A person who has run no command since the approvers changed first needs the old key's last bundle (succession.md,
+        "When a machine refuses the successor's bundle")."""
+        code, output = self.attempt(name, "bailiwick node join")
+        if code:
+            require("needs the consent of the old key" in output and not self.hosts[name].services, f"{name} refuses the new key")
+            for bundle in ["organisation.bundle", f"{organisation}.bundle"]:
+                self.copy(self.admin(organisation), bundle, name, f"{self.folder(name)}/organisation.bundle")
+                self.run(name, "bailiwick node join")
 
     def undo_late_veto(self, organisation, old):
         """Lets a late veto reach two approvers, and brings them back (succession.md, "When a machine refuses the successor's bundle")."""
