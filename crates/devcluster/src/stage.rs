@@ -181,6 +181,11 @@ impl Stage {
         Ok(renew_running(&mut self.layout, now).await?)
     }
 
+    /// Returns whether the named process is running.
+    pub fn is_running(&self, name: &str) -> bool {
+        self.fleet.runs(name)
+    }
+
     /// Returns the number of running services.
     pub fn processes(&self) -> usize {
         self.layout

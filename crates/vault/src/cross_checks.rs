@@ -2,6 +2,7 @@
 //! key period or an edge's session. Approvers and edges compare these answers with the leader's, to
 //! detect a lying leader.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use bailiwick_api::Refusal;
@@ -10,11 +11,13 @@ use bailiwick_api::evidence::{
     CompareReplica, ConfirmSelection, Evidence, FrozenSelection, OwnReplica, ReadEvidence,
 };
 use bailiwick_api::session::{ConfirmSession, HeldSession};
+use bailiwick_client::calls;
 use bailiwick_service::clock;
 use bailiwick_shard::{SessionState, query};
 use bailiwick_tlog::Checkpoint;
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{Identity, ShardId};
+use bailiwick_types::{Identity, KeyId, ShardId};
+use futures::future::join_all;
 use tokio::time::Instant;
 
 use super::Vault;
@@ -106,6 +109,63 @@ impl Vault {
         &self,
         asked: ConfirmClosing,
     ) -> Result<ClosedPeriod, Refusal> {
+        let ConfirmClosing { shard, kid, .. } = asked;
+        let closing = self.read_own_closing(asked).await?;
+        let is_closed_at_home = shard.partition == 0 && closing.closed.is_some();
+        if is_closed_at_home && !self.may_close_in_partitions(shard, kid).await? {
+            return Ok(ClosedPeriod::default());
+        }
+        Ok(closing)
+    }
+
+    /// Returns `false` for a lasting period, unless two voters of each further partition with phone numbers
+    /// say that it is empty there. The home group's replicas cannot check that when they close it.
+    pub(crate) async fn may_close_in_partitions(
+        &self,
+        home: ShardId,
+        kid: KeyId,
+    ) -> Result<bool, Refusal> {
+        let store = self.local_view(home)?;
+        let (is_lasting, layout) =
+            read_blocking(move || Ok((query::is_lasting(&store, &kid)?, query::layout(&store)?)))
+                .await?;
+        if !is_lasting || layout.first() == 1 {
+            return Ok(true);
+        }
+        let report = self
+            .host
+            .group_report(self.group(home)?)
+            .ok_or(Refusal::Unavailable)?;
+        let needed = report.voters().len().clamp(1, 2);
+        let counts = (1..layout.first())
+            .map(|partition| self.count_empty_replicas(ShardId { partition, ..home }, kid));
+        Ok(join_all(counts).await.iter().all(|count| *count >= needed))
+    }
+
+    /// Counts a further partition's voters that have no records left in a lasting period.
+    async fn count_empty_replicas(&self, shard: ShardId, kid: KeyId) -> usize {
+        let voters: BTreeSet<_> = self
+            .local_directory()
+            .and_then(|view| Some(view.group_of(shard)?.voters.iter().copied().collect()))
+            .unwrap_or_default();
+        let replies = voters.into_iter().map(|voter| async move {
+            let asked = ConfirmClosing {
+                shard,
+                kid,
+                size: 0,
+            };
+            let reply = if voter == self.config.node {
+                self.read_own_closing(asked).await
+            } else {
+                self.ask_node_within(voter, calls::CONFIRM_CLOSING, &asked, BEHIND)
+                    .await?
+            };
+            reply.ok()?.closed
+        });
+        join_all(replies).await.iter().flatten().count()
+    }
+
+    async fn read_own_closing(&self, asked: ConfirmClosing) -> Result<ClosedPeriod, Refusal> {
         let closing = move |store: &dyn ReadStore| {
             if query::log_size(store)? < asked.size {
                 Ok(None)

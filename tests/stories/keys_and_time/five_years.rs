@@ -30,7 +30,9 @@ pub(super) async fn restart_after(story: &mut Story, days: u32) -> anyhow::Resul
     let stage = &mut story.cluster.stage;
     let services = stage.layout.services();
     for service in &services {
-        stage.stop(service.name.as_str()).map_err(failed)?;
+        if stage.is_running(service.name.as_str()) {
+            stage.stop(service.name.as_str()).map_err(failed)?;
+        }
     }
     story.clocks.forward(24 * days)?;
     Renewal::begin(&stage.layout, story.clocks.now())?.finish(&mut stage.layout)?;

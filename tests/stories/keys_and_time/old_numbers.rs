@@ -270,10 +270,10 @@ async fn lasting_keys_end_only_when_every_partition_is_empty() -> anyhow::Result
     };
     // The first lasting period has a number in the second partition only, and the next has none.
     let account = store_number(&story, Layout::new(2)).await?;
-    for days in [100, 200] {
-        restart_after(&mut story, days).await?;
-        rotate(&story).await?;
-    }
+    restart_after(&mut story, 100).await?;
+    rotate(&story).await?;
+    restart_after(&mut story, 200).await?;
+    rotate(&story).await?;
     // Nothing is destroyed for a day after the clocks have jumped.
     story.clocks.forward(24 * 200 + 25)?;
     eventually("the end of the empty period", ENDS * 2, || async {

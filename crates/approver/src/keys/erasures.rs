@@ -71,6 +71,8 @@ pub(crate) struct ErasureProgress {
     documents: Timestamp,
     /// The due key periods that wait for their next step, each at most once.
     queue: VecDeque<KeyId>,
+    /// When a lasting period was not confirmed. This counts as `unconfirmed` once the queue is empty.
+    postponed: Option<Instant>,
 }
 
 impl ErasureProgress {
@@ -290,6 +292,16 @@ impl JurisdictionFollower {
         {
             self.advance_erasure(link, &checkpoint, &certificate, &closed)
                 .await?;
+            // A lasting period that was closed too early stays unconfirmed for years, and must not
+            // hold up the periods behind it.
+            if certificate.body().is_lasting() {
+                let progress = &mut self.erasure_progress;
+                progress.postponed = progress.unconfirmed.take().or(progress.postponed);
+            }
+        }
+        let progress = &mut self.erasure_progress;
+        if progress.queue.is_empty() {
+            progress.unconfirmed = progress.unconfirmed.or(progress.postponed.take());
         }
         Ok(())
     }

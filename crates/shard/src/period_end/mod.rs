@@ -57,7 +57,7 @@ pub(crate) use spent::{
     SpentPeriods, find_spent_periods, is_past_keeping, is_spent, spent_by_home,
 };
 pub(crate) use views::count_shredded;
-pub use views::{OverdueKeys, closing, has_dropped, overdue_keys, page};
+pub use views::{OverdueKeys, closing, has_dropped, is_lasting, overdue_keys, page};
 
 /// The delay before a period that is still needed is checked again.
 pub(crate) const RECHECK_AFTER: Duration = Duration::from_secs(24 * 3600);
@@ -180,7 +180,7 @@ pub(crate) fn is_dropped(store: &dyn ReadStore, period: u32) -> Result<bool, Sto
 }
 
 /// Returns whether a period's keys are due at `now`. Those of a lasting period are due once it has
-/// ended and is empty in this group. The leader and each approver ask the other partitions themselves.
+/// ended and is empty in this group. The voters and each approver ask the other partitions themselves.
 fn is_due(
     store: &dyn ReadStore,
     number: u32,

@@ -118,6 +118,14 @@ pub fn closing(store: &dyn ReadStore, kid: &KeyId) -> Result<Option<ClosedPeriod
     }))
 }
 
+/// Returns whether the group knows this period as a lasting one.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn is_lasting(store: &dyn ReadStore, kid: &KeyId) -> Result<bool, StoreError> {
+    Ok(find_period(store, kid)?.is_some_and(|(_, period)| period.is_lasting()))
+}
+
 /// Returns whether the group has deleted a period's records. Once it has, a partition finishes the
 /// deletion without the home group.
 ///

@@ -58,8 +58,8 @@ pub use crate::partitions::proofs::{policy_proof, unfreeze_proof};
 pub use crate::partitions::signed_holds::{signed_hold, signed_holds};
 pub use crate::partitions::{count as partitions, sizes as partition_sizes};
 pub use crate::period_end::{
-    closing, dropped_periods, emptied_lasting_periods, has_dropped as is_dropped, next_erasure,
-    overdue_keys, page as erasures, spent_in_groups as spent_periods,
+    closing, dropped_periods, emptied_lasting_periods, has_dropped as is_dropped, is_lasting,
+    next_erasure, overdue_keys, page as erasures, spent_in_groups as spent_periods,
 };
 pub use crate::records::indexes::must_build as must_index;
 pub use crate::records::numbers::expiring::count as expiring_numbers;

@@ -2,9 +2,8 @@
 //! and the group's leader proposes each due step in turn.
 
 use bailiwick_api::Refusal;
-use bailiwick_api::erasure::{ConfirmClosing, ErasurePage, ReadErasures};
+use bailiwick_api::erasure::{ErasurePage, ReadErasures};
 use bailiwick_api::evidence::{Evidence, PAGE_RECORDS, ReadHeld};
-use bailiwick_client::calls;
 use bailiwick_service::clock;
 use bailiwick_shard::{CommandBody, CommandVersion, query};
 use bailiwick_types::{Identity, KeyId, ShardId};
@@ -48,29 +47,16 @@ impl Vault {
     /// the home group's leader calls this.
     pub(crate) async fn close_emptied_periods(&self, home: ShardId) -> Result<(), Refusal> {
         let now = clock::now();
-        let (emptied, count) = self
+        let emptied = self
             .query(home, move |store| {
-                let emptied = query::emptied_lasting_periods(store, now)?;
-                Ok((emptied, query::layout(store)?.first()))
+                query::emptied_lasting_periods(store, now)
             })
             .await?;
-        'periods: for kid in emptied {
-            for partition in 1..count {
-                let shard = ShardId { partition, ..home };
-                let message = ConfirmClosing {
-                    shard,
-                    kid,
-                    size: 0,
-                };
-                let reply = self
-                    .call_group(shard, calls::CONFIRM_CLOSING, &message)
+        for kid in emptied {
+            if self.may_close_in_partitions(home, kid).await? {
+                self.propose_step(home, CommandBody::ClosePeriod { kid })
                     .await?;
-                if reply.closed.is_none() {
-                    continue 'periods;
-                }
             }
-            self.propose_step(home, CommandBody::ClosePeriod { kid })
-                .await?;
         }
         Ok(())
     }
@@ -82,6 +68,10 @@ impl Vault {
         shard: ShardId,
         body: CommandBody,
     ) -> Result<bool, Refusal> {
+        // A home group that has lost a growth would overlook the held records of the added partitions.
+        if shard.partition == 0 {
+            self.check_knows_partitions(shard).await?;
+        }
         if let CommandBody::EndPeriod { kid } = body {
             if !self.versions.all_vaults_support(PERIOD_ENDS) {
                 return Ok(false);
