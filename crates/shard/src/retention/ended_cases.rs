@@ -375,7 +375,9 @@ fn forget_request(machine: &mut Machine<'_>, rd: &RequestId) -> Result<(usize, b
     };
     let now = machine.deletion_time();
     let is_notice_owed = triage_people::is_notice_owed(machine.reader(), &row)?;
-    if is_notice_owed && now < request_until(&row).plus(NOTICE_AWAITED) {
+    let is_secret =
+        requests::intake_notes::extended_until(machine.reader(), &row.request, now)?.is_some();
+    if is_secret || (is_notice_owed && now < request_until(&row).plus(NOTICE_AWAITED)) {
         schedule_deletion(machine, now.plus(COPIES_KEPT), DeletionKind::Request, &rd.0)?;
         return Ok((1, true));
     }

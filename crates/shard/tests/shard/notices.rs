@@ -163,6 +163,24 @@ fn an_extension_keeps_the_whole_case_secret_until_it_ends_or_its_sender_cancels_
 }
 
 #[test]
+fn a_settled_request_is_kept_until_its_extension_ends() {
+    let (mut world, id) = delivered(NoticeTerms::default(), 2);
+    world.adopt();
+    world.stated(id, "intake-2", Stated::NoticeSettled);
+    let until = START_OF_CASE.plus(DAY * 1500);
+    send_note(&mut world, "intake-1", id, &IntakeNote::SecretUntil(until));
+    for (day, is_kept) in [(1400, true), (2000, false)] {
+        world.now = START_OF_CASE.plus(DAY * day);
+        world.catch_up();
+        while bailiwick_shard::query::must_forget(&world.store, world.now).unwrap() {
+            world.by("vault-1", CommandBody::Forget);
+        }
+        let view = bailiwick_shard::query::request(&world.store, id, world.now).unwrap();
+        assert_eq!(view.is_some(), is_kept, "day {day}");
+    }
+}
+
+#[test]
 fn a_note_cannot_shorten_the_orders_own_secrecy() {
     let until = START_OF_CASE.plus(hours(9));
     let (mut world, id) = delivered(
