@@ -1,9 +1,8 @@
 //! Finds the partition that stores a subject's records (docs/decisions/0008-partitions.md).
 //!
-//! The number of partitions comes from the home group. A vault that lies about it is detected
-//! wherever the number matters. A group refuses records of another group's subjects, approvers know
-//! the number from the log, and a recipient would see that its records differ from the logged
-//! selection.
+//! The layout is the word of the home group's leader. A false one cannot misplace a record or shorten a
+//! disclosure: a group refuses another group's subjects, and approvers know the layout from the log. It can
+//! misdirect a look-up or an erasure (docs/threat-model.md, "A leader that lies").
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock, Weak};

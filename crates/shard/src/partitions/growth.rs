@@ -12,6 +12,7 @@ use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::proposal::Change;
 use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_types::Timestamp;
+use bailiwick_types::limits::HEADER_CLOCK_SKEW;
 use bailiwick_types::store::{ReadStore, StoreError};
 use serde::{Deserialize, Serialize};
 
@@ -161,7 +162,11 @@ pub(crate) fn copy(machine: &mut Machine<'_>, copied: CopiedLayout) -> Result<Ou
     let own = known.growth_of(here).map_or(0, |growth| growth.count);
     known.growths.retain(|growth| growth.count <= own);
     let fits = if is_new {
-        given.growth_of(here).is_some()
+        // A growth in the far future would make this partition refuse its addresses for good.
+        let latest = machine.stamp.plus(HEADER_CLOCK_SKEW);
+        given
+            .growth_of(here)
+            .is_some_and(|growth| growth.at <= latest)
     } else {
         let start = given
             .growths

@@ -13,6 +13,7 @@ use bailiwick_types::{KeyId, RequestId};
 use serde::{Deserialize, Serialize};
 
 use super::{check_roots, is_home_only, layout, layout_history, load_root};
+use crate::compat::Feature;
 use crate::keys::certificates::find_period;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
@@ -62,7 +63,7 @@ pub(crate) fn freeze(
         _ => period_end::spent_by_home(machine, spent)?,
     };
     let mut found = find_records(machine, &rd, request, &spent)?;
-    if request.purpose == Purpose::Search {
+    if request.purpose == Purpose::Search && machine.has(Feature::PartitionedSearches)? {
         // A search's entries have no labels, so they can be read only together with its scope.
         write(machine.store, PART_SEARCHES, &rd.0, request)?;
         if found.selection.count == 0 {

@@ -220,6 +220,12 @@ fn a_new_partition_inherits_thefts_and_a_budget_for_deletions() {
     let mut copied = query::layout_to_copy(&groups.0[0].store).unwrap().unwrap();
     assert_eq!(copied.erasures_a_day, ERASURES_A_DAY / 2);
     copied.erasures_a_day = ERASURES_A_DAY + 1;
+    let mut postdated = copied.clone();
+    postdated.history.growths[0].at = groups.0[1].now.plus(DAY);
+    assert_eq!(
+        refused(&mut groups.0[1], "liar", CommandBody::CopyLayout(postdated)),
+        PartitionRejection::Count { count: 2 }.into()
+    );
     groups.0[1].by("vault-1", CommandBody::CopyLayout(copied));
     groups.tell(1);
     groups.wait(3600);

@@ -73,13 +73,16 @@ impl Vault {
 
     /// Refuses as [`Self::read_layout`] does, but asks no other vault if the directory lists no unused group.
     pub(crate) async fn check_knows_partitions(&self, shard: ShardId) -> Result<(), Refusal> {
-        let groups = self
-            .local_directory()
-            .map_or(0, |view| view.group_count(shard.jurisdiction));
-        if self.partitions(shard).await? < groups {
+        if self.partitions(shard).await? < self.group_count(shard) {
             self.read_layout(shard).await?;
         }
         Ok(())
+    }
+
+    /// Returns how many groups this vault's copy of the directory lists for a shard's jurisdiction.
+    fn group_count(&self, shard: ShardId) -> u16 {
+        self.local_directory()
+            .map_or(0, |view| view.group_count(shard.jurisdiction))
     }
 
     /// Returns a group's layout, and the number of groups in the directory.
@@ -112,6 +115,10 @@ impl Vault {
     ) -> Result<Accepted, Refusal> {
         self.check_region(peer, shard.jurisdiction)?;
         self.check_home(peer, shard.jurisdiction)?;
+        // The message is unsigned, but only an operator can have added the groups that it names.
+        if self.group_count(shard) < copied.history.latest().count() {
+            return Err(Refusal::Unavailable);
+        }
         if self.layout(shard).await? != copied.history.latest() {
             self.propose_own(shard, CommandBody::CopyLayout(copied))
                 .await?;
@@ -142,6 +149,11 @@ impl Vault {
                 shard.jurisdiction
             )
         })?;
+        // Earlier programs choose a partition by the number of groups, so they may be asking the wrong one.
+        if layout.first() > 1 && layout.count() < self.group_count(shard) {
+            tracing::warn!(%shard, "look-ups and erasures wait until an operator has finished adding partitions");
+            return Err(Refusal::Unavailable);
+        }
         self.check_has_joined(shard).await?;
         self.check_knows_partitions(shard).await?;
         answer.await
