@@ -132,11 +132,11 @@ impl Vault {
         if !is_lasting || layout.first() == 1 {
             return Ok(true);
         }
-        let report = self
-            .host
-            .group_report(self.group(home)?)
-            .ok_or(Refusal::Unavailable)?;
-        let needed = report.voters().len().clamp(1, 2);
+        let has_one_replica = self
+            .local_directory()
+            .and_then(|view| Some(view.jurisdiction(home.jurisdiction)?.replicas))
+            == Some(1);
+        let needed = if has_one_replica { 1 } else { 2 };
         let counts = (1..layout.first())
             .map(|partition| self.count_empty_replicas(ShardId { partition, ..home }, kid));
         Ok(join_all(counts).await.iter().all(|count| *count >= needed))
