@@ -103,7 +103,14 @@ impl Vault {
     ) -> Result<SearchSupport, Refusal> {
         let store = self.leader_view(message.shard).await?;
         let adopted = read_inline(|| query::adopted_version(&store))?;
-        let is_supported = Feature::RecordDetails.is_in(adopted);
+        drop(store);
+        let needed = Feature::RecordDetails.version();
+        let is_supported = adopted >= needed || self.versions.all_vaults_support(needed);
+        // A new group would adopt the version only after its first records, which then name no account.
+        if is_supported && adopted < needed {
+            self.propose_own(message.shard, CommandBody::Adopt(needed))
+                .await?;
+        }
         Ok(SearchSupport { is_supported })
     }
 
