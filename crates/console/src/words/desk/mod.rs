@@ -116,9 +116,9 @@ pub(crate) const NOT_READY: Text = [
     "Diese Anordnung kann noch nicht eingetragen werden",
 ];
 pub(crate) const UNSIGNED: Text = [
-    "The authority's officer has not signed it, and the policy accepts nothing that came with it instead. Send it back to be signed, then drop the signed file here.",
-    "Elle n'est pas signée par l'autorité, et les règles n'acceptent à la place aucune des pièces jointes. Renvoyez-la pour signature, puis déposez ici le fichier signé.",
-    "Die Behörde hat sie nicht unterschrieben, und die Regeln lassen nichts von dem, was beiliegt, als Ersatz zu. Senden Sie sie zur Unterschrift zurück, und legen Sie dann die unterschriebene Datei hier ab.",
+    "The authority's officer has not signed it, and the policy accepts nothing that came with it instead. Send it back to be signed, then enter the signed file as a new order.",
+    "Elle n'est pas signée par l'autorité, et les règles n'acceptent à la place aucune des pièces jointes. Renvoyez-la pour signature, puis saisissez le fichier signé comme nouvelle injonction.",
+    "Die Behörde hat sie nicht unterschrieben, und die Regeln lassen nichts von dem, was beiliegt, als Ersatz zu. Senden Sie sie zur Unterschrift zurück, und tragen Sie dann die unterschriebene Datei als neue Anordnung ein.",
 ];
 pub(crate) const OTHER_FILES: Text = [
     "It lists other files than those that you dropped. Drop it again with everything that came with it.",
@@ -554,9 +554,9 @@ pub(crate) const ANSWER_DUE: Text = [
 ];
 pub(crate) const SEND_ANSWER: Text = ["Send the answer", "Envoyer la réponse", "Antwort versenden"];
 pub(crate) const SEND_ANSWER_HINT: Text = [
-    "Download it under “Answers”, send it to the authority, and then mark it as sent.",
-    "Téléchargez-la dans « Réponses », envoyez-la à l'autorité, puis marquez-la comme envoyée.",
-    "Laden Sie sie unter „Antworten“ herunter, senden Sie sie an die Behörde, und vermerken Sie sie dann als versandt.",
+    "Download it under “Answers”, send it to the authority, and then mark it as sent. With a mail service, “The whole case” does that by e-mail.",
+    "Téléchargez-la dans « Réponses », envoyez-la à l'autorité, puis marquez-la comme envoyée. Avec un service de courriel, la page du dossier complet le fait pour vous.",
+    "Laden Sie sie unter „Antworten“ herunter, senden Sie sie an die Behörde, und vermerken Sie sie dann als versandt. Mit einem E-Mail-Dienst erledigt das die Seite „Der ganze Fall“.",
 ];
 /// The to-do text that is shown if the approvers refused a request because of how it was
 /// entered.

@@ -95,6 +95,11 @@ pub(crate) const FOR_CERTIFICATE: Text = [
     "L'adresse est celle du registre. La réponse est chiffrée pour le certificat de l'autorité, {}.",
     "Die Adresse ist die im Register. Die Antwort wird für das Zertifikat der Behörde verschlüsselt, {}.",
 ];
+pub(crate) const GOES_UNSIGNED: Text = [
+    "The letter and the certificate of authenticity go without a signature. If the authority needs one, send a signed copy as well.",
+    "La lettre et le certificat d'authenticité partent sans signature. Si l'autorité en exige une, envoyez aussi un exemplaire signé.",
+    "Das Schreiben und die Echtheitsbescheinigung gehen ohne Unterschrift hinaus. Verlangt die Behörde eine, senden Sie zusätzlich ein unterschriebenes Exemplar.",
+];
 pub(crate) const WITH_PASSPHRASE: Text = [
     "The address is the one in the register. The answer is encrypted with a passphrase, which you see once and give to the authority by telephone.",
     "L'adresse est celle du registre. La réponse est chiffrée avec une phrase secrète, que vous voyez une seule fois et donnez à l'autorité par téléphone.",

@@ -78,9 +78,9 @@ pub(crate) const MESSAGE: Text = [
     "Was der Nutzer lesen wird",
 ];
 pub(crate) const MESSAGE_HINT: Text = [
-    "Your service gets this text in English, French and German, and chooses the user's language. Each user's text names only the kinds of data that were released for their account.",
-    "Votre service reçoit ce texte en anglais, en français et en allemand, et choisit la langue de l'utilisateur. Chaque texte ne cite que les types de données communiqués pour le compte concerné.",
-    "Ihr Dienst erhält diesen Text auf Englisch, Französisch und Deutsch und wählt die Sprache des Nutzers. Jeder Text nennt nur die Datenarten, die für das jeweilige Konto freigegeben wurden.",
+    "Your service gets this text in English, French and German, and chooses the user's language. Each user's text names only the kinds of data that were approved for their account, whether or not it had such records.",
+    "Votre service reçoit ce texte en anglais, en français et en allemand, et choisit la langue de l'utilisateur. Chaque texte ne cite que les types de données approuvés pour le compte concerné, que celui-ci en ait eu ou non.",
+    "Ihr Dienst erhält diesen Text auf Englisch, Französisch und Deutsch und wählt die Sprache des Nutzers. Jeder Text nennt nur die Datenarten, die für das jeweilige Konto genehmigt wurden, auch wenn es keine solchen Daten hatte.",
 ];
 pub(crate) const UNNAMED: Text = [
     "Users found by a search",

@@ -85,6 +85,7 @@ pub(super) fn add_form(
             sheet.text(visit.say(w::WITH_PASSPHRASE));
         }
     }
+    sheet.text(visit.say(w::GOES_UNSIGNED));
     let button = if ready.is_empty() {
         w::SEND_AGAIN
     } else {
