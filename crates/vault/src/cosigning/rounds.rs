@@ -524,7 +524,7 @@ mod tests {
         let mut rounds = Rounds::default();
         open(&mut rounds, 3);
         assert!(!rounds.should_open(3));
-        let round = rounds.open.back_mut().unwrap();
+        let round = rounds.open.back_mut().expect("a round");
         round.since = round.since.minus(2 * REFRESH_PERIOD);
         assert!(rounds.should_open(3));
     }
