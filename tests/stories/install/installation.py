@@ -260,7 +260,10 @@ class Installation:
     def put(self, account, number):
         """Returns whether a phone number was stored."""
         command = f"bailiwick record put --account {account} --residence FR --phone {number} --at {self.time(-600)}"
-        return self.hosts[self.holder("backend")].run(command)[0] == 0
+        code, output = self.hosts[self.holder("backend")].run(command)
+        if code:
+            print(f"the number of {account} was not stored:\n{output}", end="", flush=True)
+        return code == 0
 
     def store_number(self, patience=PATIENCE):
         """Stores a phone number that every later order asks for."""
