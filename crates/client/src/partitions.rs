@@ -320,6 +320,11 @@ impl CustodySealing {
         self.parts().into_iter().any(Sealing::is_frozen)
     }
 
+    /// Returns the reason that some partition takes no phone numbers, as given by [`Sealing::number_fault`].
+    pub fn number_fault(&self) -> Option<String> {
+        self.parts().into_iter().find_map(Sealing::number_fault)
+    }
+
     /// Returns the reason that some partition has no session, as given by [`Sealing::fault`].
     pub fn fault(&self) -> Option<String> {
         match &self.parts()[..] {

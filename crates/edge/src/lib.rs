@@ -361,10 +361,17 @@ impl Health for Edge {
                 "{jurisdiction}: not served yet, because it has no session: {reason}"
             ))
         });
+        let without_numbers = self.custodies.iter().filter_map(|(jurisdiction, custody)| {
+            let reason = custody.sealing.number_fault()?;
+            Some(format!(
+                "{jurisdiction}: no phone number can be stored: {reason}"
+            ))
+        });
         self.source
             .fault()
             .into_iter()
             .chain(awaited)
+            .chain(without_numbers)
             .chain(self.trust_comparison.faults())
             .chain(self.obstacles().iter().map(Obstacle::to_string))
             .collect()

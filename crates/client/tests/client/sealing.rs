@@ -700,4 +700,7 @@ async fn a_number_that_must_stay_is_not_sealed_under_ordinary_keys() {
         results.expect("one is stored"),
         [Sealed::Unknown, Sealed::Stored, Sealed::Unknown]
     );
+    let fault = sealing.number_fault().expect("the edge reports it");
+    assert!(fault.contains("no keys for phone numbers"), "{fault}");
+    assert_eq!(sealing.fault(), None);
 }

@@ -123,8 +123,10 @@ impl Lane {
     /// Opens a session if the lane has none, without waiting for a record. This happens at the
     /// start, after a failure, and after a session has expired unused. The lane for lasting periods
     /// waits for a record instead, because even its unused sessions would be kept for decades.
+    /// It does try again after a fault, so that the edge stops reporting one that is over.
     async fn open_first(&mut self) {
-        if self.current.is_some() || self.shared.is_lasting {
+        let has_fault = matches!(*lock(&self.shared.failed), Some(FailedOpening::Fault(_)));
+        if self.current.is_some() || (self.shared.is_lasting && !has_fault) {
             return;
         }
         match self.session().await {

@@ -376,6 +376,16 @@ impl Sealing {
         self.shared.frozen.load(Ordering::Relaxed)
     }
 
+    /// Returns the reason that no session under lasting keys could be opened for phone numbers.
+    /// Addresses may still be stored.
+    pub fn number_fault(&self) -> Option<String> {
+        let (_, lasting) = self.lasting.get().filter(|_| !self.is_frozen())?;
+        match &*lock(&lasting.failed) {
+            Some(FailedOpening::Fault(reason)) => Some(reason.clone()),
+            _ => None,
+        }
+    }
+
     /// Returns the reason that there is no session. Returns `None` if there is one, or if the
     /// jurisdiction is frozen or retired.
     pub fn fault(&self) -> Option<String> {
