@@ -393,7 +393,8 @@ mod tests {
         let key = PseudonymKey::new(1, [1; 32]);
         // A phone number may have been confirmed long ago, while an address must have been used
         // within the order's window.
-        let since_1970 = 20_781 * 24 * 60;
+        // The entry is made on 24 November 2026 at 08:00.
+        let since_1970 = (20_781 * 24 + 8) * 60;
         for (subject, minutes) in [("+33612345678", since_1970), ("203.0.113.7", 60)] {
             let entered = searched(allowed, subject).expect("a search");
             let named = Identifier::parse(subject).expect("no account");

@@ -683,7 +683,7 @@ fn the_number_of_partitions_changes_only_before_the_rosters_are_swapped() {
     let refusal = repartition(&mut set_up_both_organisations().0)
         .unwrap_err()
         .to_string();
-    assert!(refusal.contains("partitions of FR is 1"), "{refusal}");
+    assert!(refusal.contains("FR was set up with 1"), "{refusal}");
 }
 
 #[test]

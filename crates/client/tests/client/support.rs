@@ -22,8 +22,8 @@ use bailiwick_tlog::{
     Checkpoint, MerkleTree, SignedCheckpoint, cosign, leaf_hash, sign_checkpoint,
 };
 use bailiwick_transport::{
-    Handler, Operation, Server, ServerHandle, ServerOptions, StreamReceiver, StreamSender,
-    TlsFiles, TlsIdentity,
+    Handler, Operation, Procedure, Server, ServerHandle, ServerOptions, StreamReceiver,
+    StreamSender, TlsFiles, TlsIdentity,
 };
 use bailiwick_types::{
     Digest, GroupId, Identity, Jurisdiction, Name, NodeId, Role, ShardId, Slot, Threshold,
@@ -114,6 +114,21 @@ impl Handler for Scripted {
                 bailiwick_transport::Refusal::new(1, message)
             })
         })
+    }
+
+    /// Refuses the operations that were added after 1.0.0 as unknown.
+    fn call_procedure(
+        &self,
+        peer: Arc<Identity>,
+        procedure: Procedure,
+        payload: Bytes,
+        deadline: Instant,
+    ) -> BoxFuture<'_, Result<Bytes, bailiwick_transport::Refusal>> {
+        if let Some(operation) = procedure.operation() {
+            return self.call(peer, operation, payload, deadline);
+        }
+        let message = codec::encode(&unknown_operation(procedure)).expect("encodes");
+        Box::pin(async { Err(bailiwick_transport::Refusal::new(1, message)) })
     }
 
     fn stream(
