@@ -57,8 +57,9 @@ impl<'a> BadDisk<'a> {
         for group in [FRANCE, GERMANY] {
             wait_for(|| {
                 // A check reads every file, which the scrub would do only after a minute. It succeeds
-                // if a merge has replaced the damaged files of the running vault with rows from memory.
-                if !self.has_logged(group, NOTICED)? && self.is_sound(group)? && group == FRANCE {
+                // if the damage hit only bytes that are not in use: files that a merge has replaced,
+                // or those of a checkpoint that the vault's end cut short.
+                if !self.has_logged(group, NOTICED)? && self.is_sound(group)? {
                     self.damage_files(group)?;
                 }
                 Ok(self.has_logged(group, NOTICED)?.then_some(()))
