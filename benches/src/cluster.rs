@@ -1,6 +1,6 @@
 //! Runs a cluster for benchmarks: three vaults, two committees of three approvers, and an edge.
 //! Each is a separate process on the loopback interface, and uses mutual TLS. The cluster uses the
-//! development cluster's files and setup steps, but with three vaults and one jurisdiction.
+//! development cluster's files and setup steps, but all three jurisdictions share three vaults.
 //!
 //! The code that the processes run is in [`crate::service`].
 
@@ -9,12 +9,11 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
-use bailiwick_api::cluster::{Accepted, Enrolment};
+use bailiwick_api::cluster::Accepted;
 use bailiwick_api::session::{AppendBlock, BlockStored, OpenSession, ReadSession, SessionState};
-use bailiwick_cli::commands::key::certify::{certify, plan};
-use bailiwick_cli::commands::operator::{NodesFile, command_key, read_new_policy};
+use bailiwick_cli::commands::operator::NodesFile;
 use bailiwick_cli::connect;
-use bailiwick_cli::dev::ceremony::wait_ready;
+use bailiwick_cli::dev::ceremony::{self, wait_ready};
 use bailiwick_cli::dev::create::create;
 use bailiwick_cli::dev::layout::{BACKEND, EDGE, JURISDICTIONS, Layout, OPERATOR, Service, name};
 use bailiwick_cli::dev::ports::Ports;
@@ -25,21 +24,16 @@ use bailiwick_client::certificates::live_certificate;
 use bailiwick_client::operator::Operator;
 use bailiwick_client::sealing::{MemoryHighWater, SealingIdentity};
 use bailiwick_client::{Cluster, now};
-use bailiwick_envelope::IdentityKey;
 use bailiwick_service::files::read_signing_key;
+use bailiwick_tests::{files, rewrite};
 use bailiwick_threshold::{Sealer, SessionParameters, open_session};
 use bailiwick_transport::{Operation, TlsIdentity};
 use bailiwick_types::limits::{SESSION_BLOCKS, SESSION_LIFETIME};
-use bailiwick_types::{Jurisdiction, ShardId, Timestamp};
+use bailiwick_types::{Jurisdiction, ShardId};
 use tempfile::TempDir;
 
 use crate::records::{BATCH, to_seal};
 use crate::service::{NODES, SERVE};
-
-/// The timeout for the approvers to sign the key certificate.
-const CERTIFY_TIMEOUT: Duration = Duration::from_secs(60);
-/// The number of seconds in a day.
-const DAY: u64 = 86_400;
 
 /// A running cluster. Dropping it stops its processes and deletes its folder.
 pub struct BenchCluster {
@@ -49,12 +43,12 @@ pub struct BenchCluster {
     _folder: TempDir,
 }
 
-/// Returns the jurisdiction of the cluster's only shard.
+/// Returns the jurisdiction of the shard that [`Lanes`] write to.
 pub fn jurisdiction() -> Jurisdiction {
     home()
 }
 
-/// Returns the id of the cluster's only shard.
+/// Returns the id of the shard that [`Lanes`] write to.
 pub fn shard() -> ShardId {
     ShardId::home(jurisdiction())
 }
@@ -67,16 +61,23 @@ impl BenchCluster {
     /// Returns the error of the first step that fails.
     pub async fn start(parent: &Path) -> anyhow::Result<Self> {
         let program = std::env::current_exe().context("find this program")?;
-        Self::start_from(program, parent).await
+        Self::start_from(program, parent, |_| Ok(())).await
     }
 
     /// Starts a cluster like [`BenchCluster::start`], from another benchmark executable.
+    /// `prepare` can change the files in the cluster's folder before any process starts.
     ///
     /// # Errors
     /// Returns the error of the first step that fails.
-    pub async fn start_from(program: PathBuf, parent: &Path) -> anyhow::Result<Self> {
+    pub async fn start_from(
+        program: PathBuf,
+        parent: &Path,
+        prepare: fn(&Path) -> anyhow::Result<()>,
+    ) -> anyhow::Result<Self> {
         let folder = tempfile::tempdir_in(parent).context("make a folder")?;
         let layout = create(&folder.path().join("cluster"), free_ports()?, now())?;
+        share_voters(layout.root())?;
+        prepare(layout.root())?;
         let mut fleet = Fleet::with_binary(program, &layout.logs())?;
         for service in layout.services() {
             let far =
@@ -98,7 +99,7 @@ impl BenchCluster {
                 .wait_for_service(&format!("vault-{number}"), "/livez")
                 .await?;
         }
-        cluster.set_up_jurisdiction().await?;
+        cluster.set_up_jurisdictions().await?;
         cluster.wait_for_service(EDGE, "/readyz").await?;
         Ok(cluster)
     }
@@ -125,6 +126,15 @@ impl BenchCluster {
         self.layout.root().join("vault-1/data")
     }
 
+    /// Returns the health port of the first vault.
+    ///
+    /// # Errors
+    /// Fails if the cluster has no such vault.
+    pub fn vault_health(&self) -> anyhow::Result<u16> {
+        let vault = self.layout.service_of("vault-1");
+        Ok(vault.context("the layout has no vault")?.health)
+    }
+
     async fn wait_for_service(&self, id: &str, path: &str) -> anyhow::Result<()> {
         let service = self
             .layout
@@ -143,42 +153,20 @@ impl BenchCluster {
         Ok(profile)
     }
 
-    /// Creates one jurisdiction with its edge, its policy, and a key certificate for today and
-    /// tomorrow.
-    async fn set_up_jurisdiction(&self) -> anyhow::Result<()> {
-        let profile = self.profile(OPERATOR)?;
-        let operator = Operator::new(connect::cluster(&profile)?);
+    /// Creates all jurisdictions in the first one's region, with their enrolments, policies and keys.
+    async fn set_up_jurisdictions(&self) -> anyhow::Result<()> {
+        let cluster = connect::cluster(&self.profile(OPERATOR)?)?;
+        let operator = Operator::new(cluster.clone());
         let mut nodes = NodesFile::load(&self.layout.root().join("nodes.toml"))?.nodes;
         nodes.truncate(NODES);
         operator.initialise(nodes).await.context("initialise")?;
-        let (only_jurisdiction, region, _) = JURISDICTIONS[0];
-        let policy = read_new_policy(&self.layout.policy(only_jurisdiction), jurisdiction())?;
-        operator
-            .create_jurisdiction(jurisdiction(), vec![name(region)], 3, policy.digest())
-            .await
-            .context("create the jurisdiction")?;
-        let key = IdentityKey::of(&read_signing_key(&self.layout.key(EDGE))?);
-        let edge = Enrolment::Edge {
-            name: name(EDGE),
-            key,
-        };
-        operator
-            .enrol(jurisdiction(), edge)
-            .await
-            .context("enrol the edge")?;
-        operator
-            .change_policy(jurisdiction(), policy.statement())
-            .await
-            .context("set the policy")?;
-        let today = Timestamp::from_seconds(now().seconds() / DAY * DAY);
-        let plan = plan(
-            &profile.trust_of(jurisdiction())?,
-            today,
-            2,
-            30,
-            command_key()?,
-        )?;
-        certify(&operator, &plan, CERTIFY_TIMEOUT, |_| {}).await?;
+        let (_, region, _) = JURISDICTIONS[0];
+        for (code, ..) in JURISDICTIONS {
+            ceremony::create(&self.layout, &cluster, &operator, code, region).await?;
+        }
+        for (code, ..) in JURISDICTIONS {
+            ceremony::settle(&self.layout, &operator, code.parse()?).await?;
+        }
         Ok(())
     }
 
@@ -228,6 +216,23 @@ impl BenchCluster {
         let address = url.trim_start_matches("https://").trim_end_matches('/');
         Ok((address.to_owned(), connect::identity(&profile)?))
     }
+}
+
+/// Makes the trust files list the first jurisdiction's vaults for all jurisdictions.
+fn share_voters(root: &Path) -> anyhow::Result<()> {
+    for path in files(root)?
+        .iter()
+        .filter(|path| path.ends_with("trust.toml"))
+    {
+        rewrite(path, |trust| {
+            let voters = trust["jurisdictions"][0]["voters"].clone();
+            for section in trust["jurisdictions"].as_array_mut().into_iter().flatten() {
+                section["voters"] = voters.clone();
+            }
+            Ok(())
+        })?;
+    }
+    Ok(())
 }
 
 /// Returns the base of a range of ports that are free now. The range lies below the ports that

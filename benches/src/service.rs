@@ -5,7 +5,7 @@
 //! <bench binary> serve vault|approver|edge <configuration file>
 //! ```
 //! The only difference from `bailiwick vault` is that just the first three of the development
-//! cluster's six vaults, and the first of its three jurisdictions, take part.
+//! cluster's six vaults take part.
 
 use std::path::Path;
 use std::process::ExitCode;
@@ -18,8 +18,6 @@ use bailiwick_cli::runtime::{block_on, shutdown_token};
 use bailiwick_edge::config::EdgeConfig;
 use bailiwick_service::config::VaultConfig;
 use bailiwick_vault::VaultOptions;
-
-use crate::cluster::jurisdiction;
 
 /// The number of vaults that take part. They are the first in the layout, and share one region.
 pub const NODES: usize = 3;
@@ -66,7 +64,6 @@ fn serve(verb: &str, path: &Path) -> Result<(), Failure> {
         "approver" => {
             let mut config = ApproverConfig::load(path).map_err(|error| unfit(&error))?;
             config.seeds.truncate(NODES);
-            config.jurisdictions = vec![jurisdiction()];
             let options = ApproverOptions::default();
             block_on(async {
                 let served = bailiwick_approver::run(config, options, shutdown_token(true));
@@ -76,10 +73,6 @@ fn serve(verb: &str, path: &Path) -> Result<(), Failure> {
         _ => {
             let mut config = EdgeConfig::load(path).map_err(|error| unfit(&error))?;
             config.seeds.truncate(NODES);
-            config
-                .pseudonym_keys
-                .retain(|key_jurisdiction, _| *key_jurisdiction == jurisdiction());
-            config.unknown = jurisdiction();
             block_on(async {
                 check_exit(
                     "edge",

@@ -1,4 +1,4 @@
-//! A backend that sends new records to the edge as JSON over HTTPS. It shares the processor with the
+//! A backend that sends new events to the edge as JSON over HTTPS. It shares the processor with the
 //! servers, so it is as lean as `pgbench`: it reuses its buffers, and knows only as much HTTP/1.1 as
 //! the edge's answers need.
 
@@ -7,30 +7,20 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, bail, ensure};
-use bailiwick_api::edge::RecordStatus;
-use bailiwick_benches::records::write_json;
+use bailiwick_api::ingest::Ingested;
 use bailiwick_client::now;
 use bailiwick_transport::http::connect_tls;
 use bailiwick_transport::{ExpectedPeer, TlsIdentity};
-use serde::Deserialize;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
+use crate::events::write_events;
+use crate::system::Load;
+
 /// How long the edge may take to answer a call.
 const CALL_TIMEOUT: Duration = Duration::from_secs(60);
-
-/// The part of a record's result that the benchmark counts.
-#[derive(Deserialize)]
-struct Outcome {
-    status: RecordStatus,
-}
-
-#[derive(Deserialize)]
-struct Outcomes {
-    results: Vec<Outcome>,
-}
 
 /// One connection to the edge.
 pub(crate) struct Backend {
@@ -53,7 +43,7 @@ impl Backend {
             body: Vec::new(),
             message: Vec::new(),
         };
-        backend.write_batch(1)?;
+        backend.body.extend_from_slice(br#"{"records":[{}]}"#);
         let (status, _) = backend.post("/v1/records/check").await?;
         ensure!(
             status == 200,
@@ -62,32 +52,23 @@ impl Backend {
         Ok(backend)
     }
 
-    /// Sends `count` new records in one call, and returns how many were answered `stored`.
-    pub(crate) async fn store(&mut self, count: usize) -> anyhow::Result<u64> {
-        let path = if count == 1 {
-            self.body.clear();
-            write_json(&mut self.body, 1, now())?;
+    /// Sends new events in one call, and returns how many the edge has stored.
+    pub(crate) async fn store(&mut self, load: Load) -> anyhow::Result<u64> {
+        self.body.clear();
+        let is_one_record = write_events(&mut self.body, load, now())? && load.batch == 1;
+        let path = if is_one_record {
             "/v1/record"
         } else {
-            self.write_batch(count)?;
-            "/v1/records"
+            "/v1/ingest"
         };
-        let results = match self.post(path).await? {
-            (429 | 503, _) => Vec::new(),
-            (200..=202 | 409 | 422, body) if count == 1 => vec![serde_json::from_str(body)?],
-            (200, body) => serde_json::from_str::<Outcomes>(body)?.results,
+        match self.post(path).await? {
+            (201, _) => Ok(1),
+            (200, body) if !is_one_record => {
+                Ok(serde_json::from_str::<Ingested>(body)?.stored.into())
+            }
+            (200 | 202 | 409 | 422 | 429 | 503, _) => Ok(0),
             (status, body) => bail!("the edge answered {status}: {body}"),
-        };
-        let is_stored = |result: &&Outcome| result.status == RecordStatus::Stored;
-        Ok(results.iter().filter(is_stored).count() as u64)
-    }
-
-    fn write_batch(&mut self, count: usize) -> std::io::Result<()> {
-        self.body.clear();
-        self.body.extend_from_slice(br#"{"records":["#);
-        write_json(&mut self.body, count, now())?;
-        self.body.extend_from_slice(b"]}");
-        Ok(())
+        }
     }
 
     /// Posts the body, and returns the response's status and body.

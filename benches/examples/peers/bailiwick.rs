@@ -1,15 +1,29 @@
 //! Bailiwick as a backend sees it: JSON over HTTPS to an edge, which seals the records and stores
-//! them on three vaults.
+//! them on three vaults. Searches, numbers that stay while they are in use, and backups are on.
 
+use std::fs;
 use std::path::Path;
+use std::time::{Duration, Instant};
 
-use anyhow::Context;
+use anyhow::{Context, ensure};
 use bailiwick_benches::cluster::BenchCluster;
+use bailiwick_benches::service::NODES;
+use bailiwick_policy::Policy;
+use bailiwick_service::backup_key;
+use bailiwick_tests::http::get;
+use bailiwick_tests::scrape::Scrape;
+use bailiwick_tests::{files, rewrite};
 use futures::future::{LocalBoxFuture, try_join_all};
 
 use crate::backend::Backend;
+use crate::events::COUNTRIES;
 use crate::machine::disk_bytes;
 use crate::system::{Footprint, Load, Sample, System, run_clients_timed};
+
+/// A leader looks for due records every ten seconds.
+const SWEEP_BEGINS_WITHIN: Duration = Duration::from_secs(30);
+/// A group that has deleted more records than this is sweeping. Deleted accounts have fewer.
+const SWEEP_RECORDS: u64 = 1000;
 
 pub(crate) struct Bailiwick {
     cluster: BenchCluster,
@@ -22,12 +36,74 @@ impl Bailiwick {
             Some(program) => program.to_owned(),
             None => std::env::current_exe().context("cannot find this program")?,
         };
-        let cluster = Box::pin(BenchCluster::start_from(program, parent)).await?;
+        let cluster = Box::pin(BenchCluster::start_from(program, parent, prepare)).await?;
         Ok(Self {
             cluster,
             records: 0,
         })
     }
+
+    /// Returns the first vault's sums of deleted records, and of those that wait for a sweep.
+    async fn retention(&self) -> anyhow::Result<[u64; 2]> {
+        let (_, text) = get(self.cluster.vault_health()?, "/metrics").await?;
+        let scrape = Scrape::parse(&text)?;
+        let sum = |name: &str| -> anyhow::Result<u64> {
+            let values = COUNTRIES.map(|(code, _)| scrape.value(name, &[("jurisdiction", code)]));
+            let sum: Option<f64> = values.into_iter().sum();
+            Ok(sum.with_context(|| format!("a group lacks the metric {name}"))? as u64)
+        };
+        Ok([
+            sum("bailiwick_retention_deleted_records_total")?,
+            sum("bailiwick_retention_unswept_records")?,
+        ])
+    }
+}
+
+/// Gives all jurisdictions the development cluster's German policy, and turns backups on.
+fn prepare(root: &Path) -> anyhow::Result<()> {
+    let german = fs::read_to_string(root.join("policies/DE.toml"))?;
+    let policy = |code: &str| {
+        german
+            .replace(r#""DE", "FR""#, r#""DE""#)
+            .replace(r#""DE""#, &format!("{code:?}"))
+    };
+    for path in files(root)? {
+        for (code, _) in COUNTRIES {
+            if path.ends_with(format!("policies/{code}.toml")) {
+                fs::write(&path, policy(code))?;
+            }
+        }
+        if !path.ends_with("trust.toml") {
+            continue;
+        }
+        rewrite(&path, |trust| {
+            for section in trust["jurisdictions"].as_array_mut().into_iter().flatten() {
+                let section = section.as_table_mut().context("expected a table")?;
+                let code = section["jurisdiction"]
+                    .as_str()
+                    .context("expected a code")?;
+                let digest = Policy::parse(&policy(code))?.digest();
+                section["policies"][0]["digest"] = digest.to_string().into();
+                section.insert("search".to_owned(), vec!["phone", "ip"].into());
+            }
+            Ok(())
+        })?;
+    }
+    backup_key::generate(&root.join("backup.key"))?;
+    fs::create_dir(root.join("backups"))?;
+    // With the default of a minute, most increments would be written during another system's turn.
+    let backup: toml::Table =
+        "key = '../backup.writer'\nfolder = '../backups'\nevery_seconds = 1".parse()?;
+    for number in 1..=NODES {
+        rewrite(
+            &root.join(format!("vault-{number}/vault-{number}.toml")),
+            |vault| {
+                vault.insert("backup".to_owned(), backup.clone().into());
+                Ok(())
+            },
+        )?;
+    }
+    Ok(())
 }
 
 impl System for Bailiwick {
@@ -55,6 +131,28 @@ impl System for Bailiwick {
         })
     }
 
+    fn begin_sweep(&mut self) -> LocalBoxFuture<'_, anyhow::Result<()>> {
+        Box::pin(async move {
+            let started_at = Instant::now();
+            while self.retention().await?[0] <= SWEEP_RECORDS {
+                ensure!(started_at.elapsed() < SWEEP_BEGINS_WITHIN, "no sweep began");
+                tokio::time::sleep(Duration::from_millis(50)).await;
+            }
+            Ok(())
+        })
+    }
+
+    fn swept_records(&mut self) -> LocalBoxFuture<'_, anyhow::Result<Option<u64>>> {
+        Box::pin(async move {
+            let [deleted, unswept] = self.retention().await?;
+            if unswept > 0 {
+                return Ok(None);
+            }
+            self.records -= deleted;
+            Ok(Some(deleted))
+        })
+    }
+
     fn footprint(&self) -> LocalBoxFuture<'_, anyhow::Result<Footprint>> {
         Box::pin(async move {
             let data = self.cluster.vault_data();
@@ -67,11 +165,11 @@ impl System for Bailiwick {
     }
 }
 
-/// Makes one client's calls, and returns how many records were answered `stored`.
-async fn send(client: &mut Backend, load: Load) -> anyhow::Result<u64> {
-    let mut stored = 0;
+/// Makes one client's calls.
+async fn send(client: &mut Backend, load: Load) -> anyhow::Result<Sample> {
+    let mut sample = Sample::default();
     for _ in 0..load.calls {
-        stored += client.store(load.batch).await?;
+        sample.time(client.store(load)).await?;
     }
-    Ok(stored)
+    Ok(sample)
 }

@@ -3,22 +3,30 @@
 -- OFFSET 0 keeps the planner from computing a value twice.
 INSERT INTO records
 SELECT
+    CASE WHEN is_address THEN now() - make_interval(secs => :age) ELSE now() END,
+    person % :jurisdictions,
+    is_address,
     id,
-    substr(hmac(account, 'pseudonym key', 'sha256'), 1, 16),
-    now(),
-    encrypt_iv(plaintext, 'a thirty-two byte key for AES256', id, 'aes')
+    substr(hmac(int8send(person), 'pseudonym key', 'sha256'), 1, 16),
+    substr(hmac(value, 'search key', 'sha256'), 1, 16),
+    encrypt_iv(int8send(person) || value || stamp, 'a thirty-two byte key for AES256', id, 'aes')
 FROM (
-    SELECT *, substr(hmac(account || plaintext, 'record key', 'sha256'), 1, 16) AS id
+    SELECT *, substr(hmac(int8send(person) || value || stamp, 'record key', 'sha256'), 1, 16) AS id
     FROM (
         SELECT
-            int8send((random() * 10000000::float8)::int8) AS account,
-            CASE WHEN number % 20 = 0
-                THEN '\x010b333336'::bytea
-                ELSE '\x0106000000000000000001010100000000'::bytea
-            END || float8send(random()) || timestamptz_send(clock_timestamp()) AS plaintext
-        FROM generate_series(1, :batch) AS number
+            (random() * 10000000::float8)::int8 AS person,
+            random() * 6 >= 1 AS is_address,
+            '\x01060000000000000000010101'::bytea || float8send(random()) AS value,
+            timestamptz_send(clock_timestamp()) AS stamp
+        FROM generate_series(1, :batch)
         OFFSET 0
     ) AS made
     OFFSET 0
 ) AS identified
 ON CONFLICT DO NOTHING;
+
+-- One event in 10,000 deletes an account.
+\if random(1, 10000) <= :batch
+\set deleted random(1, 10000000)
+DELETE FROM records WHERE subject = substr(hmac(int8send(:deleted), 'pseudonym key', 'sha256'), 1, 16);
+\endif

@@ -10,7 +10,6 @@ use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
 
 use anyhow::{Context, bail};
-use bailiwick_benches::records::ACCOUNTS;
 use bailiwick_transport::http::{HttpConnection, connect_tls, read_body};
 use bytes::Bytes;
 use futures::future::{LocalBoxFuture, try_join_all};
@@ -26,6 +25,7 @@ use tempfile::TempDir;
 use tokio_rustls::TlsConnector;
 
 use crate::credentials::{self, AUTHORITY, CERTIFICATE, KEY};
+use crate::events::ACCOUNTS;
 use crate::machine::{disk_bytes, free_ports};
 use crate::system::{
     Footprint, Load, Sample, System, retry_until_ok, run_clients_timed, run_for_output,
@@ -197,13 +197,13 @@ async fn connect(address: &str, tls: &TlsConnector) -> anyhow::Result<SendReques
     Ok(sender)
 }
 
-/// Makes one client's calls, and returns the number of records in those that succeeded.
+/// Makes one client's calls.
 async fn send(
     mut client: SendRequest<Full<Bytes>>,
     address: &str,
     load: Load,
-) -> anyhow::Result<u64> {
-    let mut stored = 0;
+) -> anyhow::Result<Sample> {
+    let mut sample = Sample::default();
     for _ in 0..load.calls {
         let (method, message) = match load.batch {
             1 => ("Put", put_request()),
@@ -215,14 +215,16 @@ async fn send(
             .header("content-type", "application/grpc")
             .header("te", "trailers")
             .body(Full::new(Bytes::from(body)))?;
-        let response = client.send_request(request).await?;
-        let answer = response.into_body().collect().await?;
-        let status = answer.trailers().and_then(|end| end.get("grpc-status"));
-        if status.is_some_and(|status| status == "0") {
-            stored += load.batch as u64;
-        }
+        let call = async {
+            let response = client.send_request(request).await?;
+            let answer = response.into_body().collect().await?;
+            let status = answer.trailers().and_then(|end| end.get("grpc-status"));
+            let is_stored = status.is_some_and(|status| status == "0");
+            Ok(u64::from(is_stored) * load.batch as u64)
+        };
+        sample.time(call).await?;
     }
-    Ok(stored)
+    Ok(sample)
 }
 
 /// Encodes a `PutRequest` for a new record: `key` is field 1, and `value` is field 2.

@@ -7,9 +7,9 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_benches::goal::median;
 use bailiwick_benches::processor::{own_seconds, seconds_with_descendants};
 use bailiwick_cli::output::note;
+use bailiwick_client::now;
 use clap::ValueEnum;
 
 use crate::machine::memory_megabytes;
@@ -21,6 +21,11 @@ const SMALL_STORE: u64 = 100_000;
 const MEDIUM_STORE: u64 = 3_000_000;
 /// The most records that a system adds in one turn while the stores are filled.
 const FILL_TURN: u64 = 1_000_000;
+/// The number of events whose addresses the job `retention` deletes.
+const EXPIRING: u64 = 480_000;
+/// The least time that is allowed for storing them.
+const EXPIRING_AHEAD: Duration = Duration::from_secs(20);
+const SWEEP_TIMEOUT: Duration = Duration::from_secs(120);
 /// After its turn, a system is watched in steps of this length until it is nearly idle.
 const SETTLE_STEP: Duration = Duration::from_millis(200);
 const SETTLE_STEPS: u32 = 25;
@@ -41,6 +46,8 @@ pub(crate) enum Job {
     /// Single records from 16 clients.
     #[value(name = "singles-16")]
     Singles16,
+    /// Batches of 1,000 records while 400,000 addresses are deleted at the end of their retention.
+    Retention,
     /// Batches of 1,000 records again, in large stores.
     Growth,
 }
@@ -65,9 +72,22 @@ impl Figures {
         self.samples.iter().map(rate).collect()
     }
 
-    /// Returns the median of the rounds in records a second, or `None` if there were none.
-    pub(crate) fn median_rate(&self) -> Option<f64> {
-        median(&self.rates())
+    /// Returns the records a second over all rounds, or `None` if there were none. Unlike a median,
+    /// it includes the rounds that background work slowed down.
+    pub(crate) fn rate(&self) -> Option<f64> {
+        let duration: Duration = self.samples.iter().map(|sample| sample.duration).sum();
+        (!duration.is_zero()).then(|| self.stored_records() as f64 / duration.as_secs_f64())
+    }
+
+    /// Returns the time within which 99 % of all calls were answered.
+    pub(crate) fn high_latency(&self) -> Option<Duration> {
+        let mut all: Vec<_> = self
+            .samples
+            .iter()
+            .flat_map(|sample| &sample.latencies)
+            .collect();
+        all.sort_unstable();
+        Some(*all[(all.len() * 99).div_ceil(100).checked_sub(1)?])
     }
 }
 
@@ -87,15 +107,33 @@ pub(crate) struct Comparison {
     pub(crate) rows: Vec<Row>,
     folder: PathBuf,
     is_short: bool,
+    jurisdictions: usize,
 }
 
 impl Comparison {
-    pub(crate) fn new(systems: Vec<Box<dyn System>>, folder: &Path, is_short: bool) -> Self {
+    pub(crate) fn new(
+        systems: Vec<Box<dyn System>>,
+        folder: &Path,
+        is_short: bool,
+        jurisdictions: usize,
+    ) -> Self {
         Self {
             systems,
             rows: Vec::new(),
             folder: folder.to_owned(),
             is_short,
+            jurisdictions,
+        }
+    }
+
+    /// Returns a load of at least `records` new records.
+    fn load(&self, batch: usize, clients: usize, records: u64) -> Load {
+        Load {
+            batch,
+            clients,
+            calls: (records as usize).div_ceil(batch * clients),
+            jurisdictions: self.jurisdictions,
+            due_at: None,
         }
     }
 
@@ -108,6 +146,7 @@ impl Comparison {
             Job::Batches100 => "Batches of 100, 4 clients",
             Job::Singles64 => "Single records, 64 clients",
             Job::Singles16 => "Single records, 16 clients",
+            Job::Retention => return self.measure_retention().await,
             Job::Growth => {
                 let on_the_way = (grow_to > MEDIUM_STORE).then_some(MEDIUM_STORE);
                 for size in on_the_way.into_iter().chain([grow_to]) {
@@ -126,25 +165,68 @@ impl Comparison {
     /// Stores batches until each system has `size` records.
     async fn fill(&mut self, job: Job, size: u64) -> anyhow::Result<()> {
         note(&format!("Filling to {size} records"));
-        for system in &mut self.systems {
-            while takes_part(system.as_ref(), job) && system.records() < size {
-                let load = Load::new(1000, 4, (size - system.records()).min(FILL_TURN));
-                run_round(system.as_mut(), load, &self.folder, &mut Figures::default()).await?;
+        for index in 0..self.systems.len() {
+            while takes_part(self.systems[index].as_ref(), job)
+                && let missing @ 1.. = size.saturating_sub(self.systems[index].records())
+            {
+                let load = self.load(1000, 4, missing.min(FILL_TURN));
+                let system = self.systems[index].as_mut();
+                run_round(
+                    system,
+                    Round::Once(load),
+                    &self.folder,
+                    &mut Figures::default(),
+                )
+                .await?;
             }
         }
+        Ok(())
+    }
+
+    /// Stores addresses that are about to expire, and measures each system while it deletes them.
+    /// Vaults sweep a key period at most once an hour, so this job has only one round.
+    async fn measure_retention(&mut self) -> anyhow::Result<()> {
+        let title = "Batches of 1,000, during a retention sweep";
+        note(title);
+        let due = now()
+            .plus(EXPIRING_AHEAD + Duration::from_secs(60))
+            .minute()
+            .start();
+        let old = Load {
+            due_at: Some(due),
+            ..self.load(1000, 4, EXPIRING)
+        };
+        let new = Round::DuringSweep(self.load(1000, 4, 40_000));
+        let mut figures = vec![Figures::default(); self.systems.len()];
+        for (system, figures) in self.systems.iter_mut().zip(&mut figures) {
+            if system.grows() {
+                let system = system.as_mut();
+                run_round(
+                    system,
+                    Round::Once(old),
+                    &self.folder,
+                    &mut Figures::default(),
+                )
+                .await?;
+                tokio::time::sleep(due.since(now())).await;
+                system.begin_sweep().await?;
+                run_round(system, new, &self.folder, figures).await?;
+            }
+        }
+        self.add_row(Job::Retention, title.to_owned(), figures);
         Ok(())
     }
 
     async fn measure(&mut self, job: Job, title: String) -> anyhow::Result<()> {
         note(&title);
         let (batch, clients, records) = match job {
-            Job::Batches1000 | Job::Growth => (1000, 4, 200_000),
-            Job::Batches100 => (100, 4, 80_000),
+            Job::Batches1000 | Job::Retention | Job::Growth => (1000, 4, 120_000),
+            Job::Batches100 => (100, 4, 60_000),
             Job::Singles64 => (1, 64, 12_800),
             Job::Singles16 => (1, 16, 8_000),
         };
         let (rounds, share) = if self.is_short { (3, 5) } else { (5, 1) };
-        let load = Load::new(batch, clients, records / share);
+        let load = Round::Once(self.load(batch, clients, records / share));
         let count = self.systems.len();
         let mut figures = vec![Figures::default(); count];
         for round in 0..rounds {
@@ -155,6 +237,11 @@ impl Comparison {
                 }
             }
         }
+        self.add_row(job, title, figures);
+        Ok(())
+    }
+
+    fn add_row(&mut self, job: Job, title: String, figures: Vec<Figures>) {
         let largest = |figure| {
             self.systems[0]
                 .processes()
@@ -170,8 +257,15 @@ impl Comparison {
             figures,
             vault_megabytes,
         });
-        Ok(())
     }
+}
+
+/// The work of one system's turn.
+#[derive(Clone, Copy)]
+enum Round {
+    Once(Load),
+    /// The load is repeated until the system has deleted its expired addresses.
+    DuringSweep(Load),
 }
 
 fn takes_part(system: &dyn System, job: Job) -> bool {
@@ -182,16 +276,30 @@ fn takes_part(system: &dyn System, job: Job) -> bool {
 /// background work and writes, so that they do not slow down the next system.
 async fn run_round(
     system: &mut dyn System,
-    load: Load,
+    round: Round,
     folder: &Path,
     figures: &mut Figures,
 ) -> anyhow::Result<()> {
     let name = system.name();
     let before = processor_seconds(system);
-    let sample = system
-        .store(load)
-        .await
-        .with_context(|| format!("{name} failed"))?;
+    let (Round::Once(load) | Round::DuringSweep(load)) = round;
+    let mut sample = Sample::default();
+    loop {
+        let stored = system.store(load).await;
+        sample.add(stored.with_context(|| format!("{name} failed"))?);
+        figures.sent += load.records();
+        if matches!(round, Round::Once(_)) {
+            break;
+        }
+        if let Some(deleted) = system.swept_records().await? {
+            note(&format!("  {name}: {deleted} records deleted"));
+            break;
+        }
+        ensure!(
+            sample.duration < SWEEP_TIMEOUT,
+            "{name} does not end its sweep"
+        );
+    }
     ensure!(sample.stored > 0, "{name} stored none of the records");
     let mut after = processor_seconds(system);
     for _ in 0..SETTLE_STEPS {
@@ -207,13 +315,12 @@ async fn run_round(
         let used = seconds - before[&role];
         *figures.seconds.entry(role).or_default() += used;
     }
-    figures.samples.push(sample);
-    figures.sent += load.records();
     note(&format!(
         "  {name}: {} records in {:.2} s",
         sample.stored,
         sample.duration.as_secs_f64()
     ));
+    figures.samples.push(sample);
     Ok(())
 }
 

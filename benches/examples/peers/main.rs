@@ -11,6 +11,7 @@ mod backend;
 mod bailiwick;
 mod credentials;
 mod etcd;
+mod events;
 mod jobs;
 mod machine;
 mod postgres;
@@ -44,6 +45,9 @@ struct Options {
     /// Run three short rounds of each job instead of five long ones.
     #[arg(long)]
     short: bool,
+    /// The number of jurisdictions over which the accounts of each call are spread.
+    #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u8).range(1..=3))]
+    jurisdictions: u8,
     /// The number of records to which the job `growth` fills the stores. On the way to a larger
     /// number, it also measures at 3 million. The default is 3 million, or 500,000 with `--short`.
     #[arg(long, value_name = "RECORDS")]
@@ -119,7 +123,12 @@ async fn compare(options: &Options) -> anyhow::Result<()> {
         note(&format!("{}: {:?}", system.name(), system.processes()));
     }
     let usual_size = if options.short { 500_000 } else { 3_000_000 };
-    let mut comparison = Comparison::new(systems, &folder, options.short);
+    let mut comparison = Comparison::new(
+        systems,
+        &folder,
+        options.short,
+        options.jurisdictions.into(),
+    );
     for job in Job::value_variants() {
         if options.jobs.is_empty() || options.jobs.contains(job) {
             let grow_to = options.grow_to.unwrap_or(usual_size);

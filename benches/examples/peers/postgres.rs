@@ -13,8 +13,10 @@ use anyhow::{Context, ensure};
 use futures::future::LocalBoxFuture;
 use rustix::process::{Pid, Signal, geteuid, kill_process};
 use tempfile::TempDir;
+use tokio::task::JoinHandle;
 
 use crate::credentials::{self, AUTHORITY, CERTIFICATE, KEY, USER};
+use crate::events::RETENTION;
 use crate::machine::free_ports;
 use crate::system::{Footprint, Load, Sample, System, retry_until_ok, run_for_output};
 
@@ -29,6 +31,8 @@ pub(crate) struct Postgres {
     version: String,
     servers: Vec<(&'static str, Child)>,
     records: u64,
+    /// The running deletion of old addresses, which prints their number.
+    sweep: Option<JoinHandle<anyhow::Result<String>>>,
     folder: TempDir,
 }
 
@@ -45,6 +49,7 @@ impl Postgres {
             version: String::new(),
             servers: Vec::new(),
             records: 0,
+            sweep: None,
             folder: credentials::create(parent)?,
         };
         postgres.create_primary().await?;
@@ -72,7 +77,8 @@ impl Postgres {
             }
             chown(folder, Some(user), Some(group))?;
         }
-        let create = format!("--pgdata=primary --username={USER} --locale=C --auth=reject");
+        let create =
+            format!("--pgdata=primary --username={USER} --locale=C --auth=reject --data-checksums");
         run_for_output(self.command("initdb", &create)).await?;
         let access = ["all", "replication"]
             .map(|database| format!("hostssl {database} {USER} 127.0.0.1/32 cert\n"));
@@ -127,10 +133,34 @@ impl Postgres {
         format!("the log of the {role}:\n{log}")
     }
 
-    async fn query(&self, sql: &str) -> anyhow::Result<String> {
+    /// Prepares `psql` to run statements one after the other.
+    fn psql(&self, statements: &[&str]) -> Command {
         let mut psql = self.command("psql", "--no-psqlrc --no-align --tuples-only --quiet");
-        psql.arg(format!("--command={sql}"));
-        run_for_output(psql).await
+        psql.args(statements.iter().map(|sql| format!("--command={sql}")));
+        psql
+    }
+
+    async fn query(&self, sql: &str) -> anyhow::Result<String> {
+        run_for_output(self.psql(&[sql])).await
+    }
+
+    /// Reads and removes the log of `pgbench`, whose third column has each call's microseconds.
+    fn take_latencies(&self) -> anyhow::Result<Vec<Duration>> {
+        let mut latencies = Vec::new();
+        for entry in fs::read_dir(self.folder.path())? {
+            let path = entry?.path();
+            if path.file_stem().is_some_and(|name| name == "pgbench_log") {
+                for line in fs::read_to_string(&path)?.lines() {
+                    let micros = line
+                        .split(' ')
+                        .nth(2)
+                        .context("a short line in pgbench's log")?;
+                    latencies.push(Duration::from_micros(micros.parse()?));
+                }
+                fs::remove_file(path)?;
+            }
+        }
+        Ok(latencies)
     }
 
     async fn query_number(&self, sql: &str) -> anyhow::Result<u64> {
@@ -148,9 +178,9 @@ impl Postgres {
         Ok(())
     }
 
-    /// Returns the number of rows that were inserted into a table. A session reports its rows when
+    /// Returns the number of rows that were inserted. A session reports its rows when
     /// it ends, so this first waits for those of `pgbench`.
-    async fn inserted_rows(&self, table: &str) -> anyhow::Result<u64> {
+    async fn inserted_rows(&self) -> anyhow::Result<u64> {
         let sessions = "SELECT count(*) FROM pg_stat_activity WHERE application_name = 'pgbench'";
         retry_until_ok(async || {
             ensure!(
@@ -160,8 +190,8 @@ impl Postgres {
             Ok(())
         })
         .await?;
-        let rows = format!("SELECT n_tup_ins FROM pg_stat_user_tables WHERE relname = '{table}'");
-        self.query_number(&rows).await
+        self.query_number("SELECT n_tup_ins FROM pg_stat_user_tables")
+            .await
     }
 }
 
@@ -188,15 +218,20 @@ impl System for Postgres {
                 batch,
                 clients,
                 calls,
+                jurisdictions,
+                due_at,
             } = load;
-            let (table, script) = match batch {
-                1 => ("plain_records", "single.sql"),
-                _ => ("records", "batch.sql"),
+            let script = if batch == 1 {
+                "single.sql"
+            } else {
+                "batch.sql"
             };
-            let before = self.inserted_rows(table).await?;
+            let age = due_at.map_or(0, |_| RETENTION.as_secs());
+            let before = self.inserted_rows().await?;
             let arguments = format!(
                 "--no-vacuum --protocol=prepared --client={clients} --transactions={calls} \
-                 --define=batch={batch} --file={script}"
+                 --define=batch={batch} --define=jurisdictions={jurisdictions} --define=age={age} \
+                 --log --file={script}"
             );
             let report = run_for_output(self.command("pgbench", &arguments)).await?;
             let calls_per_second: f64 = report
@@ -204,14 +239,35 @@ impl System for Postgres {
                 .filter_map(|line| line.strip_prefix("tps = ")?.split(' ').next()?.parse().ok())
                 .next_back()
                 .with_context(|| format!("pgbench reported no rate:\n{report}"))?;
-            let stored = self.inserted_rows(table).await? - before;
-            if batch > 1 {
-                self.records += stored;
-            }
+            let stored = self.inserted_rows().await? - before;
+            self.records += stored;
             Ok(Sample {
                 stored,
                 duration: Duration::from_secs_f64((clients * calls) as f64 / calls_per_second),
+                latencies: self.take_latencies()?,
             })
+        })
+    }
+
+    fn begin_sweep(&mut self) -> LocalBoxFuture<'_, anyhow::Result<()>> {
+        let delete = format!(
+            "WITH gone AS (DELETE FROM records WHERE is_address AND seen < now() - interval '{} s' \
+             RETURNING 1) SELECT count(*) FROM gone",
+            RETENTION.as_secs()
+        );
+        let psql = self.psql(&[&delete, "VACUUM records"]);
+        self.sweep = Some(tokio::spawn(run_for_output(psql)));
+        Box::pin(async { Ok(()) })
+    }
+
+    fn swept_records(&mut self) -> LocalBoxFuture<'_, anyhow::Result<Option<u64>>> {
+        Box::pin(async move {
+            let Some(sweep) = self.sweep.take_if(|sweep| sweep.is_finished()) else {
+                return Ok(None);
+            };
+            let deleted: u64 = sweep.await??.parse()?;
+            self.records -= deleted;
+            Ok(Some(deleted))
         })
     }
 

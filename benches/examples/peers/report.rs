@@ -52,32 +52,36 @@ pub(crate) async fn print(comparison: &Comparison, folder: &Path) -> anyhow::Res
 }
 
 fn print_rates(names: &[String], rows: &[Row]) {
-    let mut head = vec!["Records a second", names[0].as_str()];
+    let mut head = vec!["Records a second (99th percentile)", names[0].as_str()];
     head.extend(names[1..].iter().flat_map(|peer| [peer.as_str(), "Ratio"]));
     print_head(&head);
+    let cell = |figures: &Figures| {
+        let rate = with_thousands_separators(figures.rate()?);
+        let millis = figures.high_latency()?.as_secs_f64() * 1e3;
+        Some(format!("{rate} ({millis:.0} ms)"))
+    };
     for row in rows {
-        let ours = row.figures[0].median_rate().unwrap_or_default();
-        let mut cells = vec![row.title.clone(), with_thousands_separators(ours)];
-        for theirs in row.figures[1..].iter().map(Figures::median_rate) {
-            cells.push(theirs.map(with_thousands_separators).unwrap_or_default());
-            cells.push(
-                theirs
-                    .map(|rate| format!("{:.2}", ours / rate))
-                    .unwrap_or_default(),
-            );
+        let ours = &row.figures[0];
+        let mut cells = vec![Some(row.title.clone()), cell(ours)];
+        for theirs in &row.figures[1..] {
+            let rates = ours.rate().zip(theirs.rate());
+            let ratio = rates.map(|(ours, theirs)| format!("{:.2}", ours / theirs));
+            cells.extend([cell(theirs), ratio]);
         }
-        print_line(&cells);
+        print_line(&Vec::from_iter(
+            cells.into_iter().map(Option::unwrap_or_default),
+        ));
     }
 }
 
 /// Compares Bailiwick's rate in each large store with its rate in the small one.
 fn print_growth(rows: &[Row]) {
     let small = rows.iter().find(|row| row.job == Job::Batches1000);
-    let Some(small) = small.and_then(|row| row.figures[0].median_rate()) else {
+    let Some(small) = small.and_then(|row| row.figures[0].rate()) else {
         return;
     };
     for row in rows.iter().filter(|row| row.job == Job::Growth) {
-        let share = row.figures[0].median_rate().unwrap_or_default() / small;
+        let share = row.figures[0].rate().unwrap_or_default() / small;
         println!(
             "\n{}: {share:.2} of Bailiwick's rate at 100,000.",
             row.title

@@ -3,6 +3,7 @@
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
+use bailiwick_types::Timestamp;
 use futures::future::LocalBoxFuture;
 
 /// How long a system may take to start.
@@ -16,30 +17,47 @@ pub(crate) struct Load {
     pub(crate) clients: usize,
     /// The number of calls that each client makes.
     pub(crate) calls: usize,
+    /// The number of jurisdictions over which the accounts are spread.
+    pub(crate) jurisdictions: usize,
+    /// The minute in which the addresses reach the end of their retention, if they are not new.
+    pub(crate) due_at: Option<Timestamp>,
 }
 
 impl Load {
-    /// Creates a load of at least `records` records.
-    pub(crate) fn new(batch: usize, clients: usize, records: u64) -> Self {
-        Self {
-            batch,
-            clients,
-            calls: (records as usize).div_ceil(batch * clients),
-        }
-    }
-
     pub(crate) fn records(self) -> u64 {
         (self.batch * self.clients * self.calls) as u64
     }
 }
 
 /// The result of one round.
-#[derive(Clone, Copy)]
+#[derive(Clone, Default)]
 pub(crate) struct Sample {
     /// The number of records that the system reported as newly stored.
     pub(crate) stored: u64,
     /// The time of the round, without connecting.
     pub(crate) duration: Duration,
+    /// The time that each call took.
+    pub(crate) latencies: Vec<Duration>,
+}
+
+impl Sample {
+    /// Adds the result of work that followed this one's.
+    pub(crate) fn add(&mut self, other: Self) {
+        self.stored += other.stored;
+        self.duration += other.duration;
+        self.latencies.extend(other.latencies);
+    }
+
+    /// Times a call that returns the number of records that it has stored.
+    pub(crate) async fn time(
+        &mut self,
+        call: impl Future<Output = anyhow::Result<u64>>,
+    ) -> anyhow::Result<()> {
+        let started_at = Instant::now();
+        self.stored += call.await?;
+        self.latencies.push(started_at.elapsed());
+        Ok(())
+    }
 }
 
 /// The disk space that one node of a system uses.
@@ -57,10 +75,10 @@ pub(crate) trait System {
     /// Returns the role and id of each server process. Processes of one role are added up.
     fn processes(&self) -> Vec<(String, u32)>;
 
-    /// Returns the number of records in the store that batches go to.
+    /// Returns the number of records in the store.
     fn records(&self) -> u64;
 
-    /// Returns whether the system takes part in the job `growth`.
+    /// Returns whether the system takes part in the jobs `retention` and `growth`.
     fn grows(&self) -> bool {
         true
     }
@@ -68,22 +86,34 @@ pub(crate) trait System {
     /// Generates and stores new records.
     fn store(&mut self, load: Load) -> LocalBoxFuture<'_, anyhow::Result<Sample>>;
 
+    /// Returns once the system has begun to delete the addresses that are past their retention.
+    fn begin_sweep(&mut self) -> LocalBoxFuture<'_, anyhow::Result<()>> {
+        Box::pin(async { anyhow::bail!("this system has no retention") })
+    }
+
+    /// Returns the number of deleted records once that deletion has ended.
+    fn swept_records(&mut self) -> LocalBoxFuture<'_, anyhow::Result<Option<u64>>> {
+        Box::pin(async { anyhow::bail!("this system has no retention") })
+    }
+
     /// Measures the disk space that the [`System::records`] take.
     fn footprint(&self) -> LocalBoxFuture<'_, anyhow::Result<Footprint>>;
 }
 
-/// Runs all clients at once. Each returns the number of records that it has stored.
+/// Runs all clients at once. Each returns the result of its own calls.
 pub(crate) async fn run_clients_timed(
-    clients: impl Iterator<Item = impl Future<Output = anyhow::Result<u64>>>,
+    clients: impl Iterator<Item = impl Future<Output = anyhow::Result<Sample>>>,
 ) -> anyhow::Result<Sample> {
     let started_at = Instant::now();
     // Unlike `try_join_all`, this polls only the clients that have an answer.
     let clients: futures::stream::FuturesUnordered<_> = clients.collect();
-    let stored: Vec<u64> = futures::TryStreamExt::try_collect(clients).await?;
-    Ok(Sample {
-        stored: stored.iter().sum(),
+    let samples: Vec<Sample> = futures::TryStreamExt::try_collect(clients).await?;
+    let mut total = Sample {
         duration: started_at.elapsed(),
-    })
+        ..Sample::default()
+    };
+    samples.into_iter().for_each(|sample| total.add(sample));
+    Ok(total)
 }
 
 /// Repeats `attempt` until it succeeds, and returns its last error after a minute.
