@@ -27,6 +27,7 @@ use serde::de::DeserializeOwned;
 use tokio::time::Instant;
 
 use crate::calls::Call;
+use crate::sealing::Rounds;
 use crate::{calls, lock};
 use detours::Detours;
 pub use typed::SendError;
@@ -132,6 +133,7 @@ impl CallFailure {
 }
 
 struct Inner {
+    rounds: Rounds,
     options: ClusterOptions,
     /// The vaults to contact first. They are those of `options` until [`Cluster::set_seeds`] is
     /// called.
@@ -182,12 +184,18 @@ impl Cluster {
                 description,
                 known,
                 detours: Mutex::default(),
+                rounds: Rounds::default(),
                 leaders,
                 unreachable,
                 doubted,
             }),
             signing_key: None,
         }
+    }
+
+    /// Returns the pace at which this client sends blocks of records.
+    pub(crate) fn rounds(&self) -> Rounds {
+        self.inner.rounds.clone()
     }
 
     /// Sets the key with which this client signs commands that destroy or unlock data, if their

@@ -55,7 +55,7 @@ const DESCRIBED_WITHIN: Duration = Duration::from_secs(2);
 /// millisecond.
 const RECORDS_IN_PLACE: usize = 256;
 /// The usual size of a record's JSON, for estimating the number of records in a body.
-const USUAL_RECORD_BYTES: usize = 160;
+pub(super) const USUAL_RECORD_BYTES: usize = 160;
 /// The size of a stored record's result in JSON, rounded up.
 const RESULT_BYTES: usize = 128;
 
@@ -145,7 +145,7 @@ fn unavailable(code: &str, message: &str, retry_after: HeaderValue) -> Response 
         .into_response()
 }
 
-pub(super) fn stopping(_: JoinError) -> Response {
+fn stopping(_: JoinError) -> Response {
     let status = StatusCode::SERVICE_UNAVAILABLE;
     refuse(
         status,
@@ -157,7 +157,7 @@ pub(super) fn stopping(_: JoinError) -> Response {
 
 /// Runs `work` on a call's `records`. Work on many records takes milliseconds, so it moves off the
 /// async workers. For a few records, changing threads would cost more than the work.
-async fn compute<T: Send + 'static>(
+pub(super) async fn compute<T: Send + 'static>(
     records: usize,
     work: impl FnOnce() -> T + Send + 'static,
 ) -> Result<T, Response> {

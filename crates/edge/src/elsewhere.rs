@@ -15,9 +15,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use bailiwick_api::edge::BATCH_RECORDS;
-use bailiwick_api::numbers::{Ending, EndingKind, FindNumbers, NumberTag, Successor};
-use bailiwick_client::calls;
+use bailiwick_api::numbers::{Ending, EndingKind, NumberTag, Successor};
 use bailiwick_client::normalise::NormalisedRecord;
 use bailiwick_envelope::letter_case::other_cases;
 use bailiwick_envelope::record::Plaintext;
@@ -185,16 +183,10 @@ impl Edge {
         }
         let mut known = vec![true; places.len()];
         for (shard, asked) in by_shard {
-            for page in asked.chunks(BATCH_RECORDS) {
-                let subjects = page.iter().map(|index| places[*index].1).collect();
-                let question = FindNumbers::new(shard, subjects);
-                let answers = self
-                    .cluster
-                    .send(shard, calls::FIND_NUMBERS, &question)
-                    .await?;
-                for (index, answer) in page.iter().zip(answers) {
-                    known[*index] = answer;
-                }
+            let subjects = asked.iter().map(|index| places[*index].1).collect();
+            let answers = self.lookups.ask(&self.cluster, shard, subjects).await?;
+            for (index, answer) in asked.into_iter().zip(answers) {
+                known[index] = answer;
             }
         }
         Ok(known)

@@ -17,6 +17,7 @@ mod high_water;
 mod ingest;
 mod key_choice;
 mod metrics;
+mod number_lookups;
 mod outbox;
 mod refusals;
 mod reload;
@@ -54,6 +55,7 @@ use config::EdgeConfig;
 use guesses::Guesses;
 use high_water::HighWaterFile;
 use metrics::EdgeMetrics;
+use number_lookups::NumberLookups;
 use outbox::Outbox;
 use thefts::StolenBackends;
 
@@ -93,6 +95,7 @@ struct Edge {
     was_ready: AtomicBool,
     record_key: Arc<RecordKey>,
     guesses: Arc<Guesses>,
+    lookups: NumberLookups,
     stolen: Arc<StolenBackends>,
     schedules: Arc<key_choice::Schedules>,
     cluster: Cluster,
@@ -196,6 +199,7 @@ impl Edge {
             rules,
             record_key,
             guesses: Arc::default(),
+            lookups: NumberLookups::default(),
             stolen: Arc::default(),
             schedules: Arc::default(),
             cluster,

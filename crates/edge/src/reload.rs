@@ -170,6 +170,7 @@ impl Edge {
             awaited,
             identity,
             record_key: self.record_key.clone(),
+            lookups: self.lookups.clone(),
             guesses: self.guesses.clone(),
             stolen: self.stolen.clone(),
             schedules: self.schedules.clone(),

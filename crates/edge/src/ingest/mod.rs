@@ -31,10 +31,9 @@ use bailiwick_service::clock;
 use bailiwick_service::http::{Route, refuse};
 use bailiwick_types::{Identity, Name};
 use futures::future::join_all;
-use tokio::task::spawn_blocking;
 
 use super::Edge;
-use super::api::stopping;
+use super::api::{USUAL_RECORD_BYTES, compute};
 use super::endings::OverBudget;
 use super::refusals::Tally;
 use events::Events;
@@ -84,16 +83,14 @@ async fn ingest(
         let status = StatusCode::UNSUPPORTED_MEDIA_TYPE;
         return Err(refuse(status, "content-type", "unsupported", reason));
     }
+    let records = body.len() / USUAL_RECORD_BYTES;
     let parse = move || {
         split::split(&body, INGEST_RECORDS).map(|texts| Events::parse(&body, &texts, clock::now()))
     };
-    let mut events = spawn_blocking(parse)
-        .await
-        .map_err(stopping)?
-        .map_err(|_| {
-            let reason = format!("a call can have at most {INGEST_RECORDS} records");
-            refuse(StatusCode::PAYLOAD_TOO_LARGE, "body", "too_many", &reason)
-        })?;
+    let mut events = compute(records, parse).await?.map_err(|_| {
+        let reason = format!("a call can have at most {INGEST_RECORDS} records");
+        refuse(StatusCode::PAYLOAD_TOO_LARGE, "body", "too_many", &reason)
+    })?;
     if edge.config.store_only.contains(&caller.id) {
         events.refuse_removals();
     }

@@ -7,7 +7,7 @@
 //! ```
 //!
 //! Each lane has one session, and one block in flight. It takes all queued records that fit in a
-//! block, so batches form while the previous block is being written (see the `queue` module). The
+//! block, so batches form while the previous block is being written (see the `rounds` module). The
 //! next session is opened in advance, so callers do not wait when a session runs out of time or
 //! block numbers.
 //!
@@ -19,6 +19,7 @@ mod lane;
 mod numbers;
 mod opening;
 mod queue;
+mod rounds;
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
@@ -49,6 +50,7 @@ use lane::Lane;
 use numbers::Batch;
 use opening::FailedOpening;
 use queue::Queue;
+pub(crate) use rounds::Rounds;
 
 pub use crate::records::high_water::{HighWater, MemoryHighWater};
 
@@ -143,6 +145,7 @@ struct Job {
     identifiers: Vec<Option<SubjectPseudonym>>,
     accounts: Vec<Option<AccountId>>,
     pseudonym_version: u16,
+    queued_at: tokio::time::Instant,
     reply: oneshot::Sender<Result<Vec<Appended>, SealingError>>,
     /// Decides whether a lane seals these records or their caller withdraws them after a timeout.
     /// The first of the two to set this flag wins.
@@ -165,7 +168,10 @@ pub struct Sealing {
 /// Starts `lanes` lanes, and returns their queue.
 fn start_lanes(shared: &Arc<LaneState>, lanes: usize) -> mpsc::Sender<Job> {
     let (jobs, queue) = mpsc::channel(QUEUED_RECORDS);
-    let queue = Arc::new(tokio::sync::Mutex::new(Queue::new(queue)));
+    let queue = Arc::new(tokio::sync::Mutex::new(Queue::new(
+        queue,
+        shared.cluster.rounds(),
+    )));
     for _ in 0..lanes {
         tokio::spawn(Lane::new(shared.clone(), queue.clone()).run());
     }
@@ -331,6 +337,7 @@ impl Sealing {
             identifiers,
             accounts,
             pseudonym_version,
+            queued_at: tokio::time::Instant::now(),
             reply,
             claim: claim.clone(),
             _room: room.map_err(|_| SealingError::Overloaded)?,
