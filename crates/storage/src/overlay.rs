@@ -2,19 +2,20 @@
 //!
 //! A write only appends to its table's list, which also records where each transaction begins. A
 //! view ignores later transactions. The list is indexed on demand: by a hash table when the table
-//! is asked for a key, and by a B-tree when it is scanned. Most tables of records are neither, and
-//! are sorted just once, at the checkpoint. Nothing here is durable or touches a disk, since the
+//! is asked for a key, and by a B-tree when it is often scanned. Most tables of records are neither,
+//! and are sorted just once, at the checkpoint. Nothing here is durable or touches a disk, since the
 //! write-ahead log has the commands.
 
 use std::collections::{BTreeMap, HashMap};
 use std::hash::{BuildHasher, BuildHasherDefault, Hasher, RandomState};
+use std::ops::Bound;
 use std::sync::{LazyLock, Mutex, MutexGuard};
 
 use bailiwick_types::store::{KeyRange, Table};
 
 use crate::chunks::Chunks;
 use crate::filter::KeyHash;
-use crate::key::{Key, key_prefix_as_number};
+use crate::key::{Key, is_after, is_before, key_prefix_as_number};
 use crate::lock::lock_ignoring_poison;
 use crate::merge::{LookupResult, RowVersion};
 
@@ -22,6 +23,9 @@ use crate::merge::{LookupResult, RowVersion};
 const ROW_OVERHEAD: usize = size_of::<Write>() + 8;
 /// The number of rows that a checkpoint fetches from memory together.
 const FETCHED_TOGETHER: usize = 128;
+/// The number of scans for one subject that read all of a table's writes, before they are indexed.
+/// Indexing costs about as much as this many scans.
+const UNINDEXED_SCANS: u32 = 32;
 /// The value length that marks a deletion.
 const DELETED: u32 = u32::MAX;
 /// The index that ends a chain of writes.
@@ -78,6 +82,7 @@ struct Indexes {
     same_hash: Vec<u32>,
     ordered: BTreeMap<Key, u32>,
     same_key: Vec<u32>,
+    unindexed_scans: u32,
 }
 
 /// A hasher for keys that are already hashes.
@@ -203,6 +208,16 @@ impl TableWrites {
         (key, value)
     }
 
+    /// Returns the number of writes in the transactions up to `sequence`.
+    fn visible_end(&self, sequence: u64) -> u32 {
+        let later = self
+            .starts
+            .partition_point(|(write_sequence, _)| *write_sequence <= sequence);
+        self.starts
+            .get(later)
+            .map_or(self.writes.len() as u32, |(_, first)| *first)
+    }
+
     /// Follows a chain of writes from the `newest` backwards, and yields those that a view sees.
     fn visible_writes<'chain>(
         &'chain self,
@@ -211,10 +226,7 @@ impl TableWrites {
         sequence: u64,
         status: TableStatus,
     ) -> impl Iterator<Item = u32> {
-        let later = self
-            .starts
-            .partition_point(|(write_sequence, _)| *write_sequence <= sequence);
-        let end = self.starts.get(later).map_or(NONE, |(_, first)| *first);
+        let end = self.visible_end(sequence);
         std::iter::successors(Some(newest), move |index| {
             earlier.get(*index as usize).copied()
         })
@@ -280,6 +292,25 @@ impl TableWrites {
     ) -> Vec<Change> {
         let mut guard = lock_ignoring_poison(&self.indexes);
         let indexes = &mut *guard;
+        let copy = |(key, value): RowVersion<'_>| (key.to_vec(), value.map(<[u8]>::to_vec));
+        if indexes.unindexed_scans < UNINDEXED_SCANS
+            && KeyHash::common_to_range(keys).is_some()
+            && let Bound::Included(from) | Bound::Excluded(from) = keys.0
+        {
+            let head = key_prefix_as_number(from);
+            indexes.unindexed_scans += 1;
+            let mut latest = BTreeMap::new();
+            for index in status.first_write..self.visible_end(sequence) {
+                let (key, value) = self.row(index);
+                if key_prefix_as_number(key) == head
+                    && !is_before(key, keys.0)
+                    && !is_after(key, keys.1)
+                {
+                    latest.insert(key, value);
+                }
+            }
+            return latest.into_iter().take(limit).map(copy).collect();
+        }
         for index in indexes.same_key.len() as u32..self.writes.len() as u32 {
             let earlier = indexes.ordered.insert(self.row(index).0.into(), index);
             indexes.same_key.push(earlier.unwrap_or(NONE));
@@ -293,8 +324,7 @@ impl TableWrites {
                     .next()
             })
             .take(limit)
-            .map(|index| self.row(index))
-            .map(|(key, value)| (key.to_vec(), value.map(<[u8]>::to_vec)))
+            .map(|index| copy(self.row(index)))
             .collect()
     }
 

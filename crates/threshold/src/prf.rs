@@ -80,17 +80,31 @@ impl Prf {
 
     /// Computes [`Prf::mac`] of each input.
     #[inline]
-    pub(crate) fn mac_each<const N: usize>(
-        &self,
-        tag: MacTag,
-        inputs: &[[u8; 32]; N],
-    ) -> [[u8; 32]; N] {
+    pub fn mac_each<const N: usize>(&self, tag: MacTag, inputs: &[[u8; 32]; N]) -> [[u8; 32]; N] {
         let mut blocks = [last_block(8 + 32); N];
         for (block, input) in blocks.iter_mut().zip(inputs) {
             block[..8].copy_from_slice(&tag.bytes());
             block[8..8 + 32].copy_from_slice(input);
         }
         hmac_each([self; N], blocks.each_ref().map(std::slice::from_ref))
+    }
+
+    /// Computes [`Prf::mac`] of one input under each key.
+    pub(crate) fn mac_under_each(
+        keys: &[Self],
+        tag: MacTag,
+        input: &[u8; 32],
+    ) -> Zeroizing<Vec<[u8; 32]>> {
+        let mut block = last_block(8 + 32);
+        block[..8].copy_from_slice(&tag.bytes());
+        block[8..8 + 32].copy_from_slice(input);
+        let mut values = Zeroizing::new(Vec::with_capacity(keys.len()));
+        let (groups, rest) = keys.as_chunks::<3>();
+        for group in groups {
+            values.extend(hmac_each(group.each_ref(), [&[block]; 3]));
+        }
+        values.extend(rest.iter().map(|key| key.mac(tag, input)));
+        values
     }
 
     /// Computes the HMAC-SHA256 of the concatenation of `parts`.

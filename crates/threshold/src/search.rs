@@ -37,8 +37,7 @@ impl SearchKeys {
         identifier: &SubjectPseudonym,
     ) -> Zeroizing<Vec<[u8; 32]>> {
         let input = search_input(sid, category, identifier);
-        let values = self.0.iter().map(|key| key.mac(MacTag::Value, &input.0));
-        Zeroizing::new(values.collect())
+        Prf::mac_under_each(&self.0, MacTag::Value, &input.0)
     }
 }
 

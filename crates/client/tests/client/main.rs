@@ -8,6 +8,7 @@ mod compat;
 mod holdings;
 mod log;
 mod opened;
+mod ranks;
 mod receipt;
 mod releases;
 mod sealing;

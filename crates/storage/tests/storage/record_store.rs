@@ -55,8 +55,11 @@ fn any_table() -> impl Strategy<Value = Table> {
     (1..3_u16, 0..3_u32).prop_map(|(kind, period)| Table { kind, period })
 }
 
+/// Generates a key. Half of them belong to one subject, because scans for a subject take their own
+/// path.
 fn key() -> impl Strategy<Value = Vec<u8>> {
-    prop::collection::vec(prop_oneof![Just(0), Just(1), Just(255)], 0..4)
+    let end = prop::collection::vec(prop_oneof![Just(0), Just(1), Just(255)], 0..4);
+    (prop_oneof![Just(0), Just(16)], end).prop_map(|(start, end)| [vec![1; start], end].concat())
 }
 
 fn any_change() -> impl Strategy<Value = Change> {

@@ -112,17 +112,19 @@ impl RecordKey {
                 .bytes(&subject.0)
                 .u32(time.minute().0);
         });
-        let draw = |index: u8| {
-            let mut input = seed.0;
+        // Draws 60 to 70 make the minute's secret, and the second's own draw makes its offset.
+        let mut inputs = [seed.0; 1 + Rank::SECRET_BYTES / 32];
+        let indexes = std::iter::once((time.seconds() % 60) as u8).chain(60..);
+        for (input, index) in inputs.iter_mut().zip(indexes) {
             input[31] = index;
-            self.0.mac(MacTag::Record, &input)
-        };
-        let mut secret = Zeroizing::new([0; Rank::SECRET_BYTES]);
-        for (index, chunk) in (60..).zip(secret.chunks_exact_mut(32)) {
-            chunk.copy_from_slice(&draw(index));
         }
-        let [a, b, c, d, ..] = draw((time.seconds() % 60) as u8);
-        let rank = Rank::new(self.1, &secret, u32::from_be_bytes([a, b, c, d]), time);
+        let draws = Zeroizing::new(self.0.mac_each(MacTag::Record, &inputs));
+        let [a, b, c, d, ..] = draws[0];
+        let secret = draws
+            .as_flattened()
+            .last_chunk()
+            .expect("eleven draws make a secret");
+        let rank = Rank::new(self.1, secret, u32::from_be_bytes([a, b, c, d]), time);
         EventTime::new(time.minute(), rank)
     }
 

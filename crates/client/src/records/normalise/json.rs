@@ -131,6 +131,13 @@ fn batch(body: &[u8]) -> Result<Vec<&RawValue>, FieldError> {
 /// # Errors
 /// [`FieldError`] names the field at fault.
 pub fn parse_record(body: &[u8]) -> ParsedRecord {
+    // The usual record has exactly the API's types, and needs only one pass.
+    if body.len() <= RECORD_BYTES
+        && let Ok(text) = std::str::from_utf8(body)
+        && let Ok(record) = serde_json::from_str(text)
+    {
+        return Ok(record);
+    }
     record(envelope(body)?)
 }
 
