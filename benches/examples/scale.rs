@@ -1,6 +1,7 @@
 //! Measures how three vault processes on one machine cope with hundreds of jurisdictions: the time
 //! to create them, their processor and memory use when idle, and the rate of appending sealed
-//! blocks to many groups at once compared with a single group.
+//! blocks to many groups at once compared with a single group. It also measures how much a vault
+//! writes when each group gets one record every few seconds.
 //!
 //! ```text
 //! cargo run --release -p bailiwick-benches --example scale [-- JURISDICTIONS]
@@ -49,6 +50,8 @@ const ACTIVE: usize = 64;
 const ROUNDS: usize = 5;
 /// The number of blocks of 1,000 records that each session appends in a round.
 const BLOCKS: usize = 2;
+/// In a trickle, each group gets this many records, with this pause before each.
+const TRICKLE: (usize, Duration) = (20, Duration::from_secs(4));
 /// The timeout for creating the jurisdictions.
 const PATIENCE: Duration = Duration::from_secs(600);
 
@@ -205,8 +208,8 @@ async fn print_idle_usage() -> anyhow::Result<()> {
         let share = (processor_seconds(node) - before) / IDLE.as_secs_f64() * 100.0;
         println!(
             "idle: process {node}: {share:.1} % of a core (at most 3 % are wanted), {:.0} MB resident (at most 200 MB), {} threads",
-            read_status_field(node, "VmRSS:") * 1024.0 / 1e6,
-            read_status_field(node, "Threads:"),
+            read_field(&format!("{node}/status"), "VmRSS:") * 1024.0 / 1e6,
+            read_field(&format!("{node}/status"), "Threads:"),
         );
     }
     Ok(())
@@ -240,8 +243,8 @@ fn processor_seconds(process: u32) -> f64 {
         .map_or(0.0, |ticks| ticks.iter().sum::<f64>() / 100.0)
 }
 
-fn read_status_field(process: u32, field: &str) -> f64 {
-    std::fs::read_to_string(format!("/proc/{process}/status"))
+fn read_field(file: &str, field: &str) -> f64 {
+    std::fs::read_to_string(format!("/proc/{file}"))
         .unwrap_or_default()
         .lines()
         .find_map(|line| line.strip_prefix(field))
@@ -270,13 +273,14 @@ async fn measure_block_rates(
     for group in &certified {
         all.push(committee.open(group).await?);
     }
+    print_trickle_writes(&mut all).await?;
     for group in certified.iter().cycle().take(ROUNDS) {
         let mut single_group = Vec::new();
         for _ in 0..all.len() {
             single_group.push(committee.open(group).await?);
         }
-        let single_group_rate = append(&mut single_group).await?;
-        let all_groups_rate = append(&mut all).await?;
+        let single_group_rate = append(&mut single_group, BLOCKS, BATCH).await?;
+        let all_groups_rate = append(&mut all, BLOCKS, BATCH).await?;
         println!(
             "sealed blocks of 1,000, {} under way: one group {single_group_rate:.0} records/s, {} groups {all_groups_rate:.0}/s: {:.2}",
             all.len(),
@@ -294,11 +298,35 @@ async fn measure_block_rates(
     Ok(())
 }
 
-/// Appends `BLOCKS` blocks in every lane, with the lanes in parallel. Returns records per second.
-async fn append(lanes: &mut [Lane]) -> anyhow::Result<f64> {
+/// Prints the bytes that a vault writes for each record, when every lane sends one now and then.
+async fn print_trickle_writes(lanes: &mut [Lane]) -> anyhow::Result<()> {
+    let (records, pause) = TRICKLE;
+    // This counts the whole machine's writes. A process's own figure includes every cached page that
+    // it touches, and such a page can have a megabyte.
+    let written = || read_field("vmstat", "pgpgout") * 1024.0 / NODES as f64;
+    rustix::fs::sync();
+    let before = written();
+    let gap = pause / lanes.len() as u32;
+    for _ in 0..records {
+        for lane in lanes.chunks_mut(1) {
+            let (appended, ()) = tokio::join!(append(lane, 1, 1), tokio::time::sleep(gap));
+            appended?;
+        }
+    }
+    let kilobytes = (written() - before) / (records * lanes.len()) as f64 / 1e3;
+    println!(
+        "a trickle to {} groups: a vault writes {kilobytes:.0} kB for each record",
+        lanes.len()
+    );
+    Ok(())
+}
+
+/// Appends blocks of `size` records in every lane, with the lanes in parallel. Returns records per
+/// second.
+async fn append(lanes: &mut [Lane], blocks: usize, size: usize) -> anyhow::Result<f64> {
     let sealed: anyhow::Result<Vec<_>> = lanes
         .iter_mut()
-        .map(|lane| Ok((lane.edge(), lane.seal(BLOCKS)?)))
+        .map(|lane| Ok((lane.edge(), lane.seal(blocks, size)?)))
         .collect();
     let started_at = Instant::now();
     let lane = |(edge, blocks): (Cluster, Vec<AppendBlock>)| {
@@ -315,6 +343,6 @@ async fn append(lanes: &mut [Lane]) -> anyhow::Result<f64> {
     for lane in under_way {
         lane.await??;
     }
-    let records = lanes.len() * BLOCKS * BATCH;
+    let records = lanes.len() * blocks * size;
     Ok(records as f64 / started_at.elapsed().as_secs_f64())
 }

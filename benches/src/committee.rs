@@ -22,7 +22,7 @@ use bailiwick_transport::Operation;
 use bailiwick_types::limits::{SESSION_BLOCKS, SESSION_LIFETIME};
 use bailiwick_types::{Jurisdiction, ShardId, Timestamp};
 
-use crate::records::{BATCH, to_seal};
+use crate::records::to_seal;
 
 /// The number of seconds in a day.
 const DAY: u64 = 86_400;
@@ -220,13 +220,13 @@ impl Committee {
 }
 
 impl Lane {
-    /// Seals `blocks` blocks of 1,000 records.
+    /// Seals `blocks` blocks with this many records each.
     ///
     /// # Errors
     /// Fails if the session has ended.
-    pub fn seal(&mut self, blocks: usize) -> anyhow::Result<Vec<AppendBlock>> {
+    pub fn seal(&mut self, blocks: usize, records: usize) -> anyhow::Result<Vec<AppendBlock>> {
         let seal = |_| {
-            let block = self.sealer.seal(&to_seal(BATCH, now()), 1, now())?;
+            let block = self.sealer.seal(&to_seal(records, now()), 1, now())?;
             Ok(AppendBlock {
                 shard: self.shard,
                 block: block.to_wire().into(),

@@ -22,7 +22,7 @@ use crate::system::{Footprint, Load, Sample, System, run_clients_timed};
 
 /// A leader looks for due records every ten seconds.
 const SWEEP_BEGINS_WITHIN: Duration = Duration::from_secs(30);
-/// A group that has deleted more records than this is sweeping. Deleted accounts have fewer.
+/// A vault that has deleted more records than this is sweeping. Deleted accounts have fewer.
 const SWEEP_RECORDS: u64 = 1000;
 
 pub(crate) struct Bailiwick {

@@ -24,7 +24,7 @@ const FILL_TURN: u64 = 1_000_000;
 /// The number of events whose addresses the job `retention` deletes.
 const EXPIRING: u64 = 480_000;
 /// The least time that is allowed for storing them.
-const EXPIRING_AHEAD: Duration = Duration::from_secs(20);
+const EXPIRING_AHEAD: Duration = Duration::from_secs(30);
 const SWEEP_TIMEOUT: Duration = Duration::from_secs(120);
 /// After its turn, a system is watched in steps of this length until it is nearly idle.
 const SETTLE_STEP: Duration = Duration::from_millis(200);

@@ -606,7 +606,9 @@ async fn maintain(host: Weak<Host>) {
     loop {
         sleep(MAINTENANCE_PERIOD).await;
         let Some(host) = host.upgrade() else { return };
-        for group in host.all() {
+        let groups = host.all();
+        let count = groups.len();
+        for group in groups {
             group.trim_log().await;
             host.remove_replaced_members(&group);
             let patience = 2 * host.timings().keep_for_absent;
@@ -615,7 +617,7 @@ async fn maintain(host: Weak<Host>) {
             }
             if group
                 .machine
-                .checkpoint_due(host.timings().checkpoint_period)
+                .checkpoint_due(host.timings().checkpoint_period, count)
             {
                 let machine = group.machine.clone();
                 if let Err(error) = run_blocking(move || machine.checkpoint()).await {

@@ -55,7 +55,8 @@ pub struct RaftTimings {
     pub copies_patience: Duration,
     /// How long a linearizable read waits for a majority to confirm the leader.
     pub read_deadline: Duration,
-    /// A record store is made durable at least this often while it changes.
+    /// A record store is made durable this often while it changes. On a node with more than eight
+    /// groups, a store with few changes waits up to 24 times as long.
     pub checkpoint_period: Duration,
     /// A record store is also made durable after this many bytes of commands, which bounds the
     /// replay after a crash. New records reach the store's limit on rows in memory earlier.

@@ -42,6 +42,7 @@ use crate::storage::background::BackgroundWork;
 use crate::storage::incoming::{IncomingFiles, Turn};
 use crate::storage::recent_entries::RecentEntries;
 use crate::storage::snapshot_receivers::SnapshotReceivers;
+use crate::storage::trickle::checkpoint_periods;
 
 /// The table for this crate's own rows in every group's record store. The state machines number
 /// their tables from 0 upwards.
@@ -401,11 +402,12 @@ impl GroupMachine {
     }
 
     /// Returns whether the store should be made durable: it has changes, and either enough bytes
-    /// were applied or `period` has passed.
-    pub(crate) fn checkpoint_due(&self, period: Duration) -> bool {
+    /// were applied or `period` has passed. On a node with many `groups`, a few changes wait longer.
+    pub(crate) fn checkpoint_due(&self, period: Duration, groups: usize) -> bool {
+        let bytes = self.0.bytes_since.load(Ordering::Relaxed);
+        let period = period * checkpoint_periods(bytes, groups);
         let changed = self.0.durable_before.load(Ordering::Acquire) < self.applied().next_index();
-        let full = self.0.bytes_since.load(Ordering::Relaxed) >= self.0.options.checkpoint_bytes
-            || self.0.store.needs_checkpoint();
+        let full = bytes >= self.0.options.checkpoint_bytes || self.0.store.needs_checkpoint();
         // If the lock is taken, the store is being flushed to disk right now.
         let old = self
             .0

@@ -15,3 +15,4 @@ pub(crate) mod saved;
 pub(crate) mod snapshot_receivers;
 #[cfg(test)]
 mod tests;
+mod trickle;

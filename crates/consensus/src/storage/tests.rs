@@ -413,7 +413,7 @@ async fn a_store_with_enough_rows_in_memory_is_made_durable_at_once() {
         while machine.is_shared() {
             tokio::task::yield_now().await;
         }
-        let has_changes = machine.checkpoint_due(Duration::ZERO);
+        let has_changes = machine.checkpoint_due(Duration::ZERO, 1);
         assert_eq!(has_changes, round % 2 == 0, "round {round}");
     }
 }
