@@ -114,7 +114,8 @@ async fn holds_erasures_and_the_end_of_keys_work_across_growths() -> anyhow::Res
     inflow.goes_on(&story, 1).await?;
     inflow.is_there(&story, 0).await?;
     inflow.end().await?;
-    ensure!(grow(&story, 2).is_err() && grow(&story, 3).is_ok());
+    ensure!(grow(&story, 2).is_err_and(|error| error.to_string().contains("above 3")));
+    grow(&story, 3)?;
     repeat_a_lost_growth(&story, home).await?;
     approve(&story, request)?;
     ensure!(open(&story, request, 60)?.map_err(anyhow::Error::msg)?["value"] == NUMBER);

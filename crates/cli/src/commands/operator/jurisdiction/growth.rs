@@ -29,11 +29,19 @@ impl Admin<'_> {
         let view = self.view().await?;
         let entry = entry_of(&view, jurisdiction)?;
         let groups = view.group_count(jurisdiction);
-        if count <= entry.partitions || count > PARTITIONS {
+        let home = ShardId::home(jurisdiction);
+        // A restored home group repeats its growths one by one, so only its own number is a limit.
+        let is_lower = count < groups
+            && self
+                .cluster
+                .send(home, calls::READ_LAYOUT, &home)
+                .await
+                .is_ok_and(|history| count < history.latest().count());
+        if is_lower || count <= entry.partitions || count > PARTITIONS {
             return Err(Failure::usage(
                 what,
                 format!("--partitions is {count}, and {jurisdiction} has {groups}"),
-                format!("give a higher number, up to {PARTITIONS}"),
+                format!("give a number above {groups}, and at most {PARTITIONS}"),
             ));
         }
         let consequences = [
@@ -57,7 +65,6 @@ impl Admin<'_> {
             )
             .await?;
         }
-        let home = ShardId::home(jurisdiction);
         let until = Instant::now() + READY_WITHIN;
         loop {
             match self
