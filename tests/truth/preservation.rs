@@ -2,13 +2,15 @@
 //! records, with the deletion as the end of the number.
 
 use anyhow::{Context, Result};
+use serde_json::json;
 
 use crate::backend;
 use crate::browser::Browser;
 use crate::cluster::Cluster;
-use crate::generator::Story;
+use crate::generator::{Event, Route, Story};
 use crate::random::Random;
 use crate::tally::{Class, Tally};
+use crate::time::{MINUTE, iso};
 use crate::world::End;
 
 /// Returns the accounts that were preserved in DE and then deleted. The police ask for one, and a
@@ -53,9 +55,37 @@ pub(crate) fn preserve_and_delete(
                 &format!("hold agree {hold} --jurisdiction DE --yes"),
             )?
             .checked()?;
+        change_number_unseen(story, *index, position == 0);
         backend::delete(cluster, story, *index, random.percent(50))?;
     }
     Ok(chosen)
+}
+
+/// Lets an account that has a number take a new one, at home or abroad. The backend sends it only after
+/// the deletion, so it is refused, but it has still ended the old one.
+fn change_number_unseen(story: &mut Story, index: usize, is_abroad: bool) {
+    let at = story.world.now - 3 * MINUTE;
+    let account = &mut story.world.accounts[index];
+    let is_latest = account.history.iter().all(|(time, _)| *time < at);
+    let last = account.holdings.last_mut();
+    let Some(holding) = last.filter(|holding| is_latest && holding.end == End::Open) else {
+        return;
+    };
+    let number;
+    (number, holding.end) = if is_abroad {
+        ("+33698765432", End::Moved(at))
+    } else {
+        ("+491715987654", End::Between(at, at))
+    };
+    account
+        .history
+        .push((at, format!("confirms {number}, which is sent late")));
+    story.events.push(Event {
+        account: index,
+        at,
+        route: Route::Records,
+        body: json!({"account": account.name, "phone": {"number": number, "confirmed_at": iso(at)}}),
+    });
 }
 
 /// Places a hold for a moderation case on the command line. Returns its id, if it found the account.

@@ -402,7 +402,7 @@ fn ends_so(holdings: &[Holding], stated: StatedEnd) -> bool {
             (minute(earliest)..=latest).contains(&at)
         }
         (End::Moved(moved), StatedEnd::AtLeast(at)) if minute(moved) == at => true,
-        (End::Moved(_), _) => ends_so(&holdings[1..], stated),
+        (End::Moved(_), _) => holdings.len() > 1 && ends_so(&holdings[1..], stated),
         _ => false,
     }
 }

@@ -17,7 +17,8 @@ pub(crate) enum End {
     Open,
     /// It ended between these two times. They differ only for a deletion that states no time.
     Between(Time, Time),
-    /// The account took the number to another jurisdiction, where its next holding begins.
+    /// The account took the number to another jurisdiction, where its next holding begins. Without
+    /// one, that jurisdiction refused a new number, and cannot tell whether it was the same.
     Moved(Time),
     /// Another account confirmed the number, and the backend reported nothing about this one.
     Unreported(Time),

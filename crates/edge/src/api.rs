@@ -478,18 +478,7 @@ impl Edge {
                 }
             }
         }
-        // A duplicate counts too, because its first call may have ended before this step.
-        let is_stored = |place: &usize| {
-            matches!(
-                results[*place].status,
-                RecordStatus::Stored | RecordStatus::Duplicate
-            )
-        };
-        let confirmations = confirmations
-            .into_iter()
-            .filter_map(|(place, confirmation)| is_stored(&place).then_some(confirmation))
-            .collect();
-        self.announce(Some(backend), confirmations).await;
+        self.announce(backend, confirmations, &results).await;
         self.metrics.put(begun.elapsed());
         if overloaded {
             self.metrics.overloaded.inc();
@@ -602,7 +591,7 @@ impl Edge {
                     };
                     let subject =
                         key.pseudonym_under(choice.stored, pseudonym(key, &record.account));
-                    let confirmations = self.confirmations_for_others(&record, subject, number);
+                    let confirmations = self.confirmations_for_places(&record, subject, number);
                     let record = RecordToSeal {
                         record: record.id,
                         subject,

@@ -8,6 +8,9 @@
 //! ```
 //! A backend's ending travels in the same way, but only between the places in its jurisdiction.
 //!
+//! A number that arrives after its account's deletion is refused. It still ends the account's earlier
+//! number, which a hold or the law may keep, and which would otherwise last until the deletion.
+//!
 //! The event is stored before the question is asked, so the result does not depend on the order of
 //! arrival. If a step fails, the outbox keeps the event, and the backend's call succeeds.
 
@@ -15,6 +18,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use bailiwick_api::edge::{FieldErrorCode, RecordResult, RecordStatus};
 use bailiwick_api::numbers::{Ending, EndingKind, NumberTag, Successor};
 use bailiwick_client::normalise::NormalisedRecord;
 use bailiwick_envelope::letter_case::other_cases;
@@ -55,13 +59,18 @@ pub(super) enum Notice {
     Confirmation(Confirmation),
     /// The copy of a backend's ending.
     Ending(AddressedEnding),
+    /// The effect of a number that was refused because its account is erased. It is sent without the
+    /// question, because vaults do not say whether an erased account still has a number.
+    Refused(AddressedEnding),
 }
 
 impl Notice {
     fn destination(&self) -> Place {
         match self {
             Self::Confirmation(confirmation) => confirmation.other,
-            Self::Ending((jurisdiction, _, ending)) => (*jurisdiction, ending.subject),
+            Self::Ending((jurisdiction, _, ending)) | Self::Refused((jurisdiction, _, ending)) => {
+                (*jurisdiction, ending.subject)
+            }
         }
     }
 }
@@ -69,22 +78,23 @@ impl Notice {
 impl BackendEvent for Notice {
     fn backend(&self) -> Option<&Name> {
         match self {
-            Self::Confirmation(Confirmation { backend, .. }) | Self::Ending((_, backend, _)) => {
-                backend.as_ref()
-            }
+            Self::Confirmation(Confirmation { backend, .. })
+            | Self::Ending((_, backend, _))
+            | Self::Refused((_, backend, _)) => backend.as_ref(),
         }
     }
 
     fn remove_backend(&mut self) {
-        let (Self::Confirmation(Confirmation { backend, .. }) | Self::Ending((_, backend, _))) =
-            self;
+        let (Self::Confirmation(Confirmation { backend, .. })
+        | Self::Ending((_, backend, _))
+        | Self::Refused((_, backend, _))) = self;
         *backend = None;
     }
 }
 
 impl Edge {
-    /// Returns a phone record's confirmation once for each of its account's other places.
-    pub(super) fn confirmations_for_others(
+    /// Returns a phone record's confirmation once for each of its account's places.
+    pub(super) fn confirmations_for_places(
         &self,
         record: &NormalisedRecord,
         stored_as: SubjectPseudonym,
@@ -101,9 +111,6 @@ impl Edge {
                 let key = &served.pseudonym_key;
                 for (number, subject) in (1..).zip(key.all_pseudonyms(pseudonym(key, account))) {
                     let other = (*jurisdiction, subject);
-                    if other == stored_in {
-                        continue;
-                    }
                     let name = key.private_name(number, account);
                     let other_tag = self.record_key.tag_of_number(&name, &phone.digits);
                     confirmations.push(Confirmation {
@@ -120,23 +127,42 @@ impl Edge {
         confirmations
     }
 
-    /// Tells the other places of the numbers that a backend has stored.
+    /// Tells each account's places of the numbers that a backend has sent. Each confirmation comes
+    /// with the index of its record's result.
     pub(super) async fn announce(
         self: &Arc<Self>,
-        backend: Option<&Name>,
-        confirmations: Vec<Confirmation>,
+        backend: &Name,
+        confirmations: Vec<(usize, Confirmation)>,
+        results: &[RecordResult],
     ) {
-        let notices = confirmations
-            .into_iter()
-            .map(|confirmation| {
-                Notice::Confirmation(Confirmation {
-                    backend: backend.cloned(),
-                    ..confirmation
-                })
-            })
-            .map(TimedEvent::now)
-            .collect();
+        let mut notices = Vec::new();
+        for (index, mut confirmation) in confirmations {
+            let result = &results[index];
+            let is_own = confirmation.other == confirmation.stored_in;
+            confirmation.backend = Some(backend.clone());
+            // A duplicate counts too, because its first call may have ended before this step.
+            let is_stored = matches!(
+                result.status,
+                RecordStatus::Stored | RecordStatus::Duplicate
+            );
+            let code = result.error.as_ref().map(|error| error.code.as_str());
+            if is_stored && !is_own {
+                notices.push(TimedEvent::now(Notice::Confirmation(confirmation)));
+            } else if code == Some(FieldErrorCode::ERASED) {
+                notices.push(TimedEvent::now(self.refusal_notice(confirmation)));
+            }
+        }
         self.notify(notices).await;
+    }
+
+    /// Returns the notice of a refused number. Only its own jurisdiction gets the number's tag.
+    fn refusal_notice(&self, confirmation: Confirmation) -> Notice {
+        let own = confirmation.stored_in.0;
+        let (jurisdiction, backend, mut ending) = self.forward(&Notice::Confirmation(confirmation));
+        if jurisdiction != own {
+            ending.kind = EndingKind::ReplacedElsewhere(NumberTag::NONE);
+        }
+        Notice::Refused((jurisdiction, backend, ending))
     }
 
     /// Delivers notices, now or through the outbox.
@@ -205,11 +231,12 @@ impl Edge {
     /// Ends the numbers that each notice ends at its destination, and ends a confirmed number itself if
     /// its destination has a later event. Notices that a thief may have sent are skipped.
     pub(super) async fn reconcile(&self, notices: &[TimedEvent<Notice>]) -> anyhow::Result<()> {
-        let notices: Vec<Notice> = notices
+        let (refused, notices): (Vec<Notice>, Vec<Notice>) = notices
             .iter()
             .filter_map(|notice| notice.to_send(&self.stolen))
-            .collect();
-        let known = self.with_numbers(&notices).await?;
+            .partition(|notice| matches!(notice, Notice::Refused(_)));
+        let mut known = self.with_numbers(&notices).await?;
+        known.extend(&refused);
         let forward: Vec<_> = known.iter().map(|notice| self.forward(notice)).collect();
         let receipts = self.report_all(&forward).await?;
         let mut back = Vec::new();
@@ -227,7 +254,7 @@ impl Edge {
     /// Returns the ending that a notice's destination gets.
     fn forward(&self, notice: &Notice) -> AddressedEnding {
         match notice {
-            Notice::Ending(copy) => copy.clone(),
+            Notice::Ending(copy) | Notice::Refused(copy) => copy.clone(),
             Notice::Confirmation(confirmation) => {
                 let (jurisdiction, subject) = confirmation.other;
                 let at = self.record_key.event_time(&subject, confirmation.at);

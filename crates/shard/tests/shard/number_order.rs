@@ -457,3 +457,37 @@ fn a_number_that_was_ended_late_is_deleted_after_a_delay_and_stays_ended() {
     sweep(&mut world);
     assert_eq!(kept(&world, 1), 0);
 }
+
+#[test]
+fn a_number_that_arrives_after_the_deletion_still_ends_the_one_before() {
+    let mut world = ready();
+    store(&mut world, Some(1), time(30, 0));
+    delete(&mut world, time(5, 0), false);
+    let refused = |number, at| {
+        let kind = EndingKind::ConfirmedElsewhere(tag(number));
+        Ending::new(subject(1), event_time(at), kind).for_other_case()
+    };
+    report_all(
+        &mut world,
+        vec![refused(1, time(30, 0)), refused(1, time(25, 0))],
+    );
+    assert_eq!(spans(&world, 40, 1), [(ago(30), NumberEnd::At(ago(5)))]);
+
+    // Each of these is earlier than the last, so together they use up the day's budget.
+    let minutes = (0..u64::from(ENDINGS_A_DAY)).rev();
+    report_all(
+        &mut world,
+        minutes
+            .map(|minute| refused(2, time(10, minute * 60_000)))
+            .collect(),
+    );
+    assert_eq!(spans(&world, 40, 1), [(ago(30), NumberEnd::At(ago(10)))]);
+    assert_eq!(selected(&world, 8, 1), [0; 0]);
+
+    report_all(&mut world, vec![refused(3, time(20, 0))]);
+    assert_eq!(
+        spans(&world, 40, 1),
+        [(ago(30), NumberEnd::NotBefore(ago(20)))]
+    );
+    assert_eq!(selected(&world, 15, 1), [30]);
+}

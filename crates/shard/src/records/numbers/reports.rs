@@ -10,6 +10,8 @@
 //! subject's earlier endings and deletions. They reveal no number, no record and no hold. Copies of
 //! endings play no part in either, because a copy is kept only if it has matched a number.
 
+use std::cmp::Ordering;
+
 use bailiwick_envelope::ending::{Ending, EndingKind, EndingReceipt};
 use bailiwick_envelope::numbers::{EndingOutcome, NumberTag};
 use bailiwick_envelope::rank::EventTime;
@@ -21,13 +23,14 @@ use serde::{Deserialize, Serialize};
 use super::history::History;
 use super::{NumberPeriod, checks, endings, number_periods, successors};
 use crate::administration::thefts;
+use crate::daily_budget::spend_budget;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
-use crate::retention::removal_budget::Removal;
+use crate::retention::removal_budget::{ENDINGS_A_DAY, Removal};
 use crate::retention::tombstones;
 use crate::state::PAGE;
 use crate::state::rows::{parse, rows_between, write};
-use crate::state::tables::NUMBER_REPORTS;
+use crate::state::tables::{ENDINGS, NUMBER_REPORTS};
 
 /// The most endings that are kept for one subject and instant. Only the first is charged, so without
 /// a limit a backend could fill the store for free. An account has only one number to end.
@@ -160,6 +163,10 @@ pub(crate) fn record(
     let mut receipts = Vec::with_capacity(endings.len());
     for ending in endings {
         let mut successor = None;
+        let is_erased = tombstones::covers(
+            tombstones::read(machine.reader(), &ending.subject)?,
+            ending.at,
+        );
         let cause = match ending.kind {
             EndingKind::Number(tag) => Cause::Number(tag),
             EndingKind::Record(id) => Cause::Record(id, None),
@@ -167,11 +174,18 @@ pub(crate) fn record(
             EndingKind::ConfirmedElsewhere(tag) => {
                 let history =
                     History::read(machine.reader(), &periods, &ending.subject, LAST_MINUTE)?;
-                successor = successors::find(machine, &history, ending, tag)?;
+                let before = history.tag_before(ending.at);
+                let is_same = before.and_then(|own| own.is_same_number(tag));
+                // This jurisdiction has refused the number, so there is no record that needs an end.
+                let is_refused = is_erased && ending.is_other_case;
+                if !is_refused {
+                    successor = successors::find(machine, &history, ending, tag)?;
+                } else if is_same == Some(true) {
+                    receipts.push(EndingReceipt::new(EndingOutcome::Ended, None));
+                    continue;
+                }
                 // The other jurisdiction's tag is not stored.
-                let replaced = history
-                    .tag_before(ending.at)
-                    .filter(|own| own.is_same_number(tag) == Some(false));
+                let replaced = before.filter(|_| is_same == Some(false));
                 Cause::Elsewhere(replaced.unwrap_or(NumberTag::NONE))
             }
             _ => Cause::AnyNumber,
@@ -182,6 +196,9 @@ pub(crate) fn record(
         };
         let outcome = if report.is_backends_ending() {
             record_backends_ending(machine, &periods, &ending.subject, report)?
+        } else if is_erased && matches!(cause, Cause::Elsewhere(_)) {
+            record_late_number(machine, &periods, &ending.subject, report)?;
+            EndingOutcome::Ended
         } else {
             // A number that arrives later is compared with the other jurisdictions in its turn.
             store_if_effective(machine, &periods, &ending.subject, report)?;
@@ -238,6 +255,32 @@ fn record_backends_ending(
     } else {
         EndingOutcome::Ended
     })
+}
+
+/// Ends an erased account's number at the time of another one that arrived after the erasure.
+///
+/// # Security
+/// An end starts the time for which the law keeps the number, so false numbers could have it deleted
+/// early. Beyond a daily budget, the number is therefore only put in doubt. No reply shows that budget.
+fn record_late_number(
+    machine: &mut Machine<'_>,
+    periods: &[NumberPeriod],
+    subject: &SubjectPseudonym,
+    mut report: Report,
+) -> Result<(), StoreError> {
+    let mut history = History::read(machine.reader(), periods, subject, report.at.minute)?;
+    // The number may be a stored record that was sent again.
+    let is_stored = history
+        .since(report.at.minute)
+        .iter()
+        .any(|record| record.time().compare(report.at).is_none_or(Ordering::is_eq));
+    if is_stored || !history.apply(machine.reader(), &report)? {
+        return Ok(());
+    }
+    if !spend_budget(machine, ENDINGS, b"late", 1, ENDINGS_A_DAY)? {
+        (report.cause, report.is_copy) = (Cause::Number(NumberTag::NONE), true);
+    }
+    store_if_effective(machine, periods, subject, report)
 }
 
 /// Stores an ending only if it changes the subject's history, so that a group keeps nothing about
