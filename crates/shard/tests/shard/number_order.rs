@@ -473,6 +473,14 @@ fn a_number_that_arrives_after_the_deletion_still_ends_the_one_before() {
     );
     assert_eq!(spans(&world, 40, 1), [(ago(30), NumberEnd::At(ago(5)))]);
 
+    let mut incomparable = refused(1, time(8, 0));
+    incomparable.kind = EndingKind::ConfirmedElsewhere(NumberTag::NONE);
+    report_all(&mut world, vec![incomparable]);
+    assert_eq!(
+        spans(&world, 7, 6),
+        [(ago(30), NumberEnd::NotBefore(ago(8)))]
+    );
+
     // Each of these is earlier than the last, so together they use up the day's budget.
     let minutes = (0..u64::from(ENDINGS_A_DAY)).rev();
     report_all(

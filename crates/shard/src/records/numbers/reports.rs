@@ -180,7 +180,7 @@ pub(crate) fn record(
                 let is_refused = is_erased && ending.is_other_case;
                 if !is_refused {
                     successor = successors::find(machine, &history, ending, tag)?;
-                } else if is_same == Some(true) {
+                } else if is_same == Some(true) || may_be_stored(&history, ending.at, tag) {
                     receipts.push(EndingReceipt::new(EndingOutcome::Ended, None));
                     continue;
                 }
@@ -257,6 +257,14 @@ fn record_backends_ending(
     })
 }
 
+/// Returns whether a confirmation may be a stored record that was sent again.
+fn may_be_stored(history: &History, at: EventTime, tag: NumberTag) -> bool {
+    history.since(at.minute).iter().any(|record| {
+        record.time().compare(at).is_none_or(Ordering::is_eq)
+            && record.row().tag.is_same_number(tag) != Some(false)
+    })
+}
+
 /// Ends an erased account's number at the time of another one that arrived after the erasure.
 ///
 /// # Security
@@ -269,15 +277,12 @@ fn record_late_number(
     mut report: Report,
 ) -> Result<(), StoreError> {
     let mut history = History::read(machine.reader(), periods, subject, report.at.minute)?;
-    // The number may be a stored record that was sent again.
-    let is_stored = history
-        .since(report.at.minute)
-        .iter()
-        .any(|record| record.time().compare(report.at).is_none_or(Ordering::is_eq));
-    if is_stored || !history.apply(machine.reader(), &report)? {
+    if !history.apply(machine.reader(), &report)? {
         return Ok(());
     }
-    if !spend_budget(machine, ENDINGS, b"late", 1, ENDINGS_A_DAY)? {
+    // If the tags cannot be compared, the late number may only repeat the stored one.
+    let may_repeat = report.is_copy && report.cause == Cause::Elsewhere(NumberTag::NONE);
+    if may_repeat || !spend_budget(machine, ENDINGS, b"late", 1, ENDINGS_A_DAY)? {
         (report.cause, report.is_copy) = (Cause::Number(NumberTag::NONE), true);
     }
     store_if_effective(machine, periods, subject, report)
