@@ -1,5 +1,6 @@
 """A development cluster whose services run as separate processes, so that each can have its own release."""
 
+import contextlib
 import http.client
 import json
 import os
@@ -44,6 +45,12 @@ class Cluster:
         """Has `bailiwick dev` set the cluster up, and then starts each service separately."""
         self.spawn("dev", [program, "dev", "--data", self.data, "--port", str(self.first_port)])
         wait_for("`bailiwick dev`", lambda: self.is_running("dev") and "services are ready" in self.log("dev").read_text())
+        # Repeat the signal, because `dev` can miss one that comes just as it gets ready.
+        dev = self.processes["dev"]
+        for _ in range(6):
+            dev.terminate()
+            with contextlib.suppress(subprocess.TimeoutExpired):
+                dev.wait(10)
         self.stop("dev")
         for service in SERVICES:
             self.start(service, program)
