@@ -40,7 +40,7 @@ const PATIENCE: Duration = Duration::from_secs(3);
 /// A jurisdiction, with an account's pseudonym there.
 pub(super) type Place = (Jurisdiction, SubjectPseudonym);
 
-/// A confirmation that one other place must hear of.
+/// A confirmation, addressed to one of its account's places.
 #[derive(Clone, Serialize, Deserialize)]
 pub(super) struct Confirmation {
     backend: Option<Name>,

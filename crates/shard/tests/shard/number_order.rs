@@ -499,3 +499,20 @@ fn a_number_that_arrives_after_the_deletion_still_ends_the_one_before() {
     );
     assert_eq!(selected(&world, 15, 1), [30]);
 }
+
+#[test]
+fn a_doubt_between_two_confirmations_interrupts_the_stated_span() {
+    let mut world = ready();
+    store(&mut world, Some(1), time(10, 0));
+    report(&mut world, EndingKind::Number(NumberTag::NONE), time(20, 0));
+    store(&mut world, Some(1), time(30, 0));
+    let mut stated = spans(&world, 40, 1);
+    stated.sort_by_key(|(from, _)| *from);
+    assert_eq!(
+        stated,
+        [
+            (ago(30), NumberEnd::NotBefore(ago(20))),
+            (ago(10), NumberEnd::Open)
+        ]
+    );
+}

@@ -428,7 +428,8 @@ impl History {
     }
 
     /// Returns, for each record by key period and position, the time span that an answer states for
-    /// its number. After a doubtful ending, the number is only known to have lasted until then.
+    /// its number. After a doubtful ending, the number is only known to have lasted until then,
+    /// and again from its next confirmation.
     /// The end is rounded down to its minute, unless `rounds_up` is set.
     pub(super) fn stated_spans(&self, rounds_up: bool) -> BTreeMap<Place, NumberSpan> {
         let mut spans = BTreeMap::new();
@@ -444,13 +445,18 @@ impl History {
             {
                 *end = gone_from.unwrap_or(*end);
             }
-            let doubted_at = records.last().and_then(|last| last.doubted_at);
-            if let Some(minute) = doubted_at
-                && span.end.minute().is_none_or(|end| minute < end)
-            {
-                span.end = NumberEnd::NotBefore(minute);
+            let is_unbroken = |record: &Confirmation, next: &Confirmation| {
+                record.doubted_at.is_none_or(|minute| next.minute <= minute)
+            };
+            for part in records.chunk_by(is_unbroken) {
+                let end = part
+                    .last()
+                    .and_then(|last| last.doubted_at)
+                    .filter(|minute| span.end.minute().is_none_or(|end| *minute < end))
+                    .map_or(span.end, NumberEnd::NotBefore);
+                let stated = NumberSpan::new(part[0].minute, end);
+                spans.extend(part.iter().map(|record| (record.place(), stated)));
             }
-            spans.extend(records.iter().map(|record| (record.place(), span)));
         }
         spans
     }
