@@ -162,11 +162,6 @@ impl Host {
         &self.confirmed_clock
     }
 
-    /// Returns a shared handle to the connections, for tasks that outlive the current call.
-    pub(crate) fn shared_links(&self) -> Arc<Links> {
-        self.links.clone()
-    }
-
     pub(crate) fn failure_detector(&self) -> &LeaderFailureDetector {
         &self.failure_detector
     }

@@ -30,7 +30,6 @@ use crate::network::wire::{APPEND_ENTRIES, Target};
 use crate::options::{HostOptions, RaftTimings};
 use crate::raft::{Raft, Types, Vote, index_or_zero};
 use crate::repair::inquiry::{Inquirer, Inquiry, Question};
-use crate::repair::log::was_in_damaged_log;
 use crate::repair::store::LogEnds;
 use crate::repair::watch::RepairState;
 use crate::storage::group_machine::{GroupMachine, MachineOptions, run_blocking};
@@ -55,6 +54,7 @@ pub(crate) struct HostedGroup {
     /// The member ids that the other nodes have reported for themselves.
     pub(crate) known_members: Arc<KnownMembers>,
     pub(crate) raft: Raft,
+    pub(crate) network: Network,
     pub(crate) machine: GroupMachine,
     pub(crate) proposal_permits: Semaphore,
     pub(crate) clock: LogClock,
@@ -77,6 +77,7 @@ pub(crate) struct HostedGroup {
 
 impl Drop for HostedGroup {
     fn drop(&mut self) {
+        self.network.close();
         self.watcher.abort();
         self.inquirer.abort();
     }
@@ -87,10 +88,9 @@ pub(crate) fn configuration(id: GroupId, timings: &RaftTimings) -> Result<Config
     let millis = |duration: Duration| u64::try_from(duration.as_millis()).unwrap_or(u64::MAX);
     let heartbeat = millis(timings.heartbeat);
     let election_min = millis(timings.election_min);
-    // openraft requires that two heartbeats and a tick (a fifth of a heartbeat) fit into an
-    // election timeout.
+    // A heartbeat may be left out only if the next one still comes well within an election timeout.
     let suppress = heartbeat * 5 / 2 < election_min;
-    // openraft discards the answer to a heartbeat that takes longer than its interval, so a short interval limits the
+    // openraft uses the interval as the deadline of a heartbeat, so a short interval limits the
     // distance between nodes. It gets the longest one that fits, and `idle_groups` sends the heartbeats in between.
     let heartbeat_deadline = heartbeat.max(election_min.saturating_sub(heartbeat) / 5 * 4);
     let config = Config {
@@ -100,17 +100,15 @@ pub(crate) fn configuration(id: GroupId, timings: &RaftTimings) -> Result<Config
         election_timeout_min: election_min,
         election_timeout_max: millis(timings.election_max),
         enable_pre_vote: Some(true),
-        // A leader sends entries before it has synced them, so after a crash its log may be shorter
-        // than its followers'. If it kept leading in the same term, it would reuse their log ids
-        // for different entries.
+        // A former leader would otherwise stand for election as soon as it starts, even if its
+        // replica is damaged or has not checked its log yet.
         enable_leader_restore: Some(false),
         // A member's disk can lose synced writes. The leader then sends the entries again.
         allow_log_reversion: Some(true),
         max_payload_entries: APPEND_ENTRIES,
         replication_lag_threshold: timings.snapshot_entries.saturating_mul(LAG_FACTOR),
         snapshot_policy: SnapshotPolicy::LogsSinceLast(timings.snapshot_entries),
-        // `trim_log` purges the log instead. openraft's own policy asserts that no purge to a later
-        // entry is pending, but one is pending while deleted records are removed from the log.
+        // `trim_log` purges the log instead, because it knows which entries lagging members need.
         max_in_snapshot_log_to_keep: u64::MAX,
         purge_batch_size: 1,
         ..Config::default()
@@ -122,7 +120,6 @@ pub(crate) fn configuration(id: GroupId, timings: &RaftTimings) -> Result<Config
         ..config
     };
     planted!(LostLogEnd => return Ok(Config { allow_log_reversion: None, ..config }));
-    planted!(RestoredLeader => return Ok(Config { enable_leader_restore: Some(true), ..config }));
     config
         .validate()
         .map_err(|error| HostError::Timings(error.to_string()))
@@ -139,13 +136,8 @@ impl HostedGroup {
         let own_log = wal.group(spec.id);
         let mut known =
             member_id::in_log(&own_log.state(), options.node).map_err(HostError::storage)?;
-        // Assign this node's new Raft member id before any file is created. An empty folder is the
-        // sign that the group was on this node before, and a new file would erase that sign.
-        if known.is_none()
-            && (member_id::was_removed(&*options.disk, spec.id).map_err(HostError::storage)?
-                || was_in_damaged_log(options, spec.id).map_err(HostError::storage)?)
-        {
-            known = Some(member_id::assign(options, &own_log, spec, false).await?);
+        if known.is_none() {
+            known = member_id::assign_before_files(options, &own_log, spec).await?;
         }
         let config = Arc::new(Config {
             // `update_candidacy` decides this.
@@ -204,7 +196,7 @@ impl HostedGroup {
             machine.clone(),
             patience,
         );
-        let raft = Raft::new(member.0, config, network, log, machine.clone())
+        let raft = Raft::new(member.0, config, network.clone(), log, machine.clone())
             .await
             .map_err(|error| HostError::Stopped(spec.id, error.to_string()))?;
         let (leadership, watcher) = watch_leadership(&raft, spec.kind, member);
@@ -226,6 +218,7 @@ impl HostedGroup {
             member,
             known_members,
             raft,
+            network,
             machine,
             proposal_permits: Semaphore::new(PROPOSALS_UNDER_WAY),
             clock: LogClock::new(last_stamp),
@@ -250,7 +243,16 @@ impl HostedGroup {
     /// Allows the replica to stand for election only while it may serve its group.
     pub(crate) fn update_candidacy(&self) {
         let may_lead = self.machine.serves() && self.inquiry.admits_candidacy();
-        self.raft.runtime_config().elect(may_lead);
+        let switches = self.raft.runtime_config();
+        // Setting the switch wakes the group, even if it is idle.
+        if switches.is_elect_enabled() != may_lead {
+            switches.elect(may_lead);
+        }
+    }
+
+    /// Waits until the replica has applied enough of its entries to accept more.
+    pub(crate) async fn wait_for_room(&self) {
+        self.machine.backlog().wait_for_room(&self.raft).await;
     }
 
     pub(crate) fn rebuilding(&self) -> MutexGuard<'_, BTreeSet<NodeId>> {
@@ -320,19 +322,19 @@ impl HostedGroup {
             .map_err(|error| HostError::Stopped(self.id, error.to_string()))
     }
 
-    /// Steps down after a leadership transfer that member `to` did not complete. In that state
-    /// openraft accepts no writes, and does not let the leader stand for election. Voting for `to`
-    /// in the next term makes this node a follower that can stand again.
-    pub(crate) async fn resign(&self, to: MemberId) {
+    /// Steps down after a leadership transfer that member `to` did not complete, unless a term after
+    /// that of `from` has begun. openraft ends such a transfer by standing for election, which a
+    /// replica that does not serve must not do. Voting for `to` makes this node a follower instead.
+    pub(crate) async fn resign(&self, from: Vote, to: MemberId) {
         let request = self.raft.with_raft_state(move |state| {
-            let next = Vote::new(state.vote_ref().leader_id.term + 1, to.0);
-            VoteRequest {
-                leadership_transfer: true,
+            let next = Vote::new(from.leader_id.term + 1, to.0);
+            (*state.vote_ref() == from).then(|| VoteRequest {
+                leadership_transfer_from: Some(from),
                 ..VoteRequest::new(next, state.log_ids.last().cloned())
-            }
+            })
         });
         // A stopped group has no leadership to give up.
-        if let Ok(request) = request.await {
+        if let Ok(Some(request)) = request.await {
             let _ = self.raft.vote(request).await;
         }
     }

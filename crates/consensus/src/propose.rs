@@ -71,6 +71,9 @@ impl Host {
                 .try_acquire()
                 .map_err(|_| ProposeError::Overloaded)?;
             let deadline = Instant::now() + self.timings().propose_deadline;
+            timeout_at(deadline, group.wait_for_room())
+                .await
+                .map_err(|_| ProposeError::Overloaded)?;
             let patience = Instant::now() + self.timings().election_max;
             let mut pause = FIRST_PAUSE;
             loop {

@@ -11,6 +11,7 @@ use std::io;
 
 use bailiwick_types::{Timestamp, codec};
 use bytes::{BufMut, Bytes, BytesMut};
+use openraft::errors::Fatal;
 use openraft::{EntryPayload, Membership};
 use serde::{Deserialize, Serialize};
 
@@ -196,6 +197,11 @@ pub fn command_of_record(record: &[u8]) -> io::Result<Option<Bytes>> {
         EntryPayload::Normal(proposal) => Some(proposal.command),
         EntryPayload::Blank | EntryPayload::Membership(_) => None,
     })
+}
+
+/// Returns a replica's vote. Unlike the one in the metrics, it need not be on disk yet.
+pub(crate) async fn current_vote(raft: &Raft) -> Result<Vote, Fatal<Types>> {
+    raft.with_raft_state(|state| *state.vote_ref()).await
 }
 
 /// Returns the index of a log id, or 0 for `None`.

@@ -199,14 +199,7 @@ impl Host {
         let Some(sending) = SendGuard::begin(group, to) else {
             return Ok(());
         };
-        let network = Network::new(
-            self.shared_links(),
-            group.target(),
-            group.known_members.clone(),
-            group.inquiry.clone(),
-            group.machine.clone(),
-            self.timings().election_min,
-        );
+        let network = group.network.clone();
         let (group, to) = (group.clone(), member(&seats(group), to));
         tokio::spawn(async move {
             let _sending = sending;

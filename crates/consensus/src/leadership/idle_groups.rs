@@ -1,10 +1,9 @@
-//! Schedules leaders' heartbeats and pauses the Raft timers of idle groups, so that a node with
+//! Schedules leaders' heartbeats and pauses the heartbeat timers of idle groups, so that a node with
 //! hundreds of groups does not waste processor time on them.
 //!
 //! By default, the leader of an active group sends ten heartbeats per second. After [`IDLE_AFTER`]
-//! without writes, a group's timers stop. Its leader then sends heartbeats just often enough to
-//! keep its lease. A follower restarts its timers as soon as it has not heard from the leader for
-//! the length of a lease, so a silent leader is replaced as quickly as in an active group.
+//! without writes, it sends them just often enough to keep its lease. The followers' election timers
+//! keep running, so a silent leader is replaced as quickly as in an active group.
 
 use std::sync::Weak;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -59,7 +58,7 @@ impl Activity {
 }
 
 impl HostedGroup {
-    /// Records that an entry is being appended, and restarts the timers if the group was idle.
+    /// Records that an entry is being appended, and restarts the timer if the group was idle.
     pub(crate) fn note_activity(&self) {
         self.activity.mark_now(&self.activity.work);
         self.resume_ticks();
@@ -87,7 +86,7 @@ impl HostedGroup {
         }
     }
 
-    /// Returns whether the group is idle, so that its Raft timers are paused.
+    /// Returns whether the group is idle, so that its heartbeat timer is paused.
     pub(crate) fn is_idle(&self) -> bool {
         self.activity.idle.load(Ordering::Acquire)
     }
@@ -113,7 +112,7 @@ impl HostedGroup {
         }
     }
 
-    /// Pauses or resumes the group's timers, and sends a heartbeat if this node leads and one is
+    /// Pauses or resumes the heartbeat timer, and sends a heartbeat if this node leads and one is
     /// due. `lease` is how long a heartbeat keeps the leader's lease valid.
     async fn update_idle(&self, host: &Host, lease: Duration) {
         let activity = &self.activity;

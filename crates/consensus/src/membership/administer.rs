@@ -20,7 +20,7 @@ use crate::hosted_group::HostedGroup;
 use crate::membership::member_id::{MemberId, Seat};
 use crate::membership::steps::Step;
 use crate::network::wire::Presence;
-use crate::raft::{LogId, Types, Vote, decode, encode, log_id};
+use crate::raft::{LogId, Types, Vote, current_vote, decode, encode, log_id};
 
 /// The timeout for a leadership transfer, which should take at most one election.
 const TRANSFER_DEADLINE: Duration = Duration::from_secs(5);
@@ -44,7 +44,7 @@ fn check_serves(group: &HostedGroup) -> Result<(), AdministerError> {
 }
 
 /// Checks that this leader is still a member. A leader that has removed itself remains the leader
-/// until it steps down, and openraft asserts that it makes no membership change in that time.
+/// until it steps down, but should make no membership change in that time.
 fn check_is_member(group: &HostedGroup) -> Result<(), AdministerError> {
     let metrics = group.raft.metrics();
     let metrics = metrics.borrow_watched();
@@ -61,7 +61,7 @@ fn check_is_member(group: &HostedGroup) -> Result<(), AdministerError> {
 ///
 /// Until then an earlier leader's uncommitted change can still win, and the quorums of the two
 /// changes need not overlap (Ongaro, "bug in single-server membership changes", 2015). openraft
-/// checks this for joint changes only from version 0.10.2 on.
+/// refuses such a change, so the leader waits instead.
 fn change_condition(vote: Vote, committed: Option<LogId>) -> Option<Precondition<Types>> {
     let own = committed.filter(|entry| entry.leader_id.term == vote.leader_id.term)?;
     Some(Precondition::CommittedLeaderId {
@@ -146,6 +146,7 @@ impl Host {
                 .member;
             let mut leadership = group.watch_leadership();
             let stopped = |_| AdministerError::ShuttingDown;
+            let vote = current_vote(&group.raft).await.map_err(stopped)?;
             group
                 .raft
                 .trigger()
@@ -167,7 +168,7 @@ impl Host {
                     Ok(Err(_)) => Err(AdministerError::ShuttingDown),
                     Err(_) => {
                         if group.leader() == Some(own) {
-                            group.resign(member).await;
+                            group.resign(vote, member).await;
                         }
                         Err(AdministerError::Unknown)
                     }

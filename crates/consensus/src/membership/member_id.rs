@@ -36,6 +36,7 @@ use crate::group::{GroupSpec, group_directory};
 use crate::locks::lock;
 use crate::options::HostOptions;
 use crate::raft::{Vote, decode, encode};
+use crate::repair::log::was_in_damaged_log;
 use crate::storage::log_store::write_durably;
 
 /// The bit that marks a Raft member id as containing an incarnation number, the random number that
@@ -127,9 +128,31 @@ pub(crate) fn in_log(state: &GroupState, node: NodeId) -> io::Result<Option<Memb
 }
 
 /// Returns whether the group was once on this disk and was removed, which leaves an empty folder.
-pub(crate) fn was_removed(disk: &dyn Disk, group: GroupId) -> io::Result<bool> {
+fn was_removed(disk: &dyn Disk, group: GroupId) -> io::Result<bool> {
     let directory = group_directory(group);
     Ok(disk.exists(&directory)? && disk.list(&directory)?.is_empty())
+}
+
+/// Assigns the member id for an empty log, unless only the group's store can decide it.
+///
+/// An empty folder is the sign that the group was on this node before. The id must be saved first, because
+/// a new file erases that sign, and a crash or a full disk can leave a new group's folder empty.
+pub(crate) async fn assign_before_files(
+    options: &HostOptions,
+    log: &GroupLog,
+    spec: &GroupSpec,
+) -> Result<Option<MemberId>, HostError> {
+    let disk = &*options.disk;
+    let is_new = !disk
+        .exists(&group_directory(spec.id))
+        .map_err(HostError::storage)?;
+    if is_new
+        || was_removed(disk, spec.id).map_err(HostError::storage)?
+        || was_in_damaged_log(options, spec.id).map_err(HostError::storage)?
+    {
+        return assign(options, log, spec, is_new).await.map(Some);
+    }
+    Ok(None)
 }
 
 /// Chooses this node's member id for a group, and saves it in the group's empty log. `is_new` means

@@ -19,13 +19,13 @@ use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError
 use openraft::network::v2::RaftNetworkV2;
 use openraft::network::{RPCOption, RaftNetworkFactory};
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, StreamAppendResult,
-    TransferLeaderRequest, TransferLeaderResponse, VoteRequest, VoteResponse,
+    AppendEntriesRequest, AppendResult, SnapshotResponse, TransferLeaderRequest,
+    TransferLeaderResponse, VoteRequest, VoteResponse,
 };
 use openraft::{EmptyNode, OptionalSend};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use tokio::sync::mpsc;
+use tokio::sync::{mpsc, watch};
 use tokio::task::JoinHandle;
 
 use crate::membership::member_id::{KnownMembers, MemberId};
@@ -33,7 +33,7 @@ use crate::network::commit_notices::CommitNotices;
 use crate::network::links::{LinkError, Links};
 use crate::network::snapshot_sender::send_snapshot;
 use crate::network::wire::{
-    Addressee, AppendAnswer, Target, Transfer, encode_addressed, encode_append, refusal,
+    Addressee, AppendAnswer, Candidacy, Target, Transfer, encode_addressed, encode_append, refusal,
 };
 use crate::raft::{Types, Vote, decode, encode};
 use crate::repair::inquiry::Inquiry;
@@ -59,6 +59,7 @@ pub(crate) struct Network {
     /// The minimum timeout for votes and transfers. openraft would otherwise use its heartbeat
     /// interval.
     pub(super) patience: Duration,
+    is_closed: watch::Sender<bool>,
 }
 
 impl Network {
@@ -77,7 +78,19 @@ impl Network {
             inquiry,
             machine,
             patience,
+            is_closed: watch::Sender::new(false),
         }
+    }
+
+    /// Ends all streams of appends. A stopped group would otherwise keep its store open until every
+    /// follower has answered.
+    pub(crate) fn close(&self) {
+        self.is_closed.send_replace(true);
+    }
+
+    fn until_closed<'s, T>(&self, answers: impl Stream<Item = T> + Send + 's) -> BoxStream<'s, T> {
+        let mut is_closed = self.is_closed.subscribe();
+        Box::pin(answers.take_until(async move { is_closed.wait_for(|is| *is).await.is_ok() }))
     }
 
     pub(super) fn peer(&self, to: MemberId) -> Peer {
@@ -167,7 +180,7 @@ impl Peer {
         if !self.network.inquiry.admits_candidate(&request) {
             return Err(rpc_error(LinkError::Inquiring));
         }
-        self.call(operation, request, option).await
+        self.call(operation, Candidacy::from(request), option).await
     }
 
     /// Sends one append as a call. Used for heartbeats, and when no stream is free.
@@ -213,7 +226,7 @@ impl Drop for AbortOnDrop {
     }
 }
 
-type Answers = mpsc::Sender<Result<StreamAppendResult<Types>, RPCError<Types>>>;
+type Answers = mpsc::Sender<Result<AppendResult<Types>, RPCError<Types>>>;
 
 impl Peer {
     /// Sends appends as calls, each only after the previous one has been answered.
@@ -221,7 +234,7 @@ impl Peer {
         &self,
         input: S,
         deadline: Duration,
-    ) -> impl Stream<Item = Result<StreamAppendResult<Types>, RPCError<Types>>> + Send + 'static
+    ) -> impl Stream<Item = Result<AppendResult<Types>, RPCError<Types>>> + Send + 'static
     where
         S: Stream<Item = AppendEntriesRequest<Types>> + Send + Unpin + 'static,
     {
@@ -231,7 +244,7 @@ impl Peer {
             async move {
                 peer.append_once(&request, deadline)
                     .await
-                    .map(StreamAppendResult::<Types>::from)
+                    .map(AppendResult::<Types>::from)
                     .map_err(rpc_error)
             }
         })
@@ -245,13 +258,9 @@ impl RaftNetworkV2<Types> for Peer {
         &mut self,
         request: AppendEntriesRequest<Types>,
         option: RPCOption,
-    ) -> Result<AppendEntriesResponse<Types>, RPCError<Types>> {
+    ) -> Result<AppendResult<Types>, RPCError<Types>> {
         let answer = self.append_once(&request, self.deadline(&option)).await;
-        Ok(match answer.map_err(rpc_error)? {
-            AppendAnswer::Matched(_) => AppendEntriesResponse::Success,
-            AppendAnswer::Conflict(_) => AppendEntriesResponse::Conflict,
-            AppendAnswer::HigherVote(vote) => AppendEntriesResponse::HigherVote(vote),
-        })
+        Ok(answer.map_err(rpc_error)?.into())
     }
 
     fn stream_append<'s, S>(
@@ -260,14 +269,14 @@ impl RaftNetworkV2<Types> for Peer {
         option: RPCOption,
     ) -> BoxFuture<
         's,
-        Result<BoxStream<'s, Result<StreamAppendResult<Types>, RPCError<Types>>>, RPCError<Types>>,
+        Result<BoxStream<'s, Result<AppendResult<Types>, RPCError<Types>>>, RPCError<Types>>,
     >
     where
         S: Stream<Item = AppendEntriesRequest<Types>> + OptionalSend + Unpin + 'static,
     {
         if self.single {
             let stream = self.one_by_one(input, option.hard_ttl());
-            return Box::pin(async move { Ok(Box::pin(stream) as BoxStream<'s, _>) });
+            return Box::pin(async move { Ok(self.network.until_closed(stream)) });
         }
         let (answers, receiver) = mpsc::channel(APPENDS_UNDER_WAY);
         let running = AbortOnDrop(tokio::spawn(self.clone().run(input.fuse(), answers)));
@@ -276,7 +285,7 @@ impl RaftNetworkV2<Types> for Peer {
                 let answer = receiver.recv().await?;
                 Some((answer, (receiver, running)))
             });
-        Box::pin(async move { Ok(Box::pin(stream) as BoxStream<'s, _>) })
+        Box::pin(async move { Ok(self.network.until_closed(stream)) })
     }
 
     async fn vote(

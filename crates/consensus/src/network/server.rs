@@ -14,11 +14,9 @@ use bailiwick_types::{NodeId, Timestamp};
 use bytes::Bytes;
 use futures::StreamExt;
 use futures::future::BoxFuture;
-use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, TransferLeaderRequest, VoteRequest,
-};
+use openraft::raft::{AppendEntriesRequest, TransferLeaderRequest};
 use serde::Serialize;
-use tokio::time::Instant;
+use tokio::time::{Instant, timeout};
 
 use crate::consistency::replica_checks::EntryHandling;
 use crate::group::GroupKind;
@@ -28,10 +26,10 @@ use crate::locks::lock;
 use crate::membership::member_id::MemberId;
 use crate::network::links::LinkError;
 use crate::network::wire::{
-    AddressedMessage, Addressee, AppendAnswer, Presence, Target, Transfer, decode_addressed,
-    decode_append, refusal, refuse, snapshot_header, split,
+    AddressedMessage, Addressee, AppendAnswer, Candidacy, Presence, Target, Transfer,
+    decode_addressed, decode_append, refusal, refuse, snapshot_header, split,
 };
-use crate::raft::{Types, Vote, decode, encode};
+use crate::raft::{Types, Vote, current_vote, decode, encode};
 
 fn malformed(error: &io::Error) -> Refusal {
     refuse(refusal::MALFORMED, error.to_string())
@@ -83,9 +81,12 @@ impl Host {
                     self.append(from, to, request).await
                 }
                 Operation::RaftVote | Operation::RaftPreVote => {
-                    let AddressedMessage { to, message } =
-                        decode_addressed::<VoteRequest<Types>>(&payload)?;
+                    let AddressedMessage { to, message } = decode_addressed::<Candidacy>(&payload)?;
                     let group = self.addressed_to(from, to)?;
+                    let own = current_vote(&group.raft)
+                        .await
+                        .map_err(|error| stopped(&error))?;
+                    let message = message.into_request(own);
                     check_sender(from, &message.vote)?;
                     if !group.inquiry.admits_candidate(&message) {
                         return Err(inquiring());
@@ -269,29 +270,19 @@ impl Host {
         mut request: AppendEntriesRequest<Types>,
     ) -> Result<Bytes, Refusal> {
         let group = self.addressed_to(from, to)?;
+        if !request.entries.is_empty() {
+            // Calls that wait for long would hold up the connection, which all groups share.
+            timeout(self.timings().heartbeat, group.wait_for_room())
+                .await
+                .map_err(|_| refuse(refusal::BACKLOG, "too many entries are not applied yet"))?;
+        }
         self.check_append(from, &group, &mut request)?;
-        let previous = request.prev_log_id;
-        let last = request
-            .entries
-            .last()
-            .map(|entry| entry.log_id)
-            .or(previous);
-        let appended = group.raft.append_entries(request).await;
-        reply(&match appended.map_err(|error| stopped(&error))? {
-            AppendEntriesResponse::Success => AppendAnswer::Matched(last),
-            AppendEntriesResponse::PartialSuccess(matched) => AppendAnswer::Matched(matched),
-            AppendEntriesResponse::HigherVote(vote) => AppendAnswer::HigherVote(vote),
-            AppendEntriesResponse::Conflict => match previous {
-                Some(previous) => AppendAnswer::Conflict(previous),
-                // An append without a previous entry cannot conflict.
-                None => {
-                    return Err(refuse(
-                        refusal::MALFORMED,
-                        "conflict before the first entry",
-                    ));
-                }
-            },
-        })
+        let appended = group
+            .raft
+            .append_entries(request)
+            .await
+            .map_err(|error| stopped(&error))?;
+        reply(&AppendAnswer::from(appended))
     }
 
     async fn append_stream(
@@ -346,6 +337,7 @@ struct Requests {
 
 impl Requests {
     async fn next(&mut self) -> Option<AppendEntriesRequest<Types>> {
+        self.group.wait_for_room().await;
         // Treat a broken connection like the end of the stream. The leader opens a new one.
         let message = self.receiver.recv().await.ok()??;
         let checked = decode_append(message)

@@ -17,7 +17,6 @@ use crate::network::wire::{Addressee, SnapshotForm, SnapshotHead, refusal, refus
 use crate::raft::{decode, encode};
 use crate::storage::group_machine::{GroupMachine, SnapshotData, run_blocking};
 use crate::storage::incoming::{PartialFile, ROWS_PREFIX};
-use crate::storage::log_store::write_durably;
 
 /// The maximum size of a received snapshot in bytes, enough for a store of two billion records. The
 /// alert `BailiwickGroupLarge` fires at half this size.
@@ -84,10 +83,6 @@ impl Host {
         };
         let installed = group.raft.install_full_snapshot(head.vote, snapshot).await;
         let answer = reply(&installed.map_err(|error| stopped(&error))?)?;
-        // openraft skips a snapshot of entries that it knows as committed, and answers before they
-        // are synced. The leader counts the answer as a durable copy.
-        let flushed = write_durably(|done| self.wal().group(group.id).flush(done)).await;
-        flushed.map_err(|error| stopped(&error))?;
         if sender.send(answer).await.is_ok() {
             let _ = sender.finish().await;
         }
@@ -105,7 +100,7 @@ fn check_snapshot_length(length: u64) -> Result<(), Refusal> {
 }
 
 /// While a diverged replica is being replaced, refuses a snapshot that ends before the replica's
-/// Raft log does. openraft asserts that a log never gets shorter under the same leader.
+/// Raft log does. The replica would otherwise lose entries that it has acknowledged.
 async fn check_rebuilt(group: &HostedGroup, head: &SnapshotHead) -> Result<(), Refusal> {
     if group.machine.checks().entries() == EntryHandling::Applied {
         return Ok(());

@@ -10,7 +10,7 @@ use std::io;
 use bailiwick_transport::Refusal;
 use bailiwick_types::{GroupId, NodeId, ShardId, Timestamp};
 use bytes::{Buf, BufMut, Bytes, BytesMut};
-use openraft::raft::{AppendEntriesRequest, StreamAppendError, StreamAppendResult};
+use openraft::raft::{AppendEntriesRequest, AppendError, AppendResult, VoteRequest};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -51,6 +51,8 @@ pub(crate) mod refusal {
     pub(crate) const ADDRESSEE: u16 = 11;
     /// This node's replica has restarted, and is still checking its log against the others.
     pub(crate) const INQUIRING: u16 = 12;
+    /// This node's replica must apply its entries before it accepts more.
+    pub(crate) const BACKLOG: u16 = 13;
 }
 
 /// Builds a refusal with a readable reason, for the other node's log messages.
@@ -247,22 +249,54 @@ pub(crate) enum AppendAnswer {
     HigherVote(Vote),
 }
 
-impl From<StreamAppendResult<Types>> for AppendAnswer {
-    fn from(result: StreamAppendResult<Types>) -> Self {
+impl From<AppendResult<Types>> for AppendAnswer {
+    fn from(result: AppendResult<Types>) -> Self {
         match result {
             Ok(matched) => Self::Matched(matched),
-            Err(StreamAppendError::Conflict(at)) => Self::Conflict(at),
-            Err(StreamAppendError::HigherVote(vote)) => Self::HigherVote(vote),
+            Err(AppendError::Conflict { log_id, hint: _ }) => Self::Conflict(log_id),
+            Err(AppendError::HigherVote(vote)) => Self::HigherVote(vote),
         }
     }
 }
 
-impl From<AppendAnswer> for StreamAppendResult<Types> {
+impl From<AppendAnswer> for AppendResult<Types> {
     fn from(answer: AppendAnswer) -> Self {
         match answer {
             AppendAnswer::Matched(matched) => Ok(matched),
-            AppendAnswer::Conflict(at) => Err(StreamAppendError::Conflict(at)),
-            AppendAnswer::HigherVote(vote) => Err(StreamAppendError::HigherVote(vote)),
+            AppendAnswer::Conflict(log_id) => Err(AppendError::Conflict { log_id, hint: None }),
+            AppendAnswer::HigherVote(vote) => Err(AppendError::HigherVote(vote)),
+        }
+    }
+}
+
+/// A request for a vote or a pre-vote. Earlier releases cannot decode openraft's own type.
+#[derive(Clone, Copy, Serialize, Deserialize)]
+pub(crate) struct Candidacy {
+    vote: Vote,
+    last_log_id: Option<LogId>,
+    /// Whether the leader of the term before has asked the candidate to take over.
+    is_transfer: bool,
+}
+
+impl From<VoteRequest<Types>> for Candidacy {
+    fn from(request: VoteRequest<Types>) -> Self {
+        Self {
+            vote: request.vote,
+            last_log_id: request.last_log_id,
+            is_transfer: request.leadership_transfer_from.is_some(),
+        }
+    }
+}
+
+impl Candidacy {
+    /// Returns the request for a voter whose vote is `own`. A term has at most one leader, so the
+    /// terms show whether a transfer comes from the leader that this voter follows.
+    pub(crate) fn into_request(self, own: Vote) -> VoteRequest<Types> {
+        let is_next_term = self.vote.leader_id.term.checked_sub(1) == Some(own.leader_id.term);
+        VoteRequest {
+            vote: self.vote,
+            last_log_id: self.last_log_id,
+            leadership_transfer_from: (self.is_transfer && is_next_term).then_some(own),
         }
     }
 }
@@ -327,6 +361,15 @@ mod tests {
     use super::*;
     use crate::raft::{Proposal, log_id};
     use openraft::EntryPayload;
+    use openraft::raft::VoteResponse;
+
+    fn hex(encoded: io::Result<Bytes>) -> String {
+        encoded
+            .expect("encodes")
+            .iter()
+            .map(|byte| format!("{byte:02x}"))
+            .collect()
+    }
 
     fn request() -> AppendEntriesRequest<Types> {
         AppendEntriesRequest {
@@ -389,12 +432,41 @@ mod tests {
             "0500000000000000",
             "636f6d6d616e64",
         ];
-        let hex: String = encode_append(&request())
-            .expect("encodes")
-            .iter()
-            .map(|byte| format!("{byte:02x}"))
-            .collect();
-        assert_eq!(hex, expected.concat());
+        assert_eq!(hex(encode_append(&request())), expected.concat());
+    }
+
+    #[test]
+    fn golden_votes() {
+        let (vote, last) = (Vote::new(3, 1), Some(log_id(2, 6)));
+        let vote_hex = "030000000000000001010000000000000000";
+        let last_hex = "0102000000000000000600000000000000";
+        for (from, flag) in [(None, "00"), (Some(Vote::new_committed(2, 2)), "01")] {
+            let candidacy = Candidacy::from(VoteRequest {
+                leadership_transfer_from: from,
+                ..VoteRequest::new(vote, last)
+            });
+            assert_eq!(hex(encode(&candidacy)), [vote_hex, last_hex, flag].concat());
+        }
+        let granted = VoteResponse::<Types>::new(vote, last, true);
+        assert_eq!(hex(encode(&granted)), [vote_hex, "01", last_hex].concat());
+    }
+
+    #[test]
+    fn a_transfer_overrides_only_the_lease_of_the_term_before() {
+        let overrides = |is_transfer, term| {
+            let candidacy = Candidacy {
+                vote: Vote::new(3, 1),
+                last_log_id: None,
+                is_transfer,
+            };
+            let own = Vote::new_committed(term, 2);
+            candidacy.into_request(own).leadership_transfer_from == Some(own)
+        };
+        assert_eq!(
+            [1, 2, 3].map(|term| overrides(true, term)),
+            [false, true, false]
+        );
+        assert!(!overrides(false, 2));
     }
 
     /// Earlier releases address messages with only a `Target`. That encoding must still reach every

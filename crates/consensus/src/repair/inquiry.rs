@@ -37,7 +37,7 @@ use crate::membership::member_id::MemberId;
 use crate::network::links::{LinkError, Links};
 use crate::network::wire::{Target, refusal, refuse};
 use crate::options::RaftTimings;
-use crate::raft::{LogId, Raft, Types, Vote, decode, encode};
+use crate::raft::{LogId, Raft, Types, Vote, current_vote, decode, encode};
 use crate::repair::store::LogEnds;
 use crate::storage::group_machine::run_blocking;
 use crate::storage::log_store::write_durably;
@@ -207,8 +207,10 @@ impl Inquirer {
         let (own, answers) = self.ask_voters(begun).await?;
         let term = answers.values().map(|answer| answer.term).max();
         if let Some(term) = term.filter(|term| *term > own.term) {
+            // Only a transfer overrides the lease that a restarted replica grants its last leader.
+            let vote = current_vote(&self.raft).await.map_err(io::Error::other)?;
             let request = VoteRequest {
-                leadership_transfer: true,
+                leadership_transfer_from: Some(vote),
                 ..VoteRequest::new(Vote::new(term, NO_MEMBER), own.last)
             };
             self.raft.vote(request).await.map_err(io::Error::other)?;

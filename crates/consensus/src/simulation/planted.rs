@@ -14,8 +14,6 @@ pub(super) const PLANTED: &str = "BAILIWICK_PLANTED";
 /// A deliberate bug that can be switched on to test the simulation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Fault {
-    /// A restarted leader keeps leading in its old term.
-    RestoredLeader,
     /// A node that rejoins a group with an empty log keeps its old member id.
     ReturningMember,
     /// A vote is answered before it is on disk.
@@ -52,8 +50,7 @@ pub(crate) enum Fault {
 
 impl Fault {
     /// All deliberate bugs that can be switched on to test the simulation.
-    pub(super) const ALL: [Self; 17] = [
-        Self::RestoredLeader,
+    pub(super) const ALL: [Self; 16] = [
         Self::ReturningMember,
         Self::UnsyncedVote,
         Self::ForgottenVote,

@@ -39,6 +39,7 @@ use crate::raft::{
 use crate::repair::store::{LogEnds, open_store};
 use crate::state_machine::StateMachine;
 use crate::storage::background::BackgroundWork;
+use crate::storage::backlog::Backlog;
 use crate::storage::incoming::{IncomingFiles, Turn};
 use crate::storage::recent_entries::RecentEntries;
 use crate::storage::snapshot_receivers::SnapshotReceivers;
@@ -174,6 +175,7 @@ struct Inner {
     receivers: SnapshotReceivers,
     incoming: IncomingFiles,
     recent_entries: RecentEntries,
+    backlog: Backlog,
 }
 
 /// One group's record store together with the state machine that writes to it. Clones share the
@@ -217,6 +219,7 @@ impl GroupMachine {
             receivers: SnapshotReceivers::default(),
             incoming: IncomingFiles::default(),
             recent_entries: RecentEntries::default(),
+            backlog: Backlog::default(),
         })))
     }
 
@@ -277,6 +280,11 @@ impl GroupMachine {
     /// Returns the applied entries that are kept for backups.
     pub(crate) fn recent_entries(&self) -> &RecentEntries {
         &self.0.recent_entries
+    }
+
+    /// Returns the sizes of the entries that are in the log but not applied yet.
+    pub(crate) fn backlog(&self) -> &Backlog {
+        &self.0.backlog
     }
 
     /// Returns the record store, for writing rows that do not come from applied entries.

@@ -26,7 +26,7 @@ use crate::storage::group_machine::{GroupMachine, run_blocking};
 /// The maximum size in bytes of the entries returned by one read for replication, unless a single
 /// entry is larger.
 pub(crate) const READ_BYTES: usize = 1 << 20;
-/// The maximum size in bytes of the entries held in memory while applying: a few full blocks.
+/// The maximum size in bytes of one read of entries that are to be applied: a few full blocks.
 const APPLY_BYTES: usize = 4 << 20;
 
 /// Starts a write to the write-ahead log, and waits until it is durable.
@@ -52,8 +52,8 @@ pub(crate) struct LogStore {
     /// leader.
     last_stamp: Arc<AtomicU64>,
     fatal: Fatal,
-    /// Whether a purge waits for the record store. It is off in openraft's test suite, which uses
-    /// log stores without one.
+    /// Whether a purge waits for the record store, and all entries to be applied must exist. It is off
+    /// in openraft's test suite, which has no record store and reads past the log's end.
     guarded: bool,
 }
 
@@ -212,12 +212,15 @@ impl RaftLogReader<Types> for LogStore {
         R: RangeBounds<u64> + Clone + Debug + OptionalSend,
     {
         let mut range = Self::to_range(&range);
-        range.end = range.end.min(
-            self.log
-                .state()
-                .last
-                .map_or(0, |last| last.saturating_add(1)),
-        );
+        // openraft counts the whole range as applied, so a missing entry must be an error.
+        if !self.guarded {
+            range.end = range.end.min(
+                self.log
+                    .state()
+                    .last
+                    .map_or(0, |last| last.saturating_add(1)),
+            );
+        }
         let state = (self.clone(), range);
         let chunks = futures::stream::try_unfold(state, |(store, range)| async move {
             if range.is_empty() {
@@ -307,6 +310,7 @@ impl RaftLogStorage<Types> for LogStore {
                 payload: record(&entry)?,
             });
         }
+        self.machine.backlog().add(&records);
         planted!(EarlyAnswer => {
             self.log.append(records, Box::new(drop));
             callback.io_completed(Ok(()));

@@ -2,6 +2,7 @@
 //! `bailiwick-storage` defines the file formats.
 
 mod background;
+pub(crate) mod backlog;
 pub(crate) mod forget;
 pub(crate) mod group_machine;
 pub(crate) mod incoming;

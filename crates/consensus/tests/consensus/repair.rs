@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use crate::support::{Cluster, FileKeeper, GROUP, quick, until};
 use bailiwick_consensus::{GroupSpec, OfflineNode, RaftTimings};
+use bailiwick_storage::SimulatedDisk;
 use bailiwick_types::{GroupId, NodeId};
 
 const COMMANDS: u8 = 8;
@@ -214,4 +215,28 @@ async fn a_node_that_has_lost_the_end_of_its_log_can_begin_a_new_group() {
     }
     let host = cluster.host(maker);
     until("the new group to have a leader", || host.leader(spec.id)).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_group_begins_although_the_disk_was_full_at_its_creation() {
+    let mut cluster = Cluster::new(1, quick(), false).await;
+    let disk = SimulatedDisk::new(1);
+    cluster.disks.insert(1, disk.clone());
+    let alone = GroupSpec {
+        voters: vec![NodeId(1)],
+        ..cluster.spec()
+    };
+    cluster.start(1).await;
+    disk.set_capacity(Some(disk.bytes() + 1024));
+    cluster
+        .host(1)
+        .ensure_group(alone.clone())
+        .await
+        .unwrap_err();
+    cluster.stop(1).await;
+
+    disk.set_capacity(None);
+    cluster.start(1).await;
+    cluster.host(1).ensure_group(alone).await.unwrap();
+    assert_eq!(cluster.propose(b"first").await, 0);
 }
