@@ -109,6 +109,9 @@ pub(super) async fn write(cluster: Arc<Cluster>, group: Group, edge: &'static st
         match carry_out(&cluster, &group, &block.command).await {
             None => break,
             Some(Outcome::BlockStored(outcome)) if outcome.duplicates.is_empty() => {
+                if group.is_added() {
+                    cluster.count(|counts| counts.added_records += RECORDS);
+                }
                 stored.push(AcknowledgedBlock {
                     sid: block.sid,
                     number: block.number,
@@ -152,6 +155,10 @@ pub(super) async fn write(cluster: Arc<Cluster>, group: Group, edge: &'static st
 /// Simulates an operator who keeps enrolling and revoking intake services. Each change adds a leaf
 /// to the audit log.
 pub(super) async fn enrol(cluster: Arc<Cluster>, group: Group) {
+    // Only a home group has an audit log.
+    if group.is_added() {
+        return;
+    }
     for number in 0.. {
         sleep(cluster.chance.time(&cluster.pauses) * 3).await;
         // Reuse a few names, because the number of enrolled services is limited.

@@ -17,7 +17,7 @@ use tokio::time::sleep;
 
 use super::history::Place;
 use super::node::{End, Node};
-use super::{Cluster, faults, ms};
+use super::{Cluster, faults, growth, ms};
 use crate::group::group_directory;
 use crate::repair::store::LogEnds;
 use crate::storage::group_machine::{APPLIED_TABLE, AppliedState};
@@ -44,7 +44,8 @@ pub(super) fn is_victim(node: NodeId) -> bool {
 /// Damages one file after another until the faults end.
 pub(super) async fn damage_files(cluster: Arc<Cluster>) {
     let node = cluster.node(VICTIM).unwrap();
-    loop {
+    growth::wait_for_all_voters(&cluster).await;
+    while cluster.is_stormy() {
         // A lost write matters most if one other node has the only further copy.
         let absent = cluster
             .any_node()

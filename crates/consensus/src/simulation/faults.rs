@@ -10,7 +10,7 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 
-use super::directory::spec;
+use super::directory::{Entry, spec};
 use super::node::{DiskLatency, End, Node};
 use super::{Cluster, Group, ms, us};
 use crate::host::Host;
@@ -298,7 +298,14 @@ async fn administer(cluster: Arc<Cluster>, group: Group) {
 
 /// Moves a replica to a node that has none, and often moves it back soon afterwards.
 async fn move_replica(cluster: Arc<Cluster>, group: Group) {
-    let before = cluster.entry(&group).voters;
+    let Entry {
+        voters: before,
+        has_begun: true,
+        ..
+    } = cluster.entry(&group)
+    else {
+        return;
+    };
     let others: Vec<NodeId> = cluster
         .node_ids()
         .into_iter()

@@ -24,6 +24,7 @@ mod directory;
 mod distance;
 mod environment;
 mod faults;
+mod growth;
 mod history;
 mod network;
 mod node;
@@ -71,6 +72,11 @@ struct Group {
 }
 
 impl Group {
+    /// Returns whether the group is a partition that is created during the faults.
+    fn is_added(&self) -> bool {
+        self.shard.partition > 0
+    }
+
     fn spec(&self) -> GroupSpec {
         GroupSpec {
             id: self.id,
@@ -95,6 +101,8 @@ struct Counts {
     damaged_others: u64,
     reverted_disks: u64,
     compared_reads: u64,
+    /// The records that an added partition has acknowledged.
+    added_records: u64,
 }
 
 /// The current phase of a simulation run.
@@ -365,20 +373,32 @@ impl Cluster {
         let nodes: BTreeMap<NodeId, Arc<Node>> = (1..=count)
             .map(|id| (NodeId(id), Node::new(id, seed << 8, latency())))
             .collect();
-        let group = |(id, state): (u32, &str)| {
+        let group = |(id, state, partition): (u32, &str, u16)| {
             let mut voters: Vec<NodeId> = nodes.keys().copied().collect();
             while voters.len() > 3 {
                 voters.remove(chance.within(0..voters.len() as u64) as usize);
             }
             Group {
                 id: GroupId(id),
-                shard: ShardId::home(state.parse().unwrap()),
+                shard: ShardId {
+                    partition,
+                    ..ShardId::home(state.parse().unwrap())
+                },
                 voters,
             }
         };
-        let groups: Vec<Group> = [(1, "FR"), (2, "DE")].into_iter().map(group).collect();
+        let added = growth::is_on().then_some((3, "FR", 1));
+        let groups: Vec<Group> = [(1, "FR", 0), (2, "DE", 0)]
+            .into_iter()
+            .chain(added)
+            .map(group)
+            .collect();
         let entry = |group: &Group| Entry {
-            voters: group.voters.clone(),
+            voters: if group.is_added() {
+                Vec::new()
+            } else {
+                group.voters.clone()
+            },
             members: Default::default(),
             has_begun: false,
         };
@@ -408,7 +428,7 @@ impl Cluster {
         cluster
     }
 
-    /// Starts all nodes, and returns whether every group found a leader in time.
+    /// Starts all nodes, and returns whether every home group found a leader in time.
     async fn begin(self: &Arc<Self>) -> bool {
         for node in self.nodes.values() {
             faults::start(self, node).await;
@@ -416,7 +436,7 @@ impl Cluster {
         let begun = async {
             for group in &self.groups {
                 tokio::spawn(directory::steer(self.clone(), group.clone()));
-                while !self.entry(group).has_begun {
+                while !group.is_added() && !self.entry(group).has_begun {
                     sleep(POLL_INTERVAL).await;
                 }
             }
@@ -443,7 +463,12 @@ async fn live(seed: u64, is_told: bool) -> run::Report {
     for group in cluster.groups.clone() {
         let cluster = cluster.clone();
         clients.push(tokio::spawn(async move {
-            let Some(kid) = clients::begin(&cluster, &group).await else {
+            let begun = if group.is_added() {
+                growth::add_partition(&cluster, &group).await
+            } else {
+                clients::begin(&cluster, &group).await
+            };
+            let Some(kid) = begun else {
                 return;
             };
             let write = |edge| clients::write(cluster.clone(), group.clone(), edge, kid);
@@ -456,7 +481,12 @@ async fn live(seed: u64, is_told: bool) -> run::Report {
             );
         }));
     }
-    sleep(STORM).await;
+    sleep(if growth::is_on() {
+        growth::STORM
+    } else {
+        STORM
+    })
+    .await;
     cluster.phase.send_replace(Phase::Calm);
     cluster.note(|| "calm".to_owned());
     let _ = storm.await;
@@ -499,6 +529,9 @@ async fn calm_down(cluster: &Arc<Cluster>) {
         while cluster.nodes.values().any(|node| node.process().is_none()) {
             keep_nodes_running(cluster).await;
         }
+        while growth::is_pending(cluster) {
+            keep_nodes_running(cluster).await;
+        }
         for group in &cluster.groups {
             let before = cluster.history.known(group.shard);
             while cluster.history.known(group.shard) <= before {
@@ -539,5 +572,6 @@ async fn calm_down(cluster: &Arc<Cluster>) {
     cluster.phase.send_replace(Phase::Whole);
     for group in &cluster.groups {
         cluster.compare(group);
+        growth::check_layout(cluster, group);
     }
 }

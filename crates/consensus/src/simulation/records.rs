@@ -17,7 +17,7 @@ use bailiwick_shard::{
 use bailiwick_types::store::MemoryStore;
 use bailiwick_types::{
     Category, ClusterId, CommandKey, Digest, KeyId, Name, RecordId, Role, SessionId, SessionNonce,
-    ShardId, Slot, SubjectPseudonym, Threshold, Timestamp,
+    ShardId, Slot, Threshold, Timestamp,
 };
 use bytes::Bytes;
 
@@ -113,6 +113,15 @@ fn offer(draft: Digest, role: Role, slot: Slot) -> KeyOffer {
 /// The edges of every shard.
 pub(super) const EDGES: [&str; 2] = ["edge-1", "edge-2"];
 
+/// Returns a shard's first command.
+pub(super) fn genesis(shard: ShardId) -> CommandBody {
+    CommandBody::Genesis {
+        cluster: ClusterId([1; 16]),
+        shard,
+        origin: format!("bailiwick.example/{}", shard.jurisdiction),
+    }
+}
+
 /// Returns the commands that take a shard from genesis to its first key certificate, and the id of
 /// the certificate's key period.
 pub(super) fn setup_commands(shard: ShardId) -> (Vec<Bytes>, KeyId) {
@@ -127,12 +136,7 @@ pub(super) fn setup_commands(shard: ShardId) -> (Vec<Bytes>, KeyId) {
             outcome => outcome,
         }
     };
-    let genesis = CommandBody::Genesis {
-        cluster: ClusterId([1; 16]),
-        shard,
-        origin: format!("bailiwick.example/{}", shard.jurisdiction),
-    };
-    take("system", "genesis".to_owned(), genesis, &mut store);
+    take("system", "genesis".to_owned(), genesis(shard), &mut store);
     for edge in EDGES {
         let key = IdentityKey::of(&edge_key(edge));
         let edge = name(edge);
@@ -275,7 +279,7 @@ impl Edge {
             record.copy_from_slice(&id.0[..16]);
             SealedRecord {
                 record: RecordId(record),
-                subject: SubjectPseudonym([id.0[0] % 8; 16]),
+                subject: super::growth::subject_in(self.shard, id.0[0] % 8),
                 category: Category::Ip,
                 minute: session.opened_at.minute(),
                 alpha: id,

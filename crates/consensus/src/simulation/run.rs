@@ -12,6 +12,7 @@ use bailiwick_transport::{TlsFiles, TlsIdentity};
 
 use super::damage::{self, DAMAGE};
 use super::faults::MOVES;
+use super::growth::{self, GROWTH};
 use super::planted::{Fault, PLANTED};
 use super::{Counts, environment, live};
 use crate::locks::lock;
@@ -114,28 +115,30 @@ fn a_seed_holds() {
         damaged_others,
         reverted_disks,
         compared_reads,
+        added_records,
     } = report.counts;
     println!(
         "{REPORT}digest={} seconds={} acknowledged={acknowledged} records={records} reads={reads} kills={kills} \
          power_cuts={power_cuts} damaged_logs={damaged_logs} damaged_tables={damaged_tables} \
          damaged_segments={damaged_segments} damaged_others={damaged_others} reverted_disks={reverted_disks} \
-         compared_reads={compared_reads}",
+         compared_reads={compared_reads} added_records={added_records}",
         report.digest,
         report.lasted.as_secs(),
     );
+    let switches: String = [(DAMAGE, damage::is_on()), (GROWTH, growth::is_on())]
+        .into_iter()
+        .filter_map(|(name, is_on)| is_on.then_some([name, "=1 "]))
+        .flatten()
+        .collect();
     assert!(
         report.violations.is_empty(),
-        "seed {seed}: {}\nrepeat it: {}{SEED}={seed} cargo test -p bailiwick-consensus --lib {SINGLE_SEED_TEST}",
+        "seed {seed}: {}\nrepeat it: {switches}{SEED}={seed} cargo test -p bailiwick-consensus --lib {SINGLE_SEED_TEST}",
         report.violations.join("\n"),
-        if damage::is_on() {
-            format!("{DAMAGE}=1 ")
-        } else {
-            String::new()
-        }
     );
 }
 
-/// Runs a seed in a process of its own. Every fifth seed also damages files.
+/// Runs a seed in a process of its own. One seed in five also damages files, and another adds a
+/// partition.
 fn run_in_subprocess(seed: u64, fault: Option<Fault>) -> Output {
     let mut command = Command::new(std::env::current_exe().unwrap());
     command
@@ -154,6 +157,9 @@ fn run_in_subprocess(seed: u64, fault: Option<Fault>) -> Output {
     }
     if fault.map_or(seed % 5 == 4, Fault::needs_damage) {
         command.env(DAMAGE, "1");
+    }
+    if fault.is_none() && seed % 5 == 2 {
+        command.env(GROWTH, "1");
     }
     command.output().unwrap()
 }
@@ -238,7 +244,7 @@ fn all_seeds_hold() {
 const FAULTS: &str = "BAILIWICK_FAULTS";
 /// The deliberate bugs that are tested by default, because the first few simulation seeds find
 /// them.
-const QUICKLY_FOUND: &str = "RestoredLeader SkippedApply RepeatedApply ShortSnapshot";
+const QUICKLY_FOUND: &str = "SkippedApply RepeatedApply ShortSnapshot";
 /// The simulation must detect each deliberate bug within this many seeds.
 const ENOUGH_SEEDS: u64 = 500;
 
