@@ -46,7 +46,13 @@ const POLL_INTERVAL: Duration = Duration::from_millis(500);
 pub fn run(options: &DevOptions) -> Result<(), Failure> {
     let layout = prepare(&options.data, options.port, options.committee)?;
     let mut fleet = Fleet::new(&layout.logs())?;
-    let ended = runtime::block_on(serve(&layout, &mut fleet));
+    let ended = runtime::block_on(async {
+        tokio::select! {
+            biased;
+            () = runtime::shutdown_signal(false) => Ok(()),
+            served = serve(&layout, &mut fleet) => served,
+        }
+    });
     output::note("stopping");
     for name in fleet.stop_all() {
         output::note(&format!("{name} did not stop in time and was killed"));
@@ -94,20 +100,14 @@ async fn serve(layout: &Layout, fleet: &mut Fleet) -> Result<(), Failure> {
         "Open {} in a browser: there you can take an example order through both committees.",
         layout.ports().console_origin()
     ));
-    let up = async {
-        start(layout, fleet, &[]).await?;
-        mailbox::start_with_desk(layout, fleet)?;
-        let mut tell = |line: String| {
-            steps.tell(&line);
-            output::note(&line);
-        };
-        Box::pin(super::investigators::register(layout)).await?;
-        set_up(layout, &mut tell).await
-    };
-    tokio::select! {
-        done = up => done?,
-        () = runtime::shutdown_signal(false) => return Ok(()),
-    }
+    start(layout, fleet, &[]).await?;
+    mailbox::start_with_desk(layout, fleet)?;
+    Box::pin(super::investigators::register(layout)).await?;
+    set_up(layout, &mut |line| {
+        steps.tell(&line);
+        output::note(&line);
+    })
+    .await?;
     output::print(&usage(layout));
     tokio::select! {
         () = watch(fleet) => {}
@@ -183,18 +183,12 @@ pub fn set_up<'a>(
 }
 
 async fn watch(fleet: &mut Fleet) {
-    let children = async {
-        loop {
-            for child in fleet.ended() {
-                let log = fleet.log_of(&child.name);
-                output::note(&child.describe(&log));
-            }
-            tokio::time::sleep(POLL_INTERVAL).await;
+    loop {
+        for child in fleet.ended() {
+            let log = fleet.log_of(&child.name);
+            output::note(&child.describe(&log));
         }
-    };
-    tokio::select! {
-        () = children => {}
-        () = runtime::shutdown_signal(false) => {}
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 

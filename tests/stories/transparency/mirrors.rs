@@ -2,8 +2,10 @@
 //! detected and identified.
 
 use std::collections::BTreeMap;
+use std::net::TcpListener;
 use std::path::Path;
-use std::process::Command;
+use std::process::{Command, Stdio};
+use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
 use bailiwick_client::mirror::{
@@ -17,6 +19,7 @@ use bailiwick_tlog::{
     Change, Checkpoint, ForkProof, LogPolicy, SignedCheckpoint, TreeEdge, leaf_hash,
     sign_checkpoint,
 };
+use rustix::process::{Pid, Signal, kill_process};
 
 #[cfg(feature = "tools")]
 use super::second_implementation::second_implementation;
@@ -730,5 +733,34 @@ fn the_monitor_tells_states_apart_by_code_and_metric() -> anyhow::Result<()> {
     publish(&folder.path().join("log"), &other, now)?;
     look(10, "forked")?;
     look(10, "forked")?;
+    Ok(())
+}
+
+#[test]
+fn the_monitor_stops_after_a_signal_that_arrives_during_a_check() -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    std::fs::write(folder.path().join("policy"), policy_text()?)?;
+    let server = TcpListener::bind("127.0.0.1:0")?;
+    server.set_nonblocking(true)?;
+    let url = format!("http://{}", server.local_addr()?);
+    let mut monitor = Command::new(env!("CARGO_BIN_EXE_bailiwick-process"))
+        .current_dir(folder.path())
+        .args(["log", "monitor", &url, "copy"])
+        .args(["--policy=policy", "--metrics=metrics", "--every=1"])
+        .stdout(Stdio::null())
+        .stderr(Stdio::null())
+        .spawn()?;
+    let deadline = Instant::now() + Duration::from_secs(90);
+    while monitor.try_wait()?.is_none() && Instant::now() < deadline {
+        // The first check writes the metrics. A later one lasts until its connection is dropped.
+        let connection = server.accept();
+        if connection.is_ok() && folder.path().join("metrics").exists() {
+            kill_process(Pid::from_child(&monitor), Signal::TERM)?;
+        }
+        std::thread::sleep(Duration::from_millis(200));
+    }
+    monitor.kill()?;
+    let status = monitor.wait()?;
+    ensure!(status.code() == Some(3), "{status}");
     Ok(())
 }

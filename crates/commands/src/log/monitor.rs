@@ -56,6 +56,8 @@ const STATES: [(Option<FailureKind>, &str); 7] = [
 /// printed.
 pub async fn run(options: &MonitorOptions, output: Output) -> Result<(), Failure> {
     let copy = LogCopy::open(&options.copy)?;
+    // One listener serves all pauses, so that a signal during a check is not lost.
+    let mut stop = std::pin::pin!(shutdown_signal(false));
     loop {
         let looked = check_log(&copy, options.stale_after).await;
         let origin = copy.origin();
@@ -75,7 +77,7 @@ pub async fn run(options: &MonitorOptions, output: Output) -> Result<(), Failure
         }
         tokio::select! {
             () = tokio::time::sleep(Duration::from_secs(every)) => {}
-            () = shutdown_signal(false) => return seen,
+            () = &mut stop => return seen,
         }
     }
 }
