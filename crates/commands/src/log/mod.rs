@@ -337,6 +337,7 @@ fn describe(content: &LeafContent) -> String {
         LeafContent::Delivery { count, .. } => format!("{} opened", records(*count)),
         LeafContent::Freeze { reason, by } => format!("{by}: {reason}"),
         LeafContent::Unfreeze { by } => by.to_string(),
+        LeafContent::Partitions { count: 1 } => "1 group".to_owned(),
         LeafContent::Partitions { count } => format!("{count} groups by subject"),
         LeafContent::PartitionRoot(root) => {
             format!("partition {} at {} leaves", root.partition, root.size)

@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 
 use bailiwick_client::{CallFailure, SendError, calls};
 use bailiwick_commands::confirmation::ConfirmOptions;
+use bailiwick_commands::output::note;
 use bailiwick_envelope::authorisation::Action;
 use bailiwick_envelope::partition::PARTITIONS;
 use bailiwick_service::failure::{Failure, OrFail};
@@ -42,6 +43,11 @@ impl Admin<'_> {
                 what,
                 format!("--partitions is {count}, and {jurisdiction} has {groups}"),
                 format!("give a number above {groups}, and at most {PARTITIONS}"),
+            ));
+        }
+        if count == groups {
+            note(&format!(
+                "{jurisdiction} already has {count} groups, so this only completes that growth and prints its start"
             ));
         }
         let consequences = [
