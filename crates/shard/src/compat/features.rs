@@ -40,11 +40,11 @@ impl CommandVersion {
     /// The first version, which every build supports.
     pub const FIRST: Self = Self(1);
     /// The newest version that this build supports.
-    pub const NEWEST: Self = Self(17);
+    pub const NEWEST: Self = Self(18);
 }
 
-// Releases have the versions 7, 13 and 16, and a released feature never changes its version. Until
-// the next release, add each new feature to the newest version.
+// Releases have the versions 7, 13, 16 and 17, and a released feature never changes its version.
+// Until the next release, add each new feature to the newest version.
 features! {
     /// Enrolments, key certificates, records, decisions, releases, partitions and the directory.
     Basics = 1,
