@@ -233,6 +233,14 @@ async fn the_cluster_of_7386823c_opens_whole() -> anyhow::Result<()> {
     continues_where_it_stopped(&released, 3004)
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn the_cluster_of_a9c62c2a_opens_whole() -> anyhow::Result<()> {
+    let released =
+        ReleasedCluster::open("a9c62c2a", Timestamp::from_seconds(1_798_585_500)).await?;
+    // Thirty records were stored besides `records.ndjson`.
+    continues_where_it_stopped(&released, 3030)
+}
+
 /// Checks the cluster of a release after the first. Those fixtures have the same records and
 /// requests.
 fn continues_where_it_stopped(released: &ReleasedCluster, record_count: u64) -> anyhow::Result<()> {

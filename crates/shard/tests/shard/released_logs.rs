@@ -152,8 +152,13 @@ fn the_logs_of_05093598_give_the_same_results() {
 
 #[test]
 fn the_logs_of_7386823c_give_the_same_results() {
+    assert_same_results("7386823c");
+}
+
+#[test]
+fn the_logs_of_a9c62c2a_give_the_same_results() {
     if let Some(data_folder) = std::env::var_os("BAILIWICK_TESTS_RECORD_LOGS") {
         recording::record_vault(Path::new(&data_folder));
     }
-    assert_same_results("7386823c");
+    assert_same_results("a9c62c2a");
 }
