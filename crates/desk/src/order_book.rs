@@ -2,11 +2,11 @@
 //! their own copies before that sheet is due.
 //!
 //! ```text
-//! order-book    a line of JSON for the book's beginning, and one for each request
+//! order-book    lines of JSON: the format's version, the book's beginning, and each request
 //! ```
 //!
 //! A later line replaces an earlier one about the same request. The file names no user, authority
-//! or reference.
+//! or reference. Version 1 has the same lines, except the first.
 
 use std::collections::BTreeMap;
 use std::fs::OpenOptions;
@@ -26,6 +26,9 @@ use super::inbox::{Arrival, Inbox};
 /// The number of past years for which the sheet can be built.
 pub(super) const PAST_YEARS: u32 = 3;
 
+/// The newest version of the file's format.
+const VERSION: u32 = 2;
+
 /// The facts about all requests of recent years. Its methods block on the disk.
 pub(super) struct OrderBook {
     path: PathBuf,
@@ -37,6 +40,7 @@ pub(super) struct OrderBook {
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 enum Line {
+    Version(u32),
     Began(Timestamp),
     Request(RequestId, Box<RequestFacts>),
 }
@@ -51,7 +55,8 @@ impl Line {
 
 impl OrderBook {
     /// Reads the book of a data folder, or begins one. A damaged book keeps its readable lines, and
-    /// counts as complete only from `now` on.
+    /// counts as complete only from `now` on. A book of a later release is an error, and stays as
+    /// it is.
     pub(super) fn open(data: &Path, now: Timestamp) -> io::Result<Self> {
         let path = data.join("order-book");
         let text = files::optional(std::fs::read(&path))?.unwrap_or_default();
@@ -63,6 +68,14 @@ impl OrderBook {
             .filter(|line| !line.is_empty())
         {
             match serde_json::from_slice(line) {
+                Ok(Line::Version(..=VERSION)) => {}
+                Ok(Line::Version(version)) => {
+                    return Err(io::Error::other(format!(
+                        "{} has format version {version}, but this program reads only versions up \
+                         to {VERSION}",
+                        path.display()
+                    )));
+                }
                 Ok(Line::Began(at)) => began_at = Some(at),
                 Ok(Line::Request(id, facts)) => drop(requests.insert(id, *facts)),
                 Err(_) => is_damaged = true,
@@ -140,6 +153,7 @@ impl OrderBook {
         let first_year = Quarter::of(now).year() - PAST_YEARS - 1;
         requests.retain(|_, facts| Quarter::of(facts.logged_at).year() >= first_year);
         let mut text = Vec::new();
+        Line::Version(VERSION).write(&mut text)?;
         Line::Began(self.began_at).write(&mut text)?;
         for (id, facts) in requests.iter() {
             Line::Request(*id, Box::new(facts.clone())).write(&mut text)?;
@@ -242,6 +256,28 @@ mod tests {
                 [RequestId([2; 32])]
             );
         }
+        Ok(())
+    }
+
+    #[test]
+    fn an_earlier_format_opens_and_a_later_one_is_left_alone() -> io::Result<()> {
+        let data = tempfile::tempdir()?;
+        let book = OrderBook::open(data.path(), MONDAY)?;
+        enter(&book, 1)?;
+        let text = std::fs::read_to_string(&book.path)?;
+        let unmarked = text.strip_prefix("\n{\"version\":2}").expect("a mark");
+
+        std::fs::write(&book.path, unmarked)?;
+        let earlier = OrderBook::open(data.path(), MONDAY.plus(YEAR))?;
+        assert_eq!((earlier.began_at, earlier.lock().len()), (MONDAY, 1));
+
+        let later = "\n{\"version\":3}\n{\"case\":[]}";
+        std::fs::write(&book.path, later)?;
+        let error = OrderBook::open(data.path(), MONDAY)
+            .err()
+            .expect("an error");
+        assert!(error.to_string().contains("has format version 3"));
+        assert_eq!(std::fs::read_to_string(&book.path)?, later);
         Ok(())
     }
 
