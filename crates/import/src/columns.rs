@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use bailiwick_api::edge::{FieldError, FieldErrorCode, PhoneInput, RecordInput};
 use bailiwick_client::normalise::RecordRow;
 use bailiwick_service::failure::Failure;
 
@@ -47,10 +48,6 @@ pub enum Field {
     /// numbers no longer in use.
     EndedAt,
 }
-
-/// A placeholder for the phone number in a row that says an account no longer has one. It lets the
-/// row's time be parsed like a confirmation time.
-pub(crate) const ENDED: &str = "ended";
 
 /// Every field with its column name and its path in the API's JSON.
 const FIELDS: [(Field, &str, &str); 12] = [
@@ -114,17 +111,13 @@ impl Field {
             Self::Account => &mut row.account,
             Self::Residence => &mut row.residence,
             Self::Phone => &mut row.phone,
-            Self::ConfirmedAt => &mut row.confirmed_at,
+            Self::ConfirmedAt | Self::EndedAt => &mut row.confirmed_at,
             Self::Address => &mut row.address,
             Self::Port => &mut row.port,
             Self::Transport => &mut row.transport,
             Self::Event => &mut row.event,
             Self::SeenAt => &mut row.seen_at,
             Self::AccuracyMs => &mut row.accuracy_ms,
-            Self::EndedAt => {
-                row.phone = Some(ENDED.to_owned());
-                &mut row.confirmed_at
-            }
         };
         *place = Some(text);
     }
@@ -245,13 +238,47 @@ impl Mapping {
         self.has_endings
     }
 
+    /// Returns the field that has the time of a row about a phone number.
+    pub(crate) fn phone_time(&self) -> Field {
+        if self.has_endings {
+            Field::EndedAt
+        } else {
+            Field::ConfirmedAt
+        }
+    }
+
+    /// Parses a row's values. An ending takes the form of a phone record with the time of its end,
+    /// and its number is empty if the row names none.
+    pub(crate) fn read(&self, mut row: RecordRow) -> Result<RecordInput, FieldError> {
+        if !self.has_endings {
+            return row.read();
+        }
+        let Some(ended_at) = row.confirmed_at.take() else {
+            let message = "missing value: give the time at which the number ended";
+            return Err(FieldError::new(
+                "ended_at",
+                FieldErrorCode::Missing,
+                message,
+            ));
+        };
+        let phone = PhoneInput {
+            number: row.phone.take().unwrap_or_default(),
+            confirmed_at: ended_at,
+        };
+        Ok(RecordInput {
+            phone: Some(phone),
+            ..row.read()?
+        })
+    }
+
     /// Returns the meaning of the column with this heading.
     pub fn column(&self, heading: &str) -> Column {
         match self.named_column(heading) {
             Column::Holds(Field::EndedAt) if self.has_endings => Column::Holds(Field::EndedAt),
             Column::Holds(Field::EndedAt) if self.ignores_unknown => Column::LeftOut,
             Column::Holds(Field::EndedAt) => Column::Unknown,
-            column @ Column::Holds(Field::Account | Field::Residence) => column,
+            column
+            @ Column::Holds(Field::Account | Field::Residence | Field::Phone | Field::Id) => column,
             Column::Holds(_) if self.has_endings => Column::LeftOut,
             column => column,
         }
@@ -263,12 +290,18 @@ impl Mapping {
             said.is_found.store(true, Ordering::Relaxed);
             return said.column;
         }
-        match Field::named(heading) {
+        match self.field(heading) {
             Some(field) => Column::Holds(field),
             // Some programs write row numbers in a column without a heading.
             None if name.is_empty() || name == REFUSED || self.ignores_unknown => Column::LeftOut,
             None => Column::Unknown,
         }
+    }
+
+    /// Returns the field that a heading names. The API calls an ending's phone number `number`.
+    fn field(&self, heading: &str) -> Option<Field> {
+        let is_number = self.has_endings && folded(heading) == "number";
+        Field::named(heading).or(is_number.then_some(Field::Phone))
     }
 
     /// Returns whether a `--map` option explicitly ignores this heading.
@@ -294,7 +327,7 @@ impl Mapping {
     pub(super) fn note_ignored(&self, heading: &str, shown: impl FnOnce() -> String) {
         let name = folded(heading);
         let is_expected = name.is_empty() || name == REFUSED || self.said.contains_key(&name);
-        if self.ignores_unknown && !is_expected && Field::named(heading).is_none() {
+        if self.ignores_unknown && !is_expected && self.field(heading).is_none() {
             let mut ignored = self.ignored.lock();
             if ignored.len() < NAMED_COLUMNS {
                 ignored.insert(shown());

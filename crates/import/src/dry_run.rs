@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use bailiwick_api::edge::{
-    BATCH_RECORDS, CheckedRecord, EndingInput, FieldError, FieldErrorCode, PutEndings, PutRecords,
+    BATCH_RECORDS, CheckedRecord, FieldError, FieldErrorCode, NamedEndingInput, PutRecords,
     RecordInput,
 };
 use bailiwick_client::edge_http::EdgeClient;
@@ -13,7 +13,7 @@ use bailiwick_service::failure::calls::edge_failure;
 use bailiwick_types::Jurisdiction;
 use serde::Serialize;
 
-use super::edge_sink::ending;
+use super::edge_sink::{ending, endings};
 use super::source::{Line, Source};
 use super::times::ShownOrder;
 use super::transfer::{Places, Summary, is_fallback};
@@ -36,7 +36,7 @@ pub struct Shown {
     /// The row's contents, if it reports that an account no longer has its phone number. Such a row
     /// has no record.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub ending: Option<EndingInput>,
+    pub ending: Option<NamedEndingInput>,
 }
 
 /// The result of a dry run over a file.
@@ -104,8 +104,7 @@ async fn check_rows(
             Vec::new()
         } else {
             let reply = if has_endings {
-                let records = call.records.into_iter().map(ending).collect();
-                edge.check_endings(&PutEndings { records }).await
+                edge.check_named_endings(&endings(call.records)).await
             } else {
                 edge.check(&call).await
             };
@@ -169,7 +168,7 @@ impl GivenIds {
 }
 
 impl Checked {
-    fn add(&mut self, line: u64, checked: CheckedRecord, ending: Option<EndingInput>) {
+    fn add(&mut self, line: u64, checked: CheckedRecord, ending: Option<NamedEndingInput>) {
         match &checked.error {
             Some(error) => self.refused.refuse(line, error),
             None => {

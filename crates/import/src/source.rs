@@ -186,7 +186,7 @@ impl Iterator for Source {
             *record = Err(rounded());
         }
         if let (Ok(line), Some(times)) = (&mut line, &self.reading.times) {
-            times.put(&mut line.record);
+            times.put(&mut line.record, self.reading.mapping.phone_time());
         }
         Some(line)
     }

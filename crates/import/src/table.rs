@@ -29,11 +29,6 @@ use super::written_value::{check_account, is_missing, plain_value, without_text_
 const HEADING_SEARCH_LINES: usize = 50;
 /// The number of digits in a year.
 const YEAR_DIGITS: usize = 4;
-/// The fields that identify a person, each with the field for its time.
-const IDENTIFIERS: [(Field, Field); 2] = [
-    (Field::Phone, Field::ConfirmedAt),
-    (Field::Address, Field::SeenAt),
-];
 
 /// A table's separator, quote character, heading and columns.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -119,6 +114,14 @@ impl Layout {
             .count()
     }
 
+    /// Returns the fields that identify a person, each with the field for its time.
+    fn identifiers(&self) -> [(Field, Field); 2] {
+        [
+            (Field::Phone, self.mapping.phone_time()),
+            (Field::Address, Field::SeenAt),
+        ]
+    }
+
     fn has_column(&self, field: Field) -> bool {
         self.columns.contains(&Column::Holds(field))
     }
@@ -182,7 +185,7 @@ impl Layout {
                 "ignore one of them with --map 'HEADING='",
             ));
         }
-        for (field, time) in IDENTIFIERS {
+        for (field, time) in self.identifiers() {
             if self.has_column(field) && !self.has_column(time) {
                 let cause = format!(
                     "the heading has a column {}, but no column {}",
@@ -229,7 +232,7 @@ impl Layout {
     fn has_rows(&self, value: &str) -> bool {
         let is_given = |cell: &str| cell.contains(|c: char| c.is_ascii_digit());
         value.lines().skip(1).any(|line| {
-            IDENTIFIERS.iter().any(|(identifier, time)| {
+            self.identifiers().iter().any(|(identifier, time)| {
                 self.cell(line, *identifier).is_some_and(is_given)
                     && self.cell(line, *time).is_some_and(is_time)
             })
@@ -486,7 +489,7 @@ impl<R: Read> Rows<R> {
                 field.put(&mut row, plain_value(field, cell.to_owned())?);
             }
         }
-        let read = row.read();
+        let read = self.layout.mapping.read(row);
         let lacks_value = match &read {
             Ok(record) => record.phone.is_none() && record.ip.is_none(),
             Err(error) => error.code == FieldErrorCode::Missing,

@@ -18,7 +18,7 @@ use clap::{Args, ValueEnum};
 use serde::Serialize;
 use time::{PrimitiveDateTime, Time};
 
-use super::columns::{ENDED, Field};
+use super::columns::Field;
 use super::fault::FileFault;
 use super::zone::Zone;
 
@@ -181,10 +181,15 @@ impl Times {
     }
 
     /// Rewrites a record's time into a form that an edge accepts, or replaces the record with an
-    /// error.
-    pub(super) fn put(&self, record: &mut Result<RecordInput, FieldError>) {
+    /// error. The error for a phone number's time names the field `phone_time`.
+    pub(super) fn put(&self, record: &mut Result<RecordInput, FieldError>, phone_time: Field) {
         let Some((field, text)) = record.as_mut().ok().and_then(time_of) else {
             return;
+        };
+        let field = if field.is_of_phone() {
+            phone_time
+        } else {
+            field
         };
         match self.read(field, text) {
             Ok(None) => {}
@@ -248,14 +253,7 @@ impl Times {
 /// phone number and an address, which the edge refuses.
 pub(super) fn time_of(record: &mut RecordInput) -> Option<(Field, &mut String)> {
     match (&mut record.phone, &mut record.ip) {
-        (Some(phone), None) => {
-            let field = if phone.number == ENDED {
-                Field::EndedAt
-            } else {
-                Field::ConfirmedAt
-            };
-            Some((field, &mut phone.confirmed_at))
-        }
+        (Some(phone), None) => Some((Field::ConfirmedAt, &mut phone.confirmed_at)),
         (None, Some(ip)) => Some((Field::SeenAt, &mut ip.seen_at)),
         _ => None,
     }

@@ -292,7 +292,7 @@ fn read(bytes: &[u8], mapping: &Mapping) -> Result<RecordInput, FieldError> {
         known.push(field);
         field.put(&mut row, plain_value(field, text)?);
     }
-    row.read()
+    mapping.read(row)
 }
 
 /// Returns whether a value may be a list of records.

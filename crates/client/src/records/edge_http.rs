@@ -175,6 +175,40 @@ impl EdgeClient {
         })
     }
 
+    /// Works like [`EdgeClient::check_endings`], for endings that may name their numbers.
+    ///
+    /// # Errors
+    /// As [`EdgeClient::check`].
+    pub fn check_named_endings<'a>(
+        &'a self,
+        endings: &'a bailiwick_api::edge::PutNamedEndings,
+    ) -> BoxFuture<'a, Result<CheckedRecords, EdgeFailure>> {
+        Box::pin(async move {
+            let reply: CheckedRecords = self.post("/v1/endings/check", endings).await?;
+            let is_complete = reply.results.len() == endings.records.len();
+            is_complete
+                .then_some(reply)
+                .ok_or(EdgeFailure::Malformed(200))
+        })
+    }
+
+    /// Works like [`EdgeClient::end_numbers`], for endings that may name their numbers.
+    ///
+    /// # Errors
+    /// As [`EdgeClient::end_numbers`].
+    pub fn end_named_numbers<'a>(
+        &'a self,
+        endings: &'a bailiwick_api::edge::PutNamedEndings,
+    ) -> BoxFuture<'a, Result<PutRecordsReply, EdgeFailure>> {
+        Box::pin(async move {
+            let reply: PutRecordsReply = self.post("/v1/endings", endings).await?;
+            let is_complete = reply.results.len() == endings.records.len();
+            is_complete
+                .then_some(reply)
+                .ok_or(EdgeFailure::Malformed(200))
+        })
+    }
+
     /// Reports that a user has deleted their account, and returns the outcome in each jurisdiction.
     /// If the reply has an `error`, some jurisdiction was not reached, and the same call must be
     /// sent again later.

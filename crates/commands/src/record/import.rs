@@ -82,7 +82,7 @@ pub struct ImportOptions {
     #[arg(long)]
     pub dry_run: bool,
     /// End phone numbers instead of storing records. The file has the columns account, residence and
-    /// ended_at.
+    /// ended_at. With a column phone, or the id of a record, a row ends only that number.
     #[arg(long)]
     pub endings: bool,
     /// What a column with another heading contains; leave the right side empty to ignore the
@@ -412,8 +412,10 @@ fn check_text(checked: &Checked) -> String {
         .iter()
         .map(|shown| {
             if let Some((ending, custody)) = shown.ending.as_ref().zip(shown.checked.custody) {
+                let number = ending.number.as_ref();
+                let number = number.map_or_else(String::new, |number| format!(" {number}"));
                 return format!(
-                    "line {}: {}: number ends at {}; in {custody}",
+                    "line {}: {}: number{number} ends at {}; in {custody}",
                     shown.line, ending.account, ending.ended_at
                 );
             }
