@@ -2,7 +2,7 @@
 //! development cluster while many cases are open.
 //!
 //! ```text
-//! cargo run --release -p bailiwick-benches --example console [-- COUNT]
+//! cargo run --release -p bailiwick-benches -F programs --example console [-- COUNT]
 //! ```
 //! Most of the run, which takes minutes, is spent entering the cases. Pages are requested as a
 //! browser requests them, each over a new connection. The figures do not include rendering. A

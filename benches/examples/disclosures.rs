@@ -4,7 +4,7 @@
 //! sends a share.
 //!
 //! ```text
-//! cargo run --release -p bailiwick-benches --example disclosures [-- COUNT]
+//! cargo run --release -p bailiwick-benches -F programs --example disclosures [-- COUNT]
 //! ```
 //! The clerk, the reviewers and the recipient keep their connections open, as a console or an
 //! intake desk does. They run on the same cores as the cluster.

@@ -3,7 +3,7 @@
 //! is a dozen processes on this machine.
 //!
 //! ```text
-//! cargo run --release -p bailiwick-benches --example import [-- ROUNDS [ROWS]]
+//! cargo run --release -p bailiwick-benches -F programs --example import [-- ROUNDS [ROWS]]
 //! ```
 //! A run takes about ten minutes, at most 20, and needs 10 GB in the temporary folder. `ROWS` is
 //! the size of the smaller file. A missed goal is only printed, but a row that is not stored fails

@@ -3,7 +3,7 @@
 //! does.
 //!
 //! ```text
-//! cargo run --release -p bailiwick-benches --example long_log [-- LEAVES]
+//! cargo run --release -p bailiwick-benches -F programs --example long_log [-- LEAVES]
 //! ```
 //! A run takes a few minutes and 8 GB in the temporary folder. All leaves describe blocks, and each
 //! adds two nodes to the Merkle tree on average. The mirror reads from a folder, so the figures

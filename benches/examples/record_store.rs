@@ -2,7 +2,7 @@
 //! store and to delete them, their size on disk, the memory, and the time to erase one account.
 //!
 //! ```text
-//! cargo run --release -p bailiwick-benches --example record_store [-- RECORDS]
+//! cargo run --release -p bailiwick-benches -F programs --example record_store [-- RECORDS]
 //! ```
 //! It stores ten million records by default, which need 5 GB in the temporary folder. All work runs
 //! on one thread, including checkpoints and merges. It needs Linux.

@@ -4,7 +4,7 @@
 //! writes when each group gets one record every few seconds.
 //!
 //! ```text
-//! cargo run --release -p bailiwick-benches --example scale [-- JURISDICTIONS]
+//! cargo run --release -p bailiwick-benches -F programs --example scale [-- JURISDICTIONS]
 //! ```
 //! A run takes a few minutes. No approvers run, so that only replication is measured. The arguments
 //! `.. -- 64 blocks` skip the idle measurement.

@@ -6,7 +6,7 @@
 //! with keys for a week. The figure does not include setting them up.
 //!
 //! ```text
-//! cargo run --release -p bailiwick-benches --example schedule [-- JURISDICTIONS]
+//! cargo run --release -p bailiwick-benches -F programs --example schedule [-- JURISDICTIONS]
 //! ```
 //! A run takes a few minutes. A missed goal is only printed, but a missing certificate fails the
 //! run.

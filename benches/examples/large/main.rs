@@ -1,11 +1,11 @@
 //! Runs scenarios with very large amounts of data on a cluster of real processes on this machine.
 //!
 //! ```text
-//! cargo run --release -p bailiwick-benches --example large -- account
-//! cargo run --release -p bailiwick-benches --example large -- disclosure [RECORDS]
-//! cargo run --release -p bailiwick-benches --example large -- retention [RECORDS]
-//! cargo run --release -p bailiwick-benches --example large -- replica [RECORDS]
-//! cargo run --release -p bailiwick-benches --example large -- slow-replica [RECORDS]
+//! cargo run --release -p bailiwick-benches -F programs --example large -- account
+//! cargo run --release -p bailiwick-benches -F programs --example large -- disclosure [RECORDS]
+//! cargo run --release -p bailiwick-benches -F programs --example large -- retention [RECORDS]
+//! cargo run --release -p bailiwick-benches -F programs --example large -- replica [RECORDS]
+//! cargo run --release -p bailiwick-benches -F programs --example large -- slow-replica [RECORDS]
 //! ```
 //! `account` stores a million records of one account and one day, and then discloses, holds and
 //! erases them. It moves the clocks with a library that `bash .ci/tools` unpacks.

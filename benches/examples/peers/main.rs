@@ -1,7 +1,7 @@
 //! Compares how fast Bailiwick, PostgreSQL and etcd store records on this machine.
 //!
 //! ```text
-//! cargo run --release -p bailiwick-benches --example peers [-- --help]
+//! cargo run --release -p bailiwick-benches -F programs --example peers [-- --help]
 //! ```
 //! The program starts all three on the loopback interface, lets them take turns at each job, prints
 //! the results as Markdown tables, and stops them again. It needs Linux, and the packages of
