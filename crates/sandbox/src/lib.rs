@@ -27,8 +27,12 @@ use bailiwick_types::{Digest, Timestamp, codec};
 use bytes::Bytes;
 
 pub use bailiwick_signature::SealFailure;
+use parent::Limits;
 use verdicts::Verdicts;
 
+/// The environment variable that lets a child work although it cannot filter its system calls, if it
+/// is `allow`.
+pub const UNCONFINED_VARIABLE: &str = "BAILIWICK_UNCONFINED_SANDBOX";
 /// The argument that makes the program act as the child.
 const ARGUMENT: &str = "--read-signed-files";
 /// The processor time of a child. An ordinary seal takes a few milliseconds.
@@ -176,7 +180,12 @@ fn ask(question: &[u8], answer_bytes: usize) -> Result<Vec<u8>, SealFailure> {
     // This path names the running program even after an upgrade has replaced its file.
     let mut command = Command::new("/proc/self/exe");
     command.arg0("bailiwick").arg(ARGUMENT);
-    parent::ask(command, question, answer_bytes, DEADLINE)
+    let limits = Limits {
+        answer_bytes,
+        deadline: DEADLINE,
+        needs_filter: std::env::var_os(UNCONFINED_VARIABLE).is_none_or(|value| value != "allow"),
+    };
+    parent::ask(command, question, limits)
 }
 
 /// Parses the files in a question. Returns `None` if the question itself is malformed.

@@ -10,19 +10,30 @@ use std::time::{Duration, Instant};
 
 use bailiwick_signature::SealFailure;
 
+use crate::UNCONFINED_VARIABLE;
 use crate::child::{FILTERED, UNAVAILABLE};
 
 /// The interval at which a child that has closed its socket is checked for having ended.
 const EXIT_POLL: Duration = Duration::from_millis(2);
 
+/// The conditions on a child.
+#[derive(Clone, Copy)]
+pub(crate) struct Limits {
+    /// The maximum size of its answer.
+    pub(crate) answer_bytes: usize,
+    /// The time after which it is stopped.
+    pub(crate) deadline: Duration,
+    /// Whether it gets the question only if the kernel filters its system calls.
+    pub(crate) needs_filter: bool,
+}
+
 /// Starts `command` without an environment, and returns its answer to `question`.
 pub(crate) fn ask(
     command: Command,
     question: &[u8],
-    answer_bytes: usize,
-    deadline: Duration,
+    limits: Limits,
 ) -> Result<Vec<u8>, SealFailure> {
-    let answer = run(command, question, answer_bytes, deadline).unwrap_or_else(|error| {
+    let answer = run(command, question, limits).unwrap_or_else(|error| {
         tracing::error!(%error, "cannot run the process that reads signed files");
         Err(SealFailure::Pending)
     });
@@ -36,10 +47,9 @@ pub(crate) fn ask(
 fn run(
     mut command: Command,
     question: &[u8],
-    answer_bytes: usize,
-    deadline: Duration,
+    limits: Limits,
 ) -> io::Result<Result<Vec<u8>, SealFailure>> {
-    let end = Instant::now() + deadline;
+    let end = Instant::now() + limits.deadline;
     // The systemd units forbid pipes, but allow a pair of sockets.
     let (socket, childs_socket) = UnixStream::pair()?;
     let mut child = command
@@ -51,8 +61,8 @@ fn run(
     // The command still has the child's socket, which would hide the child's exit.
     drop(command);
     let mut socket = TimedSocket { socket, end };
-    let ended = exchange(&mut socket, question, answer_bytes).and_then(|answer| {
-        if answer.len() > answer_bytes {
+    let ended = exchange(&mut socket, question, limits).and_then(|answer| {
+        if answer.len() > limits.answer_bytes {
             return Ok(Err(SealFailure::Crashed));
         }
         loop {
@@ -69,19 +79,22 @@ fn run(
 }
 
 /// Sends the question once the child is confined, and reads at most one byte too many.
-fn exchange(socket: &mut TimedSocket, question: &[u8], answer_bytes: usize) -> io::Result<Vec<u8>> {
+fn exchange(socket: &mut TimedSocket, question: &[u8], limits: Limits) -> io::Result<Vec<u8>> {
     let mut ready = [0];
     socket.read_exact(&mut ready)?;
     if ready != [FILTERED] {
-        tracing::warn!(
-            "cannot filter the system calls of the process that reads signed files: allow the \
-             call `seccomp` for this service"
-        );
+        if limits.needs_filter {
+            return Err(io::Error::other(format!(
+                "it cannot filter its system calls: allow the call `seccomp` for this service, or \
+                 set {UNCONFINED_VARIABLE}=allow"
+            )));
+        }
+        tracing::warn!("cannot filter the system calls of the process that reads signed files");
     }
     socket.write_all(question)?;
     socket.socket.shutdown(Shutdown::Write)?;
     let mut answer = Vec::new();
-    Read::take(socket, answer_bytes as u64 + 1).read_to_end(&mut answer)?;
+    Read::take(socket, limits.answer_bytes as u64 + 1).read_to_end(&mut answer)?;
     Ok(answer)
 }
 

@@ -23,7 +23,29 @@ fn in_child(
     let test = thread.name().expect("the test's name");
     let mut command = Command::new("/proc/self/exe");
     command.args(["--exact", test, "--skip", ARGUMENT.trim_start_matches('-')]);
-    parent::ask(command, question, SEAL_ANSWER_BYTES, deadline)
+    parent::ask(command, question, limits(deadline, true))
+}
+
+fn limits(deadline: Duration, needs_filter: bool) -> Limits {
+    Limits {
+        answer_bytes: SEAL_ANSWER_BYTES,
+        deadline,
+        needs_filter,
+    }
+}
+
+#[test]
+fn a_child_without_a_filter_gets_no_file_unless_that_is_allowed() {
+    let ask_unfiltered = |needs_filter| {
+        let mut echo = Command::new("/bin/sh");
+        let ready = char::from(child::UNFILTERED);
+        echo.arg("-c").arg(format!(
+            "printf %s {ready} >&0; read -r question; printf %s \"$question\" >&0"
+        ));
+        parent::ask(echo, b"an order", limits(DEADLINE, needs_filter))
+    };
+    assert_eq!(ask_unfiltered(true), Err(SealFailure::Pending));
+    assert_eq!(ask_unfiltered(false), Ok(b"an order".to_vec()));
 }
 
 #[test]
