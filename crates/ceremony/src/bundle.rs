@@ -55,6 +55,10 @@ pub struct Bundle {
     pub own: Roster,
     /// The roster that it has accepted from the other organisation.
     pub peer: Roster,
+    /// The file of that roster, with the other organisation's signature. Releases up to 1.1.0 do not
+    /// enclose it.
+    #[serde(skip)]
+    pub peer_file: Option<String>,
 }
 
 /// One file of an unpacked bundle.
@@ -71,7 +75,7 @@ impl Bundle {
     /// # Errors
     /// Fails if the file would be too large.
     pub fn sign(&self, key: &SigningKey) -> Result<String, CeremonyError> {
-        Document::Bundle.sign(self, key)
+        Document::Bundle.sign_enclosing(self, self.peer_file.as_deref(), key)
     }
 
     /// Parses a bundle's file. `organisation` is the key that the machine has accepted. Without it,
@@ -81,7 +85,9 @@ impl Bundle {
     /// Fails if the file is not a bundle or was changed, or if its key is neither `organisation` nor a
     /// successor that this key has named. For a successor of a lost key, see [`Bundle::check_succeeds`].
     pub fn verify(text: &str, organisation: Option<IdentityKey>) -> Result<Self, CeremonyError> {
-        let bundle: Self = Document::Bundle.verify(text, |bundle: &Self| bundle.own.key)?;
+        let mut bundle: Self = Document::Bundle.verify(text, |bundle: &Self| bundle.own.key)?;
+        bundle.peer_file = Document::Bundle.enclosure(text)?;
+        bundle.check_enclosure()?;
         bundle.own.check_chain()?;
         if organisation.is_some_and(|key| !bundle.own.descends_from(key)) {
             return Err(CeremonyError::OtherSigner(Document::Bundle));
@@ -94,22 +100,44 @@ impl Bundle {
     /// # Errors
     /// Fails if it has another key, or if a succession lacks a consent or was vetoed.
     pub fn check_succeeds(&self, trusted: &Self) -> Result<(), CeremonyError> {
-        (self.own).check_succeeds(&trusted.own, &[trusted.peer.key], Document::Bundle)
+        let other = trusted.peer.key;
+        self.own
+            .check_succeeds(&trusted.own, &[other], Document::Bundle)?;
+        // A machine that is still at the old form may have missed a succession of that time, which
+        // needed only the old key.
+        if trusted.peer_file.is_some() {
+            self.own.check_agreed_since(&trusted.own, other)?;
+        }
+        Ok(())
+    }
+
+    /// Makes every check that compares this bundle with the one that a machine has accepted.
+    ///
+    /// # Errors
+    /// Fails as [`Bundle::check_continues`] and [`Bundle::check_follows`] do.
+    pub fn check_replaces(&self, accepted: &Self, now: Timestamp) -> Result<(), CeremonyError> {
+        self.check_continues(accepted)?;
+        self.check_follows_at(accepted, now)
     }
 
     /// Checks that this bundle may replace the one that a machine has accepted.
     ///
     /// # Errors
-    /// Fails if it is another bundle, and its key does not succeed, its version is not higher, or its
-    /// [dates](Self::check_dates) do not fit this machine's clock.
+    /// Fails if it is another bundle, and either organisation's key does not succeed, its version is
+    /// not higher, or its [dates](Self::check_dates) do not fit this machine's clock.
     pub fn check_follows(&self, accepted: &Self) -> Result<(), CeremonyError> {
+        let seconds = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs();
+        self.check_follows_at(accepted, Timestamp::from_seconds(seconds))
+    }
+
+    fn check_follows_at(&self, accepted: &Self, now: Timestamp) -> Result<(), CeremonyError> {
         if self == accepted {
             return Ok(());
         }
         self.check_succeeds(accepted)?;
         if self.own.is_newer_than(&accepted.own) {
-            let seconds = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs();
-            return self.check_dates(Some(accepted), Timestamp::from_seconds(seconds));
+            self.check_keeps_peer(accepted)?;
+            return self.check_dates(Some(accepted), now);
         }
         Err(CeremonyError::PlayedBack {
             document: Document::Bundle,

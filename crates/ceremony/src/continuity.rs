@@ -85,12 +85,24 @@ impl Bundle {
             );
             return Ok(());
         }
-        self.own.check_continues(&accepted.own)?;
+        // A thief may have invented the version of a roster that came without its signature.
+        let is_first_signed = accepted.peer_file.is_none() && self.peer_file.is_some();
         require!(
-            !accepted.peer.is_newer_than(&self.peer),
+            is_first_signed || !accepted.peer.is_newer_than(&self.peer),
             "the bundle goes back to an older roster of {}: {REMEDY}",
             self.peer.organisation
         );
+        // A thief of the old key may have made the accepted changes, so they cannot bind a successor
+        // to which the other organisation has consented.
+        if self.own.key != accepted.own.key
+            && self
+                .own
+                .check_agreed_since(&accepted.own, accepted.peer.key)
+                .is_ok()
+        {
+            return Ok(());
+        }
+        self.own.check_continues(&accepted.own)?;
         for (name, certificate) in &self.certificates {
             require!(
                 !CertificateName::parse(certificate)

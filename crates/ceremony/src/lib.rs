@@ -28,6 +28,7 @@ mod facts;
 mod lists;
 mod membership;
 mod organisation;
+mod other_organisation;
 mod pseudonym_successors;
 mod publishing;
 mod renewal;

@@ -68,6 +68,8 @@ pub struct State {
     pub(crate) sealed_keys: Option<String>,
     pub(crate) roster: Roster,
     pub(crate) peer: Option<Roster>,
+    /// The signed file of `peer`. It is missing if a release up to 1.1.0 has accepted that roster.
+    pub(crate) peer_file: Option<String>,
     #[serde(default)]
     issued: Vec<IssuedCertificate>,
     /// The jurisdictions that the other organisation has removed, as they were last accepted. A
@@ -113,6 +115,7 @@ pub struct Publication {
 #[derive(Clone, Debug)]
 pub struct Proposal {
     roster: Roster,
+    file: String,
     /// The digest that the other organisation must also have.
     pub digest: Code,
     /// The differences from the roster that was accepted before.
@@ -192,6 +195,7 @@ impl Organisation {
                 sealed_keys: None,
                 roster,
                 peer: None,
+                peer_file: None,
                 issued: Vec::new(),
                 removed_jurisdictions: Vec::new(),
                 changeover: None,
@@ -292,6 +296,7 @@ impl Organisation {
             details,
             digest: rosters.digest(),
             changes: roster.changes_since(self.peer()),
+            file: text.to_owned(),
             roster,
         })
     }
@@ -319,6 +324,7 @@ impl Organisation {
         }
         self.state.removed_jurisdictions = removed.into_values().cloned().collect();
         self.state.peer = Some(proposal.roster);
+        self.state.peer_file = Some(proposal.file);
     }
 
     /// Signs the next version of the roster, and builds the bundle. Both have a new revocation list,
@@ -433,6 +439,7 @@ impl Organisation {
             sealed_keys,
             own: self.roster().clone(),
             peer: peer.clone(),
+            peer_file: self.state.peer_file.clone(),
         })
     }
 

@@ -2,11 +2,12 @@
 //!
 //! ```text
 //! # Bailiwick roster, format 1. This file is public. Any change breaks its signature.
+//! # encloses <base64 of another document, only in a bundle>
 //! <TOML>
 //! # signature <base64 of Sig(key, "setup", "roster", all lines above)>
 //! ```
 //! The files travel by e-mail, so a byte order mark, Windows line endings and blank lines at either
-//! end are ignored.
+//! end are ignored. The enclosure is a comment in TOML, so releases up to 1.1.0 skip it.
 
 use std::fmt;
 
@@ -23,6 +24,7 @@ use crate::error::{CeremonyError, invalid_input_error, require};
 /// jurisdiction about 40 KB, and a bundle's register of authorities up to 64 MiB.
 pub const DOCUMENT_BYTES: usize = 80 << 20;
 
+const ENCLOSURE_LINE: &str = "# encloses ";
 const SIGNATURE_LINE: &str = "# signature ";
 
 worded_enum! {
@@ -62,8 +64,21 @@ impl Document {
         value: &impl Serialize,
         key: &SigningKey,
     ) -> Result<String, CeremonyError> {
+        self.sign_enclosing(value, None, key)
+    }
+
+    /// Signs a document together with the unchanged file of another one.
+    pub(crate) fn sign_enclosing(
+        self,
+        value: &impl Serialize,
+        enclosure: Option<&str>,
+        key: &SigningKey,
+    ) -> Result<String, CeremonyError> {
+        let enclosure = enclosure.map_or_else(String::new, |text| {
+            format!("{ENCLOSURE_LINE}{}\n", BASE64_STANDARD.encode(text))
+        });
         let body = format!(
-            "{} This file is public. Any change breaks its signature.\n{}",
+            "{} This file is public. Any change breaks its signature.\n{enclosure}{}",
             self.heading(),
             toml::to_string(value).map_err(invalid_input_error)?
         );
@@ -77,6 +92,25 @@ impl Document {
             "the {self} would be larger than {DOCUMENT_BYTES} bytes"
         );
         Ok(text)
+    }
+
+    /// Returns the file that a verified document encloses.
+    pub(crate) fn enclosure(self, text: &str) -> Result<Option<String>, CeremonyError> {
+        let mut lines = text.trim_start_matches('\u{feff}').trim_start().lines();
+        let Some(encoded) = lines
+            .nth(1)
+            .and_then(|line| line.strip_prefix(ENCLOSURE_LINE))
+        else {
+            return Ok(None);
+        };
+        let bytes = BASE64_STANDARD.decode(encoded).ok();
+        match bytes.map(String::from_utf8) {
+            Some(Ok(enclosure)) => Ok(Some(enclosure)),
+            _ => Err(CeremonyError::Malformed {
+                document: self,
+                reason: "its enclosure is not a text in base64".to_owned(),
+            }),
+        }
     }
 
     /// Parses a document, and verifies it with the key that `signer` finds in it. The caller must

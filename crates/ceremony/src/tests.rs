@@ -4,6 +4,7 @@
 mod couriers;
 mod pseudonym_successors;
 mod publishing;
+mod stolen_keys;
 mod successions;
 
 use std::time::Duration;

@@ -101,6 +101,24 @@ pub(crate) fn trust_file(
     toml::to_string(&json!({"jurisdictions": tables})).map_err(invalid_input_error)
 }
 
+/// Returns whether a trust file is what [`trust_file`] makes from these rosters and some settings.
+pub(crate) fn is_made_from(text: &str, rosters: Rosters<'_>) -> Result<bool, CeremonyError> {
+    let parse = |text: &str| toml::from_str::<Value>(text).map_err(invalid_input_error);
+    let without_settings = |mut file: Value| {
+        let sections = file.get_mut("jurisdictions").and_then(Value::as_array_mut);
+        for section in sections
+            .into_iter()
+            .flatten()
+            .filter_map(Value::as_object_mut)
+        {
+            section.retain(|key, _| key != "register" && !OWN_KEYS.contains(&key.as_str()));
+        }
+        file
+    };
+    let expected = parse(&trust_file(rosters, &OwnFiles::default())?)?;
+    Ok(without_settings(parse(text)?) == without_settings(expected))
+}
+
 impl Bundle {
     /// Rebuilds the files from which the organisation made this bundle, for its successor.
     ///
@@ -156,6 +174,8 @@ fn is_jurisdiction(key: &str) -> bool {
         .is_ok_and(|jurisdiction| jurisdiction.as_str() == key)
 }
 
+/// Machines compare a bundle's trust file with this result, so it must stay the same for all rosters
+/// that a release has accepted. A new key may appear only for something new in a roster.
 fn jurisdiction_section(
     rosters: Rosters<'_>,
     served: &ServedJurisdiction,

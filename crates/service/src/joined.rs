@@ -164,9 +164,11 @@ impl MemberFolder {
     /// # Errors
     /// Fails if the bundle was changed, is another organisation's, is older than the accepted one,
     /// undoes one of its changes, does not list this member, or has TLS files that this member cannot
-    /// use. Nothing is changed then. Also fails if a file cannot be written.
+    /// use. Nothing is changed then. Also fails if the accepted bundle cannot be read, or a file cannot
+    /// be written.
     pub fn install(&self, text: &str) -> anyhow::Result<Bundle> {
         let bundle = self.verify(text)?;
+        bundle.check_content()?;
         let member = bundle.member(&self.node.name, self.node.identity)?;
         let paths = self.paths();
         let key = (self.node.kind.has_encryption_key())
@@ -180,9 +182,12 @@ impl MemberFolder {
             .with_context(unwritable)?;
         // The service and a command may both install a bundle at the same time.
         root.lock().with_context(unwritable)?;
-        if let Ok(accepted) = self.accepted() {
-            bundle.check_continues(&accepted)?;
-            bundle.check_follows(&accepted)?;
+        if files::optional(self.accepted_path().symlink_metadata())?.is_some() {
+            let accepted = self.accepted().context(
+                "no bundle can be checked without the accepted one; delete that file, and run \
+                 `bailiwick node join` with the newest bundle",
+            )?;
+            bundle.check_replaces(&accepted, bailiwick_client::now())?;
             accepted_bundle::keep_former(&root, &paths.unpacked, &accepted, &bundle)
                 .with_context(unwritable)?;
         }

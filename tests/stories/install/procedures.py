@@ -197,7 +197,7 @@ class Procedures(Installation):
             self.fire(self.office("operator")[2], "bailiwick-key-rotate")
             for name in machines:
                 consent(name, "node")
-            consent(peer, "org")
+        consent(peer, "org")
         self.state["admins"][organisation] = new
         self.run(new, "bailiwick org succeed *.consent")
         self.send_roster(organisation)

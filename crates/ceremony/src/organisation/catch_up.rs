@@ -93,8 +93,10 @@ impl Organisation {
             ..bundle.own.clone()
         };
         let has_newer_peer = (self.peer()).is_some_and(|peer| peer.is_newer_than(&bundle.peer));
-        if !has_newer_peer {
+        let has_same_file = self.state.peer_file.is_some() && self.peer() == Some(&bundle.peer);
+        if !has_newer_peer && !has_same_file {
             self.state.peer = Some(bundle.peer.clone());
+            self.state.peer_file.clone_from(&bundle.peer_file);
         }
         self.state.last_node = self.state.last_node.max(bundle.own.last_node());
         for (name, certificate) in &bundle.certificates {

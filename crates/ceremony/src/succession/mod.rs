@@ -5,9 +5,9 @@
 //! consent   a signature on the terms, and the signer's shared keys -> the successor
 //! ```
 //!
-//! A new key counts if the old key has consented. If the old key is lost, it counts if a quorum of the
-//! organisation's own approvers and the other organisation have consented, and the old key has signed
-//! nothing newer. Each verifier takes the approvers and the other organisation's key from what it has
+//! A new key counts if the other organisation and the old key have consented. If the old key is lost,
+//! a quorum of the organisation's own approvers takes its place, unless the old key has signed
+//! something newer. Each verifier takes the approvers and the other organisation's key from what it has
 //! accepted before, and never from the new file. docs/succession.md shows the commands.
 
 mod request;
@@ -122,6 +122,33 @@ impl Succession {
         self.has_consent_of(self.terms.from)
     }
 
+    /// Returns the succession with only the old key's consent, if that key has consented.
+    fn handover(&self) -> Option<Self> {
+        let mut handover = self.clone();
+        handover
+            .consents
+            .retain(|consent| consent.signer == self.terms.from);
+        self.is_planned().then_some(handover)
+    }
+
+    /// Returns whether the organisation that has one of these keys has consented.
+    fn is_agreed_by(&self, others: &[IdentityKey]) -> bool {
+        self.consents.iter().any(|consent| {
+            others.iter().any(|key| consent.speaks_for(*key)) && self.terms.is_signed(consent)
+        })
+    }
+
+    /// Checks that the other organisation has consented, so that a copy of the old key is not enough.
+    fn check_agreed(&self, accepted: &Roster, others: &[IdentityKey]) -> Result<(), CeremonyError> {
+        require!(
+            self.is_agreed_by(others),
+            "the new key of {} also needs the consent of the other organisation, which runs \
+             `bailiwick org consent` with the successor's request",
+            accepted.organisation
+        );
+        Ok(())
+    }
+
     /// Returns the approvers of `roster` that have consented.
     fn approvers<'a>(&self, roster: &'a Roster) -> Vec<&'a str> {
         (roster.all(Kind::Approver))
@@ -130,8 +157,8 @@ impl Succession {
             .collect()
     }
 
-    /// Checks that the succession has the consents that it needs. `accepted` is the organisation's
-    /// roster that the verifier trusts, and `others` has the keys of the other organisation.
+    /// Checks that the old key has consented, or those who take its place. `accepted` is the
+    /// organisation's roster that the verifier trusts, and `others` has the other organisation's keys.
     fn check(&self, accepted: &Roster, others: &[IdentityKey]) -> Result<(), CeremonyError> {
         if self.is_planned() {
             return Ok(());
@@ -139,12 +166,9 @@ impl Succession {
         self.terms.check_veto(accepted)?;
         let (needed, _) = accepted.quorum();
         let count = self.approvers(accepted).len();
-        let has_other = self.consents.iter().any(|consent| {
-            others.iter().any(|key| consent.speaks_for(*key)) && self.terms.is_signed(consent)
-        });
         let missing = if count < usize::from(needed) {
             format!("{needed} of its approvers (it has {count})")
-        } else if !has_other {
+        } else if !self.is_agreed_by(others) {
             "the other organisation".to_owned()
         } else {
             return Ok(());
@@ -225,6 +249,20 @@ impl Roster {
         );
         (self.successions[accepted.generation()..].iter())
             .try_for_each(|succession| succession.check(accepted, others))
+    }
+
+    /// Checks that the organisation with the key `other` has consented to each succession since
+    /// `accepted`. Only the organisation's own machines need this, because the other organisation
+    /// decides by itself which rosters it accepts.
+    pub(crate) fn check_agreed_since(
+        &self,
+        accepted: &Self,
+        other: IdentityKey,
+    ) -> Result<(), CeremonyError> {
+        self.successions
+            .iter()
+            .skip(accepted.generation())
+            .try_for_each(|succession| succession.check_agreed(accepted, &[other]))
     }
 
     fn place(&self) -> (&Name, Role, &Name) {

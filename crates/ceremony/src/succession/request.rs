@@ -219,8 +219,7 @@ impl Organisation {
         let mut handovers = Vec::new();
         if !request.replaces(own) {
             digests.retain(|digest| own.record_key != Some(*digest));
-            handovers.clone_from(&own.successions);
-            handovers.retain(Succession::is_planned);
+            handovers.extend(own.successions.iter().filter_map(Succession::handover));
         }
         let (name, key) = (&replaced.organisation, &self.keys().signing);
         request.answer(name, (&keys, &digests), handovers, key, rng)

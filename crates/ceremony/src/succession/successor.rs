@@ -84,6 +84,7 @@ impl Organisation {
         state.sealed_keys = None;
         state.last_node = old.last_node();
         state.peer = Some(bundle.peer.clone());
+        state.peer_file.clone_from(&bundle.peer_file);
         state.roster = Roster {
             key: terms.to,
             encryption: request.encryption.clone(),
@@ -156,11 +157,10 @@ impl Organisation {
             )?);
             consents.push(file.consent);
         }
-        let mut succession = Succession { terms, consents };
-        if succession.is_planned() {
-            (succession.consents).retain(|consent| consent.signer == terms.from);
-        }
-        succession.check(own, &Vec::from_iter(self.peer().map(|peer| peer.key)))?;
+        let succession = Succession { terms, consents };
+        let others = Vec::from_iter(self.peer().map(|peer| peer.key));
+        succession.check(own, &others)?;
+        succession.check_agreed(own, &others)?;
         let provider = rosters.provider;
         for served in &provider.jurisdictions {
             let digest = provider.pseudonym_keys.get(&served.code);

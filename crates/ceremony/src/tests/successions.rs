@@ -7,14 +7,14 @@ use crate::succession::Terms;
 const LEGAL: [&str; 3] = ["legal-1", "legal-2", "legal-3"];
 
 /// A successor that has not taken over yet, and the bundle from which it was made.
-struct Candidate {
-    side: TestOrganisation,
-    request: SuccessionRequest,
+pub(super) struct Candidate {
+    pub(super) side: TestOrganisation,
+    pub(super) request: SuccessionRequest,
     base: Bundle,
 }
 
 impl Candidate {
-    fn new(base: Bundle, last_roster: Option<String>, seed: u64) -> Self {
+    pub(super) fn new(base: Bundle, last_roster: Option<String>, seed: u64) -> Self {
         let mut rng = StdRng::seed_from_u64(seed);
         let (organisation, text) =
             Organisation::succeed(&base, last_roster, now(), &mut rng).unwrap();
@@ -64,7 +64,7 @@ impl Candidate {
     }
 
     /// Signs a roster and a bundle with the consents of these keys, without any check.
-    fn forge(&self, terms: Terms, keys: &[SigningKey]) -> (String, Bundle) {
+    pub(super) fn forge(&self, terms: Terms, keys: &[SigningKey]) -> (String, Bundle) {
         let consents = keys.iter().map(|key| terms.sign(key)).collect();
         let text = self.side.forge_roster(|roster| {
             let terms = self.request.terms;
@@ -81,14 +81,19 @@ impl Candidate {
     }
 }
 
-fn signing_key(side: &TestOrganisation) -> SigningKey {
+pub(super) fn signing_key(side: &TestOrganisation) -> SigningKey {
     side.organisation.keys().signing.clone()
 }
 
-/// Lets the old key name a successor, and returns it.
-fn hand_over(old: &mut TestOrganisation, seed: u64) -> TestOrganisation {
+/// Lets the old key and the other organisation name a successor, and returns it.
+pub(super) fn hand_over(
+    old: &mut TestOrganisation,
+    other: &TestOrganisation,
+    seed: u64,
+) -> TestOrganisation {
     let mut candidate = Candidate::new(old.publish_bundle(), None, seed);
-    candidate.take_over(&[], &[old]).unwrap();
+    assert_refused(candidate.take_over(&[], &[old]), "the other organisation");
+    candidate.take_over(&[], &[old, other]).unwrap();
     candidate.side
 }
 
@@ -111,7 +116,8 @@ fn the_old_key_names_a_successor_and_then_counts_no_more() {
     let text = first.sign(&signing_key(&counsel)).unwrap();
     assert!(!text.contains("succession"), "earlier releases can read it");
 
-    let mut successor = hand_over(&mut counsel, 3);
+    let mut rival = hand_over(&mut counsel, &provider, 4);
+    let mut successor = hand_over(&mut counsel, &provider, 3);
     let proposal = provider.accept(&successor.publish_roster());
     let code = successor.organisation.roster().code();
     assert!(proposal.details[0].contains(&format!("{code}, named by its old key")));
@@ -161,7 +167,6 @@ fn the_old_key_names_a_successor_and_then_counts_no_more() {
     let mut late = counsel.publish_bundle();
     late.own.version = 1 << 60;
     assert_refused(late.check_follows(&finished), "has been replaced");
-    let mut rival = hand_over(&mut counsel, 4);
     assert_refused(
         provider.organisation.examine(&rival.publish_roster()),
         "another organisation",
@@ -172,7 +177,7 @@ fn the_old_key_names_a_successor_and_then_counts_no_more() {
     );
 
     // A machine that has missed a whole succession follows the chain.
-    let mut third = hand_over(&mut successor, 5);
+    let mut third = hand_over(&mut successor, &provider, 5);
     let text = third.publish_bundle().sign(&signing_key(&third)).unwrap();
     let newest = Bundle::verify(&text, Some(first.own.key)).unwrap();
     newest.check_succeeds(&first).unwrap();
@@ -180,7 +185,7 @@ fn the_old_key_names_a_successor_and_then_counts_no_more() {
 
 #[test]
 fn a_successor_keeps_the_settings_the_shared_keys_and_the_vault_numbers() {
-    let (mut provider, _) = set_up_both_organisations();
+    let (mut provider, counsel) = set_up_both_organisations();
     provider.serve("BE");
     provider.admit(vec![card(Kind::Vault, "vault-4")]);
     provider.remove("vault-4", Departure::Retired);
@@ -188,7 +193,7 @@ fn a_successor_keeps_the_settings_the_shared_keys_and_the_vault_numbers() {
     provider.own_files.settings += "[FR]\norigin = 'example.org/FR-2'\nsecond_look = { minutes = 3 }\n\
                                     [backup.eu]\nkey = 'backup.writer'\n";
     let old = provider.publish_bundle();
-    let mut successor = hand_over(&mut provider, 3);
+    let mut successor = hand_over(&mut provider, &counsel, 3);
     let new = successor.publish_bundle();
     assert_eq!(
         (&new.trust, &new.register, &new.backups),
@@ -224,7 +229,7 @@ fn a_quorum_and_the_other_organisation_replace_a_lost_key() {
     assert_refused(candidate.take_over(&LEGAL, &[]), "the other organisation");
 
     // The other organisation has meanwhile changed its own key, which counsel's machines do not know.
-    let mut provider = hand_over(&mut provider, 4);
+    let mut provider = hand_over(&mut provider, &counsel, 4);
     candidate.take_over(&LEGAL, &[&provider]).unwrap();
     let proposal = provider.accept(&candidate.side.publish_roster());
     assert!(proposal.details[0].contains("legal-1, legal-2, legal-3, without its old key"));
@@ -415,27 +420,28 @@ fn a_wait_counts_only_for_its_own_request() {
 }
 
 #[test]
-fn a_successor_cannot_undo_a_removal() {
-    let (_, mut counsel) = set_up_both_organisations();
+fn the_other_organisation_notices_a_successor_that_undoes_a_removal() {
+    let (provider, mut counsel) = set_up_both_organisations();
     counsel.admit(vec![reviewer_card("gus", "legal-1")]);
-    let mut outdated = hand_over(&mut counsel, 3);
+    let mut outdated = hand_over(&mut counsel, &provider, 3);
     counsel.remove("gus", Departure::Retired);
     let accepted = counsel.publish_bundle();
     assert_refused(
-        outdated.publish_bundle().check_continues(&accepted),
+        outdated.publish_bundle().own.check_continues(&accepted.own),
         "forgets that gus was removed",
     );
     outdated.remove("gus", Departure::Retired);
     outdated
         .publish_bundle()
-        .check_continues(&accepted)
+        .own
+        .check_continues(&accepted.own)
         .unwrap();
 }
 
 #[test]
 fn a_restored_successor_catches_up_with_each_step() {
-    let (_, mut counsel) = set_up_both_organisations();
-    let mut successor = hand_over(&mut counsel, 3);
+    let (provider, mut counsel) = set_up_both_organisations();
+    let mut successor = hand_over(&mut counsel, &provider, 3);
     let taken_over = successor.publish_bundle();
     let copy = successor.organisation.state().clone();
     successor.organisation.switch_certificates().unwrap();
@@ -508,7 +514,7 @@ fn a_successor_keeps_its_organisations_own_issuer() {
     provider.accept(&counsel.publish_roster());
     counsel.accept(&provider.publish_roster());
 
-    let mut successor = hand_over(&mut counsel, 3);
+    let mut successor = hand_over(&mut counsel, &provider, 3);
     provider.accept(&successor.publish_roster());
     let new = successor.publish_bundle();
     assert_eq!(new.own.authority, issuer.certificate());

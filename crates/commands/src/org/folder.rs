@@ -259,6 +259,13 @@ impl OrgFolder {
             }
             check_public_log(&bundle).or_usage(what, format!("correct [public] in {SETTINGS}"))?;
             bundle.trust = signed_trust::sign(&bundle.trust, bundle.version(), key);
+            if bundle.peer_file.is_none() {
+                let name = &bundle.peer.organisation;
+                note(&format!(
+                    "warning: your machines cannot check what this bundle says about {name}; run \
+                     `bailiwick org trust {name}.roster` once more"
+                ));
+            }
             let text = bundle.sign(key).map_err(refusal(what))?;
             let (now, rng) = (bailiwick_client::now(), &mut bailiwick_random::rng());
             signed.courier =

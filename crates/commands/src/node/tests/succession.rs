@@ -69,7 +69,9 @@ fn machines_accept_each_other_throughout_a_planned_succession() {
     assert!(why("org consent @next/p.succession --code AAAAA --dir @p").contains("has the code"));
     run("org consent @next/p.succession --yes --dir @p");
     assert!(why("org renew --dir @p").contains("has named the successor"));
-    for step in ["@p/p.consent", "--switch", "--finish"] {
+    assert!(why("org succeed @p/p.consent --dir @next").contains("the other organisation"));
+    run("org consent @next/p.succession --yes --dir @c");
+    for step in ["@p/p.consent @c/c.consent", "--switch", "--finish"] {
         let line = format!("org succeed {step} --dir @next");
         if step.starts_with("--") {
             assert!(why(&line).contains("can stop the service"));
@@ -119,6 +121,25 @@ fn machines_accept_each_other_throughout_a_planned_succession() {
     assert_eq!(loaded.trust, *first_trust);
     std::fs::write(&config.trust, machines[0].joined.accepted().unwrap().trust).unwrap();
     restarted.read().unwrap();
+}
+
+#[test]
+fn a_machine_that_cannot_read_its_accepted_bundle_takes_no_other() {
+    let folder = tempfile::tempdir().unwrap();
+    let root = folder.path();
+    set_up(root);
+    let (first, newest) = (root.join("first.bundle"), root.join("c/c.bundle"));
+    std::fs::copy(&newest, &first).unwrap();
+    command(root, "org renew --dir @c").unwrap();
+    let machine = RunningApprover::start(root, "c1");
+    let accepted = machine.joined.accepted_path();
+    std::fs::write(&accepted, "damaged").unwrap();
+    let refusal = machine.offer(&first).unwrap_err();
+    assert!(refusal.contains("accepted.bundle"), "{refusal}");
+    assert_eq!(std::fs::read_to_string(&accepted).unwrap(), "damaged");
+
+    std::fs::remove_file(&accepted).unwrap();
+    machine.offer(&newest).unwrap();
 }
 
 #[test]
