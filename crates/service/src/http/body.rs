@@ -1,5 +1,6 @@
 //! Middleware that reads a request's whole body before any handler runs. It limits the body's size
-//! and the time to receive it, and decompresses gzip and zstd.
+//! and the time to receive it, refuses it if too many bytes are in progress, and
+//! decompresses gzip and zstd.
 //!
 //! An oversized body is read and discarded before the error is sent. If it were dropped early,
 //! HTTP/2 would reset the stream and HTTP/1 the connection, and the sender would see a broken call
@@ -11,14 +12,16 @@ use std::time::Duration;
 
 use axum::body::{Body, Bytes};
 use axum::extract::{DefaultBodyLimit, Request, State};
-use axum::http::header::{ACCEPT_ENCODING, CONTENT_ENCODING, CONTENT_LENGTH, EXPECT};
+use axum::http::header::{ACCEPT_ENCODING, CONTENT_ENCODING, CONTENT_LENGTH, EXPECT, RETRY_AFTER};
 use axum::http::{HeaderMap, HeaderValue, StatusCode};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use flate2::read::MultiGzDecoder;
 use http_body_util::BodyExt;
 use ruzstd::decoding::StreamingDecoder;
+use tokio::sync::Semaphore;
 
+use super::body_budget::{BodyBudget, Share};
 use super::problem::Problem;
 
 /// The maximum time to receive a body.
@@ -28,6 +31,8 @@ const BODY_TIMEOUT: Duration = Duration::from_secs(60);
 const DISCARDED_BYTES: usize = 64 << 20;
 /// The largest zstd window, which bounds the decoder's own memory. RFC 9659 allows senders 8 MiB.
 const ZSTD_WINDOW_BYTES: u64 = 16 << 20;
+/// The number of bodies that are decompressed at once. Their size is known only afterwards.
+const CONCURRENT_UNPACKING: usize = 4;
 
 /// The maximum size of a body in bytes, both before and after decompression.
 pub(super) struct BodyLimits {
@@ -36,12 +41,33 @@ pub(super) struct BodyLimits {
     pub(super) of_paths: Vec<(&'static str, usize)>,
 }
 
+/// The state that all calls of one HTTP API share.
+pub(super) struct BodyReader {
+    limits: BodyLimits,
+    budget: BodyBudget,
+    unpacking: Semaphore,
+}
+
+impl BodyReader {
+    pub(super) fn new(limits: BodyLimits) -> Self {
+        let sizes = limits.of_paths.iter().map(|(_, bytes)| *bytes);
+        Self {
+            budget: BodyBudget::new(sizes.fold(limits.default_bytes, usize::max)),
+            unpacking: Semaphore::new(CONCURRENT_UNPACKING),
+            limits,
+        }
+    }
+}
+
 /// Reads a request's whole body, and passes the request on.
 pub(super) async fn buffer_body(
-    State(limits): State<Arc<BodyLimits>>,
+    State(reader): State<Arc<BodyReader>>,
     call: Request,
     next: Next,
 ) -> Response {
+    let limits = &reader.limits;
+    // The share lasts until the handler has answered.
+    let mut share = reader.budget.share();
     let path_limit = limits
         .of_paths
         .iter()
@@ -54,7 +80,7 @@ pub(super) async fn buffer_body(
             return Err(too_long(limit));
         }
         let coding = content_coding(&head.headers);
-        let body = tokio::time::timeout(BODY_TIMEOUT, collect(body, limit))
+        let body = tokio::time::timeout(BODY_TIMEOUT, collect(body, limit, &mut share))
             .await
             .map_err(|_| {
                 let reason = format!(
@@ -63,10 +89,15 @@ pub(super) async fn buffer_body(
                 );
                 Problem::new(StatusCode::REQUEST_TIMEOUT, "body", "too_slow", &reason)
             })??;
-        match coding? {
-            Some(coding) => unpack(body, coding, limit).await,
-            None => Ok(body),
-        }
+        let Some(coding) = coding? else {
+            return Ok(body);
+        };
+        let _turn = reader.unpacking.acquire().await;
+        let body = unpack(body, coding, limit).await?;
+        share
+            .resize(body.len())
+            .then_some(body)
+            .ok_or_else(overloaded)
     };
     let body = match read.await {
         Ok(body) => body,
@@ -84,7 +115,22 @@ pub(super) async fn buffer_body(
 /// Reads and discards a body, so that the client receives the error response that follows.
 pub(super) async fn discard_body(body: Body) {
     // Ignore failures, because a slow or disconnected client is refused anyway.
-    let _ = tokio::time::timeout(BODY_TIMEOUT, collect(body, 0)).await;
+    let _ = tokio::time::timeout(
+        BODY_TIMEOUT,
+        collect(body, 0, &mut BodyBudget::new(0).share()),
+    )
+    .await;
+}
+
+fn overloaded() -> Problem {
+    let reason = "too many large calls are in progress, and this one had no effect; send it again";
+    Problem::new(
+        StatusCode::SERVICE_UNAVAILABLE,
+        "body",
+        "overloaded",
+        reason,
+    )
+    .with(RETRY_AFTER, HeaderValue::from_static("1"))
 }
 
 fn too_long(limit: usize) -> Problem {
@@ -100,8 +146,8 @@ fn content_length(headers: &HeaderMap) -> Option<usize> {
     headers.get(CONTENT_LENGTH)?.to_str().ok()?.parse().ok()
 }
 
-async fn collect(mut body: Body, limit: usize) -> Result<Bytes, Problem> {
-    let mut buffer = Vec::new();
+async fn collect(mut body: Body, limit: usize, share: &mut Share<'_>) -> Result<Bytes, Problem> {
+    let mut buffer = Some(Vec::new());
     let mut count = 0;
     while let Some(frame) = body.frame().await {
         let frame = frame
@@ -110,14 +156,17 @@ async fn collect(mut body: Body, limit: usize) -> Result<Bytes, Problem> {
             continue;
         };
         count += data.len();
-        if count <= limit {
-            buffer.extend_from_slice(data);
-        } else if count > DISCARDED_BYTES {
-            break;
+        buffer = buffer.filter(|_| count <= limit && share.resize(count));
+        match &mut buffer {
+            Some(buffer) => buffer.extend_from_slice(data),
+            None if count > DISCARDED_BYTES.max(limit) => break,
+            None => {
+                share.resize(0);
+            }
         }
     }
     if count <= limit {
-        Ok(buffer.into())
+        buffer.map(Bytes::from).ok_or_else(overloaded)
     } else {
         Err(too_long(limit))
     }

@@ -86,6 +86,55 @@ async fn call(
     (head.status.as_u16(), head.headers, text)
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn large_calls_beyond_the_budget_are_refused_and_small_ones_go_on() {
+    const LARGE: usize = 15 << 20;
+    let (entered, mut in_progress) = tokio::sync::mpsc::unbounded_channel();
+    let release = CancellationToken::new();
+    let released = release.clone();
+    let hold_large = move |body: Bytes| async move {
+        if body.len() == LARGE {
+            entered.send(()).expect("the test goes on");
+            released.cancelled().await;
+        }
+    };
+    let limits = super::body::BodyLimits {
+        default_bytes: 16 << 20,
+        of_paths: Vec::new(),
+    };
+    let router = with_limits(Router::new().route("/", post(hold_large)), limits);
+    let (address, _stop) = serve(router).await;
+    let mut held = Vec::new();
+    for _ in 0..3 {
+        let address = address.clone();
+        let large = async move { call(&address, Version::One, None, vec![0; LARGE]).await.0 };
+        held.push(tokio::spawn(large));
+        in_progress.recv().await.expect("a call");
+    }
+
+    let mut packed = GzEncoder::new(Vec::new(), Compression::fast());
+    packed.write_all(&vec![0; LONG]).expect("in memory");
+    let packed = packed.finish().expect("in memory");
+    for (coding, body) in [(None, vec![0; LONG]), (Some("gzip"), packed)] {
+        let (status, headers, text) = call(&address, Version::Two, coding, body).await;
+        assert_eq!((status, error_code(&text)), (503, "overloaded".to_owned()));
+        assert!(headers.contains_key("retry-after"));
+    }
+    assert_eq!(
+        call(&address, Version::One, None, vec![0; LIMIT]).await.0,
+        200
+    );
+
+    release.cancel();
+    for call in held {
+        assert_eq!(call.await.expect("no panic"), 200);
+    }
+    assert_eq!(
+        call(&address, Version::One, None, vec![0; LARGE]).await.0,
+        200
+    );
+}
+
 fn error_code(answer: &str) -> String {
     let body: ErrorBody = serde_json::from_str(answer).expect("a refusal");
     format!("{} {}", body.error.field, body.error.code)

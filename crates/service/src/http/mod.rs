@@ -7,6 +7,7 @@
 mod admission;
 mod api_error;
 mod body;
+mod body_budget;
 #[cfg(test)]
 mod body_tests;
 pub mod local;

@@ -22,7 +22,7 @@ use serde::de::DeserializeOwned;
 use serde_json::{Map, Value, json};
 
 use super::api_error::with_error_details;
-use super::body::{BodyLimits, buffer_body, discard_body};
+use super::body::{BodyLimits, BodyReader, buffer_body, discard_body};
 use super::problem::{Problem, refuse};
 use crate::access::{Service, guard};
 
@@ -254,7 +254,10 @@ pub(super) fn with_limits<S: Clone + Send + Sync + 'static>(
             refuse(status, "method", "not_allowed", reason)
         })
         .fallback(|| async { refuse(StatusCode::NOT_FOUND, "path", "not_found", "no such path") })
-        .layer(from_fn_with_state(Arc::new(limits), buffer_body))
+        .layer(from_fn_with_state(
+            Arc::new(BodyReader::new(limits)),
+            buffer_body,
+        ))
 }
 
 /// Builds a router that refuses every call with status 403, for a peer whose role may not use this
