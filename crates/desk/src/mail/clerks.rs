@@ -3,8 +3,10 @@
 //!
 //! # Security
 //! The address comes from the desk's own register, and never from an order or an
-//! e-mail. A thief who forwards a genuine order therefore cannot have its answer sent elsewhere.
+//! e-mail. A thief who forwards a genuine order therefore cannot have its answer sent elsewhere. An
+//! entry that differs from the logged one gives neither an address nor a telephone number.
 
+use std::collections::BTreeSet;
 use std::time::Instant;
 
 use axum::http::StatusCode;
@@ -100,6 +102,25 @@ pub(super) fn check_connected(desk: &Desk) -> Result<(), Problem> {
     desk.config.mail.as_ref().map(drop).ok_or_else(missing)
 }
 
+/// Refuses to write to an authority whose entry in the desk's file is not the logged one.
+pub(super) async fn check_logged(
+    desk: &Desk,
+    entry: &AuthorityEntry,
+    places: BTreeSet<Jurisdiction>,
+) -> Result<(), Problem> {
+    if desk.contradicts_log(entry, places).await? {
+        tracing::error!(authority = %entry.name, "the desk's register differs from the logged one");
+        let reason = "the authority's entry in the desk's register differs from the logged one";
+        return Err(Problem::new(
+            StatusCode::CONFLICT,
+            "shown_address",
+            "other_address",
+            reason,
+        ));
+    }
+    Ok(())
+}
+
 /// Returns the arrival of a request, if the caller is a clerk wherever its order was entered.
 fn case_of(desk: &Call<Desk>, of: OfRequest) -> Result<(Digest, Arrival), Problem> {
     check_connected(desk)?;
@@ -135,7 +156,14 @@ pub(crate) async fn sort(
 pub(crate) async fn read(desk: Call<Desk>, of: OfRequest) -> Result<CaseMail, Problem> {
     let (id, arrival) = case_of(&desk, of)?;
     let register = desk.register.get();
-    let authority = addressee(&register, &arrival);
+    let mut authority = addressee(&register, &arrival);
+    if let Some(entry) = authority
+        && desk
+            .contradicts_log(entry, [entry.forum, of.jurisdiction].into())
+            .await?
+    {
+        authority = None;
+    }
     let contact = authority.map_or("", |entry| entry.callback_contact.as_str());
     let dispatches = arrival.mail.dispatches.into_iter();
     Ok(CaseMail {
@@ -162,6 +190,7 @@ pub(crate) async fn send(
             let reason = "it is not the address of an active authority in the desk's register";
             conflict("shown_address", "other_address", reason)
         })?;
+    check_logged(&desk, authority, [authority.forum, of.jurisdiction].into()).await?;
     let file = (BASE64_STANDARD.decode(&new.file).ok())
         .filter(|file| file.len() <= MAILED_FILE_BYTES && new.kind.fits(file))
         .ok_or_else(|| {

@@ -18,7 +18,7 @@ use bailiwick_types::{Digest, Name};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
 use super::Dispatch;
-use super::clerks::{LETTER, MAX_DISPATCHES, check_connected};
+use super::clerks::{LETTER, MAX_DISPATCHES, check_connected, check_logged};
 use super::outgoing::subject;
 use crate::Desk;
 use crate::arrivals::no_such_arrival;
@@ -88,7 +88,12 @@ pub(crate) async fn send(
     if unentered(&desk, of.arrival)?.mail.dispatches.len() >= MAX_DISPATCHES {
         return Err(conflict("id", "length", "the case has 100 e-mails already"));
     }
-    let (language, file) = check(&desk.register.get(), &of.authority, &new)?;
+    let register = desk.register.get();
+    let (language, file) = check(&register, &of.authority, &new)?;
+    if let Some(entry) = register.authority(&of.authority) {
+        // No order says which state the authority belongs to, and the entry's own word may be false.
+        check_logged(&desk, entry, desk.custodies.keys().copied().collect()).await?;
+    }
     let now = clock::now();
     let sender = desk.config.letterhead.join("\n");
     let dispatch = Dispatch {
