@@ -12,7 +12,7 @@ use std::time::Duration;
 use bailiwick_transport::http::{HttpConnection, read_body};
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use hyper::header::{ACCEPT_ENCODING, CONTENT_ENCODING, HOST, IF_NONE_MATCH};
+use hyper::header::{ACCEPT_ENCODING, CONTENT_ENCODING, HOST};
 use hyper::http::HeaderValue;
 use hyper::{Method, Request};
 use rustls::pki_types::CertificateDer;
@@ -110,7 +110,7 @@ impl Web {
         path: &'a str,
         most: usize,
     ) -> BoxFuture<'a, Result<(u16, Bytes), WebError>> {
-        self.ask(Method::GET, path, Bytes::new(), most)
+        self.ask(Method::GET, path, &[], Bytes::new(), most)
     }
 
     /// Sends a `POST`, and returns the status and the body, which may have at most `most` bytes.
@@ -123,7 +123,7 @@ impl Web {
         body: Bytes,
         most: usize,
     ) -> BoxFuture<'a, Result<(u16, Bytes), WebError>> {
-        self.ask(Method::POST, path, body, most)
+        self.ask(Method::POST, path, &[], body, most)
     }
 
     /// Sends a `PUT` that must not replace anything (`If-None-Match: *`), and returns the status and
@@ -137,13 +137,29 @@ impl Web {
         body: Bytes,
         most: usize,
     ) -> BoxFuture<'a, Result<(u16, Bytes), WebError>> {
-        self.ask(Method::PUT, path, body, most)
+        self.put(path, &[("if-none-match", "*")], body, most)
+    }
+
+    /// Sends a `PUT` with further headers, and returns the status and the body, which may have at
+    /// most `most` bytes.
+    ///
+    /// # Errors
+    /// [`WebError::Unreachable`].
+    pub fn put<'a>(
+        &'a self,
+        path: &'a str,
+        headers: &'a [(&'a str, &'a str)],
+        body: Bytes,
+        most: usize,
+    ) -> BoxFuture<'a, Result<(u16, Bytes), WebError>> {
+        self.ask(Method::PUT, path, headers, body, most)
     }
 
     fn ask<'a>(
         &'a self,
         method: Method,
         path: &'a str,
+        headers: &'a [(&'a str, &'a str)],
         body: Bytes,
         most: usize,
     ) -> BoxFuture<'a, Result<(u16, Bytes), WebError>> {
@@ -156,7 +172,9 @@ impl Web {
             // An idle connection may have been closed, which shows only when it is used. If it
             // fails, open a new one.
             if let Some(sender) = kept
-                && let Ok(answer) = self.send(sender, &method, path, body.clone(), most).await
+                && let Ok(answer) = self
+                    .send(sender, &method, path, headers, body.clone(), most)
+                    .await
             {
                 return Ok(answer);
             }
@@ -167,7 +185,7 @@ impl Web {
             .await
             .map_err(|_| self.request_error(&"timed out connecting"))?
             .map_err(|error| self.request_error(&error))?;
-            self.send(sender, &method, path, body, most).await
+            self.send(sender, &method, path, headers, body, most).await
         })
     }
 
@@ -176,20 +194,21 @@ impl Web {
         mut sender: HttpConnection,
         method: &Method,
         path: &str,
+        headers: &[(&str, &str)],
         body: Bytes,
         most: usize,
     ) -> Result<(u16, Bytes), WebError> {
-        let mut request = Request::builder()
+        let request = headers
+            .iter()
+            .fold(Request::builder(), |request, (name, value)| {
+                request.header(*name, *value)
+            })
             .method(method)
             .uri(format!("{}/{path}", self.prefix))
             .header(HOST, &self.host)
             .header(ACCEPT_ENCODING, "gzip, identity")
             .body(body)
             .map_err(|error| self.request_error(&error))?;
-        if method == Method::PUT {
-            let any = HeaderValue::from_static("*");
-            request.headers_mut().insert(IF_NONE_MATCH, any);
-        }
         let answered = async {
             sender
                 .ready()

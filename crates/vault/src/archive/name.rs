@@ -106,6 +106,14 @@ pub(super) fn part_name(object: &str, number: u32) -> String {
     format!("{}.{number}", object.replacen('/', "/parts/", 1))
 }
 
+/// For the name of a part, returns a name that sorts directly after all parts of its cluster.
+pub(super) fn name_after_parts(name: &str) -> Option<String> {
+    let (cluster, rest) = name.split_once('/')?;
+    // The digit 0 is the character after the slash.
+    rest.starts_with("parts/")
+        .then(|| format!("{cluster}/parts0"))
+}
+
 /// Any file of a backup, including parts and unfinished files. Its name is not authenticated.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct StoredFile<'a> {

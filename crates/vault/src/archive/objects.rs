@@ -9,7 +9,6 @@
 
 use std::io::{self, Write};
 use std::sync::Arc;
-use std::time::Duration;
 
 use bailiwick_service::backup_key::{BackupKey, PartPlace, WriterKey};
 use bailiwick_service::config::BackupSection;
@@ -21,8 +20,6 @@ use super::target::Target;
 /// A part ends once it has this many bytes. The last piece adds at most one command of 8 MiB, so a
 /// part stays below a target's limit of 17 MiB.
 pub(super) const PART_BYTES: usize = 8 << 20;
-/// The pauses before a part is sent again. One lost request must not end a base of many parts.
-const RETRY_PAUSES: [Duration; 2] = [Duration::from_secs(1), Duration::from_secs(5)];
 
 /// A target, with the key and the settings for writing to it.
 pub(super) struct Uploader {
@@ -76,22 +73,12 @@ impl Uploader {
             let (part, is_last);
             ((part, is_last), pieces) = sealing.await??;
             if is_last {
-                return self.put(object, part).await;
+                return self.target.put(object, part).await;
             }
             bytes = bytes.saturating_sub(part.len() as u64);
-            self.put(&part_name(object, number), part).await?;
+            self.target.put(&part_name(object, number), part).await?;
             *stored += 1;
         }
-    }
-
-    async fn put(&self, name: &str, part: Bytes) -> anyhow::Result<()> {
-        for pause in RETRY_PAUSES {
-            if self.target.put(name, part.clone()).await.is_ok() {
-                return Ok(());
-            }
-            tokio::time::sleep(pause).await;
-        }
-        self.target.put(name, part).await
     }
 }
 

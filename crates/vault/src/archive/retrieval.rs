@@ -142,7 +142,7 @@ impl<'a> Reader<'a> {
         let mut files = 0;
         for (number, section) in source.sections.iter().enumerate() {
             let target = Target::open(section)?;
-            let listed = target.list("").await?;
+            let listed = target.list_for_restore().await?;
             reader.targets.push(target);
             let parse = |text: &String| ObjectName::parse(text, source.key.writer());
             for name in listed.iter().filter_map(parse) {

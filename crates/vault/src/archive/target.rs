@@ -6,17 +6,26 @@ mod bucket;
 #[path = "target_folder.rs"]
 mod folder;
 
+use std::time::Duration;
+
 use anyhow::{Context, bail, ensure};
 use bailiwick_service::config::BackupSection;
 use bytes::Bytes;
 
+use super::name::name_after_parts;
 use crate::snapshots::space;
-use bucket::Bucket;
+use bucket::{Bucket, LastingFault};
 use folder::Folder;
 
 /// The size of the largest object: 16 MiB of content, and room for its header. It bounds the memory
 /// of every call.
 const OBJECT_BYTES: usize = 17 << 20;
+/// The pauses before a request is sent again.
+const RETRY_PAUSES: [Duration; 3] = [
+    Duration::from_millis(250),
+    Duration::from_secs(1),
+    Duration::from_secs(5),
+];
 
 /// A folder or bucket. Every call has a deadline, and none blocks the runtime.
 pub struct Target(Storage);
@@ -41,8 +50,9 @@ impl Target {
         }))
     }
 
-    /// Creates an object atomically and durably. If the name exists, its object stays as it is and
-    /// the call succeeds, so that an upload with an unknown outcome can be repeated.
+    /// Creates an object atomically and durably. The call also succeeds if the name exists, so that
+    /// an upload with an unknown outcome can be repeated. Only a service without conditional writes
+    /// then replaces the object.
     ///
     /// # Errors
     /// Fails if the object is too large, or the target refuses it or does not answer.
@@ -50,8 +60,8 @@ impl Target {
         check_name(name)?;
         ensure!(bytes.len() <= OBJECT_BYTES, "{name} is too large");
         match &self.0 {
-            Storage::Folder(folder) => folder.put(name, bytes).await,
-            Storage::Bucket(bucket) => bucket.put(name, bytes).await,
+            Storage::Folder(folder) => retry(|| folder.put(name, bytes.clone())).await,
+            Storage::Bucket(bucket) => retry(|| bucket.put(name, bytes.clone())).await,
         }
         .with_context(|| format!("cannot write to {self}"))
     }
@@ -76,8 +86,8 @@ impl Target {
     pub async fn get(&self, name: &str) -> anyhow::Result<Option<Bytes>> {
         check_name(name)?;
         match &self.0 {
-            Storage::Folder(folder) => folder.get(name).await,
-            Storage::Bucket(bucket) => bucket.get(name).await,
+            Storage::Folder(folder) => retry(|| folder.get(name)).await,
+            Storage::Bucket(bucket) => retry(|| bucket.get(name)).await,
         }
         .with_context(|| format!("cannot read {name} from {self}"))
     }
@@ -88,12 +98,22 @@ impl Target {
     /// # Errors
     /// Fails if the target refuses or does not answer.
     pub async fn list(&self, prefix: &str) -> anyhow::Result<Vec<String>> {
+        self.list_except(prefix, |_| None).await
+    }
+
+    /// Returns the sorted names of all bases and increments, and perhaps of other objects. A bucket
+    /// leaves out nearly all parts, of which a large backup has millions.
+    pub(super) async fn list_for_restore(&self) -> anyhow::Result<Vec<String>> {
+        self.list_except("", name_after_parts).await
+    }
+
+    async fn list_except(&self, prefix: &str, skip: bucket::Skip) -> anyhow::Result<Vec<String>> {
         if !prefix.is_empty() {
             check_name(prefix.strip_suffix('/').unwrap_or_default())?;
         }
         let mut names = match &self.0 {
-            Storage::Folder(folder) => folder.list(prefix).await,
-            Storage::Bucket(bucket) => bucket.list(prefix).await,
+            Storage::Folder(folder) => retry(|| folder.list(prefix)).await,
+            Storage::Bucket(bucket) => bucket.list(prefix, skip).await,
         }
         .with_context(|| format!("cannot list {self}"))?;
         names.sort_unstable();
@@ -121,6 +141,22 @@ impl std::fmt::Display for Target {
             Storage::Bucket(bucket) => write!(formatter, "the bucket {}", bucket.address()),
         }
     }
+}
+
+/// Repeats a request that has failed for a cause that may pass. One lost request must end neither a
+/// base of many parts nor a restore.
+async fn retry<T, Request>(request: impl Fn() -> Request) -> anyhow::Result<T>
+where
+    Request: Future<Output = anyhow::Result<T>>,
+{
+    for pause in RETRY_PAUSES {
+        match request().await {
+            Err(error) if !error.is::<LastingFault>() => {}
+            outcome => return outcome,
+        }
+        tokio::time::sleep(pause).await;
+    }
+    request().await
 }
 
 /// Checks that a name cannot lead out of the folder or bucket.

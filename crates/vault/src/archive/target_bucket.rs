@@ -6,18 +6,21 @@
 //! the configured endpoint. A signed address grants access, and never appears in an error.
 
 use std::path::PathBuf;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use anyhow::{Context, anyhow, bail};
 use bailiwick_client::web::{Web, WebError};
 use bailiwick_service::config::BucketSection;
+use base64::prelude::{BASE64_STANDARD, Engine as _};
 use bytes::Bytes;
-use rusty_s3::actions::ListObjectsV2;
+use md5::{Digest as _, Md5};
+use rusty_s3::actions::{ListObjectsV2, ListObjectsV2Response};
 use rusty_s3::{Credentials, S3Action, UrlStyle};
 use serde::Deserialize;
 use zeroize::Zeroizing;
 
-use super::OBJECT_BYTES;
+use super::{OBJECT_BYTES, retry};
 
 /// How long a signed request is valid, which is also how far the vault's clock may be behind.
 const SIGNATURE_VALIDITY: Duration = Duration::from_secs(900);
@@ -30,11 +33,22 @@ const MESSAGE_CHARACTERS: usize = 200;
 /// The HTTP client's reason for an answer above its limit.
 const TOO_LARGE: &str = "length limit exceeded";
 
+/// Returns the name after which a listing that has reached this name should go on, if it may leave
+/// out those between them.
+pub(super) type Skip = fn(&str) -> Option<String>;
+
+/// A failure that sending the request again would not change.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+pub(super) struct LastingFault(String);
+
 /// A bucket of objects.
 pub(super) struct Bucket {
     signer: rusty_s3::Bucket,
     web: Web,
     credentials: PathBuf,
+    /// Whether uploads have the header `If-None-Match`, which some services refuse.
+    is_conditional: AtomicBool,
 }
 
 /// The content of the credentials file.
@@ -63,6 +77,7 @@ impl Bucket {
             web: Web::new(signer.base_url().as_str())?,
             signer,
             credentials: section.credentials.clone(),
+            is_conditional: AtomicBool::new(true),
         })
     }
 
@@ -73,11 +88,25 @@ impl Bucket {
     pub(super) async fn put(&self, name: &str, bytes: Bytes) -> anyhow::Result<()> {
         let credentials = self.read_credentials().await?;
         let mut action = self.signer.put_object(Some(&credentials), name);
-        action.headers_mut().insert("if-none-match", "*");
+        // A bucket with Object Lock refuses an upload without a checksum.
+        let content = bytes.clone();
+        let checksum = tokio::task::spawn_blocking(move || Md5::digest(&content)).await?;
+        let checksum = BASE64_STANDARD.encode(checksum);
+        let is_conditional = self.is_conditional.load(Ordering::Relaxed);
+        let mut headers = vec![("content-md5", checksum.as_str())];
+        headers.extend(is_conditional.then_some(("if-none-match", "*")));
+        for (name, value) in &headers {
+            action.headers_mut().insert(*name, (*value).to_owned());
+        }
         let path = self.signed_path(&action)?;
-        match self.web.create(&path, bytes, PAGE_BYTES).await? {
+        match self.web.put(&path, &headers, bytes, PAGE_BYTES).await? {
             // 412 says that the object exists.
             (200 | 412, _) => Ok(()),
+            (_, body) if is_conditional && element(&body, "Code") == Some("NotImplemented") => {
+                self.is_conditional.store(false, Ordering::Relaxed);
+                tracing::warn!("the bucket has no conditional writes, so uploads do without them");
+                bail!("the server has no conditional writes")
+            }
             (status, body) => Err(refusal(status, &body)),
         }
     }
@@ -97,30 +126,46 @@ impl Bucket {
         }
     }
 
-    pub(super) async fn list(&self, prefix: &str) -> anyhow::Result<Vec<String>> {
+    pub(super) async fn list(&self, prefix: &str, skip: Skip) -> anyhow::Result<Vec<String>> {
         let mut names = Vec::new();
-        let mut token: Option<String> = None;
+        let (mut start, mut token) = (None, None);
         for _ in 0..MAX_PAGES {
-            let credentials = self.read_credentials().await?;
-            let mut action = self.signer.list_objects_v2(Some(&credentials));
-            action.with_prefix(prefix);
-            if let Some(token) = token {
-                action.with_continuation_token(token);
-            }
-            let path = self.signed_path(&action)?;
-            let (status, body) = self.web.get(&path, PAGE_BYTES).await?;
-            if status != 200 {
-                return Err(refusal(status, &body));
-            }
-            let page = ListObjectsV2::parse_response(&String::from_utf8_lossy(&body))
-                .context("the server's answer is not a listing")?;
+            let page = retry(|| self.list_page(prefix, start.as_deref(), token.as_deref())).await?;
             names.extend(page.contents.into_iter().map(|object| object.key));
             token = page.next_continuation_token;
             if token.is_none() {
                 return Ok(names);
             }
+            // A server that ignores the start lists everything again, so each is tried only once.
+            let next_start = names.last().and_then(|name| skip(name));
+            if next_start > start {
+                (start, token) = (next_start, None);
+            }
         }
         bail!("the listing has more than {MAX_PAGES} pages; check the bucket's lifecycle rule")
+    }
+
+    async fn list_page(
+        &self,
+        prefix: &str,
+        start: Option<&str>,
+        token: Option<&str>,
+    ) -> anyhow::Result<ListObjectsV2Response> {
+        let credentials = self.read_credentials().await?;
+        let mut action = self.signer.list_objects_v2(Some(&credentials));
+        action.with_prefix(prefix);
+        match (token, start) {
+            (Some(token), _) => action.with_continuation_token(token),
+            (None, Some(start)) => action.with_start_after(start),
+            (None, None) => {}
+        }
+        let path = self.signed_path(&action)?;
+        let (status, body) = self.web.get(&path, PAGE_BYTES).await?;
+        if status != 200 {
+            return Err(refusal(status, &body));
+        }
+        parse_listing(&String::from_utf8_lossy(&body))
+            .context("the server's answer is not a listing")
     }
 
     /// Signs a request, and returns its path and query below the bucket's address.
@@ -136,10 +181,10 @@ impl Bucket {
         let text = Zeroizing::new(text.with_context(|| format!("cannot read {path}"))?);
         // The parser's own message would quote the secret.
         let file: CredentialsFile = toml::from_str(&text).map_err(|_| {
-            anyhow!(
+            LastingFault(format!(
                 "{path} must be TOML with the strings access_key_id and secret_access_key, and \
                  optionally session_token"
-            )
+            ))
         })?;
         let (id, secret) = (file.access_key_id, file.secret_access_key);
         Ok(match file.session_token {
@@ -158,7 +203,26 @@ fn refusal(status: u16, body: &[u8]) -> anyhow::Error {
         .filter(|character| !character.is_control())
         .take(MESSAGE_CHARACTERS)
         .collect();
-    anyhow!("the server answered with status {status}{reason}")
+    let message = format!("the server answered with status {status}{reason}");
+    // S3 answers 409 to two uploads of one name at once, and 400 to an upload that has stalled.
+    let may_pass = matches!(status, 408 | 409 | 429 | 500 | 502..)
+        || element(body, "Code") == Some("RequestTimeout");
+    if may_pass {
+        anyhow!(message)
+    } else {
+        LastingFault(message).into()
+    }
+}
+
+/// Parses a page of a listing. The library knows only Amazon's XML namespace, so that replaces the
+/// one which the server has used.
+fn parse_listing(text: &str) -> anyhow::Result<ListObjectsV2Response> {
+    let (_, content) = text
+        .split_once("<ListBucketResult")
+        .and_then(|(_, rest)| rest.split_once('>'))
+        .context("it has no ListBucketResult")?;
+    let root = r#"<ListBucketResult xmlns="http://s3.amazonaws.com/doc/2006-03-01/">"#;
+    Ok(ListObjectsV2::parse_response(&format!("{root}{content}"))?)
 }
 
 /// Returns the text of an element in an error's XML.

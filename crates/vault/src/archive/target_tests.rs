@@ -9,6 +9,8 @@ use std::sync::{Arc, Mutex};
 
 use axum::extract::{Query, State};
 use axum::http::{HeaderMap, Method, StatusCode, Uri};
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use md5::{Digest as _, Md5};
 
 use super::*;
 
@@ -19,8 +21,13 @@ fn open(lines: &str) -> Target {
     Target::open(&section).expect("a target")
 }
 
+/// Storing an object with this name makes the server refuse the next request as busy.
+const BUSY: &str = "busy";
+/// Storing an object with this name makes the server refuse conditional writes.
+const UNCONDITIONAL: &str = "unconditional";
+
 /// Answers for the bucket `eu`, with one name on each page of a listing, and an unlisted object
-/// that is too large.
+/// that is too large. It demands checksums, and lists in Google's XML namespace.
 async fn answer(
     State(objects): State<Objects>,
     Query(query): Query<BTreeMap<String, String>>,
@@ -40,7 +47,20 @@ async fn answer(
         return error(StatusCode::FORBIDDEN, "AccessDenied");
     }
     let mut objects = objects.lock().expect("not poisoned");
+    if objects.remove(BUSY).is_some() {
+        return error(StatusCode::SERVICE_UNAVAILABLE, "SlowDown");
+    }
     if method == Method::PUT {
+        let checksum = BASE64_STANDARD.encode(Md5::digest(&body));
+        if headers
+            .get("content-md5")
+            .is_none_or(|sent| *sent != checksum)
+        {
+            return error(StatusCode::BAD_REQUEST, "InvalidRequest");
+        }
+        if headers.contains_key("if-none-match") && objects.contains_key(UNCONDITIONAL) {
+            return error(StatusCode::NOT_IMPLEMENTED, "NotImplemented");
+        }
         if headers.contains_key("if-none-match") && objects.contains_key(name) {
             return error(StatusCode::PRECONDITION_FAILED, "PreconditionFailed");
         }
@@ -56,7 +76,8 @@ async fn answer(
             None => error(StatusCode::NOT_FOUND, "NoSuchKey"),
         };
     }
-    let after = query.get("continuation-token").cloned().unwrap_or_default();
+    let after = query.get("continuation-token").or(query.get("start-after"));
+    let after = after.cloned().unwrap_or_default();
     let page = (objects.range((Bound::Excluded(after), Bound::Unbounded)))
         .find(|(name, _)| name.starts_with(&query["prefix"]))
         .map(|(name, _)| {
@@ -66,7 +87,7 @@ async fn answer(
             )
         });
     let listing = format!(
-        "<ListBucketResult xmlns=\"http://s3.amazonaws.com/doc/2006-03-01/\">{}</ListBucketResult>",
+        "<ListBucketResult xmlns=\"http://doc.s3.amazonaws.com/2006-03-01\">{}</ListBucketResult>",
         page.unwrap_or_default()
     );
     (StatusCode::OK, listing.into())
@@ -108,6 +129,41 @@ async fn a_target_never_overwrites_and_lists_everything() -> anyhow::Result<()> 
             assert!(target.put(name, "other".into()).await.is_err(), "{name}");
         }
     }
+    Ok(())
+}
+
+#[tokio::test]
+async fn every_kind_of_request_outlasts_a_busy_or_simple_server() -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    let target = bucket("eu", &folder.path().join("credentials")).await;
+    for quirk in [BUSY, UNCONDITIONAL] {
+        target.put(quirk, Bytes::new()).await?;
+        target.put(&format!("a/{quirk}"), "content".into()).await?;
+    }
+    target.put(BUSY, Bytes::new()).await?;
+    assert_eq!(target.get("a/busy").await?, Some("content".into()));
+    target.put(BUSY, Bytes::new()).await?;
+    assert_eq!(target.list("a/").await?, ["a/busy", "a/unconditional"]);
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_restore_skips_the_parts_of_each_cluster() -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    let target = bucket("eu", &folder.path().join("credentials")).await;
+    let listed = [
+        "a/FR/1",
+        "a/parts/FR/1.0",
+        "b/directory/1",
+        "b/parts/FR/1.0",
+    ];
+    for name in listed
+        .into_iter()
+        .chain(["a/parts/FR/1.1", "b/parts/US/1.0"])
+    {
+        target.put(name, Bytes::new()).await?;
+    }
+    assert_eq!(target.list_for_restore().await?, listed);
     Ok(())
 }
 
