@@ -6,6 +6,7 @@ use bailiwick_types::{Category, Jurisdiction, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::authenticity::CertificateText;
+use crate::elsewhere::FormerHolder;
 
 /// The details of the order that an answer states in addition to its heading and records. Unknown
 /// details are omitted from the answer.
@@ -28,6 +29,9 @@ pub struct Cover {
     pub addresses: Vec<AddressSearch>,
     /// The accounts, numbers and addresses that the order names and this answer does not cover.
     pub left_out: Vec<String>,
+    /// The accounts that a phone number led to, and that the answer does not name for that number.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub former_holders: Vec<FormerHolder>,
     /// The means by which the answer is delivered.
     pub delivery: Option<String>,
     /// Whether a thief may have hidden records from the lookups.

@@ -10,6 +10,7 @@ pub mod archive;
 pub mod attribution;
 pub mod authenticity;
 pub mod cover;
+pub mod elsewhere;
 mod failed_rule;
 pub mod grounds;
 pub mod heading;

@@ -17,6 +17,7 @@ use bailiwick_types::Digest;
 use serde::{Deserialize, Serialize};
 
 use crate::cover::{Cover, Period};
+use crate::elsewhere::{self, Elsewhere};
 use crate::heading::Heading;
 use crate::language::Language;
 use crate::readable::AnswerDocument;
@@ -79,6 +80,9 @@ pub struct AnswerRecord {
     /// Whether a backend or an edge that has been declared stolen may have sent the record.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub suspect: bool,
+    /// The result of asking the other jurisdictions about the account.
+    #[serde(flatten)]
+    pub elsewhere: Elsewhere,
     /// The record's id.
     pub record: String,
 }
@@ -322,13 +326,15 @@ fn to_csv(records: &[AnswerRecord], cover: &Cover) -> Result<Vec<u8>, PackageErr
     let has_suspects = records.iter().any(|record| record.suspect);
     let is_uncertain = |record: &AnswerRecord| record.has_uncertain_period(cover);
     let has_uncertain = records.iter().any(is_uncertain);
+    let looked_up = elsewhere::columns(records);
     let optional = is_found
         .then_some("found_by")
         .into_iter()
         .chain(periods.into_iter().flatten())
         .chain(storage.into_iter().flatten())
         .chain(has_suspects.then_some("suspect"))
-        .chain(has_uncertain.then_some("period_uncertain"));
+        .chain(has_uncertain.then_some("period_uncertain"))
+        .chain(looked_up.iter().map(|(name, _)| *name));
     writer.write_record(heads.into_iter().chain(optional))?;
     for record in records {
         let or_empty = |text: &Option<String>| text.clone().unwrap_or_default();
@@ -355,7 +361,8 @@ fn to_csv(records: &[AnswerRecord], cover: &Cover) -> Result<Vec<u8>, PackageErr
             .chain(period.into_iter().flatten())
             .chain(stored.into_iter().flatten())
             .chain(has_suspects.then(|| record.suspect.to_string()))
-            .chain(has_uncertain.then(|| is_uncertain(record).to_string()));
+            .chain(has_uncertain.then(|| is_uncertain(record).to_string()))
+            .chain(looked_up.iter().map(|(_, cell)| cell(&record.elsewhere)));
         writer.write_record(cells.into_iter().chain(optional))?;
     }
     writer

@@ -273,6 +273,7 @@ fn record(account: &str, value: &str, port: Option<u16>) -> AnswerRecord {
         from: None,
         until: None,
         at_least_until: None,
+        elsewhere: bailiwick_answer::elsewhere::Elsewhere::default(),
         stored_from: None,
         stored_until: None,
         suspect: false,

@@ -32,6 +32,7 @@ use bailiwick_types::account::{stored, unmarked};
 use bailiwick_types::{Digest, RejectionCode, RequestId, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
+use crate::confirmations::Confirmations;
 use crate::connections;
 use crate::correspondence::OrderSaid;
 use crate::correspondence::accounts::People;
@@ -40,6 +41,10 @@ use crate::entry::Entered;
 
 /// The prefix of a request's salt if its answer must be encrypted.
 const MUST_ENCRYPT: &[u8; 8] = b"encrypt:";
+
+/// A note is padded to a multiple of this length, which would otherwise show the vaults whether an
+/// account has numbers in another jurisdiction.
+const PADDED_BYTES: usize = 4096;
 
 /// The details that intake passes to the recipient of a request. Fields that a later release adds
 /// are ignored.
@@ -59,6 +64,10 @@ pub struct CoverNote {
     pub opens_matched_logins: bool,
     /// The accounts, numbers and addresses that the order names and the request does not.
     pub left_out: Vec<String>,
+    /// For each account that the order names, the result of looking for its phone numbers in the
+    /// other jurisdictions.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub confirmations: BTreeMap<String, Confirmations>,
     /// The authority's name, as it wrote it.
     pub authority: Option<String>,
     /// The authority's postal address.
@@ -111,12 +120,14 @@ impl CoverNote {
         key: &PseudonymKey,
         files: &[Vec<u8>],
         received_at: Option<Timestamp>,
+        confirmations: BTreeMap<String, Confirmations>,
     ) -> Option<BoundNote> {
         if entered.request.purpose == Purpose::Search {
             return None;
         }
         let mut note = Self::of_document(&entered.document, key);
         note.received_at = received_at;
+        note.confirmations = confirmations;
         note.aliases = key.aliases_in(&entered.request.scope);
         let found = (entered.found.as_ref()).map(|found| key.by_first_pseudonyms(found));
         let proofs = found.iter().flat_map(|found| &found.records);
@@ -244,7 +255,8 @@ impl CoverNote {
     /// now covers the note.
     pub fn bind(mut self, request: &mut DisclosureRequest) -> BoundNote {
         self.salt = Digest(request.salt);
-        let bytes = serde_json::to_vec(&self).expect("all keys of a note are texts");
+        let mut bytes = serde_json::to_vec(&self).expect("all keys of a note are texts");
+        bytes.resize(bytes.len().next_multiple_of(PADDED_BYTES), b' ');
         request.salt = salt_of(
             &bytes,
             self.certificates.is_some(),

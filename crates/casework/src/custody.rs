@@ -18,6 +18,7 @@ use bailiwick_types::account::{has_mark, marked, number_or_address};
 use bailiwick_types::{Category, Jurisdiction, SubjectPseudonym, Timestamp};
 use futures::future::LocalBoxFuture;
 
+use crate::confirmations::ConfirmationLookup;
 use crate::entry::Entered;
 use crate::losses::Inquiry;
 use crate::profile::{Profile, policies, pseudonym_key};
@@ -92,15 +93,71 @@ pub fn custodies<'a>(
             ));
         }
         if codes.is_empty() {
-            let home = profile.jurisdiction_or(None)?;
-            codes = holdings.found();
-            if codes.is_empty() || holdings.unknown.contains_key(&home) {
-                codes.push(home);
-            }
+            codes = default_codes(profile, &holdings)?;
         }
         let holdings = Some(holdings);
         Ok(Custodies { codes, holdings })
     })
+}
+
+/// Works like [`custodies`] for a request. It does not choose a jurisdiction whose only records are
+/// phone numbers that were replaced before the period. A hold or an erasure must still go there.
+///
+/// # Errors
+/// As [`custodies`].
+pub fn custodies_of_request<'a>(
+    profile: &'a Profile,
+    cluster: &'a Cluster,
+    named: &'a [Jurisdiction],
+    asked: AskedAccounts<'a>,
+    as_written: bool,
+) -> LocalBoxFuture<'a, Result<Custodies, Failure>> {
+    Box::pin(async move {
+        let mut chosen = custodies(profile, cluster, named, asked, as_written).await?;
+        if let Some(holdings) = chosen.holdings.as_mut().filter(|_| named.is_empty()) {
+            remove_replaced(profile, cluster, asked, holdings).await?;
+            chosen.codes = default_codes(profile, holdings)?;
+        }
+        Ok(chosen)
+    })
+}
+
+/// Returns the jurisdictions that have records. Adds the profile's own if there are none, or if its
+/// lookup failed.
+fn default_codes(profile: &Profile, holdings: &Holdings) -> Result<Vec<Jurisdiction>, Failure> {
+    let home = profile.jurisdiction_or(None)?;
+    let mut codes = holdings.found();
+    if codes.is_empty() || holdings.unknown.contains_key(&home) {
+        codes.push(home);
+    }
+    Ok(codes)
+}
+
+/// Removes an account from each jurisdiction in which its only record is a phone number that was
+/// replaced before the period.
+///
+/// # Errors
+/// Returns [`Failure`] if the profile's trust file cannot be read.
+pub async fn remove_replaced(
+    profile: &Profile,
+    cluster: &Cluster,
+    asked: AskedAccounts<'_>,
+    holdings: &mut Holdings,
+) -> Result<(), Failure> {
+    let mut own_keys = own_keys(profile);
+    // Do not wait again for a jurisdiction that has just failed to answer.
+    own_keys.retain(|place, _| holdings.looked.contains_key(place));
+    let lookup = ConfirmationLookup {
+        cluster,
+        trust: &profile.trust_file()?,
+        keys: &own_keys.iter().map(|(place, key)| (*place, key)).collect(),
+        case: asked.case,
+    };
+    for (place, accounts) in &mut holdings.looked {
+        let replaced = lookup.only_replaced_numbers(*place, asked, accounts).await;
+        accounts.retain(|account| !replaced.contains(account));
+    }
+    Ok(())
 }
 
 /// Rejects a command's subject if it looks like a phone number, an IP address or an order's

@@ -34,6 +34,7 @@
 pub mod call_back;
 pub mod comparison;
 mod compat;
+pub mod confirmations;
 pub mod connections;
 pub mod correspondence;
 pub mod cover_note;

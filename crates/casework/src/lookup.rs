@@ -25,6 +25,10 @@ pub struct LookupReply {
     /// failed, or if the desk runs release 1.0.0.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub with_records: Option<Vec<String>>,
+    /// Those of them whose only record is a phone number that was replaced in another jurisdiction
+    /// before the period. An order for disclosure need not be entered for them, but a hold must.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub replaced: Vec<String>,
     /// Whether a restore or a recovery may have lost such records.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub may_be_lost: bool,
@@ -39,7 +43,19 @@ impl LookupReply {
                 ..RecordPlaces::default()
             },
             with_records: None,
+            replaced: Vec::new(),
             may_be_lost: false,
+        }
+    }
+
+    /// Treats the accounts that have only a replaced phone number as having no records.
+    pub fn remove_replaced(&mut self) {
+        let replaced = std::mem::take(&mut self.replaced);
+        if let Some(accounts) = &mut self.with_records {
+            accounts.retain(|account| !replaced.contains(account));
+            if accounts.is_empty() {
+                self.places.empty.append(&mut self.places.found);
+            }
         }
     }
 }
@@ -51,9 +67,12 @@ impl Described for LookupReply {
         accounts["description"] =
             "The accounts that have records. Absent if the jurisdiction could not be checked."
                 .into();
+        let mut replaced = schemas.of::<Vec<String>>();
+        replaced["description"] =
+            "Those of them whose only record is a phone number that was replaced before the period."
+                .into();
         let mut schema = schemas.of::<RecordPlaces>();
-        schema["properties"] =
-            json!({ "with_records": accounts, "may_be_lost": loss_schema(schemas) });
+        schema["properties"] = json!({ "with_records": accounts, "replaced": replaced, "may_be_lost": loss_schema(schemas) });
         schema
     }
 }
@@ -98,6 +117,18 @@ impl Spellings {
         self.ids.iter().map(|(_, id)| id.as_str())
     }
 
+    /// Returns the names of the accounts all of whose ids among `found` are among `replaced`.
+    pub fn fully_replaced(
+        &self,
+        found: &BTreeSet<usize>,
+        replaced: &BTreeSet<usize>,
+    ) -> Vec<String> {
+        let name = |index: &usize| self.ids.get(*index).map(|(name, _)| name.clone());
+        let others: BTreeSet<String> = found.difference(replaced).filter_map(name).collect();
+        let names: BTreeSet<String> = replaced.iter().filter_map(name).collect();
+        names.difference(&others).cloned().collect()
+    }
+
     /// Builds the reply from the indices of the ids that have records.
     pub fn reply(&self, jurisdiction: Jurisdiction, found: &BTreeSet<usize>) -> LookupReply {
         let mut names: Vec<String> = found
@@ -116,6 +147,7 @@ impl Spellings {
         LookupReply {
             places,
             with_records: Some(names),
+            replaced: Vec::new(),
             may_be_lost: false,
         }
     }
@@ -258,6 +290,20 @@ mod tests {
         assert_eq!(older.found, [germany()]);
         let nothing = spellings.reply(germany(), &BTreeSet::new());
         assert_eq!(nothing.places.empty, [germany()]);
+    }
+
+    #[test]
+    fn a_jurisdiction_with_only_replaced_numbers_has_no_records_for_an_order() {
+        let spellings = Spellings::new(&[LOWER.to_owned()]).expect("an account");
+        let found = [0, 1].into();
+        for (replaced, is_left) in [(&[0][..], true), (&[0, 1], false)] {
+            let mut reply = spellings.reply(germany(), &found);
+            reply.replaced = spellings.fully_replaced(&found, &replaced.iter().copied().collect());
+            assert!(Schemas::fault::<LookupReply>(&json!(reply)).is_none());
+            reply.remove_replaced();
+            assert_eq!(reply.places.found.contains(&germany()), is_left);
+            assert_eq!(reply.places.empty.contains(&germany()), !is_left);
+        }
     }
 
     #[test]

@@ -77,8 +77,8 @@ pub struct Profile {
     pub panel: Option<PanelSection>,
     /// The TLS certificate and key, and the certificate authorities to accept.
     pub tls: TlsFiles,
-    /// A table with the path of each jurisdiction's pseudonym key. Only edges, intake, auditors and approvers have
-    /// these keys.
+    /// A table with the path of each jurisdiction's pseudonym key. Only edges, intake, auditors, approvers and the
+    /// recipients of searches have these keys.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub pseudonym_keys: BTreeMap<String, PathBuf>,
     /// A table with a recipient's own text for the certificate of authenticity, for each state that issues orders. A

@@ -21,7 +21,7 @@ use bailiwick_types::{Digest, Minute, Name, Region, Timestamp};
 use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 
-use crate::card::Kind;
+use crate::card::{Card, Kind};
 use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::roster::{Member, Roster, Rosters};
 use crate::services::ServiceSettings;
@@ -207,7 +207,10 @@ impl Bundle {
             Some((sealed, key)) => SharedKeys::open(sealed, name, key)?,
             None => SharedKeys::default(),
         };
-        for (path, lines) in rosters.shared_keys_for_role(member.card.kind) {
+        // A bundle of an earlier release has no keys for a recipient.
+        let has_none = member.card.kind == Kind::Recipient && !self.sealed_keys.contains_key(name);
+        let shared = rosters.shared_keys_for(&member.card);
+        for (path, lines) in shared.into_iter().filter(|_| !has_none) {
             let mut text = String::with_capacity(128 * lines.len());
             for (digest, not_before) in lines {
                 text += &Zeroizing::new(hex::encode(keys.key(&digest)?));
@@ -244,14 +247,14 @@ impl Bundle {
 type KeyLine = (Digest, Option<Minute>);
 
 impl Rosters<'_> {
-    /// Returns the path and the lines of each file of shared keys that a role gets.
-    pub(crate) fn shared_keys_for_role(self, kind: Kind) -> Vec<(String, Vec<KeyLine>)> {
+    /// Returns the path and the lines of each file of shared keys that a member gets.
+    pub(crate) fn shared_keys_for(self, card: &Card) -> Vec<(String, Vec<KeyLine>)> {
         let provider = self.provider;
         let record = (provider.record_key)
-            .filter(|_| kind == Kind::Edge)
+            .filter(|_| card.kind == Kind::Edge)
             .map(|digest| ("keys/record.key".to_owned(), vec![(digest, None)]));
         (provider.jurisdictions.iter())
-            .filter(|_| kind.has_pseudonym_keys())
+            .filter(|_| card.has_pseudonym_keys())
             .filter_map(|served| {
                 let mut lines = vec![(*provider.pseudonym_keys.get(&served.code)?, None)];
                 let successors = provider.pseudonym_successors_of(served.code);

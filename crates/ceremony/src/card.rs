@@ -166,6 +166,12 @@ pub struct Card {
 }
 
 impl Card {
+    /// Returns whether this member gets the jurisdictions' pseudonym keys. A recipient of searches
+    /// needs them to look up the accounts that were found, because only it learns their ids.
+    pub fn has_pseudonym_keys(&self) -> bool {
+        self.kind.has_pseudonym_keys() || self.searches
+    }
+
     /// Creates a card with none of the optional fields.
     pub fn new(kind: Kind, name: Name, identity: IdentityKey, request: String) -> Self {
         Self {

@@ -127,7 +127,7 @@ impl Generator<'_> {
             "trust_domain": self.bundle.own.trust_domain,
             "seeds": seeds,
             "trust": self.unpacked_path("trust.toml"),
-            "pseudonym_keys": card.kind.has_pseudonym_keys().then_some(pseudonym_keys),
+            "pseudonym_keys": card.has_pseudonym_keys().then_some(pseudonym_keys),
             "tls": self.tls_settings(),
         })
     }

@@ -421,7 +421,7 @@ impl Organisation {
             if let Some(certificate) = former.or(issued) {
                 certificates.insert(name.clone(), certificate.clone());
             }
-            let digests: Vec<Digest> = (rosters.shared_keys_for_role(card.kind).into_iter())
+            let digests: Vec<Digest> = (rosters.shared_keys_for(card).into_iter())
                 .flat_map(|(_, lines)| lines)
                 .map(|(digest, _)| digest)
                 .collect();

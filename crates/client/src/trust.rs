@@ -3,7 +3,7 @@
 //! It has the same format as an approver's trust file, but a client reads only parts of it. Every
 //! client needs the log's origin, the roster and the voters' names. An edge also needs the
 //! searchable kinds of record. Intake also needs the rights panel, the caseworkers, and the
-//! recipients that may receive searches.
+//! recipients that may receive searches. Intake and recipients need the edges' keys.
 
 use std::collections::BTreeSet;
 
@@ -61,6 +61,8 @@ pub struct JurisdictionTrust {
     pub search: BTreeSet<Category>,
     /// The recipients to which records may be released.
     pub recipients: Vec<TrustedRecipient>,
+    /// The present and retired edges, whose signatures prove that a record was stored.
+    pub edges: Vec<TrustedEdge>,
 }
 
 /// Reads a trust file as a client, which ignores the settings that only approvers need and does not
@@ -73,7 +75,7 @@ impl TrustReader for Client {
     type Recipient = TrustedRecipient;
     type Witnesses = IgnoredAny;
     type Cosignatures = IgnoredAny;
-    type Edges = IgnoredAny;
+    type Edges = Vec<TrustedEdge>;
     type Policies = IgnoredAny;
     type Register = IgnoredAny;
 }
@@ -93,6 +95,7 @@ impl From<TrustTable<Client>> for JurisdictionTrust {
             caseworkers: table.caseworkers,
             search: table.search,
             recipients: table.recipients,
+            edges: table.edges,
         }
     }
 }
@@ -106,6 +109,18 @@ pub struct TrustedVoter {
     /// The vault's note key, which only approvers use.
     #[serde(rename = "key")]
     _key: IgnoredAny,
+}
+
+/// An edge's entry in the trust file.
+#[derive(Debug, Clone, Deserialize)]
+#[non_exhaustive]
+pub struct TrustedEdge {
+    /// The edge's name, as it appears in its certificate.
+    pub name: Name,
+    /// The key with which the edge signs its sessions and blocks.
+    pub key: IdentityKey,
+    /// The time since which a thief may have had that key, in RFC 3339.
+    pub stolen_since: Option<String>,
 }
 
 /// A recipient's entry in the trust file, without the fields that only approvers use.

@@ -16,6 +16,7 @@ use bailiwick_api::moment::Moment;
 use bailiwick_api::queue::{QueueEntry, Urgency};
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::comparison::{NOT_COMPARED, awaits_comparison};
+use bailiwick_casework::confirmations::ConfirmationLookup;
 use bailiwick_casework::correspondence::OrderSaid;
 use bailiwick_casework::correspondence::coverage::Coverage;
 use bailiwick_casework::letter::Draft;
@@ -24,6 +25,7 @@ use bailiwick_casework::losses::Inquiry;
 use bailiwick_casework::mail::is_mail;
 use bailiwick_casework::reading::{NOT_READ, wait_for_reading};
 use bailiwick_casework::review::views;
+use bailiwick_client::holdings::AskedAccounts;
 use bailiwick_client::intake::{Intake, read_request, scope_line};
 use bailiwick_client::office_queue::office_queue;
 use bailiwick_client::search::search_gaps;
@@ -436,17 +438,33 @@ pub(super) async fn holdings(
             .because(ErrorCause::from(error))
     })?;
     let lines = desk.lines(jurisdiction, &ask, &spellings)?;
+    let case = attributed(&ask.reference, &desk.caller.id);
     let looked = Intake::new(desk.cluster.clone())
         .accounts_with_records_under(
             (jurisdiction, &desk.custody(jurisdiction)?.pseudonyms),
             &lines,
-            &attributed(&ask.reference, &desk.caller.id),
+            &case,
         )
         .await;
     Ok(match looked {
         Ok(found) => {
             let inquiry = Inquiry::of_lookup(&lines);
+            let lookup = ConfirmationLookup {
+                cluster: &desk.cluster,
+                trust: &desk.trust,
+                keys: &desk.pseudonym_keys(),
+                case: &case,
+            };
+            let asked = AskedAccounts {
+                accounts: &spellings.ids().map(str::to_owned).collect::<Vec<_>>(),
+                line: &lines[0],
+                case: &case,
+            };
+            let replaced = lookup
+                .only_replaced_numbers(jurisdiction, asked, &found)
+                .await;
             LookupReply {
+                replaced: spellings.fully_replaced(&found, &replaced),
                 may_be_lost: inquiry.is_doubtful(&desk.cluster, jurisdiction).await,
                 ..spellings.reply(jurisdiction, &found)
             }

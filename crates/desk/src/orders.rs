@@ -335,6 +335,7 @@ impl Desk {
         let options = Options {
             trust: &self.trust,
             pseudonyms: &self.custody(jurisdiction)?.pseudonyms,
+            all_pseudonyms: &self.pseudonym_keys(),
             forum_policy: forum.map(|file| &file.policy),
             files: &files,
             received_at: arrived_at,
@@ -418,7 +419,7 @@ impl Desk {
     }
 
     /// Returns the pseudonym key of each jurisdiction in which the desk enters requests.
-    fn pseudonym_keys(&self) -> BTreeMap<Jurisdiction, &PseudonymKey> {
+    pub(super) fn pseudonym_keys(&self) -> BTreeMap<Jurisdiction, &PseudonymKey> {
         self.custodies
             .iter()
             .map(|(jurisdiction, custody)| (*jurisdiction, &custody.pseudonyms))

@@ -448,6 +448,8 @@ operations! {
     LookUpPart = 0x0753, "look-up-part", &[Intake, Auditor] => Vault;
     /// Look up an order's accounts in one of their several partitions. The caller asks the others too.
     LookUpAccountsPart = 0x0754, "look-up-accounts-part", &[Intake, ApproverWorkflow, ApproverLegalReview, Auditor] => Vault;
+    /// Look up in which minutes an order's accounts confirmed phone numbers, with the edges' proofs.
+    LookUpConfirmations = 0x0760, "look-up-confirmations", &[Intake, Recipient] => Vault;
     /// Erase a subject's records in one of its several partitions. The caller asks the others too.
     EraseSubjectPart = 0x0755, "erase-subject-part", &[Intake] => Vault;
     /// Read the times for which a restore or a recovery may have lost a group's writes.

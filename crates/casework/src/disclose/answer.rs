@@ -2,6 +2,7 @@
 //! manifest. The input is the recipient's saved records, so a package can be rebuilt later.
 
 mod kept;
+mod moved_accounts;
 mod opened_accounts;
 mod options;
 mod package;
@@ -28,6 +29,7 @@ use bailiwick_types::{Category, Digest, RequestId, Timestamp};
 use super::encryption::AuthorityCertificate;
 use super::other_ports;
 use super::thefts::{Thefts, may_have_hidden, read_declared};
+use crate::confirmations::Confirmations;
 use crate::correspondence::OrderSaid;
 use crate::correspondence::accounts::{self, People, Person, subjects, unnamed};
 use crate::cover_note::{AddressNote, CoverNote, must_encrypt};
@@ -74,6 +76,8 @@ pub struct Answer {
     has_unmatched_aliases: bool,
     /// The accounts that the order itself names, as far as the cover note says.
     named: BTreeSet<String>,
+    /// The results of intake's lookup of those accounts in the other jurisdictions.
+    confirmations: BTreeMap<String, Confirmations>,
     /// Whether the request's cover note was read.
     has_note: bool,
     /// Whether the subjects were found by phone number or IP address, rather than named by account
@@ -266,6 +270,7 @@ impl Answer {
                 asked: Vec::new(),
                 addresses: Vec::new(),
                 left_out: note.left_out,
+                former_holders: Vec::new(),
                 may_lack_records: false,
                 losses: Vec::new(),
                 forum: Some(view.request.forum),
@@ -288,6 +293,7 @@ impl Answer {
             salt: salt(profile, view.id)?,
             people: people.collect(),
             named,
+            confirmations: note.confirmations,
             has_note,
             is_found,
             language: order.language(options.language, Some(view)),
@@ -502,6 +508,7 @@ impl Answer {
             ));
         }
         let mut asked = self.lookups(&records);
+        self.check_has_holders(kept, &asked, &records)?;
         if kept.is_from_package() {
             // That package may have left out a user of another port, so an account without records
             // in its file can still have some.
@@ -537,6 +544,7 @@ impl Answer {
                     .is_some_and(|noted| noted.opens_all_matches)
             },
         );
+        self.remove_former_holders(&mut cover, &mut records);
         if self.opens_matched_logins {
             other_ports::keep_matched_logins(&mut cover, &mut records);
         }

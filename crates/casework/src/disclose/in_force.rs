@@ -31,7 +31,7 @@ pub struct InForce {
 }
 
 impl InForce {
-    fn new(from: Minute, end: NumberEnd) -> Self {
+    pub(super) fn new(from: Minute, end: NumberEnd) -> Self {
         let minute = end.minute().map(|minute| minute.to_string());
         let is_exact = matches!(end, NumberEnd::At(_));
         Self {
@@ -47,7 +47,11 @@ impl std::fmt::Display for InForce {
         match (&self.until, &self.at_least_until) {
             (Some(end), _) => write!(formatter, "{} to {end}", self.from),
             (None, Some(end)) => write!(formatter, "{} to at least {end}", self.from),
-            (None, None) => write!(formatter, "confirmed at {}; no end was reported", self.from),
+            (None, None) => write!(
+                formatter,
+                "confirmed at {}; no end was reported in this jurisdiction",
+                self.from
+            ),
         }
     }
 }
@@ -251,7 +255,7 @@ mod tests {
     fn a_number_without_an_end_is_not_said_to_be_in_use() {
         assert_eq!(
             span(5, NumberEnd::Open).to_string(),
-            "confirmed at 1970-01-01T00:05:00Z; no end was reported"
+            "confirmed at 1970-01-01T00:05:00Z; no end was reported in this jurisdiction"
         );
     }
 

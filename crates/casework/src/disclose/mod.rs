@@ -2,6 +2,7 @@
 //! package, and stores it.
 
 pub mod answer;
+mod confirmed_again;
 pub mod deliveries;
 pub mod encryption;
 pub mod in_force;

@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use bailiwick_answer::Language;
+use bailiwick_answer::elsewhere::Elsewhere;
 use bailiwick_client::storage_times::StorageTimes;
 use bailiwick_envelope::record::{IpEvent, IpRecord, Plaintext, TransportProtocol};
 use bailiwick_threshold::{OpenedRecord, Opening};
@@ -33,6 +35,9 @@ pub struct DisclosedRecord {
     /// When the account had the phone number.
     #[serde(flatten, skip_serializing_if = "Option::is_none")]
     pub in_force: Option<InForce>,
+    /// The result of asking the other jurisdictions about the account.
+    #[serde(flatten)]
+    pub elsewhere: Elsewhere,
     /// When the record was stored.
     #[serde(flatten, skip_serializing_if = "Option::is_none")]
     pub storage: Option<Storage>,
@@ -42,6 +47,24 @@ pub struct DisclosedRecord {
     /// The subject's pseudonymous name, if only the opened records say which account it is.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub subject: Option<String>,
+}
+
+impl DisclosedRecord {
+    /// Describes when the account had the phone number, for a table in a terminal.
+    pub fn describe_span(&self) -> String {
+        let span = self.in_force.as_ref();
+        let mut parts = match self.elsewhere.end(Language::English) {
+            Some(end) => vec![span.map_or(end.clone(), |span| format!("{}; {end}", span.from))],
+            None => Vec::from_iter(span.map(ToString::to_string)),
+        };
+        if self.elsewhere.not_asked_elsewhere {
+            parts.push("another jurisdiction could not be asked".to_owned());
+        }
+        if !self.elsewhere.former_holder.is_empty() {
+            parts.push("former holder of the order's number".to_owned());
+        }
+        parts.join("; ")
+    }
 }
 
 /// The period within which the vaults stored a record, in whole minutes.
@@ -104,6 +127,7 @@ pub fn disclosed(opening: &Opening) -> Vec<DisclosedRecord> {
             circumstances,
             at: at.to_string(),
             in_force: None,
+            elsewhere: Elsewhere::default(),
             storage: None,
             account: unnamed(&opened.label.subject),
             subject: None,

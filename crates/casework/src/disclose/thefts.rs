@@ -52,6 +52,7 @@ impl Thefts {
                 record.at_least_until = record.until.take();
                 has_changed = true;
             }
+            has_changed |= doubts_ends && record.elsewhere.doubt();
         }
         has_changed
     }

@@ -1,7 +1,8 @@
 //! Enters a prepared request at the vaults. The desk and all commands call [`submit`], and differ only in their
 //! [`Options`]. The steps are:
 //!
-//! 1. Add the other letter case of each UUID, and bind the cover note to the request.
+//! 1. Add the other letter case of each UUID, look for the accounts' phone numbers in the other
+//!    jurisdictions, and bind the cover note to the request.
 //! 2. Look for a request that was already entered for the same order.
 //! 3. Check that the order is unambiguous, and that the approvers can authenticate it.
 //! 4. Encrypt the order to the approvers, and submit it with the request and the small files.
@@ -31,6 +32,7 @@ use bailiwick_types::limits::SCOPE_LINES;
 use bailiwick_types::{Jurisdiction, RequestId, Timestamp};
 use futures::future::BoxFuture;
 
+use crate::confirmations::ConfirmationLookup;
 use crate::cover_note::CoverNote;
 use crate::custody::check_marks;
 use crate::entered_before::{EnteredBefore, complete, withdraw_unsigned};
@@ -49,6 +51,8 @@ pub struct Options<'a> {
     pub trust: &'a TrustFile,
     /// The custody jurisdiction's pseudonym key.
     pub pseudonyms: &'a PseudonymKey,
+    /// The pseudonym key of each jurisdiction in which to look for later phone numbers.
+    pub all_pseudonyms: &'a BTreeMap<Jurisdiction, &'a PseudonymKey>,
     /// The forum's policy. Without it, a call-back does not count as proof that an unsigned order is genuine.
     pub forum_policy: Option<&'a Policy>,
     /// The contents of the files that came with the order, in the sequence in which its document lists them.
@@ -118,7 +122,20 @@ pub fn submit<'a>(
             return Err(SubmissionError::TooManySpellings);
         }
         let files = options.files;
-        let note = CoverNote::attach(&mut entered, options.pseudonyms, files, options.received_at);
+        let lookup = ConfirmationLookup {
+            cluster,
+            trust: options.trust,
+            keys: options.all_pseudonyms,
+            case: &case,
+        };
+        let confirmations = lookup.for_request(&entered).await;
+        let note = CoverNote::attach(
+            &mut entered,
+            options.pseudonyms,
+            files,
+            options.received_at,
+            confirmations,
+        );
         let before = if options.duplicates == Duplicates::Ignore {
             EnteredBefore::default()
         } else {

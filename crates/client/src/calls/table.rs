@@ -2,6 +2,7 @@
 //! does not offer are in `bailiwick_service::calls` and `bailiwick_vault::calls`.
 
 use bailiwick_api::cluster::Accepted;
+use bailiwick_api::confirmations::LookUpConfirmations;
 use bailiwick_api::request::RequestView;
 use bailiwick_api::{
     account, approver, cases, cluster, erasure, evidence, hold, log, numbers, objection, order,
@@ -108,6 +109,7 @@ calls! {
         too_old: "look-ups of several accounts, before all nodes are upgraded,";
     LOOK_UP_PART = LookUpPart: Call<request::LookUp, request::LabelList>;
     LOOK_UP_ACCOUNTS_PART = LookUpAccountsPart: Call<request::LookUpAccounts, request::FoundAccounts>;
+    LOOK_UP_CONFIRMATIONS = LookUpConfirmations: Call<LookUpConfirmations, evidence::Evidence>;
     LOG_LOOKUP = LogLookup: Call<request::LogLookup, Accepted>;
     LOG_LOOKUPS = LogLookups: Call<request::LogLookups, Accepted>;
 

@@ -246,6 +246,11 @@ async fn open(
             .then(|| record.account.clone());
         record.account = answer.account(&record.account);
     }
+    if !is_subject_access(&view) {
+        answer
+            .add_later_confirmations(&caller.profile, &caller.cluster, &view, &mut records)
+            .await;
+    }
     let is_whole = disclosure.opening.unopened.is_empty();
     let acknowledges = is_whole && !options.no_acknowledgement;
     let file = options.out.as_deref();
@@ -398,13 +403,7 @@ fn print_records(records: &[DisclosedRecord], output: Output) {
             ("at", |record| record.at.clone()),
             ("record", |record| record.record.clone()),
             ("account", |record| record.account.clone()),
-            ("in force", |record| {
-                record
-                    .in_force
-                    .as_ref()
-                    .map(ToString::to_string)
-                    .unwrap_or_default()
-            }),
+            ("in force", DisclosedRecord::describe_span),
             ("stored", |record| {
                 let storage = record.storage.as_ref();
                 storage.map_or_else(|| "unknown".to_owned(), ToString::to_string)

@@ -294,7 +294,9 @@ async fn look_up(
         line: (request.scope.first()).expect("an order without accounts is refused"),
         case: &request.reference,
     };
-    custody::look(&caller.profile, &caller.cluster, asked).await
+    let mut holdings = custody::look(&caller.profile, &caller.cluster, asked).await?;
+    custody::remove_replaced(&caller.profile, &caller.cluster, asked, &mut holdings).await?;
+    Ok(holdings)
 }
 
 /// Enters an order wherever a search found a subject for its phone numbers or IP addresses, and wherever its accounts have

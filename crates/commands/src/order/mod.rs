@@ -17,7 +17,7 @@ use bailiwick_api::desk::{EnterRequest, OrderPackage, OrderSummary};
 use bailiwick_api::moment::Moment;
 use bailiwick_api::request::RequestView;
 use bailiwick_casework::correspondence::found::not_entered;
-use bailiwick_casework::custody::custodies;
+use bailiwick_casework::custody::custodies_of_request;
 use bailiwick_casework::entry::{
     Entered, Entry, accounts_without_search, read_package, sign_order, validate_order,
 };
@@ -295,7 +295,8 @@ pub fn enter<'a>(
         };
         let as_written = options.accounts_as_written;
         let mut custodies =
-            custodies(&caller.profile, &caller.cluster, named, asked, as_written).await?;
+            custodies_of_request(&caller.profile, &caller.cluster, named, asked, as_written)
+                .await?;
         // An order without any records is not sent to a jurisdiction that would refuse it for its origin alone.
         let forum = first.request.forum;
         let is_empty = |holdings: &Holdings| {

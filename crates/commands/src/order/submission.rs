@@ -51,9 +51,11 @@ pub(crate) async fn submit_request(
         .as_ref()
         .map(|ticket| profile.policy(ticket.forum, None))
         .transpose()?;
+    let own_keys = own_keys(profile);
     let options = Options {
         trust: &profile.trust_file()?,
         pseudonyms: &pseudonym_key(profile, entered.request.jurisdiction)?,
+        all_pseudonyms: &own_keys.iter().map(|(place, key)| (*place, key)).collect(),
         forum_policy: forum_policy.as_ref(),
         files: &files,
         received_at: None,

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use bailiwick_api::request::{RequestState, RequestView};
-use bailiwick_casework::custody::{check_is_account, custodies};
+use bailiwick_casework::custody::{check_is_account, custodies_of_request};
 use bailiwick_casework::entry::Entered;
 use bailiwick_casework::found::AccountCounts;
 use bailiwick_casework::keys::{RecipientCard, draw};
@@ -256,7 +256,8 @@ pub(super) async fn run(caller: &Caller, options: &NewRequestOptions) -> Result<
     }
     // A caller that names the jurisdiction gets exactly one request there, without a lookup.
     let as_written = options.accounts_as_written || options.jurisdiction.is_some();
-    let custodies = custodies(&caller.profile, &caller.cluster, &named, asked, as_written).await?;
+    let custodies =
+        custodies_of_request(&caller.profile, &caller.cluster, &named, asked, as_written).await?;
     for jurisdiction in &custodies.codes {
         let duplicates = Duplicates::from_again(options.again);
         let view = make_and_submit(caller, options, *jurisdiction, duplicates).await?;

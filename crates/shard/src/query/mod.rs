@@ -6,6 +6,7 @@
 //! decides who may run which query.
 
 mod cases;
+mod confirmations;
 mod holds;
 mod labels;
 mod numbers;
@@ -76,6 +77,7 @@ pub use crate::retention::purge::is_due as must_purge;
 pub use crate::retention::subject_records::kept_by_policy;
 pub use crate::retention::view as retention;
 pub use cases::{CasePage, CaseQuery, search_cases};
+pub use confirmations::confirmations;
 pub use holds::{held_evidence, holds, kept_by_holds, urgent_holds};
 pub use labels::{labels, lines_with_records};
 pub use numbers::{endings_without_effect, number_spans, subjects_with_numbers};

@@ -68,7 +68,7 @@ pub(crate) fn held_evidence(
 
 /// Builds a page of evidence from the records at `places`, each of which comes with its index in
 /// the selection.
-fn page(
+pub(crate) fn page(
     store: &dyn ReadStore,
     shard: ShardId,
     places: impl Iterator<Item = (u32, (u32, Position))>,

@@ -132,6 +132,31 @@ pub fn spans(world: &World, from: u32, to: u32) -> Vec<(Minute, NumberEnd)> {
 }
 
 #[test]
+fn a_lookup_proves_one_confirmation_for_each_minute() {
+    let mut world = ready();
+    confirm(&mut world, &[(1, 30), (2, 20), (3, 20), (1, 10)]);
+    let look_up = |subjects: &[_], after| {
+        let page = query::confirmations(&world.store, world.shard, subjects, after).unwrap();
+        assert!(page.sessions.is_empty());
+        let prove = |record: &bailiwick_envelope::evidence::EvidenceRecord| {
+            let label = &record.label;
+            let leaf = label.manifest_leaf(&record.alpha, &record.ciphertext_hash);
+            let manifest = &page.blocks[0].manifest;
+            manifest
+                .includes(label.index, &leaf, &record.proof)
+                .unwrap();
+            label.minute
+        };
+        page.records.iter().map(prove).collect::<Vec<_>>()
+    };
+    let both = [subject(2), subject(1)];
+    assert_eq!(look_up(&both, None), [ago(30), ago(20), ago(10)]);
+    assert_eq!(look_up(&both, Some((subject(1), ago(20)))), [ago(10)]);
+    assert_eq!(look_up(&both, Some((subject(1), ago(10)))), []);
+    assert_eq!(look_up(&[subject(2)], None), []);
+}
+
+#[test]
 fn an_ending_in_the_minute_of_a_confirmation_is_known_to_leave_the_number_in_force() {
     let mut world = ready();
     confirm(&mut world, &[(1, 30), (1, 10)]);

@@ -5,6 +5,8 @@
 
 use std::ops::Range;
 
+use bailiwick_api::confirmations::LookUpConfirmations;
+use bailiwick_api::evidence::Evidence;
 use bailiwick_api::numbers::{NumberSpan, ReadNumberSpans};
 use bailiwick_api::request::{LabelList, ListLabels};
 use bailiwick_api::search::{FindRecordPage, FoundRecords, ReadPartGaps};
@@ -76,6 +78,7 @@ readings![
     SearchGaps,
     ReadNumberSpans,
     ReadPartGaps,
+    LookUpConfirmations,
 ];
 
 /// Reads some leaves of the audit log, and the root hash of the log that ends with them. The result
@@ -149,6 +152,14 @@ impl Reading for LinesWithRecords {
 
     fn read(&self, store: &dyn ReadStore) -> Result<Self::Output, StoreError> {
         query::lines_with_records(store, &self.0)
+    }
+}
+
+impl Reading for LookUpConfirmations {
+    type Output = Evidence;
+
+    fn read(&self, store: &dyn ReadStore) -> Result<Self::Output, StoreError> {
+        query::confirmations(store, self.shard, &self.subjects, self.after)
     }
 }
 

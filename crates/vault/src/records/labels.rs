@@ -1,11 +1,14 @@
 //! Answers look-ups, which reveal on which days a subject has records and of which kind, without
-//! opening any. Finer times are revealed only by a request, which is itself logged.
+//! opening any. A look-up of confirmations also reveals the minutes of phone records. Other times
+//! are revealed only by a request, which is itself logged.
 //!
 //! A look-up needs no committee's approval. The home group therefore logs the caller before it is
 //! answered, and each service has a daily budget ([`bailiwick_shard::LOOKUPS_A_DAY`]).
 
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
+use bailiwick_api::confirmations::LookUpConfirmations;
+use bailiwick_api::evidence::Evidence;
 use bailiwick_api::request::{
     FoundAccounts, LabelList, ListLabels, LogLookup, LogLookups, LookUp, LookUpAccounts,
 };
@@ -100,6 +103,44 @@ impl Vault {
         let key = key(&peer.id, Operation::LogLookups, |e| {
             e.items(&lines).text(&case);
         });
+        self.log_accounts(peer, shard, key, case, lines.len())
+            .await?;
+        let lines = self.confirmed_query(shard, LinesWithRecords(lines)).await?;
+        Ok(FoundAccounts { lines })
+    }
+
+    /// Proves to a caller in which minutes an order's accounts confirmed phone numbers, and logs the
+    /// query. All its pages and partitions share one leaf.
+    pub(crate) async fn look_up_confirmations(
+        &self,
+        peer: &Identity,
+        message: LookUpConfirmations,
+    ) -> Result<Evidence, Refusal> {
+        self.versions
+            .serve(LOOKUPS_AT_ONCE, calls::LOOK_UP_CONFIRMATIONS)?;
+        let shard = message.shard;
+        self.check_enrolled(peer, shard).await?;
+        let key = key(&peer.id, Operation::LogLookups, |e| {
+            e.text("confirmations").text(&message.case);
+            for subject in &message.subjects {
+                e.bytes(&subject.0);
+            }
+        });
+        let case = message.case.clone();
+        self.log_accounts(peer, shard, key, case, message.subjects.len())
+            .await?;
+        self.confirmed_query(shard, message).await
+    }
+
+    /// Has the home group log a query about several accounts, and charge it to the caller's budget.
+    async fn log_accounts(
+        &self,
+        peer: &Identity,
+        shard: ShardId,
+        key: CommandKey,
+        case: String,
+        accounts: usize,
+    ) -> Result<Accepted, Refusal> {
         let home = ShardId::home(shard.jurisdiction);
         let lookups = LogLookups {
             look: LogLookup {
@@ -109,17 +150,15 @@ impl Vault {
                 case,
             },
             // On overflow, use a count that no budget allows.
-            accounts: u32::try_from(lines.len()).unwrap_or(u32::MAX),
+            accounts: u32::try_from(accounts).unwrap_or(u32::MAX),
         };
         match self.check_leads(home) {
             Ok(_) => {
                 self.enter_lookup(lookups.look, Some(lookups.accounts))
-                    .await?
+                    .await
             }
-            Err(_) => self.call_group(home, calls::LOG_LOOKUPS, &lookups).await?,
-        };
-        let lines = self.confirmed_query(shard, LinesWithRecords(lines)).await?;
-        Ok(FoundAccounts { lines })
+            Err(_) => self.call_group(home, calls::LOG_LOOKUPS, &lookups).await,
+        }
     }
 
     /// Logs a query about the days on which a subject has records. The leader of another partition

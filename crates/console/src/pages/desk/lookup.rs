@@ -60,6 +60,14 @@ impl Lookup {
         lookup
     }
 
+    /// Ignores the phone numbers that were replaced before the period, which no answer discloses.
+    pub(super) fn without_replaced(mut self) -> Self {
+        for (_, reply) in &mut self.replies {
+            reply.remove_replaced();
+        }
+        self
+    }
+
     /// Returns the result for all accounts together.
     pub(super) fn places(&self) -> RecordPlaces {
         let mut places = RecordPlaces::default();

@@ -277,7 +277,9 @@ async fn order_page(
         }
         Some(order) => {
             let office: OfficeDetail = visit.get("/v1/office?titles=false").await?;
-            let lookup = Lookup::for_order(&visit, &office, id, &draft, lookup_for(order)).await;
+            let lookup = Lookup::for_order(&visit, &office, id, &draft, lookup_for(order))
+                .await
+                .without_replaced();
             let places = lookup.places();
             let entering = if search.is_empty() {
                 EntryKind::Accounts(&places)

@@ -1,0 +1,345 @@
+//! Finds out whether an order's accounts confirmed a phone number in another jurisdiction
+//! (docs/cryptography.md section 15).
+//!
+//! A jurisdiction hears of a move only if the backend names it as the former custody. Otherwise the
+//! old number has no end there, so each order asks. Intake asks about the accounts that the order
+//! names, and the recipient about those that a search found. The result changes nothing that is
+//! stored.
+
+mod proofs;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+
+use bailiwick_client::holdings::AskedAccounts;
+use bailiwick_client::intake::Intake;
+use bailiwick_client::{Cluster, TrustFile};
+use bailiwick_envelope::letter_case::other_cases;
+use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
+use bailiwick_envelope::theft::{DeclaredTheft, Sender};
+use bailiwick_envelope::ticket::SUBJECT_ACCESS;
+use bailiwick_threshold::{Identifier, PseudonymKey, named_pseudonym};
+use bailiwick_types::account::unmarked;
+use bailiwick_types::limits::HEADER_CLOCK_SKEW;
+use bailiwick_types::{Category, Jurisdiction, Minute, Name, Timestamp};
+use futures::future::{BoxFuture, join_all};
+use serde::{Deserialize, Serialize};
+
+use crate::cover_note::one_spelling;
+use crate::entry::Entered;
+
+/// A phone record whose edge's signature has been verified.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(crate) struct Confirmation {
+    /// The minute in which the account confirmed a number.
+    pub(crate) minute: Minute,
+    /// Whether a stolen backend or edge may have sent the record.
+    pub(crate) is_suspect: bool,
+    pub(crate) edge: Name,
+    /// The time at which the edge sealed the record, by its own clock.
+    pub(crate) sealed_at: Timestamp,
+}
+
+impl Confirmation {
+    /// Marks the record if one of these thieves may have sent it. The thief of an edge can sign any
+    /// time, so all records of that edge are suspect.
+    pub(crate) fn mark(&mut self, thefts: &[DeclaredTheft]) {
+        let from = self.sealed_at.minus(HEADER_CLOCK_SKEW);
+        let until = self.sealed_at.plus(HEADER_CLOCK_SKEW);
+        self.is_suspect |= thefts.iter().any(|declared| {
+            declared.theft.concerns(Sender::Edge, &self.edge)
+                || declared.may_have_stored(&self.edge, from, until)
+        });
+    }
+}
+
+/// The confirmations of one account, as seen from the jurisdiction of a request.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Confirmations {
+    /// The confirmations in other jurisdictions, oldest first.
+    pub(crate) elsewhere: Vec<Confirmation>,
+    /// The minutes of the confirmations in the request's jurisdiction, oldest first. They are looked
+    /// up only if there are some elsewhere.
+    pub(crate) here: Vec<Minute>,
+    /// Whether every other jurisdiction has answered.
+    pub(crate) is_complete: bool,
+    /// Whether intake expects the request to open a number that the answer must leave out.
+    pub(crate) hides_number: bool,
+}
+
+impl Confirmations {
+    /// Returns the first minute after `confirmed` and before `start` in which the account certainly
+    /// confirmed a number elsewhere. Events of the same minute have no known order.
+    pub(crate) fn replacement(&self, confirmed: Minute, start: Minute) -> Option<Minute> {
+        self.elsewhere
+            .iter()
+            .filter(|later| !later.is_suspect)
+            .map(|later| later.minute)
+            .find(|minute| confirmed < *minute && *minute < start)
+    }
+
+    /// Returns the last minute before `start` in which the account confirmed a number here, or the
+    /// earliest possible minute if there is none.
+    pub(crate) fn last_here_before(&self, start: Minute) -> Minute {
+        let last = self.here.iter().rfind(|minute| **minute < start);
+        last.copied().unwrap_or(Minute(0))
+    }
+
+    /// Returns whether no number that the account confirmed here can be in force during `period`.
+    fn is_away_during(&self, period: &Range<Minute>) -> bool {
+        let last = self.last_here_before(period.start);
+        self.replacement(last, period.start).is_some()
+            && !self.here.iter().any(|minute| period.contains(minute))
+    }
+
+    /// Returns whether an answer depends on this result.
+    pub(crate) fn has_any(&self) -> bool {
+        !self.elsewhere.is_empty()
+    }
+
+    /// Forgets the confirmations that an answer about `period` does not need.
+    fn keep_around(&mut self, period: &Range<Minute>) {
+        let last = self.last_here_before(period.start);
+        let earlier = self
+            .elsewhere
+            .iter()
+            .rfind(|other| other.minute < last && !other.is_suspect);
+        let first = earlier.map_or(Minute(0), |other| other.minute);
+        let end = self
+            .elsewhere
+            .partition_point(|other| other.minute < period.end);
+        self.elsewhere.truncate(end + 1);
+        self.elsewhere.retain(|other| first <= other.minute);
+        self.here
+            .retain(|minute| (first..period.end).contains(minute));
+    }
+}
+
+/// The caller's means for looking up confirmations.
+#[derive(Clone, Copy)]
+pub struct ConfirmationLookup<'a> {
+    /// The cluster.
+    pub cluster: &'a Cluster,
+    /// The caller's trust file, which has the edges' keys.
+    pub trust: &'a TrustFile,
+    /// The pseudonym keys. A jurisdiction without one cannot be asked.
+    pub keys: &'a BTreeMap<Jurisdiction, &'a PseudonymKey>,
+    /// The case that each audit log records.
+    pub case: &'a str,
+}
+
+impl<'a> ConfirmationLookup<'a> {
+    /// Returns the confirmations of each account id, for a request in the jurisdiction `here`.
+    pub(crate) async fn find(self, here: Jurisdiction, accounts: &[String]) -> Vec<Confirmations> {
+        let unasked = vec![Confirmations::default(); accounts.len()];
+        let Ok(cluster) = self.cluster.describe().await else {
+            return unasked;
+        };
+        let others = cluster.jurisdictions().into_iter();
+        let asked = others
+            .filter(|other| *other != here)
+            .map(|other| proofs::ask(self, other, accounts));
+        let replies = join_all(asked).await;
+        let mut found = unasked.clone();
+        for (index, account) in found.iter_mut().enumerate() {
+            account.is_complete = replies.iter().all(Option::is_some);
+            for reply in replies.iter().flatten() {
+                account.elsewhere.extend_from_slice(&reply.accounts[index]);
+            }
+        }
+        if !found.iter().any(Confirmations::has_any) {
+            return found;
+        }
+        // The account may have moved back, and a foreign vault may have hidden a theft.
+        let Some(own) = proofs::ask(self, here, accounts).await else {
+            return unasked;
+        };
+        for (account, confirmed) in found.iter_mut().zip(own.accounts) {
+            for other in &mut account.elsewhere {
+                other.mark(&own.thefts);
+            }
+            account.elsewhere.sort();
+            if account.has_any() {
+                account.here = confirmed.iter().map(|record| record.minute).collect();
+                account.here.sort();
+            }
+        }
+        found
+    }
+
+    /// Looks up the accounts that a request names, if it asks for their phone numbers. The result is
+    /// for its cover note, and has each account under the spelling that the answer uses.
+    pub(crate) async fn for_request(self, entered: &Entered) -> BTreeMap<String, Confirmations> {
+        let request = &entered.request;
+        let is_own_data = (entered.ticket.as_ref())
+            .is_some_and(|ticket| ticket.instrument.as_str() == SUBJECT_ACCESS);
+        let asks_for_numbers = |line: &ScopeLine| line.categories.contains(&Category::Phone);
+        let mut names = entered.document.accounts.clone();
+        names.retain(|name| Identifier::parse(name).is_none());
+        if names.is_empty()
+            || is_own_data
+            || request.purpose == Purpose::Search
+            || !request.scope.iter().any(asks_for_numbers)
+        {
+            return BTreeMap::new();
+        }
+        let ordered = entered.ordered.as_ref().filter(|scope| !scope.is_current);
+        let period = period(request, ordered.map(|scope| (scope.from, scope.to)));
+        let mut found = self.find(request.jurisdiction, &ids(&names)).await;
+        for account in &mut found {
+            account.keep_around(&period);
+            let last = account.last_here_before(period.start);
+            account.hides_number =
+                account.here.contains(&last) && account.replacement(last, period.start).is_some();
+        }
+        let spellings = names.iter().map(|name| one_spelling(name));
+        spellings.zip(found).collect()
+    }
+
+    /// Returns those of the accounts `with_records` whose only record in a jurisdiction is a phone
+    /// number that was replaced before the period. An order need not be entered there for them.
+    pub fn only_replaced_numbers(
+        self,
+        here: Jurisdiction,
+        asked: AskedAccounts<'a>,
+        with_records: &'a BTreeSet<usize>,
+    ) -> BoxFuture<'a, BTreeSet<usize>> {
+        Box::pin(async move {
+            let line = asked.line;
+            if with_records.is_empty()
+                || !line.categories.contains(&Category::Phone)
+                || line.from == Minute(0)
+            {
+                return BTreeSet::new();
+            }
+            let found = self.find(here, &ids(asked.accounts)).await;
+            let mut replaced = with_records.clone();
+            replaced.retain(|index| {
+                let account = found.get(*index);
+                account.is_some_and(|account| account.is_away_during(&(line.from..line.to)))
+            });
+            if !replaced.is_empty() && line.categories.contains(&Category::Ip) {
+                let with_logins = self.with_logins(here, asked).await;
+                replaced
+                    .retain(|index| with_logins.as_ref().is_some_and(|all| !all.contains(index)));
+            }
+            replaced
+        })
+    }
+
+    /// Returns the accounts that have IP records, or `None` if the lookup fails.
+    async fn with_logins(
+        self,
+        here: Jurisdiction,
+        asked: AskedAccounts<'_>,
+    ) -> Option<BTreeSet<usize>> {
+        let key = *self.keys.get(&here)?;
+        let (mut owners, mut lines) = (Vec::new(), Vec::new());
+        for (index, account) in asked.accounts.iter().enumerate() {
+            for spelling in std::iter::once(account.clone()).chain(other_cases(account)) {
+                owners.push(index);
+                lines.push(ScopeLine {
+                    subject: named_pseudonym(key, &spelling),
+                    categories: vec![Category::Ip],
+                    ..asked.line.clone()
+                });
+            }
+        }
+        let intake = Intake::new(self.cluster.clone());
+        let found = intake.accounts_with_records_under((here, key), &lines, self.case);
+        let found = found.await.ok()?;
+        Some(
+            found
+                .iter()
+                .filter_map(|line| owners.get(*line))
+                .copied()
+                .collect(),
+        )
+    }
+}
+
+/// Returns the account ids behind the names in an order.
+fn ids(names: &[String]) -> Vec<String> {
+    names.iter().map(|name| unmarked(name).to_owned()).collect()
+}
+
+/// Returns the shortest period that covers a request's windows and its order's period.
+pub(crate) fn period(
+    request: &DisclosureRequest,
+    ordered: Option<(Timestamp, Timestamp)>,
+) -> Range<Minute> {
+    let windows = request.scope.iter().map(|line| (line.from, line.to));
+    let (start, end) = windows
+        .chain(ordered.map(|(from, to)| Minute::around(from, to)))
+        .reduce(|(start, end), (from, to)| (start.min(from), end.max(to)))
+        .unwrap_or_default();
+    start..end
+}
+
+#[cfg(test)]
+pub(crate) mod tests {
+    use bailiwick_envelope::theft::Theft;
+    use bailiwick_testkit::parties::name;
+
+    use super::*;
+
+    /// Returns the complete result for an account that confirmed numbers in these minutes.
+    pub(crate) fn confirmed(here: &[u32], elsewhere: &[u32]) -> Confirmations {
+        let confirmation = |minute: &u32| Confirmation {
+            minute: Minute(*minute),
+            is_suspect: false,
+            edge: name("edge-1"),
+            sealed_at: Timestamp::from_seconds(10_000),
+        };
+        Confirmations {
+            elsewhere: elsewhere.iter().map(confirmation).collect(),
+            here: here.iter().copied().map(Minute).collect(),
+            is_complete: true,
+            hides_number: false,
+        }
+    }
+
+    #[test]
+    fn an_account_is_away_only_if_its_last_number_before_the_period_is_elsewhere() {
+        for (here, elsewhere, is_away) in [
+            (&[10][..], &[20][..], true),
+            (&[10, 200], &[20], true),
+            (&[10], &[5], false),
+            (&[10], &[10], false),
+            (&[10], &[100], false),
+            (&[10, 30], &[20], false),
+            (&[10, 150], &[20], false),
+        ] {
+            let found = confirmed(here, elsewhere).is_away_during(&(Minute(100)..Minute(200)));
+            assert_eq!(found, is_away, "{here:?} {elsewhere:?}");
+        }
+    }
+
+    #[test]
+    fn a_confirmation_that_a_thief_may_have_sent_replaces_nothing() {
+        for (sender, id, since, declared_at, replaces) in [
+            (Sender::Backend, "backend-1", 9_000, 11_000, false),
+            (Sender::Backend, "backend-1", 11_000, 12_000, true),
+            (Sender::Backend, "backend-1", 8_000, 9_000, true),
+            (Sender::Edge, "edge-1", 11_000, 12_000, false),
+            (Sender::Edge, "edge-2", 9_000, 11_000, true),
+        ] {
+            let theft = Theft::new(sender, name(id), Timestamp::from_seconds(since));
+            let thefts = [DeclaredTheft::new(
+                theft,
+                Timestamp::from_seconds(declared_at),
+            )];
+            let mut account = confirmed(&[10], &[20]);
+            account.elsewhere[0].mark(&thefts);
+            let replacement = account.replacement(Minute(10), Minute(100));
+            assert_eq!(replacement.is_some(), replaces, "{thefts:?}");
+        }
+    }
+
+    #[test]
+    fn the_cover_note_has_only_the_confirmations_around_the_period() {
+        let mut account = confirmed(&[1, 30, 40, 150, 300], &[5, 20, 50, 160, 210, 400]);
+        account.keep_around(&(Minute(100)..Minute(200)));
+        assert_eq!(account, confirmed(&[30, 40, 150], &[20, 50, 160, 210]));
+    }
+}

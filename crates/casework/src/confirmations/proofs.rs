@@ -1,0 +1,260 @@
+//! Asks one jurisdiction for the confirmations of some accounts, and verifies its reply.
+//!
+//! # Security
+//! A confirmation counts only with the signature of an edge in the caller's own trust file, so a
+//! vault cannot invent one. A vault can still leave one out.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use anyhow::{Context, bail, ensure};
+use bailiwick_api::confirmations::LookUpConfirmations;
+use bailiwick_client::trust::TrustedEdge;
+use bailiwick_client::{calls, partitions, pseudonym_keys};
+use bailiwick_envelope::evidence::{Evidence, EvidenceRecord};
+use bailiwick_envelope::letter_case::all_spellings;
+use bailiwick_envelope::theft::DeclaredTheft;
+use bailiwick_threshold::pseudonym;
+use bailiwick_types::{Category, Jurisdiction, ShardId, SubjectPseudonym};
+
+use super::{Confirmation, ConfirmationLookup};
+
+/// How long to wait for one jurisdiction.
+const PATIENCE: Duration = Duration::from_secs(10);
+/// The maximum number of pages from one partition. A page has dozens of records at least.
+const PAGES: usize = 256;
+
+/// One jurisdiction's verified reply.
+pub(super) struct Reply {
+    /// The confirmations of each account that was asked about.
+    pub(super) accounts: Vec<Vec<Confirmation>>,
+    /// The thefts that are declared in the partitions that have confirmations.
+    pub(super) thefts: Vec<DeclaredTheft>,
+}
+
+/// Returns a jurisdiction's reply, or `None` if it cannot be asked or its reply is not proven.
+pub(super) async fn ask(
+    lookup: ConfirmationLookup<'_>,
+    jurisdiction: Jurisdiction,
+    accounts: &[String],
+) -> Option<Reply> {
+    tokio::time::timeout(PATIENCE, read(lookup, jurisdiction, accounts))
+        .await
+        .context("it did not answer")
+        .and_then(|reply| reply)
+        .inspect_err(|error| {
+            tracing::warn!(%jurisdiction, "cannot look for later confirmations: {error:#}");
+        })
+        .ok()
+}
+
+async fn read(
+    lookup: ConfirmationLookup<'_>,
+    jurisdiction: Jurisdiction,
+    accounts: &[String],
+) -> anyhow::Result<Reply> {
+    let cluster = lookup.cluster;
+    let key = *lookup
+        .keys
+        .get(&jurisdiction)
+        .context("this machine does not have its pseudonym key")?;
+    pseudonym_keys::check_current(cluster, jurisdiction, key).await?;
+    let mut owners = BTreeMap::<SubjectPseudonym, BTreeSet<usize>>::new();
+    for (index, account) in accounts.iter().enumerate() {
+        for spelling in all_spellings(account) {
+            for subject in key.all_pseudonyms(pseudonym(key, &spelling)) {
+                owners.entry(subject).or_default().insert(index);
+            }
+        }
+    }
+    let layout = partitions::layout(cluster, jurisdiction).await?;
+    let subjects: Vec<SubjectPseudonym> = owners.keys().copied().collect();
+    let asked: BTreeSet<u16> = subjects
+        .iter()
+        .map(|subject| layout.of_numbers(subject))
+        .collect();
+    let mut reply = Reply {
+        accounts: vec![Vec::new(); accounts.len()],
+        thefts: Vec::new(),
+    };
+    for partition in asked {
+        let shard = ShardId {
+            jurisdiction,
+            partition,
+        };
+        let question = LookUpConfirmations::new(shard, subjects.clone(), lookup.case.to_owned());
+        let found = read_partition(lookup, question).await?;
+        if found.is_empty() {
+            continue;
+        }
+        let thefts = cluster.send(shard, calls::READ_THEFTS, &shard).await?;
+        for (subject, mut confirmation) in found {
+            confirmation.mark(&thefts);
+            for index in owners.get(&subject).into_iter().flatten() {
+                reply.accounts[*index].push(confirmation.clone());
+            }
+        }
+        reply.thefts.extend(thefts);
+    }
+    Ok(reply)
+}
+
+async fn read_partition(
+    lookup: ConfirmationLookup<'_>,
+    mut question: LookUpConfirmations,
+) -> anyhow::Result<Vec<(SubjectPseudonym, Confirmation)>> {
+    let shard = question.shard;
+    let trust = lookup.trust.jurisdiction(shard.jurisdiction);
+    let edges = trust.map_or(&[][..], |trust| &trust.edges[..]);
+    let mut found = Vec::new();
+    for _ in 0..PAGES {
+        let call = calls::LOOK_UP_CONFIRMATIONS;
+        let page = lookup.cluster.send(shard, call, &question).await?;
+        if page.records.is_empty() {
+            return Ok(found);
+        }
+        for record in &page.records {
+            let confirmation = verify(&question, edges, &page, record)?;
+            question.after = Some((record.label.subject, confirmation.minute));
+            found.push((record.label.subject, confirmation));
+        }
+    }
+    bail!("its reply has more than {PAGES} pages")
+}
+
+/// Checks that a trusted edge has signed this record as a phone record of one of the subjects.
+fn verify(
+    question: &LookUpConfirmations,
+    edges: &[TrustedEdge],
+    page: &Evidence,
+    record: &EvidenceRecord,
+) -> anyhow::Result<Confirmation> {
+    let label = &record.label;
+    ensure!(
+        label.category == Category::Phone
+            && label.jurisdiction == question.shard.jurisdiction
+            && question.subjects.contains(&label.subject),
+        "a record has another kind, jurisdiction or account than was asked for"
+    );
+    let edge = edges
+        .iter()
+        .find(|edge| edge.name == label.edge)
+        .with_context(|| format!("edge {} is not in the trust file", label.edge))?;
+    let block = page
+        .blocks
+        .iter()
+        .find(|block| (block.manifest.sid, block.manifest.block) == (label.sid, label.block))
+        .context("a record comes without its block")?;
+    let manifest = &block.manifest;
+    manifest
+        .verify(&edge.key, &block.signature)
+        .context("the edge did not sign a record's block")?;
+    let leaf = label.manifest_leaf(&record.alpha, &record.ciphertext_hash);
+    manifest
+        .includes(label.index, &leaf, &record.proof)
+        .context("a record is not in its block")?;
+    Ok(Confirmation {
+        minute: label.minute,
+        is_suspect: edge.stolen_since.is_some(),
+        edge: label.edge.clone(),
+        sealed_at: manifest.edge_time,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_envelope::block::BatchManifest;
+    use bailiwick_envelope::evidence::EvidenceBlock;
+    use bailiwick_envelope::label::Label;
+    use bailiwick_envelope::{IdentityKey, SigningKey};
+    use bailiwick_testkit::parties::name;
+    use bailiwick_types::{Digest, Minute, RecordId, SessionId, Timestamp};
+    use serde_json::json;
+
+    use super::*;
+
+    const SUBJECT: SubjectPseudonym = SubjectPseudonym([1; 16]);
+
+    fn label() -> Label {
+        Label {
+            sid: SessionId([2; 32]),
+            block: 0,
+            index: 0,
+            jurisdiction: "FR".parse().expect("a jurisdiction"),
+            edge: name("edge-1"),
+            record: RecordId([3; 16]),
+            pseudonym_version: 1,
+            subject: SUBJECT,
+            category: Category::Phone,
+            minute: Minute(20),
+        }
+    }
+
+    /// Verifies the label `shown` against a block that has only the label `sealed`, and that the key
+    /// `signer` has signed. The trust file has key 1.
+    fn check(sealed: &Label, signer: u8, shown: Label) -> anyhow::Result<Confirmation> {
+        let (alpha, ciphertext_hash) = (Digest([4; 32]), Digest([5; 32]));
+        let manifest = BatchManifest {
+            sid: sealed.sid,
+            block: 0,
+            count: 1,
+            root: sealed.manifest_leaf(&alpha, &ciphertext_hash),
+            previous: Digest::default(),
+            edge_time: Timestamp(7),
+        };
+        let signature = manifest.sign(&SigningKey::from_bytes(&[signer; 32]));
+        let page = Evidence {
+            sessions: Vec::new(),
+            blocks: vec![EvidenceBlock {
+                manifest,
+                signature,
+            }],
+            records: vec![EvidenceRecord {
+                index: 0,
+                label: shown,
+                alpha,
+                ciphertext_hash,
+                proof: Vec::new(),
+            }],
+        };
+        let key = IdentityKey::of(&SigningKey::from_bytes(&[1; 32]));
+        let edge = serde_json::from_value(json!({"name": "edge-1", "key": key}))?;
+        let shard = ShardId::home(label().jurisdiction);
+        let question = LookUpConfirmations::new(shard, vec![SUBJECT], String::new());
+        verify(&question, &[edge], &page, &page.records[0])
+    }
+
+    #[test]
+    fn a_vault_cannot_invent_a_confirmation() -> anyhow::Result<()> {
+        let genuine = check(&label(), 1, label())?;
+        assert_eq!((genuine.minute, genuine.is_suspect), (Minute(20), false));
+        let refusal =
+            |result: anyhow::Result<Confirmation>| result.expect_err("a refusal").to_string();
+        assert!(refusal(check(&label(), 2, label())).contains("did not sign"));
+
+        type Change = fn(&mut Label);
+        let changes: [(Change, &str); 5] = [
+            (|label| label.category = Category::Ip, "another kind"),
+            (|label| label.subject.0[0] = 9, "another kind"),
+            (
+                |label| label.jurisdiction = "US".parse().expect("a jurisdiction"),
+                "another kind",
+            ),
+            (|label| label.edge = name("edge-2"), "not in the trust file"),
+            (|label| label.block = 1, "without its block"),
+        ];
+        for (change, reason) in changes {
+            let mut other = label();
+            change(&mut other);
+            // The vault shows another genuine record, either as it is or under the expected label.
+            assert!(refusal(check(&other, 1, other.clone())).contains(reason));
+            assert!(refusal(check(&other, 1, label())).contains("not in its block"));
+        }
+        let backdated = Label {
+            minute: Minute(19),
+            ..label()
+        };
+        assert!(refusal(check(&label(), 1, backdated)).contains("not in its block"));
+        Ok(())
+    }
+}

@@ -1,0 +1,177 @@
+//! Completes an answer for accounts that confirmed a phone number in another jurisdiction, and
+//! keeps the former holders of an order's numbers out of its package.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use bailiwick_answer::cover::{Cover, Lookup};
+use bailiwick_answer::package::AnswerRecord;
+use bailiwick_api::request::RequestView;
+use bailiwick_client::{Cluster, TrustFile};
+use bailiwick_service::failure::Failure;
+use bailiwick_threshold::Identifier;
+use bailiwick_types::{Category, Minute};
+
+use super::{Answer, Kept};
+use crate::confirmations::{ConfirmationLookup, Confirmations, period};
+use crate::custody::own_keys;
+use crate::disclose::confirmed_again::{CheckedAccount, minute};
+use crate::disclose::opened::DisclosedRecord;
+use crate::profile::Profile;
+
+impl Answer {
+    /// Adds to freshly opened records whether their accounts confirmed a number again elsewhere, and
+    /// removes the numbers that were replaced before the request's window. The records must name
+    /// their accounts. This looks up the accounts for which intake has no complete result.
+    pub async fn add_later_confirmations(
+        &self,
+        profile: &Profile,
+        cluster: &Cluster,
+        view: &RequestView,
+        records: &mut Vec<DisclosedRecord>,
+    ) {
+        let concerned: BTreeSet<String> = records
+            .iter()
+            .filter(|record| {
+                record.kind == Category::Phone.as_str()
+                    || !self.numbers_leading_to(&record.account).is_empty()
+            })
+            .map(|record| record.account.clone())
+            .collect();
+        let mut results = self.confirmations.clone();
+        let is_open = |name: &&String| !results.get(*name).is_some_and(|known| known.is_complete);
+        let open: Vec<&String> = concerned.iter().filter(is_open).collect();
+        for (name, found) in self.look_up(profile, cluster, view, &open).await {
+            if found.is_complete || !results.get(&name).is_some_and(Confirmations::has_any) {
+                results.insert(name, found);
+            }
+        }
+        let ordered = self.cover.ordered.map(|period| (period.from, period.to));
+        let lines = view.request.scope.iter();
+        let for_numbers = lines.filter(|line| line.categories.contains(&Category::Phone));
+        let start = for_numbers.map(|line| line.from).min();
+        for name in &concerned {
+            let mut confirmations = results.remove(name).unwrap_or_default();
+            for other in &mut confirmations.elsewhere {
+                other.mark(&self.thefts.earlier);
+            }
+            let account = CheckedAccount {
+                name,
+                found_by: self.numbers_leading_to(name),
+                confirmations: &confirmations,
+                start: start.unwrap_or(Minute(0)),
+                period: period(&view.request, ordered),
+            };
+            account.apply(records);
+        }
+    }
+
+    /// Looks up the accounts with these names. One whose id is unknown has no result, unless the
+    /// cluster has no other jurisdiction.
+    async fn look_up(
+        &self,
+        profile: &Profile,
+        cluster: &Cluster,
+        view: &RequestView,
+        names: &[&String],
+    ) -> BTreeMap<String, Confirmations> {
+        if names.is_empty() {
+            return BTreeMap::new();
+        }
+        let mut accounts: Vec<String> = names.iter().map(|name| (*name).clone()).collect();
+        let described = cluster.describe().await;
+        if described.is_ok_and(|cluster| cluster.jurisdictions().len() > 1) {
+            accounts.retain(|name| {
+                let person = self.person(name);
+                person.is_some_and(|(_, person)| person.account.is_some())
+            });
+        }
+        let own_keys = own_keys(profile);
+        let no_trust = TrustFile {
+            jurisdictions: Vec::new(),
+        };
+        let lookup = ConfirmationLookup {
+            cluster,
+            trust: &profile.trust_file().unwrap_or(no_trust),
+            keys: &own_keys.iter().map(|(place, key)| (*place, key)).collect(),
+            // The order's reference could show which country's court is asking.
+            case: &format!("request {}", &self.request[..8]),
+        };
+        let found = lookup.find(view.request.jurisdiction, &accounts).await;
+        accounts.into_iter().zip(found).collect()
+    }
+
+    /// Returns the order's phone numbers that led to the subject whose name or account is `called`.
+    fn numbers_leading_to(&self, called: &str) -> Vec<&str> {
+        let person = self.person(called);
+        let found_by = person.and_then(|(_, person)| person.found_by.as_deref());
+        let targets = found_by.into_iter().flat_map(|all| all.split(", "));
+        targets.filter(|target| is_number(target)).collect()
+    }
+
+    /// Moves the marks of former holders from the records to the cover, and removes their links to
+    /// the order's numbers. An account to which nothing else leads is removed altogether.
+    pub(super) fn remove_former_holders(&self, cover: &mut Cover, records: &mut Vec<AnswerRecord>) {
+        let mut marks = BTreeMap::new();
+        let mut removed = BTreeSet::new();
+        records.retain_mut(|record| {
+            let former = std::mem::take(&mut record.elsewhere.former_holder);
+            let Some(left) = former.first().map(|holder| minute(&holder.confirmed_again)) else {
+                return true;
+            };
+            let remaining: Vec<&str> = record
+                .found_by
+                .iter()
+                .flat_map(|all| all.split(", "))
+                .filter(|target| former.iter().all(|holder| holder.number != *target))
+                .collect();
+            record.found_by = (!remaining.is_empty()).then(|| remaining.join(", "));
+            marks.insert(record.account.clone(), former);
+            if record.found_by.is_none() && !self.named.contains(&record.account) {
+                removed.insert(record.account.clone());
+                return false;
+            }
+            record.kind != Category::Phone.as_str() || left <= minute(&record.at)
+        });
+        cover.former_holders = marks.into_values().flatten().collect();
+        cover
+            .asked
+            .retain(|lookup| !removed.contains(&lookup.account));
+    }
+
+    /// Refuses an earlier package's records if it may have left out a former holder. A new package
+    /// would list that account as a holder without records.
+    pub(super) fn check_has_holders(
+        &self,
+        kept: &Kept<'_>,
+        asked: &[Lookup],
+        records: &[AnswerRecord],
+    ) -> Result<(), Failure> {
+        let logins = records
+            .iter()
+            .filter(|record| record.kind == Category::Ip.as_str());
+        let lacks_logins = logins.count() < self.logins;
+        let may_be_left_out = |lookup: &Lookup| {
+            (lookup.kind == Category::Phone || lacks_logins)
+                && records
+                    .iter()
+                    .all(|record| record.account != lookup.account)
+                && self
+                    .targets(&lookup.account)
+                    .is_some_and(|targets| targets.split(", ").any(is_number))
+        };
+        if kept.is_from_package() && asked.iter().any(may_be_left_out) {
+            return Err(Failure::usage(
+                format!("cannot write the answer again from {}", kept.file.display()),
+                "it has no record of an account that was found by a phone number, so the earlier \
+                 package may have left that account out as a former holder",
+                "give --records the file that `bailiwick disclose open --out` wrote; if there is \
+                 none, use the earlier package",
+            ));
+        }
+        Ok(())
+    }
+}
+
+fn is_number(target: &str) -> bool {
+    Identifier::parse(target).is_some_and(|target| target.category() == Category::Phone)
+}

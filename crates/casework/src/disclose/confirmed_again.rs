@@ -1,0 +1,323 @@
+//! Applies an account's confirmations in other jurisdictions to its opened records
+//! (docs/cryptography.md section 15).
+//!
+//! ```text
+//! here         A               A              the vault reports one span without an end
+//! elsewhere            x               y
+//! the answer   A, again at x   A, again at y
+//! ```
+//! The first row is left out if `x` is before the request's window.
+
+use std::ops::Range;
+
+use bailiwick_answer::elsewhere::{Elsewhere, FormerHolder};
+use bailiwick_threshold::Identifier;
+use bailiwick_types::{Category, Minute, Timestamp};
+
+use super::opened::DisclosedRecord;
+use crate::confirmations::{Confirmation, Confirmations};
+
+/// One account of an answer, with the result of looking it up.
+pub(super) struct CheckedAccount<'a> {
+    /// The account, as its records name it.
+    pub(super) name: &'a str,
+    /// The order's phone numbers that led to it.
+    pub(super) found_by: Vec<&'a str>,
+    pub(super) confirmations: &'a Confirmations,
+    /// The first minute for which the request asks for phone numbers.
+    pub(super) start: Minute,
+    /// The period that covers both the order and the request.
+    pub(super) period: Range<Minute>,
+}
+
+impl CheckedAccount<'_> {
+    /// Marks the account's records, and removes its numbers that were replaced before the window.
+    pub(super) fn apply(&self, records: &mut Vec<DisclosedRecord>) {
+        let numbers: Vec<(Minute, String)> = records
+            .iter()
+            .filter(|record| record.account == self.name)
+            .filter_map(|record| Some((confirmed_in(record)?, record.value.clone())))
+            .collect();
+        let former_holder = self.former_holder(&numbers);
+        records.retain_mut(|record| {
+            if record.account != self.name {
+                return true;
+            }
+            record.elsewhere.former_holder.clone_from(&former_holder);
+            let is_incomplete = !self.confirmations.is_complete;
+            if let Some(confirmed) = confirmed_in(record) {
+                record.elsewhere.not_asked_elsewhere = is_incomplete;
+                self.limit_span(record, confirmed);
+                // A former holder's record carries its mark to the package, which leaves it out.
+                let replacement = self.confirmations.replacement(confirmed, self.start);
+                return replacement.is_none() || !former_holder.is_empty();
+            }
+            if numbers.is_empty() && !self.found_by.is_empty() {
+                record.elsewhere.not_asked_elsewhere = is_incomplete;
+                let confirmed = self.confirmations.last_here_before(self.period.start);
+                let first_here = self.confirmations.here.first().copied();
+                let next =
+                    self.next_after(first_here.map_or(confirmed, |first| first.max(confirmed)));
+                if let Some(next) = next.filter(|next| next.minute < self.period.end) {
+                    state(&mut record.elsewhere, next);
+                }
+            }
+            true
+        });
+    }
+
+    /// Lists the order's numbers that the account has not confirmed here since it left before the
+    /// period. `opened` has the minute and the number of each of its opened phone records.
+    fn former_holder(&self, opened: &[(Minute, String)]) -> Vec<FormerHolder> {
+        let last = self.confirmations.last_here_before(self.period.start);
+        let Some(left) = self.confirmations.replacement(last, self.period.start) else {
+            return Vec::new();
+        };
+        // A confirmation that was not opened may be of the order's number.
+        let is_opened = |minute: &Minute| opened.iter().any(|(at, _)| at == minute);
+        let here = self.confirmations.here.iter();
+        if !here.filter(|at| self.period.contains(at)).all(is_opened) {
+            return Vec::new();
+        }
+        let is_back = |number: &str| {
+            let later = opened.iter().filter(|(at, _)| left <= *at);
+            later
+                .filter_map(|(_, value)| Identifier::parse(value))
+                .flat_map(|value| value.forms())
+                .any(|form| Some(form) == Identifier::parse(number))
+        };
+        self.found_by
+            .iter()
+            .filter(|number| !is_back(number))
+            .map(|number| FormerHolder {
+                number: (*number).to_owned(),
+                confirmed_again: left.to_string(),
+                suspect: false,
+            })
+            .collect()
+    }
+
+    /// Returns the first confirmation elsewhere that may be later than one in this minute.
+    fn next_after(&self, confirmed: Minute) -> Option<&Confirmation> {
+        let mut elsewhere = self.confirmations.elsewhere.iter();
+        elsewhere.find(|other| confirmed <= other.minute)
+    }
+
+    /// Shortens a number's span so that it contains no confirmation elsewhere.
+    fn limit_span(&self, record: &mut DisclosedRecord, confirmed: Minute) {
+        let next = self.next_after(confirmed);
+        let Some(span) = &mut record.in_force else {
+            if let Some(next) = next {
+                state(&mut record.elsewhere, next);
+            }
+            return;
+        };
+        let mut elsewhere = self.confirmations.elsewhere.iter();
+        if let Some(away) = elsewhere.rfind(|other| other.minute < confirmed)
+            && minute(&span.from).is_some_and(|from| from <= away.minute)
+        {
+            let here = self.confirmations.here.iter().copied();
+            let back = here
+                .filter(|at| away.minute < *at)
+                .fold(confirmed, Minute::min);
+            span.from = back.to_string();
+        }
+        let end = span.until.as_deref().or(span.at_least_until.as_deref());
+        let end = end.and_then(minute);
+        if let Some(next) = next.filter(|next| end.is_none_or(|end| next.minute < end)) {
+            state(&mut record.elsewhere, next);
+            record.elsewhere.at_most_until = span.until.take();
+            span.at_least_until = None;
+        }
+    }
+}
+
+fn state(elsewhere: &mut Elsewhere, confirmation: &Confirmation) {
+    elsewhere.confirmed_again = Some(confirmation.minute.to_string());
+    elsewhere.confirmed_again_suspect = confirmation.is_suspect;
+}
+
+/// Returns the minute of a phone record, or `None` for an IP record.
+fn confirmed_in(record: &DisclosedRecord) -> Option<Minute> {
+    minute(&record.at).filter(|_| record.kind == Category::Phone.as_str())
+}
+
+pub(super) fn minute(text: &str) -> Option<Minute> {
+    Some(Timestamp::parse_rfc3339(text).ok()?.minute())
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_envelope::label::Label;
+    use bailiwick_envelope::numbers::NumberEnd;
+    use bailiwick_envelope::record::{PhoneRecord, Plaintext};
+    use bailiwick_testkit::parties::name;
+    use bailiwick_threshold::{OpenedRecord, Opening};
+    use bailiwick_types::{RecordId, SessionId, SubjectPseudonym};
+
+    use super::super::in_force::InForce;
+    use super::super::opened::disclosed;
+    use super::*;
+    use crate::confirmations::tests::confirmed;
+
+    const OLD: &str = "+493023125114";
+    const NEW: &str = "+493023125115";
+
+    /// Returns a phone record that was confirmed in the minute `at`, with the vault's span.
+    fn number(value: &str, at: u32, from: u32, until: Option<u32>) -> DisclosedRecord {
+        let opened = OpenedRecord {
+            index: 0,
+            label: Label {
+                sid: SessionId([1; 32]),
+                block: 0,
+                index: 0,
+                jurisdiction: "DE".parse().expect("a jurisdiction"),
+                edge: name("edge-1"),
+                record: RecordId([1; 16]),
+                pseudonym_version: 1,
+                subject: SubjectPseudonym([1; 16]),
+                category: Category::Phone,
+                minute: Minute(at),
+            },
+            plaintext: Plaintext::Phone(PhoneRecord {
+                digits: value[1..].to_owned(),
+                confirmed_at: Minute(at).start(),
+            }),
+        };
+        let mut records = disclosed(&Opening {
+            records: vec![opened],
+            unopened: Vec::new(),
+            contradicted: Vec::new(),
+            unfit: Vec::new(),
+            tried: 1,
+        });
+        let end = until.map_or(NumberEnd::Open, |until| NumberEnd::At(Minute(until)));
+        DisclosedRecord {
+            account: "ada".to_owned(),
+            in_force: Some(InForce::new(Minute(from), end)),
+            ..records.remove(0)
+        }
+    }
+
+    fn login(at: u32) -> DisclosedRecord {
+        DisclosedRecord {
+            kind: "ip",
+            in_force: None,
+            ..number(OLD, at, at, None)
+        }
+    }
+
+    /// Applies a result to records of the minutes 100 to 200.
+    fn apply(
+        found_by: &[&str],
+        confirmations: &Confirmations,
+        mut records: Vec<DisclosedRecord>,
+    ) -> Vec<DisclosedRecord> {
+        let account = CheckedAccount {
+            name: "ada",
+            found_by: found_by.to_vec(),
+            confirmations,
+            start: Minute(100),
+            period: Minute(100)..Minute(200),
+        };
+        account.apply(&mut records);
+        records
+    }
+
+    /// Returns each number's `from`, `until`, `confirmed_again` and `at_most_until`, with 0 for none.
+    fn spans(confirmations: &Confirmations, records: Vec<DisclosedRecord>) -> Vec<[u32; 4]> {
+        let describe = |record: DisclosedRecord| {
+            let span = record.in_force.expect("a span");
+            let Elsewhere {
+                confirmed_again,
+                at_most_until,
+                ..
+            } = record.elsewhere;
+            [Some(span.from), span.until, confirmed_again, at_most_until]
+                .map(|text| text.as_deref().and_then(minute).map_or(0, |at| at.0))
+        };
+        let records = apply(&[], confirmations, records);
+        records.into_iter().map(describe).collect()
+    }
+
+    #[test]
+    fn a_number_is_left_out_only_if_it_was_certainly_replaced_before_the_window() {
+        for (elsewhere, expected) in [
+            (5, &[[10, 0, 0, 0]][..]),
+            (10, &[[10, 0, 10, 0]]),
+            (11, &[]),
+            (99, &[]),
+            (100, &[[10, 0, 100, 0]]),
+            (300, &[[10, 0, 300, 0]]),
+        ] {
+            let found = spans(
+                &confirmed(&[10], &[elsewhere]),
+                vec![number(OLD, 10, 10, None)],
+            );
+            assert_eq!(found, expected, "{elsewhere}");
+        }
+        let mut forged = confirmed(&[10], &[50]);
+        forged.elsewhere[0].is_suspect = true;
+        let kept = apply(&[OLD], &forged, vec![number(OLD, 10, 10, None)]);
+        assert!(kept[0].elsewhere.confirmed_again_suspect);
+        assert!(kept[0].elsewhere.former_holder.is_empty());
+    }
+
+    #[test]
+    fn a_later_end_in_this_jurisdiction_is_only_an_upper_bound() {
+        for (until, expected) in [(120, [10, 120, 0, 0]), (130, [10, 0, 120, 130])] {
+            let records = vec![number(OLD, 10, 10, Some(until))];
+            assert_eq!(spans(&confirmed(&[10], &[120]), records), [expected]);
+        }
+    }
+
+    #[test]
+    fn a_user_who_moved_away_and_back_has_two_spans() {
+        let records = vec![number(OLD, 10, 10, None), number(OLD, 150, 10, None)];
+        let expected = [[10, 0, 120, 0], [150, 0, 0, 0]];
+        assert_eq!(spans(&confirmed(&[10, 150], &[120]), records), expected);
+        // The confirmation with which the user came back is not among the opened records.
+        let records = vec![number(OLD, 60, 10, None)];
+        assert_eq!(
+            spans(&confirmed(&[10, 40, 60], &[20]), records),
+            [[40, 0, 0, 0]]
+        );
+    }
+
+    #[test]
+    fn a_found_account_that_left_before_the_period_is_a_former_holder() {
+        let old = || number(OLD, 10, 10, None);
+        for (here, records, is_former) in [
+            (&[10][..], vec![old()], true),
+            (&[10], vec![login(110)], true),
+            (&[10, 150], vec![old(), number(NEW, 150, 150, None)], true),
+            (&[10, 150], vec![old(), number(OLD, 150, 10, None)], false),
+            (&[10, 150], vec![login(160)], false),
+            (&[10, 60], vec![number(OLD, 60, 10, None)], false),
+        ] {
+            let records = apply(&[OLD], &confirmed(here, &[50]), records);
+            let marks = &records[0].elsewhere.former_holder;
+            assert_eq!(marks.len(), usize::from(is_former), "{here:?} {records:?}");
+        }
+        let unsure = apply(&[OLD], &confirmed(&[10, 150], &[50]), vec![login(160)]);
+        assert_eq!(
+            unsure[0].elsewhere.confirmed_again,
+            Some(Minute(50).to_string())
+        );
+        // The account had its first number here only after the one elsewhere.
+        let arrived = apply(&[OLD], &confirmed(&[150], &[50]), vec![login(160)]);
+        assert_eq!(arrived[0].elsewhere, Elsewhere::default());
+    }
+
+    #[test]
+    fn an_unanswered_lookup_marks_only_the_records_that_depend_on_it() {
+        for (found_by, record, is_marked) in [
+            (&[][..], number(OLD, 10, 10, None), true),
+            (&[], login(110), false),
+            (&[OLD], login(110), true),
+        ] {
+            let records = apply(found_by, &Confirmations::default(), vec![record]);
+            assert_eq!(records[0].elsewhere.not_asked_elsewhere, is_marked);
+        }
+    }
+}

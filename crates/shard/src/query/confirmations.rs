@@ -1,0 +1,43 @@
+//! Proves in which minutes accounts confirmed phone numbers, for the look-up of an order.
+
+use std::collections::BTreeSet;
+
+use bailiwick_envelope::evidence::Evidence;
+use bailiwick_types::store::{ReadStore, StoreError};
+use bailiwick_types::{Minute, ShardId, SubjectPseudonym};
+
+use crate::records::numbers::{number_periods, number_records};
+use crate::requests::evidence::page;
+use crate::state::PAGE;
+
+/// Returns a page with one phone record for each subject and minute, in that order, starting behind
+/// `after`. Each record has its edge's signed manifest and its inclusion proof, and no ciphertext.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn confirmations(
+    store: &dyn ReadStore,
+    shard: ShardId,
+    subjects: &[SubjectPseudonym],
+    after: Option<(SubjectPseudonym, Minute)>,
+) -> Result<Evidence, StoreError> {
+    let periods = number_periods(store)?;
+    let mut places = Vec::new();
+    for subject in BTreeSet::from_iter(subjects) {
+        let mut records = number_records(store, &periods, subject)?;
+        records.retain(|record| after < Some((*subject, record.minute)));
+        records.dedup_by_key(|record| record.minute);
+        places.extend(
+            records
+                .iter()
+                .map(|record| (record.period, record.position)),
+        );
+        if places.len() >= PAGE {
+            break;
+        }
+    }
+    let mut evidence = page(store, shard, (0..).zip(places).take(PAGE))?;
+    // The signed manifests are proof enough, and the headers are many times their size.
+    evidence.sessions.clear();
+    Ok(evidence)
+}
