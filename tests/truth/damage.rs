@@ -1,17 +1,25 @@
 //! Damages the files of one vault while the test goes on, and checks that the cluster notices and
 //! repairs that without an operator. The vault leads each group when its files are damaged.
+//!
+//! Each replica is damaged once, in the first page of every segment file. Some of those files may no
+//! longer be in use, but the cluster's restart has made a checkpoint, so others are. A check reads all
+//! their pages, and so does a merge that replaces them first.
 
 use std::fs::{self, File};
 use std::io::{self, ErrorKind};
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 
 use crate::cluster::{Cluster, wait_for};
 use crate::random::Random;
 
-const PAGE_BYTES: u64 = 4096;
+/// The length of a segment file's header, after which its first page of rows begins.
+const HEADER_BYTES: u64 = 16;
+/// The least length of a page: one row with its lengths, and with a key of one byte.
+const SHORTEST_PAGE_BYTES: u64 = 5;
+const BLOCK_BYTES: u64 = 4096;
 /// The messages that a vault logs about one of its replicas.
 const NOTICED: &str = "this replica is damaged";
 const REPAIRED: &str = "this replica is repaired";
@@ -41,9 +49,6 @@ impl<'a> BadDisk<'a> {
             random: Random::new(seed),
         };
         disk.take_the_lead(GERMANY)?;
-        let is_segment = |path: &PathBuf| path.extension().is_some_and(|ending| ending == "rows");
-        wait_for(|| Ok(disk.files(GERMANY)?.iter().any(is_segment).then_some(())))
-            .context("the records are in no segment file")?;
         cluster.kill_vault(&disk.vault)?;
         disk.damage_files(GERMANY)?;
         cluster.start_vault(&disk.vault)?;
@@ -56,13 +61,11 @@ impl<'a> BadDisk<'a> {
         self.damage_files(FRANCE)?;
         for group in [FRANCE, GERMANY] {
             wait_for(|| {
-                // A check reads every file, which the scrub would do only after a minute. It succeeds
-                // if the damage hit only bytes that are not in use: files that a merge has replaced,
-                // or those of a checkpoint that the vault's end cut short.
-                if !self.has_logged(group, NOTICED)? && self.is_sound(group)? {
-                    self.damage_files(group)?;
-                }
-                Ok(self.has_logged(group, NOTICED)?.then_some(()))
+                // A check reads every file, which the scrub would do only after a minute.
+                let has_passed = !self.has_logged(group, NOTICED)? && self.is_sound(group)?;
+                let is_noticed = self.has_logged(group, NOTICED)?;
+                ensure!(is_noticed || !has_passed, "a check of the replicas passed");
+                Ok(is_noticed.then_some(()))
             })
             .with_context(|| format!("{} never noticed the damage in {}", self.vault, group.0))?;
         }
@@ -101,19 +104,20 @@ impl<'a> BadDisk<'a> {
             .any(|line| line.contains(message) && line.contains(&group)))
     }
 
-    fn files(&self, (_, number): Group) -> Result<Vec<PathBuf>> {
+    fn segment_files(&self, (_, number): Group) -> Result<Vec<PathBuf>> {
         let folder = format!("dev/{}/data/groups/{number}", self.vault);
         let mut files = fs::read_dir(self.cluster.path(&folder))?
             .map(|entry| Ok(entry?.path()))
             .collect::<Result<Vec<_>>>()?;
-        files.retain(|path| path.is_file());
+        files.retain(|path| path.extension().is_some_and(|ending| ending == "rows"));
+        ensure!(!files.is_empty(), "{folder} has no segment file");
         files.sort();
         Ok(files)
     }
 
-    /// Damages each file of the group once.
+    /// Damages each segment file of the group once.
     fn damage_files(&mut self, group: Group) -> Result<()> {
-        for path in self.files(group)? {
+        for path in self.segment_files(group)? {
             match damage_file(&path, &mut self.random) {
                 // The running vault has just removed or shortened the file.
                 Err(error)
@@ -125,19 +129,18 @@ impl<'a> BadDisk<'a> {
     }
 }
 
-/// Flips a bit, zeroes a page or deletes the file. Deletions are rare, because a vault notices them
-/// at its start, and would then never read the other damage.
+/// Flips a bit in the first page, zeroes the first block or deletes the file. Deletions are rare,
+/// because a vault notices them at its start, and would then never read the other damage.
 fn damage_file(path: &Path, random: &mut Random) -> io::Result<()> {
     let file = File::options().read(true).write(true).open(path)?;
-    let length = file.metadata()?.len();
-    if length == 0 || random.percent(5) {
+    if random.percent(2) {
         return fs::remove_file(path);
     }
-    let offset = random.next() % length;
     if random.percent(30) {
-        let page = offset - offset % PAGE_BYTES;
-        return file.write_all_at(&vec![0; PAGE_BYTES.min(length - page) as usize], page);
+        let length = BLOCK_BYTES.min(file.metadata()?.len());
+        return file.write_all_at(&vec![0; length as usize], 0);
     }
+    let offset = HEADER_BYTES + random.next() % SHORTEST_PAGE_BYTES;
     let mut byte = [0];
     file.read_exact_at(&mut byte, offset)?;
     file.write_all_at(&[byte[0] ^ (1 << random.index(8))], offset)
