@@ -1,187 +1,142 @@
-//! Plays the backend: it sends events to the edge late, twice and out of order, on every route.
-
-use std::time::Duration;
+//! Plays the backend: it sends events to the edge late, twice and out of order, on every route, and
+//! sometimes more endings than the day's budget allows.
 
 use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
 
 use crate::cluster::Cluster;
 use crate::generator::{Event, Route, Story};
+use crate::import;
 use crate::random::Random;
 use crate::tally::{Class, Tally};
-use crate::time::{self, Window, iso};
-use crate::world::{End, Holding, World};
+use crate::time::{Window, iso};
+use crate::timeline::Stage;
+use crate::world::{Place, World};
 
-/// Sends all events of a story. Refusing a valid one is a fault.
-pub(crate) fn deliver(
-    cluster: &Cluster,
-    story: &Story,
-    random: &mut Random,
-    tally: &mut Tally,
-) -> Result<()> {
-    let mut queue: Vec<&Event> = story.events.iter().collect();
-    queue.extend(story.events.iter().filter(|_| random.percent(15)));
-    random.shuffle(&mut queue);
-    while !queue.is_empty() {
-        let size = *random.pick(&[1, 10, 40, 80]);
-        let batch = queue.split_off(queue.len().saturating_sub(size));
-        let refusals = if random.percent(40) {
-            ship(cluster, &batch)?
-        } else {
-            post(cluster, &batch)?
+/// More endings than one group of vaults accepts in a day.
+const FLOOD: usize = 1_100;
+
+/// An event that the edge refused, and the reason.
+pub(crate) type Refusal<'a> = (&'a Event, String);
+
+pub(crate) struct Backend<'a> {
+    pub(crate) cluster: &'a Cluster,
+    pub(crate) story: &'a mut Story,
+    pub(crate) random: &'a mut Random,
+    pub(crate) tally: &'a mut Tally,
+    /// The jurisdiction whose budget for endings is used up today.
+    pub(crate) exhausted: Option<Place>,
+}
+
+impl Backend<'_> {
+    /// Sends the events of a stage. Refusing a valid one is a fault. If a jurisdiction and the
+    /// number of its partitions are given, its budget for endings is used up on the way.
+    pub(crate) fn deliver(&mut self, stage: Stage, mut flood: Option<(Place, u16)>) -> Result<()> {
+        let mut queue = self.story.events.clone();
+        queue.retain(|event| event.stage == stage);
+        let earlier = self
+            .story
+            .events
+            .iter()
+            .filter(|event| event.stage <= stage);
+        queue.extend(earlier.filter(|_| self.random.percent(8)).cloned());
+        self.random.shuffle(&mut queue);
+        let after_flood = queue.len() * 2 / 3;
+        while !queue.is_empty() {
+            if let Some((place, partitions)) = flood.take_if(|_| queue.len() <= after_flood) {
+                self.exhaust_budget(place, partitions)?;
+            }
+            let size = *self.random.pick(&[1, 10, 30, 40]);
+            self.send(&queue.split_off(queue.len().saturating_sub(size)))?;
+        }
+        Ok(())
+    }
+
+    /// Sends events on one of the routes.
+    pub(crate) fn send(&mut self, events: &[Event]) -> Result<()> {
+        let batch: Vec<&Event> = events.iter().collect();
+        let refusals = match self.random.index(10) {
+            0..4 => ship(self.cluster, &batch)?,
+            4..6 => {
+                let (rows, others): (Vec<&Event>, Vec<&Event>) =
+                    batch.iter().partition(|event| import::fits_a_row(event));
+                let mut refusals = import::send(self.cluster, &rows, self.random)?;
+                refusals.extend(post(self.cluster, &others)?);
+                refusals
+            }
+            _ => post(self.cluster, &batch)?,
         };
-        for (event, error) in refusals {
-            tally.require(
-                may_refuse(&story.world, event, &error),
-                Class::RefusedEvent,
-                || {
-                    let name = &story.world.accounts[event.account].name;
-                    let second = Window {
-                        from: event.at,
-                        to: event.at + 1,
-                    };
-                    format!(
-                        "{} was refused: {error}\n{}",
-                        event.body,
-                        story.world.history(name, second)
-                    )
-                },
-            );
+        let is_over_budget =
+            |event: &Event| event.ends_in.is_some() && event.ends_in == self.exhausted;
+        let world = &mut self.story.world;
+        for event in events.iter().filter(|event| is_over_budget(event)) {
+            let account = &mut world.accounts[event.account];
+            account.endings_over_budget.push(event.at);
+            let text = "(this ending was sent over the budget)".to_owned();
+            account.history.push((event.at, text));
         }
-    }
-    Ok(())
-}
-
-/// Deletes an account now, with or without stating the time, and then repeats all its earlier events.
-pub(crate) fn delete(
-    cluster: &Cluster,
-    story: &mut Story,
-    index: usize,
-    is_dated: bool,
-) -> Result<()> {
-    let account = &mut story.world.accounts[index];
-    let earliest = time::now();
-    let mut deletion = json!({"account": account.name});
-    if is_dated {
-        deletion["deleted_at"] = iso(earliest).into();
-    }
-    let (status, reply) = cluster.post_to_edge("/v1/deletions", &deletion.to_string())?;
-    ensure!(
-        status == 200,
-        "{deletion} was answered with {status}: {reply}"
-    );
-    account
-        .history
-        .push((earliest, format!("deletion {deletion}")));
-    if let Some(holding) = account
-        .holdings
-        .last_mut()
-        .filter(|holding| holding.end == End::Open)
-    {
-        holding.end = End::Between(earliest, if is_dated { earliest } else { time::now() });
-    }
-    let earlier: Vec<&Event> = story
-        .events
-        .iter()
-        .filter(|event| event.account == index)
-        .collect();
-    post(cluster, &earlier).map(drop)
-}
-
-/// Lets two users who are not in `except` confirm a new number now, and delete their accounts at once.
-/// One comes back a second later with the same number. Returns the two accounts.
-pub(crate) fn delete_and_return(
-    cluster: &Cluster,
-    story: &mut Story,
-    except: &[usize],
-    tally: &mut Tally,
-) -> Result<Vec<usize>> {
-    let accounts = &story.world.accounts;
-    let is_active = |index: &usize| {
-        accounts[*index]
-            .holdings
-            .last()
-            .is_some_and(|holding| holding.end == End::Open)
-    };
-    let chosen: Vec<usize> = (0..accounts.len())
-        .filter(|index| !except.contains(index))
-        .filter(is_active)
-        .take(2)
-        .collect();
-    for (position, index) in chosen.iter().enumerate() {
-        let number = format!("+491714{:03}{index:03}", story.seed % 1000);
-        confirm_now(cluster, story, *index, &number, tally)?;
-        delete(cluster, story, *index, false)?;
-        story.world.accounts[*index].erased_until = time::now();
-        if position == 0 {
-            std::thread::sleep(Duration::from_secs(1));
-            confirm_now(cluster, story, *index, &number, tally)?;
+        for (event, reason) in refusals {
+            let is_allowed = match reason.as_str() {
+                "over_budget" => is_over_budget(event),
+                reason => may_refuse(world, event, reason),
+            };
+            self.tally.require(is_allowed, Class::RefusedEvent, || {
+                let second = Window {
+                    from: event.at,
+                    to: event.at + 1,
+                };
+                let history = world.history(&world.accounts[event.account].name, second);
+                format!("{} was refused: {reason}\n{history}", event.body)
+            });
         }
+        Ok(())
     }
-    Ok(chosen)
-}
 
-fn confirm_now(
-    cluster: &Cluster,
-    story: &mut Story,
-    index: usize,
-    number: &str,
-    tally: &mut Tally,
-) -> Result<()> {
-    let (account, at) = (&mut story.world.accounts[index], time::now());
-    let event = Event {
-        account: index,
-        at,
-        route: Route::Records,
-        body: json!({"account": account.name, "phone": {"number": number, "confirmed_at": iso(at)}}),
-    };
-    let refusals = post(cluster, &[&event])?;
-    tally.require(refusals.is_empty(), Class::RefusedEvent, || {
-        format!("{refusals:?} after {:?}", account.history.last())
-    });
-    if let Some(holding) = account
-        .holdings
-        .last_mut()
-        .filter(|holding| holding.end == End::Open)
-    {
-        holding.end = End::Between(at, at);
+    /// Ends the numbers of many accounts outside the world, as a migration does.
+    fn exhaust_budget(&mut self, place: Place, partitions: u16) -> Result<()> {
+        let ended_at = iso(self.cluster.clock.now());
+        let lines: String = (0..FLOOD * usize::from(partitions))
+            .map(|index| json!({"account": format!("migrated-{index}"), "residence": place, "ended_at": ended_at}))
+            .map(|ending| format!("{ending}\n"))
+            .collect();
+        let (status, reply) = self.cluster.post_to_edge("/v1/ingest", &lines)?;
+        ensure!(
+            status == 200 && reply["refused"] == 0,
+            "the migration's endings were answered with {status}: {reply}"
+        );
+        self.exhausted = Some(place);
+        Ok(())
     }
-    account
-        .history
-        .push((at, format!("confirms {number} in DE")));
-    account.holdings.push(Holding {
-        number: number.to_owned(),
-        place: "DE",
-        confirmations: vec![at],
-        end: End::Open,
-    });
-    story.events.push(event);
-    Ok(())
 }
 
 /// Returns whether the manual allows this refusal.
-fn may_refuse(world: &World, event: &Event, error: &Value) -> bool {
+fn may_refuse(world: &World, event: &Event, reason: &str) -> bool {
     let account = &world.accounts[event.account];
-    match error["code"].as_str() {
-        Some("erased") => event.at <= account.erased_until,
-        Some("past_retention") if event.body["ip"].is_object() => {
-            event.body["residence"] == "DE" && world.is_past_retention("DE", event.at)
+    let is_too_old = |place, at| world.is_past_retention(place, at, Stage::Orders);
+    match reason {
+        "erased" => event.at <= account.erased_until.max(account.erased_today),
+        "past_retention" if event.body["ip"].is_object() => {
+            event.body["residence"] == "DE" && is_too_old("DE", event.at)
         }
-        Some("past_retention") => account.holdings.iter().any(|holding| {
-            let next = holding
-                .confirmations
-                .iter()
-                .copied()
-                .find(|at| *at > event.at);
+        "past_retention" => account.holdings.iter().any(|holding| {
+            let next = holding.confirmations.iter().find(|at| **at > event.at);
             holding.confirmations.contains(&event.at)
-                && world.is_past_retention(holding.place, next.unwrap_or(holding.until()))
+                && is_too_old(holding.place, next.copied().unwrap_or(holding.until()))
         }),
         _ => false,
     }
 }
 
+/// Returns the code of an error that the manual allows for valid events, or else the whole error.
+fn reason(error: &Value) -> String {
+    match error["code"].as_str() {
+        Some(code @ ("erased" | "past_retention" | "over_budget")) => code.to_owned(),
+        _ => error.to_string(),
+    }
+}
+
 /// Sends events as a log shipper does, and returns those that were refused.
-fn ship<'a>(cluster: &Cluster, batch: &[&'a Event]) -> Result<Vec<(&'a Event, Value)>> {
+fn ship<'a>(cluster: &Cluster, batch: &[&'a Event]) -> Result<Vec<Refusal<'a>>> {
     let lines: String = batch
         .iter()
         .map(|event| format!("{}\n", event.body))
@@ -197,13 +152,13 @@ fn ship<'a>(cluster: &Cluster, batch: &[&'a Event]) -> Result<Vec<(&'a Event, Va
             let line = refusal["record"]
                 .as_u64()
                 .context("a refusal names no line")?;
-            Ok((batch[line as usize - 1], refusal["error"].clone()))
+            Ok((batch[line as usize - 1], reason(&refusal["error"])))
         })
         .collect()
 }
 
 /// Sends each event to the route for its kind, and returns those that were refused.
-fn post<'a>(cluster: &Cluster, batch: &[&'a Event]) -> Result<Vec<(&'a Event, Value)>> {
+fn post<'a>(cluster: &Cluster, batch: &[&'a Event]) -> Result<Vec<Refusal<'a>>> {
     let mut refusals = Vec::new();
     for (route, path) in [
         (Route::Endings, "/v1/endings"),
@@ -228,14 +183,14 @@ fn post<'a>(cluster: &Cluster, batch: &[&'a Event]) -> Result<Vec<(&'a Event, Va
             .zip(results.with_context(|| format!("{path} answered {status}: {reply}"))?)
         {
             if result["status"] == "refused" {
-                refusals.push((event, result["error"].clone()));
+                refusals.push((event, reason(&result["error"])));
             }
         }
     }
     for event in batch.iter().filter(|event| event.route == Route::Deletions) {
         let (status, reply) = cluster.post_to_edge("/v1/deletions", &event.body.to_string())?;
         if status != 200 {
-            refusals.push((event, reply));
+            refusals.push((event, reply.to_string()));
         }
     }
     Ok(refusals)

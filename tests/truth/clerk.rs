@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use crate::cluster::{Cluster, wait_for};
 use crate::orders::{Order, Target, Use};
-use crate::time::{DAY, HOUR, iso};
+use crate::time::{DAY, Window, iso};
 use crate::world::World;
 
 const CHECKLIST: &str = include_str!("../../config/checklist.txt");
@@ -22,6 +22,8 @@ pub(crate) struct Answer {
     pub(crate) letter: Vec<u8>,
     /// The PDF of a letter that was written before the reviewers had decided.
     pub(crate) early_letter: Option<Vec<u8>>,
+    /// Whether the clerk was asked to choose among the people who fit a target.
+    pub(crate) was_asked: bool,
 }
 
 /// The files in which one request discloses its records.
@@ -150,8 +152,8 @@ impl Clerk<'_> {
             ("authority", court.to_owned()),
             ("officer", format!("officer-{court}")),
             ("reference", order.reference.clone()),
-            ("issued_at", iso(self.world.now - HOUR)),
-            ("valid_from", iso(self.world.now - HOUR)),
+            ("issued_at", iso(order.issued_at)),
+            ("valid_from", iso(order.issued_at)),
             ("valid_until", iso(self.world.now + 20 * DAY)),
         ] {
             document[field] = value.into();
@@ -170,7 +172,7 @@ impl Clerk<'_> {
             .iter()
             .flat_map(|target| {
                 let uses = target.uses().iter().filter(|used| **used != Use::default());
-                uses.map(|used| json!({"address": target.subject(), "port": used.port, "at": used.at.map(iso)}))
+                uses.map(|used| json!({"address": target.subject(), "port": used.port, "at": used.at.map(write_time)}))
             })
             .collect();
         if !connections.is_empty() {
@@ -207,9 +209,19 @@ impl Clerk<'_> {
                 found = format!("--found {}", self.file("found"));
             }
         }
-        let entered = self.enter(&format!(
-            "order enter {signed} {options} {found} --cap 1000"
-        ))?;
+        let mut command = format!("order enter {signed} {options} {found} --cap 1000");
+        // A search among no records leaves no file, so only the order's accounts remain.
+        let is_fruitless = self.order.needs_search() && found.is_empty();
+        for target in self.order.targets.iter().filter(|_| is_fruitless) {
+            if let Target::Account(name) = target {
+                command += &format!(" --subject {name}");
+            }
+        }
+        let (entered, was_asked) = if is_fruitless && !command.contains("--subject") {
+            (Vec::new(), false)
+        } else {
+            self.enter(&command)?
+        };
 
         if self.order.is_refused {
             return self.refuse(&entered, &signed);
@@ -232,6 +244,7 @@ impl Clerk<'_> {
             package: opened.map(|(_, package)| package),
             letter,
             early_letter: None,
+            was_asked,
         })
     }
 
@@ -260,11 +273,13 @@ impl Clerk<'_> {
             package: None,
             letter: self.letter(any, &whole, "pdf")?,
             early_letter,
+            was_asked: false,
         })
     }
 
-    /// Enters the order. If several people match a target, the clerk takes the first.
-    fn enter(&self, command: &str) -> Result<Vec<Request>> {
+    /// Enters the order. If several people match a target, the clerk takes the first. Returns the
+    /// requests, and whether that happened.
+    fn enter(&self, command: &str) -> Result<(Vec<Request>, bool)> {
         let mut command = command.to_owned();
         for _ in 0..=self.order.targets.len() {
             let output = self.cluster.run("intake-1", &command)?;
@@ -288,7 +303,7 @@ impl Clerk<'_> {
                 {
                     bail!("{}", output.stderr)
                 }
-                _ => return Ok(entered),
+                _ => return Ok((entered, command.contains("--person"))),
             }
         }
         bail!("`{command}` still asks for a person")
@@ -304,7 +319,8 @@ impl Clerk<'_> {
         Package::read(|name| self.read(&format!("{folder}/{name}")))
     }
 
-    /// Writes a letter or its outline into the order's file with this ending, and returns its bytes.
+    /// Writes a letter or its outline into the order's file with this ending, and returns its
+    /// bytes.
     fn letter(&self, request: &Request, options: &str, ending: &str) -> Result<Vec<u8>> {
         let file = self.file(ending);
         self.run(
@@ -324,6 +340,15 @@ impl Clerk<'_> {
             &format!("disclose package {request} {options} --out {folder}"),
         )?;
         self.read(&format!("{folder}/answer.pdf"))
+    }
+}
+
+/// Writes a second, or a minute without its seconds.
+fn write_time(at: Window) -> String {
+    if at.is_minute() {
+        format!("{}Z", &iso(at.from)[..16])
+    } else {
+        iso(at.from)
     }
 }
 

@@ -17,6 +17,9 @@ use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use serde_json::Value;
 use tempfile::TempDir;
 
+use crate::clock::Clock;
+use crate::time::Time;
+
 /// The time after which any single step counts as stuck.
 const PATIENCE: Duration = Duration::from_secs(150);
 /// The shortest and the longest pause between two attempts.
@@ -30,6 +33,7 @@ const FREE_PORTS: std::ops::Range<u16> = 12_000..31_900;
 pub(crate) struct Cluster {
     program: PathBuf,
     port: u16,
+    pub(crate) clock: Clock,
     process: Child,
     /// The vaults that the test has started again, by name.
     restarted: Mutex<BTreeMap<String, Child>>,
@@ -72,7 +76,8 @@ impl Output {
 }
 
 impl Cluster {
-    pub(crate) fn start(program: &Path, port: Option<u16>) -> Result<Self> {
+    /// Starts a cluster whose clock shows `now`.
+    pub(crate) fn start(program: &Path, port: Option<u16>, now: Time) -> Result<Self> {
         let is_free = |first: &u16| {
             (*first..first + PORTS).all(|port| TcpListener::bind(("127.0.0.1", port)).is_ok())
         };
@@ -84,30 +89,34 @@ impl Cluster {
             .context("no free ports")?;
         let mut folder = tempfile::tempdir()?;
         folder.disable_cleanup(std::env::var_os("BAILIWICK_TESTS_KEEP").is_some());
-        let log = File::create(folder.path().join("dev.log"))?;
-        // `timeout` ends the cluster if the test is killed.
-        let process = Command::new("timeout")
-            .args(["--kill-after=5", "3600"])
-            .arg(program)
-            .args(["dev", "--data", "dev", "--port", &port.to_string()])
-            .current_dir(folder.path())
-            .env_remove("BAILIWICK_PROFILE")
-            .stdin(Stdio::null())
-            .stdout(log.try_clone()?)
-            .stderr(log)
-            .process_group(0)
-            .spawn()?;
+        let clock = Clock::starting_at(folder.path().join("clock"), now)?;
         let cluster = Self {
+            process: spawn(program, port, &clock, folder.path())?,
             program: program.to_owned(),
             port,
-            process,
+            clock,
             restarted: Mutex::default(),
             folder,
         };
-        let log = || fs::read_to_string(cluster.path("dev.log")).unwrap_or_default();
-        wait_for(|| Ok(log().contains("all services are ready").then_some(())))
-            .with_context(log)?;
+        cluster.wait_until_ready()?;
         Ok(cluster)
+    }
+
+    /// Stops all services in good order, and starts them again.
+    pub(crate) fn restart(&mut self) -> Result<()> {
+        kill_process_group(Pid::from_child(&self.process), Signal::TERM)?;
+        self.process.wait()?;
+        self.process = spawn(&self.program, self.port, &self.clock, self.folder.path())?;
+        self.wait_until_ready()
+    }
+
+    fn wait_until_ready(&self) -> Result<()> {
+        let log = || fs::read_to_string(self.path("dev.log")).unwrap_or_default();
+        wait_for(|| {
+            ensure!(!log().contains("stopping"), "the cluster has stopped");
+            Ok(log().contains("all services are ready").then_some(()))
+        })
+        .with_context(log)
     }
 
     pub(crate) fn console_port(&self) -> u16 {
@@ -155,7 +164,9 @@ impl Cluster {
     /// Starts a vault that was killed. It ends with the rest of the cluster.
     pub(crate) fn start_vault(&self, name: &str) -> Result<()> {
         let log = File::options().append(true).open(self.log_of(name))?;
-        let vault = Command::new(&self.program)
+        let vault = Command::new("env")
+            .args(self.clock.environment())
+            .arg(&self.program)
             .args(["vault", "--config", &format!("dev/{name}/{name}.toml")])
             .current_dir(self.folder.path())
             .env_remove("BAILIWICK_PROFILE")
@@ -175,6 +186,8 @@ impl Cluster {
     pub(crate) fn run(&self, person: &str, arguments: &str) -> Result<Output> {
         let output = Command::new("timeout")
             .arg(PATIENCE.as_secs().to_string())
+            .arg("env")
+            .args(self.clock.environment())
             .arg(&self.program)
             .args([
                 "--profile",
@@ -212,6 +225,7 @@ impl Cluster {
         let head = format!(
             "POST {path} HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Type: application/json\r\n"
         );
+        let mut last_reply = String::new();
         wait_for(|| {
             let tls = rustls::ClientConnection::new(config.clone(), "127.0.0.1".try_into()?)?;
             let response = exchange(
@@ -221,6 +235,7 @@ impl Cluster {
             )?;
             let text = response.text();
             if response.status == 503 || text.contains(r#""status":"unknown""#) {
+                last_reply = text;
                 return Ok(None);
             }
             Ok(Some((
@@ -228,7 +243,25 @@ impl Cluster {
                 serde_json::from_str(&text).context(text)?,
             )))
         })
+        .with_context(|| format!("{path} last answered {last_reply:.600}"))
     }
+}
+
+/// Runs `bailiwick dev` in a process group of its own. `timeout` ends it if the test is killed.
+fn spawn(program: &Path, port: u16, clock: &Clock, folder: &Path) -> Result<Child> {
+    let log = File::create(folder.join("dev.log"))?;
+    Ok(Command::new("timeout")
+        .args(["--kill-after=30", "1800", "env"])
+        .args(clock.environment())
+        .arg(program)
+        .args(["dev", "--data", "dev", "--port", &port.to_string()])
+        .current_dir(folder)
+        .env_remove("BAILIWICK_PROFILE")
+        .stdin(Stdio::null())
+        .stdout(log.try_clone()?)
+        .stderr(log)
+        .process_group(0)
+        .spawn()?)
 }
 
 /// Repeats `attempt` until it returns a value.

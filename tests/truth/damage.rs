@@ -1,9 +1,9 @@
 //! Damages the files of one vault while the test goes on, and checks that the cluster notices and
 //! repairs that without an operator. The vault leads each group when its files are damaged.
 //!
-//! Each replica is damaged once, in the first page of every segment file. Some of those files may no
-//! longer be in use, but the cluster's restart has made a checkpoint, so others are. A check reads all
-//! their pages, and so does a merge that replaces them first.
+//! Each replica is damaged once, in the first page of every segment file. Some of those files may
+//! no longer be in use, but the cluster's restart has made a checkpoint, so others are. A check
+//! reads all their pages, and so does a merge that replaces them first.
 
 use std::fs::{self, File};
 use std::io::{self, ErrorKind};

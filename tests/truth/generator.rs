@@ -8,12 +8,15 @@ use std::net::{IpAddr, Ipv6Addr};
 use serde_json::{Value, json};
 
 use crate::random::Random;
-use crate::time::{DAY, HOUR, MINUTE, Time, iso, minute};
-use crate::world::{Account, End, Holding, Login, Place, World};
+use crate::time::{DAY, HOUR, MINUTE, Time, Window, iso, minute};
+use crate::timeline::Stage;
+use crate::world::{Account, End, Holding, KEPT_IN_DE, Login, Place, World};
 
-const ACCOUNTS: usize = 36;
-/// Worlds with this many consecutive seeds use different IPv4 addresses, and can share a cluster.
-pub(crate) const WORLDS_PER_CLUSTER: u64 = 16;
+const ACCOUNTS: usize = 40;
+/// The backend sends nothing about the last few accounts until most orders have been issued.
+const LATECOMERS: usize = 3;
+/// How many accounts are preserved.
+const PRESERVED: usize = 3;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Route {
@@ -27,15 +30,48 @@ pub(crate) enum Route {
 pub(crate) struct Event {
     pub(crate) account: usize,
     pub(crate) at: Time,
+    /// When the backend first sends it.
+    pub(crate) stage: Stage,
     pub(crate) route: Route,
+    /// The jurisdiction that it charges with an ending.
+    pub(crate) ends_in: Option<Place>,
     pub(crate) body: Value,
 }
 
-/// Ten minutes in which several users log in through a few shared addresses.
+/// An hour in which several users log in through a few shared addresses, most of them at its start.
 #[derive(Clone, Debug)]
 pub(crate) struct Rush {
     pub(crate) start: Time,
-    pub(crate) addresses: Vec<IpAddr>,
+    addresses: Vec<IpAddr>,
+}
+
+impl Rush {
+    /// Returns the logins of the first ten minutes.
+    pub(crate) fn logins<'a>(&'a self, world: &'a World) -> impl Iterator<Item = &'a Login> {
+        let during = self.start..self.start + 10 * MINUTE;
+        let logins = world.accounts.iter().flat_map(|account| &account.logins);
+        logins.filter(move |login| {
+            during.contains(&login.at) && self.addresses.contains(&login.address)
+        })
+    }
+}
+
+impl Login {
+    /// Returns the backend's report of this login, without its account.
+    pub(crate) fn report(&self, seen_at: Value) -> Value {
+        let mut ip =
+            json!({"address": self.address, "transport": self.transport, "seen_at": seen_at});
+        if let Some(port) = self.port {
+            ip["port"] = port.into();
+        }
+        if self.event != "login" {
+            ip["event"] = self.event.into();
+        }
+        if self.clock_error > 0 {
+            ip["accuracy_ms"] = (self.clock_error * 1000).into();
+        }
+        json!({"residence": self.place, "ip": ip})
+    }
 }
 
 pub(crate) struct Story {
@@ -45,6 +81,8 @@ pub(crate) struct Story {
     /// The minutes into which many events fall.
     pub(crate) moments: Vec<Time>,
     pub(crate) rushes: Vec<Rush>,
+    /// The accounts that get a hold. All their numbers are in DE.
+    pub(crate) preserved: Vec<usize>,
 }
 
 /// What the generator remembers about the account that it is writing.
@@ -53,6 +91,8 @@ struct Life {
     place: Place,
     /// Without a residence, the number's country decides where it is stored.
     states_residence: bool,
+    /// Whether the backend names the former custody with a new number, as older backends do not.
+    names_custody: bool,
     /// The id of the latest confirmation, if the backend chose one.
     record_id: Option<String>,
 }
@@ -66,13 +106,15 @@ struct Generator<'a> {
 }
 
 pub(crate) fn generate(seed: u64, now: Time, random: &mut Random) -> Story {
-    // The past ends well before today, so that a seed gives the same days whenever it is run.
-    let yesterday = now - now % DAY - DAY;
-    let mut moments: Vec<Time> = (0..6)
+    let yesterday = now - now % DAY - 3 * DAY;
+    let mut moments: Vec<Time> = (0..7)
         .map(|_| minute(yesterday - random.between(0, 170 * DAY)))
         .collect();
     moments[0] -= moments[0] % DAY;
-    moments[1] = minute(now) - 45 * MINUTE;
+    // The new pseudonym keys are in use in this minute.
+    moments[1] = now - 55 * MINUTE;
+    // The retention of this minute passes between the first delivery and the orders.
+    moments[3] = minute(now - KEPT_IN_DE - random.between(2 * HOUR, DAY));
     let mut generator = Generator {
         random,
         story: Story {
@@ -84,6 +126,7 @@ pub(crate) fn generate(seed: u64, now: Time, random: &mut Random) -> Story {
             events: Vec::new(),
             moments,
             rushes: Vec::new(),
+            preserved: Vec::new(),
         },
         numbers_issued: 0,
         residences: Vec::new(),
@@ -91,10 +134,11 @@ pub(crate) fn generate(seed: u64, now: Time, random: &mut Random) -> Story {
     for _ in 0..ACCOUNTS {
         generator.add_life(yesterday);
     }
-    generator.add_rush(0);
-    generator.add_rush(1);
-    generator.add_rush(2);
+    for moment in 0..4 {
+        generator.add_rush(moment);
+    }
     generator.add_other_logins(yesterday);
+    generator.choose_preserved();
     generator.story
 }
 
@@ -115,6 +159,7 @@ impl Generator<'_> {
             account,
             place: if self.random.percent(80) { "DE" } else { "FR" },
             states_residence: self.random.percent(75),
+            names_custody: self.random.percent(50),
             record_id: None,
         };
         let mut episodes = vec![yesterday - self.random.between(100 * DAY, 6 * 365 * DAY)];
@@ -177,7 +222,12 @@ impl Generator<'_> {
             }
             _ => {
                 self.close(life.account, End::Between(at, at));
-                self.story.world.accounts[life.account].erased_until = at;
+                let account = &mut self.story.world.accounts[life.account];
+                account.erased_until = at;
+                account.deletions.push(Window {
+                    from: at,
+                    to: at + 1,
+                });
                 self.residences[life.account].push((at, None));
                 let body = json!({"deleted_at": self.write_time(at)});
                 self.report(life.account, at, Route::Deletions, "deletion", body);
@@ -187,10 +237,7 @@ impl Generator<'_> {
     }
 
     fn current(&mut self, account: usize) -> Option<&mut Holding> {
-        let holdings = &mut self.story.world.accounts[account].holdings;
-        holdings
-            .last_mut()
-            .filter(|holding| holding.end == End::Open)
+        self.story.world.accounts[account].current_mut()
     }
 
     fn close(&mut self, account: usize, end: End) {
@@ -228,7 +275,8 @@ impl Generator<'_> {
             .map(|holding| &holding.number)
             .filter(|number| number.starts_with(prefix) && is_available(number))
             .collect();
-        let number = if !used.is_empty() && self.random.percent(40) {
+        let chance = if is_latecomer(life.account) { 90 } else { 25 };
+        let number = if !used.is_empty() && self.random.percent(chance) {
             (*self.random.pick(&used)).clone()
         } else {
             self.numbers_issued += 1;
@@ -239,7 +287,7 @@ impl Generator<'_> {
                 self.numbers_issued
             )
         };
-        let is_reported = self.random.percent(65);
+        let is_reported = !is_latecomer(life.account) && self.random.percent(65);
         for other in 0..life.account {
             if let Some(holding) = self
                 .current(other)
@@ -260,27 +308,29 @@ impl Generator<'_> {
     }
 
     fn confirm(&mut self, life: &mut Life, number: &str, at: Time) {
-        let place = life.place;
+        let (place, mut former) = (life.place, None);
         match self.current(life.account) {
             Some(holding) if holding.number == number && holding.place == place => {
                 holding.confirmations.push(at)
             }
             current => {
                 if let Some(holding) = current {
-                    holding.end = if holding.number == number {
-                        End::Moved(at)
-                    } else {
+                    // Naming the former custody would say that the number has ended.
+                    let is_named = life.names_custody && holding.number != number;
+                    former = is_named.then_some(holding.place);
+                    holding.end = if holding.place == place || is_named {
                         End::Between(at, at)
+                    } else {
+                        End::Moved(at)
                     };
                 }
-                self.story.world.accounts[life.account]
-                    .holdings
-                    .push(Holding {
-                        number: number.to_owned(),
-                        place,
-                        confirmations: vec![at],
-                        end: End::Open,
-                    });
+                let stored = if is_latecomer(life.account) {
+                    Stage::Late
+                } else {
+                    Stage::Present
+                };
+                let holdings = &mut self.story.world.accounts[life.account].holdings;
+                holdings.push(Holding::new(number, place, at, stored));
             }
         }
         self.residences[life.account].push((at, Some(place)));
@@ -294,7 +344,12 @@ impl Generator<'_> {
             body["id"] = id.as_str().into();
             text += &format!(" with id {id}");
         }
-        self.report(life.account, at, Route::Records, &text, body);
+        if let Some(former) = former {
+            body["former_custody"] = former.into();
+            text += &format!(", formerly in {former}");
+        }
+        let event = self.report(life.account, at, Route::Records, &text, body);
+        event.ends_in = former.filter(|former| *former != place);
     }
 
     fn report_ending(&mut self, account: usize, place: Place, at: Time, mut body: Value) {
@@ -311,7 +366,8 @@ impl Generator<'_> {
             body["number"] = self.write_number(&number).into();
         }
         body["ended_at"] = self.write_time(at);
-        self.report(account, at, Route::Endings, &text, body);
+        self.report(account, at, Route::Endings, &text, body)
+            .ends_in = Some(place);
     }
 
     /// Writes a time within the second `at`, in one of the forms that backends use.
@@ -335,16 +391,71 @@ impl Generator<'_> {
         }
     }
 
-    fn report(&mut self, account: usize, at: Time, route: Route, text: &str, mut body: Value) {
-        let owner = &mut self.story.world.accounts[account];
+    fn report(
+        &mut self,
+        account: usize,
+        at: Time,
+        route: Route,
+        text: &str,
+        mut body: Value,
+    ) -> &mut Event {
+        let world = &mut self.story.world;
+        let is_delayed = self
+            .random
+            .percent(if route == Route::Endings { 60 } else { 25 });
+        let stage = if is_latecomer(account) {
+            Stage::Late
+        } else if is_delayed || at >= world.during(Stage::History).from {
+            Stage::Present
+        } else {
+            Stage::History
+        };
+        let owner = &mut world.accounts[account];
         body["account"] = owner.name.as_str().into();
-        owner.history.push((at, text.to_owned()));
+        owner.history.push((at, format!("{text} [{stage:?}]")));
+        let index = self.story.events.len();
         self.story.events.push(Event {
             account,
             at,
+            stage,
             route,
+            ends_in: None,
             body,
         });
+        &mut self.story.events[index]
+    }
+
+    /// Chooses the accounts that get a hold. The backend sends their past before it is placed.
+    fn choose_preserved(&mut self) {
+        let Story { world, events, .. } = &mut self.story;
+        let first_day = world.during(Stage::History).from;
+        let mut chosen: Vec<usize> = (0..ACCOUNTS - LATECOMERS)
+            .filter(|index| {
+                let account = &world.accounts[*index];
+                let mut holdings = account.holdings.iter();
+                holdings.clone().all(|holding| {
+                    holding.place == "DE" && !matches!(holding.end, End::Unreported(_))
+                }) && holdings.any(|holding| {
+                    holding.start() < first_day && world.must_keep_holding(account, holding)
+                })
+            })
+            .collect();
+        self.random.shuffle(&mut chosen);
+        // UUIDs come first, because they can be written in the other letter case.
+        chosen.sort_by_key(|index| {
+            let account = &world.accounts[*index];
+            (
+                account.current().is_none(),
+                account.name.starts_with("user-"),
+            )
+        });
+        chosen.truncate(PRESERVED);
+        for event in events.iter_mut() {
+            if chosen.contains(&event.account) && event.at < first_day {
+                event.stage = Stage::History;
+            }
+        }
+        self.story.preserved = chosen;
     }
 
     /// Returns one of the world's addresses. Every third is IPv6, and some end like a port.
@@ -368,12 +479,7 @@ impl Generator<'_> {
             .into();
         }
         let [a, b, c] = [[203, 0, 113], [198, 51, 100]][index % 3];
-        IpAddr::from([
-            a,
-            b,
-            c,
-            (1 + self.story.seed % WORLDS_PER_CLUSTER * 15 + index as u64 / 3) as u8,
-        ])
+        IpAddr::from([a, b, c, 1 + index as u8 / 3])
     }
 
     fn add_rush(&mut self, moment: usize) {
@@ -395,12 +501,19 @@ impl Generator<'_> {
                     let has_port = self.random.percent(if address.is_ipv4() { 92 } else { 50 });
                     let spread = *self.random.pick(&[59, 59, 599]);
                     let at = start + self.random.between(0, spread);
-                    self.log_in(
-                        account,
-                        *address,
-                        ports.last().copied().filter(|_| has_port),
-                        at,
-                    );
+                    let port = ports.last().copied().filter(|_| has_port);
+                    self.log_in(account, *address, port, at);
+                    // A stranger has the port soon or much later, or a late record says so.
+                    let (stranger, delay) = match self.random.index(12) {
+                        0 => (self.random.index(ACCOUNTS), self.random.between(1, 8)),
+                        1..4 => (
+                            self.random.index(ACCOUNTS),
+                            self.random.between(12, 40) * MINUTE,
+                        ),
+                        4..6 => (ACCOUNTS - 1 - self.random.index(LATECOMERS), 0),
+                        _ => continue,
+                    };
+                    self.log_in(stranger, *address, ports.last().copied(), at + delay);
                 }
             }
         }
@@ -430,31 +543,39 @@ impl Generator<'_> {
         let residence = self.residences[account]
             .iter()
             .rfind(|(since, _)| *since <= at);
-        let logins = &mut self.story.world.accounts[account].logins;
+        let logins = &self.story.world.accounts[account].logins;
         let Some((_, Some(place))) = residence.copied() else {
             return;
         };
         if logins.iter().any(|login| login.at == at) {
             return;
         }
-        let transport = *self.random.pick(&["tcp", "udp"]);
-        logins.push(Login {
+        let login = Login {
             address,
             port,
-            transport,
+            transport: self.random.pick::<&str>(&["tcp", "udp"]),
+            event: self
+                .random
+                .pick::<&str>(&["login", "login", "session", "message"]),
             at,
+            clock_error: *self.random.pick(&[0, 0, 0, 0, 1, 5, 30]),
             place,
-        });
-        // A server that listens on both protocols logs an IPv4 address in the form of IPv6.
-        let written = match address {
-            IpAddr::V4(address) if self.random.percent(15) => address.to_ipv6_mapped().into(),
-            _ => address,
+            stored: Stage::default(),
         };
-        let mut body = json!({"residence": place, "ip": {"address": written, "transport": transport, "seen_at": self.write_time(at)}});
-        if let Some(port) = port {
-            body["ip"]["port"] = port.into();
+        let mut body = login.report(self.write_time(at));
+        let text = format!("uses {body}");
+        // A server that listens on both protocols logs an IPv4 address in the form of IPv6.
+        if let IpAddr::V4(address) = address
+            && self.random.percent(15)
+        {
+            body["ip"]["address"] = json!(address.to_ipv6_mapped());
         }
-        let text = format!("login from {address}, port {port:?}, in {place}");
-        self.report(account, at, Route::Records, &text, body);
+        let stored = self.report(account, at, Route::Records, &text, body).stage;
+        let logins = &mut self.story.world.accounts[account].logins;
+        logins.push(Login { stored, ..login });
     }
+}
+
+fn is_latecomer(account: usize) -> bool {
+    account >= ACCOUNTS - LATECOMERS
 }

@@ -1,16 +1,20 @@
-//! Checks every statement of a letter. A table or a result that this file does not know is a
-//! failure, so that a new kind of statement cannot go unchecked.
+//! Checks every statement of a letter: the first table with `results.rs`, and here its annex. A
+//! table that this file does not know is a failure, so that a new kind of statement cannot go
+//! unchecked.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use anyhow::{Context, Result, bail};
 
-use crate::orders::{Target, Use};
+use crate::cells::{joined, parse_end, parse_login_time, parse_period, parse_port};
+use crate::orders::Target;
 use crate::pdf::{self, Block};
-use crate::records::{Fact, Judge, Record, StatedEnd};
+use crate::record::{Fact, Record, User};
+use crate::records::Judge;
+use crate::results::Results;
 use crate::tally::Class;
-use crate::time::{self, HOUR, Window, iso, long_date, minute};
-use crate::world::Account;
+use crate::time::{self, HOUR, MINUTE, Time, iso};
+use crate::timeline::Stage;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Kind {
@@ -22,26 +26,28 @@ pub(crate) enum Kind {
     Package,
 }
 
+/// The marks of a time of storage, and the words with which the certificate counts such records.
+const STORAGE_MARKS: [(&str, &str); 3] = [
+    (" (stored later)", "by an import from another system:"),
+    (" (may be forged)", "was able to add records:"),
+    ("", "that is, within two hours:"),
+];
+
 /// What has been read of one letter so far.
 struct Reader<'a, 'b> {
     judge: &'a mut Judge<'b>,
     /// The records of `records.json`.
     enclosed: &'a [Record],
+    kind: Kind,
+    results: Results,
     heading: String,
+    /// The user of the heading's account id whose records are being listed.
+    user: User,
     /// The account whose logins the section about an address is listing.
     account: String,
     records: Vec<Record>,
-    links: BTreeSet<(String, String)>,
-    /// The results of each target in the letter's first table.
-    results: BTreeMap<String, Vec<String>>,
-    /// The targets for which the letter says how many accounts matched.
-    counted: BTreeSet<String>,
-    /// How many accounts are named for an address although they have no login with an ordered port.
-    doubtful: usize,
-    /// Whether the letter was written before the reviewers had decided.
-    is_early: bool,
-    /// How many records are not marked "stored later".
-    prompt: usize,
+    /// The mark of each record's time of storage.
+    marks: Vec<&'static str>,
 }
 
 /// Checks a letter. `enclosed` are the records of `records.json`.
@@ -51,83 +57,56 @@ pub(crate) fn check(
     enclosed: &[Record],
     kind: Kind,
 ) -> Result<()> {
-    let blocks = &pdf::read(letter)?;
     let mut reader = Reader {
         judge,
         enclosed,
+        kind,
+        results: Results::default(),
         heading: String::new(),
+        user: User::default(),
         account: String::new(),
         records: Vec::new(),
-        links: BTreeSet::new(),
-        results: BTreeMap::new(),
-        counted: BTreeSet::new(),
-        doubtful: 0,
-        is_early: kind == Kind::Early,
-        prompt: 0,
+        marks: Vec::new(),
     };
-    let mut prose = String::new();
-    for block in blocks {
+    let (mut prose, mut is_partial) = (String::new(), false);
+    for block in pdf::read(letter)? {
         match block {
-            Block::Heading(heading) => reader.heading.clone_from(heading),
+            Block::Heading(heading) => {
+                is_partial |= heading.starts_with("Partial answer");
+                reader.check_heading(heading);
+            }
             Block::Line(line) => {
                 reader
-                    .check_line(line)
+                    .check_line(&line)
                     .with_context(|| format!("in the line `{line}`"))?;
                 prose += &format!("{line} ");
             }
             Block::Row(row) => reader
-                .check_row(row)
+                .check_row(&row)
                 .with_context(|| format!("in the row {row:?}"))?,
         }
     }
     reader.check_prose(&prose)?;
-    if !reader.records.is_empty() || prose.contains("I certify") {
-        let facts = |records: &[Record]| -> BTreeSet<String> {
-            records
-                .iter()
-                .map(|record| format!("{} {:?}", record.account, record.fact))
-                .collect()
-        };
-        let (printed, filed) = (facts(&reader.records), facts(enclosed));
-        let differing: Vec<&String> = printed.symmetric_difference(&filed).collect();
-        reader.judge.require(
-            differing.is_empty(),
-            Class::Contradiction,
-            &[],
-            &format!("the letter and records.json differ in {differing:?}"),
-        );
-        reader.judge.check_records(&reader.records, &reader.links);
+    let Reader {
+        results, records, ..
+    } = reader;
+    let facts = |records: &[Record]| -> BTreeSet<String> {
+        let describe =
+            |record: &Record| format!("{} {:?} {:?}", record.account, record.user, record.fact);
+        records.iter().map(describe).collect()
+    };
+    let (printed, filed) = (facts(&records), facts(enclosed));
+    let differing: Vec<&String> = printed.symmetric_difference(&filed).collect();
+    let text = format!("the letter and records.json differ in {differing:?}");
+    judge.require(differing.is_empty(), Class::Contradiction, &[], &text);
+    if !judge.order.is_refused {
+        judge.check_records(&records, &results.links);
     }
-    let is_partial = blocks
-        .iter()
-        .any(|block| matches!(block, Block::Heading(title) if title.starts_with("Partial answer")));
+    results.require_reservations(judge, enclosed)?;
     if kind != Kind::Package {
-        reader.check_results(is_partial);
+        results.require_results(judge, is_partial);
     }
     Ok(())
-}
-
-/// Removes the spaces that line breaks have put into a name.
-fn joined(name: &str) -> String {
-    name.replace(' ', "")
-}
-
-fn parse_period(text: &str) -> Result<Window> {
-    let (from, to) = text.split_once(" – ").context("not a period")?;
-    // The end leaves out its day if that is the day of the start.
-    let to = if to.contains('-') {
-        to.to_owned()
-    } else {
-        format!("{} {to}", &from[..10])
-    };
-    Ok(Window {
-        from: time::parse(from)?,
-        to: time::parse(&to)?,
-    })
-}
-
-fn parse_port(text: &str) -> Result<Option<u16>> {
-    Ok((text != "unknown").then(|| text.parse()).transpose()?)
 }
 
 /// Returns the text between `label` and the next full stop.
@@ -136,97 +115,85 @@ fn after<'a>(text: &'a str, label: &str) -> Option<&'a str> {
 }
 
 impl<'b> Reader<'_, 'b> {
-    fn target(&self, subject: &str) -> Result<&'b Target> {
-        let mut targets = self.judge.order.targets.iter();
-        targets
-            .find(|target| target.subject() == subject)
-            .with_context(|| format!("the order does not name {subject}"))
-    }
-
     /// Returns the address whose section is being read.
     fn address(&self) -> Result<&'b Target> {
-        self.target(self.heading.trim_start_matches("IP address "))
-    }
-
-    /// Returns the accounts that used a target's address with any port: those whose logins the
-    /// provider must have, and those whose logins it may have.
-    fn users(&self, target: &Target) -> (Vec<&'b Account>, Vec<&'b Account>) {
-        let (world, order) = (self.judge.world, self.judge.order);
-        let any_port = match target {
-            Target::Address { address, .. } => &Target::Address {
-                address: *address,
-                uses: vec![Use::default()],
-            },
-            other => other,
-        };
-        (
-            order.certain(world, any_port),
-            order.possible(world, any_port),
-        )
-    }
-
-    fn check_user_count(&mut self, target: &Target, count: &str, text: &str) -> Result<()> {
-        let (certain, possible) = self.users(target);
-        let is_true = (certain.len()..=possible.len()).contains(&count.trim().parse()?);
-        self.counted.insert(target.subject());
         self.judge
-            .check_target(is_true, Class::Summary, target, text);
-        Ok(())
+            .order
+            .target(self.heading.trim_start_matches("IP address "))
+    }
+
+    /// Starts a section, or checks that a continued one names its owner.
+    fn check_heading(&mut self, heading: String) {
+        match heading.split_once(" (continued)") {
+            Some((owner, _)) => {
+                let is_true = owner == self.heading || owner.starts_with("Annex");
+                let text = format!("the section of {} goes on as `{heading}`", self.heading);
+                self.judge.require(is_true, Class::Person, &[], &text);
+            }
+            None => (self.heading, self.user) = (heading, User::default()),
+        }
     }
 
     fn check_period(&mut self, text: &str) -> Result<()> {
-        let order = self.judge.order;
+        let (world, order) = (self.judge.world, self.judge.order);
         let is_true = if order.is_current {
-            (minute(order.window.from)..=time::now()).contains(&time::parse(text)?)
+            world.during(Stage::Orders).contains(time::parse(text)?)
         } else {
             [order.window, order.window.widened()].contains(&parse_period(text)?)
         };
-        self.judge.check(
-            is_true,
-            Class::Summary,
-            &[],
-            &format!("the letter gives the period {text}"),
-        );
+        let text = format!("the letter gives the period {text}");
+        self.judge.check(is_true, Class::Summary, &[], &text);
         Ok(())
     }
 
-    /// Checks the lines that have a label and a value.
+    /// Checks the lines that have a label and a value, and notes those that introduce a user.
     fn check_line(&mut self, line: &str) -> Result<()> {
+        let (world, order) = (self.judge.world, self.judge.order);
+        if let Some((_, deletions)) = line.split_once(" of this account id, ") {
+            let (side, times) = deletions.split_once(" at ").context("no deletion")?;
+            let mut times = times.trim_end_matches(':').split(" and ").map(time::parse);
+            let after = times
+                .by_ref()
+                .take(usize::from(!side.starts_with("until")))
+                .next();
+            self.user = User {
+                after: after.transpose()?,
+                until: times.next().transpose()?,
+            };
+        }
         let Some((label, value)) = line.split_once(": ") else {
             return Ok(());
         };
         match label {
             "Period ordered (UTC)" => self.check_period(value)?,
-            "Account" => {
-                self.account = joined(value);
+            "Account" => self.account = joined(value),
+            "Accounts found" => {
                 let target = self.address()?;
-                let has_ordered_port = |record: &Record| {
-                    record.account == self.account
-                        && matches!(&record.fact, Fact::Login { address, port: port @ Some(_), .. }
-                            if address.to_string() == target.subject()
-                                && target.uses().iter().any(|used| used.port == *port))
-                };
-                self.doubtful += usize::from(!self.enclosed.iter().any(has_ordered_port));
+                let (certain, possible) = order.users(world, target);
+                let is_true = (certain.len()..=possible.len()).contains(&value.parse()?);
+                self.judge
+                    .check_target(is_true, Class::Summary, target, line);
             }
-            "Accounts found" => self.check_user_count(self.address()?, value, line)?,
             "Of these, with other ports" => {
                 let target = self.address()?;
-                let (_, possible) = self.users(target);
-                let fitting = self.judge.order.certain(self.judge.world, target);
-                self.judge.check_target(
-                    value.parse::<usize>()? + fitting.len() <= possible.len(),
-                    Class::Summary,
-                    target,
-                    line,
-                );
+                let (_, possible) = order.users(world, target);
+                let fitting = order.certain(world, target);
+                let is_true = value.parse::<usize>()? + fitting.len() <= possible.len();
+                self.judge
+                    .check_target(is_true, Class::Summary, target, line);
             }
             "Your order names" => {
                 let target = self.address()?;
                 let is_true = target.uses().iter().any(|used| {
                     let port = used.port.map(|port| format!("port {port}"));
-                    let at = used
-                        .at
-                        .map(|at| iso(at).replace('T', " ").replace('Z', " UTC"));
+                    let at = used.at.map(|at| {
+                        let time = iso(at.from).replace('T', " ");
+                        if at.is_minute() {
+                            format!("{} UTC (the whole minute)", &time[..16])
+                        } else {
+                            time.replace('Z', " UTC")
+                        }
+                    });
                     Vec::from_iter(port.into_iter().chain(at)).join(", ") == value
                 });
                 self.judge
@@ -242,146 +209,103 @@ impl<'b> Reader<'_, 'b> {
     }
 
     fn check_row(&mut self, row: &[(String, String)]) -> Result<()> {
-        let text = format!(
-            "the letter: {}",
-            row.iter()
-                .map(|(_, cell)| cell.as_str())
-                .collect::<Vec<_>>()
-                .join(" | ")
-        );
-        let cells: Vec<(&str, &str)> = row
-            .iter()
-            .map(|(head, cell)| (head.as_str(), cell.as_str()))
-            .collect();
-        match cells[..] {
-            [("Target", target), (_, result), (_, details)] => {
-                self.check_result(target, result, details, &text)?
+        let cells: Vec<&str> = row.iter().map(|(_, cell)| cell.as_str()).collect();
+        let text = format!("the letter: {}", cells.join(" | "));
+        match (row[0].0.as_str(), &cells[..]) {
+            ("Target", &[target, result, details]) => {
+                let (cells, is_early) = ([target, result, details], self.kind == Kind::Early);
+                self.results
+                    .check_row(self.judge, self.enclosed, cells, is_early)
             }
-            [("Account", name), (_, kind), (_, period), (_, count)] => {
+            ("Account", &[name, kind, period, count]) => {
                 self.check_period(period)?;
-                self.check_count(&joined(name), kind == "IP addresses", count, &text)?;
+                self.check_count(&joined(name), kind == "IP addresses", count, &text)
             }
-            [(_, subjects), ("Account found", name)] => {
-                self.links.extend(
-                    subjects
-                        .split(',')
-                        .map(|subject| (joined(subject), joined(name))),
-                );
+            ("Phone number", &[number, from, last_confirmed, until, stored]) => {
+                let fact = Fact::Number {
+                    number: joined(number),
+                    from: time::parse(from)?,
+                    last_confirmed: time::parse(last_confirmed)?,
+                    end: parse_end(until)?,
+                };
+                self.add_record(fact, stored, text)
             }
-            [("Phone number", number), (_, from), (_, until), (_, stored)] => {
-                let end = self.read_end(number, until, &text)?;
-                self.add_record(
-                    Fact::Number {
-                        number: joined(number),
-                        from: time::parse(from)?,
-                        end,
-                    },
-                    stored,
-                    text,
-                )?;
+            ("IP address", &[address, at, port, transport, event, stored]) => {
+                let (at, clock_error) = parse_login_time(at)?;
+                let fact = Fact::Login {
+                    address: joined(address).parse()?,
+                    at,
+                    clock_error,
+                    port: parse_port(port)?,
+                    transport: transport.to_owned(),
+                    event: event.to_owned(),
+                };
+                self.add_record(fact, stored, text)
             }
-            [
-                ("IP address", address),
-                (_, at),
-                (_, port),
-                (_, transport),
-                (_, stored),
-            ] => {
-                let (address, at, port) = (
-                    joined(address).parse()?,
-                    time::parse(at)?,
-                    parse_port(port)?,
-                );
-                self.add_record(
-                    Fact::Login {
-                        address,
-                        at,
-                        port,
-                        transport: transport.to_owned(),
-                    },
-                    stored,
-                    text,
-                )?;
+            ("Time (UTC)", &[at, port, event, comparison]) => {
+                self.check_comparison([at, port, event, comparison], &text)
             }
-            [("Login (UTC)", at), (_, port), (_, comparison)] => {
-                self.check_comparison(at, port, comparison, &text)?
-            }
-            [("File", _), _] => {}
+            ("File", _) => Ok(()),
             _ => bail!("the test does not know this table"),
         }
-        Ok(())
-    }
-
-    fn read_end(&mut self, number: &str, until: &str, text: &str) -> Result<StatedEnd> {
-        if let Some(day) = until
-            .strip_prefix("confirmed on ")
-            .and_then(|rest| rest.strip_suffix("; no end was reported"))
-        {
-            let holdings = self
-                .judge
-                .world
-                .account(&self.heading)
-                .into_iter()
-                .flat_map(|account| &account.holdings);
-            let mut confirmations = holdings
-                .filter(|holding| holding.number == number)
-                .flat_map(|holding| &holding.confirmations);
-            self.judge.check(
-                confirmations.any(|at| long_date(*at) == day),
-                Class::Start,
-                &[&self.heading],
-                text,
-            );
-            return Ok(StatedEnd::NotReported);
-        }
-        Ok(match until.strip_prefix("at least ") {
-            Some(at) => StatedEnd::AtLeast(time::parse(at)?),
-            None => StatedEnd::At(time::parse(until)?),
-        })
     }
 
     fn add_record(&mut self, fact: Fact, stored: &str, text: String) -> Result<()> {
-        let delivery = self.judge.delivery;
-        let period = stored.strip_suffix(" (stored later)");
-        let is_late = period.is_some();
-        let period = parse_period(period.unwrap_or(stored))?;
-        // Every event happened either in the last hour or more than a day ago.
-        let is_recent = |at: &i64| *at > delivery.from - 2 * HOUR;
-        let is_marked_rightly = match &fact {
-            Fact::Login { at, .. } => is_late != is_recent(at),
-            Fact::Number { from, .. } if is_late => !is_recent(from),
-            Fact::Number { number, .. } => {
-                let holdings = self
-                    .judge
-                    .world
-                    .account(&self.heading)
-                    .into_iter()
-                    .flat_map(|account| &account.holdings);
-                holdings
-                    .filter(|holding| holding.number == *number)
-                    .flat_map(|holding| &holding.confirmations)
-                    .any(is_recent)
+        let account = self.judge.world.account(&self.heading);
+        let mark = match stored.split_once(" last confirmation: ") {
+            None => self.check_storage(stored, &[fact.time()], &text)?,
+            Some((first, last)) => {
+                let holdings = account.into_iter().flat_map(|account| &account.holdings);
+                let earlier: Vec<Time> = holdings
+                    .filter(|holding| holding.number == fact.value())
+                    .flat_map(|holding| holding.confirmations.iter().copied())
+                    .filter(|at| *at <= fact.time())
+                    .collect();
+                self.check_storage(last, &[fact.time()], &text)?;
+                self.check_storage(first, &earlier, &text)?
             }
         };
-        let is_true = is_marked_rightly && period.from <= delivery.to && delivery.from <= period.to;
-        self.judge
-            .check(is_true, Class::Storage, &[&self.heading], &text);
-        self.prompt += usize::from(!is_late);
+        self.marks.push(mark);
         self.records.push(Record {
             account: self.heading.clone(),
             fact,
+            may_be_forged: stored.contains("may be forged"),
+            user: self.user,
             text,
         });
         Ok(())
+    }
+
+    /// Checks when a record of one of these times is said to have been stored. Returns its mark.
+    fn check_storage(&mut self, cell: &str, times: &[Time], text: &str) -> Result<&'static str> {
+        let (period, mark) = STORAGE_MARKS
+            .iter()
+            .find_map(|(mark, _)| Some((cell.strip_suffix(mark)?, *mark)))
+            .context("no mark")?;
+        let period = parse_period(period)?;
+        let is_during = |stage: &Stage| {
+            let stage = self.judge.world.during(*stage);
+            period.from < stage.to && stage.from < period.to
+        };
+        let prompt_from = period.to - 2 * HOUR;
+        let is_delivery = [Stage::History, Stage::Present, Stage::Late]
+            .iter()
+            .any(is_during);
+        let is_true = match mark {
+            "" => is_delivery && times.iter().any(|at| *at >= prompt_from - MINUTE),
+            " (stored later)" => is_delivery && times.iter().any(|at| *at <= prompt_from + MINUTE),
+            _ => is_during(&Stage::Theft),
+        };
+        self.judge
+            .check(is_true, Class::Storage, &[&self.heading], text);
+        Ok(mark)
     }
 
     fn check_count(&mut self, name: &str, logins: bool, count: &str, text: &str) -> Result<()> {
         let enclosed = self
             .enclosed
             .iter()
-            .filter(|record| {
-                record.account == name && matches!(record.fact, Fact::Login { .. }) == logins
-            })
+            .filter(|record| record.account == name && record.fact.is_login() == logins)
             .count();
         if count == "none" {
             let account = self.judge.world.account(name);
@@ -392,37 +316,36 @@ impl<'b> Reader<'_, 'b> {
             self.judge
                 .check(!has_records && enclosed == 0, Class::NoData, &[name], text);
         } else {
-            self.judge.check(
-                count.parse::<usize>()? == enclosed,
-                Class::Summary,
-                &[name],
-                text,
-            );
+            let is_true = count.parse::<usize>()? == enclosed;
+            self.judge.check(is_true, Class::Summary, &[name], text);
         }
         Ok(())
     }
 
-    /// Checks a row that compares a login with the order's port and second.
+    /// Checks a row that compares a login with the order's port and time.
     fn check_comparison(
         &mut self,
-        at: &str,
-        port: &str,
-        comparison: &str,
+        [at, port, event, comparison]: [&str; 4],
         text: &str,
     ) -> Result<()> {
         let target = self.address()?;
         let Target::Address { address, uses } = target else {
             bail!("the section is not about an address");
         };
-        let (at, port) = (time::parse(at)?, parse_port(port)?);
-        let mut logins = self
-            .judge
-            .world
-            .account(&self.account)
+        let ((at, error), port) = (parse_login_time(at)?, parse_port(port)?);
+        let account = self.judge.world.account(&self.account);
+        let exists = account
             .into_iter()
-            .flat_map(|account| &account.logins);
-        let exists =
-            logins.any(|login| (login.address, login.at, login.port) == (*address, at, port));
+            .flat_map(|account| &account.logins)
+            .any(|login| {
+                (
+                    login.address,
+                    login.at,
+                    login.clock_error,
+                    login.port,
+                    login.event,
+                ) == (*address, at, error, port, event)
+            });
         let has_same_port = port.is_some() && uses.iter().any(|used| used.port == port);
         let mut closest = uses
             .iter()
@@ -435,7 +358,11 @@ impl<'b> Reader<'_, 'b> {
             };
             let about_time = match used.at {
                 None => "time not compared",
-                Some(ordered) if ordered == at => "same second",
+                Some(ordered) if ordered.contains(at) && ordered.is_minute() => "same minute",
+                Some(ordered) if ordered.contains(at) => "same second",
+                Some(ordered) if ordered.from - error <= at && at < ordered.to + error => {
+                    "within the clock's error"
+                }
                 Some(_) => "different time",
             };
             comparison == format!("{about_port}, {about_time}")
@@ -446,186 +373,13 @@ impl<'b> Reader<'_, 'b> {
         Ok(())
     }
 
-    /// Returns whether the provider must have something that the order asks about a target.
-    fn has_data(&self, target: &Target, place: &str) -> bool {
-        let judge = &*self.judge;
-        let certain = judge.order.certain(judge.world, target);
-        if target.needs_search() {
-            place == judge.order.forum && !certain.is_empty()
-        } else {
-            certain.iter().any(|account| {
-                judge.must_have(account, place, false) || judge.must_have(account, place, true)
-            })
-        }
-    }
-
-    /// Checks a row of the table that gives a result for each target.
-    fn check_result(
-        &mut self,
-        target: &str,
-        result: &str,
-        details: &str,
-        text: &str,
-    ) -> Result<()> {
-        let (world, order) = (self.judge.world, self.judge.order);
-        let (subject, ports) = target.split_once(',').unwrap_or((target, ""));
-        let target = self.target(&joined(subject))?;
-        if let Target::Address { uses, .. } = target {
-            let printed = ports.split([' ', ',']).filter_map(|word| word.parse().ok());
-            let ordered: BTreeSet<u16> = uses.iter().filter_map(|used| used.port).collect();
-            self.judge
-                .check_target(ordered == printed.collect(), Class::Summary, target, text);
-        }
-        let results = self.results.entry(target.subject()).or_default();
-        results.push(result.to_owned());
-        let is_further = results.len() > 1;
-        let (is_true, class) = match result {
-            "Disclosed" => {
-                let names = joined(after(details, "Account:").context("no account")?);
-                let names: Vec<&str> = names.split(',').collect();
-                for name in &names {
-                    self.judge.check_link(&target.subject(), name);
-                }
-                let count = self
-                    .enclosed
-                    .iter()
-                    .filter(|record| names.contains(&record.account.as_str()))
-                    .count();
-                (
-                    details.contains(&format!("Records kept in {}: {count}.", order.forum)),
-                    Class::Summary,
-                )
-            }
-            "Not held" => {
-                let mut places = details
-                    .split([' ', '.'])
-                    .filter(|word| ["DE", "FR", "US"].contains(word))
-                    .peekable();
-                let is_unused = !target.needs_search() || self.users(target).0.is_empty();
-                (
-                    places.peek().is_some()
-                        && is_unused
-                        && !places.any(|place| self.has_data(target, place)),
-                    Class::NoData,
-                )
-            }
-            // The records of an account that is found can be erased before they are opened.
-            "No records" => {
-                let (certain, possible) =
-                    (order.certain(world, target), order.possible(world, target));
-                (certain.len() < possible.len(), Class::NoData)
-            }
-            // The clerk has chosen one of several people.
-            "Not attributed" if details.starts_with("Accounts that match:") => {
-                let count = after(details, "Accounts that match:")
-                    .unwrap_or_default()
-                    .parse()?;
-                let (certain, possible) =
-                    (order.certain(world, target), order.possible(world, target));
-                self.counted.insert(target.subject());
-                (
-                    (certain.len().max(2)..=possible.len()).contains(&count)
-                        && (is_further || certain.len() < possible.len()),
-                    Class::Summary,
-                )
-            }
-            "Not attributed" => {
-                let count =
-                    after(details, "Accounts that used this address:").context("no count")?;
-                self.check_user_count(target, count, text)?;
-                (order.certain(world, target).is_empty(), Class::NoData)
-            }
-            // Another jurisdiction than the court's refuses too, but only if it was asked.
-            "Refused" => (
-                order.is_refused && !self.is_early
-                    || order
-                        .targets
-                        .iter()
-                        .any(|named| self.has_records_abroad(named)),
-                Class::Outcome,
-            ),
-            "Still open" => (self.is_early, Class::Outcome),
-            // Every record can be searched, and every package is enclosed.
-            "Not searched" | "Answered separately" => (false, Class::Outcome),
-            _ => bail!("the test does not know this result"),
-        };
-        self.judge.check_target(is_true, class, target, text);
-        Ok(())
-    }
-
-    /// Checks the first table as a whole.
-    fn check_results(&mut self, is_partial: bool) {
-        let (world, order) = (self.judge.world, self.judge.order);
-        let says = |results: &[String], result: &str| results.iter().any(|said| said == result);
-        let is_open = self
-            .results
-            .values()
-            .any(|results| says(results, "Still open"));
-        self.judge.require(
-            is_partial == is_open,
-            Class::Outcome,
-            &[],
-            "the title does not say whether the answer is partial",
-        );
-        if order.is_refused {
-            let kinds: BTreeSet<&Vec<String>> = self.results.values().collect();
-            self.judge.require(
-                kinds.len() <= 1,
-                Class::Excess,
-                &[],
-                &format!("the results show who has records: {:?}", self.results),
-            );
-        }
-        for target in &order.targets {
-            let results = self
-                .results
-                .get(&target.subject())
-                .map_or(&[][..], Vec::as_slice);
-            // A refusal abroad is stated for every target, and does not replace the result at home.
-            let is_due = !order.is_refused && self.has_data(target, order.forum);
-            let is_answered =
-                !results.is_empty() && (!is_due || results.iter().any(|said| said != "Refused"));
-            self.judge.require(
-                is_answered,
-                Class::Letters,
-                &[],
-                &format!("the letter has only {results:?} for {target:?}"),
-            );
-            let is_shared = !target.uses().is_empty() || order.certain(world, target).len() > 1;
-            if is_shared
-                && self
-                    .links
-                    .iter()
-                    .any(|(subject, _)| *subject == target.subject())
-            {
-                let is_counted = self.counted.contains(&target.subject());
-                let text = "the letter does not say how many accounts matched";
-                self.judge
-                    .check_target(is_counted, Class::Withheld, target, text);
-            }
-        }
-    }
-
-    fn has_records_abroad(&self, target: &Target) -> bool {
-        let forum = self.judge.order.forum;
-        self.judge
-            .world
-            .account(&target.subject())
-            .is_some_and(|account| {
-                account
-                    .holdings
-                    .iter()
-                    .any(|holding| holding.place != forum)
-            })
-    }
-
     /// Checks the sentences that state something about the whole order.
     fn check_prose(&mut self, prose: &str) -> Result<()> {
         let order = self.judge.order;
         let has_data = order
             .targets
             .iter()
-            .any(|target| self.has_data(target, order.forum));
+            .any(|target| self.judge.has_data(target, order.forum));
         for (sentence, is_true, class) in [
             (
                 "We have not disclosed any data",
@@ -637,49 +391,29 @@ impl<'b> Reader<'_, 'b> {
                 !has_data,
                 Class::NoData,
             ),
-            ("They link no account to", !has_data, Class::NoData),
-            ("we could not search some or all", false, Class::Outcome),
+            ("may be incomplete", false, Class::Outcome),
             ("still in use", false, Class::NoEnd),
         ] {
             if prose.contains(sentence) {
-                self.judge.check(
-                    is_true,
-                    class,
-                    &[],
-                    &format!("the letter says `{sentence}`"),
-                );
+                let text = format!("the letter says `{sentence}`");
+                self.judge.check(is_true, class, &[], &text);
             }
         }
-        let warnings = prose.matches("may belong to another person").count();
-        self.judge.require(warnings >= self.doubtful, Class::Person, &[], "the letter names an account for an address, and does not say that its port is in doubt");
         if let Some(place) = after(
             prose,
             "the records that we keep in the following jurisdiction:",
-        )
-        .filter(|_| !self.records.is_empty())
-        {
-            self.judge.check(
-                place == order.forum,
-                Class::Summary,
-                &[],
-                &format!("the letter covers {place}"),
-            );
+        ) {
+            let text = format!("the letter covers {place}");
+            self.judge
+                .check(place == order.forum, Class::Summary, &[], &text);
         }
-        for (label, count) in [
-            ("that is, within two hours:", self.prompt),
-            (
-                "by an import from another system:",
-                self.records.len() - self.prompt,
-            ),
-        ] {
+        for (mark, label) in STORAGE_MARKS {
+            let count = self.marks.iter().filter(|other| **other == mark).count();
             let stated: usize = after(prose, label).unwrap_or("0").parse()?;
             if stated + count > 0 {
-                self.judge.check(
-                    stated == count,
-                    Class::Storage,
-                    &[],
-                    &format!("the certificate says `{label} {stated}` instead of {count}"),
-                );
+                let text = format!("the certificate says `{label} {stated}` instead of {count}");
+                self.judge
+                    .check(stated == count, Class::Storage, &[], &text);
             }
         }
         Ok(())

@@ -1,46 +1,59 @@
 //! Compares every statement that the product makes to a court with what really happened.
 //!
 //! The test is a black box, and uses none of the product's crates. For each seed it invents a world
-//! of users, sends their events to a development cluster, takes eleven orders to their answers, and
-//! checks those against the world. CONTRIBUTING.md lists the settings.
+//! of users, sends their events to a development cluster, takes thirteen orders to their answers,
+//! and checks those against the world. CONTRIBUTING.md lists the settings.
 
 mod backend;
 mod browser;
+mod cells;
 mod clerk;
+mod clock;
 mod cluster;
 mod damage;
 mod generator;
+mod import;
 mod letter;
+mod operator;
 mod orders;
 mod paper;
 mod pdf;
 mod preservation;
 mod random;
+mod record;
 mod records;
+mod results;
+mod sentences;
 mod tally;
+mod theft;
 mod time;
+mod timeline;
+mod today;
 mod world;
 
 use std::collections::BTreeSet;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::str::FromStr;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use anyhow::{Context, Result, anyhow};
 use serde_json::Value;
 
+use crate::backend::Backend;
 use crate::clerk::{Answer, Clerk, Package};
 use crate::cluster::Cluster;
 use crate::damage::BadDisk;
-use crate::generator::WORLDS_PER_CLUSTER;
+use crate::generator::Story;
 use crate::letter::Kind;
+use crate::orders::Order;
 use crate::random::Random;
-use crate::records::{Judge, Record};
+use crate::record::Record;
+use crate::records::Judge;
 use crate::tally::{Class, Tally};
-use crate::time::Window;
+use crate::timeline::Stage;
 
-/// How many statements are checked by default. That takes two seeds, and about a minute on two cores.
-const STATEMENTS: usize = 1_800;
+/// How many statements are checked by default. That takes two seeds.
+const STATEMENTS: usize = 3_000;
 /// How many orders are worked on at the same time.
 const CLERKS: usize = 6;
 /// How many faults of each class are described for one seed.
@@ -64,32 +77,30 @@ fn every_statement_to_a_court_is_true() -> Result<()> {
     let damage: Option<u8> = setting("DAMAGE")?;
     let growth: Option<u8> = setting("GROWTH")?;
     let mut total = Tally::default();
-    let mut seeds = first_seed..;
-    // A cluster has daily budgets, so a long run needs several.
-    'run: loop {
-        let cluster = Cluster::start(&program.canonicalize()?, setting("PORT")?)?;
-        let mut partitions = 1;
-        for seed in seeds.by_ref().take(WORLDS_PER_CLUSTER as usize) {
-            let has_damage = damage.map_or(seed == first_seed, |switch| switch > 0);
-            let grows = growth.map_or(seed == first_seed + 1, |switch| switch > 0);
-            partitions += u16::from(grows);
-            let tally = test_world(&cluster, seed, has_damage, grows.then_some(partitions))?;
-            println!(
-                "seed {seed}: {} statements, faults: {:?}",
-                tally.statements,
-                tally.by_class()
-            );
-            let is_stuck = tally.statements == 0;
-            for class in tally.by_class().keys() {
-                let faults = tally.faults.iter().filter(|(other, _)| other == class);
-                for (_, report) in faults.take(EXAMPLES) {
-                    println!("\n{class:?}, with BAILIWICK_TRUTH_SEED={seed}: {report}");
-                }
+    for seed in first_seed.. {
+        let run = Run {
+            seed,
+            has_damage: damage.map_or(seed == first_seed, |switch| switch > 0),
+            partitions: 1 + u16::from(growth.map_or(seed == first_seed + 1, |switch| switch > 0)),
+        };
+        let tally = run
+            .test_world(&program.canonicalize()?)
+            .with_context(|| format!("with BAILIWICK_TRUTH_SEED={seed}"))?;
+        println!(
+            "seed {seed}: {} statements, faults: {:?}",
+            tally.statements,
+            tally.by_class()
+        );
+        let is_stuck = tally.statements == 0;
+        for class in tally.by_class().keys() {
+            let faults = tally.faults.iter().filter(|(other, _)| other == class);
+            for (_, report) in faults.take(EXAMPLES) {
+                println!("\n{class:?}, with BAILIWICK_TRUTH_SEED={seed}: {report}");
             }
-            total.add(tally);
-            if total.statements >= wanted || is_stuck {
-                break 'run;
-            }
+        }
+        total.add(tally);
+        if total.statements >= wanted || is_stuck {
+            break;
         }
     }
     let classes = total.by_class();
@@ -106,88 +117,120 @@ fn every_statement_to_a_court_is_true() -> Result<()> {
     Ok(())
 }
 
-/// Raises a jurisdiction's number of partitions, if a number is given.
-fn grow(cluster: &Cluster, code: &str, partitions: Option<u16>) -> Result<()> {
-    if let Some(count) = partitions {
-        let command = format!("operator jurisdiction change {code} --partitions {count} --yes");
-        cluster.run("operator-1", &command)?.checked()?;
-    }
-    Ok(())
-}
-
-fn test_world(
-    cluster: &Cluster,
+/// The test of one world, on a cluster of its own.
+struct Run {
     seed: u64,
     has_damage: bool,
-    partitions: Option<u16>,
-) -> Result<Tally> {
-    let mut random = Random::new(seed);
-    let start = time::now();
-    let mut story = generator::generate(seed, start, &mut random);
-    let mut tally = Tally::default();
-    std::thread::scope(|scope| {
-        let growth = scope.spawn(|| grow(cluster, "DE", partitions));
-        backend::deliver(cluster, &story, &mut random, &mut tally)?;
-        growth.join().map_err(|_| anyhow!("the growth panicked"))?
-    })?;
-    let bad_disk = has_damage
-        .then(|| BadDisk::damage_while_stopped(cluster, seed))
-        .transpose()?;
-    let preserved =
-        preservation::preserve_and_delete(cluster, &mut story, &mut random, &mut tally)?;
-    let deleted = backend::delete_and_return(cluster, &mut story, &preserved, &mut tally)?;
-    let delivery = Window {
-        from: start,
-        to: time::now(),
-    };
-    let orders = orders::invent(seed, &story, &preserved, &deleted, &mut random);
+    /// The number of partitions to which DE and FR grow.
+    partitions: u16,
+}
 
-    let (world, next) = (&story.world, AtomicUsize::new(0));
-    let work = || {
+impl Run {
+    fn test_world(&self, program: &Path) -> Result<Tally> {
+        let mut random = Random::new(self.seed);
+        let mut story = generator::generate(self.seed, timeline::present(time::now()), &mut random);
         let mut tally = Tally::default();
-        while let Some(order) = orders.get(next.fetch_add(1, Ordering::Relaxed)) {
-            let clerk = Clerk {
-                cluster,
-                world,
-                order,
-            };
-            let answer = if order.is_typed {
-                paper::answer_typed_order(&clerk)
-            } else {
-                clerk.answer_signed_order()
-            };
-            let mut judge = Judge {
-                world,
-                order,
-                delivery,
-                tally: Tally::default(),
-            };
-            if let Err(error) = answer.and_then(|answer| check_answer(&mut judge, &answer)) {
-                judge.require(
-                    false,
-                    Class::Unanswered,
-                    &[],
-                    &format!("{error:#}\n  about {:?}", order.targets),
-                );
-            }
-            tally.add(judge.tally);
+        let start = story.world.during(Stage::History).from;
+        let mut cluster = Cluster::start(program, setting("PORT")?, start)?;
+        // One jurisdiction exceeds its budget for endings on the first day, and the other today.
+        let mut floods = [("FR", 1), ("DE", self.partitions)];
+        floods.rotate_left(usize::from(self.seed.is_multiple_of(4)));
+        let mut backend = Backend {
+            cluster: &cluster,
+            story: &mut story,
+            random: &mut random,
+            tally: &mut tally,
+            exhausted: None,
+        };
+        std::thread::scope(|scope| {
+            let growth = scope.spawn(|| operator::grow(&cluster, "DE", self.partitions));
+            backend.deliver(Stage::History, Some(floods[0]))?;
+            growth.join().map_err(|_| anyhow!("the growth panicked"))?
+        })?;
+        preservation::preserve(&cluster, &mut story, &mut tally)?;
+        operator::add_pseudonym_keys(&mut cluster, &mut random)?;
+
+        let now = story.world.now;
+        cluster.clock.move_to(now)?;
+        // A home group writes to its partitions every few hours of real time, and after a start.
+        if self.partitions > 1 {
+            cluster.restart()?;
         }
-        tally
-    };
-    std::thread::scope(|scope| {
-        let clerks: Vec<_> = (0..CLERKS).map(|_| scope.spawn(work)).collect();
-        grow(cluster, "FR", partitions)?;
-        let repair = bad_disk.map_or(Ok(()), BadDisk::damage_while_running);
-        for clerk in clerks {
-            tally.add(
-                clerk
-                    .join()
-                    .map_err(|_| anyhow!("a check panicked with seed {seed}"))?,
-            );
-        }
-        repair.with_context(|| format!("with seed {seed}"))?;
+        let begin = |stage: Stage| cluster.clock.move_to(stage.window(now).from);
+        let mut backend = Backend {
+            cluster: &cluster,
+            story: &mut story,
+            random: &mut random,
+            tally: &mut tally,
+            exhausted: None,
+        };
+        backend.deliver(Stage::Present, Some(floods[1]))?;
+        let bad_disk = self
+            .has_damage
+            .then(|| BadDisk::damage_while_stopped(&cluster, self.seed))
+            .transpose()?;
+        let changed_today = backend.act_today()?;
+        begin(Stage::Late)?;
+        backend.deliver(Stage::Late, None)?;
+        begin(Stage::Theft)?;
+        backend.steal_and_declare()?;
+        begin(Stage::Orders)?;
+        let orders = orders::invent(&story, &changed_today, &mut random);
+        tally.add(self.answer_orders(&cluster, &story, &orders, bad_disk)?);
         Ok(tally)
-    })
+    }
+
+    /// Lets the clerks work, while FR grows and its files are damaged.
+    fn answer_orders(
+        &self,
+        cluster: &Cluster,
+        story: &Story,
+        orders: &[Order],
+        bad_disk: Option<BadDisk<'_>>,
+    ) -> Result<Tally> {
+        let (world, next) = (&story.world, AtomicUsize::new(0));
+        let work = || {
+            let mut tally = Tally::default();
+            while let Some(order) = orders.get(next.fetch_add(1, Ordering::Relaxed)) {
+                tally.add(test_order(&Clerk {
+                    cluster,
+                    world,
+                    order,
+                }));
+            }
+            tally
+        };
+        std::thread::scope(|scope| {
+            let clerks: Vec<_> = (0..CLERKS).map(|_| scope.spawn(work)).collect();
+            operator::grow(cluster, "FR", self.partitions)?;
+            let repair = bad_disk.map_or(Ok(()), BadDisk::damage_while_running);
+            let mut tally = Tally::default();
+            for clerk in clerks {
+                tally.add(clerk.join().map_err(|_| anyhow!("a check panicked"))?);
+            }
+            repair.map(|()| tally)
+        })
+    }
+}
+
+fn test_order(clerk: &Clerk<'_>) -> Tally {
+    let Clerk { world, order, .. } = *clerk;
+    let answer = if order.is_typed {
+        paper::answer_typed_order(clerk)
+    } else {
+        clerk.answer_signed_order()
+    };
+    let mut judge = Judge {
+        world,
+        order,
+        was_asked: answer.as_ref().is_ok_and(|answer| answer.was_asked),
+        tally: Tally::default(),
+    };
+    if let Err(error) = answer.and_then(|answer| check_answer(&mut judge, &answer)) {
+        let text = format!("{error:#}\n  about {:?}", order.targets);
+        judge.require(false, Class::Unanswered, &[], &text);
+    }
+    judge.tally
 }
 
 fn check_answer(judge: &mut Judge<'_>, answer: &Answer) -> Result<()> {
@@ -231,6 +274,8 @@ fn check_answer(judge: &mut Judge<'_>, answer: &Answer) -> Result<()> {
 fn is_same_table(records: &[Value], csv: &str) -> bool {
     // Only `found_by` can contain a comma, and it is then in quotes.
     let csv = csv.replace(", ", "\0").replace(['"', '\'', '\u{feff}'], "");
+    // The JSON file leaves out a mark that does not apply.
+    let csv = csv.replace(",false", ",");
     let mut lines = csv.lines();
     let heads: Vec<&str> = lines.next().unwrap_or_default().split(',').collect();
     let expected = records.iter().map(|record| {

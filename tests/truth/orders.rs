@@ -1,11 +1,18 @@
 //! Invents the orders that courts send about a world, and says whom each of their targets means.
 
+use std::collections::BTreeMap;
 use std::net::IpAddr;
+
+use anyhow::{Context, Result};
 
 use crate::generator::{Rush, Story};
 use crate::random::Random;
-use crate::time::{self, DAY, MINUTE, Time, Window, iso, minute};
-use crate::world::{Account, Login, Place, World};
+use crate::time::{DAY, HOUR, MINUTE, Time, Window, iso, minute};
+use crate::timeline::Stage;
+use crate::world::{Account, End, Holding, Login, Place, World};
+
+/// A login this close to the order's time may be the one that it means, because clocks differ.
+const TOLERANCE: i64 = 2 * MINUTE;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Target {
@@ -23,18 +30,46 @@ pub(crate) enum Target {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Use {
     pub(crate) port: Option<u16>,
-    pub(crate) at: Option<Time>,
+    /// One second, or a whole minute if the order gives no seconds.
+    pub(crate) at: Option<Window>,
+}
+
+/// How well a record fits a target, the best first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Fit {
+    Exact,
+    /// The login has the order's port, and nearly its time.
+    Close,
+    /// The connection may have begun earlier, or its port was not stored.
+    Possible,
+}
+
+/// A record that leads from a target to an account.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Link {
+    pub(crate) fit: Fit,
+    pub(crate) stored: Stage,
+    /// Whether the provider must have the record, and it lies in the order's very period.
+    pub(crate) is_certain: bool,
 }
 
 impl Use {
-    /// Ranks a login from the address, the best fit first. A login without a port can have had any,
-    /// and one with another port does not fit at all.
-    fn rank(self, login: &Login) -> Option<u8> {
-        match (self.port, login.port) {
-            (None, _) => Some(u8::from(self.at != Some(login.at))),
-            (_, None) => Some(2),
-            (ordered, used) => (ordered == used).then_some(u8::from(self.at != Some(login.at))),
+    /// Returns how well a login from the address fits. One with another port does not fit at all,
+    /// and neither does one from long after the order's time.
+    fn fit(self, login: &Login) -> Option<Fit> {
+        let (earliest, latest) = (login.at - login.clock_error, login.at + login.clock_error);
+        let (after, before) = self
+            .at
+            .map_or((0, 0), |at| (earliest - (at.to - 1), at.from - latest));
+        let has_port = self.port.is_some() && self.port == login.port;
+        if after > TOLERANCE || self.port.is_some() && login.port.is_some() && !has_port {
+            return None;
         }
+        Some(match after.max(before) {
+            ..=0 if has_port || self.port.is_none() => Fit::Exact,
+            ..=TOLERANCE if has_port => Fit::Close,
+            _ => Fit::Possible,
+        })
     }
 }
 
@@ -51,10 +86,14 @@ impl Target {
         !matches!(self, Self::Account(_))
     }
 
+    /// Returns the uses of an address. Any other target has one use, without a port or a time.
     pub(crate) fn uses(&self) -> &[Use] {
         match self {
             Self::Address { uses, .. } => uses,
-            _ => &[],
+            _ => &[Use {
+                port: None,
+                at: None,
+            }],
         }
     }
 }
@@ -62,6 +101,7 @@ impl Target {
 #[derive(Clone, Debug)]
 pub(crate) struct Order {
     pub(crate) reference: String,
+    pub(crate) issued_at: Time,
     /// The court's state. In a development cluster, only that jurisdiction discloses to it.
     pub(crate) forum: Place,
     pub(crate) targets: Vec<Target>,
@@ -73,6 +113,9 @@ pub(crate) struct Order {
     pub(crate) is_typed: bool,
     /// The court gets a partial answer, and the reviewers then refuse the order.
     pub(crate) is_refused: bool,
+    /// If several people fit a target, the clerk of a typed order chooses nobody, and not the
+    /// first.
+    pub(crate) is_cautious: bool,
 }
 
 impl Order {
@@ -82,6 +125,31 @@ impl Order {
 
     pub(crate) fn needs_search(&self) -> bool {
         self.targets.iter().any(Target::needs_search)
+    }
+
+    /// Returns the target that a letter names in this way. It may write a UUID as it is stored.
+    pub(crate) fn target(&self, subject: &str) -> Result<&Target> {
+        let mut targets = self.targets.iter();
+        targets
+            .find(|target| target.subject().eq_ignore_ascii_case(subject))
+            .with_context(|| format!("the order does not name {subject}"))
+    }
+
+    /// Returns the accounts that used a target's address with any port and at any time of the
+    /// period: those whose logins the provider must have, and those whose logins it may have.
+    pub(crate) fn users<'a>(
+        &self,
+        world: &'a World,
+        target: &Target,
+    ) -> (Vec<&'a Account>, Vec<&'a Account>) {
+        let with_link = |is_certain: bool| {
+            let has_link = |account: &&Account| {
+                let links = self.links(world, account, target, Use::default());
+                links.iter().any(|link| link.is_certain || !is_certain)
+            };
+            world.accounts.iter().filter(has_link).collect()
+        };
+        (with_link(true), with_link(false))
     }
 
     /// Returns the accounts that an answer may name for a target.
@@ -94,49 +162,148 @@ impl Order {
         self.matching(world, target, true)
     }
 
+    /// Returns whether the records of a stage were stored after the order, or may be forged.
+    pub(crate) fn doubts(&self, world: &World, stage: Stage) -> bool {
+        stage == Stage::Theft || world.during(stage).from > self.issued_at
+    }
+
+    /// Returns the records that lead to an account from a number, or from one use of an address.
+    pub(crate) fn links(
+        &self,
+        world: &World,
+        account: &Account,
+        target: &Target,
+        used: Use,
+    ) -> Vec<Link> {
+        let of_holding = |holding: &Holding| {
+            let is_replaced = world.shows_takeover(holding, self.window.from, self.issued_at);
+            // A record from after the order does not displace an earlier one.
+            let is_lost = holding.lost_at() <= self.window.from
+                && !world
+                    .accounts
+                    .iter()
+                    .flat_map(|other| &other.holdings)
+                    .any(|next| {
+                        holding.end == End::Unreported(next.start())
+                            && (&next.number, next.place) == (&holding.number, holding.place)
+                            && self.doubts(world, next.stored)
+                    });
+            (world.may_overlap(account, holding, self.window) && !is_replaced).then(|| Link {
+                fit: Fit::Exact,
+                stored: holding.stored,
+                is_certain: holding.overlaps(self.window)
+                    && !is_lost
+                    && world.must_keep_holding(account, holding),
+            })
+        };
+        let of_login = |login: &Login| {
+            Some(Link {
+                fit: used.fit(login)?,
+                stored: login.stored,
+                is_certain: self.window.contains(login.at) && world.must_keep_login(account, login),
+            })
+        };
+        match target {
+            Target::Account(_) => Vec::new(),
+            Target::Number(number) => account
+                .holdings
+                .iter()
+                .filter(|holding| (&holding.number, holding.place) == (number, self.forum))
+                .filter_map(of_holding)
+                .collect(),
+            Target::Address { address, .. } => account
+                .logins
+                .iter()
+                .filter(|login| (login.address, login.place) == (*address, self.forum))
+                .filter(|login| self.window.widened().contains(login.at))
+                .filter_map(of_login)
+                .collect(),
+        }
+    }
+
+    /// Returns the records that lead to an account from a target, in any of its uses.
+    pub(crate) fn all_links(&self, world: &World, account: &Account, target: &Target) -> Vec<Link> {
+        let uses = target.uses().iter();
+        uses.flat_map(|used| self.links(world, account, target, *used))
+            .collect()
+    }
+
+    /// Returns the accounts that fit a target best. With `is_certain`, they do so whichever records
+    /// the provider still has. Otherwise they may do so.
     fn matching<'a>(
         &self,
         world: &'a World,
         target: &Target,
         is_certain: bool,
     ) -> Vec<&'a Account> {
-        let best_rank = |account: &Account, address: IpAddr, used: Use, is_certain: bool| {
-            let logins = account.logins.iter().filter(|login| {
-                (login.address, login.place) == (address, self.forum)
-                    && if is_certain {
-                        self.window.contains(login.at) && world.must_keep_login(account, login)
-                    } else {
-                        self.window.widened().contains(login.at)
-                    }
-            });
-            logins.filter_map(|login| used.rank(login)).min()
+        if let Target::Account(name) = target {
+            return Vec::from_iter(world.account(name));
+        }
+        let rank = |account: &Account, used: Use, is_certain: bool| {
+            let links = self.links(world, account, target, used).into_iter();
+            links
+                .filter(|link| link.is_certain || !is_certain)
+                .map(|link| (self.doubts(world, link.stored), link.fit))
+                .min()
         };
-        let matches = |account: &&Account| match target {
-            Target::Account(name) => world
-                .account(name)
-                .is_some_and(|named| named.name == account.name),
-            Target::Number(number) => account.holdings.iter().any(|holding| {
-                (&holding.number, holding.place) == (number, self.forum)
-                    && if is_certain {
-                        holding.overlaps(self.window)
-                            && self.window.from < holding.lost_at()
-                            && world.must_keep_holding(account, holding)
-                    } else {
-                        holding.may_overlap(self.window)
-                            && !world.shows_takeover(holding, self.window.from)
-                    }
-            }),
-            Target::Address { address, uses } => uses.iter().any(|used| {
-                best_rank(account, *address, *used, is_certain).is_some_and(|rank| {
-                    // Another account rules this one out if it fits better.
+        let matches = |account: &&Account| {
+            target.uses().iter().any(|used| {
+                rank(account, *used, is_certain).is_some_and(|own| {
                     let mut others = world.accounts.iter();
                     others.all(|other| {
-                        best_rank(other, *address, *used, true).is_none_or(|best| rank <= best)
+                        other.name == account.name
+                            || rank(other, *used, !is_certain).is_none_or(|best| own <= best)
                     })
                 })
-            }),
+            })
         };
         world.accounts.iter().filter(matches).collect()
+    }
+
+    /// Returns which of the things that make an answer hard apply to a target.
+    fn difficulties(&self, world: &World, target: &Target) -> [bool; 7] {
+        let possible = self.possible(world, target);
+        let has_holding = |test: &dyn Fn(&Account, &Holding) -> bool| {
+            possible.iter().any(|account| {
+                let mut holdings = account.holdings.iter();
+                holdings.any(|holding| {
+                    (!target.needs_search() || holding.number == target.subject())
+                        && world.may_overlap(account, holding, self.window)
+                        && test(account, holding)
+                })
+            })
+        };
+        let accounts = world.accounts.iter();
+        let links: Vec<Link> = accounts
+            .flat_map(|account| self.all_links(world, account, target))
+            .collect();
+        [
+            possible.len() > 1,
+            links.iter().any(|link| self.doubts(world, link.stored)),
+            links.iter().all(|link| link.fit != Fit::Exact),
+            target.uses()[0].at.is_some_and(Window::is_minute),
+            has_holding(&|_, holding| holding.forged_end.is_some()),
+            has_holding(&|_, holding| matches!(holding.end, End::Moved(_))),
+            has_holding(&|account, holding| account.may_be_unconfirmed(holding)),
+        ]
+    }
+
+    fn may_need_choice(&self, world: &World, target: &Target) -> bool {
+        target.needs_search()
+            && !self.is_clear(world, target)
+            && !self.possible(world, target).is_empty()
+    }
+
+    /// Returns whether a target means exactly one account, so that no clerk may have to choose.
+    pub(crate) fn is_clear(&self, world: &World, target: &Target) -> bool {
+        let (certain, possible) = (self.certain(world, target), self.possible(world, target));
+        possible.len() == 1
+            && certain.iter().any(|account| {
+                let mut links = self.all_links(world, account, target).into_iter();
+                links.any(|link| {
+                    link.is_certain && link.fit < Fit::Possible && !self.doubts(world, link.stored)
+                })
+            })
     }
 
     pub(crate) fn describe(&self) -> String {
@@ -148,8 +315,10 @@ impl Order {
         };
         let (from, to) = (iso(self.window.from), iso(self.window.to));
         format!(
-            "{form} order {} from {} for {kinds}, {from} until before {to}",
-            self.reference, self.forum
+            "{form} order {} from {} for {kinds}, {from} until before {to}, issued at {}",
+            self.reference,
+            self.forum,
+            iso(self.issued_at)
         )
     }
 }
@@ -159,20 +328,15 @@ struct Court<'a> {
     random: &'a mut Random,
 }
 
-/// Returns the orders about a world. `preserved` are the accounts that were deleted under a hold, and
-/// `deleted` those that were deleted today without one.
-pub(crate) fn invent(
-    seed: u64,
-    story: &Story,
-    preserved: &[usize],
-    deleted: &[usize],
-    random: &mut Random,
-) -> Vec<Order> {
+/// Returns the orders about a world. The users of `changed_today` have acted during the test.
+pub(crate) fn invent(story: &Story, changed_today: &[usize], random: &mut Random) -> Vec<Order> {
     let mut court = Court { story, random };
     let mut orders = vec![
         court.about_rush(true),
         court.about_rush(false),
         court.about_numbers(),
+        court.about_doubtful_ends(true),
+        court.about_doubtful_ends(false),
         court.about_accounts("DE", false, true),
         court.about_accounts("DE", false, false),
         Order {
@@ -181,20 +345,24 @@ pub(crate) fn invent(
         },
         court.about_accounts("DE", true, false),
         court.about_accounts("FR", true, false),
-        court.about_current_numbers(&[preserved, deleted].concat()),
+        court.about_current_numbers(changed_today),
         court.about_one_target(),
-        court.about_preserved(preserved),
+        court.about_preserved(),
     ];
     for (index, order) in orders.iter_mut().enumerate() {
-        order.reference = format!("{seed}/{index}/26");
+        order.reference = format!("{}/{index}/26", story.seed);
     }
+    orders.retain(|order| !order.targets.is_empty());
     orders
 }
 
 impl Court<'_> {
-    fn order(&self, window: Window) -> Order {
+    fn order(&mut self, window: Window) -> Order {
+        let next = *self.random.pick(&[Stage::Late, Stage::Late, Stage::Orders]);
         Order {
             reference: String::new(),
+            issued_at: self.story.world.during(next).from - HOUR,
+            is_cautious: self.random.percent(40),
             forum: "DE",
             targets: Vec::new(),
             asks_for_logins: false,
@@ -256,7 +424,7 @@ impl Court<'_> {
     }
 
     fn about_current_numbers(&mut self, changed_today: &[usize]) -> Order {
-        let from = time::now();
+        let from = self.story.world.during(Stage::Orders).from;
         let mut order = Order {
             targets: self.accounts(3, "DE", changed_today),
             is_current: true,
@@ -276,9 +444,11 @@ impl Court<'_> {
         order
     }
 
-    fn about_preserved(&self, preserved: &[usize]) -> Order {
-        let world = &self.story.world;
-        let to = minute(world.now);
+    fn about_preserved(&mut self) -> Order {
+        let Story {
+            world, preserved, ..
+        } = self.story;
+        let to = world.now + HOUR;
         Order {
             targets: preserved
                 .iter()
@@ -286,30 +456,71 @@ impl Court<'_> {
                 .collect(),
             asks_for_logins: true,
             ..self.order(Window {
-                from: to - 175 * DAY,
+                from: to - 182 * DAY,
                 to,
             })
         }
     }
 
-    /// Adds targets until the order has `count`. The clerk has to choose a person for at most one.
+    /// Asks about numbers, or their accounts, whose end in DE is a move, over the budget or forged.
+    fn about_doubtful_ends(&mut self, by_number: bool) -> Order {
+        let to = self.story.world.now;
+        let from = to - self.random.pick(&[DAY, 90 * DAY]);
+        let mut order = self.order(Window { from, to });
+        let mut candidates = Vec::new();
+        for account in &self.story.world.accounts {
+            let holdings = account.holdings.iter().filter(|holding| {
+                holding.place == "DE"
+                    && !self
+                        .story
+                        .world
+                        .is_past_retention("DE", holding.until(), Stage::Orders)
+                    && (matches!(holding.end, End::Moved(_))
+                        || holding.forged_end.is_some()
+                        || account.may_be_unconfirmed(holding))
+            });
+            candidates.extend(holdings.map(|holding| match by_number {
+                true => Target::Number(holding.number.clone()),
+                false => Target::Account(account.name.clone()),
+            }));
+        }
+        self.fill(&mut order, candidates, 10);
+        order
+    }
+
+    /// Adds targets until the order has `count`. The clerk may have to choose a person for at most
+    /// two.
     fn fill(&mut self, order: &mut Order, mut candidates: Vec<Target>, count: usize) {
         self.random.shuffle(&mut candidates);
-        // Targets that several people can mean are the hardest, so one of them comes first.
+        // One target of each kind comes first, so that rare kinds are in many orders.
         let world = &self.story.world;
-        let shared = candidates
-            .iter()
-            .position(|target| order.certain(world, target).len() > 1);
-        candidates.rotate_left(shared.unwrap_or(0));
-        let mut has_choice = false;
+        let mut seen = BTreeMap::<_, usize>::new();
+        candidates.sort_by_cached_key(|target| {
+            let count = seen.entry(order.difficulties(world, target)).or_default();
+            *count += 1;
+            *count
+        });
+        let mut choices = 0;
         for target in candidates {
-            let is_choice = order.possible(&self.story.world, &target).len() > 1;
+            let is_choice = order.may_need_choice(world, &target);
+            // The choice of a person counts for every target that leads to that person.
+            let is_entangled = order.targets.iter().any(|other| {
+                (is_choice || order.may_need_choice(world, other))
+                    && world.accounts.iter().any(|account| {
+                        let leads = |target| !order.all_links(world, account, target).is_empty();
+                        leads(&target) && leads(other)
+                    })
+            });
             let is_new = order
                 .targets
                 .iter()
                 .all(|other| !other.subject().eq_ignore_ascii_case(&target.subject()));
-            if order.targets.len() < count && is_new && !(is_choice && has_choice) {
-                has_choice |= is_choice;
+            // The policy lets an address stand for one person, whatever the number of its uses.
+            if is_entangled || is_choice && target.uses().len() > 1 {
+                continue;
+            }
+            if order.targets.len() < count && is_new && !(is_choice && choices == 2) {
+                choices += usize::from(is_choice);
                 order.targets.push(target);
             }
         }
@@ -346,29 +557,27 @@ impl Court<'_> {
         order
     }
 
-    /// Returns a target for each login of a rush: with its port, its second, both or neither, or with
+    /// Returns a target for each login of a rush: with its port, its time, both or neither, or with
     /// a port that nobody used. Some have such a port as a second use.
     fn addresses(&mut self, rush: &Rush) -> Vec<Target> {
-        let during = Window {
-            from: rush.start,
-            to: rush.start + 10 * MINUTE,
-        };
-        let logins = self
-            .story
-            .world
-            .accounts
-            .iter()
-            .flat_map(|account| &account.logins);
-        logins
-            .filter(|login| during.contains(login.at) && rush.addresses.contains(&login.address))
+        rush.logins(&self.story.world)
             .map(|login| {
                 let unused = Some(self.random.between(1, 1023) as u16);
+                let (from, length) = match self.random.index(10) {
+                    0..3 => (minute(login.at), MINUTE),
+                    3 => ((login.at - 3).max(rush.start), 1),
+                    _ => (login.at, 1),
+                };
+                let at = Some(Window {
+                    from,
+                    to: from + length,
+                });
                 let (port, at) = match self.random.index(12) {
                     0 => (None, None),
-                    1 => (None, Some(login.at)),
-                    2..4 => (unused, Some(login.at).filter(|_| self.random.percent(50))),
-                    4..7 => (login.port, None),
-                    _ => (login.port, Some(login.at)),
+                    1..3 => (None, at),
+                    3..5 => (unused, at.filter(|_| self.random.percent(50))),
+                    5..7 => (login.port, None),
+                    _ => (login.port, at),
                 };
                 let mut uses = vec![Use { port, at }];
                 if port.is_some() && port != unused && self.random.percent(15) {
@@ -386,10 +595,11 @@ impl Court<'_> {
     }
 
     fn about_rush(&mut self, is_typed: bool) -> Order {
-        let rush = self.random.pick(&self.story.rushes);
+        // The last rush is past its retention.
+        let rush = &self.story.rushes[*self.random.pick(&[0, 0, 1, 1, 2, 2, 3])];
         let window = Window {
             from: rush.start,
-            to: rush.start + 10 * MINUTE,
+            to: rush.start + self.random.pick(&[10, 50, 50]) * MINUTE,
         };
         let mut order = Order {
             is_typed,

@@ -9,12 +9,14 @@ use crate::browser::{Browser, attribute};
 use crate::clerk::{Answer, Clerk, Package, Request};
 use crate::cluster::{find, wait_for};
 use crate::orders::{Target, Use};
-use crate::time::{DAY, HOUR, MINUTE, Time, german, german_offset, iso};
+use crate::time::{HOUR, MINUTE, Time, german, german_offset, iso};
 
 struct Office<'a> {
     clerk: &'a Clerk<'a>,
     mila: Browser,
     noah: Browser,
+    /// Whether the console has asked the clerk to choose a person.
+    was_asked: bool,
 }
 
 pub(crate) fn answer_typed_order(clerk: &Clerk<'_>) -> Result<Answer> {
@@ -23,6 +25,7 @@ pub(crate) fn answer_typed_order(clerk: &Clerk<'_>) -> Result<Answer> {
         clerk,
         mila: Browser::sign_in(console, "mila")?,
         noah: Browser::sign_in(console, "noah")?,
+        was_asked: false,
     };
     let case = office.type_order()?;
     let mut requests = office.enter()?;
@@ -55,6 +58,7 @@ pub(crate) fn answer_typed_order(clerk: &Clerk<'_>) -> Result<Answer> {
         package,
         letter: letter.body,
         early_letter: None,
+        was_asked: office.was_asked,
     })
 }
 
@@ -95,15 +99,21 @@ impl Office<'_> {
                 .join("."),
             (IpAddr::V6(address), None) => address.to_string().to_uppercase(),
         };
-        match used.at.map(german) {
-            None => line,
-            Some((_, time, zone)) if position.is_multiple_of(2) => format!("{line}, {time} {zone}"),
-            Some((day, time, zone)) => format!("IP {line} am {day} um {time} Uhr ({zone})"),
+        let Some(at) = used.at else {
+            return line;
+        };
+        let (day, time, zone) = german(at.from);
+        let time = if at.is_minute() { &time[..5] } else { &time };
+        if position.is_multiple_of(2) {
+            format!("{line}, {time} {zone}")
+        } else {
+            format!("IP {line} am {day} um {time} Uhr ({zone})")
         }
     }
 
-    /// Writes the zone and the period, with its last minute or second, which the form includes.
-    fn write_period(&self) -> [String; 3] {
+    /// Writes the zone, the order's date and the period. The form includes the period's last minute
+    /// or second.
+    fn write_times(&self) -> [String; 4] {
         let window = self.clerk.order.window;
         // A time near a change of the clocks can be ambiguous.
         let is_local = [window.from, window.to]
@@ -119,7 +129,14 @@ impl Office<'_> {
             (to - 1, 19)
         };
         let zone = if is_local { "Europe/Berlin" } else { "" };
-        [zone, &iso(from)[..length], &iso(last)[..length]].map(str::to_owned)
+        let issued = iso(shown(self.clerk.order.issued_at));
+        [
+            zone,
+            &issued[..16],
+            &iso(from)[..length],
+            &iso(last)[..length],
+        ]
+        .map(str::to_owned)
     }
 
     /// Drops the order and types it in. Returns the path of its page.
@@ -131,8 +148,7 @@ impl Office<'_> {
             .enumerate()
             .map(|(position, target)| self.write_target(position, target))
             .collect();
-        let (targets, [zone, from, to]) = (targets.join("\n"), self.write_period());
-        let issued = iso(self.clerk.world.now / DAY * DAY - 12 * HOUR);
+        let (targets, [zone, issued, from, to]) = (targets.join("\n"), self.write_times());
         let original = format!("An invented order, {}", order.reference);
         let case = self.mila.drop_original(&original)?;
         self.mila
@@ -141,7 +157,7 @@ impl Office<'_> {
             ("officer", "not-listed"),
             ("reference", &order.reference),
             ("legal_basis", "Regulation (EU) 2023/1543"),
-            ("issued_at", &issued[..16]),
+            ("issued_at", &issued),
             ("scope.subjects", &targets),
             ("scope.kinds", "phone"),
             ("scope.purpose", "identify"),
@@ -161,18 +177,21 @@ impl Office<'_> {
     }
 
     /// Enters the order on the current page. If several people match a target, the clerk takes the
-    /// first.
+    /// first, or nobody. The clerk never takes those whose records came after the order.
     fn enter(&mut self) -> Result<Vec<Request>> {
-        let choices: Vec<(String, String)> = self
+        let mut choices: Vec<(String, String)> = self
             .mila
             .page
             .split("<fieldset")
+            .filter(|group| !group.contains("They are left out unless you choose them"))
             .filter_map(|group| {
                 let first = group.split("<input").nth(1)?;
                 let name = attribute(first, "name").filter(|name| name.starts_with("person-"))?;
                 Some((name, attribute(first, "value")?))
             })
             .collect();
+        self.was_asked |= !choices.is_empty();
+        choices.retain(|_| !self.clerk.order.is_cautious);
         let mut fields = vec![
             ("dual", "both"),
             ("conflict", "none"),
@@ -197,8 +216,10 @@ impl Office<'_> {
             .collect();
         requests.sort_by(|a, b| a.id.cmp(&b.id));
         requests.dedup_by(|a, b| a.id == b.id);
+        let has_nobody = self.was_asked && self.mila.page.contains("Nothing was entered.");
         ensure!(
-            !requests.is_empty() && !self.mila.page.contains("It was not entered here"),
+            (has_nobody || !requests.is_empty())
+                && !self.mila.page.contains("It was not entered here"),
             "the order was not entered: {}",
             self.mila.text()
         );

@@ -49,6 +49,9 @@ impl Layout {
         }
         let baseline = std::mem::replace(&mut self.baseline, run.y);
         match self.blocks.last_mut() {
+            Some(Block::Heading(start)) if run.is_bold && start.contains("(continued) –") => {
+                *start += &format!(" {}", run.text);
+            }
             _ if run.is_bold => self.blocks.push(Block::Heading(run.text)),
             Some(Block::Line(line)) if baseline == run.y => *line += &format!(" {}", run.text),
             _ => self.blocks.push(Block::Line(run.text)),
@@ -66,11 +69,18 @@ impl Layout {
         if runs.first().is_some_and(|run| run.is_bold) {
             self.heads = cells;
         } else if cells.len() > 1 {
-            let row = self
+            let row: Vec<(String, String)> = self
                 .heads
                 .iter()
-                .map(|(x, head)| (head.clone(), cells.remove(x).unwrap_or_default()));
-            self.blocks.push(Block::Row(row.collect()));
+                .map(|(x, head)| (head.clone(), cells.remove(x).unwrap_or_default()))
+                .collect();
+            match (self.blocks.last_mut(), &row[..]) {
+                // A row that runs over a page repeats only its first cell.
+                (Some(Block::Row(start)), [_, (_, second), (_, rest)]) if second.is_empty() => {
+                    start[2].1 += &format!(" {rest}");
+                }
+                _ => self.blocks.push(Block::Row(row)),
+            }
         }
     }
 }

@@ -2,93 +2,20 @@
 //! come from `records.json` or from the tables of the letter.
 
 use std::collections::BTreeSet;
-use std::net::IpAddr;
-
-use anyhow::{Context, Result};
-use serde_json::Value;
 
 use crate::orders::{Order, Target};
+use crate::record::{Doubt, Fact, Record, StatedEnd};
 use crate::tally::{Class, Tally};
-use crate::time::{self, Time, Window, iso, minute};
+use crate::time::{Time, iso, minute};
+use crate::timeline::Stage;
 use crate::world::{Account, End, Holding, World};
-
-/// What an answer says about the end of a number.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum StatedEnd {
-    At(Time),
-    AtLeast(Time),
-    NotReported,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Fact {
-    Number {
-        number: String,
-        from: Time,
-        end: StatedEnd,
-    },
-    Login {
-        address: IpAddr,
-        at: Time,
-        port: Option<u16>,
-        transport: String,
-    },
-}
-
-/// A record as the answer states it.
-#[derive(Clone, Debug)]
-pub(crate) struct Record {
-    pub(crate) account: String,
-    pub(crate) fact: Fact,
-    /// The answer's own words, for the report of a failure.
-    pub(crate) text: String,
-}
-
-impl Record {
-    pub(crate) fn from_json(record: &Value) -> Result<Self> {
-        let text = |field: &str| {
-            record[field]
-                .as_str()
-                .with_context(|| format!("no {field} in {record}"))
-        };
-        let time = |field: &str| time::parse(text(field)?);
-        let fact = if record["kind"] == "phone" {
-            let end = time("until")
-                .map(StatedEnd::At)
-                .or_else(|_| time("at_least_until").map(StatedEnd::AtLeast));
-            Fact::Number {
-                number: text("value")?.to_owned(),
-                from: time("from")?,
-                end: end.unwrap_or(StatedEnd::NotReported),
-            }
-        } else {
-            Fact::Login {
-                address: text("value")?.parse()?,
-                at: time("at")?,
-                port: record["port"].as_u64().map(u16::try_from).transpose()?,
-                transport: text("transport")?.to_owned(),
-            }
-        };
-        let words = ["value", "port", "at", "from", "until", "at_least_until"]
-            .iter()
-            .filter(|field| !record[**field].is_null());
-        let words: Vec<String> = words
-            .map(|field| format!("{field} {}", record[*field]))
-            .collect();
-        Ok(Self {
-            account: text("account")?.to_owned(),
-            fact,
-            text: format!("records.json: {}", words.join(", ")),
-        })
-    }
-}
 
 /// Compares the answer to one order with the truth.
 pub(crate) struct Judge<'a> {
     pub(crate) world: &'a World,
     pub(crate) order: &'a Order,
-    /// When the backend sent the events.
-    pub(crate) delivery: Window,
+    /// Whether the clerk was asked to choose among the people who fit a target.
+    pub(crate) was_asked: bool,
     pub(crate) tally: Tally,
 }
 
@@ -200,8 +127,20 @@ impl Judge<'_> {
         }
     }
 
-    /// Checks all records of an answer. `links` has each number or address with the account that the
-    /// answer names for it.
+    /// Returns whether the provider must have something that the order asks about a target.
+    pub(crate) fn has_data(&self, target: &Target, place: &str) -> bool {
+        let certain = self.order.certain(self.world, target);
+        if target.needs_search() {
+            place == self.order.forum && !certain.is_empty()
+        } else {
+            certain.iter().any(|account| {
+                self.must_have(account, place, false) || self.must_have(account, place, true)
+            })
+        }
+    }
+
+    /// Checks all records of an answer. `links` has each number or address with the account that
+    /// the answer names for it.
     pub(crate) fn check_records(&mut self, records: &[Record], links: &BTreeSet<(String, String)>) {
         let (world, order) = (self.world, self.order);
         for (subject, name) in links {
@@ -212,23 +151,13 @@ impl Judge<'_> {
             .filter_map(|(_, name)| world.account(name))
             .collect();
         for target in &order.targets {
-            let certain = order.certain(world, target);
-            if !target.needs_search() {
-                covered.extend(certain);
-            } else if links
-                .iter()
-                .all(|(subject, _)| *subject != target.subject())
-            {
-                let names: Vec<&str> = certain
+            if target.needs_search() {
+                let is_named = links
                     .iter()
-                    .map(|account| account.name.as_str())
-                    .collect();
-                self.require(
-                    names.is_empty(),
-                    Class::Withheld,
-                    &names,
-                    &format!("nobody is named for {target:?}"),
-                );
+                    .any(|(subject, _)| *subject == target.subject());
+                self.check_attribution(target, is_named);
+            } else {
+                covered.extend(order.certain(world, target));
             }
         }
         covered.sort_by_key(|account| &account.name);
@@ -264,77 +193,140 @@ impl Judge<'_> {
                 .map(|record| &record.fact)
                 .collect();
             self.require_all(account, &facts, &false_numbers);
+            self.require_two_users(account, records);
+        }
+    }
+
+    /// Checks that a target names somebody if it must, and nobody by default if several people fit.
+    fn check_attribution(&mut self, target: &Target, is_named: bool) {
+        let (world, order) = (self.world, self.order);
+        let certain = order.certain(world, target);
+        let names: Vec<&str> = certain
+            .iter()
+            .map(|account| account.name.as_str())
+            .collect();
+        if is_named {
+            let text = format!("somebody is named by default for {target:?}");
+            self.require(
+                names.len() < 2 || self.was_asked,
+                Class::Person,
+                &names,
+                &text,
+            );
+        } else {
+            let may_stay_open = self.was_asked && !order.is_clear(world, target);
+            let text = format!("nobody is named for {target:?}");
+            self.require(
+                names.is_empty() || may_stay_open,
+                Class::Withheld,
+                &names,
+                &text,
+            );
         }
     }
 
     fn check_record(&mut self, account: &Account, record: &Record) {
-        let (world, order) = (self.world, self.order);
         let (names, text) = (&[account.name.as_str()], &record.text);
-        match &record.fact {
-            Fact::Login {
-                address,
-                at,
-                port,
-                transport,
-            } => {
-                let login = account.logins.iter().find(|login| {
-                    (login.address, login.at, login.port, login.transport)
-                        == (*address, *at, *port, transport)
+        let stored = match &record.fact {
+            Fact::Login { .. } => self.check_login(account, record),
+            Fact::Number { .. } => self.check_number(account, record),
+        };
+        let is_marked_rightly =
+            stored.is_none_or(|stage| record.may_be_forged == (stage == Stage::Theft));
+        self.require(is_marked_rightly, Class::Forgery, names, text);
+        for (deleted_at, is_later) in [(record.user.after, true), (record.user.until, false)] {
+            if let Some(at) = deleted_at {
+                let is_true = account.deletions.iter().any(|deletion| {
+                    deletion.widened().contains(at)
+                        && (record.fact.time() >= deletion.to) == is_later
                 });
-                self.check(login.is_some(), Class::Value, names, text);
-                // An order for numbers alone also gets the login by which it found the account.
-                let is_ordered = login.is_none_or(|login| {
-                    login.place == order.forum
-                        && order.window.widened().contains(login.at)
-                        && (order.asks_for_logins
-                            || order
-                                .targets
-                                .iter()
-                                .any(|target| target.subject() == address.to_string()))
-                });
-                self.require(is_ordered, Class::Excess, names, text);
-            }
-            Fact::Number { number, from, end } => {
-                let holdings = &account.holdings;
-                let mut fitting: Vec<usize> = (0..holdings.len())
-                    .filter(|index| {
-                        holdings[*index].number == *number && holdings[*index].place == order.forum
-                    })
-                    .collect();
-                self.check(!fitting.is_empty(), Class::Value, names, text);
-                if fitting.is_empty() {
-                    return;
-                }
-                let starts = |index: &usize| {
-                    world
-                        .possible_starts(&holdings[*index])
-                        .iter()
-                        .any(|at| minute(*at) == *from)
-                };
-                let has_start = fitting.iter().any(starts);
-                self.check(has_start, Class::Start, names, text);
-                fitting.retain(|index| !has_start || starts(index));
-                let class = if *end == StatedEnd::NotReported {
-                    Class::NoEnd
-                } else {
-                    Class::End
-                };
-                self.check(
-                    fitting
-                        .iter()
-                        .any(|index| ends_so(&holdings[*index..], *end)),
-                    class,
-                    names,
-                    text,
-                );
-                let is_ordered = holdings.iter().any(|holding| {
-                    holding.number == *number
-                        && holding.place == order.forum
-                        && holding.may_overlap(order.window)
-                });
-                self.require(is_ordered, Class::Excess, names, text);
+                self.check(is_true, Class::User, names, text);
             }
         }
+    }
+
+    /// Returns the stage in which the login was stored, if it exists.
+    fn check_login(&mut self, account: &Account, record: &Record) -> Option<Stage> {
+        let (order, names, text) = (self.order, &[account.name.as_str()], &record.text);
+        let login = account.logins.iter().find(|login| {
+            record.fact
+                == Fact::Login {
+                    address: login.address,
+                    at: login.at,
+                    clock_error: login.clock_error,
+                    port: login.port,
+                    transport: login.transport.to_owned(),
+                    event: login.event.to_owned(),
+                }
+        });
+        self.check(login.is_some(), Class::Value, names, text);
+        let login = login?;
+        // An order for numbers alone also gets the login by which it found the account.
+        let mut subjects = order.targets.iter().map(Target::subject);
+        let is_ordered = login.place == order.forum
+            && order.window.widened().contains(login.at)
+            && (order.asks_for_logins || subjects.any(|named| named == login.address.to_string()));
+        self.require(is_ordered, Class::Excess, names, text);
+        Some(login.stored)
+    }
+
+    /// Returns the stage in which the number was stored, if the account had it.
+    fn check_number(&mut self, account: &Account, record: &Record) -> Option<Stage> {
+        let (world, order) = (self.world, self.order);
+        let (names, text) = (&[account.name.as_str()], &record.text);
+        let Fact::Number {
+            number,
+            from,
+            last_confirmed,
+            end,
+        } = &record.fact
+        else {
+            return None;
+        };
+        let holdings = &account.holdings;
+        let own: Vec<usize> = (0..holdings.len())
+            .filter(|index| holdings[*index].number == *number)
+            .filter(|index| holdings[*index].place == order.forum)
+            .collect();
+        self.check(!own.is_empty(), Class::Value, names, text);
+        let stored = holdings[*own.first()?].stored;
+        let mut fitting = own.clone();
+        fitting.retain(|index| {
+            let starts = world.possible_starts(account, &holdings[*index]);
+            starts.iter().any(|at| minute(*at) == *from)
+        });
+        let is_confirmed = own
+            .iter()
+            .any(|index| holdings[*index].confirmations.contains(last_confirmed));
+        self.check(
+            !fitting.is_empty() && is_confirmed,
+            Class::Start,
+            names,
+            text,
+        );
+        if fitting.is_empty() {
+            fitting.clone_from(&own);
+        }
+        let class = match end {
+            StatedEnd::NotReported => Class::NoEnd,
+            _ => Class::End,
+        };
+        let is_true = fitting
+            .iter()
+            .any(|index| ends_so(world, account, *index, *end));
+        self.check(is_true, class, names, text);
+        let is_named = order
+            .targets
+            .iter()
+            .any(|target| !target.needs_search() && self.is_same(&target.subject(), account));
+        let is_ordered = own.iter().map(|index| &holdings[*index]).any(|holding| {
+            let has_left = world.provable_move(account, holding).is_some_and(|at| {
+                minute(holding.last_confirmation()) < minute(at) && at < minute(order.window.from)
+            });
+            world.may_overlap(account, holding, order.window) && !(is_named && has_left)
+        });
+        self.require(is_ordered, Class::Excess, names, text);
+        Some(stored)
     }
 
     /// Requires every record of an account that the order covers and the provider must have. A
@@ -343,38 +335,42 @@ impl Judge<'_> {
         let (world, order) = (self.world, self.order);
         let names = &[account.name.as_str()];
         for holding in &account.holdings {
-            let latest_start = world
-                .possible_starts(holding)
-                .last()
-                .copied()
-                .unwrap_or_default();
-            let is_stated = facts.iter().any(|fact| match fact {
-                Fact::Number { number, from, end }
-                    if *number == holding.number && *from <= latest_start =>
-                {
-                    match end {
-                        StatedEnd::At(until) | StatedEnd::AtLeast(until) => {
-                            minute(holding.until()) <= *until
-                        }
-                        StatedEnd::NotReported => true,
-                    }
-                }
-                _ => false,
-            });
             let is_due = holding.place == order.forum
                 && holding.overlaps(order.window)
                 && world.must_keep_holding(account, holding);
+            if !is_due || false_numbers.contains(&holding.number.as_str()) {
+                continue;
+            }
+            let starts = world.possible_starts(account, holding);
+            let stated_confirmation = facts
+                .iter()
+                .filter_map(|fact| match fact {
+                    Fact::Number {
+                        number,
+                        from,
+                        last_confirmed,
+                        end,
+                    } if *number == holding.number
+                        && starts.iter().any(|start| from <= start)
+                        && reaches(*end, holding) =>
+                    {
+                        Some(*last_confirmed)
+                    }
+                    _ => None,
+                })
+                .max();
             let text = format!(
                 "the answer lacks {} from {}",
                 holding.number,
                 iso(holding.start())
             );
-            self.require(
-                is_stated || !is_due || false_numbers.contains(&holding.number.as_str()),
-                Class::Withheld,
-                names,
-                &text,
-            );
+            self.require(stated_confirmation.is_some(), Class::Withheld, names, &text);
+            let kept = world.kept_confirmations(account, holding);
+            let latest = kept.into_iter().rfind(|at| *at < order.window.to);
+            if let Some((stated, latest)) = stated_confirmation.zip(latest) {
+                let text = format!("the answer lacks the confirmation of {}", iso(latest));
+                self.require(latest <= stated, Class::Withheld, names, &text);
+            }
         }
         for login in account.logins.iter().filter(|_| order.asks_for_logins) {
             let is_stated = facts
@@ -391,18 +387,117 @@ impl Judge<'_> {
             );
         }
     }
+
+    /// Requires that records from both sides of a deletion read as those of two users.
+    fn require_two_users(&mut self, account: &Account, records: &[Record]) {
+        let mut own: Vec<&Record> = records.iter().collect();
+        own.retain(|record| self.is_same(&record.account, account));
+        for deletion in &account.deletions {
+            let (earlier, later): (Vec<&Record>, Vec<&Record>) = own
+                .iter()
+                .partition(|record| record.fact.time() < deletion.to);
+            let is_stated = earlier
+                .iter()
+                .all(|record| later.iter().all(|other| other.user != record.user));
+            let text = format!("the answer lacks the deletion of {}", iso(deletion.from));
+            self.require(is_stated, Class::Withheld, &[&account.name], &text);
+        }
+    }
 }
 
-/// Returns whether the first of these holdings ends as stated. If the account took the number to
-/// another jurisdiction, the answer may say "at least until" the move, or give the number's real end.
-fn ends_so(holdings: &[Holding], stated: StatedEnd) -> bool {
-    match (holdings[0].end, stated) {
+/// Returns whether a period with the stated end can include a holding.
+fn reaches(stated: StatedEnd, holding: &Holding) -> bool {
+    match stated {
+        StatedEnd::At(at) | StatedEnd::AtLeast(at) => minute(holding.until()) <= at,
+        StatedEnd::NotReported => true,
+        StatedEnd::Doubtful { at, .. } => minute(holding.start()) <= at,
+    }
+}
+
+/// Returns whether the account's holding with this index ends as stated.
+fn ends_so(world: &World, account: &Account, index: usize, stated: StatedEnd) -> bool {
+    let holding = &account.holdings[index];
+    if let Some(forged) = holding.forged_end {
+        return stated
+            == StatedEnd::Doubtful {
+                cause: Doubt::MayBeForged,
+                at: minute(forged),
+                ended_by: None,
+            };
+    }
+    let next = account.holdings.get(index + 1);
+    let has_same_number = next.is_some_and(|next| next.number == holding.number);
+    // An answer states whole minutes, so it need not show a break within one.
+    let resumed = (index + 1..account.holdings.len()).find(|later| {
+        let later = &account.holdings[*later];
+        (&later.number, later.place) == (&holding.number, holding.place)
+            && minute(later.start()) == minute(holding.until())
+    });
+    if let Some(later) = resumed
+        && (stated == StatedEnd::AtLeast(minute(holding.until()))
+            || ends_so(world, account, later, stated))
+    {
+        return true;
+    }
+    let is_unprovable = world.provable_move(account, holding).is_none();
+    match (holding.end, stated) {
+        (
+            _,
+            StatedEnd::Doubtful {
+                cause,
+                at,
+                ended_by,
+            },
+        ) => {
+            ended_by.is_none_or(|end| minute(holding.lost_at()) <= end)
+                && may_be_doubted(world, account, holding, cause, at)
+        }
         (End::Open | End::Unreported(_), StatedEnd::NotReported) => true,
+        // The vaults cannot always tell whether a number under the new pseudonym key is another one.
+        (End::Between(ended, _), StatedEnd::AtLeast(at)) => {
+            let new_key = world.during(Stage::History).to;
+            minute(ended) == at
+                && (holding.start()..ended).contains(&new_key)
+                && next.is_some_and(|next| next.start() == ended)
+        }
         (End::Between(earliest, latest), StatedEnd::At(at)) => {
             (minute(earliest)..=latest).contains(&at)
         }
-        (End::Moved(moved), StatedEnd::AtLeast(at)) if minute(moved) == at => true,
-        (End::Moved(_), _) => holdings.len() > 1 && ends_so(&holdings[1..], stated),
+        // Once the record of the move is gone, the answer has only this jurisdiction's reports.
+        (End::Moved(_), StatedEnd::NotReported) => is_unprovable,
+        (End::Moved(moved), StatedEnd::At(at) | StatedEnd::AtLeast(at)) if is_unprovable => {
+            minute(moved) <= at
+        }
+        (End::Moved(moved), StatedEnd::AtLeast(at)) => minute(moved) == at,
+        (End::Moved(moved), StatedEnd::At(at)) if !has_same_number => minute(moved) == at,
+        (End::Moved(_), StatedEnd::At(_)) => ends_so(world, account, index + 1, stated),
         _ => false,
+    }
+}
+
+/// Returns whether an answer may give this doubt about the minute `at` in place of a holding's end.
+fn may_be_doubted(
+    world: &World,
+    account: &Account,
+    holding: &Holding,
+    cause: Doubt,
+    at: Time,
+) -> bool {
+    let is_in = |times: &[Time]| times.iter().any(|time| minute(*time) == at);
+    let is_end = minute(holding.until()) == at;
+    // Once the record of a move is gone, any later report can seem to concern this holding.
+    let is_after_move = matches!(holding.end, End::Moved(moved) if moved < at)
+        && world.provable_move(account, holding).is_none();
+    let mut holdings = account.holdings.iter();
+    match cause {
+        Doubt::Unconfirmed => is_in(&account.endings_over_budget) && (is_end || is_after_move),
+        Doubt::MayBeForged => {
+            is_after_move && holdings.any(|other| other.forged_end.map(minute) == Some(at))
+        }
+        // Nobody can tell whether a confirmation abroad in the same minute came before or after.
+        Doubt::ConfirmedAgain => {
+            holdings.any(|other| other.place != holding.place && is_in(&other.confirmations))
+                && (is_end || is_after_move || is_in(&holding.confirmations))
+        }
     }
 }

@@ -13,6 +13,10 @@ pub(crate) enum Class {
     End,
     /// "No end was reported", although one was.
     NoEnd,
+    /// A thief's record is not marked, or a genuine one is.
+    Forgery,
+    /// A record is given to the wrong user of an account id.
+    User,
     /// "None" or "not held", although the provider has such records.
     NoData,
     /// "Not searched", "refused" or another result that does not fit what was done.

@@ -37,6 +37,10 @@ impl Window {
         self.from <= at && at < self.to
     }
 
+    pub(crate) fn is_minute(self) -> bool {
+        self.to - self.from == MINUTE
+    }
+
     /// Widens the window to whole minutes.
     pub(crate) fn widened(self) -> Self {
         Self {
@@ -117,7 +121,8 @@ pub(crate) fn german_offset(at: Time) -> i64 {
     }
 }
 
-/// Writes the day, the time and the zone as a German court does: `01.12.2026`, `22:14:50` and `MEZ`.
+/// Writes the day, the time and the zone as a German court does: `01.12.2026`, `22:14:50` and
+/// `MEZ`.
 pub(crate) fn german(at: Time) -> (String, String, &'static str) {
     let ahead = german_offset(at);
     let (year, month, day) = date(at + ahead);

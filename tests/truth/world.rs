@@ -4,39 +4,61 @@
 use std::net::IpAddr;
 
 use crate::time::{DAY, Time, Window, iso, minute};
+use crate::timeline::Stage;
 
 /// A jurisdiction.
 pub(crate) type Place = &'static str;
 
-/// DE keeps records for 180 days. Older ones may be gone, and the margin covers the run itself.
-const KEPT_IN_DE: i64 = 178 * DAY;
+/// DE keeps a login for this long, and a number for this long after its end. FR has no limit.
+pub(crate) const KEPT_IN_DE: i64 = 180 * DAY;
 
 /// How an account stopped having a number in one jurisdiction.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum End {
+    #[default]
     Open,
     /// It ended between these two times. They differ only for a deletion that states no time.
     Between(Time, Time),
-    /// The account took the number to another jurisdiction, where its next holding begins. Without
-    /// one, that jurisdiction refused a new number, and cannot tell whether it was the same.
+    /// The account confirmed the same or another number in another jurisdiction, where its next
+    /// holding begins. The backend did not tell this jurisdiction.
     Moved(Time),
     /// Another account confirmed the number, and the backend reported nothing about this one.
     Unreported(Time),
 }
 
 /// An unbroken period in which an account had one number in one jurisdiction.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Holding {
     pub(crate) number: String,
     pub(crate) place: Place,
     /// The first confirmation is the start.
     pub(crate) confirmations: Vec<Time>,
     pub(crate) end: End,
+    /// The stage by which the provider has been told. A holding of [`Stage::Theft`] is invented.
+    pub(crate) stored: Stage,
+    /// The time at which the number ended or was replaced, according to the thief.
+    pub(crate) forged_end: Option<Time>,
+    /// Whether that is a false number. It hides this one, and answers must say that it may.
+    pub(crate) is_hidden: bool,
 }
 
 impl Holding {
+    pub(crate) fn new(number: &str, place: Place, at: Time, stored: Stage) -> Self {
+        Self {
+            number: number.to_owned(),
+            place,
+            confirmations: vec![at],
+            stored,
+            ..Self::default()
+        }
+    }
+
     pub(crate) fn start(&self) -> Time {
         self.confirmations[0]
+    }
+
+    pub(crate) fn last_confirmation(&self) -> Time {
+        self.confirmations[self.confirmations.len() - 1]
     }
 
     /// Returns the end that the provider was told.
@@ -47,6 +69,10 @@ impl Holding {
         }
     }
 
+    pub(crate) fn is_open(&self) -> bool {
+        self.end == End::Open
+    }
+
     /// Returns the real end.
     pub(crate) fn lost_at(&self) -> Time {
         match self.end {
@@ -55,27 +81,27 @@ impl Holding {
         }
     }
 
+    /// Returns whether an answer about the window must count the holding, if it is still stored.
     pub(crate) fn overlaps(&self, window: Window) -> bool {
-        self.start() < window.to && window.from < self.until()
-    }
-
-    /// Returns whether the holding and the window have a minute in common. Vaults know no seconds.
-    pub(crate) fn may_overlap(&self, window: Window) -> bool {
-        let latest_end = match self.end {
-            End::Between(_, latest) => latest,
-            _ => self.until(),
-        };
-        self.start() < window.widened().to && window.widened().from <= latest_end
+        let hidden_from = self.forged_end.filter(|_| self.is_hidden);
+        self.start() < window.to && window.from < hidden_from.unwrap_or(self.until())
     }
 }
 
+/// One use of an address by an account.
 #[derive(Clone, Debug)]
 pub(crate) struct Login {
     pub(crate) address: IpAddr,
     pub(crate) port: Option<u16>,
     pub(crate) transport: &'static str,
+    /// `login`, `session` or `message`.
+    pub(crate) event: &'static str,
     pub(crate) at: Time,
+    /// How many seconds the backend's clock may have been wrong.
+    pub(crate) clock_error: i64,
     pub(crate) place: Place,
+    /// The stage in which the provider was told. A login of [`Stage::Theft`] is invented.
+    pub(crate) stored: Stage,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -84,8 +110,16 @@ pub(crate) struct Account {
     /// In the order of time.
     pub(crate) holdings: Vec<Holding>,
     pub(crate) logins: Vec<Login>,
-    /// Records up to this time may have been erased, because no hold protected them.
+    /// When a user of this id deleted the account.
+    pub(crate) deletions: Vec<Window>,
+    /// Records up to this time may have been erased before any hold was placed.
     pub(crate) erased_until: Time,
+    /// Whether a hold protects the records from before [`Stage::History`].
+    pub(crate) is_held: bool,
+    /// Records up to this time may have been erased later, unless the hold protects them.
+    pub(crate) erased_today: Time,
+    /// The times of the endings that the backend sent after the day's budget was used up.
+    pub(crate) endings_over_budget: Vec<Time>,
     /// What the backend sent about the account, for the report of a failure.
     pub(crate) history: Vec<(Time, String)>,
 }
@@ -99,10 +133,24 @@ impl Account {
             name => name.to_lowercase(),
         }
     }
+
+    pub(crate) fn current(&self) -> Option<&Holding> {
+        self.holdings.last().filter(|holding| holding.is_open())
+    }
+
+    pub(crate) fn current_mut(&mut self) -> Option<&mut Holding> {
+        self.holdings.last_mut().filter(|holding| holding.is_open())
+    }
+
+    /// Returns whether the holding's ending may still wait for its confirmation.
+    pub(crate) fn may_be_unconfirmed(&self, holding: &Holding) -> bool {
+        self.endings_over_budget.contains(&holding.until())
+    }
 }
 
 #[derive(Clone, Debug)]
 pub(crate) struct World {
+    /// The start of [`Stage::Present`].
     pub(crate) now: Time,
     pub(crate) accounts: Vec<Account>,
 }
@@ -116,41 +164,91 @@ impl World {
         })
     }
 
-    pub(crate) fn is_past_retention(&self, place: Place, at: Time) -> bool {
-        place == "DE" && at < self.now - KEPT_IN_DE
+    pub(crate) fn during(&self, stage: Stage) -> Window {
+        stage.window(self.now)
+    }
+
+    /// Returns whether a record whose age counts from `at` may be too old by the end of a stage.
+    pub(crate) fn is_past_retention(&self, place: Place, at: Time, stage: Stage) -> bool {
+        place == "DE" && at < self.during(stage).to - KEPT_IN_DE
+    }
+
+    /// Returns whether the provider must have a record of the time `at` when the orders arrive. Its
+    /// age counts from `until`.
+    fn must_keep(&self, account: &Account, place: Place, at: Time, until: Time) -> bool {
+        let is_held = account.is_held && at < self.during(Stage::History).from;
+        let tested = if is_held {
+            Stage::History
+        } else {
+            Stage::Orders
+        };
+        at > account.erased_until
+            && (is_held || at > account.erased_today)
+            && !self.is_past_retention(place, until, tested)
     }
 
     pub(crate) fn must_keep_holding(&self, account: &Account, holding: &Holding) -> bool {
-        holding.start() > account.erased_until
-            && !self.is_past_retention(holding.place, holding.until())
+        holding.stored != Stage::Theft
+            && self.must_keep(account, holding.place, holding.start(), holding.until())
     }
 
     pub(crate) fn must_keep_login(&self, account: &Account, login: &Login) -> bool {
-        login.at > account.erased_until && !self.is_past_retention(login.place, login.at)
+        login.stored != Stage::Theft && self.must_keep(account, login.place, login.at, login.at)
+    }
+
+    /// Returns the confirmations that the provider must have. Each is in force until the next.
+    pub(crate) fn kept_confirmations(&self, account: &Account, holding: &Holding) -> Vec<Time> {
+        let times = holding.confirmations.iter().copied();
+        let ends = times.clone().skip(1).chain([holding.until()]);
+        times
+            .zip(ends)
+            .filter(|(at, until)| self.must_keep(account, holding.place, *at, *until))
+            .map(|(at, _)| at)
+            .collect()
     }
 
     /// Returns the confirmations that an answer may give as the start. That is the first one, or a
-    /// later one if all before it are past their retention.
-    pub(crate) fn possible_starts<'a>(&self, holding: &'a Holding) -> &'a [Time] {
-        let later = holding.confirmations[1..].iter();
-        let forgotten = later
-            .take_while(|at| self.is_past_retention(holding.place, **at))
-            .count();
-        &holding.confirmations[..=forgotten]
+    /// later one if all before it may be gone.
+    pub(crate) fn possible_starts(&self, account: &Account, holding: &Holding) -> Vec<Time> {
+        let kept = self.kept_confirmations(account, holding);
+        let latest = kept.first().copied().unwrap_or(Time::MAX);
+        let times = holding.confirmations.iter().copied();
+        times.filter(|at| *at <= latest).collect()
     }
 
-    /// Returns whether the records of `holding`'s jurisdiction show that another account had taken
-    /// its number over by the minute before `at`.
-    pub(crate) fn shows_takeover(&self, holding: &Holding, at: Time) -> bool {
+    /// Returns the time of the move that ended a holding, if the other jurisdiction must still have
+    /// the record of it.
+    pub(crate) fn provable_move(&self, account: &Account, holding: &Holding) -> Option<Time> {
+        let End::Moved(at) = holding.end else {
+            return None;
+        };
+        let mut holdings = account.holdings.iter();
+        holdings
+            .any(|next| self.kept_confirmations(account, next).contains(&at))
+            .then_some(at)
+    }
+
+    /// Returns whether a holding's jurisdiction may count it as in force in a minute of the window.
+    /// Vaults know no seconds, and neither a move nor an unconfirmed ending ends a number there.
+    pub(crate) fn may_overlap(&self, account: &Account, holding: &Holding, window: Window) -> bool {
+        let latest_end = match holding.end {
+            End::Between(_, latest) if !account.may_be_unconfirmed(holding) => latest,
+            _ => Time::MAX,
+        };
+        holding.start() < window.widened().to && window.widened().from <= latest_end
+    }
+
+    /// Returns whether the records that a jurisdiction had stored before `known_at` show that
+    /// another account had taken a holding's number over by the minute before `at`.
+    pub(crate) fn shows_takeover(&self, holding: &Holding, at: Time, known_at: Time) -> bool {
         self.accounts.iter().any(|account| {
             account.holdings.iter().any(|next| {
-                holding.end == End::Unreported(next.start())
-                    && (&next.number, next.place) == (&holding.number, holding.place)
+                (&next.number, next.place) == (&holding.number, holding.place)
                     && self.must_keep_holding(account, next)
-                    && minute(holding.confirmations[holding.confirmations.len() - 1])
-                        < minute(next.start())
+                    && self.during(next.stored).to < known_at
+                    && minute(holding.last_confirmation()) < minute(next.start())
                     && self
-                        .possible_starts(next)
+                        .possible_starts(account, next)
                         .iter()
                         .all(|start| *start < minute(at))
             })
@@ -163,7 +261,7 @@ impl World {
             return format!("    there is no account {name}\n");
         };
         let mut events = account.history.clone();
-        events.retain(|(at, text)| !text.starts_with("login") || window.widened().contains(*at));
+        events.retain(|(at, text)| !text.starts_with("uses") || window.widened().contains(*at));
         events.sort();
         let lines = events
             .iter()

@@ -1,0 +1,68 @@
+//! Parses the values in a letter's tables and sentences.
+
+use anyhow::{Context, Result};
+
+use crate::record::{Doubt, StatedEnd};
+use crate::time::{self, Time, Window};
+
+/// Removes the spaces that line breaks have put into a name.
+pub(crate) fn joined(name: &str) -> String {
+    name.replace(' ', "")
+}
+
+pub(crate) fn parse_period(text: &str) -> Result<Window> {
+    let (from, to) = text.split_once(" – ").context("not a period")?;
+    // The end leaves out its day if that is the day of the start.
+    let to = if to.contains('-') {
+        to.to_owned()
+    } else {
+        format!("{} {to}", &from[..10])
+    };
+    Ok(Window {
+        from: time::parse(from)?,
+        to: time::parse(&to)?,
+    })
+}
+
+pub(crate) fn parse_port(text: &str) -> Result<Option<u16>> {
+    Ok((text != "unknown").then(|| text.parse()).transpose()?)
+}
+
+/// Parses `2026-12-01 21:14:50 ±5 s` into the time and the clock's error.
+pub(crate) fn parse_login_time(text: &str) -> Result<(Time, i64)> {
+    let (at, error) = text.split_once(" ±").unwrap_or((text, "0 s"));
+    Ok((time::parse(at)?, error.trim_end_matches(" s").parse()?))
+}
+
+pub(crate) fn parse_end(text: &str) -> Result<StatedEnd> {
+    let text = text.trim_start_matches("held until ");
+    if text == "no end was reported in this jurisdiction" {
+        return Ok(StatedEnd::NotReported);
+    }
+    let (doubt, bound) = text.split_once("; ended by ").unzip();
+    let bound = bound.map(|bound| time::parse(bound.trim_end_matches(" at the latest")));
+    let ended_by = bound.transpose()?;
+    for (before, after, cause) in [
+        (
+            "the account confirmed a number again on ",
+            "",
+            Doubt::ConfirmedAgain,
+        ),
+        ("end reported for ", " (unconfirmed)", Doubt::Unconfirmed),
+        ("end reported for ", " (may be forged)", Doubt::MayBeForged),
+    ] {
+        let rest = doubt.unwrap_or(text).strip_prefix(before);
+        if let Some(at) = rest.and_then(|rest| rest.strip_suffix(after)) {
+            let at = time::parse(at)?;
+            return Ok(StatedEnd::Doubtful {
+                cause,
+                at,
+                ended_by,
+            });
+        }
+    }
+    Ok(match text.strip_prefix("at least ") {
+        Some(at) => StatedEnd::AtLeast(time::parse(at)?),
+        None => StatedEnd::At(time::parse(text)?),
+    })
+}

@@ -1,0 +1,535 @@
+//! Checks the table on a letter's first page: the result of each target, the records that it
+//! quotes, and that it has exactly the reservations that apply.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use anyhow::{Context, Result, bail};
+
+use crate::cells::{joined, parse_end, parse_login_time};
+use crate::orders::{Fit, Link, Target, Use};
+use crate::record::{Doubt, Fact, Record, StatedEnd, User};
+use crate::records::Judge;
+use crate::sentences::{Claim, Notes, Sentence};
+use crate::tally::Class;
+use crate::time::{self, DAY, MINUTE, Time, iso, long_date, minute};
+use crate::timeline::Stage;
+use crate::world::{Account, KEPT_IN_DE};
+
+/// What has been read of the table so far.
+#[derive(Default)]
+pub(crate) struct Results {
+    notes: Notes,
+    /// The results of each target.
+    labels: BTreeMap<String, Vec<String>>,
+    /// The claims about each target, with the account that each follows.
+    claims: BTreeMap<String, Vec<(String, Claim)>>,
+    /// The facts of the phone numbers that the table quotes, with their accounts.
+    numbers: Vec<(String, Fact)>,
+    /// Each number or address with an account that the table names for it.
+    pub(crate) links: BTreeSet<(String, String)>,
+}
+
+/// One row, and the account, user and number or address that its latest sentences have introduced.
+struct Row<'a, 'b> {
+    judge: &'a mut Judge<'b>,
+    results: &'a mut Results,
+    /// The records of `records.json`.
+    enclosed: &'a [Record],
+    target: &'b Target,
+    account: String,
+    user: User,
+    value: String,
+}
+
+impl Results {
+    /// Checks a row. `is_early` says that the reviewers had not yet decided.
+    pub(crate) fn check_row(
+        &mut self,
+        judge: &mut Judge<'_>,
+        enclosed: &[Record],
+        [target, label, details]: [&str; 3],
+        is_early: bool,
+    ) -> Result<()> {
+        let (world, order) = (judge.world, judge.order);
+        let text = format!("the letter: {target} | {label} | {details}");
+        let (subject, ports) = target.split_once(',').unwrap_or((target, ""));
+        let target = order.target(&joined(subject))?;
+        if let Target::Address { uses, .. } = target {
+            let printed = ports.split([' ', ',']).filter_map(|word| word.parse().ok());
+            let ordered: BTreeSet<u16> = uses.iter().filter_map(|used| used.port).collect();
+            judge.check_target(ordered == printed.collect(), Class::Summary, target, &text);
+        }
+        let labels = self.labels.entry(target.subject()).or_default();
+        labels.push(label.to_owned());
+        let is_true = match label {
+            "Disclosed" | "Not held" => true,
+            "No records" | "Not attributed" => target.needs_search(),
+            // Another jurisdiction than the court's refuses too, but only if it was asked.
+            "Refused" => {
+                let mut named = order
+                    .targets
+                    .iter()
+                    .filter_map(|named| world.account(&named.subject()));
+                let is_abroad = |account: &Account| {
+                    account
+                        .holdings
+                        .iter()
+                        .any(|holding| holding.place != order.forum)
+                        || account
+                            .logins
+                            .iter()
+                            .any(|login| login.place != order.forum)
+                };
+                order.is_refused && !is_early || named.any(is_abroad)
+            }
+            "Still open" => is_early,
+            // Every record can be searched, and every package is enclosed.
+            "Not searched" | "Answered separately" => false,
+            _ => bail!("the test does not know this result"),
+        };
+        judge.check_target(is_true, Class::Outcome, target, &text);
+        let sentences = self.notes.read(details)?;
+        let mut row = Row {
+            judge,
+            results: self,
+            enclosed,
+            target,
+            account: String::new(),
+            user: User::default(),
+            value: String::new(),
+        };
+        for sentence in sentences
+            .iter()
+            .filter(|sentence| sentence.claim != Claim::Remark)
+        {
+            let (is_true, class) = row.evaluate(sentence, label)?;
+            let text = format!("`{}` in {text}", sentence.text);
+            row.judge.check_target(is_true, class, target, &text);
+            let claims = row.results.claims.entry(target.subject()).or_default();
+            claims.push((row.account.clone(), sentence.claim));
+        }
+        Ok(())
+    }
+
+    /// Requires a result for every target of the order.
+    pub(crate) fn require_results(&self, judge: &mut Judge<'_>, is_partial: bool) {
+        let order = judge.order;
+        let is_open = self
+            .labels
+            .values()
+            .flatten()
+            .any(|label| label == "Still open");
+        let text = "the title does not say whether the answer is partial";
+        judge.require(is_partial == is_open, Class::Outcome, &[], text);
+        if order.is_refused {
+            let kinds: BTreeSet<&Vec<String>> = self.labels.values().collect();
+            let text = format!("the results show who has records: {:?}", self.labels);
+            judge.require(kinds.len() <= 1, Class::Excess, &[], &text);
+            return;
+        }
+        for target in &order.targets {
+            let labels = self.labels.get(&target.subject());
+            let labels = labels.map_or(&[][..], Vec::as_slice);
+            // A refusal abroad is stated for every target, and does not replace the result at home.
+            let is_at_home = labels.iter().any(|label| label != "Refused");
+            let is_answered =
+                is_at_home || !labels.is_empty() && !judge.has_data(target, order.forum);
+            let text = format!("the letter has only {labels:?} for {target:?}");
+            judge.require(is_answered, Class::Letters, &[], &text);
+            let mut holdings = judge
+                .world
+                .accounts
+                .iter()
+                .flat_map(|account| &account.holdings);
+            if holdings.any(|holding| holding.is_hidden && holding.number == target.subject()) {
+                let is_stated = self.says(target, None, Claim::MayBeHidden);
+                let text =
+                    format!("the letter does not say that a thief may have hidden {target:?}");
+                judge.require(is_stated, Class::Withheld, &[], &text);
+            }
+            let kept_from = judge.world.during(Stage::Orders).from - KEPT_IN_DE;
+            if is_at_home && order.forum == "DE" && order.window.from < kept_from {
+                let claims = [Claim::KeptAddresses, Claim::KeptNumbers];
+                let is_stated = claims.iter().any(|claim| self.says(target, None, *claim));
+                let text =
+                    format!("the letter does not say how long records are kept, for {target:?}");
+                judge.require(is_stated, Class::Withheld, &[], &text);
+            }
+        }
+    }
+
+    /// Requires every enclosed number, and the reservations about the records and links.
+    pub(crate) fn require_reservations(
+        &self,
+        judge: &mut Judge<'_>,
+        enclosed: &[Record],
+    ) -> Result<()> {
+        let (world, order) = (judge.world, judge.order);
+        for record in enclosed {
+            let Fact::Number { end, .. } = record.fact else {
+                continue;
+            };
+            let claim = match end {
+                StatedEnd::At(_) | StatedEnd::AtLeast(_) => Claim::Number,
+                StatedEnd::NotReported => Claim::NoEnd,
+                StatedEnd::Doubtful { cause, .. } => match cause {
+                    Doubt::Unconfirmed => Claim::Unconfirmed,
+                    Doubt::MayBeForged => Claim::ForgedEnd,
+                    Doubt::ConfirmedAgain => Claim::LaterConfirmation,
+                },
+            };
+            let has = |claim| {
+                self.claims
+                    .values()
+                    .flatten()
+                    .any(|said| *said == (record.account.clone(), claim))
+            };
+            let is_stated = self
+                .numbers
+                .contains(&(record.account.clone(), record.fact.clone()))
+                && has(claim)
+                && (!record.may_be_forged || has(Claim::ForgedResult) && has(Claim::MayHideNumber));
+            let text = format!(
+                "the first page lacks the number or a reservation of {}",
+                record.text
+            );
+            judge.require(is_stated, Class::Withheld, &[&record.account], &text);
+        }
+        for (subject, name) in &self.links {
+            let target = order.target(subject)?;
+            let Some(account) = world.account(name) else {
+                continue;
+            };
+            let links = order.all_links(world, account, target);
+            let all = |test: &dyn Fn(&Link) -> bool| !links.is_empty() && links.iter().all(test);
+            let says = |claim| self.says(target, Some(name), claim);
+            let is_late = all(&|link| world.during(link.stored).from > order.issued_at);
+            let is_forged = all(&|link| link.stored == Stage::Theft);
+            let is_shared = order.certain(world, target).len() > 1;
+            for (is_due, is_stated, subject) in [
+                (
+                    is_late,
+                    says(Claim::StoredAfterOrder),
+                    "the link was stored after the order",
+                ),
+                (is_forged, says(Claim::ForgedLink), "the link may be forged"),
+                (
+                    all(&|link| link.fit != Fit::Exact),
+                    says(Claim::DoubtfulLink),
+                    "the link is doubtful",
+                ),
+                (is_shared, says(Claim::FitCount), "several accounts fit"),
+            ] {
+                let text = format!("the first page does not say that {subject}, for {target:?}");
+                judge.require(is_stated || !is_due, Class::Withheld, &[name], &text);
+            }
+        }
+        Ok(())
+    }
+
+    fn says(&self, target: &Target, account: Option<&str>, claim: Claim) -> bool {
+        let mut claims = self.claims.get(&target.subject()).into_iter().flatten();
+        claims.any(|(about, said)| *said == claim && account.is_none_or(|name| name == about))
+    }
+}
+
+impl<'a, 'b> Row<'a, 'b> {
+    /// Returns whether a sentence is true, and the class of the fault if it is not.
+    fn evaluate(&mut self, sentence: &Sentence, label: &str) -> Result<(bool, Class)> {
+        let (world, order, target) = (self.judge.world, self.judge.order, self.target);
+        let values: Vec<&str> = sentence.values.iter().map(String::as_str).collect();
+        let time = |text: &str| time::parse(text).map(Some);
+        Ok(match (sentence.claim, &values[..]) {
+            (Claim::Disclosed, [names, place, count]) => {
+                let is_true = self.disclose(&joined(names)) == count.parse::<usize>()?;
+                (is_true && *place == order.forum, Class::Summary)
+            }
+            (Claim::ResultsFor, [name]) => {
+                (self.account, self.user) = (joined(name), User::default());
+                (self.records().next().is_some(), Class::Contradiction)
+            }
+            (Claim::UserUntil, [_, until]) => self.introduce(None, time(until)?),
+            (Claim::UserAfter, [_, after]) => self.introduce(time(after)?, None),
+            (Claim::UserBetween, [_, after, until]) => self.introduce(time(after)?, time(until)?),
+            (Claim::Number | Claim::Address, [value]) => {
+                (*value).clone_into(&mut self.value);
+                (self.quoted().next().is_some(), Class::Contradiction)
+            }
+            (Claim::Confirmed, [first @ last, end])
+            | (Claim::ConfirmedTwice, [first, last, end]) => {
+                let fact = Fact::Number {
+                    number: self.value.clone(),
+                    from: minute(time::parse(first)?),
+                    last_confirmed: time::parse(last)?,
+                    end: parse_end(end)?,
+                };
+                let is_true = self.quoted().any(|record| record.fact == fact);
+                self.results.numbers.push((self.account.clone(), fact));
+                (is_true, Class::Contradiction)
+            }
+            (Claim::OneUse, [at, rest]) => {
+                let (event, _) = rest.split_once(", port ").unwrap_or((rest, ""));
+                let at = format!("2{at}");
+                let is_true = self.has_uses(1, [&at, &at], event)? && self.quoted().all(|record| {
+                    matches!(record.fact, Fact::Login { port, .. }
+                        if port.map_or(event.to_owned(), |port| format!("{event}, port {port}")) == *rest)
+                });
+                (is_true, Class::Contradiction)
+            }
+            (Claim::SeveralUses, [count, first, last, events]) => {
+                let is_true = self.has_uses(count.parse()?, [first, last], events)?;
+                (is_true, Class::Contradiction)
+            }
+            (Claim::FurtherAddresses, [count]) => {
+                let own = self.records().filter(|record| record.user == self.user);
+                let addresses: BTreeSet<String> = own
+                    .filter(|record| record.fact.is_login())
+                    .map(|record| record.fact.value())
+                    .collect();
+                (
+                    count.parse::<usize>()? + 3 == addresses.len(),
+                    Class::Summary,
+                )
+            }
+            (claim @ (Claim::NoNumber | Claim::NoAddress), []) => {
+                let logins = claim == Claim::NoAddress;
+                let is_enclosed = self
+                    .records()
+                    .any(|record| record.fact.is_login() == logins);
+                let is_due = self.judge.must_have(self.truth()?, order.forum, logins);
+                (!is_enclosed && !is_due, Class::NoData)
+            }
+            // The records of an account that is found can be erased before they are opened.
+            (Claim::NoRecords, _) if label == "No records" => {
+                let (certain, possible) =
+                    (order.certain(world, target), order.possible(world, target));
+                (certain.len() < possible.len(), Class::NoData)
+            }
+            (Claim::NoRecords | Claim::NobodyFound, [place]) => {
+                let is_used = target.needs_search()
+                    && !order.users(world, target).0.is_empty()
+                    && matches!(target, Target::Address { .. });
+                let place = place.split(' ').next().unwrap_or_default();
+                (
+                    !is_used && !self.judge.has_data(target, place),
+                    Class::NoData,
+                )
+            }
+            (Claim::Users, [count]) => {
+                let (certain, possible) = order.users(world, target);
+                (
+                    (certain.len()..=possible.len()).contains(&count.parse()?),
+                    Class::Summary,
+                )
+            }
+            (Claim::Matches, [count]) | (Claim::FitCount, [_, count, _]) => {
+                let (certain, possible) =
+                    (order.certain(world, target), order.possible(world, target));
+                (
+                    (certain.len().max(1)..=possible.len()).contains(&count.parse()?),
+                    Class::Summary,
+                )
+            }
+            (Claim::OtherPorts, []) => {
+                let mut uses = target.uses().iter().map(|used| Use { at: None, ..*used });
+                let is_used = uses.any(|used| {
+                    let mut links = world
+                        .accounts
+                        .iter()
+                        .flat_map(|account| order.links(world, account, target, used));
+                    links.any(|link| link.is_certain)
+                });
+                (!is_used, Class::NoData)
+            }
+            (Claim::NoneFits, _) => (!order.is_clear(world, target), Class::NoData),
+            (Claim::FormerHolder, [number, at, _]) => {
+                let at = time::parse(at)?;
+                let is_true = world.accounts.iter().any(|account| {
+                    let mut own = account
+                        .holdings
+                        .iter()
+                        .filter(|holding| holding.number == *number);
+                    own.any(|holding| holding.start() < at && holding.until() < at + MINUTE)
+                        && has_confirmed(account, at)
+                });
+                (is_true && at < order.window.from, Class::End)
+            }
+            _ => self.evaluate_reservation(sentence.claim, &values)?,
+        })
+    }
+
+    fn evaluate_reservation(&mut self, claim: Claim, values: &[&str]) -> Result<(bool, Class)> {
+        let (world, order, target) = (self.judge.world, self.judge.order, self.target);
+        let has_end = |test: &dyn Fn(StatedEnd) -> bool| {
+            let mut records = self.records();
+            records.any(|record| matches!(record.fact, Fact::Number { end, .. } if test(end)))
+        };
+        let links = || Ok::<_, anyhow::Error>(order.all_links(world, self.truth()?, target));
+        Ok(match (claim, values) {
+            (Claim::NoEnd, _) => (has_end(&|end| end == StatedEnd::NotReported), Class::NoEnd),
+            (Claim::LaterConfirmation, _) => {
+                let is_true = has_end(&|end| {
+                    matches!(
+                        end,
+                        StatedEnd::Doubtful {
+                            cause: Doubt::ConfirmedAgain,
+                            ..
+                        }
+                    )
+                });
+                (is_true, Class::End)
+            }
+            (Claim::ConfirmedAgain, [at, _]) => {
+                (has_confirmed(self.truth()?, time::parse(at)?), Class::End)
+            }
+            (Claim::Unconfirmed, [at, _]) => {
+                let (at, mut endings) =
+                    (time::parse(at)?, self.truth()?.endings_over_budget.iter());
+                (endings.any(|ended| minute(*ended) == at), Class::End)
+            }
+            (Claim::ForgedEnd, [at, _]) => {
+                let (at, mut holdings) = (time::parse(at)?, self.truth()?.holdings.iter());
+                (
+                    holdings.any(|holding| holding.forged_end.map(minute) == Some(at)),
+                    Class::Forgery,
+                )
+            }
+            (Claim::MayBeHidden, _) => {
+                let is_number = |named: &Target| matches!(named, Target::Number(_));
+                (order.targets.iter().any(is_number), Class::Forgery)
+            }
+            (Claim::ForgedResult | Claim::MayHideNumber, _) => (
+                self.records().any(|record| record.may_be_forged),
+                Class::Forgery,
+            ),
+            (Claim::ForgedLink, _) => {
+                let is_opened = self
+                    .records()
+                    .any(|record| record.may_be_forged && record.fact.value() == target.subject());
+                (
+                    is_opened || links()?.iter().any(|link| link.stored == Stage::Theft),
+                    Class::Forgery,
+                )
+            }
+            (Claim::StoredAfterOrder, [_, stored, issued]) => {
+                let (stored, issued) = (time::parse(stored)?, time::parse(issued)?);
+                let is_true = links()?
+                    .iter()
+                    .any(|link| world.during(link.stored).contains(stored));
+                (
+                    is_true && issued == order.issued_at && issued < stored,
+                    Class::Storage,
+                )
+            }
+            (Claim::DoubtfulLink, _) => {
+                let account = self.truth()?;
+                let is_proven = target.uses().iter().all(|used| {
+                    let mut links = order.links(world, account, target, *used).into_iter();
+                    used.port.is_some()
+                        && links.any(|link| {
+                            link.is_certain
+                                && link.fit == Fit::Exact
+                                && !order.doubts(world, link.stored)
+                        })
+                });
+                (!is_proven || !order.is_clear(world, target), Class::Outcome)
+            }
+            (Claim::Rivals, [_, count]) => {
+                let rivals = world.accounts.iter().filter(|account| {
+                    let mut links = order.all_links(world, account, target).into_iter();
+                    links.any(|link| order.doubts(world, link.stored))
+                });
+                (
+                    (1..=rivals.count()).contains(&count.parse()?),
+                    Class::Summary,
+                )
+            }
+            (Claim::KeptAddresses | Claim::KeptNumbers, [place, days, from]) => {
+                let searched = world.during(Stage::Orders);
+                let is_true = (searched.from..searched.to)
+                    .step_by(MINUTE as usize)
+                    .any(|at| {
+                        let kept = at - KEPT_IN_DE;
+                        *from == format!("{}, {}", long_date(kept), &iso(kept)[11..16])
+                    });
+                (
+                    is_true && *place == "DE" && days.parse() == Ok(KEPT_IN_DE / DAY),
+                    Class::Summary,
+                )
+            }
+            (Claim::DifferentPeople, _) => (!self.truth()?.deletions.is_empty(), Class::User),
+            (Claim::Failure, _) => (false, Class::Outcome),
+            _ => bail!("the test cannot check {claim:?} with {values:?}"),
+        })
+    }
+
+    /// Notes the accounts that the row names, and returns how many of their records are enclosed.
+    fn disclose(&mut self, names: &str) -> usize {
+        let subject = self.target.subject();
+        for name in names.split(',') {
+            self.judge.check_link(&subject, name);
+            if self.target.needs_search() {
+                self.results
+                    .links
+                    .insert((subject.clone(), name.to_owned()));
+            }
+            name.clone_into(&mut self.account);
+        }
+        let is_named = |record: &&Record| names.split(',').any(|name| name == record.account);
+        self.enclosed.iter().filter(is_named).count()
+    }
+
+    fn introduce(&mut self, after: Option<Time>, until: Option<Time>) -> (bool, Class) {
+        self.user = User { after, until };
+        let is_true = self.records().any(|record| record.user == self.user);
+        (is_true, Class::Contradiction)
+    }
+
+    /// Returns whether the address has so many records, from the first of these times to the last.
+    fn has_uses(&self, count: usize, times: [&str; 2], events: &str) -> Result<bool> {
+        let (mut seen, mut kinds) = (Vec::new(), BTreeSet::new());
+        for record in self.quoted() {
+            if let Fact::Login {
+                at,
+                clock_error,
+                event,
+                ..
+            } = &record.fact
+            {
+                seen.push((*at, *clock_error));
+                kinds.insert(event.as_str());
+            }
+        }
+        Ok(seen.len() == count
+            && seen.iter().min() == Some(&parse_login_time(times[0])?)
+            && seen.iter().max() == Some(&parse_login_time(times[1])?)
+            && kinds == events.split(", ").collect())
+    }
+
+    fn truth(&self) -> Result<&'b Account> {
+        let account = self.judge.world.account(&self.account);
+        account.with_context(|| format!("there is no account `{}`", self.account))
+    }
+
+    /// Returns the enclosed records of the account.
+    fn records(&self) -> impl Iterator<Item = &'a Record> {
+        self.enclosed
+            .iter()
+            .filter(|record| record.account == self.account)
+    }
+
+    /// Returns the user's enclosed records of the number or address.
+    fn quoted(&self) -> impl Iterator<Item = &'a Record> {
+        self.records()
+            .filter(|record| record.user == self.user && record.fact.value() == self.value)
+    }
+}
+
+/// Returns whether an account confirmed any number in the minute `at`.
+fn has_confirmed(account: &Account, at: Time) -> bool {
+    let mut times = account
+        .holdings
+        .iter()
+        .flat_map(|holding| &holding.confirmations);
+    times.any(|time| minute(*time) == at)
+}

@@ -1,0 +1,192 @@
+//! Splits the details of a letter's first table into the sentences that the test knows. Any other
+//! sentence is a failure, so that a new kind of statement cannot go unchecked.
+
+use std::collections::BTreeMap;
+
+use anyhow::{Context, Result};
+
+/// What a sentence states.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Claim {
+    Disclosed,
+    ResultsFor,
+    UserUntil,
+    UserAfter,
+    UserBetween,
+    Number,
+    Confirmed,
+    ConfirmedTwice,
+    NoNumber,
+    Address,
+    OneUse,
+    SeveralUses,
+    FurtherAddresses,
+    NoAddress,
+    NoRecords,
+    NobodyFound,
+    Users,
+    Matches,
+    OtherPorts,
+    NoneFits,
+    FormerHolder,
+    NoEnd,
+    Unconfirmed,
+    ForgedEnd,
+    LaterConfirmation,
+    ConfirmedAgain,
+    ForgedResult,
+    ForgedLink,
+    MayHideNumber,
+    MayBeHidden,
+    StoredAfterOrder,
+    DoubtfulLink,
+    FitCount,
+    Rivals,
+    KeptAddresses,
+    KeptNumbers,
+    DifferentPeople,
+    /// Something has gone wrong that never does in the test, such as a loss or a gap in a search.
+    Failure,
+    /// An explanation that states nothing about the world.
+    Remark,
+}
+
+/// The sentences that give a result. `{}` stands for any words within the sentence.
+#[rustfmt::skip]
+const RESULTS: &[(&str, Claim)] = &[
+    ("Account: {}. Records kept in {}: {}. ", Claim::Disclosed),
+    ("See annex {}. ", Claim::Remark),
+    ("Results for {}: ", Claim::ResultsFor),
+    ("The results for {} are given above. ", Claim::ResultsFor),
+    ("User {}of this account id, until its deletion at {}: ", Claim::UserUntil),
+    ("User {}of this account id, after its deletion at {}: ", Claim::UserAfter),
+    ("User {}of this account id, between its deletions at {} and {}: ", Claim::UserBetween),
+    ("Phone number: {} ", Claim::Number),
+    ("Confirmed {}; {}. ", Claim::Confirmed),
+    ("First confirmed {}; last confirmed in this answer {}; {}. ", Claim::ConfirmedTwice),
+    ("We found no phone number. ", Claim::NoNumber),
+    ("IP address: {} ", Claim::Address),
+    ("2{}, {}. ", Claim::OneUse),
+    ("Records: {}, from {} to {} ({}). ", Claim::SeveralUses),
+    ("Further IP addresses in the annex: {}. ", Claim::FurtherAddresses),
+    ("We found no IP address for the period searched. ", Claim::NoAddress),
+    ("We keep no such records in {}. ", Claim::NoRecords),
+    ("The records that we keep in {} link no account to it for the period concerned. ", Claim::NobodyFound),
+    ("Our search led to an account{}. ", Claim::Remark),
+    ("We looked up the records of all of them. The following applies {}. ", Claim::Remark),
+    ("Accounts that used this address: {}. ", Claim::Users),
+    ("None of their logins has a port that your order names, so we name nobody. ", Claim::OtherPorts),
+    ("Our records do not show that any of them used it {}. ", Claim::NoneFits),
+    ("Accounts that match: {}. ", Claim::Matches),
+    ("Your order does not single one out, so we name nobody. ", Claim::Remark),
+    ("They had this number one after another. Our rules {}. ", Claim::Remark),
+    ("We have not named all of them, {}. If so, {}. ", Claim::Remark),
+    ("Please {}. ", Claim::Remark),
+    ("An account had confirmed {}, but it confirmed a number again on {}, before the period of your order. We therefore {}. ", Claim::FormerHolder),
+    ("We have not finished our work on this target. ", Claim::Remark),
+    ("We do not carry out the order for this target. See the reasons below. ", Claim::Remark),
+    ("Beyond that, we do not carry out the order for this target. See the reasons below. ", Claim::Remark),
+];
+
+/// The sentences of the numbered notes.
+#[rustfmt::skip]
+const RESERVATIONS: &[(&str, Claim)] = &[
+    ("That no end was reported {}. A number can pass {}. ", Claim::NoEnd),
+    ("Our service reported that this account gave up a phone number at {} UTC. That report is waiting {}. ", Claim::Unconfirmed),
+    ("We received a report that this account gave up or replaced a phone number at {} UTC. It may be forged{}. ", Claim::ForgedEnd),
+    ("The account may {}. ", Claim::Remark),
+    ("A later confirmation shows only {}. It may have been the same number or another one. ", Claim::LaterConfirmation),
+    ("The account confirmed a number again on {}. It may not have had {}. ", Claim::ConfirmedAgain),
+    ("This result may be forged. The records {}. ", Claim::ForgedResult),
+    ("If this number is forged, the account may have had another one{}. ", Claim::MayHideNumber),
+    ("At the time of our search, an unauthorised person {}. This answer may therefore be incomplete. Where {}. ", Claim::MayBeHidden),
+    ("One or more of this account's logins from this address may be forged. They may {}. ", Claim::ForgedLink),
+    ("A record that links {} may be forged. It may {}. ", Claim::ForgedLink),
+    ("A record that links {} was stored at {} UTC, after the order was issued ({} UTC). ", Claim::StoredAfterOrder),
+    ("Our records do not prove that this is the user whom your order means. ", Claim::DoubtfulLink),
+    ("This account used the port in your order, but {}. ", Claim::DoubtfulLink),
+    ("This answer does not establish that this account used a port that your order names. ", Claim::DoubtfulLink),
+    ("Accounts that fit {} equally well: {}. Our records {}. ", Claim::FitCount),
+    ("Accounts that may fit {}: {}. Others used {}. ", Claim::FitCount),
+    ("Accounts that had {} one after another in the period: {}. An account's records {}. ", Claim::FitCount),
+    ("Further accounts that fit {} only by records that were stored after the order was issued, or that may be forged: {}. ", Claim::Rivals),
+    ("In {} we keep IP addresses for {} days. At the time of our search, that meant from {} UTC. ", Claim::KeptAddresses),
+    ("In {} we keep a phone number for {} days after its end. At the time of our search, that meant ends from {} UTC. ", Claim::KeptNumbers),
+    ("Older ones are deleted unless they have been preserved. ", Claim::Remark),
+    ("The id of a deleted account can be used again. Before and after {}. ", Claim::DifferentPeople),
+    ("For some IPv4 addresses the source port is not known. Other people {}. ", Claim::Remark),
+    ("That our search led to an account does not prove {}. ", Claim::Remark),
+    ("We could not {}. ", Claim::Failure),
+    ("Our search may not have examined {}. ", Claim::Failure),
+    ("If you can name the account, {}. ", Claim::Remark),
+];
+
+#[derive(Clone, Debug)]
+pub(crate) struct Sentence {
+    pub(crate) claim: Claim,
+    /// The words that stand for each `{}`.
+    pub(crate) values: Vec<String>,
+    pub(crate) text: String,
+}
+
+/// The notes that a letter has printed so far, by their numbers.
+#[derive(Default)]
+pub(crate) struct Notes(BTreeMap<String, Vec<Sentence>>);
+
+impl Notes {
+    /// Returns the sentences of a cell. Those of an earlier note take the place of a reference to
+    /// it.
+    pub(crate) fn read(&mut self, details: &str) -> Result<Vec<Sentence>> {
+        let details = format!("{details} ");
+        let (mut rest, mut sentences) = (details.as_str(), Vec::new());
+        while !rest.is_empty() {
+            let cited = take(&mut rest, "Note {} also applies. ")
+                .or_else(|| take(&mut rest, "Notes {} also apply. "));
+            if let Some(cited) = cited {
+                for number in cited[0].split(", ") {
+                    let note = self.0.get(number);
+                    sentences
+                        .extend_from_slice(note.context("a note is cited before it is given")?);
+                }
+            } else if let Some(number) = take(&mut rest, "Note {}: ") {
+                let note: Vec<_> =
+                    std::iter::from_fn(|| take_any(&mut rest, RESERVATIONS)).collect();
+                sentences.extend_from_slice(&note);
+                self.0.insert(number[0].clone(), note);
+            } else {
+                let sentence = take_any(&mut rest, RESULTS);
+                sentences
+                    .push(sentence.with_context(|| format!("the test does not know `{rest}`"))?);
+            }
+        }
+        Ok(sentences)
+    }
+}
+
+fn take_any(text: &mut &str, patterns: &[(&str, Claim)]) -> Option<Sentence> {
+    let whole = *text;
+    patterns.iter().find_map(|(pattern, claim)| {
+        Some(Sentence {
+            values: take(text, pattern)?,
+            claim: *claim,
+            text: whole[..whole.len() - text.len()].to_owned(),
+        })
+    })
+}
+
+/// Removes the start of `text` if it has this pattern, and returns the words for each `{}`.
+fn take(text: &mut &str, pattern: &str) -> Option<Vec<String>> {
+    let mut literals = pattern.split("{}");
+    let mut rest = text.strip_prefix(literals.next()?)?;
+    let mut values = Vec::new();
+    for literal in literals {
+        let (value, after) = rest.split_once(literal)?;
+        if value.contains(". ") {
+            return None;
+        }
+        values.push(value.to_owned());
+        rest = after;
+    }
+    *text = rest;
+    Some(values)
+}

@@ -1,0 +1,165 @@
+//! What users do while the test runs: they delete their accounts, ask for erasure, come back and
+//! change their numbers. Holds protect the earlier records of some of them.
+
+use std::time::Duration;
+
+use anyhow::{Result, ensure};
+use serde_json::json;
+
+use crate::backend::Backend;
+use crate::generator::{Event, Route};
+use crate::time::{MINUTE, Time, Window, iso};
+use crate::timeline::Stage;
+use crate::world::{End, Holding, Place};
+
+impl Backend<'_> {
+    /// Lets the users act, and returns their accounts.
+    pub(crate) fn act_today(&mut self) -> Result<Vec<usize>> {
+        let preserved = self.story.preserved.clone();
+        let accounts = &self.story.world.accounts;
+        let others: Vec<usize> = (0..accounts.len())
+            .filter(|index| !preserved.contains(index))
+            .filter(|index| {
+                let current = accounts[*index].current();
+                current.is_some_and(|holding| holding.stored < Stage::Late)
+            })
+            .take(2)
+            .collect();
+        let mut returning = Vec::new();
+        for (position, index) in preserved.iter().copied().enumerate() {
+            let place = *self.random.pick(&["DE", "FR"]);
+            if position < 2 {
+                if self.random.percent(60) {
+                    self.change_number_unseen(index, place);
+                }
+                let is_dated = self.random.percent(50);
+                self.delete(index, is_dated)?;
+            } else {
+                self.erase(index)?;
+            }
+            match position {
+                0 => returning.push(index),
+                1 => {}
+                // The backend's clock is a little ahead, so the erasure does not cover this.
+                _ => self.confirm_in(2 * MINUTE, index, place)?,
+            }
+        }
+        for (position, index) in others.iter().copied().enumerate() {
+            self.confirm_in(0, index, "DE")?;
+            self.delete(index, false)?;
+            returning.extend((position == 0).then_some(index));
+        }
+        // A deletion covers its whole second.
+        std::thread::sleep(Duration::from_secs(1));
+        for index in returning {
+            self.confirm_in(0, index, "DE")?;
+        }
+        Ok([preserved, others].concat())
+    }
+
+    /// Deletes an account, with or without stating the time, and then repeats its earlier events.
+    fn delete(&mut self, index: usize, is_dated: bool) -> Result<()> {
+        let account = &mut self.story.world.accounts[index];
+        let earliest = self.cluster.clock.now();
+        let mut deletion = json!({"account": account.name});
+        if is_dated {
+            deletion["deleted_at"] = iso(earliest).into();
+        }
+        let (status, reply) = self
+            .cluster
+            .post_to_edge("/v1/deletions", &deletion.to_string())?;
+        ensure!(
+            status == 200,
+            "{deletion} was answered with {status}: {reply}"
+        );
+        account.erased_today = self.cluster.clock.now();
+        let latest = if is_dated {
+            earliest
+        } else {
+            account.erased_today
+        };
+        account.deletions.push(Window {
+            from: earliest,
+            to: latest + 1,
+        });
+        let text = format!("deletion {deletion}");
+        account.history.push((earliest, text));
+        if let Some(holding) = account.current_mut() {
+            holding.end = End::Between(earliest, latest);
+        }
+        let mut earlier = self.story.events.clone();
+        earlier.retain(|event| event.account == index && event.stage <= Stage::Present);
+        self.send(&earlier)
+    }
+
+    /// Has a clerk erase an account's records at the user's request. That does not end its number.
+    fn erase(&mut self, index: usize) -> Result<()> {
+        let account = &mut self.story.world.accounts[index];
+        let name = &account.name;
+        let command = format!("erase request --subject {name} --jurisdiction DE --yes");
+        self.cluster.run("intake-1", &command)?.checked()?;
+        // An erasure covers its whole minute.
+        let now = self.cluster.clock.now();
+        account.erased_today = now + MINUTE;
+        account.history.push((now, "erasure".to_owned()));
+        Ok(())
+    }
+
+    /// Lets an account that has a number take a new one. The backend sends it only after the
+    /// deletion, so it is refused, but it has still ended the old one.
+    fn change_number_unseen(&mut self, index: usize, place: Place) {
+        let at = self.story.world.now - 3 * MINUTE;
+        let account = &self.story.world.accounts[index];
+        if account.current().is_some() && account.history.iter().all(|(time, _)| *time < at) {
+            let event = self.change_number(index, place, at, true);
+            self.story.events.push(event);
+        }
+    }
+
+    fn confirm_in(&mut self, seconds: i64, index: usize, place: Place) -> Result<()> {
+        let names_custody = self.random.percent(50);
+        let at = self.cluster.clock.now() + seconds;
+        let event = self.change_number(index, place, at, names_custody);
+        self.send(std::slice::from_ref(&event))?;
+        self.story.events.push(event);
+        Ok(())
+    }
+
+    /// Gives an account a new number, and returns the backend's report of it.
+    fn change_number(
+        &mut self,
+        index: usize,
+        place: Place,
+        at: Time,
+        names_custody: bool,
+    ) -> Event {
+        let account = &mut self.story.world.accounts[index];
+        let prefix = if place == "DE" { "+491714" } else { "+33613" };
+        let number = format!("{prefix}{index:03}{:03}", account.holdings.len());
+        let mut body =
+            json!({"account": account.name, "phone": {"number": number, "confirmed_at": iso(at)}});
+        let mut ends_in = None;
+        if let Some(holding) = account.current_mut() {
+            ends_in = Some(holding.place).filter(|former| *former != place && names_custody);
+            holding.end = if holding.place == place || names_custody {
+                End::Between(at, at)
+            } else {
+                End::Moved(at)
+            };
+        }
+        if let Some(former) = ends_in {
+            body["former_custody"] = former.into();
+        }
+        account.history.push((at, format!("confirms {body}")));
+        let holding = Holding::new(&number, place, at, Stage::Present);
+        account.holdings.push(holding);
+        Event {
+            account: index,
+            at,
+            stage: Stage::Present,
+            route: Route::Records,
+            ends_in,
+            body,
+        }
+    }
+}
