@@ -10,6 +10,7 @@ pub mod cases;
 pub mod cluster;
 pub mod confirmations;
 pub mod console;
+pub mod coverage;
 pub mod desk;
 pub mod edge;
 pub mod erasure;

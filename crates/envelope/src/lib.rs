@@ -32,7 +32,8 @@ pub use committee::{
 pub use encoding::{Canonical, DecodeError, Decoder, Encoder};
 pub use fields::Field;
 pub use keys::{EncapsulationKey, IdentityKey, Signature, SigningKey};
-pub use log::{change, continuation, leaf, report, step, tally, total};
+pub use log::{change, continuation, coverage, leaf, report, step, tally, total};
+pub use records::origin;
 pub use records::{
     acknowledgement, block, details, ending, header, label, layout, loss, numbers, partition,
     pseudonym_keys, rank, record, search, session_state, theft,

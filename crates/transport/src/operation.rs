@@ -424,6 +424,10 @@ operations! {
     ReadWholeRecords = 0x0741, "read-whole-records", &[Recipient] => Vault;
     /// Ask a partition which of its records a search cannot cover.
     ReadPartGaps = 0x0742, "read-part-gaps", VAULTS => Vault;
+    /// Read the last leaf up to a given time that has the root of a partition's blocks.
+    ReadBlocksRoot = 0x0660, "read-blocks-root", &[ApproverWorkflow, ApproverLegalReview] => Vault;
+    /// Read the proof that a block is under such a root.
+    ProveBlock = 0x0661, "prove-block", &[ApproverWorkflow, ApproverLegalReview] => Vault;
     /// Give a vault one part of an organisation's sealed bundle. An administrator has a reviewer's role.
     PublishBundle = 0x0290, "publish-bundle", &[Reviewer] => Vault;
     /// Read which sealed bundles a vault has, and report the version of the caller's own bundle.

@@ -242,6 +242,8 @@ impl Vault {
             answer(calls::COMPARE_REPLICA, |m| self.compare_replica(m));
             answer(calls::READ_FROZEN, |m| self.read_frozen(peer, m));
             answer(calls::READ_PERIOD_INDEX, |m| self.read_period_index(peer, m));
+            answer(calls::READ_BLOCKS_ROOT, |m| self.read_blocks_root(peer, m));
+            answer(calls::PROVE_BLOCK, |m| self.prove_block(peer, m));
             answer(READ_PACKED_EVIDENCE, |m| self.read_evidence(peer, m));
             answer_signed(calls::PROPOSE_CHANGE, |m, p| self.propose_change(call, m, p));
             answer_signed(calls::CONFIRM_CHANGE, |m, p| self.confirm_change(call, m, p));

@@ -62,6 +62,10 @@ shapes! {
         /// Whether each of the order's ports leads to at most one person, so that nobody has to choose.
         #[serde(default)]
         pub is_settled: bool,
+        /// Further people who fit only by records that were stored after the order, or that may be
+        /// forged. A request is about them only if they are chosen.
+        #[serde(default)]
+        pub rivals: Vec<PersonFound>,
     }
 
     /// A subject that a search found.

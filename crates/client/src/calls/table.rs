@@ -3,6 +3,7 @@
 
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::confirmations::LookUpConfirmations;
+use bailiwick_api::coverage::{ProveBlock, ReadBlocksRoot};
 use bailiwick_api::request::RequestView;
 use bailiwick_api::{
     account, approver, cases, cluster, erasure, evidence, hold, log, numbers, objection, order,
@@ -10,6 +11,8 @@ use bailiwick_api::{
     session,
 };
 
+use bailiwick_envelope::coverage::BlockProof;
+use bailiwick_envelope::evidence::ProvenLeaf;
 use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::layout::LayoutHistory;
 use bailiwick_envelope::leaf::OpenedLeaf;
@@ -183,6 +186,8 @@ calls! {
     COMPARE_REPLICA = CompareReplica: Call<evidence::CompareReplica, evidence::OwnReplica>;
     READ_FROZEN = ReadFrozen: Call<evidence::ReadEvidence, evidence::Evidence>;
     READ_PERIOD_INDEX = ReadPeriodIndex: Call<evidence::ReadPeriodIndex, evidence::IndexPage>;
+    READ_BLOCKS_ROOT = ReadBlocksRoot: Call<ReadBlocksRoot, Option<ProvenLeaf>>;
+    PROVE_BLOCK = ProveBlock: Call<ProveBlock, Option<BlockProof>>;
     APPEND_RELEASE = AppendRelease: Call<evidence::AppendRelease, evidence::MemberAnswered>;
     PUT_PARTIAL = PutPartial: Call<evidence::PutPartial, Accepted>;
     READ_PARTIALS = ReadPartials: Call<evidence::ReadPartials, evidence::Partials>;

@@ -258,8 +258,8 @@ leaves! {
     Stored = 62 "stored" {
         /// The number of blocks stored since counting began.
         count: u64,
-        /// The running digest, `H("stored", previous digest, H("man", manifest))`, or zeros before
-        /// the first block.
+        /// The Merkle root over the hashes of their manifests. Before command version 18, it was
+        /// the running digest `H("stored", previous digest, H("man", manifest))`.
         digest: Digest,
     },
     /// A commitment to each subject's records of one category in the home group. It is logged once

@@ -2,6 +2,7 @@
 
 pub mod change;
 pub mod continuation;
+pub mod coverage;
 pub mod leaf;
 pub mod report;
 pub mod step;

@@ -3,7 +3,9 @@
 //!
 //! ```text
 //! stored  = ct | search token 16 | login 3, only in an IP record | account 64 or 144
-//! login   = (port or 0, u16 | second of the minute, u8) XOR first 3 bytes of H("token", "login", b, i, v ..)
+//! login   = (port or 0, u16 | time, u8) XOR first 3 bytes of H("token", "login", b, i, v ..)
+//! time    = second + 60 j     if the clock's error is at most 0, 1, 5 or 30 seconds, for j from 0 to 3
+//!           240 + j           if the login was within 2^j minutes of the minute's middle
 //! account = AES-256-GCM(k, nonce 1, aad = x, account id padded with zeros to 48 or 128 bytes)
 //! ```
 //! The values `v` are those of the search token, so an approved search for an address shows the
@@ -22,6 +24,12 @@ use crate::tags::{HashTag, hash};
 pub const LOGIN_BYTES: usize = 3;
 /// The size in bytes of the authentication tag of a sealed account id.
 const TAG_BYTES: usize = 16;
+/// The errors of a clock, in seconds, with which a login's details still have its second.
+const SMALL_ERRORS: [u32; 4] = [0, 1, 5, 30];
+/// The first time code for a larger error.
+const LARGE_ERRORS: u8 = 240;
+/// The second that stands for a whole minute.
+const MIDDLE: u8 = 30;
 
 /// The length to which an account id is padded before it is sealed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -99,8 +107,11 @@ impl<'a> SealedDetails<'a> {
 pub struct LoginDetails {
     /// The source port, if the backend knew it.
     pub port: Option<u16>,
-    /// The second within the label's minute.
+    /// The second within the label's minute. It is 30 if the error is more than 30 seconds.
     pub second: u8,
+    /// By how many seconds the true time may differ, rounded up. It is 0 for an error of less than
+    /// half a second, and in the records of release 1.1.0.
+    pub error_seconds: u32,
 }
 
 impl std::fmt::Debug for LoginDetails {
@@ -112,9 +123,23 @@ impl std::fmt::Debug for LoginDetails {
 impl LoginDetails {
     /// Takes the details from a login.
     pub fn new(login: &IpRecord) -> Self {
+        let error_seconds = match login.accuracy_ms {
+            ..500 => 0,
+            accuracy_ms => accuracy_ms.div_ceil(1000),
+        };
+        let second = (login.seen_at.seconds() % 60) as u8;
+        Self::from_time_code(login.port, time_code(second, error_seconds))
+    }
+
+    fn from_time_code(port: Option<u16>, code: u8) -> Self {
+        let (second, error_seconds) = match SMALL_ERRORS.get(usize::from(code / 60)) {
+            Some(error) => (code % 60, *error),
+            None => (MIDDLE, 60 << (code - LARGE_ERRORS)),
+        };
         Self {
-            port: login.port,
-            second: (login.seen_at.seconds() % 60) as u8,
+            port,
+            second,
+            error_seconds,
         }
     }
 
@@ -127,20 +152,37 @@ impl LoginDetails {
         values: impl IntoIterator<Item = &'a [u8; 32]>,
     ) -> [u8; LOGIN_BYTES] {
         let [high, low] = self.port.unwrap_or(0).to_be_bytes();
-        mask([high, low, self.second], block, index, values)
+        let time = time_code(self.second, self.error_seconds);
+        mask([high, low, time], block, index, values)
     }
 
-    /// Reverses [`Self::seal`]. Returns `None` if the result is not a second of a minute.
+    /// Reverses [`Self::seal`]. Every three bytes stand for some details, so the result means
+    /// something only with the right `values`.
     pub fn open<'a>(
         sealed: [u8; LOGIN_BYTES],
         block: u16,
         index: u16,
         values: impl IntoIterator<Item = &'a [u8; 32]>,
     ) -> Option<Self> {
-        let [high, low, second] = mask(sealed, block, index, values);
+        let [high, low, time] = mask(sealed, block, index, values);
         let port = Some(u16::from_be_bytes([high, low])).filter(|port| *port != 0);
-        (second < 60).then_some(Self { port, second })
+        Some(Self::from_time_code(port, time))
     }
+}
+
+/// Returns the code of the shortest span of time that has every second within the error.
+fn time_code(second: u8, error_seconds: u32) -> u8 {
+    let small = (0_u8..)
+        .zip(SMALL_ERRORS)
+        .find(|(_, bound)| error_seconds <= *bound);
+    if let Some((step, _)) = small {
+        return 60 * step + second % 60;
+    }
+    let from_middle = error_seconds.saturating_add(second.abs_diff(MIDDLE).into());
+    LARGE_ERRORS
+        + (0..15)
+            .find(|step| from_middle <= 60_u32 << *step)
+            .unwrap_or(15)
 }
 
 /// Applies a login's one-time pad. The pad depends on the record's position, so that vaults cannot
@@ -171,12 +213,31 @@ mod tests {
     fn a_login_opens_only_with_its_own_values_and_position() {
         let values = [[1; 32], [2; 32]];
         for (port, second) in [(None, 0), (Some(1), 59), (Some(65_535), 7)] {
-            let login = LoginDetails { port, second };
+            let login = LoginDetails::from_time_code(port, second);
             let sealed = login.seal(3, 4, &values);
             assert_eq!(LoginDetails::open(sealed, 3, 4, &values), Some(login));
             assert_ne!(sealed, login.seal(3, 5, &values));
             assert_ne!(sealed, login.seal(4, 4, &values));
             assert_ne!(sealed, login.seal(3, 4, &[[1; 32], [3; 32]]));
+        }
+    }
+
+    #[test]
+    fn a_logins_span_of_time_covers_its_clocks_error() {
+        for code in 0..=u8::MAX {
+            let login = LoginDetails::from_time_code(None, code);
+            assert_eq!(time_code(login.second, login.error_seconds), code);
+        }
+        for (second, error, shown) in [
+            (7, 0, (7, 0)),
+            (7, 2, (7, 5)),
+            (59, 30, (59, 30)),
+            (0, 31, (30, 120)),
+            (40, 50, (30, 60)),
+            (7, u32::MAX, (30, 60 << 15)),
+        ] {
+            let login = LoginDetails::from_time_code(None, time_code(second, error));
+            assert_eq!((login.second, login.error_seconds), shown);
         }
     }
 

@@ -11,6 +11,7 @@ pub mod layout;
 mod leaf_hasher;
 pub mod loss;
 pub mod numbers;
+pub mod origin;
 pub mod partition;
 pub mod pseudonym_keys;
 pub mod rank;

@@ -261,4 +261,7 @@ features! {
     PartitionedLastingKeys = 17,
     /// An operator can raise the number of partitions.
     Growth = 17,
+
+    /// The home group keeps a Merkle tree of its blocks, and logs its root within ten minutes.
+    BlockTree = 18,
 }

@@ -385,7 +385,7 @@ pub enum CommandBody {
     /// Runs the next step of the sweep that deletes due records, and logs how many were deleted.
     SweepAndLog,
     /// Starts logging, before each selection, the count and digest of the blocks that the home
-    /// group has stored.
+    /// group has stored. With `Feature::BlockTree`, it also does the due work on their tree.
     CountBlocks,
     /// Switches the shard to a command version that every vault supports. Existing commands then
     /// behave as that version defines.

@@ -62,6 +62,7 @@ pub use crate::period_end::{
     closing, dropped_periods, emptied_lasting_periods, has_dropped as is_dropped, is_lasting,
     next_erasure, overdue_keys, page as erasures, spent_in_groups as spent_periods,
 };
+pub use crate::records::block_tree::{blocks_root, is_due as must_cover_blocks, prove_block};
 pub use crate::records::indexes::must_build as must_index;
 pub use crate::records::numbers::expiring::count as expiring_numbers;
 pub use crate::records::sessions::view as session;

@@ -173,7 +173,10 @@ fn check_and_store(
         &manifest,
     )?;
     match machine.state.shard.partition {
-        0 => stored_blocks::count_block(machine, &manifest_hash)?,
+        0 => {
+            let key = block_key(number, block_number);
+            stored_blocks::count_block(machine, (period, &key), &manifest_hash)?;
+        }
         _ => log_block(machine, period, number, block_number, manifest_hash)?,
     }
     let outcome = BlockStored { duplicates };

@@ -2,6 +2,7 @@
 //! arrive, the detection of duplicates, search tokens, and the indexes that prove which records a
 //! key period had.
 
+pub(crate) mod block_tree;
 pub(crate) mod blocks;
 pub(crate) mod duplicates;
 pub(crate) mod indexes;

@@ -8,7 +8,8 @@
 //! ```
 //! Counting starts with [`crate::CommandBody::CountBlocks`], which either all replicas apply or
 //! none do (docs/decisions/0011). Other partitions do not need this, because each of their blocks
-//! is a leaf of their own log.
+//! is a leaf of their own log. With [`Feature::BlockTree`], the leaf has the size and root of
+//! [a tree](super::block_tree) instead, under which a single block can be proven.
 
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::{HashTag, hash};
@@ -16,6 +17,7 @@ use bailiwick_types::Digest;
 use bailiwick_types::store::{ReadStore, StoreError};
 use serde::{Deserialize, Serialize};
 
+use super::block_tree;
 use crate::compat::Feature;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
@@ -54,10 +56,18 @@ pub fn is_counted(store: &dyn ReadStore) -> Result<bool, StoreError> {
     Ok(load(store)?.is_some())
 }
 
-/// Starts counting blocks. Repeating the command changes nothing.
+/// Returns whether the blocks go into the tree rather than the running hash.
+fn has_tree(machine: &Machine<'_>) -> Result<bool, StoreError> {
+    Ok(machine.has(Feature::BlockTree)? && is_counted(machine.reader())?)
+}
+
+/// Starts counting blocks. Repeating the command only does the work that is due on the tree.
 pub(crate) fn begin(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
     if !is_counted(machine.reader())? {
         save(machine, Blocks::default())?;
+    }
+    if has_tree(machine)? && machine.check_not_frozen().is_ok() {
+        block_tree::maintain(machine)?;
     }
     Ok(Outcome::Accepted)
 }
@@ -65,6 +75,9 @@ pub(crate) fn begin(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
 /// Marks the count of stored blocks as not yet logged, so that an audit log that restarts under a
 /// new origin states it before its first selection.
 pub(crate) fn begin_anew(machine: &mut Machine<'_>) -> Result<(), StoreError> {
+    if has_tree(machine)? {
+        return block_tree::begin_anew(machine);
+    }
     let is_said = machine.has(Feature::BlockCountInNewLog)?;
     let Some(mut blocks) = load(machine.reader())?.filter(|_| is_said) else {
         return Ok(());
@@ -73,8 +86,15 @@ pub(crate) fn begin_anew(machine: &mut Machine<'_>) -> Result<(), StoreError> {
     save(machine, blocks)
 }
 
-/// Adds a stored block to the count and the digest.
-pub(crate) fn count_block(machine: &mut Machine<'_>, manifest: &Digest) -> Result<(), StoreError> {
+/// Adds a stored block to the count and the digest. `place` has its key period and its key.
+pub(crate) fn count_block(
+    machine: &mut Machine<'_>,
+    place: (u32, &[u8]),
+    manifest: &Digest,
+) -> Result<(), StoreError> {
+    if has_tree(machine)? {
+        return block_tree::add(machine, place, manifest);
+    }
     let Some(mut blocks) = load(machine.reader())? else {
         return Ok(());
     };
@@ -87,6 +107,9 @@ pub(crate) fn count_block(machine: &mut Machine<'_>, manifest: &Digest) -> Resul
 
 /// Logs the count and digest, if blocks were stored since they were last logged.
 pub(crate) fn log(machine: &mut Machine<'_>) -> Result<(), StoreError> {
+    if has_tree(machine)? {
+        return block_tree::log(machine);
+    }
     let Some(mut blocks) = load(machine.reader())?.filter(|blocks| blocks.logged < blocks.count)
     else {
         return Ok(());

@@ -22,6 +22,7 @@
 //! 16    -    PARTITION_ROOTS   partition u16                                RootRow
 //! 17    -    CONTINUATION      (empty)                                      ContinuationRow
 //! 18    -    STORED            (empty)                                      the blocks stored, as one hash
+//!                              "tree"                                       the state of their Merkle tree
 //! 19    -    ADOPTED           (empty)                                      CommandVersion
 //! 20    p    SESSIONS          session u32                                  SessionRow
 //! 21    p    HEADERS           session u32                                  canonical header
@@ -32,6 +33,7 @@
 //! 26    p    RECORD_IDS        record id 16                                 position 8
 //!                              and where the edge sent it                   | tag of the content 4
 //! 27    p    BLOCK_LEAVES      session u32 | block u16                      leaf index u64
+//! 170   -    BLOCK_NODES       level u8 | index u64, in the home group      hash 32
 //! 28    p    INDEX_NODES       level u8 | index u64, of phone numbers       hash 32
 //! 29    p    INDEX_NODES       level u8 | index u64, of IP addresses        hash 32
 //! 30    -    REQUESTS          rd 32                                        RequestRow
@@ -155,6 +157,7 @@ pub(crate) const PERIODS: Table = Table::new(8);
 pub(crate) const PERIOD_OF: Table = Table::new(9);
 pub(crate) const STATISTICS: Table = Table::new(10);
 pub(crate) const SESSION_OF: Table = Table::new(11);
+pub(crate) const BLOCK_NODES: Table = Table::new(170);
 pub(crate) const OLD_NONCES: Table = Table::new(12);
 pub(crate) const RATES: Table = Table::new(13);
 pub(crate) const UNANSWERED: Table = Table::new(14);
@@ -266,6 +269,7 @@ pub const LARGE_LOOKED_UP: &[u16] = &[
     index_nodes(0, Category::Phone).kind,
     index_nodes(0, Category::Ip).kind,
     LOG_NODES.kind,
+    BLOCK_NODES.kind,
     DOCUMENTS.kind,
     FILES.kind,
     SELECTIONS.kind,

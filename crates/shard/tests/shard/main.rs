@@ -7,6 +7,7 @@
 
 mod any_command;
 mod audit;
+mod block_tree;
 mod case_replay;
 mod cases;
 mod changes;

@@ -1,11 +1,14 @@
 //! Serves the data with which approvers check a request's selection: its records with their proofs,
-//! and the entries for its subjects in the log's indexes.
+//! the entries for its subjects in the log's indexes, and the proofs of when a block was stored.
 
 use bailiwick_api::Refusal;
+use bailiwick_api::coverage::{ProveBlock, ReadBlocksRoot};
 use bailiwick_api::evidence::{IndexPage, PAGE_RECORDS, ReadEvidence, ReadPeriodIndex};
+use bailiwick_envelope::coverage::BlockProof;
+use bailiwick_envelope::evidence::ProvenLeaf;
 use bailiwick_service::packed_evidence::PackedEvidence;
 use bailiwick_shard::query;
-use bailiwick_types::{Identity, RejectionCode};
+use bailiwick_types::{Identity, RejectionCode, ShardId};
 
 use crate::Vault;
 use crate::queries::{read_blocking, read_inline, read_records};
@@ -29,6 +32,28 @@ impl Vault {
         })
         .await?
         .ok_or(missing)
+    }
+
+    pub(crate) async fn read_blocks_root(
+        &self,
+        peer: &Identity,
+        read: ReadBlocksRoot,
+    ) -> Result<Option<ProvenLeaf>, Refusal> {
+        let home = ShardId::home(read.partition.jurisdiction);
+        self.check_enrolled(peer, home).await?;
+        let store = self.leader_view(home).await?;
+        let partition = read.partition.partition;
+        read_blocking(move || query::blocks_root(&store, partition, read.until, read.size)).await
+    }
+
+    pub(crate) async fn prove_block(
+        &self,
+        peer: &Identity,
+        read: ProveBlock,
+    ) -> Result<Option<BlockProof>, Refusal> {
+        self.check_enrolled(peer, read.shard).await?;
+        let store = self.leader_view(read.shard).await?;
+        read_inline(|| query::prove_block(&store, &read.sid, read.block, read.size))
     }
 
     /// Returns the entries for a request's subjects from the log's indexes of key periods.

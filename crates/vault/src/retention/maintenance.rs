@@ -107,6 +107,10 @@ impl Vault {
         for step in steps.into_iter().flatten() {
             more |= self.propose_step(shard, step).await?;
         }
+        if due.cover {
+            self.propose_own(shard, CommandBody::CountBlocks).await?;
+            more = true;
+        }
         if due.sweep && may_delete {
             more |= self.sweep(shard, has_new_notice, &mut state.pace).await?;
         } else {
@@ -265,6 +269,8 @@ struct DueWork {
     /// Whether a lasting period is empty in the home group, and may be in the other partitions too.
     has_emptied_periods: bool,
     index: bool,
+    /// Whether the tree of blocks lacks older blocks, or its root must be logged.
+    cover: bool,
     forget: bool,
 }
 
@@ -295,6 +301,7 @@ impl DueWork {
             erase: query::next_erasure(store, now)?,
             has_emptied_periods: is_home && !query::emptied_lasting_periods(store, now)?.is_empty(),
             index: is_home && query::must_index(store, now)?,
+            cover: is_home && query::must_cover_blocks(store, now)?,
             ..known
         })
     }
