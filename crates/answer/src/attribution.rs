@@ -23,6 +23,10 @@ const LOGINS_LISTED: usize = 5;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Agreement {
     Same,
+    /// The order names a whole minute, and the login is in it.
+    SameMinute,
+    /// The times differ by no more than the error of the clock that made the record.
+    WithinError,
     /// Intake has no value from the order.
     NotOrdered,
     /// The record has no value.
@@ -52,23 +56,37 @@ struct Comparison {
 impl Comparison {
     fn new(ordered: AddressUse, login: &AnswerRecord) -> Self {
         let at = Timestamp::parse_rfc3339(&login.at).ok();
+        let seconds_apart = ordered.at.zip(at).map_or(0, |(first, at)| {
+            let last = first.seconds() + if ordered.is_whole_minute { 59 } else { 0 };
+            let after = at.seconds().saturating_sub(last);
+            after.max(first.seconds().saturating_sub(at.seconds()))
+        });
+        let distance = Duration::from_secs(seconds_apart);
+        let error = Duration::from_millis(login.accuracy_ms.unwrap_or(0).into());
         Self {
             port: Agreement::between(ordered.port, login.port),
-            second: Agreement::between(
-                ordered.at.map(Timestamp::seconds),
-                at.map(Timestamp::seconds),
-            ),
-            distance: ordered.at.zip(at).map_or(Duration::ZERO, |(ordered, at)| {
-                ordered.max(at).since(ordered.min(at))
-            }),
+            second: match (ordered.at, at) {
+                (None, _) => Agreement::NotOrdered,
+                (_, None) => Agreement::NotRecorded,
+                _ if distance > error => Agreement::Different,
+                _ if !distance.is_zero() => Agreement::WithinError,
+                _ if ordered.is_whole_minute => Agreement::SameMinute,
+                _ => Agreement::Same,
+            },
+            distance,
         }
+    }
+
+    /// Returns whether the login has the order's port, and its time if the order names one.
+    fn is_exact(self) -> bool {
+        self.port == Agreement::Same && self.second <= Agreement::NotOrdered
     }
 
     fn describe(self, language: Language) -> String {
         let port = language.of(match self.port {
             Agreement::Same => ["same port", "même port", "gleicher Port"],
             Agreement::Different => ["different port", "port différent", "anderer Port"],
-            Agreement::NotOrdered | Agreement::NotRecorded => [
+            _ => [
                 "port not compared",
                 "port non comparé",
                 "Port nicht verglichen",
@@ -76,6 +94,12 @@ impl Comparison {
         });
         let second = language.of(match self.second {
             Agreement::Same => ["same second", "même seconde", "gleiche Sekunde"],
+            Agreement::SameMinute => ["same minute", "même minute", "gleiche Minute"],
+            Agreement::WithinError => [
+                "within the clock's error",
+                "dans la marge d'erreur de l'horloge",
+                "innerhalb des Uhrenfehlers",
+            ],
             Agreement::Different => ["different time", "heure différente", "andere Zeit"],
             Agreement::NotOrdered | Agreement::NotRecorded => [
                 "time not compared",
@@ -88,19 +112,19 @@ impl Comparison {
 
     /// Returns the warning for an account whose closest login compares like this, if it needs one.
     fn warning(self) -> Option<[&'static str; 3]> {
-        match (self.port, self.second) {
-            (Agreement::Same, Agreement::Same | Agreement::NotOrdered) => None,
-            (Agreement::Same, _) => Some([
+        match self.port {
+            _ if self.is_exact() => None,
+            Agreement::Same => Some([
                 "This account used the port in your order, but our records do not show that it did so at the time in your order.",
                 "Ce compte a utilisé le port indiqué dans votre injonction, mais nos données n'établissent pas qu'il l'a fait à l'heure indiquée.",
                 "Dieses Konto hat den Port aus Ihrer Anordnung benutzt. Unsere Daten zeigen aber nicht, dass dies zur dort genannten Zeit geschah.",
             ]),
-            (Agreement::Different, _) => Some([
+            Agreement::Different => Some([
                 "The port of each of these logins differs from the one in your order. This account may belong to another person who used the same address.",
                 "Le port de chacune de ces connexions diffère de celui de votre injonction. Ce compte peut appartenir à une autre personne ayant utilisé la même adresse.",
                 "Der Port jeder dieser Anmeldungen weicht von dem in Ihrer Anordnung ab. Dieses Konto kann einer anderen Person gehören, die dieselbe Adresse benutzt hat.",
             ]),
-            (Agreement::NotOrdered | Agreement::NotRecorded, _) => Some(PORT_NOT_SHOWN),
+            _ => Some(PORT_NOT_SHOWN),
         }
     }
 }
@@ -156,13 +180,39 @@ pub fn nobody_named(language: Language, address: IpAddr, accounts: usize) -> Str
     )
 }
 
+pub(crate) const NONE_FITS: [&str; 3] = [
+    "Accounts that used this address: {count}. Our records do not show that any of them used it at the time and with the port that your order means, so we name nobody.",
+    "Comptes ayant utilisé cette adresse : {count}. Nos données n'établissent pas que l'un d'eux l'a utilisée à l'heure et avec le port visés par votre injonction. Nous ne désignons donc personne.",
+    "Konten, die diese Adresse benutzt haben: {count}. Unsere Daten zeigen nicht, dass eines davon sie zu der Zeit und mit dem Port benutzt hat, die Ihre Anordnung meint. Wir nennen deshalb niemanden.",
+];
+
+/// Returns the paragraph for an address that `accounts` accounts used, none of them demonstrably at
+/// the order's time.
+pub fn none_fits(language: Language, address: IpAddr, accounts: usize) -> String {
+    let label = language.of(["IP address", "Adresse IP", "IP-Adresse"]);
+    let text = language
+        .of(NONE_FITS)
+        .replace("{count}", &accounts.to_string());
+    format!("{label} {address}. {text}")
+}
+
 impl AddressUse {
+    /// Returns whether a login has this port, and this time if there is one.
+    pub(crate) fn is_matched_by(self, login: &AnswerRecord) -> bool {
+        Comparison::new(self, login).is_exact()
+    }
+
     fn describe(self, language: Language) -> String {
         let label = language.of(["port", "port", "Port"]);
         let port = self.port.map(|port| format!("{label} {port}"));
-        let at = self
-            .at
-            .map(|at| format!("{} UTC", format_instant(&at.to_string())));
+        let whole = language.of(["the whole minute", "toute la minute", "die ganze Minute"]);
+        let at = self.at.map(|at| {
+            let time = format_instant(&at.to_string());
+            match time.strip_suffix(":00") {
+                Some(minute) if self.is_whole_minute => format!("{minute} UTC ({whole})"),
+                _ => format!("{time} UTC"),
+            }
+        });
         port.into_iter().chain(at).collect::<Vec<_>>().join(", ")
     }
 }
@@ -347,5 +397,40 @@ fn add_logins(document: &mut Document, logins: &[(Comparison, &AnswerRecord)], l
     }
     if let Some(warning) = closest.warning() {
         document.paragraph(language.of(warning));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_time_is_compared_as_exactly_as_the_order_and_the_clock_give_it() {
+        for (is_whole_minute, second, accuracy_ms, comparison, is_exact) in [
+            (false, "00", 0, "same second", true),
+            (true, "00", 0, "same minute", true),
+            (true, "59", 0, "same minute", true),
+            (false, "05", 5000, "within the clock's error", true),
+            (false, "06", 5000, "different time", false),
+        ] {
+            let ordered = AddressUse {
+                port: Some(7),
+                at: Timestamp::parse_rfc3339("2026-12-01T20:14:00Z").ok(),
+                is_whole_minute,
+            };
+            let login: AnswerRecord = serde_json::from_value(serde_json::json!({
+                "account": "user", "kind": "ip", "value": "192.0.2.7", "port": 7, "record": "0b1c",
+                "at": format!("2026-12-01T20:14:{second}Z"), "accuracy_ms": accuracy_ms,
+            }))
+            .expect("a record");
+            let said = Comparison::new(ordered, &login).describe(Language::English);
+            assert_eq!(said, format!("same port, {comparison}"));
+            assert_eq!(ordered.is_matched_by(&login), is_exact, "{comparison}");
+            let named = ordered.describe(Language::English);
+            assert_eq!(
+                named.contains("20:14 UTC (the whole minute)"),
+                is_whole_minute
+            );
+        }
     }
 }

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::authenticity::CertificateText;
 use crate::elsewhere::FormerHolder;
+use crate::links::Links;
 
 /// The details of the order that an answer states in addition to its heading and records. Unknown
 /// details are omitted from the answer.
@@ -27,6 +28,9 @@ pub struct Cover {
     pub asked: Vec<Lookup>,
     /// The order's IP addresses that led to accounts.
     pub addresses: Vec<AddressSearch>,
+    /// How the order's numbers and addresses led to the accounts.
+    #[serde(default, skip_serializing_if = "Links::is_empty")]
+    pub links: Links,
     /// The accounts, numbers and addresses that the order names and this answer does not cover.
     pub left_out: Vec<String>,
     /// The accounts that a phone number led to, and that the answer does not name for that number.
@@ -70,8 +74,11 @@ pub struct AddressSearch {
 pub struct AddressUse {
     /// The source port, if the order names one.
     pub port: Option<u16>,
-    /// The exact time, if the order names one.
+    /// The time, if the order names one.
     pub at: Option<Timestamp>,
+    /// Whether that time has no seconds, and so means the whole minute.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_whole_minute: bool,
 }
 
 /// A period of time.

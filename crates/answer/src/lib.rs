@@ -18,6 +18,7 @@ pub mod impossibility;
 pub mod language;
 pub mod letter;
 pub mod limits;
+pub mod links;
 pub mod loss;
 pub mod order;
 pub mod package;

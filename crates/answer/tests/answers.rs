@@ -639,6 +639,7 @@ fn shared_address(at: &str) -> Cover {
             ordered: vec![AddressUse {
                 port: Some(52002),
                 at: Timestamp::parse_rfc3339(at).ok(),
+                is_whole_minute: false,
             }],
             accounts_found: Some(2),
             accounts: vec!["zoe".to_owned()],

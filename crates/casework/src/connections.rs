@@ -22,6 +22,7 @@ pub fn complete(scope: &mut OrderScope, findings: Option<&IntakeFindings>, files
             address: point.address.to_canonical(),
             port: point.port,
             at: point.at,
+            is_whole_minute: false,
         })
         .filter(|point| {
             // For a port that the authority's own message states, that message's time stands.
@@ -54,11 +55,7 @@ fn stated_in(file: &[u8]) -> Vec<Connection> {
                 part.identifiers
                     .iter()
                     .filter_map(|identifier| match identifier {
-                        Identifier::Address(seen) => Some(Connection {
-                            address: seen.address.to_canonical(),
-                            port: seen.port,
-                            at: seen.at,
-                        }),
+                        Identifier::Address(seen) => Some(seen.connection()),
                         _ => None,
                     }),
             );
@@ -121,9 +118,8 @@ mod tests {
             let order = Order::parse(&ORDER.replace("account-4711", "203.0.113.7"));
             let mut scope = order.expect("an order").scope;
             scope.connections.extend(own.map(|port| Connection {
-                address,
                 port: Some(port),
-                at: None,
+                ..Connection::any(address)
             }));
             let findings = IntakeFindings::parse(findings).expect("findings");
             complete(&mut scope, Some(&findings), &[form.into_bytes()]);

@@ -38,6 +38,7 @@ use crate::correspondence::OrderSaid;
 use crate::correspondence::accounts::People;
 use crate::disclose::encryption::is_for_encryption;
 use crate::entry::Entered;
+use crate::link_notes::LinkNotes;
 
 /// The prefix of a request's salt if its answer must be encrypted.
 const MUST_ENCRYPT: &[u8; 8] = b"encrypt:";
@@ -59,6 +60,9 @@ pub struct CoverNote {
     /// The order's IP addresses by which subjects were found.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub addresses: BTreeMap<IpAddr, AddressNote>,
+    /// When the linking records were stored, and how many accounts fitted.
+    #[serde(skip_serializing_if = "LinkNotes::is_empty")]
+    pub links: LinkNotes,
     /// Whether the request's IP records are opened only to show which logins matched.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub opens_matched_logins: bool,
@@ -142,6 +146,7 @@ impl CoverNote {
             });
         }
         note.add_addresses(entered, files);
+        note.links = LinkNotes::new(entered, key);
         for file in files {
             match Mail::parse(file) {
                 Some(mail) => mail
@@ -183,6 +188,7 @@ impl CoverNote {
                     .map(|used| AddressUse {
                         port: used.port,
                         at: used.at,
+                        is_whole_minute: used.is_whole_minute,
                     })
                     .collect(),
                 accounts_found: count.map(|count| count.found),

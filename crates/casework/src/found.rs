@@ -9,7 +9,9 @@
 //! The file identifies subjects only by pseudonym. It is not signed, because each approver checks
 //! the proofs by itself.
 
+mod holders;
 mod logins;
+mod storage;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -19,13 +21,15 @@ use bailiwick_client::search::SearchResult;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::found::{FOUND_RECORDS, FoundAccounts};
 use bailiwick_envelope::search::FoundRecord;
-use bailiwick_policy::Order;
+use bailiwick_policy::findings::TargetFit;
+use bailiwick_policy::{Order, Policy};
 use bailiwick_service::http::Problem;
 use bailiwick_threshold::{Identifier, PseudonymKey};
 use bailiwick_types::{Category, Jurisdiction, Minute, RequestId, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use logins::Login;
+use storage::{Storage, has_several_subjects, records_of};
 
 /// The identifier of the file format that this version writes and reads.
 const FORMAT: &str = "bailiwick-found-1";
@@ -49,6 +53,9 @@ pub struct FoundFile {
     /// Whether the search may have missed some of the records that it covers.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     incomplete: bool,
+    /// For how many people the policy lets one number stand. See [`Self::under`].
+    #[serde(skip)]
+    most_people: u32,
 }
 
 /// The search results for one phone number or IP address.
@@ -67,9 +74,19 @@ pub struct Searched {
     /// The subjects all of whose logins have other ports than an order names.
     #[serde(skip)]
     other_ports: BTreeSet<SubjectPseudonym>,
-    /// Whether each of an order's ports leads to at most one subject.
+    /// The subjects who fit an order only by records that were stored after it or may be forged,
+    /// while others fit by earlier ones.
+    #[serde(skip)]
+    pub rivals: Vec<FoundPerson>,
+    /// Whether an order means all of `people`, if there are several.
     #[serde(skip)]
     is_settled: bool,
+    /// Whether an order's best fit is too weak to single out even one subject.
+    #[serde(skip)]
+    is_contested: bool,
+    /// Whether several people had the number one after another in an order's period.
+    #[serde(skip)]
+    is_successive: bool,
 }
 
 /// A subject that a search found.
@@ -84,13 +101,16 @@ pub struct FoundPerson {
     /// The pseudonyms in the person's proofs that have been replaced with the first one.
     #[serde(skip)]
     aliases: Vec<SubjectPseudonym>,
+    /// Whether the person has the number only by records that are later than an order, or suspect.
+    #[serde(skip)]
+    is_doubtful: bool,
     /// How many records of the person have the number or address.
     pub records: usize,
     /// The minute of the earliest matching record.
     pub first: String,
     /// The minute of the latest matching record.
     pub last: String,
-    /// Each time that the person confirmed the number. Only for a number that was given up or that several people had.
+    /// Each time that the person confirmed the number. Only if it was given up, or the search found several people.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     confirmations: Vec<Confirmation>,
     /// The first matching record of each key period, with the proof that it belongs to this
@@ -111,6 +131,8 @@ struct Confirmation {
     /// gave this one up. The vaults round it up to a minute.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     until: Option<u32>,
+    #[serde(default, skip_serializing_if = "Storage::is_unknown")]
+    stored: Storage,
 }
 
 /// The reason why an order cannot be entered with a file of search results.
@@ -127,10 +149,15 @@ pub enum FoundError {
     OtherOrder,
     /// Several subjects had the number or address, and the user has not chosen among them.
     #[error("several people had the same number or address: say who is meant")]
-    Choice(Searched),
+    Choice(Box<Searched>),
     /// Others used the order's addresses, but nobody with a port that the order names.
     #[error("the logins from the order's address have other ports than the order names")]
     OtherPorts,
+    /// Others used the order's addresses, but only long after the times that the order names.
+    #[error(
+        "nobody fits: the logins from the order's address are later than its time, or have other ports"
+    )]
+    OtherTimes,
     /// The order matches more subjects than one request may cover.
     #[error("the order means {0} people, and a request can be about {FOUND_RECORDS}")]
     TooMany(usize),
@@ -159,6 +186,8 @@ pub struct AccountCount {
     pub found: usize,
     /// Those of them that used only other ports than the order names.
     pub other_ports: usize,
+    /// Whether the order means none of them, although some did not use other ports.
+    pub is_only_other_times: bool,
     /// Whether the results list every login, so that the proofs enclose all that can have matched.
     pub has_all_logins: bool,
 }
@@ -185,9 +214,11 @@ pub fn count_accounts(searches: &[FoundFile], order: &Order, key: &PseudonymKey)
                 .all(|result| result.other_ports.contains(user) || !result.users.contains(user))
         };
         let mut people = results.iter().flat_map(|result| &result.people);
+        let other_ports = users.iter().filter(|user| has_other_ports(user)).count();
         let count = AccountCount {
             found: users.len(),
-            other_ports: users.iter().filter(|user| has_other_ports(user)).count(),
+            other_ports,
+            is_only_other_times: other_ports < users.len() && people.clone().next().is_none(),
             has_all_logins: searches.iter().all(FoundFile::is_whole)
                 && people.all(|person| !person.logins.is_empty()),
         };
@@ -196,15 +227,46 @@ pub fn count_accounts(searches: &[FoundFile], order: &Order, key: &PseudonymKey)
     order.scope.addresses().filter_map(count).collect()
 }
 
+/// Lists the numbers and addresses of an order for which these searches did not find just one
+/// fitting account.
+pub fn count_fits(searches: &[FoundFile], order: &Order, key: &PseudonymKey) -> Vec<TargetFit> {
+    let number = |count: usize, applies: bool| {
+        u32::try_from(if applies { count } else { 0 }).unwrap_or(u32::MAX)
+    };
+    let count = |target: &String| {
+        searches
+            .iter()
+            .filter_map(|search| search.meant_by(order, target, key))
+            .map(|result| {
+                let fitting = result.people.len();
+                let is_chosen = result.needs_choice() && !result.is_successive;
+                TargetFit {
+                    target: target.clone(),
+                    chosen_among: number(fitting, is_chosen),
+                    successive_holders: number(fitting, result.is_successive),
+                    rivals: number(result.rivals.len(), true),
+                }
+            })
+            .filter(|fit| (fit.chosen_among, fit.successive_holders, fit.rivals) != (0, 0, 0))
+            .max_by_key(|fit| (fit.chosen_among, fit.successive_holders, fit.rivals))
+    };
+    order.scope.subjects.iter().filter_map(count).collect()
+}
+
 /// Checks that a request would be about somebody, unless the searches found nobody at all.
 ///
 /// # Errors
-/// Returns [`FoundError::OtherPorts`] if the ports have ruled out everybody who was found.
+/// Returns [`FoundError::OtherTimes`] or [`FoundError::OtherPorts`] if the times and ports have ruled
+/// out everybody who was found.
 pub fn check_somebody_is_meant(
     found: &FoundAccounts,
     counts: &AccountCounts,
 ) -> Result<(), FoundError> {
-    if found.records.is_empty() && counts.values().any(|count| count.other_ports > 0) {
+    if !found.records.is_empty() {
+        Ok(())
+    } else if counts.values().any(|count| count.is_only_other_times) {
+        Err(FoundError::OtherTimes)
+    } else if counts.values().any(|count| count.other_ports > 0) {
         Err(FoundError::OtherPorts)
     } else {
         Ok(())
@@ -236,7 +298,17 @@ impl FoundFile {
             searched,
             sessions,
             incomplete: result.has_more || !result.is_whole,
+            most_people: 0,
         }
+    }
+
+    /// Lets an order mean as many successive holders of a number as the jurisdiction's policy allows.
+    /// Without this, the user must choose among them.
+    #[must_use]
+    pub fn under(mut self, policy: Option<&Policy>) -> Self {
+        let search = policy.and_then(Policy::search);
+        self.most_people = search.map_or(0, |search| search.max_people);
+        self
     }
 
     /// Returns whether the search read every matching record of the sessions that it covers.
@@ -247,27 +319,24 @@ impl FoundFile {
     /// Adds when each person had the number, so that an order finds the holder during its window.
     #[must_use]
     pub fn with_spans(mut self, result: &SearchResult, spans: &NumberSpans) -> Self {
+        let is_reused = has_several_subjects(result);
         for searched in self
             .searched
             .iter_mut()
             .filter(|entry| entry.kind == Category::Phone)
         {
-            let is_reused = searched.people.len() > 1;
             for person in &mut searched.people {
-                let confirmations: Vec<Confirmation> = result
-                    .findings
-                    .iter()
-                    .filter(|finding| {
-                        finding.identifier == searched.identifier
-                            && finding.record.label.subject == person.subject
-                    })
-                    .map(|finding| Confirmation {
-                        at: finding.record.label.minute.0,
-                        until: spans
-                            .of(&finding.record.label)
-                            .and_then(|span| Some(span.end.minute()?.0)),
-                    })
-                    .collect();
+                let confirmations: Vec<Confirmation> =
+                    records_of(result, searched.identifier, person.subject)
+                        .into_iter()
+                        .map(|record| Confirmation {
+                            at: record.label.minute.0,
+                            until: spans
+                                .of(&record.label)
+                                .and_then(|span| Some(span.end.minute()?.0)),
+                            stored: Storage::default(),
+                        })
+                        .collect();
                 if is_reused
                     || confirmations
                         .iter()
@@ -342,7 +411,8 @@ impl FoundFile {
             }
             for person in searched.choose_people(chosen)? {
                 let records = if person.logins.is_empty() {
-                    vec![person.proof(end)?]
+                    let issued_at = Some(order.issued_at).filter(|_| !person.is_doubtful);
+                    vec![person.proof(end, issued_at)?]
                 } else {
                     person.login_proofs(&self.sessions)?
                 };
@@ -353,7 +423,7 @@ impl FoundFile {
     }
 
     /// Returns the subjects who had each of an order's phone numbers and IP addresses during its
-    /// window, without those whom its ports rule out. Identifiers that the search did not cover are skipped.
+    /// window and fit it best. Identifiers that the search did not cover are skipped.
     ///
     /// # Errors
     /// Returns [`FoundError::OtherOrder`] if the search covered none of them, so that a wrong file
@@ -383,26 +453,21 @@ impl FoundFile {
 
     /// Returns the subjects whom an order can mean by one of its numbers or addresses.
     fn meant_by(&self, order: &Order, subject: &str, key: &PseudonymKey) -> Option<Searched> {
+        let searched = self.searched_for(subject, key)?;
+        let Ok(address) = subject.parse() else {
+            return Some(searched.match_holders(order, self.most_people));
+        };
         let window = order.scope.minutes();
-        let mut searched = self
-            .searched_for(subject, key)?
-            .within_window(window.0, window.1);
+        let mut searched = searched.within_window(window.0, window.1);
         searched
             .people
             .retain_mut(|person| person.keep_logins_within(window));
-        searched.users = searched
-            .people
-            .iter()
-            .map(|person| person.subject)
-            .collect();
-        if let Ok(address) = subject.parse() {
-            searched.match_ports(&order.scope, address);
-        }
+        searched.match_logins(order, address);
         Some(searched)
     }
 
     /// Reduces the file to the minimum needed to enter `order`: the subjects who had an identifier
-    /// before the order's window ended, with one proof each.
+    /// before the order's window ended, with one or two proofs each.
     #[must_use]
     pub fn brief(mut self, order: &Order) -> Self {
         let (_, end) = order.scope.minutes();
@@ -421,8 +486,14 @@ impl FoundFile {
             for person in &mut searched.people {
                 person.drop_needless_proofs(&ports);
                 // Keep damaged proofs unchanged. They are reported when the order is entered.
-                if let Ok(proof) = person.proof(end) {
-                    person.proofs = vec![hex::encode(proof.to_bytes())];
+                if let (Ok(earlier), Ok(last)) = (
+                    person.proof(end, Some(order.issued_at)),
+                    person.proof(end, None),
+                ) {
+                    person.proofs = [earlier, last]
+                        .map(|proof| hex::encode(proof.to_bytes()))
+                        .into();
+                    person.proofs.dedup();
                 }
             }
         }
@@ -489,7 +560,10 @@ impl Searched {
             people,
             users: BTreeSet::new(),
             other_ports: BTreeSet::new(),
+            rivals: Vec::new(),
             is_settled: false,
+            is_contested: false,
+            is_successive: false,
         }
     }
 
@@ -512,7 +586,12 @@ impl Searched {
 
     /// Returns whether the user must choose among the people.
     pub fn needs_choice(&self) -> bool {
-        self.people.len() > 1 && !self.is_settled
+        self.is_contested || (self.people.len() > 1 && !self.is_settled)
+    }
+
+    /// Returns whether several people had the number one after another in the order's period.
+    pub fn is_successive(&self) -> bool {
+        self.is_successive
     }
 
     /// Keeps only the subjects who had the number during a window. A subject has a number until
@@ -549,14 +628,16 @@ impl Searched {
                 chosen.iter().any(means)
             })
         };
-        match self.people.len() {
-            0 | 1 => Ok(self.people),
-            _ if self.people.iter().any(is_chosen) => {
-                Ok(self.people.into_iter().filter(is_chosen).collect())
-            }
-            _ if self.is_settled => Ok(self.people),
-            _ => Err(FoundError::Choice(self)),
+        let has_chosen = self.people.iter().any(is_chosen);
+        let is_open = self.needs_choice();
+        if is_open && !has_chosen && !self.rivals.iter().any(is_chosen) {
+            return Err(FoundError::Choice(Box::new(self)));
         }
+        let people = self.people.into_iter();
+        Ok(people
+            .filter(|person| is_chosen(person) || !(is_open || has_chosen))
+            .chain(self.rivals.into_iter().filter(is_chosen))
+            .collect())
     }
 }
 
@@ -575,6 +656,7 @@ impl FoundPerson {
             subject,
             key: Some(first.label.pseudonym_version).filter(|version| *version > 1),
             aliases: Vec::new(),
+            is_doubtful: false,
             records: records.len(),
             first: first.label.minute.to_string(),
             last: last.label.minute.to_string(),
@@ -632,6 +714,7 @@ impl FoundPerson {
             .map(|at| Confirmation {
                 at: at.minute().0,
                 until: None,
+                stored: Storage::default(),
             })
             .collect()
     }
@@ -640,8 +723,9 @@ impl FoundPerson {
     /// end of the order's window. Approvers accept no later record.
     ///
     /// If there are several, returns the one stored last, because approvers need its period's keys
-    /// to check it and those are destroyed last.
-    fn proof(&self, end: Minute) -> Result<FoundRecord, FoundError> {
+    /// to check it and those are destroyed last. Those stored by `issued_at` come first, because a
+    /// later one would be a finding for the reviewers.
+    fn proof(&self, end: Minute, issued_at: Option<Timestamp>) -> Result<FoundRecord, FoundError> {
         self.proofs
             .iter()
             .map(|proof| self.read(proof))
@@ -649,7 +733,10 @@ impl FoundPerson {
             .map_err(FoundError::Damaged)?
             .into_iter()
             .filter(|record| record.label.minute < end)
-            .max_by_key(|record| record.header.body.opened_at)
+            .max_by_key(|record| {
+                let is_earlier = issued_at.is_some_and(|at| !record.origin().is_after(at));
+                (is_earlier, record.header.body.opened_at)
+            })
             .ok_or_else(|| FoundError::Damaged("a proof is missing".to_owned()))
     }
 
@@ -693,6 +780,7 @@ impl From<FoundError> for Problem {
             FoundError::Version => ("found", "version"),
             FoundError::OtherOrder => ("found", "other_order"),
             FoundError::OtherPorts => ("found", "other_ports"),
+            FoundError::OtherTimes => ("found", "other_times"),
             FoundError::Choice(_) => ("people", "choice"),
             FoundError::TooMany(_) => ("enter.subjects", "length"),
         };
@@ -716,6 +804,7 @@ mod tests {
             subject: SubjectPseudonym([*first; 16]),
             key: None,
             aliases: Vec::new(),
+            is_doubtful: false,
             records: 1,
             first: "2026-12-01T08:00:00Z".to_owned(),
             last: "2026-12-01T08:00:00Z".to_owned(),
@@ -735,6 +824,7 @@ mod tests {
             searched,
             sessions: Vec::new(),
             incomplete: false,
+            most_people: 0,
         }
     }
 
@@ -839,9 +929,23 @@ mod tests {
         ] {
             let records = records.map(|(minute, period)| record(minute, period));
             let minute = people(records.iter(), &mut Vec::new())[0]
-                .proof(Minute(end))
+                .proof(Minute(end), None)
                 .map(|record| record.label.minute);
             assert_eq!(minute, Ok(Minute(proof)));
+        }
+    }
+
+    #[test]
+    fn a_holder_is_proven_by_a_record_from_before_the_order_if_there_is_one() {
+        let mut records = [record(2, 1), record(5, 2)];
+        records[1].manifest.edge_time = Timestamp::from_seconds(9);
+        let person = &people(records.iter(), &mut Vec::new())[0];
+        for (issued_at, proof) in [(8, 0), (9, 1)] {
+            let issued_at = Some(Timestamp::from_seconds(issued_at));
+            assert_eq!(
+                person.proof(Minute(9), issued_at).as_ref(),
+                Ok(&records[proof])
+            );
         }
     }
 
@@ -862,7 +966,7 @@ mod tests {
         assert_eq!(subjects(&searched(&[]), &[]), Ok(Vec::new()));
         assert_eq!(subjects(&searched(&[1]), &[]), Ok(vec![1]));
         let several = searched(&[1, 2]);
-        let nobody = Err(FoundError::Choice(several.clone()));
+        let nobody = Err(FoundError::Choice(Box::new(several.clone())));
         assert_eq!(subjects(&several, &[]), nobody);
         assert_eq!(subjects(&several, &["02020202"]), Ok(vec![2]));
         assert_eq!(subjects(&several, &["02"]), nobody, "too short to be sure");
@@ -933,7 +1037,11 @@ mod tests {
     fn a_reused_number_leads_to_its_holder_during_the_window() {
         let mut number = searched(&[1, 2]);
         number.kind = Category::Phone;
-        let confirmed = |at, until| Confirmation { at, until };
+        let confirmed = |at, until| Confirmation {
+            at,
+            until,
+            stored: Storage::default(),
+        };
         // The first account's backend never said that it had lost the number.
         number.people[0].confirmations = vec![confirmed(10, None), confirmed(70, None)];
         number.people[1].confirmations = vec![confirmed(30, Some(50))];
@@ -1005,7 +1113,11 @@ mod tests {
             let mut form = searched(&[person]);
             form.identifier = Identifier::Phone(digits.to_owned()).pseudonym(&key);
             form.kind = Category::Phone;
-            form.people[0].confirmations = vec![Confirmation { at, until }];
+            form.people[0].confirmations = vec![Confirmation {
+                at,
+                until,
+                stored: Storage::default(),
+            }];
             form
         };
         let found = file(vec![

@@ -7,7 +7,7 @@ mod draft;
 #[cfg(test)]
 mod tests;
 
-use bailiwick_answer::attribution::nobody_named;
+use bailiwick_answer::attribution::{nobody_named, none_fits};
 use bailiwick_answer::impossibility::Certificate;
 use bailiwick_answer::reply::is_wrongly_entered;
 use bailiwick_answer::{Language, Reply};
@@ -47,6 +47,8 @@ pub struct LetterRequest {
     pub gaps: Vec<SearchGap>,
     /// The order's IP addresses that were used only with other ports, and by how many accounts.
     pub other_users: Vec<(std::net::IpAddr, usize)>,
+    /// The addresses that were used only after the order's time, each with the number of its users.
+    pub later_users: Vec<(std::net::IpAddr, usize)>,
 }
 
 /// A finished letter or form.
@@ -103,10 +105,12 @@ pub fn write(
     if request.code.is_some() && view.is_some_and(|view| view.state.is_open()) {
         warnings.push("the request has not been refused yet: do not send the letter before it is");
     }
+    let later_users = request.later_users.iter();
     let other_users: Vec<String> = request
         .other_users
         .iter()
         .map(|(address, accounts)| nobody_named(language, *address, *accounts))
+        .chain(later_users.map(|(address, accounts)| none_fits(language, *address, *accounts)))
         .collect();
     let written = if request.annex_iii {
         let explanation = request.explanation.iter().chain(&other_users);

@@ -51,6 +51,7 @@ pub mod keys;
 pub mod letter;
 pub mod letter_case;
 mod limits;
+pub mod link_notes;
 pub mod lookup;
 pub mod losses;
 pub mod mail;

@@ -15,6 +15,8 @@ use bailiwick_types::account::{AccountError, named, number_or_address};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use crate::review::links::LinkReport;
+
 /// Says whether a jurisdiction has records of some accounts, and of which. It has no `Debug`, because it names them.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct LookupReply {
@@ -249,6 +251,9 @@ pub struct CaseReply {
     /// How many accounts used each of the order's IP addresses, as intake states it. No people are listed.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub matches: Vec<bailiwick_api::desk::MatchedBy>,
+    /// The approver's findings about each number and address, if the request follows a search.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub links: Vec<LinkReport>,
     /// Whether a restore or a recovery may have lost records that concern the request.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub may_be_lost: bool,
@@ -265,6 +270,9 @@ impl Described for CaseReply {
         let mut schema = schemas.of::<CaseFile>();
         schema["properties"] =
             json!({ "records": records, "matches": matches, "may_be_lost": loss_schema(schemas) });
+        let mut links = schemas.of::<Vec<LinkReport>>();
+        links["description"] = "The findings about how each person was found.".into();
+        schema["properties"]["links"] = links;
         schema
     }
 }

@@ -13,7 +13,7 @@ use bailiwick_envelope::Canonical;
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::found::FoundAccounts;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
-use bailiwick_policy::findings::AddressMatches;
+use bailiwick_policy::findings::{AddressMatches, TargetFit};
 use bailiwick_policy::{ErrorCause, IntakeFindings, Order, OrderRefusal, Policy};
 use bailiwick_service::http::Problem;
 use bailiwick_threshold::{Identifier, named_pseudonym};
@@ -165,6 +165,20 @@ impl Entered {
             self.request.documents = self.document.digest();
         }
         self.account_counts = counts;
+        self
+    }
+
+    /// Notes how many accounts fitted the request's numbers and addresses, for the reviewers and for
+    /// the answer. This changes the request's id.
+    #[must_use]
+    pub fn with_fits(mut self, mut fits: Vec<TargetFit>) -> Self {
+        fits.retain(|fit| self.document.accounts.contains(&fit.target));
+        if let Some(case) = &mut self.document.case
+            && let Ok(findings) = IntakeFindings::from_bytes(&case.findings)
+        {
+            case.findings = IntakeFindings { fits, ..findings }.to_bytes();
+            self.request.documents = self.document.digest();
+        }
         self
     }
 }

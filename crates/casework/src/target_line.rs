@@ -50,6 +50,8 @@ pub struct LineTime {
     /// The start of the local day.
     day: Option<Timestamp>,
     since_midnight: Duration,
+    /// Whether the time has no seconds, and so means the whole minute.
+    pub is_whole_minute: bool,
     zone: Option<Zone>,
 }
 
@@ -99,7 +101,11 @@ impl LineTime {
     ) -> Result<Timestamp, TimeProblem> {
         let zone = self.zone(order_zone).ok_or(TimeProblem::Zone)?;
         let on = |day: Timestamp| zone.instant(day.plus(self.since_midnight));
-        let is_in_period = |at: &Timestamp| period.is_none_or(|(from, to)| (from..to).contains(at));
+        let is_in_period = |at: &Timestamp| {
+            period.is_none_or(|(from, to)| {
+                (from..to).contains(at) || (self.is_whole_minute && at.minute() == from.minute())
+            })
+        };
         if let Some(day) = self.day {
             let at = on(day).ok_or(TimeProblem::Zone)?;
             return Some(at)
@@ -188,9 +194,11 @@ fn parse_with_time(text: &str, forum: Option<Jurisdiction>) -> Option<TargetLine
     } else {
         Some(Zone::parse(&zone)?)
     };
+    let (since_midnight, is_whole_minute) = clock?;
     let time = Some(LineTime {
         day,
-        since_midnight: clock?,
+        since_midnight,
+        is_whole_minute,
         zone,
     });
     matches!(reading, Reading::Address { .. }).then_some(TargetLine { reading, time })
@@ -209,8 +217,9 @@ fn parse_date(word: &str, forum: Option<Jurisdiction>) -> Option<Timestamp> {
     Timestamp::parse_rfc3339(&format!("{year}-{month:0>2}-{day:0>2}T00:00:00Z")).ok()
 }
 
-/// Parses `21:14`, `21:14:50` or `21h14` at the start of a word, and also returns the rest of the word.
-fn parse_clock(word: &str) -> Option<(Duration, &str)> {
+/// Parses `21:14`, `21:14:50` or `21h14` at the start of a word. Returns the time and whether it
+/// lacks seconds, and the rest of the word.
+fn parse_clock(word: &str) -> Option<((Duration, bool), &str)> {
     let end = word.find(|sign: char| !sign.is_ascii_digit() && !matches!(sign, ':' | 'h'));
     let (clock, rest) = word.split_at(end.unwrap_or(word.len()));
     let parts: Vec<&str> = clock.split([':', 'h']).collect();
@@ -221,7 +230,7 @@ fn parse_clock(word: &str) -> Option<(Duration, &str)> {
     };
     let time =
         Timestamp::parse_rfc3339(&format!("1970-01-01T{hour:0>2}:{minute}:{second}Z")).ok()?;
-    Some((time.since(Timestamp(0)), rest))
+    Some(((time.since(Timestamp(0)), parts.len() == 2), rest))
 }
 
 #[cfg(test)]
@@ -258,6 +267,21 @@ mod tests {
             assert_eq!(line.reading, Reading::Address { address, port }, "{text}");
             let instant = line.time.expect(text).instant(None, period);
             assert_eq!(instant, Ok(at("12-01T20:14:50")), "{text}");
+        }
+    }
+
+    #[test]
+    fn a_time_without_seconds_means_its_whole_minute() {
+        let period = Some((at("12-01T20:14:30"), at("12-01T21:00:00")));
+        for (clock, instant) in [
+            ("21:14", Ok(at("12-01T20:14:00"))),
+            ("21h14", Ok(at("12-01T20:14:00"))),
+            ("21:14:00", Err(TimeProblem::OutsidePeriod)),
+        ] {
+            let time = read(&format!("203.0.113.70, {clock} MEZ")).time;
+            let time = time.expect(clock);
+            assert_eq!(time.is_whole_minute, instant.is_ok(), "{clock}");
+            assert_eq!(time.instant(None, period), instant, "{clock}");
         }
     }
 

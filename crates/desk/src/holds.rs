@@ -265,10 +265,11 @@ pub(super) async fn place_found(
     let (order, _) = read_package(&ask.searches.package)?;
     let key = &desk.custody(jurisdiction)?.pseudonyms;
     let mut people = Vec::new();
-    let searches = found_files(jurisdiction, &ask.searches.found)?;
+    let searches = found_files(&desk, jurisdiction, &ask.searches.found)?;
     for file in &searches {
         for (_, result) in file.people_of(&order, key)? {
-            people.extend(result.people.iter().map(|person| person.subject));
+            let candidates = result.people.iter().chain(&result.rivals);
+            people.extend(candidates.map(|person| person.subject));
         }
     }
     let placed = place_with(&desk, jurisdiction, ask.hold, &people).await?;

@@ -74,6 +74,8 @@ impl Desk {
             return Ok(());
         };
         let key = &self.custody(entry.jurisdiction)?.pseudonyms;
+        let policy = self.policies.get(&entry.jurisdiction);
+        let file = &file.clone().under(policy.map(|file| &file.policy));
         // The letter answers the order as it was entered last, and a correction may have changed a port or a time.
         let latest = arrival.entries.last().unwrap_or(entry);
         let summary = match SearchSummary::new(file, &Order::parse(&latest.order)?, key) {

@@ -14,6 +14,7 @@ use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::entry::{Entered, Entry, read_package};
 use bailiwick_casework::found::{
     FoundError, FoundFile, FoundPerson, accounts_of, check_somebody_is_meant, count_accounts,
+    count_fits,
 };
 use bailiwick_casework::losses::Inquiry;
 use bailiwick_casework::order_summary;
@@ -150,11 +151,12 @@ pub(super) async fn read_found_people(
     let custody = desk.custody(asked.jurisdiction)?;
     let number = |count: usize| u32::try_from(count).unwrap_or(u32::MAX);
     let mut reply = MatchedPeople::default();
-    for file in found_files(asked.jurisdiction, &ask.found)? {
+    for file in found_files(&desk, asked.jurisdiction, &ask.found)? {
         for (subject, result) in file.people_of(&order, &custody.pseudonyms)? {
             let mut matched = MatchedBy::default();
             matched.subject = subject;
             matched.people = result.people.iter().map(person).collect::<Result<_, _>>()?;
+            matched.rivals = result.rivals.iter().map(person).collect::<Result<_, _>>()?;
             matched.accounts_found = number(result.accounts_found());
             matched.other_ports = number(result.other_ports());
             matched.is_settled = !result.needs_choice();
@@ -183,7 +185,7 @@ pub(super) async fn enter_found(
     let key = &desk.custody(jurisdiction)?.pseudonyms;
     let subjects = enter.subjects.as_deref();
     let mut proofs = Vec::new();
-    let searches = found_files(jurisdiction, &ask.found)?;
+    let searches = found_files(&desk, jurisdiction, &ask.found)?;
     for file in &searches {
         proofs.extend(file.proofs(&order, subjects, key, &ask.people)?);
     }
@@ -194,7 +196,9 @@ pub(super) async fn enter_found(
     let entered = desk.prepare(asked, &desk.caller, enter, &ask, |entry| {
         entry.prepare_found(enter, found)
     })?;
-    let entered = entered.with_counts(counts);
+    let entered = entered
+        .with_counts(counts)
+        .with_fits(count_fits(&searches, &order, key));
     let reply = desk
         .enter(&desk.caller, entered, enter, asked.arrival)
         .await?;
@@ -211,6 +215,7 @@ pub(super) async fn enter_found(
 
 /// Parses the result files of searches, and checks that they belong to this jurisdiction.
 pub(super) fn found_files(
+    desk: &Desk,
     jurisdiction: Jurisdiction,
     texts: &[String],
 ) -> Result<Vec<FoundFile>, Problem> {
@@ -221,7 +226,7 @@ pub(super) fn found_files(
             let reason = "it is what was found in another jurisdiction";
             return Err(Problem::input("found", "other_jurisdiction", reason));
         }
-        files.push(file);
+        files.push(file.under(desk.policies.get(&jurisdiction).map(|file| &file.policy)));
     }
     Ok(files)
 }

@@ -12,6 +12,7 @@ pub mod assess;
 mod contacts;
 pub mod earlier_requests;
 pub mod found;
+pub mod links;
 pub(crate) mod received_files;
 pub mod subjects;
 mod unsigned_emergencies;

@@ -40,7 +40,7 @@ mod deprecated;
 mod tests;
 
 // Earlier releases had these modules at the crate's root.
-pub use case::{assess, earlier_requests, found, subjects};
+pub use case::{assess, earlier_requests, found, links, subjects};
 pub use follower::{
     continuation, facts, key_lifecycle, logged_capsules, logged_indexes, order_history, partitions,
     second_looks,

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::net::{IpAddr, SocketAddr};
 
+use bailiwick_policy::connection::Connection;
 use bailiwick_policy::vocabulary::{CaseType, IssuerKind, Priority, SubjectRole, VictimClass};
 use bailiwick_types::{Digest, Jurisdiction, Name, Timestamp};
 use serde::{Serialize, Serializer};
@@ -130,6 +131,21 @@ pub struct Address {
     /// When the address was seen.
     #[serde(serialize_with = "as_text")]
     pub at: Option<Timestamp>,
+    /// Whether that time was given without seconds, and so means the whole minute.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_whole_minute: bool,
+}
+
+impl Address {
+    /// Returns the address with its port and time, as an order's scope has them.
+    pub fn connection(&self) -> Connection {
+        Connection {
+            address: self.address.to_canonical(),
+            port: self.port,
+            at: self.at,
+            is_whole_minute: self.is_whole_minute,
+        }
+    }
 }
 
 /// An identifier by which an order names a person.
@@ -157,11 +173,12 @@ impl fmt::Display for Identifier {
             Self::Account(account) => write!(formatter, "account {account}"),
             Self::Phone(number) => write!(formatter, "phone number {number}"),
             Self::Other { kind, value } => write!(formatter, "{kind} {value}"),
-            Self::Address(Address { address, port, at }) => {
+            Self::Address(seen @ Address { address, port, .. }) => {
                 match port {
                     Some(port) => write!(formatter, "address {}", SocketAddr::new(*address, *port)),
                     None => write!(formatter, "address {address}"),
                 }?;
+                let at = seen.connection().time_text();
                 at.map_or(Ok(()), |at| write!(formatter, " at {at}"))
             }
         }

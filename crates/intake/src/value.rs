@@ -84,11 +84,12 @@ pub(crate) fn typed_address(text: &str) -> Option<(IpAddr, Option<u16>)> {
 /// Parses a typed date and time. A space may replace the `T`, and seconds are optional. The UTC
 /// offset is required.
 pub(crate) fn instant(text: &str) -> Result<Timestamp, String> {
-    let mut text = text.trim().replacen(' ', "T", 1);
-    if matches!(text.get(16..17), Some("Z" | "+" | "-")) {
-        text.insert_str(16, ":00");
-    }
-    Timestamp::parse_rfc3339(&text).map_err(|error| error.to_string())
+    time(text).map(|(at, _)| at)
+}
+
+/// Works like [`instant`], and also returns whether the seconds were missing.
+pub(crate) fn time(text: &str) -> Result<(Timestamp, bool), String> {
+    bailiwick_policy::connection::parse_time(&text.trim().replacen(' ', "T", 1))
 }
 
 /// Parses either a date, which means midnight UTC, or a date with a time.

@@ -29,6 +29,19 @@ pub const QUESTIONS: [&str; 14] = [
     "Are this authority's earlier requests free of any pattern of abuse?",
 ];
 
+/// The further questions about a request that follows a search. The second concerns the findings of
+/// the reviewer's approver about the records that link a number or an address to an account. A file
+/// of answers may lack both, because those for earlier releases do.
+pub const LINK_QUESTIONS: [&str; 2] = [
+    "Does the original bear the date that was entered for the order?",
+    "Is every finding about how the person was found explained?",
+];
+
+/// Iterates over [`QUESTIONS`] and then [`LINK_QUESTIONS`].
+pub fn all_questions() -> impl Iterator<Item = &'static str> {
+    QUESTIONS.into_iter().chain(LINK_QUESTIONS)
+}
+
 /// The same questions as earlier releases worded them. Files of answers to these remain valid.
 /// Where the wording differs, neither yes nor no is known to contradict an approval.
 const EARLIER_QUESTIONS: [&str; 14] = [
@@ -128,19 +141,20 @@ fn first_word(answer: &str) -> Option<&str> {
 /// Formats the checklist text, with each question and its answer on one line. `answers` must be in
 /// the order of the questions. Unanswered questions are omitted, since a refusal needs no answers.
 pub fn text_of(answers: &[String]) -> String {
-    let line = |(question, answer): (&&str, &String)| {
+    let line = |(question, answer): (&str, &String)| {
         let words: Vec<&str> = answer.split_whitespace().collect();
         (!words.is_empty()).then(|| format!("{question} {}\n", words.join(" ")))
     };
-    QUESTIONS.iter().zip(answers).filter_map(line).collect()
+    all_questions().zip(answers).filter_map(line).collect()
 }
 
-/// Formats the checklist text for an approval, which requires a yes to every question.
+/// Formats the checklist text for an approval, which requires a yes to every question. Answers
+/// beyond [`QUESTIONS`] are those to the [`LINK_QUESTIONS`] that were asked.
 ///
 /// # Errors
 /// Returns the index of the first question that has no yes.
 pub fn answered(answers: &[String]) -> Result<String, usize> {
-    (0..QUESTIONS.len())
+    (0..QUESTIONS.len().max(answers.len()))
         .find(|at| answers.get(*at).and_then(|answer| verdict(answer)) != Some(true))
         .map_or_else(|| Ok(text_of(answers)), Err)
 }
@@ -175,11 +189,16 @@ pub fn unanswered(text: &str) -> Option<&'static str> {
         .map(|(question, _)| question)
 }
 
+/// Returns the first of the [`LINK_QUESTIONS`] that a checklist text does not answer.
+pub fn unanswered_about_links(text: &str) -> Option<&'static str> {
+    LINK_QUESTIONS
+        .into_iter()
+        .find(|question| answer(text, question).is_none_or(|answer| answer.starts_with(UNANSWERED)))
+}
+
 /// Returns the first question that a checklist text denies or doubts, which forbids an approval.
 pub fn contradicted(text: &str) -> Option<&'static str> {
-    QUESTIONS
-        .into_iter()
-        .find(|question| lines_after(text, question).any(is_denial))
+    all_questions().find(|question| lines_after(text, question).any(is_denial))
 }
 
 /// Adds the written reason for an objection to a checklist text.
@@ -207,9 +226,7 @@ pub fn salted(text: &str, salt: [u8; 32]) -> String {
 /// Returns whether a checklist text contains only yes, no and its salt, and so no personal data.
 pub fn is_impersonal(text: &str) -> bool {
     let is_bare = |line: &str| {
-        let given = QUESTIONS
-            .iter()
-            .find_map(|question| line.strip_prefix(question));
+        let given = all_questions().find_map(|question| line.strip_prefix(question));
         matches!(given, Some(" yes" | " no")) || line.starts_with(SALT)
     };
     text.lines().all(is_bare)
@@ -292,6 +309,19 @@ mod tests {
             let text = file(EARLIER_QUESTIONS, answer).replace("trial? yes", "trial? No.");
             assert_eq!((unanswered(&text), contradicted(&text)), (None, None));
         }
+    }
+
+    #[test]
+    fn a_question_about_links_needs_a_yes_once_it_is_asked() {
+        let mut answers = vec!["yes".to_owned(); QUESTIONS.len() + 2];
+        let text = answered(&answers).expect("a yes to all");
+        assert!(is_impersonal(&text) && unanswered_about_links(&text).is_none());
+        answers[15].clear();
+        assert_eq!(answered(&answers), Err(15));
+        let open = unanswered_about_links(&text_of(&answers));
+        assert_eq!(open, Some(LINK_QUESTIONS[1]));
+        answers[14] = "no".to_owned();
+        assert_eq!(contradicted(&text_of(&answers)), Some(LINK_QUESTIONS[0]));
     }
 
     #[test]

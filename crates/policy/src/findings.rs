@@ -2,11 +2,12 @@
 //! so they are encrypted to each approver together with the order (docs/cryptography.md section 7).
 //!
 //! ```text
-//! findings = E([point], dual criminality, conflict, protected, [search], arrival)
+//! findings = E([point], dual criminality, conflict, protected, [search], arrival, [fit])
+//! fit      = E(number or address, accounts chosen among, successive holders, rivals)
 //! search   = E(address, accounts, accounts with other ports)
 //! point    = E(address, port, instant, shared)      an unknown value is encoded as 0
 //! ```
-//! The arrival is left out if it is not stated, and the searches too if there are none. Earlier
+//! The last three fields are left out from the end, as far as they are empty or not stated. Earlier
 //! releases can read such findings.
 //!
 //! In a file, the findings are one JSON object. An omitted field counts as unchecked:
@@ -21,7 +22,7 @@ use std::net::IpAddr;
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::{Canonical, DecodeError, Decoder, Encoder, Field, canonical_fields};
 use bailiwick_types::Timestamp;
-use bailiwick_types::limits::{ORDER_BYTES, SCOPE_LINES};
+use bailiwick_types::limits::{ACCOUNT_BYTES, ORDER_BYTES, SCOPE_LINES};
 use serde::Deserialize;
 
 use crate::case::{AttributionPoint, DualCriminalityFact};
@@ -45,6 +46,40 @@ pub struct IntakeFindings {
     pub searches: Vec<AddressMatches>,
     /// When the order reached the provider. The desk adds this from its inbox.
     pub arrived_at: Option<Timestamp>,
+    /// The numbers and addresses that do not lead to exactly one account. Intake adds this.
+    pub fits: Vec<TargetFit>,
+}
+
+/// How many accounts fit a phone number or an IP address. Approvers cannot verify these numbers.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct TargetFit {
+    /// The number or address, as the order has it.
+    pub target: String,
+    /// The accounts that fit, if the order singles none out and the clerk has to choose. Otherwise 0.
+    pub chosen_among: u32,
+    /// The accounts that had the number one after another, if there are several. Otherwise 0.
+    pub successive_holders: u32,
+    /// The accounts that fit only by records that were stored after the order, or may be forged.
+    pub rivals: u32,
+}
+
+impl Canonical for TargetFit {
+    fn encode(&self, encoder: &mut Encoder) {
+        encoder
+            .text(&self.target)
+            .u32(self.chosen_among)
+            .u32(self.successive_holders)
+            .u32(self.rivals);
+    }
+
+    fn decode(decoder: &mut Decoder<'_>) -> Result<Self, DecodeError> {
+        Ok(Self {
+            target: decoder.text("fits.target", ACCOUNT_BYTES)?,
+            chosen_among: decoder.u32("fits.chosen_among")?,
+            successive_holders: decoder.u32("fits.successive_holders")?,
+            rivals: decoder.u32("fits.rivals")?,
+        })
+    }
 }
 
 /// How many accounts a search found for an IP address. Approvers cannot verify these numbers.
@@ -130,6 +165,7 @@ impl IntakeFindings {
             protected: file.protected,
             searches: Vec::new(),
             arrived_at: None,
+            fits: Vec::new(),
         })
     }
 }
@@ -144,11 +180,15 @@ impl Canonical for IntakeFindings {
         dual.map(|dual| dual.establishment).put(encoder);
         encoder.text(self.conflict.map_or("", Conflict::as_str));
         encoder.list(|list| self.protected.iter().for_each(|known| known.put(list)));
-        if !self.searches.is_empty() || self.arrived_at.is_some() {
+        let has_arrival = self.arrived_at.is_some() || !self.fits.is_empty();
+        if !self.searches.is_empty() || has_arrival {
             encoder.items(&self.searches);
         }
-        if let Some(arrived_at) = self.arrived_at {
-            encoder.u64(arrived_at.0);
+        if has_arrival {
+            encoder.u64(self.arrived_at.unwrap_or_default().0);
+        }
+        if !self.fits.is_empty() {
+            encoder.items(&self.fits);
         }
     }
 
@@ -185,6 +225,14 @@ impl Canonical for IntakeFindings {
                 return Err(DecodeError::value("findings.searches", "empty"));
             }
         }
+        let mut fits = Vec::new();
+        if !decoder.is_empty() {
+            fits = decoder.items("findings.fits", SCOPE_LINES)?;
+            if fits.is_empty() {
+                return Err(DecodeError::value("findings.fits", "empty"));
+            }
+            arrived_at = arrived_at.filter(|at| at.0 != 0);
+        }
         Ok(Self {
             points,
             dual_criminality,
@@ -192,6 +240,7 @@ impl Canonical for IntakeFindings {
             protected,
             searches,
             arrived_at,
+            fits,
         })
     }
 }

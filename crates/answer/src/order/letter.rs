@@ -215,6 +215,8 @@ impl OrderLetter<'_> {
             Outcome::OtherPorts(count) => counted(words::OTHER_PORTS, count),
             Outcome::Ambiguous(count) if is_further => counted(words::OTHER_MATCHES, count),
             Outcome::Ambiguous(count) => counted(words::AMBIGUOUS, count),
+            Outcome::NoneFits(count) => counted(crate::attribution::NONE_FITS, count),
+            Outcome::SuccessiveHolders(count) => counted(words::SUCCESSIVE_HOLDERS, count),
             Outcome::AnsweredSeparately => self.say(words::SEPARATELY).to_owned(),
             Outcome::Open => self.say(words::OPEN).to_owned(),
             Outcome::Refused if is_further => self.say(words::REST_REFUSED).to_owned(),

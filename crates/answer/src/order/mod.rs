@@ -134,9 +134,20 @@ pub struct Matches {
     pub other_ports: usize,
     /// Whether several accounts match, and the order does not say which of them it means.
     pub is_ambiguous: bool,
+    /// Whether the accounts had the number one after another. It is written only if it is set.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_successive: bool,
+    /// The accounts that used the address, if none fits the order's time well enough to be named and
+    /// other ports are not the whole reason. Otherwise it is 0, and is not written.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub unfitting_users: usize,
     /// How many of the accounts are known to have been looked up for this target, with or without a result.
     #[serde(default)]
     pub requested: usize,
+}
+
+fn is_zero(count: &usize) -> bool {
+    *count == 0
 }
 
 impl Matches {

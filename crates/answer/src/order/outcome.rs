@@ -54,6 +54,10 @@ pub enum Outcome {
     OtherPorts(usize),
     /// This many accounts match, and the order does not single one out.
     Ambiguous(usize),
+    /// This many accounts used the address, and none is shown to have done so at the order's time.
+    NoneFits(usize),
+    /// This many accounts had the number one after another, which is more than one order may name.
+    SuccessiveHolders(usize),
     /// The part is a search that found nobody, but could not examine all records.
     SearchIncomplete {
         /// The part.
@@ -336,8 +340,12 @@ impl TargetInOrder<'_> {
             .any(|gap| Some(gap.category) == self.target.kind);
         match matches.accounts {
             0 if has_gap || !report.is_whole => Outcome::SearchIncomplete { part },
+            _ if matches.unfitting_users > 0 => Outcome::NoneFits(matches.unfitting_users),
             0 if matches.other_ports > 0 => Outcome::OtherPorts(matches.other_ports),
             0 => Outcome::NotHeld { part },
+            several if matches.is_ambiguous && matches.is_successive => {
+                Outcome::SuccessiveHolders(several)
+            }
             several if matches.is_ambiguous => Outcome::Ambiguous(several),
             _ => Outcome::NotSearched,
         }
@@ -391,15 +399,8 @@ fn is_exact_match(enclosure: &Enclosure, address: &str) -> bool {
         return false;
     };
     let has_login = |account: &String, used: &AddressUse| {
-        let is_at = |login: &AnswerRecord, at: Timestamp| {
-            Timestamp::parse_rfc3339(&login.at).is_ok_and(|seen| seen.seconds() == at.seconds())
-        };
-        enclosure.records.iter().any(|login| {
-            search.is_login_of(account, login)
-                && used.port.is_some()
-                && used.port == login.port
-                && used.at.is_none_or(|at| is_at(login, at))
-        })
+        let is_match = |login| search.is_login_of(account, login) && used.is_matched_by(login);
+        enclosure.records.iter().any(is_match)
     };
     let (accounts, uses) = (&search.accounts, &search.ordered);
     (1..=uses.len()).contains(&accounts.len())

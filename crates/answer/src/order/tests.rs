@@ -70,9 +70,8 @@ fn refused() -> Status {
 fn search(accounts: [usize; 2], is_whole: bool, is_closed: bool) -> Part {
     let matches = accounts.map(|accounts| Matches {
         accounts,
-        other_ports: 0,
         is_ambiguous: accounts > 1,
-        requested: 0,
+        ..Matches::default()
     });
     let report = SearchReport {
         matches: (2..).zip(matches).collect(),
@@ -290,6 +289,7 @@ fn the_table_warns_unless_a_login_has_each_ordered_port_and_second() {
         let uses = ordered.iter().map(|(port, second)| AddressUse {
             port: *port,
             at: Timestamp::parse_rfc3339(&time(*second)).ok(),
+            is_whole_minute: false,
         });
         let mut enclosure = enclosure();
         enclosure.records = vec![serde_json::from_value(login).unwrap()];
@@ -392,4 +392,45 @@ fn results_that_a_loss_can_affect_have_a_reservation_and_refusals_have_none() {
     assert_eq!(count(refused(), 1, 1), 0);
     // The letter, the annex and its certificate each have it.
     assert_eq!(count(Status::Opened, 0, 1), 3);
+}
+
+#[test]
+fn a_search_that_singles_nobody_out_is_not_attributed() {
+    let ambiguous = Matches {
+        is_ambiguous: true,
+        ..Matches::default()
+    };
+    for (matches, outcome) in [
+        (
+            Matches {
+                unfitting_users: 1,
+                ..Matches::default()
+            },
+            Outcome::NoneFits(1),
+        ),
+        (
+            Matches {
+                accounts: 1,
+                unfitting_users: 2,
+                ..ambiguous
+            },
+            Outcome::NoneFits(2),
+        ),
+        (
+            Matches {
+                accounts: 2,
+                is_successive: true,
+                ..ambiguous
+            },
+            Outcome::SuccessiveHolders(2),
+        ),
+    ] {
+        let mut part = search([0, 0], true, false);
+        let Status::Searched(report) = &mut part.status else {
+            panic!("not a search");
+        };
+        report.matches.insert(3, matches);
+        assert_eq!(outcome.label(Language::English), "Not attributed");
+        assert_eq!(outcomes(&outline(vec![part]), &[])[3], [outcome].into());
+    }
 }

@@ -138,6 +138,11 @@ pub(super) const AMBIGUOUS: Text = [
     "Comptes correspondants : {count}. Votre injonction ne permet pas d'en isoler un, et nous ne désignons donc personne. Veuillez indiquer l'heure exacte et, pour une adresse, le port source.",
     "Passende Konten: {count}. Ihre Anordnung lässt offen, welches gemeint ist; wir nennen deshalb niemanden. Bitte geben Sie die genaue Zeit und bei einer Adresse den Quellport an.",
 ];
+pub(super) const SUCCESSIVE_HOLDERS: Text = [
+    "Accounts that match: {count}. They had this number one after another. Our rules do not let one number stand for so many people, so we name nobody. Please tell us which time your order concerns.",
+    "Comptes correspondants : {count}. Ils ont eu ce numéro l'un après l'autre. Nos règles ne permettent pas qu'un numéro désigne autant de personnes, et nous ne désignons donc personne. Veuillez préciser le moment visé par votre injonction.",
+    "Passende Konten: {count}. Sie hatten diese Nummer nacheinander. Nach unseren Regeln darf eine Nummer nicht für so viele Personen stehen; wir nennen deshalb niemanden. Bitte teilen Sie uns mit, welche Zeit Ihre Anordnung betrifft.",
+];
 pub(super) const OTHER_MATCHES: Text = [
     "Accounts that match: {count}. We have not named all of them, and your order may concern another one. If so, please give the exact time and, for an address, the source port.",
     "Comptes correspondants : {count}. Nous ne les avons pas tous désignés, et votre injonction peut en viser un autre. Dans ce cas, veuillez indiquer l'heure exacte et, pour une adresse, le port source.",
@@ -175,9 +180,10 @@ impl Outcome {
             Self::NothingOfAccount { .. } | Self::NothingOfAccounts { .. } => {
                 ["No records", "Aucune donnée", "Keine Datensätze"]
             }
-            Self::OtherPorts(_) | Self::Ambiguous(_) => {
-                ["Not attributed", "Non attribué", "Nicht zugeordnet"]
-            }
+            Self::OtherPorts(_)
+            | Self::Ambiguous(_)
+            | Self::NoneFits(_)
+            | Self::SuccessiveHolders(_) => ["Not attributed", "Non attribué", "Nicht zugeordnet"],
             Self::SearchIncomplete { .. } | Self::RestNotSearched | Self::NotSearched => {
                 ["Not searched", "Non recherché", "Nicht gesucht"]
             }

@@ -55,6 +55,7 @@ pub(super) async fn read(console: Call<Console>, params: OfRequest) -> Result<Ca
             matched
         })
         .collect();
+    let links = order.iter().flat_map(|read| read.links.clone()).collect();
     let (order, order_fault) = match order {
         Ok(read) => (Some(order_sheet(read)), None),
         Err(error) => (None, Some(format!("{error:#}"))),
@@ -111,6 +112,7 @@ pub(super) async fn read(console: Call<Console>, params: OfRequest) -> Result<Ca
         file,
         records,
         matches,
+        links,
         may_be_lost,
     })
 }

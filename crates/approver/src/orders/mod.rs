@@ -3,6 +3,7 @@
 
 mod assessment;
 mod found;
+mod links;
 pub(super) mod order_read;
 pub(super) mod own_copy;
 pub(super) mod reading;

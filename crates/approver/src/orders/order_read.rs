@@ -30,6 +30,9 @@ pub struct CheckedOrder {
     /// How many accounts the searches for the order's IP addresses found, as intake states it.
     #[serde(skip)]
     pub searches: Vec<bailiwick_policy::findings::AddressMatches>,
+    /// The findings about each number and address, if the request follows a search.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub links: Vec<bailiwick_casework::review::links::LinkReport>,
     /// The SHA-256 digest of each file attached to the order.
     pub files: Vec<Digest>,
     /// The attachments that the vaults store with the request, each with its index in `files`. The

@@ -124,6 +124,7 @@ impl OrderEvaluator<'_> {
                 }
             }
         };
+        let links = self.link_reports(document, request, &files).await?;
         files.retain(|file| file.number != FOUND_FILE);
         let text = document
             .case
@@ -152,6 +153,7 @@ impl OrderEvaluator<'_> {
                 .filter_map(|case| IntakeFindings::from_bytes(&case.findings).ok())
                 .flat_map(|findings| findings.searches)
                 .collect(),
+            links,
             files: document.attachments.clone(),
             contents: files.iter().map(open).collect::<anyhow::Result<_>>()?,
             order,

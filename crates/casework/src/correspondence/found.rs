@@ -45,9 +45,17 @@ pub fn not_entered(path: &Path, error: FoundError) -> Failure {
         ),
         FoundError::Choice(searched) => Failure::refused(
             what,
-            in_words(&searched),
-            "find out whom the authority means, for example from the exact time; then choose that \
-             person with --person and the digits after `subject`",
+            candidates(&searched),
+            "answer \"Not attributed\" with `bailiwick request letter SEARCH --order ORDER \
+             --whole-order --found FOUND --out LETTER.pdf`, after entering any other targets with \
+             --subject; or find out whom the authority means, and choose with --person and the \
+             digits after `subject`",
+        ),
+        FoundError::OtherTimes => Failure::refused(
+            what,
+            error.to_string(),
+            "answer \"Not attributed\" with `bailiwick request letter SEARCH --order ORDER \
+             --whole-order --found FOUND --out LETTER.pdf`",
         ),
         FoundError::OtherPorts => Failure::refused(
             what,
@@ -61,6 +69,32 @@ pub fn not_entered(path: &Path, error: FoundError) -> Failure {
             "enter it in parts, each for some of its phone numbers and IP addresses (--subject)",
         ),
     }
+}
+
+/// Describes the subjects among which the user must choose.
+fn candidates(searched: &Searched) -> String {
+    let fitting = match searched.people.as_slice() {
+        [only_person] => format!(
+            "{} accounts used this address, and none fits for certain; one may: {}",
+            searched.accounts_found(),
+            person(only_person)
+        ),
+        _ => in_words(searched),
+    };
+    let parts: Vec<String> = [fitting].into_iter().chain(rivals(searched)).collect();
+    parts.join("; ")
+}
+
+/// Describes the subjects who fit only by records that are later than the order or may be forged.
+fn rivals(searched: &Searched) -> Option<String> {
+    let people: Vec<String> = searched.rivals.iter().map(person).collect();
+    (!people.is_empty()).then(|| {
+        format!(
+            "further accounts fit only by records that were stored after the order or may be \
+             forged, and are left out unless --person names them: {}",
+            people.join("; ")
+        )
+    })
 }
 
 /// Describes in plain words which subjects a search found for one phone number or IP address.
@@ -129,7 +163,7 @@ mod tests {
                 "searched": [{{"identifier": "{identifier}", "kind": "ip", "people": [{people}]}}]}}"#
         );
         let found = FoundFile::parse(&text).expect("a file");
-        let several = FoundError::Choice(found.searched[0].clone());
+        let several = FoundError::Choice(Box::new(found.searched[0].clone()));
         let refused = not_entered(Path::new("found.json"), several);
         assert_eq!(
             refused.why,

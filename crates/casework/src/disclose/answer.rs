@@ -34,6 +34,7 @@ use crate::correspondence::OrderSaid;
 use crate::correspondence::accounts::{self, People, Person, subjects, unnamed};
 use crate::cover_note::{AddressNote, CoverNote, must_encrypt};
 use crate::keys::draw;
+use crate::link_notes::LinkNotes;
 use crate::losses::Inquiry;
 use crate::profile::{Profile, recipient_key};
 use crate::whole_order::enclosures::Findings;
@@ -58,6 +59,7 @@ pub struct Answer {
     cover: Cover,
     /// What intake has noted about the IP addresses by which subjects were found.
     addresses: BTreeMap<IpAddr, AddressNote>,
+    links: LinkNotes,
     /// Whether the request's IP records are opened only to show which logins matched.
     opens_matched_logins: bool,
     /// The number of IP records in the request's selection.
@@ -269,6 +271,7 @@ impl Answer {
                 is_current,
                 asked: Vec::new(),
                 addresses: Vec::new(),
+                links: Default::default(),
                 left_out: note.left_out,
                 former_holders: Vec::new(),
                 may_lack_records: false,
@@ -281,6 +284,7 @@ impl Answer {
                     .or_else(|| profile.delivery.clone()),
             },
             addresses: note.addresses,
+            links: note.links,
             opens_matched_logins: note.opens_matched_logins,
             logins: view.selection.count.saturating_sub(view.selection.phones) as usize,
             scope,
@@ -531,6 +535,9 @@ impl Answer {
         }
         let mut cover = Cover {
             addresses: self.address_searches(&asked, &records),
+            links: self
+                .links
+                .for_answer(|subject| self.display_name(&unnamed(subject), true)),
             asked,
             ..self.cover.clone()
         };
@@ -545,6 +552,7 @@ impl Answer {
             },
         );
         self.remove_former_holders(&mut cover, &mut records);
+        self.thefts.mark_links(&mut cover);
         if self.opens_matched_logins {
             other_ports::keep_matched_logins(&mut cover, &mut records);
         }

@@ -45,6 +45,7 @@ pub(super) fn remove<'a>(
                     .map(|login| AddressUse {
                         port: login.port,
                         at: Timestamp::parse_rfc3339(&login.at).ok(),
+                        is_whole_minute: false,
                     })
                     .collect();
                 search.other_logins.extend(logins);

@@ -3,6 +3,7 @@
 //! A saved record names neither its edge nor the sender of its number's end, so the marks here can
 //! cover more than those that the record would get if it were opened now.
 
+use bailiwick_answer::cover::Cover;
 use bailiwick_answer::package::AnswerRecord;
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::{CallFailure, Cluster, SendError, calls, partitions};
@@ -26,6 +27,13 @@ impl Thefts {
             .into_iter()
             .partition(|theft| theft.declared_at < logged_at);
         Self { earlier, later }
+    }
+
+    /// Marks the linking records that a thief may have sent, and returns whether any has changed.
+    pub(crate) fn mark_links(&self, cover: &mut Cover) -> bool {
+        cover
+            .links
+            .mark_thefts(&[&self.earlier[..], &self.later[..]].concat())
     }
 
     /// Marks the records that a thief may have sent, and turns each end of a number that a thief may
@@ -88,7 +96,10 @@ pub async fn may_lack_records(cluster: &Cluster, view: &RequestView) -> Result<b
 }
 
 /// Reads the thefts that are declared in the partitions of a request's subjects.
-pub(crate) async fn read_declared(
+///
+/// # Errors
+/// [`Failure`] when the vaults do not answer.
+pub async fn read_declared(
     cluster: &Cluster,
     view: &RequestView,
 ) -> Result<Vec<DeclaredTheft>, Failure> {

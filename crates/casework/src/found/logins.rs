@@ -1,16 +1,20 @@
 //! Compares the logins that a search found with the ports and times in an order, before any record
 //! is opened (docs/cryptography.md section 14).
+//!
+//! For each use of an address, the accounts with the best [`Fit`] count. A login that was stored
+//! after the order, or may be forged, counts only if no other fits.
 
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::search::FoundRecord;
-use bailiwick_policy::connection::Connection;
-use bailiwick_policy::order::OrderScope;
-use bailiwick_types::{Minute, SubjectPseudonym};
+use bailiwick_policy::Order;
+use bailiwick_policy::connection::{Connection, Fit, SeenLogin};
+use bailiwick_types::{Minute, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
+use super::storage::Storage;
 use super::{FoundError, FoundPerson, Searched};
 
 /// One login from the address that was searched for.
@@ -25,6 +29,11 @@ pub(super) struct Login {
     /// The source port, unless the record does not show it or has none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     port: Option<u16>,
+    /// By how many seconds the true time may differ, if the record shows an error.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    error: Option<u32>,
+    #[serde(default, skip_serializing_if = "Storage::is_unknown")]
+    pub(super) stored: Storage,
     /// The position of the session's header in the file's `sessions`.
     session: usize,
     /// The rest of the record's proof after that header, in hexadecimal. It is empty if the file
@@ -35,14 +44,12 @@ pub(super) struct Login {
     is_passed_over: bool,
 }
 
-/// How well a login fits a connection. Better fits sort first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Fit {
-    SamePortAndSecond,
-    SamePort,
-    /// The order gives a time, but no port.
-    SameSecond,
-    UnknownPort,
+/// The best fit for one use of an address.
+struct BestFit {
+    used: Connection,
+    fit: Fit,
+    /// Whether only doubtful logins fit.
+    is_doubtful: bool,
 }
 
 impl Login {
@@ -53,11 +60,13 @@ impl Login {
         // The header is the first field, and follows its length of four bytes.
         let proof = header.split_off(2 * (4 + record.header.to_bytes().len()));
         let session = sessions.iter().position(|known| *known == header);
-        let details = record.login();
+        let seen = SeenLogin::of_record(record);
         Self {
-            minute: record.label.minute.0,
-            second: details.map(|details| details.second),
-            port: details.and_then(|details| details.port),
+            minute: seen.minute.0,
+            second: seen.second,
+            port: seen.port,
+            error: Some(seen.error_seconds).filter(|error| *error > 0),
+            stored: Storage::default(),
             session: session.unwrap_or_else(|| {
                 sessions.push(header);
                 sessions.len() - 1
@@ -67,36 +76,34 @@ impl Login {
         }
     }
 
-    /// Returns `None` if the login has another port.
-    fn fit(&self, connection: &Connection) -> Option<Fit> {
-        let second = self
-            .second
-            .map(|second| u64::from(self.minute) * 60 + u64::from(second));
-        let is_same_second = connection.at.is_some_and(|at| Some(at.seconds()) == second);
-        if connection.port.is_none() && is_same_second {
-            return Some(Fit::SameSecond);
-        }
-        if self.port.is_none() || connection.port.is_none() {
-            return Some(Fit::UnknownPort);
-        }
-        (self.port == connection.port).then_some(if is_same_second {
-            Fit::SamePortAndSecond
-        } else {
-            Fit::SamePort
+    fn fit(&self, used: &Connection) -> Fit {
+        used.fit(&SeenLogin {
+            port: self.port,
+            minute: Minute(self.minute),
+            second: self.second,
+            error_seconds: self.error.unwrap_or(0),
         })
     }
 }
 
 impl FoundPerson {
     /// Returns the best fit of the person's logins. A file of an earlier release lists no logins.
-    fn fit(&self, connection: &Connection) -> Option<Fit> {
+    fn fit(&self, used: &Connection) -> Fit {
+        let fits = self.logins.iter().map(|login| login.fit(used));
+        fits.min().unwrap_or(Fit::Possible)
+    }
+
+    /// Returns the best fit of either the doubtful logins or the others, if it is a match.
+    fn fit_among(&self, used: &Connection, doubtful: bool, issued_at: Timestamp) -> Option<Fit> {
         if self.logins.is_empty() {
-            return Some(Fit::UnknownPort);
+            return (!doubtful).then_some(Fit::Possible);
         }
         self.logins
             .iter()
-            .filter_map(|login| login.fit(connection))
+            .filter(|login| login.stored.is_doubtful(issued_at) == doubtful)
+            .map(|login| login.fit(used))
             .min()
+            .filter(|fit| fit.is_match())
     }
 
     pub(super) fn add_logins(&mut self, other: &Self) {
@@ -153,187 +160,222 @@ impl FoundPerson {
 }
 
 impl Searched {
-    /// Returns whether the order gives times but no ports for `address`, and every login shows its second.
-    fn is_matched_by_time(&self, scope: &OrderScope, address: IpAddr) -> bool {
-        let mut connections = scope.connections_from(address).peekable();
-        let shows_seconds = |person: &FoundPerson| {
-            !person.logins.is_empty() && person.logins.iter().all(|login| login.second.is_some())
-        };
-        connections.peek().is_some()
-            && connections.all(|connection| connection.port.is_none() && connection.at.is_some())
-            && self.people.iter().all(shows_seconds)
-    }
-
-    /// Keeps only the people whom the order can mean by `address`. For each of its ports, those are
-    /// the people whose logins fit best. If it gives only times, the same goes for each time.
-    pub(super) fn match_ports(&mut self, scope: &OrderScope, address: IpAddr) {
-        let is_by_time = self.is_matched_by_time(scope, address);
-        if scope.ports(address).is_none() && !is_by_time {
-            return;
-        }
-        let best: Vec<(&Connection, Fit)> = scope
-            .connections_from(address)
-            .filter(|connection| is_by_time || connection.port.is_some())
-            .filter_map(|connection| {
-                let fit = self
-                    .people
-                    .iter()
-                    .filter_map(|person| person.fit(connection))
-                    .min()?;
-                Some((connection, fit))
-            })
-            .collect();
-        let mut meant = BTreeSet::<SubjectPseudonym>::new();
-        self.is_settled = true;
-        for (connection, fit) in &best {
-            let users: Vec<_> = self
+    fn best_fit(&self, used: Connection, issued_at: Timestamp) -> Option<BestFit> {
+        [false, true].into_iter().find_map(|is_doubtful| {
+            let fit = self
                 .people
                 .iter()
-                .filter(|person| person.fit(connection) == Some(*fit))
-                .map(|person| person.subject)
-                .collect();
-            self.is_settled &= users.len() == 1;
-            meant.extend(users);
-        }
-        self.other_ports = self
-            .people
-            .iter()
-            .filter(|person| {
-                best.iter()
-                    .all(|(connection, _)| person.fit(connection).is_none())
+                .filter_map(|person| person.fit_among(&used, is_doubtful, issued_at))
+                .min()?;
+            Some(BestFit {
+                used,
+                fit,
+                is_doubtful,
             })
-            .map(|person| person.subject)
+        })
+    }
+
+    fn subjects(&self, is_wanted: impl Fn(&FoundPerson) -> bool) -> BTreeSet<SubjectPseudonym> {
+        let people = self.people.iter().filter(|person| is_wanted(person));
+        people.map(|person| person.subject).collect()
+    }
+
+    /// Keeps only the people whom the order can mean by `address`, and notes their rivals.
+    pub(super) fn match_logins(&mut self, order: &Order, address: IpAddr) {
+        let issued_at = order.issued_at;
+        let uses = order.scope.uses(address);
+        let best_fits: Vec<BestFit> = uses
+            .iter()
+            .filter_map(|used| self.best_fit(*used, issued_at))
             .collect();
-        self.people.retain(|person| meant.contains(&person.subject));
-        for login in self.people.iter_mut().flat_map(|person| &mut person.logins) {
-            login.is_passed_over = best
-                .iter()
-                .all(|(connection, fit)| login.fit(connection) != Some(*fit));
+        let (mut meant, mut rivals) = (BTreeSet::new(), BTreeSet::new());
+        self.is_settled = true;
+        for BestFit {
+            used,
+            fit,
+            is_doubtful,
+        } in &best_fits
+        {
+            let fitting = self
+                .subjects(|person| person.fit_among(used, *is_doubtful, issued_at) == Some(*fit));
+            // A login that is merely not ruled out names its account only if no other comes into question.
+            let in_question = self.subjects(|person| person.fit(used) != Fit::OtherPort);
+            self.is_contested |= *fit == Fit::Possible && in_question.len() > 1;
+            self.is_settled &= fitting.len() == 1;
+            meant.extend(fitting);
+            rivals.extend(self.subjects(|person| {
+                let doubtful = person.fit_among(used, true, issued_at);
+                doubtful.is_some_and(|doubtful| doubtful <= *fit)
+            }));
+        }
+        self.users = self.subjects(|_| true);
+        self.other_ports =
+            self.subjects(|person| uses.iter().all(|used| person.fit(used) == Fit::OtherPort));
+        for mut person in std::mem::take(&mut self.people) {
+            let is_meant = meant.contains(&person.subject);
+            for login in &mut person.logins {
+                let is_doubtful = login.stored.is_doubtful(issued_at);
+                login.is_passed_over = !best_fits.iter().any(|best| {
+                    login.fit(&best.used) <= best.fit
+                        && is_doubtful == (best.is_doubtful || !is_meant)
+                });
+            }
+            if is_meant {
+                self.people.push(person);
+            } else if rivals.contains(&person.subject) {
+                self.rivals.push(person);
+            }
         }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use bailiwick_policy::Order;
-    use bailiwick_types::Timestamp;
-
     use super::*;
     use crate::entry::tests::ORDER;
     use crate::found::tests::searched;
 
+    const PORT: Option<u16> = Some(52002);
+    const OTHER: Option<u16> = Some(41001);
+    /// The order's time, in seconds. It is second 50 of its minute.
+    const AT: u32 = 3650;
+
+    fn address() -> IpAddr {
+        "203.0.113.7".parse().expect("an address")
+    }
+
+    fn order() -> Order {
+        Order::parse(ORDER).expect("an order")
+    }
+
+    fn used(port: Option<u16>) -> Connection {
+        Connection {
+            port,
+            at: Some(Timestamp::from_seconds(AT.into())),
+            ..Connection::any(address())
+        }
+    }
+
+    /// Returns a login that was so many seconds after the order's time, and was stored at the
+    /// order's date.
+    fn login(port: Option<u16>, offset: i32) -> Login {
+        let seconds = AT.saturating_add_signed(offset);
+        Login {
+            minute: seconds / 60,
+            second: Some((seconds % 60) as u8),
+            port,
+            error: None,
+            stored: Storage {
+                at: order().issued_at.seconds(),
+                suspect: false,
+            },
+            session: 0,
+            proof: String::new(),
+            is_passed_over: false,
+        }
+    }
+
+    fn late(mut login: Login) -> Login {
+        login.stored.at += 1;
+        login
+    }
+
+    /// Matches the logins of accounts 1, 2 and so on, which have one each.
+    fn matched(uses: &[Connection], logins: &[Login]) -> Searched {
+        let mut order = order();
+        order.scope.connections = uses.to_vec();
+        let mut result = searched(&Vec::from_iter(1..=logins.len() as u8));
+        for (person, login) in result.people.iter_mut().zip(logins) {
+            person.logins.push(login.clone());
+        }
+        result.match_logins(&order, address());
+        result
+    }
+
+    fn numbers(people: &[FoundPerson]) -> Vec<u8> {
+        people.iter().map(|person| person.subject.0[0]).collect()
+    }
+
+    /// Returns the accounts that fit, and whether they open without a choice.
+    fn outcome(uses: &[Connection], logins: &[Login]) -> (Vec<u8>, bool) {
+        let result = matched(uses, logins);
+        let opened = result.clone().choose_people(&[]);
+        assert_eq!(opened.is_err(), result.needs_choice());
+        (numbers(&result.people), opened.is_ok())
+    }
+
     #[test]
-    fn an_address_means_those_whose_logins_fit_its_ports_best() {
-        let address: IpAddr = "203.0.113.7".parse().expect("an address");
-        let (right, other) = (Some(52002), Some(41001));
-        // Each login is a person, a port and a second. The order's time is second 50, but
-        // a line without a port has no time if it stands beside another.
-        for (ports, logins, meant, other_ports, needs_choice) in [
-            (vec![right], vec![(1, other, 50)], vec![], 1, false),
-            (
-                vec![right],
-                vec![(1, other, 50), (2, right, 10)],
-                vec![2],
-                1,
-                false,
-            ),
-            (
-                vec![right],
-                vec![(1, other, 9), (1, right, 10)],
-                vec![1],
-                0,
-                false,
-            ),
-            (
-                vec![right],
-                vec![(1, right, 10), (2, right, 50)],
-                vec![2],
-                0,
-                false,
-            ),
-            (
-                vec![right],
-                vec![(1, right, 10), (2, right, 11)],
-                vec![1, 2],
-                0,
-                true,
-            ),
-            (
-                vec![right],
-                vec![(1, None, 50), (2, right, 10)],
-                vec![2],
-                0,
-                false,
-            ),
-            (
-                vec![right],
-                vec![(1, None, 50), (2, other, 50)],
-                vec![1],
-                1,
-                false,
-            ),
-            (
-                vec![right, other],
-                vec![(1, right, 1), (2, other, 2)],
-                vec![1, 2],
-                0,
-                false,
-            ),
-            (
-                vec![right, None],
-                vec![(1, right, 1), (2, other, 2)],
-                vec![1, 2],
-                0,
-                true,
-            ),
-            (
-                vec![None],
-                vec![(1, right, 49), (2, other, 50)],
-                vec![2],
-                0,
-                false,
-            ),
-            (
-                vec![None],
-                vec![(1, right, 49), (2, None, 51)],
-                vec![1, 2],
-                0,
-                true,
-            ),
-            (
-                vec![],
-                vec![(1, right, 1), (2, other, 2)],
-                vec![1, 2],
-                0,
-                true,
-            ),
+    fn a_port_and_a_time_mean_the_account_that_fits_them_best() {
+        for (logins, fitting, is_settled) in [
+            (vec![(OTHER, 0)], vec![], true),
+            (vec![(OTHER, 0), (PORT, -40)], vec![2], true),
+            (vec![(PORT, -40), (PORT, 0)], vec![2], true),
+            (vec![(PORT, -40), (PORT, -39)], vec![1, 2], false),
+            (vec![(None, 0), (PORT, -40)], vec![2], true),
+            (vec![(None, 0), (OTHER, 0)], vec![1], true),
+            (vec![(PORT, -2400)], vec![1], true),
+            (vec![(PORT, 2400)], vec![], true),
+            // The time points to one account, and the port to another.
+            (vec![(None, 0), (PORT, 2400)], vec![1], false),
+            (vec![(None, 0), (PORT, -2400)], vec![1, 2], false),
         ] {
-            let mut scope = Order::parse(ORDER).expect("an order").scope;
-            scope.connections = Vec::from_iter(ports.iter().map(|&port| Connection {
-                address,
-                port,
-                at: (port.is_some() || ports.len() == 1).then(|| Timestamp::from_seconds(110)),
-            }));
-            let people = BTreeSet::from_iter(logins.iter().map(|(person, ..)| *person));
-            let mut result = searched(&Vec::from_iter(people));
-            for &(person, port, second) in &logins {
-                result.people[usize::from(person) - 1].logins.push(Login {
-                    minute: 1,
-                    second: Some(second),
-                    port,
-                    session: 0,
-                    proof: String::new(),
-                    is_passed_over: false,
-                });
-            }
-            result.match_ports(&scope, address);
-            let left: Vec<u8> = result
-                .people
-                .iter()
-                .map(|person| person.subject.0[0])
-                .collect();
-            let outcome = (left, result.other_ports(), result.needs_choice());
-            assert_eq!(outcome, (meant, other_ports, needs_choice), "{logins:?}");
+            let seen: Vec<_> = logins.iter().map(|(port, at)| login(*port, *at)).collect();
+            assert_eq!(
+                outcome(&[used(PORT)], &seen),
+                (fitting, is_settled),
+                "{logins:?}"
+            );
+        }
+        let others = matched(&[used(PORT)], &[login(OTHER, 0), login(PORT, 2400)]);
+        assert_eq!((others.accounts_found(), others.other_ports()), (2, 1));
+    }
+
+    #[test]
+    fn each_use_of_an_address_is_matched_by_itself() {
+        let logins = [login(PORT, -9), login(OTHER, -8)];
+        let any = Connection::any(address());
+        assert_eq!(
+            outcome(&[used(PORT), used(OTHER)], &logins),
+            (vec![1, 2], true)
+        );
+        assert_eq!(outcome(&[used(PORT), any], &logins), (vec![1, 2], false));
+        assert_eq!(outcome(&[], &logins), (vec![1, 2], false));
+    }
+
+    #[test]
+    fn a_second_decides_only_if_the_order_and_the_clocks_have_it() {
+        let mut logins = [login(PORT, -50), login(OTHER, -49)];
+        let mut time = used(None);
+        time.at = Some(Timestamp::from_seconds(3600));
+        assert_eq!(outcome(&[time], &logins), (vec![1], true));
+        let minute = Connection {
+            is_whole_minute: true,
+            ..time
+        };
+        assert_eq!(outcome(&[minute], &logins), (vec![1, 2], false));
+        logins[1].error = Some(5);
+        assert_eq!(outcome(&[time], &logins), (vec![1, 2], false));
+    }
+
+    #[test]
+    fn a_late_or_suspect_login_never_displaces_an_earlier_one() {
+        let mut suspect = login(PORT, 0);
+        suspect.stored.suspect = true;
+        for planted in [late(login(PORT, 0)), suspect] {
+            let result = matched(&[used(PORT)], &[login(PORT, -3), planted.clone()]);
+            assert_eq!(numbers(&result.rivals), [2]);
+            let opened = |chosen: &[String]| {
+                let people = result.clone().choose_people(chosen).expect("no choice");
+                assert!(people.iter().all(|person| !person.logins[0].is_passed_over));
+                numbers(&people)
+            };
+            assert_eq!(opened(&[]), [1]);
+            assert_eq!(opened(&["02020202".to_owned()]), [1, 2]);
+
+            let alone = [login(OTHER, 0), planted.clone()];
+            assert_eq!(outcome(&[used(PORT)], &alone), (vec![2], true));
+            let weak = [login(None, -600), planted];
+            assert_eq!(outcome(&[used(PORT)], &weak), (vec![1], false));
         }
     }
 }

@@ -2,6 +2,7 @@
 
 pub mod cases;
 pub mod history;
+pub mod links;
 pub mod objection;
 pub mod queue;
 pub mod views;

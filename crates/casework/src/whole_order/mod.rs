@@ -9,7 +9,7 @@ mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use bailiwick_answer::attribution::nobody_named;
+use bailiwick_answer::attribution::{nobody_named, none_fits};
 use bailiwick_answer::cover::Period;
 use bailiwick_answer::order::{
     Matches, Outline, Part, SearchReport, Status, Target, refusal_reasons, stopped_reasons,
@@ -57,10 +57,18 @@ impl SearchSummary {
             .into_iter()
             .map(|(target, searched)| {
                 let people = searched.people.iter().map(|person| person.subject);
+                let users = searched.accounts_found();
+                let fits_nobody = match searched.people.len() {
+                    0 => users > searched.other_ports(),
+                    1 => searched.needs_choice(),
+                    _ => false,
+                };
                 let matches = Matches {
                     accounts: searched.people.len(),
                     other_ports: searched.other_ports(),
                     is_ambiguous: searched.needs_choice(),
+                    is_successive: searched.is_successive() && searched.needs_choice(),
+                    unfitting_users: if fits_nobody { users } else { 0 },
                     requested: 0,
                 };
                 (target, (people.collect(), matches))
@@ -72,18 +80,18 @@ impl SearchSummary {
         })
     }
 
-    /// Returns a paragraph for each address that was used only with other ports than the order names.
+    /// Returns a paragraph for each address that was used only with other ports or at other times than
+    /// the order names.
     pub fn other_users(&self, language: Language) -> Vec<String> {
-        (self.people.iter())
-            .filter(|(_, (people, matches))| people.is_empty() && matches.other_ports > 0)
-            .filter_map(|(address, (_, matches))| {
-                Some(nobody_named(
-                    language,
-                    address.parse().ok()?,
-                    matches.other_ports,
-                ))
-            })
-            .collect()
+        let describe = |(address, (people, matches)): (&String, &(Vec<_>, Matches))| {
+            let address = address.parse().ok()?;
+            if matches.unfitting_users > 0 {
+                return Some(none_fits(language, address, matches.unfitting_users));
+            }
+            (people.is_empty() && matches.other_ports > 0)
+                .then(|| nobody_named(language, address, matches.other_ports))
+        };
+        self.people.iter().filter_map(describe).collect()
     }
 }
 

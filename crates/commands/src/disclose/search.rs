@@ -11,9 +11,11 @@ use bailiwick_api::request::RequestView;
 use bailiwick_casework::correspondence::found::{FoundFile, in_words};
 use bailiwick_casework::custody::loss_field;
 use bailiwick_casework::disclose::lapse::{patience, too_late};
+use bailiwick_casework::disclose::thefts::read_declared;
 use bailiwick_casework::files::write_new;
 use bailiwick_casework::found::Searched;
 use bailiwick_casework::losses::Inquiry;
+use bailiwick_client::Cluster;
 use bailiwick_client::named::RequestName;
 use bailiwick_client::recipient::Recipient;
 use bailiwick_client::search::{SearchResult, search_gaps};
@@ -58,6 +60,7 @@ pub(super) fn check_is_search(view: &RequestView) -> Result<(), Failure> {
 /// Runs an approved search, waiting up to `wait` seconds for the approvers. The search is not
 /// acknowledged yet, so it can be run again.
 pub(super) async fn search(
+    cluster: &Cluster,
     recipient: &Recipient,
     view: &RequestView,
     wait: u64,
@@ -79,7 +82,10 @@ pub(super) async fn search(
         .number_spans(&result.view.request, labels)
         .await
         .or_fail("could not read when the accounts had the number")?;
-    let found = FoundFile::new(&result).with_spans(&result, &spans);
+    let thefts = read_declared(cluster, view).await?;
+    let found = FoundFile::new(&result)
+        .with_spans(&result, &spans)
+        .with_storage(&result, &thefts);
     Ok((result, found))
 }
 
@@ -92,7 +98,7 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
     let gaps = search_gaps(&caller.cluster, &view)
         .await
         .or_fail("could not find out which records the search covers")?;
-    let (result, found) = search(&recipient, &view, wait).await?;
+    let (result, found) = search(&caller.cluster, &recipient, &view, wait).await?;
     super::access::record(&caller.profile, "open-search", &view)?;
     let text = serde_json::to_string_pretty(&found).for_file(&options.out)?;
     write_new(&options.out, (text + "\n").as_bytes())?;

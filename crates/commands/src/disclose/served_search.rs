@@ -29,7 +29,7 @@ pub(super) async fn run(
         .or_fail("could not read the search")?;
     check_is_search(&view)?;
     let recipient = caller.recipient()?;
-    let (result, found) = search(&recipient, &view, wait).await?;
+    let (result, found) = search(&caller.cluster, &recipient, &view, wait).await?;
     let mut outcome = SearchOutcome::default();
     outcome.found = serde_json::to_string(&found).for_file(&path)?;
     outcome.has_more = result.has_more || !result.is_whole;

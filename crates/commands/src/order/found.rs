@@ -8,7 +8,7 @@ use std::path::Path;
 
 use bailiwick_casework::correspondence::found::{load as load_found, not_entered};
 use bailiwick_casework::entry::accounts_without_search;
-use bailiwick_casework::found::{AccountCounts, accounts_of, count_accounts};
+use bailiwick_casework::found::{AccountCounts, accounts_of, count_accounts, count_fits};
 use bailiwick_casework::order_file::{order_failure, read_order};
 use bailiwick_casework::profile::{Profile, policies, pseudonym_key};
 use bailiwick_casework::search::needs_search;
@@ -16,6 +16,7 @@ use bailiwick_casework::{connections, custody, files};
 use bailiwick_client::JurisdictionTrust;
 use bailiwick_client::holdings::{AskedAccounts, Holdings};
 use bailiwick_envelope::found::FoundAccounts;
+use bailiwick_policy::findings::TargetFit;
 use bailiwick_policy::{IntakeFindings, Policy};
 use bailiwick_service::failure::{Failure, ForFile};
 use bailiwick_threshold::Identifier;
@@ -155,12 +156,12 @@ pub(super) fn check_recipient(trust: &JurisdictionTrust, recipient: &Name) -> Re
 }
 
 /// Reads the `--found` files, and returns the subjects that they identify in one jurisdiction, with
-/// the proofs that the approvers will check. Also returns how many accounts each IP address led to.
+/// the proofs that the approvers will check. Also returns how many accounts were found and fitted.
 pub(super) fn found_accounts(
     profile: &Profile,
     jurisdiction: Jurisdiction,
     options: &EnterOptions,
-) -> Result<(FoundAccounts, AccountCounts), Failure> {
+) -> Result<(FoundAccounts, AccountCounts, Vec<TargetFit>), Failure> {
     let mut order = read_order(&options.file)?;
     let findings = options.findings.as_deref();
     let findings = findings
@@ -176,8 +177,9 @@ pub(super) fn found_accounts(
     let asked = (!options.subjects.is_empty()).then_some(options.subjects.as_slice());
     let mut records = Vec::new();
     let mut searches = Vec::new();
+    let policy = profile.policy(jurisdiction, None).ok();
     for file in &options.found {
-        let found = load_found(file)?;
+        let found = load_found(file)?.under(policy.as_ref());
         if found.jurisdiction == jurisdiction {
             let proofs = found.proofs(&order, asked, &key, &options.people);
             records.extend(proofs.map_err(|error| not_entered(file, error))?);
@@ -186,7 +188,7 @@ pub(super) fn found_accounts(
     }
     let accounts = accounts_of(records).map_err(|error| not_entered(&options.file, error))?;
     let counts = count_accounts(&searches, &order, &key);
-    Ok((accounts, counts))
+    Ok((accounts, counts, count_fits(&searches, &order, &key)))
 }
 
 /// Where an order's searches and the lookup of its accounts have found something.

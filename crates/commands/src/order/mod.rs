@@ -352,14 +352,21 @@ pub(super) fn prepare(
     let mut found = None;
     if !options.found.is_empty() {
         let file = &options.file;
-        let (people, counts) = found::found_accounts(profile, jurisdiction, options)?;
+        let (people, counts, fits) = found::found_accounts(profile, jurisdiction, options)?;
         let accounts =
             accounts_without_search(&ask).map_err(|error| order_failure(file, &error))?;
         if people.records.is_empty() && !accounts.is_empty() {
             ask.subjects = Some(accounts);
         } else {
             check_somebody_is_meant(&people, &counts).map_err(|error| not_entered(file, error))?;
-            found = Some((people, counts));
+            for fit in fits.iter().filter(|fit| fit.rivals > 0) {
+                let finding = bailiwick_casework::review::links::LinkFinding::Rivals(fit.rivals);
+                crate::output::note(&format!(
+                    "{}: {finding}. They are left out unless --person names them",
+                    fit.target
+                ));
+            }
+            found = Some((people, counts, fits));
         }
     }
     build_request(
@@ -370,9 +377,9 @@ pub(super) fn prepare(
         recipient,
         |entry| match found {
             None => entry.prepare(&ask),
-            Some((found, account_counts)) => entry
+            Some((found, account_counts, fits)) => entry
                 .prepare_found(&ask, found)
-                .map(|entered| entered.with_counts(account_counts)),
+                .map(|entered| entered.with_counts(account_counts).with_fits(fits)),
         },
     )
 }

@@ -128,6 +128,19 @@ fn describe(read: &CheckedOrder) -> String {
             &format!("{address}: accounts found: {accounts}; of these, with other ports: {others}"),
         )
     }));
+    for link in &read.links {
+        let findings = link.findings();
+        let target = &link.target;
+        lines.extend(
+            findings
+                .iter()
+                .map(|finding| line("finding", &format!("{target}: {finding}"))),
+        );
+        if findings.is_empty() {
+            let text = "the audit log covered the linking records before the order's date";
+            lines.push(line("linked", &format!("{target}: {text}")));
+        }
+    }
     lines.extend(read.files.iter().enumerate().map(|(place, digest)| {
         let kept = read.contents.iter().any(|(kept, _)| *kept == place);
         let outside = if kept {
@@ -181,6 +194,7 @@ fn order_lines(order: &Order) -> Vec<String> {
                 order.authority, order.issuer, order.officer
             ),
         ),
+        line("issued at", &order.issued_at.to_string()),
         line("legal basis", &order.legal_basis),
         line(
             "case",

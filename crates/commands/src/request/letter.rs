@@ -84,6 +84,7 @@ impl LetterOptions {
         Ok(LetterRequest {
             gaps: Vec::new(),
             other_users: Vec::new(),
+            later_users: Vec::new(),
             language: self.language,
             code: self.code.clone(),
             questions: self.questions.clone(),
@@ -179,6 +180,12 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
         let key = pseudonym_key(&caller.profile, found.jurisdiction)?;
         let order = bailiwick_casework::order_file::read_order(order)?;
         let counts = bailiwick_casework::found::count_accounts(&[found], &order, &key);
+        request.later_users.extend(
+            counts
+                .iter()
+                .filter(|(_, count)| count.is_only_other_times)
+                .map(|(address, count)| (*address, count.found)),
+        );
         request.other_users.extend(
             counts
                 .into_iter()

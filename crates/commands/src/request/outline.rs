@@ -87,6 +87,8 @@ pub(super) async fn run(
         let result = found::load(path)?;
         let order = read_order(file)?;
         let key = pseudonym_key(profile, result.jurisdiction)?;
+        let policy = profile.policy(result.jurisdiction, None).ok();
+        let result = result.under(policy.as_ref());
         let summary = SearchSummary::new(&result, &order, &key);
         searches.push(summary.map_err(|error| found::not_entered(path, error))?);
     }

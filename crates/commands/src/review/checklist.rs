@@ -1,7 +1,7 @@
 //! Asks the questions of the reviewer's checklist (see docs/reviewers.md) on the reviewer's own
 //! device. Only the salted digest of the answers is signed and logged. The reviewer keeps the text.
 //!
-//! Each answer is saved as it is typed, until the decision is signed. There are fourteen questions,
+//! Each answer is saved as it is typed, until the decision is signed. There are sixteen questions,
 //! so a reviewer who is interrupted can continue later.
 
 use std::fs::OpenOptions;
@@ -12,7 +12,8 @@ use std::path::{Path, PathBuf};
 use bailiwick_casework::files::write_new;
 use bailiwick_envelope::approval::{Decision, checklist_digest};
 use bailiwick_policy::checklist::{
-    OBJECTION_CHARS, answer, contradicted, objection, salted, unanswered, verdict, with_objection,
+    OBJECTION_CHARS, all_questions, answer, contradicted, objection, salted, unanswered,
+    unanswered_about_links, verdict, with_objection,
 };
 use bailiwick_service::failure::{Failure, ForFile};
 use bailiwick_types::RequestId;
@@ -97,8 +98,8 @@ impl KeptAnswers {
             .as_ref()
             .and_then(|path| std::fs::read_to_string(path).ok())
             .unwrap_or_default();
-        let is_given = |question: &&&str| answer(&text, question).is_some();
-        let given = QUESTIONS.iter().filter(is_given).count();
+        let is_given = |question: &&str| answer(&text, question).is_some();
+        let given = all_questions().filter(is_given).count();
         if given == 0 {
             return text;
         }
@@ -106,7 +107,7 @@ impl KeptAnswers {
         note(&format!(
             "You have answered {given} of {} questions. Press Enter to continue with these answers, or type no to \
              start again.",
-            QUESTIONS.len()
+            all_questions().count()
         ));
         let mut word = String::new();
         match input.read_line(&mut word) {
@@ -139,6 +140,12 @@ pub fn answers(
     };
     if approves {
         check_approval(&text)?;
+        if let Some(question) = unanswered_about_links(&text) {
+            note(&format!(
+                "The checklist has no answer to: {question} If the order names a phone number or an \
+                 IP address, read the findings in `bailiwick order read` before you approve."
+            ));
+        }
     }
     Ok(text)
 }
@@ -204,7 +211,7 @@ fn ask(input: &mut dyn BufRead, kept: &KeptAnswers) -> Result<String, Failure> {
          your answers are kept, and you can continue later.",
     );
     let mut answers = kept.offer(input);
-    while let Some(question) = unanswered(&answers)
+    while let Some(question) = unanswered(&answers).or_else(|| unanswered_about_links(&answers))
         && contradicted(&answers).is_none()
     {
         let Some(answer) = ask_until(input, &format!("{question} [y/n]"), yes_or_no) else {
@@ -261,17 +268,17 @@ mod tests {
 
     #[test]
     fn every_question_is_answered_or_nothing_is_signed() {
-        let all = "yes\n".repeat(QUESTIONS.len());
+        let all = "yes\n".repeat(all_questions().count());
         let answers = ask(&mut all.as_bytes(), &NOWHERE).expect("all are answered");
         assert!(
             answers
                 .lines()
-                .eq(QUESTIONS.map(|question| format!("{question} yes")))
+                .eq(all_questions().map(|question| format!("{question} yes")))
         );
         let hasty = all.replace("yes\n", "\n \nx\ny\n");
         let asked_again = ask(&mut hasty.as_bytes(), &NOWHERE);
         assert_eq!(asked_again, Ok(answers), "only yes and no are answers");
-        let short = "yes\n".repeat(QUESTIONS.len() - 1);
+        let short = "yes\n".repeat(all_questions().count() - 1);
         assert!(ask(&mut short.as_bytes(), &NOWHERE).is_err());
         assert!(ask(&mut "\n".repeat(20).as_bytes(), &NOWHERE).is_err());
     }
@@ -283,7 +290,7 @@ mod tests {
         let kept = |request| KeptAnswers::of(Some(&profile), RequestId([request; 32]));
         let left = ask(&mut "y\ny, called them\n".as_bytes(), &kept(1));
         assert!(
-            left.expect_err("twelve are missing")
+            left.expect_err("most are missing")
                 .why
                 .contains(QUESTIONS[2])
         );
@@ -294,7 +301,7 @@ mod tests {
             .mode();
         assert_eq!(mode & 0o777, 0o600);
 
-        let rest = "yes\n".repeat(QUESTIONS.len() - 2);
+        let rest = "yes\n".repeat(all_questions().count() - 2);
         let answers = ask(&mut format!("\n{rest}").as_bytes(), &kept(1)).expect("all");
         assert_eq!(answer(&answers, QUESTIONS[1]), Some("yes, called them"));
         assert_eq!(answer(&answers, QUESTIONS[2]), Some("yes"));
@@ -346,7 +353,10 @@ mod tests {
     #[test]
     fn nobody_approves_with_a_question_left_open() {
         let sample = include_str!("../../../../config/checklist.txt");
-        assert!(sample.lines().eq(QUESTIONS), "the sample has the questions");
+        assert!(
+            sample.lines().eq(all_questions()),
+            "the sample has the questions"
+        );
         assert_eq!(unanswered(sample), Some(QUESTIONS[0]));
         let answered = sample.replace('\n', " yes\n");
         assert_eq!(unanswered(&answered), None);

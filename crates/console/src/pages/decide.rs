@@ -5,12 +5,14 @@ use axum::response::Response;
 use bailiwick_answer::Language;
 use bailiwick_api::console::{CaseFile, Prepared, ToPrepare};
 use bailiwick_api::desk::OfRequest;
+use bailiwick_casework::lookup::CaseReply;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::approval::{ApprovalStatement, Decision, checklist_digest};
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::second_look::{LookAction, SecondLookStatement};
 
 use super::case::facts::describe_selection;
+use super::case::links::questions_asked;
 use super::case::{Answers, incomplete};
 use super::sign::{SigningPrompt, Statement, path_of, to_sign};
 use crate::page_error::PageError;
@@ -27,10 +29,10 @@ pub(crate) async fn review(
     Fields(answers): Fields<Answers>,
 ) -> Result<Response, PageError> {
     visit.session.keep_draft(of.request, answers.text());
-    let file: CaseFile = visit.read(&of).await?;
-    let (decision, text) = match answers.decided(file.now.panel)? {
+    let CaseReply { file, links, .. } = visit.read(&of).await?;
+    let (decision, text) = match answers.decided(file.now.panel, questions_asked(&links))? {
         Ok(decided) => decided,
-        Err(open) => return Ok(incomplete(&visit, &of, &file, &open).await),
+        Err(open) => return Ok(incomplete(&visit, &of, &file, &links, &open).await),
     };
     let statement = prepare(&visit, &of, decision, &text).await?;
     let shown = SigningPrompt {

@@ -222,7 +222,7 @@ pub(crate) fn identifier(language: Language, identifier: &Identifier) -> String 
             let port = language.of(["port", "port", "Port"]);
             let parts: Vec<String> = std::iter::once(seen.address.to_string())
                 .chain(seen.port.map(|number| format!("{port} {number}")))
-                .chain(seen.at.map(|at| at.to_string()))
+                .chain(seen.connection().time_text())
                 .collect();
             (["IP address", "Adresse IP", "IP-Adresse"], parts.join(", "))
         }

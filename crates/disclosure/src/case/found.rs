@@ -12,8 +12,9 @@
 //! the values    they produce the token, and the approver's own values equal those that it
 //!               computes for the order's number or address
 //! ```
-//! As a result, only an edge could substitute another person for the one that the order means. A
-//! clerk, a vault or an approver cannot.
+//! This proves that some backend had this number or address stored for this subject, at some time.
+//! [`crate::links`] compares that time with the order's date. Nothing here shows that the search
+//! found nobody else.
 //!
 //! [`crate::SubjectsConfirmed`] checks that the request asks for exactly these people.
 

@@ -17,14 +17,14 @@ use crate::found::SearchResultRefusal;
 use crate::refusal::ReleaseRefusal;
 use crate::subjects::SubjectRefusal;
 
-const NUMBER: &str = "+33612345678";
+pub(super) const NUMBER: &str = "+33612345678";
 const OTHER: &str = "+33698765432";
-const ADDRESS: &str = "203.0.113.7";
+pub(super) const ADDRESS: &str = "203.0.113.7";
 /// The number of minutes before noon at which the test's records were observed.
 const BEFORE: u32 = 60;
 
 /// Returns a world with two subjects, who have a phone number each and share an IP address.
-fn world() -> World {
+pub(super) fn world() -> World {
     let mut world = World::with_searches_allowed();
     write(&mut world, BEFORE);
     world
@@ -38,7 +38,7 @@ fn write(world: &mut World, before: u32) {
 
 /// Runs a search for a number or an address through both committees, and returns the proof for the
 /// first record found.
-fn search_for_proof(world: &mut World, account: &str) -> FoundRecord {
+pub(super) fn search_for_proof(world: &mut World, account: &str) -> FoundRecord {
     let request = world.search_request(&[account]);
     let case = world.select_sessions(&request);
     world.submit_case(&case);

@@ -22,6 +22,7 @@ mod intents;
 mod keys;
 mod lasting;
 mod later_reviewers;
+mod links;
 mod log;
 mod model;
 mod numbers;

@@ -196,6 +196,7 @@ fn read_identifier(element: &Element) -> Result<Identifier, ReadError> {
             address: etsi_address(text).ok_or_else(|| wrong(NO_ADDRESS))?,
             port: None,
             at: None,
+            is_whole_minute: false,
         }),
         _ => Identifier::Other {
             kind: name.to_owned(),

@@ -317,10 +317,12 @@ fn address(text: &str) -> Result<Address, String> {
     let (place, at) = text.split_once(char::is_whitespace).unwrap_or((text, ""));
     let (address, port) = typed_address(place).ok_or(NO_ADDRESS)?;
     let at = Some(at.trim()).filter(|at| !at.is_empty());
+    let time = at.map(crate::value::time).transpose()?;
     Ok(Address {
         address,
         port,
-        at: at.map(crate::value::instant).transpose()?,
+        at: time.map(|(at, _)| at),
+        is_whole_minute: time.is_some_and(|(_, is_whole_minute)| is_whole_minute),
     })
 }
 

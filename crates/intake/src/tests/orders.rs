@@ -103,6 +103,7 @@ fn address_with_three_instants_gets_no_window() {
         address: "2001:db8::23".parse().unwrap(),
         port: None,
         at: None,
+        is_whole_minute: false,
     };
     let expected = Part {
         from: None,

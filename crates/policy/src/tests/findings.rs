@@ -77,3 +77,22 @@ fn the_shipped_order_and_findings_are_whole() {
         "somebody looked at all of it"
     );
 }
+
+#[test]
+fn the_counts_of_fitting_accounts_are_appended_with_or_without_an_arrival() {
+    let fit = crate::findings::TargetFit {
+        target: "203.0.113.7".to_owned(),
+        chosen_among: 3,
+        successive_holders: 0,
+        rivals: 1,
+    };
+    for arrived_at in [None, Some(bailiwick_types::Timestamp(7))] {
+        let findings = IntakeFindings {
+            arrived_at,
+            fits: vec![fit.clone()],
+            ..IntakeFindings::default()
+        };
+        let decoded = IntakeFindings::from_bytes(&findings.to_bytes());
+        assert_eq!(decoded.unwrap(), findings);
+    }
+}

@@ -82,7 +82,9 @@ impl Revision {
             .partition(|theft| origin.thefts.contains(theft));
         let thefts = Thefts { earlier, later };
         let digest = sha256(&serde_json::to_vec(&thefts.later).for_file(kept)?);
+        let has_new_doubt = thefts.mark_links(&mut findings.cover);
         let has_changed = thefts.mark(&mut records, origin.opened_by)
+            || has_new_doubt
             || (may_lack_records && !findings.cover.may_lack_records);
         findings.cover.may_lack_records |= may_lack_records;
         Ok(has_changed.then(|| Self {

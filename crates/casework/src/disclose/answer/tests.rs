@@ -234,7 +234,10 @@ fn about_neighbour(ports: &[Option<u16>], found_by: &str, kinds: &[Category]) ->
     noted.accounts_found = Some(2);
     noted.uses = ports
         .iter()
-        .map(|&port| AddressUse { port, at: None })
+        .map(|&port| AddressUse {
+            port,
+            ..AddressUse::default()
+        })
         .collect();
     let file = folder.path().join("accounts");
     let people = People::from([(subject, Person::named("neighbour".to_owned()))]);

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use bailiwick_answer::Language;
 use bailiwick_api::console::Possible;
 use bailiwick_envelope::approval::{Decision, RefusalCode};
-use bailiwick_policy::checklist::{self, OBJECTION_CHARS, QUESTIONS};
+use bailiwick_policy::checklist::{self, LINK_QUESTIONS, OBJECTION_CHARS, QUESTIONS};
 use serde::Deserialize;
 
 use crate::page_error::PageError;
@@ -70,8 +70,8 @@ impl Answers {
         self.0.get(name).map_or("", String::as_str)
     }
 
-    /// Returns the answers, in the order of the questions.
-    fn given(&self) -> Vec<String> {
+    /// Returns the answers to the checklist and to the first `further` questions about links.
+    fn given(&self, further: usize) -> Vec<String> {
         let answer = |number: usize| {
             let verdict = match self.field(&format!("q{number}")) {
                 "yes" => Some(true),
@@ -80,26 +80,31 @@ impl Answers {
             };
             checklist::answer_of(verdict, self.field(&format!("n{number}")))
         };
-        (1..=QUESTIONS.len()).map(answer).collect()
+        (1..=QUESTIONS.len() + further).map(answer).collect()
+    }
+
+    fn answered_text(&self) -> String {
+        checklist::text_of(&self.given(LINK_QUESTIONS.len()))
     }
 
     /// Returns the answers and the written reason as the text that is saved.
     pub(crate) fn text(&self) -> String {
-        checklist::with_objection(&checklist::text_of(&self.given()), self.field("objection"))
+        checklist::with_objection(&self.answered_text(), self.field("objection"))
     }
 
     /// Returns the decision for the button that was pressed together with the salted text whose
     /// digest is signed, or else the input that prevents it. `to_panel` says that a refusal goes to
-    /// the rights panel.
+    /// the rights panel, and `further` how many questions about links an approval must answer.
     ///
     /// # Errors
     /// [`PageError::Malformed`] when the form names no known button.
     pub(crate) fn decided(
         &self,
         to_panel: bool,
+        further: usize,
     ) -> Result<Result<(Decision, String), OpenInput>, PageError> {
         let decided = match self.field("decision") {
-            "approve" => checklist::answered(&self.given())
+            "approve" => checklist::answered(&self.given(further))
                 .map(|text| (Decision::Approve, text))
                 .map_err(|_| OpenInput::Questions),
             "refuse" => self.refusal(to_panel),
@@ -116,7 +121,7 @@ impl Answers {
     fn refusal(&self, to_panel: bool) -> Result<(Decision, String), OpenInput> {
         let code = RefusalCode::from_word(self.field("reason")).ok_or(OpenInput::Reason)?;
         if !to_panel {
-            return Ok((Decision::Refuse(code), checklist::text_of(&self.given())));
+            return Ok((Decision::Refuse(code), self.answered_text()));
         }
         let text = self.text();
         if (1..=OBJECTION_CHARS).contains(&checklist::objection(&text).chars().count()) {
@@ -132,29 +137,35 @@ impl Answers {
     }
 }
 
-/// Builds the decision form, filled in with the saved answers in `draft`.
+/// Builds the decision form, filled in with the saved answers in `draft`. It also asks the first
+/// `further` questions about links.
 pub(in crate::pages) fn form(
     visit: &Visit,
     now: &Possible,
     draft: &str,
     open: Option<&OpenInput>,
+    further: usize,
 ) -> Form {
-    let question = |at: usize| {
-        let answer = checklist::answer(draft, QUESTIONS[at]).unwrap_or_default();
+    let question = |(at, (signed, text))| {
+        let answer = checklist::answer(draft, signed).unwrap_or_default();
         let verdict = checklist::verdict(answer);
         let error = verdict.map_or(Some(visit.say(case::UNANSWERED)), |is_yes| {
             (!is_yes).then_some(visit.say(case::CONTRADICTS))
         });
         Question {
-            number: at + 1,
-            text: visit.say(case::QUESTIONS[at]),
+            number: at,
+            text: visit.say(text),
             is_yes: verdict == Some(true),
             is_no: verdict == Some(false),
             note: checklist::note(answer).to_owned(),
             error: error.filter(|_| matches!(open, Some(OpenInput::Questions))),
         }
     };
-    let questions: Vec<Question> = (0..QUESTIONS.len()).map(question).collect();
+    let texts = case::QUESTIONS.into_iter().chain(super::links::QUESTIONS);
+    let questions: Vec<Question> = (1..=QUESTIONS.len() + further)
+        .zip(checklist::all_questions().zip(texts))
+        .map(question)
+        .collect();
     Form {
         problem: open.and_then(|open| problem(visit.language, open, &questions)),
         questions,

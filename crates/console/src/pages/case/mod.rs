@@ -6,6 +6,7 @@ pub(super) mod facts;
 pub(super) mod findings;
 mod form;
 pub(super) mod head;
+pub(super) mod links;
 pub(super) mod timeline;
 
 use askama::Template;
@@ -15,6 +16,7 @@ use bailiwick_answer::Language;
 use bailiwick_api::console::CaseFile;
 use bailiwick_api::desk::OfRequest;
 use bailiwick_casework::lookup::CaseReply;
+use bailiwick_casework::review::links::LinkReport;
 
 use super::desk::lookup::{describe_account, describe_loss};
 use super::{Shell, page};
@@ -67,10 +69,11 @@ pub(crate) async fn show(visit: Visit, CasePath(of): CasePath) -> Result<Respons
         file,
         records,
         matches,
+        links,
         may_be_lost,
     } = visit.read(&of).await?;
     let events = timeline(&visit, &of, &file).await;
-    let mut shown = case_page(&visit, &of, &file, events, None);
+    let mut shown = case_page(&visit, &of, &file, &links, events, None);
     if let Some(section) = shown
         .sections
         .iter_mut()
@@ -104,10 +107,11 @@ pub(super) async fn incomplete(
     visit: &Visit,
     of: &OfRequest,
     file: &CaseFile,
+    links: &[LinkReport],
     open: &OpenInput,
 ) -> Response {
     let events = timeline(visit, of, file).await;
-    let shown = page(&case_page(visit, of, file, events, Some(open)));
+    let shown = page(&case_page(visit, of, file, links, events, Some(open)));
     (StatusCode::UNPROCESSABLE_ENTITY, shown).into_response()
 }
 
@@ -130,6 +134,7 @@ fn case_page(
     visit: &Visit,
     of: &OfRequest,
     file: &CaseFile,
+    links: &[LinkReport],
     events: Vec<Event>,
     open: Option<&OpenInput>,
 ) -> CasePage {
@@ -138,11 +143,15 @@ fn case_page(
     let own = file.own.as_ref();
     let draft = visit.session.draft(of.request);
     let has_decided = file.now.obstacle.as_deref() == Some("decided");
+    let mut sections = facts::sections(visit, file);
+    if let Some(section) = sections.iter_mut().find(|section| section.id == "whom") {
+        section.facts.extend(links::fact(language, links));
+    }
     CasePage {
         shell: Shell::for_visit(visit, language.of(case::TITLE)),
         head: Head::new(visit, file, None),
         warning: warning(language, file),
-        sections: facts::sections(visit, file),
+        sections,
         days: facts::bars(language, &file.days),
         policies: findings::policies(language, file),
         events,
@@ -156,9 +165,15 @@ fn case_page(
             .session
             .signed_answers(of.request)
             .filter(|_| has_decided),
-        form: obstacle
-            .is_none()
-            .then(|| form(visit, &file.now, &draft, open)),
+        form: obstacle.is_none().then(|| {
+            form(
+                visit,
+                &file.now,
+                &draft,
+                open,
+                links::questions_asked(links),
+            )
+        }),
         obstacle: obstacle.or_else(|| {
             let taken_back = codes::obstacle(language, "taken-back");
             file.taken_back.then_some(taken_back)

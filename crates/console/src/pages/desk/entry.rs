@@ -421,34 +421,45 @@ pub(crate) async fn enter(
     } else {
         Vec::new()
     };
-    let open_choices: Vec<EntryResult> = (people.iter())
-        .filter(|place| places.contains(&place.jurisdiction))
-        .filter_map(|place| {
-            let subject = place.open_choice(subjects, &given.0)?;
-            Some(choice_needed(&visit, place.jurisdiction, subject))
-        })
-        .collect();
-    if !open_choices.is_empty() {
-        return Ok(entered_page(
-            &visit,
-            visit.say(desk::NOT_READY),
-            open_choices,
-        ));
-    }
-    let with_people = if is_found && !accounts.is_empty() {
-        places_of(&people)
-    } else {
-        places.clone()
+    // A number or an address that singles nobody out is left out, unless the clerk has chosen.
+    let left_out = |jurisdiction: Jurisdiction| -> Vec<&str> {
+        people
+            .iter()
+            .filter(|place| place.jurisdiction == jurisdiction)
+            .flat_map(|place| place.open_choices(subjects, &given.0))
+            .collect()
     };
+    let remaining = |jurisdiction| {
+        let left_out = left_out(jurisdiction);
+        let mut remaining = subjects.clone();
+        remaining.retain(|subject| !left_out.contains(&subject.as_str()));
+        remaining
+    };
+    let has_people = |jurisdiction: Jurisdiction| {
+        people.iter().any(|place| {
+            place.jurisdiction == jurisdiction && place.has_people_for(&remaining(jurisdiction))
+        })
+    };
+    let (unattributed, places): (Vec<Jurisdiction>, Vec<Jurisdiction>) =
+        places.into_iter().partition(|place| {
+            accounts.is_empty() && !left_out(*place).is_empty() && !has_people(*place)
+        });
+    let has_accounts = !accounts.is_empty();
     let for_accounts = EnterRequest {
         subjects: Some(accounts),
         ..ask.clone()
     };
     let entries = places.iter().copied().map(|jurisdiction| {
-        if !with_people.contains(&jurisdiction) {
+        if is_found && has_accounts && !has_people(jurisdiction) {
             return enter_in(&visit, jurisdiction, id, &draft, &for_accounts, None);
         }
-        let found = is_found.then(|| about_found(&draft, jurisdiction, &ask, &given.0));
+        let mut found = is_found.then(|| about_found(&draft, jurisdiction, &ask, &given.0));
+        if let Some(found) = found
+            .as_mut()
+            .filter(|_| !left_out(jurisdiction).is_empty())
+        {
+            found.enter.subjects = Some(remaining(jurisdiction));
+        }
         enter_in(&visit, jurisdiction, id, &draft, &ask, found)
     });
     let outcomes = join_all(entries).await;
@@ -470,7 +481,22 @@ pub(crate) async fn enter(
                 raisable.push((jurisdiction, matched));
             }
         }
+        if result.is_new {
+            let text = visit.say(found::LEFT_OUT);
+            let subjects = left_out(jurisdiction).into_iter();
+            result
+                .lines
+                .extend(subjects.map(|subject| text.replace("{subject}", subject)));
+        }
         requests.push(result);
+    }
+    for place in unattributed {
+        requests.push(choice_needed(
+            &visit,
+            id,
+            place,
+            &left_out(place).join(", "),
+        ));
     }
     let (entered, again) = match ask.search {
         Some(true) => (
@@ -604,7 +630,12 @@ fn success_result(visit: &Visit, detail: &RequestDetail, is_dropped: bool) -> En
 }
 
 /// Explains that nothing was entered, because the clerk has not said who is meant by `subject`.
-fn choice_needed(visit: &Visit, jurisdiction: Jurisdiction, subject: &str) -> EntryResult {
+fn choice_needed(
+    visit: &Visit,
+    order: Digest,
+    jurisdiction: Jurisdiction,
+    subject: &str,
+) -> EntryResult {
     EntryResult {
         jurisdiction: jurisdiction.to_string(),
         colour: "problem",
@@ -613,8 +644,8 @@ fn choice_needed(visit: &Visit, jurisdiction: Jurisdiction, subject: &str) -> En
             visit.say(found::CHOOSE).to_owned(),
         ],
         reason: None,
-        link: None,
-        link_text: "",
+        link: Some(visit.console.address(&format!("/orders/{order}/case"))),
+        link_text: visit.say(words::office::order_case::TITLE),
         is_new: false,
     }
 }

@@ -1,6 +1,6 @@
 //! Shows the subjects that searches found for an order's phone numbers and IP addresses. The intake
 //! desk interprets the results, because the console has no pseudonym keys. If several people used
-//! the same number or address, the clerk chooses among them.
+//! the same number or address, nobody's data open unless the clerk chooses among them.
 
 use std::collections::BTreeSet;
 
@@ -30,11 +30,32 @@ const OTHER_USERS: [&str; 3] = [
     "Gezählt sind nur die besten Treffer für Port und Zeit. Konten, die die Adresse benutzt haben: {all}. Davon mit anderen Ports: {other}.",
 ];
 
-/// Says what to do if several accounts match and the clerk has chosen none.
+/// Says what to do if no number or address is attributed and the clerk has chosen nobody.
 pub(super) const CHOOSE: [&str; 3] = [
-    "Nothing was entered. Go back to the order, and either choose a person or leave this number or address out.",
-    "Rien n'a été saisi. Revenez à l'injonction, puis choisissez une personne ou omettez ce numéro ou cette adresse.",
-    "Es wurde nichts eingetragen. Gehen Sie zurück zur Anordnung, und wählen Sie eine Person oder lassen Sie diese Nummer oder Adresse weg.",
+    "Nothing was entered. The result is “Not attributed”, and the answer is on the order's case page. To ask for an account's data all the same, go back to the order and choose it.",
+    "Rien n'a été saisi. Le résultat est « Non attribué », et la réponse se trouve sur la page du dossier. Pour demander tout de même les données d'un compte, revenez à l'injonction et choisissez-le.",
+    "Es wurde nichts eingetragen. Das Ergebnis lautet „Nicht zugeordnet“, und die Antwort steht auf der Seite des Vorgangs. Um dennoch die Daten eines Kontos anzufordern, gehen Sie zurück zur Anordnung und wählen Sie es aus.",
+];
+
+/// Says what follows if the clerk chooses nobody.
+const NOT_ATTRIBUTED: [&str; 3] = [
+    "{subject} is not attributed: unless you choose an account, nobody's data open for it.",
+    "{subject} n'est pas attribué : si vous ne choisissez aucun compte, aucune donnée n'est ouverte à ce titre.",
+    "{subject} ist nicht zugeordnet: Wenn Sie kein Konto wählen, werden dazu keine Daten geöffnet.",
+];
+
+/// Says that the request leaves a number or an address out.
+pub(super) const LEFT_OUT: [&str; 3] = [
+    "The request leaves out {subject}, because you chose no account. Its result is “Not attributed”.",
+    "La demande omet {subject}, car vous n'avez choisi aucun compte. Son résultat est « Non attribué ».",
+    "Das Ersuchen lässt {subject} aus, weil Sie kein Konto gewählt haben. Das Ergebnis lautet „Nicht zugeordnet“.",
+];
+
+/// Explains the choice of accounts that fit only by doubtful records.
+const RIVALS: [&str; 3] = [
+    "These accounts fit {subject} only by records that were stored after the order, or that may be forged. They are left out unless you choose them.",
+    "Ces comptes ne correspondent à {subject} que par des données stockées après l'injonction, ou peut-être falsifiées. Ils sont omis si vous ne les choisissez pas.",
+    "Diese Konten passen zu {subject} nur durch Datensätze, die nach der Anordnung gespeichert wurden oder gefälscht sein können. Sie bleiben außen vor, wenn Sie sie nicht wählen.",
 ];
 
 /// The search results for an order in one jurisdiction.
@@ -49,19 +70,25 @@ impl SearchResults {
         self.searched.iter().any(|search| !search.people.is_empty())
     }
 
-    /// Returns one of `subjects` that several people match, if `form` chooses none of them.
-    pub(super) fn open_choice(
-        &self,
-        subjects: &[String],
-        form: &[(String, String)],
-    ) -> Option<&str> {
+    /// Returns those of `subjects` that single nobody out, and for which `form` chooses nobody.
+    pub(super) fn open_choices(&self, subjects: &[String], form: &[(String, String)]) -> Vec<&str> {
         let is_chosen = |found: &PersonFound| {
-            (form.iter()).any(|(name, person)| name.starts_with(PERSON) && *person == found.person)
+            form.iter()
+                .any(|(name, person)| name.starts_with(PERSON) && *person == found.person)
         };
-        (self.searched.iter())
+        self.searched
+            .iter()
             .filter(|search| needs_choice(search) && subjects.contains(&search.subject))
-            .find(|search| !search.people.iter().any(is_chosen))
+            .filter(|search| !search.people.iter().chain(&search.rivals).any(is_chosen))
             .map(|search| search.subject.as_str())
+            .collect()
+    }
+
+    /// Returns whether the search found somebody for one of `subjects`.
+    pub(super) fn has_people_for(&self, subjects: &[String]) -> bool {
+        self.searched
+            .iter()
+            .any(|search| !search.people.is_empty() && subjects.contains(&search.subject))
     }
 }
 
@@ -125,6 +152,12 @@ pub(super) fn lines(language: Language, people: &[SearchResults]) -> Vec<String>
                     .replace("{other}", &search.other_ports.to_string());
                 line = format!("{line} {others}");
             }
+            if needs_choice(search) {
+                let result = language
+                    .of(NOT_ATTRIBUTED)
+                    .replace("{subject}", &search.subject);
+                line = format!("{line} {result}");
+            }
             line
         };
         place.searched.iter().map(line).collect()
@@ -133,25 +166,33 @@ pub(super) fn lines(language: Language, people: &[SearchResults]) -> Vec<String>
 }
 
 fn needs_choice(search: &MatchedBy) -> bool {
-    search.people.len() > 1 && !search.is_settled
+    // A desk of release 1.0.0 never says that a result is settled, and counts no accounts.
+    let accounts = search.people.len().max(search.accounts_found as usize);
+    !search.is_settled && !search.people.is_empty() && accounts > 1
 }
 
-/// Builds a selection field for each number or address that several people used.
+/// Builds a selection field for each number or address that singles nobody out, and for the accounts
+/// that fit only by doubtful records.
 pub(super) fn choices(language: Language, people: &[SearchResults]) -> Vec<Field> {
-    people
-        .iter()
-        .flat_map(|place| &place.searched)
-        .filter(|search| needs_choice(search))
-        .enumerate()
-        .map(|(at, search)| {
-            let name = format!("{PERSON}{at}");
-            let people = search.people.iter().map(|person| choice(language, person));
-            Field {
-                hint: desk::meant_hint(language, &search.subject),
-                ..Field::chosen(&name, language.of(desk::MEANT), "", people, true)
-            }
-        })
-        .collect()
+    let mut offers: Vec<(String, &[PersonFound])> = Vec::new();
+    for search in people.iter().flat_map(|place| &place.searched) {
+        if needs_choice(search) {
+            offers.push((desk::meant_hint(language, &search.subject), &search.people));
+        }
+        if !search.rivals.is_empty() {
+            let hint = language.of(RIVALS).replace("{subject}", &search.subject);
+            offers.push((hint, &search.rivals));
+        }
+    }
+    let field = |(at, (hint, people)): (usize, (String, &[PersonFound]))| {
+        let name = format!("{PERSON}{at}");
+        let people = people.iter().map(|person| choice(language, person));
+        Field {
+            hint,
+            ..Field::chosen(&name, language.of(desk::MEANT), "", people, true)
+        }
+    };
+    offers.into_iter().enumerate().map(field).collect()
 }
 
 /// Builds the option for one person, labelled with when they used the number or address.

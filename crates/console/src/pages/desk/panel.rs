@@ -35,7 +35,7 @@ pub(super) fn panel_form(
     let draft = visit.session.draft(detail.id);
     Some(Form {
         approve: visit.say(desk::CLEAR),
-        ..form(visit, &now, &draft, open)
+        ..form(visit, &now, &draft, open, 0)
     })
 }
 
@@ -84,7 +84,7 @@ pub(crate) async fn review(
     // This member of the rights panel may no longer be able to decide, because another member has
     // decided meanwhile, or this member has in another tab.
     let seat = open_seat(&visit, &detail, &signer).ok_or(PageError::Expired)?;
-    let (decision, text) = match answers.decided(false)? {
+    let (decision, text) = match answers.decided(false, 0)? {
         Ok(decided) => decided,
         Err(open) => return incomplete(&visit, &of, detail, &signer, &open).await,
     };

@@ -11,7 +11,7 @@ use bailiwick_casework::target::Reading;
 use bailiwick_casework::target_line::{TargetLine, TimeProblem};
 use bailiwick_casework::time_zone::Zone;
 use bailiwick_intake::Draft;
-use bailiwick_policy::connection::Connection;
+use bailiwick_policy::connection::{Connection, format_time};
 use bailiwick_types::account::marked;
 use bailiwick_types::{Jurisdiction, Timestamp};
 
@@ -19,6 +19,12 @@ use crate::words::{Text, arrival};
 
 /// The field of an order that has its subjects.
 pub(super) const SUBJECTS: &str = "scope.subjects";
+
+const READ_WITH_MINUTE: Text = [
+    "Its time was read as the whole minute {time} (UTC).",
+    "Son heure a été lue comme toute la minute {time} (UTC).",
+    "Die Zeit wurde als die ganze Minute {time} (UTC) gelesen.",
+];
 
 /// Returns the subjects and connections of an order with these targets.
 pub(super) fn scope_of(targets: &[TypedTarget]) -> Draft {
@@ -56,6 +62,7 @@ pub(super) struct TypedTarget {
     quoted_account: Option<String>,
     /// The instant at which an address was used, if the line has a time.
     time: Option<Result<Timestamp, TimeProblem>>,
+    is_whole_minute: bool,
     is_out_of_season: bool,
 }
 
@@ -85,6 +92,7 @@ impl TypedTarget {
             reading: line.reading.clone(),
             quoted_account: quoted_account.map(marked),
             time,
+            is_whole_minute: line.time.as_ref().is_some_and(|time| time.is_whole_minute),
             is_out_of_season: matches!((zone, time), (Some(zone), Some(Ok(at))) if zone.is_out_of_season(at)),
         }
     }
@@ -108,6 +116,7 @@ impl TypedTarget {
             address: address.to_canonical(),
             port,
             at: self.time.and_then(Result::ok),
+            is_whole_minute: self.is_whole_minute,
         })
     }
 
@@ -119,12 +128,15 @@ impl TypedTarget {
     pub(super) fn explanation(&self, language: Language) -> Option<String> {
         let mut sentences = vec![self.describe_kind(language)?];
         if let Some(Ok(at)) = self.time {
-            let time = at.to_string().replace('T', " ").replace('Z', "");
-            sentences.push(
-                language
-                    .of(arrival::READ_WITH_TIME)
-                    .replace("{time}", &time),
-            );
+            let time = format_time(at, self.is_whole_minute)
+                .replace('T', " ")
+                .replace('Z', "");
+            let text = if self.is_whole_minute {
+                READ_WITH_MINUTE
+            } else {
+                arrival::READ_WITH_TIME
+            };
+            sentences.push(language.of(text).replace("{time}", &time));
         }
         if self.is_out_of_season {
             sentences.push(language.of(arrival::OUT_OF_SEASON).to_owned());

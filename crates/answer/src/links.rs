@@ -1,0 +1,210 @@
+//! States what weakens the link between an order's phone number or IP address and an account: other
+//! accounts that fit, and a linking record that is later than the order or may be forged.
+//!
+//! The linking record is often not among those that the answer discloses, so intake passes these
+//! facts on in the request's cover note.
+
+use std::collections::BTreeMap;
+
+use bailiwick_envelope::origin::RecordOrigin;
+use bailiwick_envelope::theft::DeclaredTheft;
+use bailiwick_types::Timestamp;
+use serde::{Deserialize, Serialize};
+
+use crate::cover::Cover;
+use crate::language::Language;
+use crate::package::AnswerRecord;
+use crate::readable::{format_account, format_instant};
+
+type Text = [&'static str; 3];
+
+const CHOSEN: Text = [
+    "Accounts that fit {target} equally well: {count}. Our records do not show which of them your order means.",
+    "Comptes correspondant aussi bien à {target} : {count}. Nos données n'établissent pas lequel est visé par votre injonction.",
+    "Konten, die gleich gut zu {target} passen: {count}. Unsere Daten zeigen nicht, welches davon Ihre Anordnung meint.",
+];
+const CONTESTED: Text = [
+    "Accounts that may fit {target}: {count}. Others used the address too, and our records do not single this one out.",
+    "Comptes pouvant correspondre à {target} : {count}. D'autres ont aussi utilisé l'adresse, et nos données ne permettent pas d'isoler celui-ci.",
+    "Konten, die zu {target} passen können: {count}. Auch andere haben die Adresse benutzt, und unsere Daten weisen nicht eindeutig auf dieses Konto.",
+];
+const SUCCESSIVE: Text = [
+    "Accounts that had {target} one after another in the period: {count}. An account's records can be from a time when it did not have this number.",
+    "Comptes ayant eu {target} l'un après l'autre pendant la période : {count}. Les données d'un compte peuvent dater d'un moment où il n'avait pas ce numéro.",
+    "Konten, die {target} im Zeitraum nacheinander hatten: {count}. Die Daten eines Kontos können aus einer Zeit stammen, in der es diese Nummer nicht hatte.",
+];
+const RIVALS: Text = [
+    "Further accounts that fit {target} only by records that were stored after the order was issued, or that may be forged: {count}.",
+    "Autres comptes ne correspondant à {target} que par des données stockées après l'émission de l'injonction, ou peut-être falsifiées : {count}.",
+    "Weitere Konten, die nur durch Datensätze zu {target} passen, die nach Erlass der Anordnung gespeichert wurden oder gefälscht sein können: {count}.",
+];
+const AFTER_ORDER: Text = [
+    "A record that links {target} to account {account} was stored at {stored} UTC, after the order was issued ({issued} UTC).",
+    "Une donnée qui rattache {target} au compte {account} a été stockée le {stored} UTC, après l'émission de l'injonction ({issued} UTC).",
+    "Ein Datensatz, der {target} dem Konto {account} zuordnet, wurde am {stored} UTC gespeichert, nach Erlass der Anordnung ({issued} UTC).",
+];
+const SUSPECT: Text = [
+    "A record that links {target} to account {account} may be forged. It may have been stored while an unauthorised person was able to add records.",
+    "Une donnée qui rattache {target} au compte {account} est peut-être falsifiée. Elle a pu être stockée alors qu'une personne non autorisée était en mesure d'ajouter des données.",
+    "Ein Datensatz, der {target} dem Konto {account} zuordnet, ist möglicherweise gefälscht. Er kann gespeichert worden sein, als Unbefugte Datensätze hinzufügen konnten.",
+];
+
+/// How the numbers and addresses of an order led to the accounts in an answer.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Links {
+    /// The records with which intake proved the links to the approvers.
+    pub records: Vec<LinkingRecord>,
+    /// The counts for each number or address that did not lead to just one account.
+    pub fits: BTreeMap<String, FitCounts>,
+}
+
+/// A record that links a phone number or an IP address to an account.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LinkingRecord {
+    /// The number or address.
+    pub target: String,
+    /// The account, exactly as its records name it.
+    pub account: String,
+    /// When and by which edge the record was stored.
+    pub origin: RecordOrigin,
+    /// Whether a thief may have sent it.
+    pub is_suspect: bool,
+}
+
+/// How many accounts fit a phone number or an IP address. A count that does not apply is 0.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct FitCounts {
+    /// The accounts that fit, if the order singles none out and the clerk chose.
+    pub chosen_among: u32,
+    /// The accounts that had the number one after another.
+    pub successive_holders: u32,
+    /// The accounts that fit only by records that were stored after the order, or may be forged.
+    pub rivals: u32,
+}
+
+impl Links {
+    /// Returns whether there are neither records nor counts.
+    pub fn is_empty(&self) -> bool {
+        self.records.is_empty() && self.fits.is_empty()
+    }
+
+    /// Marks the records that a thief may have sent, and returns whether any is newly marked.
+    pub fn mark_thefts(&mut self, thefts: &[DeclaredTheft]) -> bool {
+        let mut has_changed = false;
+        for record in self.records.iter_mut().filter(|record| !record.is_suspect) {
+            record.is_suspect = record.origin.is_suspect(thefts);
+            has_changed |= record.is_suspect;
+        }
+        has_changed
+    }
+}
+
+/// Returns the reservations about the link between `target` and `account`. `records` are all records
+/// of the answer.
+pub fn reservations(
+    cover: &Cover,
+    (target, account): (&str, &str),
+    records: &[AnswerRecord],
+    language: Language,
+) -> Vec<String> {
+    let say = |text: Text| language.of(text).replace("{target}", target);
+    let counts = cover.links.fits.get(target).copied().unwrap_or_default();
+    let chosen = if counts.chosen_among == 1 {
+        CONTESTED
+    } else {
+        CHOSEN
+    };
+    let mut reservations: Vec<String> = [
+        (chosen, counts.chosen_among),
+        (SUCCESSIVE, counts.successive_holders),
+        (RIVALS, counts.rivals),
+    ]
+    .into_iter()
+    .filter(|(_, count)| *count > 0)
+    .map(|(text, count)| say(text).replace("{count}", &count.to_string()))
+    .collect();
+    let mut links = cover
+        .links
+        .records
+        .iter()
+        .filter(|link| link.target == target && link.account == account);
+    let name = format_account(account, language);
+    let last = links
+        .clone()
+        .map(|link| &link.origin)
+        .max_by_key(|origin| origin.stored_at);
+    if let Some((origin, issued_at)) = last.zip(cover.issued_at)
+        && origin.is_after(issued_at)
+    {
+        let time =
+            |at: Timestamp| format_instant(&Timestamp::from_seconds(at.seconds()).to_string());
+        reservations.push(
+            say(AFTER_ORDER)
+                .replace("{stored}", &time(origin.stored_at))
+                .replace("{issued}", &time(issued_at))
+                .replace("{account}", &name),
+        );
+    }
+    // An opened record that may be forged has its own reservation.
+    let is_stated = records
+        .iter()
+        .any(|record| record.suspect && record.account == account && record.value == target);
+    if links.any(|link| link.is_suspect) && !is_stated {
+        reservations.push(say(SUSPECT).replace("{account}", &name));
+    }
+    reservations
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_envelope::theft::{Sender, Theft};
+    use bailiwick_types::Name;
+
+    use super::*;
+
+    const NUMBER: &str = "+33612345678";
+
+    #[test]
+    fn a_link_is_questioned_only_for_its_own_reasons() {
+        let at = Timestamp::from_seconds;
+        let name = |text: &str| text.parse::<Name>().expect("a name");
+        let link = |account: &str, stored| LinkingRecord {
+            target: NUMBER.to_owned(),
+            account: account.to_owned(),
+            origin: RecordOrigin::new(name("edge-1"), at(stored), at(3600)),
+            is_suspect: false,
+        };
+        let mut cover = Cover {
+            issued_at: Some(at(600)),
+            ..Cover::default()
+        };
+        cover.links.records = vec![link("early", 600), link("late", 601)];
+        let said =
+            |cover: &Cover, account| reservations(cover, (NUMBER, account), &[], Language::English);
+        assert!(said(&cover, "early").is_empty());
+        assert_eq!(
+            said(&cover, "late"),
+            [
+                "A record that links +33612345678 to account late was stored at 1970-01-01 00:10:01 \
+              UTC, after the order was issued (1970-01-01 00:10:00 UTC)."
+            ]
+        );
+
+        let theft = Theft::new(Sender::Backend, name("backend-1"), at(601));
+        let thefts = [DeclaredTheft::new(theft, at(700))];
+        assert!(cover.links.mark_thefts(&thefts) && !cover.links.mark_thefts(&thefts));
+        assert!(said(&cover, "late")[1].contains("may be forged"));
+
+        let counts = FitCounts {
+            chosen_among: 3,
+            ..FitCounts::default()
+        };
+        cover.links.fits.insert(NUMBER.to_owned(), counts);
+        let [count] = &said(&cover, "early")[..] else {
+            panic!("not one reservation");
+        };
+        assert!(count.starts_with("Accounts that fit +33612345678 equally well: 3."));
+    }
+}

@@ -1,0 +1,89 @@
+//! Notes when the records that a search found were stored, so that a record from after the order or
+//! from a theft never displaces another (docs/cryptography.md section 14).
+
+use bailiwick_client::search::SearchResult;
+use bailiwick_envelope::search::FoundRecord;
+use bailiwick_envelope::theft::DeclaredTheft;
+use bailiwick_types::{SubjectPseudonym, Timestamp};
+use serde::{Deserialize, Serialize};
+
+use super::FoundFile;
+
+/// How a record came to be stored. The default stands for a record about which nothing is noted.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Storage {
+    /// The edge's time, in seconds since 1970.
+    pub(super) at: u64,
+    /// Whether a thief may have sent the record.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) suspect: bool,
+}
+
+impl Storage {
+    fn of_record(record: &FoundRecord, thefts: &[DeclaredTheft]) -> Self {
+        let origin = record.origin();
+        Self {
+            at: origin.stored_at.seconds(),
+            suspect: origin.is_suspect(thefts),
+        }
+    }
+
+    pub(super) fn is_unknown(&self) -> bool {
+        *self == Self::default()
+    }
+
+    /// Returns whether somebody who knew of an order with this date, or a thief, may have sent the
+    /// record.
+    pub(super) fn is_doubtful(self, issued_at: Timestamp) -> bool {
+        self.suspect || self.at > issued_at.seconds()
+    }
+}
+
+impl FoundFile {
+    /// Adds when each record was stored, and whether one of `thefts` concerns it. Call this after
+    /// [`Self::with_spans`]. A search that found one subject needs neither, and its file stays
+    /// readable for earlier releases.
+    #[must_use]
+    pub fn with_storage(mut self, result: &SearchResult, thefts: &[DeclaredTheft]) -> Self {
+        if !has_several_subjects(result) {
+            return self;
+        }
+        for searched in &mut self.searched {
+            for person in &mut searched.people {
+                let mut records = records_of(result, searched.identifier, person.subject);
+                for (confirmation, record) in person.confirmations.iter_mut().zip(&records) {
+                    confirmation.stored = Storage::of_record(record, thefts);
+                }
+                records.sort_by_key(|record| record.label.minute);
+                for (login, record) in person.logins.iter_mut().zip(records) {
+                    login.stored = Storage::of_record(record, thefts);
+                }
+            }
+        }
+        self
+    }
+}
+
+/// Returns whether a search found records of more than one subject.
+pub(super) fn has_several_subjects(result: &SearchResult) -> bool {
+    result
+        .findings
+        .windows(2)
+        .any(|pair| pair[0].record.label.subject != pair[1].record.label.subject)
+}
+
+/// Returns one subject's records of one number or address, in the sequence of the result.
+pub(super) fn records_of(
+    result: &SearchResult,
+    identifier: SubjectPseudonym,
+    subject: SubjectPseudonym,
+) -> Vec<&FoundRecord> {
+    result
+        .findings
+        .iter()
+        .filter(|finding| finding.identifier == identifier)
+        .map(|finding| &finding.record)
+        .filter(|record| record.label.subject == subject)
+        .collect()
+}
