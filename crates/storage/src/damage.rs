@@ -7,25 +7,29 @@
 use std::io;
 use std::sync::{Arc, OnceLock};
 
-use bailiwick_types::store::StoreError;
 use rustix::io::Errno;
 
-/// The words that every error about damage contains. A [`StoreError`] is only a text.
-const DAMAGED: &str = " is damaged";
-
-/// Returns whether an error of this crate says that a file is damaged.
-pub fn is_damage(error: &StoreError) -> bool {
-    error.0.contains(DAMAGED)
+/// The reason that a record store could not be read or written. It succeeds
+/// [`StoreError`](bailiwick_types::store::StoreError), which is only a text, and converts to it.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[non_exhaustive]
+pub enum StoreFault {
+    /// A file is damaged, so the store's content must be replaced.
+    #[error("record store: {0}")]
+    Damaged(String),
+    /// Something else failed, and the files may well be sound.
+    #[error("record store: {0}")]
+    Failed(String),
 }
 
 /// Returns the error for the part of a file at `offset` whose checksum is wrong.
-pub(crate) fn wrong_checksum(path: &str, offset: u64) -> StoreError {
-    StoreError(format!("{path}{DAMAGED} at offset {offset}"))
+pub(crate) fn wrong_checksum(path: &str, offset: u64) -> StoreFault {
+    StoreFault::Damaged(format!("{path} is damaged at offset {offset}"))
 }
 
 /// Returns the error for a file that is damaged in the way that `cause` describes.
-pub(crate) fn damaged(path: &str, cause: impl std::fmt::Display) -> StoreError {
-    StoreError(format!("{path}{DAMAGED}: {cause}"))
+pub(crate) fn damaged(path: &str, cause: impl std::fmt::Display) -> StoreFault {
+    StoreFault::Damaged(format!("{path} is damaged: {cause}"))
 }
 
 /// Returns whether the failure to open or read a file means that its bytes are lost. File systems
@@ -41,13 +45,13 @@ pub(crate) fn is_loss(error: &io::Error) -> bool {
 pub(crate) fn read_error(
     operation: &'static str,
     path: &str,
-) -> impl FnOnce(io::Error) -> StoreError {
+) -> impl FnOnce(io::Error) -> StoreFault {
     move |error| {
         let failure = format!("{operation} {path} failed: {error}");
         if is_loss(&error) {
             damaged("the store", failure)
         } else {
-            StoreError(failure)
+            StoreFault::Failed(failure)
         }
     }
 }
@@ -63,15 +67,31 @@ impl FirstDamage {
     }
 
     pub(crate) fn set(&self, description: &str) {
-        self.0.get_or_init(|| description.to_owned());
+        self.0
+            .get_or_init(|| crate::compat::with_damage_mark(description));
     }
 
     /// Remembers the result's error if it is damage, and returns the result.
-    pub(crate) fn note<T>(&self, result: Result<T, StoreError>) -> Result<T, StoreError> {
+    pub(crate) fn note<T>(&self, result: Result<T, StoreFault>) -> Result<T, StoreFault> {
         result.inspect_err(|error| {
-            if is_damage(error) {
-                self.set(&error.0);
+            if let StoreFault::Damaged(description) = error {
+                self.set(description);
             }
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_variant_and_not_the_text_marks_a_store_as_damaged() {
+        let damage = FirstDamage::default();
+        let note = |fault| assert!(damage.note::<()>(Err(fault)).is_err());
+        note(StoreFault::Failed("nothing is damaged".to_owned()));
+        assert_eq!(damage.get(), None);
+        note(StoreFault::Damaged("kaputt".to_owned()));
+        assert!(damage.get().is_some_and(|text| text.ends_with("kaputt")));
     }
 }

@@ -18,6 +18,7 @@ mod planted;
 
 pub mod backup;
 mod chunks;
+mod compat;
 mod damage;
 mod deprecated;
 pub mod disk;
@@ -37,7 +38,8 @@ mod store_view;
 pub mod wal;
 
 pub use backup::{BackupEncoder, BackupError, BackupFile};
-pub use damage::is_damage;
+pub use compat::is_damage;
+pub use damage::StoreFault;
 pub use disk::{Disk, DiskFile, OsDisk};
 pub use record_store::{
     FileEntry, FileList, PinnedStore, RecordStore, RecordStoreOptions, Scrub, StoreView, UNFINISHED,

@@ -1,8 +1,7 @@
 //! Merges sorted sources of rows into one. Scans and the rewriting of files both use it, so they
 //! agree on which version of a row counts.
 
-use bailiwick_types::store::StoreError;
-
+use crate::damage::StoreFault;
 use crate::key::key_prefix_as_number;
 
 /// A key with its value, or with `None` if the row was deleted.
@@ -18,7 +17,7 @@ pub(crate) trait Source {
     fn row(&self) -> Option<RowVersion<'_>>;
 
     /// Moves to the next row.
-    fn advance(&mut self) -> Result<(), StoreError>;
+    fn advance(&mut self) -> Result<(), StoreFault>;
 }
 
 /// The sources of a merge, newest first.
@@ -75,7 +74,7 @@ impl Source for Merge<'_> {
         self.sources[self.order.first()?.1].row()
     }
 
-    fn advance(&mut self) -> Result<(), StoreError> {
+    fn advance(&mut self) -> Result<(), StoreFault> {
         let Some(&(key_head, newest)) = self.order.first() else {
             return Ok(());
         };

@@ -11,7 +11,9 @@
 
 use std::collections::BTreeMap;
 
-use bailiwick_types::store::{StoreError, Table};
+use bailiwick_types::store::Table;
+
+use crate::damage::StoreFault;
 use redb::TableHandle;
 
 /// The name of the redb table that lists the segment files. Earlier releases refuse to open a file
@@ -40,12 +42,12 @@ fn parse(text: &str) -> Option<(Table, u32)> {
 /// Groups a file's redb tables by the logical table that they store, and returns their numbers.
 pub(crate) fn piece_numbers_by_table(
     handles: impl Iterator<Item = impl TableHandle>,
-) -> Result<PieceNumbers, StoreError> {
+) -> Result<PieceNumbers, StoreFault> {
     let mut numbers = PieceNumbers::new();
     for handle in handles.filter(|handle| handle.name() != CATALOGUE) {
         let name = handle.name();
-        let (table, number) =
-            parse(name).ok_or_else(|| StoreError(format!("this store has no table {name:?}")))?;
+        let (table, number) = parse(name)
+            .ok_or_else(|| StoreFault::Failed(format!("this store has no table {name:?}")))?;
         numbers.entry(table).or_default().push(number);
     }
     for pieces in numbers.values_mut() {

@@ -29,7 +29,7 @@ use std::sync::{Arc, Mutex, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGua
 
 use bailiwick_types::store::{StoreError, Table, WriteStore};
 
-use crate::damage::FirstDamage;
+use crate::damage::{FirstDamage, StoreFault};
 use crate::disk::{Disk, DiskFile};
 use crate::lock::lock_ignoring_poison;
 use crate::overlay::Layer;
@@ -142,16 +142,18 @@ impl Inner {
     }
 
     /// Fails if the store's files must not be changed.
-    fn check_usable(&self) -> Result<(), StoreError> {
+    fn check_usable(&self) -> Result<(), StoreFault> {
         let path = &self.folder.store_path;
         if let Some(damage) = self.read_state().base.damage().get() {
-            return Err(StoreError(damage.to_owned()));
+            return Err(StoreFault::Damaged(damage.to_owned()));
         }
         if self.is_broken.load(Ordering::SeqCst) {
-            return Err(StoreError(format!("an earlier commit to {path} failed")));
+            return Err(StoreFault::Failed(format!(
+                "an earlier commit to {path} failed"
+            )));
         }
         if self.is_abandoned.load(Ordering::SeqCst) {
-            return Err(StoreError(format!("{path} is being deleted")));
+            return Err(StoreFault::Failed(format!("{path} is being deleted")));
         }
         Ok(())
     }
@@ -159,7 +161,7 @@ impl Inner {
     /// Durably changes the redb file and the catalogue, and then shows the result to new views.
     /// `publish` can change the in-memory layers at that same moment. The caller must hold the
     /// `committing` lock.
-    fn commit<T, E: From<StoreError>>(
+    fn commit<T, E: From<StoreFault>>(
         &self,
         change: impl FnOnce(&mut RedbWriter<'_>, &mut Catalogue) -> Result<T, E>,
         publish: impl FnOnce(&mut State),
@@ -213,7 +215,7 @@ impl Inner {
 
     /// Makes the writes durable that were set aside for flushing. The caller must hold the
     /// `committing` lock.
-    fn flush(&self) -> Result<(), StoreError> {
+    fn flush(&self) -> Result<(), StoreFault> {
         let Some(frozen) = self.read_state().frozen.clone() else {
             return Ok(());
         };
@@ -230,7 +232,7 @@ impl Inner {
         before: &Base,
         redb: &mut RedbWriter<'_>,
         catalogue: &mut Catalogue,
-    ) -> Result<(), StoreError> {
+    ) -> Result<(), StoreFault> {
         catalogue.count_checkpoint();
         let mut changes = lock_ignoring_poison(&self.changes);
         for (table, writes, status) in layer.touched_tables(u64::MAX) {
@@ -282,15 +284,41 @@ impl RecordStore {
     /// exist. All data in that file is verified. No segment file is read or changed yet.
     ///
     /// # Errors
-    /// [`StoreError`] when the disk fails or the file is damaged; see [`crate::is_damage`].
+    /// [`StoreError`] when the disk fails or the file is damaged.
     pub fn open(
         disk: &Arc<dyn Disk>,
         path: &str,
         options: &RecordStoreOptions,
     ) -> Result<Self, StoreError> {
+        Ok(Self::try_open(disk, path, options)?)
+    }
+
+    /// Works like [`RecordStore::open`], but tells damage from other failures.
+    ///
+    /// # Errors
+    /// [`StoreFault`].
+    pub fn try_open(
+        disk: &Arc<dyn Disk>,
+        path: &str,
+        options: &RecordStoreOptions,
+    ) -> Result<Self, StoreFault> {
+        // redb wraps the errors of its backend in its own, so the backend notes damage here.
+        let damage = FirstDamage::default();
+        Self::open_files(disk, path, options, &damage).map_err(|fault| match damage.get() {
+            Some(description) => StoreFault::Damaged(description.to_owned()),
+            None => fault,
+        })
+    }
+
+    fn open_files(
+        disk: &Arc<dyn Disk>,
+        path: &str,
+        options: &RecordStoreOptions,
+        damage: &FirstDamage,
+    ) -> Result<Self, StoreFault> {
         let open = |file: io::Result<Box<dyn DiskFile>>| {
             let file = file.map_err(store_error)?;
-            RedbFile::open(file, path, options.cache_bytes, FirstDamage::default())
+            RedbFile::open(file, path, options.cache_bytes, damage.clone())
         };
         let unfinished = format!("{path}{UNFINISHED}");
         let database = if disk.exists(path).map_err(store_error)? {
@@ -349,8 +377,8 @@ impl RecordStore {
     pub fn check_files(&self) -> Result<(), StoreError> {
         let base = self.inner.base();
         let mut segments = base.catalogue.segments();
-        base.damage()
-            .note(segments.try_for_each(|segment| segment.check_length()))
+        let lengths = segments.try_for_each(|segment| segment.check_length());
+        Ok(base.damage().note(lengths)?)
     }
 
     /// Durably makes the store keep its large tables in segment files. Their existing rows move
@@ -452,7 +480,7 @@ impl RecordStore {
             }
         }
         inner.close_replaced_files();
-        inner.flush()
+        Ok(inner.flush()?)
     }
 
     /// Returns a consistent view of the state after the last write. While the view exists, the

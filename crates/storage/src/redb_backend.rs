@@ -12,11 +12,10 @@ use std::io;
 use std::ops::Deref;
 use std::sync::{Arc, Mutex};
 
-use bailiwick_types::store::StoreError;
 use redb::backends::InMemoryBackend;
 use redb::{Builder, Database, DatabaseError, StorageBackend, StorageError};
 
-use crate::damage::{FirstDamage, damaged, read_error, wrong_checksum};
+use crate::damage::{FirstDamage, StoreFault, damaged, read_error, wrong_checksum};
 use crate::disk::DiskFile;
 use crate::lock::lock_ignoring_poison;
 use crate::redb_tables::store_error;
@@ -43,7 +42,7 @@ impl RedbFile {
         path: &str,
         cache_bytes: usize,
         damage: FirstDamage,
-    ) -> Result<Self, StoreError> {
+    ) -> Result<Self, StoreFault> {
         let file = Arc::new(CheckedFile {
             file,
             path: path.to_owned(),
@@ -72,7 +71,7 @@ impl RedbFile {
     }
 
     /// Returns an empty database without a file.
-    pub(crate) fn in_memory() -> Result<Self, StoreError> {
+    pub(crate) fn in_memory() -> Result<Self, StoreFault> {
         let database = Builder::new().create_with_backend(InMemoryBackend::new());
         Ok(Self {
             database: database.map_err(store_error)?,
@@ -83,7 +82,7 @@ impl RedbFile {
 
     /// Reads and verifies a part of the file from the page `first` on, bypassing all caches. Returns
     /// the number of bytes and the page at which to go on, or `None` at the file's end.
-    pub(crate) fn scrub(&self, first: usize) -> Result<Option<(u64, usize)>, StoreError> {
+    pub(crate) fn scrub(&self, first: usize) -> Result<Option<(u64, usize)>, StoreFault> {
         let Some(file) = &self.file else {
             return Ok(None);
         };
@@ -136,7 +135,7 @@ struct CheckedFile {
 }
 
 impl CheckedFile {
-    fn read(&self, offset: u64, bytes: &mut [u8]) -> Result<(), StoreError> {
+    fn read(&self, offset: u64, bytes: &mut [u8]) -> Result<(), StoreFault> {
         let first = page_number(offset).map_err(store_error)?;
         let read = self.file.read_at(offset, bytes);
         read.map_err(read_error("reading", &self.path))?;
@@ -167,7 +166,7 @@ impl CheckedFile {
     }
 
     /// Reads one page and compares it with its checksum, if it has one. Returns the bytes read.
-    fn verify_page(&self, page: usize) -> Result<usize, StoreError> {
+    fn verify_page(&self, page: usize) -> Result<usize, StoreFault> {
         let expected =
             |checksums: &[PageChecksum]| checksums.get(page).copied().unwrap_or_default();
         let offset = (page * PAGE_BYTES) as u64;

@@ -9,12 +9,13 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::{Arc, OnceLock};
 
-use bailiwick_types::store::{ALL_KEYS, KeyRange, Row, StoreError, Table};
+use bailiwick_types::store::{ALL_KEYS, KeyRange, Row, Table};
 use redb::{
     AccessGuard, Database, Durability, Range, ReadOnlyTable, ReadTransaction, ReadableDatabase,
     ReadableTable, ReadableTableMetadata, TableDefinition, TableError, WriteTransaction,
 };
 
+use crate::damage::StoreFault;
 use crate::merge::{RowVersion, Source, Sources};
 use crate::pieces::{self, CATALOGUE, PieceNumbers};
 use crate::redb_backend::RedbFile;
@@ -37,7 +38,7 @@ struct Pieces {
 
 impl RedbSnapshot {
     /// Takes a snapshot of the file's current state.
-    pub(crate) fn take(database: &Arc<RedbFile>) -> Result<Self, StoreError> {
+    pub(crate) fn take(database: &Arc<RedbFile>) -> Result<Self, StoreFault> {
         let transaction = database.begin_read().map_err(store_error)?;
         let tables =
             pieces::piece_numbers_by_table(transaction.list_tables().map_err(store_error)?)?
@@ -67,12 +68,12 @@ impl RedbSnapshot {
         self.tables.contains_key(&table)
     }
 
-    pub(crate) fn has_rows(&self, table: Table) -> Result<bool, StoreError> {
+    pub(crate) fn has_rows(&self, table: Table) -> Result<bool, StoreFault> {
         Ok(!self.pieces(table)?.is_empty())
     }
 
     /// Returns a table's pieces that have rows.
-    fn pieces(&self, table: Table) -> Result<&[ReadOnlyTable<Bytes, Bytes>], StoreError> {
+    fn pieces(&self, table: Table) -> Result<&[ReadOnlyTable<Bytes, Bytes>], StoreFault> {
         let Some(pieces) = self.tables.get(&table) else {
             return Ok(&[]);
         };
@@ -91,7 +92,7 @@ impl RedbSnapshot {
         Ok(pieces.open.get_or_init(|| open).as_slice())
     }
 
-    pub(crate) fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
+    pub(crate) fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreFault> {
         for piece in self.pieces(table)? {
             if let Some(value) = ReadableTable::get(piece, key).map_err(store_error)? {
                 return Ok(Some(value.value().to_vec()));
@@ -105,7 +106,7 @@ impl RedbSnapshot {
         &self,
         table: Table,
         keys: KeyRange<'_>,
-    ) -> Result<Sources<'_>, StoreError> {
+    ) -> Result<Sources<'_>, StoreFault> {
         let mut sources: Sources<'_> = Vec::new();
         for piece in self.pieces(table)? {
             sources.push(Box::new(PieceCursor::new(piece, keys)?));
@@ -113,7 +114,7 @@ impl RedbSnapshot {
         Ok(sources)
     }
 
-    pub(crate) fn greatest_key(&self, table: Table) -> Result<Option<Vec<u8>>, StoreError> {
+    pub(crate) fn greatest_key(&self, table: Table) -> Result<Option<Vec<u8>>, StoreFault> {
         let mut greatest = None;
         for piece in self.pieces(table)? {
             let last = piece.last().map_err(store_error)?;
@@ -123,7 +124,7 @@ impl RedbSnapshot {
     }
 
     /// Returns the rows of the catalogue of segment files, in order.
-    pub(crate) fn catalogue_rows(&self) -> Result<Vec<Row>, StoreError> {
+    pub(crate) fn catalogue_rows(&self) -> Result<Vec<Row>, StoreFault> {
         let table = match self.transaction.open_table(table_definition(CATALOGUE)) {
             Err(TableError::TableDoesNotExist(_)) => return Ok(Vec::new()),
             table => table.map_err(store_error)?,
@@ -147,7 +148,7 @@ impl<'piece> PieceCursor<'piece> {
     fn new(
         piece: &'piece impl ReadableTable<Bytes, Bytes>,
         keys: KeyRange<'_>,
-    ) -> Result<Self, StoreError> {
+    ) -> Result<Self, StoreFault> {
         let mut cursor = Self {
             current: None,
             rest: piece.range::<&[u8]>(keys).map_err(store_error)?,
@@ -163,14 +164,14 @@ impl Source for PieceCursor<'_> {
         Some((key.value(), Some(value.value())))
     }
 
-    fn advance(&mut self) -> Result<(), StoreError> {
+    fn advance(&mut self) -> Result<(), StoreFault> {
         self.current = self.rest.next().transpose().map_err(store_error)?;
         Ok(())
     }
 }
 
 /// Begins a durable write transaction. Dropping it without a commit aborts it.
-pub(crate) fn begin(database: &Database) -> Result<WriteTransaction, StoreError> {
+pub(crate) fn begin(database: &Database) -> Result<WriteTransaction, StoreFault> {
     let mut transaction = database.begin_write().map_err(store_error)?;
     transaction
         .set_durability(Durability::Immediate)
@@ -187,7 +188,7 @@ pub(crate) struct RedbWriter<'transaction> {
 }
 
 impl<'transaction> RedbWriter<'transaction> {
-    pub(crate) fn new(transaction: &'transaction WriteTransaction) -> Result<Self, StoreError> {
+    pub(crate) fn new(transaction: &'transaction WriteTransaction) -> Result<Self, StoreFault> {
         Ok(Self {
             transaction,
             piece_numbers: pieces::piece_numbers_by_table(
@@ -197,7 +198,7 @@ impl<'transaction> RedbWriter<'transaction> {
     }
 
     /// Opens a table, and creates it if it does not exist. It must not be open already.
-    pub(crate) fn open(&mut self, table: Table) -> Result<OpenTable<'transaction>, StoreError> {
+    pub(crate) fn open(&mut self, table: Table) -> Result<OpenTable<'transaction>, StoreFault> {
         let transaction = self.transaction;
         let mut open = Vec::new();
         for number in self
@@ -217,13 +218,13 @@ impl<'transaction> RedbWriter<'transaction> {
     }
 
     /// Opens the catalogue of segment files, and creates it if it does not exist.
-    pub(crate) fn open_catalogue(&self) -> Result<OpenTable<'transaction>, StoreError> {
+    pub(crate) fn open_catalogue(&self) -> Result<OpenTable<'transaction>, StoreFault> {
         let table = self.transaction.open_table(table_definition(CATALOGUE));
         Ok(OpenTable(vec![table.map_err(store_error)?]))
     }
 
     /// Removes a table, which must not be open.
-    pub(crate) fn drop_table(&mut self, table: Table) -> Result<(), StoreError> {
+    pub(crate) fn drop_table(&mut self, table: Table) -> Result<(), StoreFault> {
         for number in self.piece_numbers.remove(&table).unwrap_or_default() {
             let name = pieces::name(table, number);
             let deleted = self.transaction.delete_table(table_definition(&name));
@@ -242,7 +243,7 @@ pub(crate) struct OpenTable<'transaction>(Vec<redb::Table<'transaction, Bytes, B
 
 impl OpenTable<'_> {
     /// Writes or deletes a row.
-    pub(crate) fn apply(&mut self, (key, value): RowVersion<'_>) -> Result<(), StoreError> {
+    pub(crate) fn apply(&mut self, (key, value): RowVersion<'_>) -> Result<(), StoreFault> {
         match value {
             Some(value) => self.0[0].insert(key, value).map(drop).map_err(store_error),
             None => self
@@ -257,6 +258,6 @@ fn table_definition(name: &str) -> TableDefinition<'_, Bytes, Bytes> {
     TableDefinition::new(name)
 }
 
-pub(crate) fn store_error(error: impl fmt::Display) -> StoreError {
-    StoreError(error.to_string())
+pub(crate) fn store_error(error: impl fmt::Display) -> StoreFault {
+    StoreFault::Failed(error.to_string())
 }

@@ -14,7 +14,7 @@ use bailiwick_types::store::{
     KeyRange, ReadStore, Row, StoreError, Table, WriteStore, is_empty_range,
 };
 
-use crate::damage::FirstDamage;
+use crate::damage::{FirstDamage, StoreFault};
 use crate::key::is_after;
 use crate::merge::{LookupResult, Merge, RowVersion, Source, Sources};
 use crate::overlay::{Change, Layer};
@@ -102,7 +102,7 @@ impl StoreView {
         &'view self,
         table: Table,
         keys: KeyRange<'view>,
-    ) -> Result<Sources<'view>, StoreError> {
+    ) -> Result<Sources<'view>, StoreFault> {
         let mut sources: Sources<'view> = Vec::new();
         for layer in &self.layers {
             let status = read_layer(layer)
@@ -163,7 +163,7 @@ impl ReadStore for StoreView {
         let in_runs = runs::get(self.base.catalogue.runs(table), key);
         match self.base.damage().note(in_runs)? {
             Some(value) => Ok(value),
-            None => self.base.redb.get(table, key),
+            None => Ok(self.base.redb.get(table, key)?),
         }
     }
 
@@ -387,7 +387,7 @@ impl Source for LayerCursor<'_> {
         Some((key, value.as_deref()))
     }
 
-    fn advance(&mut self) -> Result<(), StoreError> {
+    fn advance(&mut self) -> Result<(), StoreFault> {
         if let Some((key, _)) = self.batch.pop_front()
             && self.batch.is_empty()
         {

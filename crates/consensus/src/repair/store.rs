@@ -2,7 +2,7 @@
 
 use std::io;
 
-use bailiwick_storage::{GroupLog, RecordStore, is_damage};
+use bailiwick_storage::{GroupLog, RecordStore, StoreFault};
 
 use crate::raft::{LogId, decode, entry, index_or_zero};
 use crate::storage::group_machine::{AppliedState, MachineOptions};
@@ -57,7 +57,7 @@ impl LogEnds {
 /// store is at the start of the log, and knows no members. Blocks the thread.
 pub(crate) fn open_store(options: &MachineOptions) -> io::Result<(RecordStore, AppliedState)> {
     let path = format!("{}/records.redb", options.directory);
-    let damage = match RecordStore::open(&options.disk, &path, &options.store) {
+    let damage = match RecordStore::try_open(&options.disk, &path, &options.store) {
         Ok(store) => {
             let files = store.check_files().map_err(io::Error::other);
             match files.and_then(|()| AppliedState::load(&store.read())) {
@@ -68,7 +68,7 @@ pub(crate) fn open_store(options: &MachineOptions) -> io::Result<(RecordStore, A
                 Err(error) => store.damage().ok_or(error)?,
             }
         }
-        Err(error) if is_damage(&error) => error.0,
+        Err(StoreFault::Damaged(damage)) => damage,
         Err(error) => return Err(io::Error::other(error)),
     };
     let store = RecordStore::open_damaged(&options.disk, &path, &options.store, &damage);

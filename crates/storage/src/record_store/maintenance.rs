@@ -16,6 +16,7 @@ use std::sync::atomic::Ordering;
 use bailiwick_types::store::{ALL_KEYS, StoreError, Table};
 
 use super::{Inner, RecordStore};
+use crate::damage::StoreFault;
 use crate::lock::lock_ignoring_poison;
 use crate::merge::Merge;
 use crate::runs::{self, Access, Run, RunWriter, Target, merging, purging};
@@ -74,7 +75,7 @@ impl RecordStore {
         }
         match worked.and_then(|worked| is_tidy.map(|_| worked)) {
             Err(_) if inner.folder.is_stopping.load(Ordering::SeqCst) => Ok(false),
-            result => result,
+            result => Ok(result?),
         }
     }
 
@@ -123,15 +124,15 @@ impl RecordStore {
         let result = result.and(inner.remove_unused_data().map(drop));
         // Copying large tables along with the redb file would take too long, and too much space.
         if result.is_err() && !inner.unconverted_tables(&inner.base())?.is_empty() {
-            return result;
+            return Ok(result?);
         }
-        result.and(inner.rewrite_redb())
+        Ok(result.and(inner.rewrite_redb())?)
     }
 }
 
 /// All of these methods need the `maintaining` lock.
 impl Inner {
-    fn next_step(&self, failures: &mut BTreeSet<Table>) -> Result<bool, StoreError> {
+    fn next_step(&self, failures: &mut BTreeSet<Table>) -> Result<bool, StoreFault> {
         if self.next_job(failures)? {
             return Ok(true);
         }
@@ -143,7 +144,7 @@ impl Inner {
     }
 
     /// Runs the most urgent job, and returns whether there was one.
-    fn next_job(&self, failures: &mut BTreeSet<Table>) -> Result<bool, StoreError> {
+    fn next_job(&self, failures: &mut BTreeSet<Table>) -> Result<bool, StoreFault> {
         let Some((table, job)) = self.choose_job(failures)? else {
             return Ok(false);
         };
@@ -156,7 +157,7 @@ impl Inner {
     pub(super) fn choose_job(
         &self,
         failures: &BTreeSet<Table>,
-    ) -> Result<Option<(Table, Job)>, StoreError> {
+    ) -> Result<Option<(Table, Job)>, StoreFault> {
         // Clear the flag first, so that a change of the layout in the meantime sets it again.
         let has_old_rows = self.has_old_rows.swap(false, Ordering::SeqCst);
         let base = self.base();
@@ -211,7 +212,7 @@ impl Inner {
     }
 
     /// Returns the large tables that still have rows in the redb file.
-    fn unconverted_tables(&self, base: &Base) -> Result<Vec<Table>, StoreError> {
+    fn unconverted_tables(&self, base: &Base) -> Result<Vec<Table>, StoreFault> {
         let mut tables = Vec::new();
         for table in base.redb.tables() {
             if self.is_unconverted(base, table)? {
@@ -221,12 +222,12 @@ impl Inner {
         Ok(tables)
     }
 
-    fn is_unconverted(&self, base: &Base, table: Table) -> Result<bool, StoreError> {
+    fn is_unconverted(&self, base: &Base, table: Table) -> Result<bool, StoreFault> {
         Ok(self.segment_target(&base.catalogue, table).is_some() && base.redb.has_rows(table)?)
     }
 
     /// Converts a large table and removes its deleted rows. Returns whether there was anything to do.
-    fn purge_table(&self, table: Table) -> Result<bool, StoreError> {
+    fn purge_table(&self, table: Table) -> Result<bool, StoreFault> {
         let has_old_rows = self.is_unconverted(&self.base(), table)?;
         if has_old_rows {
             self.log_conversion(true);
@@ -239,7 +240,7 @@ impl Inner {
         Ok(has_old_rows || has_deletions)
     }
 
-    fn run(&self, table: Table, job: Job) -> Result<(), StoreError> {
+    fn run(&self, table: Table, job: Job) -> Result<(), StoreFault> {
         let damage = self.base().damage().clone();
         match damage.note(self.prepare_job(table, job))? {
             Some(prepared) => self.commit_job(prepared),
@@ -252,7 +253,7 @@ impl Inner {
         &self,
         table: Table,
         job: Job,
-    ) -> Result<Option<PreparedJob>, StoreError> {
+    ) -> Result<Option<PreparedJob>, StoreFault> {
         self.check_usable()?;
         let Base { redb, catalogue } = self.base();
         let Some(layout) = catalogue.layout.clone() else {
@@ -294,7 +295,7 @@ impl Inner {
     }
 
     /// Puts a job's files into the catalogue, unless the table was dropped meanwhile.
-    pub(super) fn commit_job(&self, job: PreparedJob) -> Result<(), StoreError> {
+    pub(super) fn commit_job(&self, job: PreparedJob) -> Result<(), StoreFault> {
         let table = job.table;
         let _committing = lock_ignoring_poison(&self.committing);
         let base = self.base();
@@ -334,7 +335,7 @@ impl Inner {
 
     /// Removes the files and the parts of files that nothing uses. Returns `false` if some have to
     /// wait for a view.
-    fn remove_unused_data(&self) -> Result<bool, StoreError> {
+    fn remove_unused_data(&self) -> Result<bool, StoreFault> {
         let unclaimed = self.folder.unclaimed_numbers();
         // Check this after listing, because the files of a failed commit lose their claims too.
         self.check_usable()?;

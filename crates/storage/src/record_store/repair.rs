@@ -10,7 +10,7 @@ use std::sync::atomic::Ordering;
 use bailiwick_types::store::StoreError;
 
 use super::{Inner, RecordStore, RecordStoreOptions, State};
-use crate::damage::FirstDamage;
+use crate::damage::{FirstDamage, StoreFault};
 use crate::disk::Disk;
 use crate::lock::lock_ignoring_poison;
 use crate::redb_backend::RedbFile;
@@ -63,7 +63,7 @@ impl Inner {
 
     /// Works like [`Inner::commit`], but applies `change` to an empty store, which then takes the
     /// place of the damaged one.
-    pub(super) fn commit_to_new_file<T, E: From<StoreError>>(
+    pub(super) fn commit_to_new_file<T, E: From<StoreFault>>(
         &self,
         change: impl FnOnce(&mut RedbWriter<'_>, &mut Catalogue) -> Result<T, E>,
         publish: impl FnOnce(&mut State),

@@ -8,10 +8,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use bailiwick_types::store::{ALL_KEYS, StoreError, Table};
+use bailiwick_types::store::{ALL_KEYS, Table};
 
 use super::{Inner, UNFINISHED};
-use crate::damage::FirstDamage;
+use crate::damage::{FirstDamage, StoreFault};
 use crate::lock::lock_ignoring_poison;
 use crate::merge::{Merge, Source};
 use crate::redb_backend::RedbFile;
@@ -32,7 +32,7 @@ pub(super) struct TableChanges {
 /// All of these methods need the `maintaining` lock, so only checkpoints change the file's tables.
 impl Inner {
     /// Replaces the redb file with a copy that has no trace of the rows that were deleted so far.
-    pub(super) fn rewrite_redb(&self) -> Result<(), StoreError> {
+    pub(super) fn rewrite_redb(&self) -> Result<(), StoreFault> {
         self.check_usable()?;
         let copy = self.copy_redb();
         self.switch_to_copy(copy)
@@ -43,7 +43,7 @@ impl Inner {
     }
 
     /// Creates an empty redb file that is to become the store's.
-    pub(super) fn create_unfinished(&self, damage: FirstDamage) -> Result<RedbFile, StoreError> {
+    pub(super) fn create_unfinished(&self, damage: FirstDamage) -> Result<RedbFile, StoreFault> {
         let file = self.folder.disk.create(&self.unfinished_path());
         let file = file.map_err(store_error)?;
         RedbFile::open(
@@ -56,7 +56,7 @@ impl Inner {
 
     /// Copies all tables to a new file and syncs it. The result must be passed to
     /// [`Inner::switch_to_copy`], even if it is an error.
-    pub(super) fn copy_redb(&self) -> Result<RedbFile, StoreError> {
+    pub(super) fn copy_redb(&self) -> Result<RedbFile, StoreFault> {
         let old = {
             let _committing = lock_ignoring_poison(&self.committing);
             *lock_ignoring_poison(&self.changes) = Some(Changes::new());
@@ -77,8 +77,8 @@ impl Inner {
     /// Brings a copy up to date, and makes it the store's redb file.
     pub(super) fn switch_to_copy(
         &self,
-        copy: Result<RedbFile, StoreError>,
-    ) -> Result<(), StoreError> {
+        copy: Result<RedbFile, StoreFault>,
+    ) -> Result<(), StoreFault> {
         let committing = lock_ignoring_poison(&self.committing);
         let changes = lock_ignoring_poison(&self.changes)
             .take()
@@ -114,7 +114,7 @@ impl Inner {
         copy: &Arc<RedbFile>,
         current: &Base,
         changes: &Changes,
-    ) -> Result<Base, StoreError> {
+    ) -> Result<Base, StoreFault> {
         let transaction = begin(copy)?;
         let mut writer = RedbWriter::new(&transaction)?;
         let mut allowance = Allowance::new(&self.folder);
@@ -151,7 +151,7 @@ fn copy_table(
     table: Table,
     to: &mut RedbWriter<'_>,
     allowance: &mut Allowance<'_>,
-) -> Result<(), StoreError> {
+) -> Result<(), StoreFault> {
     let mut copy = to.open(table)?;
     let mut rows = Merge::new(from.row_sources(table, ALL_KEYS)?);
     while let Some((key, value)) = rows.row() {

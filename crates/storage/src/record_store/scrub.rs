@@ -6,7 +6,7 @@
 use bailiwick_types::store::StoreError;
 
 use super::RecordStore;
-use crate::damage::damaged;
+use crate::damage::{StoreFault, damaged};
 use crate::redb_tables::store_error;
 use crate::store_view::Base;
 
@@ -38,10 +38,10 @@ impl Scrub {
     /// [`StoreError`] if the disk fails. If a file is damaged, [`RecordStore::damage`] says so too.
     pub fn step(&mut self, store: &RecordStore) -> Result<Option<u64>, StoreError> {
         let base = store.inner.base();
-        base.damage().note(self.read_next(store, &base))
+        Ok(base.damage().note(self.read_next(store, &base))?)
     }
 
-    fn read_next(&mut self, store: &RecordStore, base: &Base) -> Result<Option<u64>, StoreError> {
+    fn read_next(&mut self, store: &RecordStore, base: &Base) -> Result<Option<u64>, StoreFault> {
         if let Some(page) = self.next_page {
             // The open file stays readable after its name is gone.
             let folder = &store.inner.folder;

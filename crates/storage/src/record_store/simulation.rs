@@ -263,7 +263,7 @@ impl World {
         }
         self.write_random_changes(30, 10)?;
         self.checkpoint()?;
-        prepared.map_or(Ok(()), |job| store.inner.commit_job(job))
+        Ok(prepared.map_or(Ok(()), |job| store.inner.commit_job(job))?)
     }
 
     fn interleave_rewrite(&mut self) -> Result<(), StoreError> {

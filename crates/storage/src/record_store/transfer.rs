@@ -10,6 +10,7 @@ use bailiwick_types::store::{ReadStore, StoreError, Table};
 use serde::{Deserialize, Serialize};
 
 use super::{Inner, RecordStore, State};
+use crate::damage::StoreFault;
 use crate::disk::Disk;
 use crate::lock::lock_ignoring_poison;
 use crate::redb_tables::{OpenTable, RedbWriter};
@@ -51,7 +52,7 @@ impl FileEntry {
     /// # Errors
     /// A [`StoreError`] that names the file and what is wrong with it.
     pub fn check(&self, disk: &dyn Disk, path: &str) -> Result<(), StoreError> {
-        check_file(disk, path, &self.description)
+        Ok(check_file(disk, path, &self.description)?)
     }
 }
 
@@ -91,7 +92,7 @@ impl PinnedStore {
         if let (0, Some(layout)) = (offset, &self.list.layout) {
             damage.note(segment.scrub(layout))?;
         }
-        damage.note(segment.read_for_sending(offset, limit))
+        Ok(damage.note(segment.read_for_sending(offset, limit))?)
     }
 }
 
@@ -106,7 +107,7 @@ impl RecordStore {
     pub fn pin(&self) -> Result<PinnedStore, StoreError> {
         self.checkpoint()?;
         if let Some(damage) = self.damage() {
-            return Err(StoreError(damage));
+            return Err(StoreFault::Damaged(damage).into());
         }
         let Base { redb, catalogue } = self.inner.base();
         let mut files = Vec::new();
@@ -155,7 +156,7 @@ impl RecordStore {
         let inner = &self.inner;
         let _maintaining = lock_ignoring_poison(&inner.maintaining);
         if !inner.is_damaged() || inner.is_abandoned.load(Ordering::SeqCst) {
-            inner.check_usable()?;
+            inner.check_usable().map_err(StoreError::from)?;
         }
         if files.layout.is_none() && !files.files.is_empty() {
             return Err(StoreError("a list of segment files has no layout".to_owned()).into());
@@ -165,26 +166,29 @@ impl RecordStore {
                 Segment::adopt_received_file(&inner.folder, &file.description, &path_of(file))?;
             Ok((file.table, file.run, Arc::new(segment)))
         });
-        let received: Result<Vec<_>, StoreError> = received.collect();
+        let received: Result<Vec<_>, StoreFault> = received.collect();
         let _committing = lock_ignoring_poison(&inner.committing);
         let _writing = lock_ignoring_poison(&inner.writing);
-        let change = |redb: &mut RedbWriter<'_>, catalogue: &mut Catalogue| -> Result<T, E> {
-            let received = received?;
-            let layout = catalogue.layout.take().or_else(|| files.layout.clone());
-            let empty = Catalogue::empty(layout);
-            *catalogue = empty.clone();
-            // The redb file's unused pages have the rows from before.
-            catalogue.is_bloated = catalogue.layout.is_some();
-            for table in redb.tables() {
-                redb.drop_table(table)?;
-            }
-            let value = inner.load_rows(&empty, redb, catalogue, rows)?;
-            catalogue.add_entries(&received);
-            for table in catalogue.tables() {
-                redb.open(table)?;
-            }
-            Ok(value)
-        };
+        let change =
+            |redb: &mut RedbWriter<'_>, catalogue: &mut Catalogue| -> Result<T, CallerError<E>> {
+                let received = received?;
+                let layout = catalogue.layout.take().or_else(|| files.layout.clone());
+                let empty = Catalogue::empty(layout);
+                *catalogue = empty.clone();
+                // The redb file's unused pages have the rows from before.
+                catalogue.is_bloated = catalogue.layout.is_some();
+                for table in redb.tables() {
+                    redb.drop_table(table)?;
+                }
+                let value = inner.load_rows(&empty, redb, catalogue, |put| {
+                    rows(put).map_err(CallerError)
+                })?;
+                catalogue.add_entries(&received);
+                for table in catalogue.tables() {
+                    redb.open(table)?;
+                }
+                Ok(value)
+            };
         let publish = |state: &mut State| {
             state.active = SharedLayer::default();
             state.frozen = None;
@@ -198,7 +202,16 @@ impl RecordStore {
         // After a failure, the files that were written or received must be removed.
         let has_files = inner.folder.file_count() > 0;
         inner.has_work.fetch_or(has_files, Ordering::SeqCst);
-        replaced
+        replaced.map_err(|CallerError(error)| error)
+    }
+}
+
+/// Lets `?` convert a fault to the error type that a caller has chosen.
+struct CallerError<E>(E);
+
+impl<E: From<StoreError>> From<StoreFault> for CallerError<E> {
+    fn from(fault: StoreFault) -> Self {
+        Self(StoreError::from(fault).into())
     }
 }
 
@@ -211,14 +224,14 @@ enum LoadTarget<'transaction, 'store> {
 impl Inner {
     /// Writes rows to an emptied store that has the layout of `empty`. Rows usually come in order.
     /// Otherwise they begin a new run, so that the later of two versions wins.
-    fn load_rows<T, E: From<StoreError>>(
+    fn load_rows<T, E: From<StoreFault>>(
         &self,
         empty: &Catalogue,
         redb: &mut RedbWriter<'_>,
         catalogue: &mut Catalogue,
         rows: impl FnOnce(&mut PutRow<'_>) -> Result<T, E>,
     ) -> Result<T, E> {
-        let mut end = |loading: Option<(Table, LoadTarget<'_, '_>)>| -> Result<(), StoreError> {
+        let mut end = |loading: Option<(Table, LoadTarget<'_, '_>)>| -> Result<(), StoreFault> {
             if let Some((table, LoadTarget::Large(writer))) = loading {
                 catalogue.add_run(table, writer.finish()?);
             }
@@ -238,8 +251,8 @@ impl Inner {
             }
             key.clone_into(&mut last_key);
             match &mut current {
-                Some((_, LoadTarget::Small(small))) => small.apply((key, Some(value))),
-                Some((_, LoadTarget::Large(writer))) => writer.push((key, Some(value))),
+                Some((_, LoadTarget::Small(small))) => Ok(small.apply((key, Some(value)))?),
+                Some((_, LoadTarget::Large(writer))) => Ok(writer.push((key, Some(value)))?),
                 None => Ok(()),
             }
         })?;

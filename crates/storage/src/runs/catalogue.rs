@@ -15,12 +15,13 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use bailiwick_types::codec;
-use bailiwick_types::store::{StoreError, Table};
+use bailiwick_types::store::Table;
 
 use super::folder::Folder;
 use super::layout::Layout;
 use super::segment::{Description, Segment};
 use super::{Run, all_segments};
+use crate::damage::StoreFault;
 use crate::redb_tables::{RedbSnapshot, RedbWriter, store_error};
 
 const LAYOUT_KEY: &[u8] = &[0];
@@ -56,8 +57,9 @@ impl Catalogue {
         }
     }
 
-    pub(crate) fn load(redb: &RedbSnapshot, folder: &Arc<Folder>) -> Result<Self, StoreError> {
-        let damaged = || StoreError(format!("{} has a damaged catalogue", folder.store_path));
+    pub(crate) fn load(redb: &RedbSnapshot, folder: &Arc<Folder>) -> Result<Self, StoreFault> {
+        let damaged =
+            || StoreFault::Failed(format!("{} has a damaged catalogue", folder.store_path));
         let mut catalogue = Self::default();
         let mut entries = Vec::new();
         for (key, value) in redb.catalogue_rows()? {
@@ -79,7 +81,7 @@ impl Catalogue {
     }
 
     /// Writes the differences from `before`, which the redb file has so far.
-    pub(crate) fn save(&self, before: &Self, redb: &RedbWriter<'_>) -> Result<(), StoreError> {
+    pub(crate) fn save(&self, before: &Self, redb: &RedbWriter<'_>) -> Result<(), StoreFault> {
         let Some(layout) = &self.layout else {
             return Ok(());
         };

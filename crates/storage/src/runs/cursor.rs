@@ -4,11 +4,9 @@
 use std::ops::Bound;
 use std::sync::Arc;
 
-use bailiwick_types::store::StoreError;
-
 use super::page::Decoder;
 use super::segment::{OpenSegment, Segment, damaged_extent_error};
-use crate::damage::read_error;
+use crate::damage::{StoreFault, read_error};
 use crate::key::{compare, is_before};
 use crate::merge::{RowVersion, Source};
 
@@ -30,7 +28,7 @@ pub(super) struct SegmentCursor {
 
 impl SegmentCursor {
     /// Returns a cursor at the first row whose key is at least `key`.
-    pub(super) fn starting_at(segment: &Segment, key: &[u8]) -> Result<Self, StoreError> {
+    pub(super) fn starting_at(segment: &Segment, key: &[u8]) -> Result<Self, StoreFault> {
         let opened = segment.open()?;
         let page = opened.index.page_for_key(key);
         let mut cursor = Self::at_page(opened, page)?;
@@ -39,7 +37,7 @@ impl SegmentCursor {
     }
 
     /// Returns a cursor at the first row of a page, which must exist.
-    pub(super) fn at_page(opened: Arc<OpenSegment>, page: usize) -> Result<Self, StoreError> {
+    pub(super) fn at_page(opened: Arc<OpenSegment>, page: usize) -> Result<Self, StoreFault> {
         let mut cursor = Self {
             opened,
             buffer: Vec::new(),
@@ -55,7 +53,7 @@ impl SegmentCursor {
     }
 
     /// Moves forwards to the first row whose key is at least `key`.
-    pub(super) fn seek(&mut self, key: &[u8]) -> Result<(), StoreError> {
+    pub(super) fn seek(&mut self, key: &[u8]) -> Result<(), StoreFault> {
         let index = &self.opened.index;
         let next = self.page + 1;
         if next < index.pages.len() && compare(index.first_key(next), key).is_le() {
@@ -66,7 +64,7 @@ impl SegmentCursor {
         self.skip_to(key)
     }
 
-    fn skip_to(&mut self, key: &[u8]) -> Result<(), StoreError> {
+    fn skip_to(&mut self, key: &[u8]) -> Result<(), StoreFault> {
         while self.row().is_some_and(|row| compare(row.0, key).is_lt()) {
             self.advance()?;
         }
@@ -84,7 +82,7 @@ impl SegmentCursor {
     }
 
     /// Verifies a page, and moves to before its first row.
-    fn load(&mut self, page: usize) -> Result<(), StoreError> {
+    fn load(&mut self, page: usize) -> Result<(), StoreFault> {
         self.has_row = false;
         let pages = &self.opened.index.pages;
         let extent = pages[page];
@@ -125,7 +123,7 @@ impl Source for SegmentCursor {
         self.has_row.then(|| self.decoder.row(&self.buffer))
     }
 
-    fn advance(&mut self) -> Result<(), StoreError> {
+    fn advance(&mut self) -> Result<(), StoreFault> {
         self.has_row = false;
         if self.decoder.is_at_end() {
             if self.page + 1 == self.opened.index.pages.len() {
@@ -155,7 +153,7 @@ impl<'run> RunCursor<'run> {
     pub(super) fn new(
         mut rest: &'run [Arc<Segment>],
         from: Bound<&[u8]>,
-    ) -> Result<Self, StoreError> {
+    ) -> Result<Self, StoreFault> {
         let key: &[u8] = match from {
             Bound::Included(key) | Bound::Excluded(key) => key,
             Bound::Unbounded => &[],
@@ -178,7 +176,7 @@ impl Source for RunCursor<'_> {
         self.current.as_ref()?.row()
     }
 
-    fn advance(&mut self) -> Result<(), StoreError> {
+    fn advance(&mut self) -> Result<(), StoreFault> {
         let Some(current) = &mut self.current else {
             return Ok(());
         };

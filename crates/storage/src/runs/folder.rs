@@ -9,10 +9,10 @@ use std::io;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, Weak};
 
-use bailiwick_types::store::StoreError;
 use rustix::process::{Resource, getrlimit};
 
 use super::segment::{OpenSegment, io_error};
+use crate::damage::StoreFault;
 use crate::disk::Disk;
 use crate::lock::lock_ignoring_poison;
 
@@ -88,7 +88,7 @@ impl Folder {
         disk: &Arc<dyn Disk>,
         path: &str,
         cache_bytes: usize,
-    ) -> Result<Self, StoreError> {
+    ) -> Result<Self, StoreFault> {
         let (directory, store) = split_directory(path);
         let mut names = Names::default();
         for name in disk
@@ -147,7 +147,7 @@ impl Folder {
     }
 
     /// Durably removes files that have no claim.
-    pub(crate) fn remove(&self, numbers: &[u64]) -> Result<(), StoreError> {
+    pub(crate) fn remove(&self, numbers: &[u64]) -> Result<(), StoreFault> {
         if numbers.is_empty() {
             return Ok(());
         }
@@ -168,7 +168,7 @@ impl Folder {
     }
 
     /// Makes the names of the store's files durable.
-    pub(crate) fn sync_names(&self) -> Result<(), StoreError> {
+    pub(crate) fn sync_names(&self) -> Result<(), StoreFault> {
         let (directory, _) = split_directory(&self.store_path);
         let synced = self.disk.sync_directory(directory);
         synced.map_err(io_error("syncing the folder of", &self.store_path))
@@ -212,10 +212,10 @@ impl<'folder> Allowance<'folder> {
     }
 
     /// Counts bytes that are about to be written, and fails if the work must end.
-    pub(crate) fn spend(&mut self, bytes: usize) -> Result<(), StoreError> {
+    pub(crate) fn spend(&mut self, bytes: usize) -> Result<(), StoreFault> {
         let path = &self.folder.store_path;
         if self.folder.is_stopping.load(Ordering::Relaxed) {
-            return Err(StoreError(format!("{path} is being closed")));
+            return Err(StoreFault::Failed(format!("{path} is being closed")));
         }
         let before = self.written;
         self.written += bytes as u64;
@@ -223,7 +223,7 @@ impl<'folder> Allowance<'folder> {
             && let Some(free) = self.folder.disk.free_bytes()
             && free < self.written
         {
-            return Err(StoreError(format!(
+            return Err(StoreFault::Failed(format!(
                 "the disk has too little free space to rewrite a part of {path}"
             )));
         }

@@ -6,12 +6,13 @@
 
 use std::sync::Arc;
 
-use bailiwick_types::store::{ALL_KEYS, StoreError};
+use bailiwick_types::store::ALL_KEYS;
 
 use super::layout::Layout;
 use super::segment::Segment;
 use super::writer::{RunWriter, Target};
 use super::{Run, row_sources};
+use crate::damage::StoreFault;
 use crate::merge::Merge;
 
 /// How many times larger than a run the newer ones must be before they are merged with it.
@@ -47,7 +48,7 @@ pub(crate) fn merge(
     target: Target<'_>,
     runs: &[Run],
     keeps_deletions: bool,
-) -> Result<Option<Run>, StoreError> {
+) -> Result<Option<Run>, StoreFault> {
     let mut writer = RunWriter::for_background_work(target, keeps_deletions);
     for cluster in overlapping_groups(runs) {
         if let [(_, only)] = cluster[..]

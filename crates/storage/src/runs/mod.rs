@@ -21,8 +21,9 @@ mod writer;
 
 use std::sync::Arc;
 
-use bailiwick_types::store::{KeyRange, StoreError};
+use bailiwick_types::store::KeyRange;
 
+use crate::damage::StoreFault;
 use crate::filter::KeyHash;
 use crate::key::{compare, is_after, is_before};
 use crate::merge::{LookupResult, Sources};
@@ -45,7 +46,7 @@ pub(crate) type Run = Arc<[Arc<Segment>]>;
 
 /// Returns the newest version of a row in the runs, if there is one: its value, or `None` if the
 /// row was deleted.
-pub(crate) fn get(runs: &[Run], key: &[u8]) -> Result<LookupResult, StoreError> {
+pub(crate) fn get(runs: &[Run], key: &[u8]) -> Result<LookupResult, StoreFault> {
     if runs.is_empty() {
         return Ok(None);
     }
@@ -71,7 +72,7 @@ pub(crate) fn get_many(
     runs: &[Run],
     keys: &[&[u8]],
     results: &mut [LookupResult],
-) -> Result<(), StoreError> {
+) -> Result<(), StoreFault> {
     if runs.is_empty() {
         return Ok(());
     }
@@ -115,7 +116,7 @@ fn segment_for_key<'run>(run: &'run [Arc<Segment>], key: &[u8]) -> Option<&'run 
 pub(crate) fn row_sources<'runs>(
     runs: &'runs [Run],
     keys: KeyRange<'_>,
-) -> Result<Sources<'runs>, StoreError> {
+) -> Result<Sources<'runs>, StoreFault> {
     let mut sources: Sources<'runs> = Vec::new();
     let hash = KeyHash::common_to_range(keys);
     for run in runs.iter().rev() {

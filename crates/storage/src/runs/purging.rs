@@ -8,14 +8,13 @@ use std::collections::BTreeMap;
 use std::ops::Bound;
 use std::sync::Arc;
 
-use bailiwick_types::store::StoreError;
-
 use super::cursor::{RunCursor, SegmentCursor};
 use super::folder::Allowance;
 use super::merging::merge;
 use super::segment::{Description, OpenSegment, Segment};
 use super::writer::{RunWriter, SegmentWriter, Target};
 use super::{Run, all_segments};
+use crate::damage::StoreFault;
 use crate::merge::{Merge, RowVersion, Source, Sources};
 
 /// The runs are merged if at least one in this many rows marks a deletion.
@@ -28,7 +27,7 @@ type Hits = BTreeMap<usize, Vec<usize>>;
 
 /// Returns the runs without their deleted rows. They must be all runs of a table that has no rows
 /// in the redb file.
-pub(crate) fn purge_deleted_rows(target: Target<'_>, runs: &[Run]) -> Result<Vec<Run>, StoreError> {
+pub(crate) fn purge_deleted_rows(target: Target<'_>, runs: &[Run]) -> Result<Vec<Run>, StoreFault> {
     let count = |field: fn(&Description) -> u32| -> u64 {
         let counts = all_segments(runs).map(|segment| u64::from(field(&segment.description)));
         counts.sum()
@@ -84,13 +83,13 @@ fn with_deletions(run: &Run) -> Vec<Arc<Segment>> {
 struct Deletions<'run>(RunCursor<'run>);
 
 impl<'run> Deletions<'run> {
-    fn new(segments: &'run [Arc<Segment>]) -> Result<Self, StoreError> {
+    fn new(segments: &'run [Arc<Segment>]) -> Result<Self, StoreFault> {
         let mut deletions = Self(RunCursor::new(segments, Bound::Unbounded)?);
         deletions.skip_values()?;
         Ok(deletions)
     }
 
-    fn skip_values(&mut self) -> Result<(), StoreError> {
+    fn skip_values(&mut self) -> Result<(), StoreFault> {
         while let Some((_, Some(_))) = self.0.row() {
             self.0.advance()?;
         }
@@ -103,14 +102,14 @@ impl Source for Deletions<'_> {
         self.0.row()
     }
 
-    fn advance(&mut self) -> Result<(), StoreError> {
+    fn advance(&mut self) -> Result<(), StoreFault> {
         self.0.advance()?;
         self.skip_values()
     }
 }
 
 /// Finds a segment's rows that have one of the `deleted` keys, and moves past the segment's keys.
-fn find(segment: &Segment, deleted: &mut Merge<'_>) -> Result<Hits, StoreError> {
+fn find(segment: &Segment, deleted: &mut Merge<'_>) -> Result<Hits, StoreFault> {
     let mut hits = Hits::new();
     let mut cursor = None;
     while let Some((key, _)) = deleted.row().filter(|(key, _)| *key <= segment.last_key()) {
@@ -139,7 +138,7 @@ fn copy_without(
     opened: Arc<OpenSegment>,
     hits: &Hits,
     writer: &mut RunWriter<'_>,
-) -> Result<(), StoreError> {
+) -> Result<(), StoreFault> {
     let mut cursor = SegmentCursor::at_page(opened, 0)?;
     while let Some(row) = cursor.row() {
         if !is_hit(hits, cursor.page_and_row()) {
@@ -155,8 +154,8 @@ fn for_each_surviving_row(
     opened: &Arc<OpenSegment>,
     page: usize,
     hits: &Hits,
-    mut take: impl FnMut(RowVersion<'_>) -> Result<(), StoreError>,
-) -> Result<(), StoreError> {
+    mut take: impl FnMut(RowVersion<'_>) -> Result<(), StoreFault>,
+) -> Result<(), StoreFault> {
     let mut cursor = SegmentCursor::at_page(Arc::clone(opened), page)?;
     while let Some(row) = cursor.row() {
         if !is_hit(hits, cursor.page_and_row()) {
@@ -177,7 +176,7 @@ fn append_version_without_hits(
     segment: &Segment,
     opened: &Arc<OpenSegment>,
     hits: &Hits,
-) -> Result<Arc<Segment>, StoreError> {
+) -> Result<Arc<Segment>, StoreFault> {
     let old = &segment.description;
     let mut writer = SegmentWriter::append_to(target, segment)?;
     // The old index is retired too, because it has the first key of each page.

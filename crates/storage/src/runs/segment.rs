@@ -22,7 +22,7 @@ use super::cursor::SegmentCursor;
 use super::folder::{Claim, Folder, Slot};
 use super::index::{Extent, Index};
 use super::layout::Layout;
-use crate::damage::{damaged, read_error, wrong_checksum};
+use crate::damage::{StoreFault, damaged, read_error, wrong_checksum};
 use crate::disk::{Disk, DiskFile};
 use crate::filter::{Filter, KeyHash};
 use crate::lock::lock_ignoring_poison;
@@ -109,7 +109,7 @@ impl Segment {
         folder: &Arc<Folder>,
         description: &Description,
         from: &str,
-    ) -> Result<Self, StoreError> {
+    ) -> Result<Self, StoreFault> {
         open_copy(&*folder.disk, from, description)?;
         let claim = folder.claim_new();
         let number = claim.0;
@@ -155,7 +155,7 @@ impl Segment {
         }
     }
 
-    pub(super) fn open(&self) -> Result<Arc<OpenSegment>, StoreError> {
+    pub(super) fn open(&self) -> Result<Arc<OpenSegment>, StoreFault> {
         if let Some(opened) = &*lock_ignoring_poison(&self.opened) {
             return Ok(Arc::clone(opened));
         }
@@ -169,7 +169,7 @@ impl Segment {
 
     /// Returns the segment's version of a row, if it has one: its value, or `None` for a deletion.
     /// It reads a page, so ask the filter first.
-    pub(super) fn get(&self, key: &[u8]) -> Result<LookupResult, StoreError> {
+    pub(super) fn get(&self, key: &[u8]) -> Result<LookupResult, StoreFault> {
         let cursor = SegmentCursor::starting_at(self, key)?;
         let row = cursor.row().filter(|(row_key, _)| *row_key == key);
         Ok(row.map(|(_, value)| value.map(<[u8]>::to_vec)))
@@ -196,13 +196,13 @@ impl Segment {
     }
 
     /// Returns whether the segment may have a key with this hash.
-    pub(super) fn may_have(&self, hash: KeyHash) -> Result<bool, StoreError> {
+    pub(super) fn may_have(&self, hash: KeyHash) -> Result<bool, StoreFault> {
         let answer = self.ask_filter(1, |filter| filter.may_have(hash))?;
         Ok(answer.unwrap_or(true))
     }
 
     /// Returns the indexes of the hashes for which the segment may have a key.
-    pub(super) fn possible_matches(&self, hashes: &[KeyHash]) -> Result<Vec<usize>, StoreError> {
+    pub(super) fn possible_matches(&self, hashes: &[KeyHash]) -> Result<Vec<usize>, StoreFault> {
         let lookups = u32::try_from(hashes.len()).unwrap_or(u32::MAX);
         let answer = self.ask_filter(lookups, |filter| filter.possible_matches(hashes))?;
         Ok(answer.unwrap_or_else(|| (0..hashes.len()).collect()))
@@ -214,7 +214,7 @@ impl Segment {
         &self,
         lookups: u32,
         question: impl FnOnce(&Filter) -> T,
-    ) -> Result<Option<T>, StoreError> {
+    ) -> Result<Option<T>, StoreFault> {
         let Some(extent) = self.description.filter else {
             return Ok(None);
         };
@@ -249,7 +249,7 @@ impl Segment {
     }
 
     /// Fails if the file is missing or too short.
-    pub(crate) fn check_length(&self) -> Result<(), StoreError> {
+    pub(crate) fn check_length(&self) -> Result<(), StoreFault> {
         let path = self.path();
         let length = self.folder.disk.open(&path).and_then(|file| file.length());
         if length.map_err(read_error("opening", &path))? < self.description.length() {
@@ -259,7 +259,7 @@ impl Segment {
     }
 
     /// Opens the file anew, and verifies every byte that this version uses, bypassing all caches.
-    pub(crate) fn scrub(&self, layout: &Layout) -> Result<(), StoreError> {
+    pub(crate) fn scrub(&self, layout: &Layout) -> Result<(), StoreFault> {
         let path = self.path();
         let file = self.folder.disk.open(&path);
         let file = file.map_err(read_error("opening", &path))?;
@@ -276,7 +276,7 @@ impl Segment {
     /// Removes all bytes from the file that this version does not use. Returns `false` if that has
     /// to wait for a view of an older version. This must be the durable version, and no erasure
     /// may be running.
-    pub(crate) fn remove_unused_bytes(&self) -> Result<bool, StoreError> {
+    pub(crate) fn remove_unused_bytes(&self) -> Result<bool, StoreFault> {
         if self.must_trim.load(Ordering::Acquire) {
             let path = self.path();
             self.trim_file(&path)
@@ -314,7 +314,7 @@ impl Segment {
         &self,
         offset: u64,
         limit: usize,
-    ) -> Result<Vec<u8>, StoreError> {
+    ) -> Result<Vec<u8>, StoreFault> {
         let left = self.description.length().saturating_sub(offset);
         let mut bytes = vec![0; left.min(limit as u64) as usize];
         if bytes.is_empty() {
@@ -340,7 +340,7 @@ impl Segment {
 }
 
 impl OpenSegment {
-    fn new(disk: &dyn Disk, path: String, description: &Description) -> Result<Self, StoreError> {
+    fn new(disk: &dyn Disk, path: String, description: &Description) -> Result<Self, StoreFault> {
         let file = disk.open(&path).map_err(read_error("opening", &path))?;
         let is_inside = |extent: &Extent| extent.end() <= description.index.start();
         let index = Index::from_bytes(&read(&*file, &path, description.index)?)
@@ -349,7 +349,7 @@ impl OpenSegment {
         Ok(Self { file, path, index })
     }
 
-    fn verify(&self, description: &Description) -> Result<(), StoreError> {
+    fn verify(&self, description: &Description) -> Result<(), StoreFault> {
         let mut used = self.used_extents(description).into_iter();
         used.try_for_each(|extent| read(&*self.file, &self.path, extent).map(drop))
     }
@@ -368,7 +368,7 @@ fn open_copy(
     disk: &dyn Disk,
     path: &str,
     description: &Description,
-) -> Result<OpenSegment, StoreError> {
+) -> Result<OpenSegment, StoreFault> {
     let length = disk.open(path).and_then(|file| file.length());
     let is_inside = |filter: Extent| filter.end() <= description.length();
     if length.map_err(read_error("opening", path))? != description.length()
@@ -376,7 +376,7 @@ fn open_copy(
     {
         return Err(damaged(path, "wrong length"));
     }
-    segment_owner(disk, path)?;
+    read_owner(disk, path)?;
     OpenSegment::new(disk, path.to_owned(), description)
 }
 
@@ -385,7 +385,7 @@ pub(crate) fn check_file(
     disk: &dyn Disk,
     path: &str,
     description: &Description,
-) -> Result<(), StoreError> {
+) -> Result<(), StoreFault> {
     open_copy(disk, path, description)?.verify(description)
 }
 
@@ -395,6 +395,10 @@ pub(crate) fn check_file(
 /// # Errors
 /// [`StoreError`] if the file cannot be read, is not a segment, or has a newer format.
 pub fn segment_owner(disk: &dyn Disk, path: &str) -> Result<Option<u32>, StoreError> {
+    Ok(read_owner(disk, path)?)
+}
+
+fn read_owner(disk: &dyn Disk, path: &str) -> Result<Option<u32>, StoreFault> {
     let file = disk.open(path).map_err(read_error("opening", path))?;
     if file.length().map_err(read_error("reading", path))? == 0 {
         return Ok(None);
@@ -404,11 +408,13 @@ pub fn segment_owner(disk: &dyn Disk, path: &str) -> Result<Option<u32>, StoreEr
         .map_err(read_error("reading", path))?;
     let [.., v0, v1, v2, v3, o0, o1, o2, o3] = header;
     if !header.starts_with(MAGIC) {
-        return Err(StoreError(format!("{path} is not a segment file")));
+        return Err(StoreFault::Failed(format!("{path} is not a segment file")));
     }
     match u32::from_le_bytes([v0, v1, v2, v3]) {
         VERSION => Ok(Some(u32::from_le_bytes([o0, o1, o2, o3]))),
-        version => Err(StoreError(format!("{path} has format version {version}"))),
+        version => Err(StoreFault::Failed(format!(
+            "{path} has format version {version}"
+        ))),
     }
 }
 
@@ -417,7 +423,7 @@ pub(super) fn file_header(owner: u32) -> Vec<u8> {
 }
 
 /// Reads a part of a file, and verifies its checksum.
-fn read(file: &dyn DiskFile, path: &str, extent: Extent) -> Result<Vec<u8>, StoreError> {
+fn read(file: &dyn DiskFile, path: &str, extent: Extent) -> Result<Vec<u8>, StoreFault> {
     let mut bytes = vec![0; extent.length as usize];
     file.read_at(extent.start(), &mut bytes)
         .map_err(read_error("reading", path))?;
@@ -427,13 +433,13 @@ fn read(file: &dyn DiskFile, path: &str, extent: Extent) -> Result<Vec<u8>, Stor
     Ok(bytes)
 }
 
-pub(super) fn damaged_extent_error(path: &str, extent: Extent) -> StoreError {
+pub(super) fn damaged_extent_error(path: &str, extent: Extent) -> StoreFault {
     wrong_checksum(path, extent.start())
 }
 
 pub(super) fn io_error(
     operation: &'static str,
     path: &str,
-) -> impl FnOnce(io::Error) -> StoreError {
-    move |error| StoreError(format!("{operation} {path} failed: {error}"))
+) -> impl FnOnce(io::Error) -> StoreFault {
+    move |error| StoreFault::Failed(format!("{operation} {path} failed: {error}"))
 }

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use bailiwick_types::store::{StoreError, Table};
+use bailiwick_types::store::Table;
 
 use super::folder::{Allowance, Claim, Folder};
 use super::index::{Extent, Index};
@@ -12,7 +12,7 @@ use super::layout::{Access, Layout};
 use super::page::Encoder;
 use super::segment::{Description, Segment, file_header, io_error};
 use super::{Run, run_from_segments};
-use crate::damage::read_error;
+use crate::damage::{StoreFault, read_error};
 use crate::disk::DiskFile;
 use crate::filter::{Filter, KeyHash};
 use crate::merge::{RowVersion, Source};
@@ -70,7 +70,7 @@ impl SegmentWriter {
         }
     }
 
-    fn create(target: Target<'_>) -> Result<Self, StoreError> {
+    fn create(target: Target<'_>) -> Result<Self, StoreFault> {
         let claim = target.folder.claim_new();
         let path = target.folder.path(claim.0);
         let file = target.folder.disk.create(&path);
@@ -84,7 +84,7 @@ impl SegmentWriter {
     }
 
     /// Starts a new version of a segment, which must be the latest one.
-    pub(super) fn append_to(target: Target<'_>, segment: &Segment) -> Result<Self, StoreError> {
+    pub(super) fn append_to(target: Target<'_>, segment: &Segment) -> Result<Self, StoreFault> {
         let path = segment.path();
         let written = segment.description.length();
         segment.must_trim.store(true, Ordering::Release);
@@ -103,7 +103,7 @@ impl SegmentWriter {
     }
 
     /// Adds a row, whose key must be greater than all before.
-    pub(super) fn push(&mut self, row: RowVersion<'_>) -> Result<(), StoreError> {
+    pub(super) fn push(&mut self, row: RowVersion<'_>) -> Result<(), StoreFault> {
         if self.page_start.is_none() {
             self.page_start = Some(self.buffer.len());
             self.encoder.begin_page();
@@ -125,7 +125,7 @@ impl SegmentWriter {
         Ok(())
     }
 
-    pub(super) fn end_page(&mut self) -> Result<(), StoreError> {
+    pub(super) fn end_page(&mut self) -> Result<(), StoreFault> {
         if let Some(start) = self.page_start.take() {
             let extent = self.extent_from(start)?;
             self.index.push(extent, &self.page_key);
@@ -137,9 +137,12 @@ impl SegmentWriter {
     }
 
     /// Returns the extent of the buffer's bytes from `start` on.
-    fn extent_from(&self, start: usize) -> Result<Extent, StoreError> {
+    fn extent_from(&self, start: usize) -> Result<Extent, StoreFault> {
         if u32::try_from(self.length()).is_err() {
-            return Err(StoreError(format!("{} would exceed 4 GiB", self.path)));
+            return Err(StoreFault::Failed(format!(
+                "{} would exceed 4 GiB",
+                self.path
+            )));
         }
         let bytes = &self.buffer[start..];
         Ok(Extent {
@@ -149,13 +152,13 @@ impl SegmentWriter {
         })
     }
 
-    fn add(&mut self, bytes: &[u8]) -> Result<Extent, StoreError> {
+    fn add(&mut self, bytes: &[u8]) -> Result<Extent, StoreFault> {
         let start = self.buffer.len();
         self.buffer.extend_from_slice(bytes);
         self.extent_from(start)
     }
 
-    fn write(&mut self) -> Result<(), StoreError> {
+    fn write(&mut self) -> Result<(), StoreFault> {
         self.file
             .write_at(self.written, &self.buffer)
             .map_err(io_error("writing", &self.path))?;
@@ -164,7 +167,7 @@ impl SegmentWriter {
         Ok(())
     }
 
-    fn sync(&self) -> Result<(), StoreError> {
+    fn sync(&self) -> Result<(), StoreFault> {
         planted!(CommitBeforeSync => return Ok(()));
         let synced = self.file.sync_data();
         synced.map_err(io_error("syncing", &self.path))
@@ -176,7 +179,7 @@ impl SegmentWriter {
         mut self,
         folder: &Arc<Folder>,
         amend: impl FnOnce(Description) -> Description,
-    ) -> Result<Arc<Segment>, StoreError> {
+    ) -> Result<Arc<Segment>, StoreFault> {
         self.end_page()?;
         let filter = self
             .hashes
@@ -238,7 +241,7 @@ impl<'store> RunWriter<'store> {
     }
 
     /// Adds a row, whose key must be greater than all before.
-    pub(crate) fn push(&mut self, (key, value): RowVersion<'_>) -> Result<(), StoreError> {
+    pub(crate) fn push(&mut self, (key, value): RowVersion<'_>) -> Result<(), StoreFault> {
         if value.is_none() && !self.keeps_deletions {
             return Ok(());
         }
@@ -256,7 +259,7 @@ impl<'store> RunWriter<'store> {
     }
 
     /// Adds all remaining rows of a source.
-    pub(crate) fn push_all(&mut self, mut rows: impl Source) -> Result<(), StoreError> {
+    pub(crate) fn push_all(&mut self, mut rows: impl Source) -> Result<(), StoreFault> {
         while let Some(row) = rows.row() {
             self.push(row)?;
             rows.advance()?;
@@ -280,7 +283,7 @@ impl<'store> RunWriter<'store> {
         length >= self.target.layout.file_bytes()
     }
 
-    fn end_segment(&mut self) -> Result<(), StoreError> {
+    fn end_segment(&mut self) -> Result<(), StoreFault> {
         self.family_start = 0;
         if let Some(current) = self.current.take() {
             let segment = current.finish(self.target.folder, |description| description)?;
@@ -290,14 +293,14 @@ impl<'store> RunWriter<'store> {
     }
 
     /// Adds an existing segment, whose keys must be greater than all before.
-    pub(super) fn add_existing_segment(&mut self, segment: Arc<Segment>) -> Result<(), StoreError> {
+    pub(super) fn add_existing_segment(&mut self, segment: Arc<Segment>) -> Result<(), StoreFault> {
         self.end_segment()?;
         self.segments.push(segment);
         Ok(())
     }
 
     /// Returns the run, or `None` if it has no rows.
-    pub(crate) fn finish(mut self) -> Result<Option<Run>, StoreError> {
+    pub(crate) fn finish(mut self) -> Result<Option<Run>, StoreFault> {
         self.end_segment()?;
         Ok(run_from_segments(self.segments))
     }

@@ -2,7 +2,8 @@
 
 use bailiwick_storage::wal::{LogEnd, set_aside, set_aside_files};
 use bailiwick_storage::{
-    Access, FileList, Layout, RecordStore, RecordStoreOptions, Scrub, SimulatedDisk, is_damage,
+    Access, FileList, Layout, RecordStore, RecordStoreOptions, Scrub, SimulatedDisk, StoreFault,
+    is_damage,
 };
 use bailiwick_types::GroupId;
 use bailiwick_types::store::{ALL_KEYS, ReadStore, Row, StoreError, Table};
@@ -68,15 +69,32 @@ fn a_changed_bit_of_a_closed_redb_file_is_damage_or_harmless() {
         let disk = SimulatedDisk::new(0);
         drop(filled(&disk));
         disk.flip_bit(PATH, offset, offset as u8);
-        match open(&disk).and_then(|store| read_all(&store)) {
-            Ok(read) => assert_eq!(read, [rows(), rows()], "{offset}"),
-            Err(error) => {
-                assert!(is_damage(&error), "{offset}: {error}");
-                found += 1;
-            }
-        }
+        let is_damage = match RecordStore::try_open(&disk.shared(), PATH, &UNCACHED) {
+            Err(fault) => matches!(fault, StoreFault::Damaged(_)),
+            Ok(store) => match read_all(&store) {
+                Ok(read) => {
+                    assert_eq!(read, [rows(), rows()], "{offset}");
+                    continue;
+                }
+                Err(_) => store.is_damaged(),
+            },
+        };
+        assert!(is_damage, "{offset}");
+        found += 1;
     }
     assert!(found > 20, "{found}");
+}
+
+#[test]
+fn a_store_that_was_cut_off_is_damaged() {
+    for length in [100, 4096, 8192] {
+        let disk = SimulatedDisk::new(0);
+        drop(filled(&disk));
+        let file = disk.shared().open(PATH).expect("a file");
+        file.set_length(length).expect("cut off");
+        let fault = RecordStore::try_open(&disk.shared(), PATH, &UNCACHED).expect_err("too short");
+        assert!(matches!(fault, StoreFault::Damaged(_)), "{length}: {fault}");
+    }
 }
 
 #[test]
