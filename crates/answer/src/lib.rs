@@ -9,6 +9,7 @@
 pub mod archive;
 pub mod attribution;
 pub mod authenticity;
+mod compat;
 pub mod cover;
 pub mod elsewhere;
 mod failed_rule;

@@ -16,6 +16,8 @@ use bailiwick_envelope::tags::sha256;
 use bailiwick_types::Digest;
 use serde::{Deserialize, Serialize};
 
+#[doc(hidden)]
+pub use crate::compat::NOT_KNOWN;
 use crate::cover::{Cover, Period};
 use crate::elsewhere::{self, Elsewhere};
 use crate::heading::Heading;
@@ -26,11 +28,17 @@ use crate::readable::AnswerDocument;
 pub const FORMAT: &str = "bailiwick-answer-1";
 /// The name of the manifest, which lists the other files.
 pub const MANIFEST: &str = "manifest.json";
-/// The prefix of the account field if the account is unknown. An identifier in parentheses follows
-/// it, to distinguish the subject from others.
-pub const NOT_KNOWN: &str = "not known";
 /// The means of delivery that a manifest states if the provider names none.
 const DELIVERY: &str = "electronic files, sent by the provider to the authority";
+
+/// The name under which a package lists a subject.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum AccountName {
+    /// The id of the subject's account, or the name by which the request knows the subject.
+    Known(String),
+    /// A search found the subject, but not their account. The name tells them from other subjects.
+    Unknown(String),
+}
 
 /// A disclosed record, in the form in which the authority receives it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -38,6 +46,9 @@ pub struct AnswerRecord {
     /// The account that the record belongs to, or the person's pseudonym if the account is unknown.
     #[serde(default)]
     pub account: String,
+    /// The name that tells the subject from others, if a search found them but not their account.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unidentified_subject: Option<String>,
     /// The phone numbers or IP addresses in the order by which the subject was found. Absent if the
     /// order names accounts.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -257,6 +257,7 @@ fn every_kind_of_letter_is_printed_in_any_script() {
 fn record(account: &str, value: &str, port: Option<u16>) -> AnswerRecord {
     AnswerRecord {
         account: account.to_owned(),
+        unidentified_subject: None,
         found_by: None,
         kind: if value.starts_with('+') {
             "phone"

@@ -15,7 +15,7 @@ use std::net::IpAddr;
 use std::path::Path;
 
 use bailiwick_answer::cover::{AddressSearch, Cover, Lookup, Period};
-use bailiwick_answer::package::{AnswerRecord, NOT_KNOWN};
+use bailiwick_answer::package::{AccountName, AnswerRecord};
 use bailiwick_answer::{Heading, Language, pdf};
 use bailiwick_api::request::RequestView;
 use bailiwick_client::Cluster;
@@ -333,33 +333,33 @@ impl Answer {
     /// Fills in a record's account, and the phone number or IP address by which its subject was
     /// found.
     fn name(&self, record: &mut AnswerRecord) {
-        // An earlier package may have marked the account as unknown. Strip that marker, because the
-        // account may be known now.
-        let called = record
-            .account
-            .strip_prefix(NOT_KNOWN)
-            .and_then(|called| called.strip_prefix(" (")?.strip_suffix(')'))
-            .unwrap_or(&record.account);
+        // An account that was unknown in an earlier package may be known now.
+        let (AccountName::Known(called) | AccountName::Unknown(called)) = &record.account_name();
         let found_by = self
             .person(called)
             .and_then(|(_, person)| person.found_by.clone());
-        let account = self.display_name(called, found_by.is_some() || record.found_by.is_some());
+        let account = self.account_name(called, found_by.is_some() || record.found_by.is_some());
         record.found_by = found_by.or(record.found_by.take());
-        record.account = account;
+        record.set_account_name(account);
     }
 
     /// Returns the name under which the package lists a subject. `is_found` means that the subject
     /// was found by a phone number or an IP address.
-    fn display_name(&self, called: &str, is_found: bool) -> String {
+    fn account_name(&self, called: &str, is_found: bool) -> AccountName {
         let account = self.account(called);
         let is_known = self
             .person(called)
             .is_some_and(|(_, person)| person.account.is_some());
         if (self.is_found || is_found) && !is_known {
-            format!("{NOT_KNOWN} ({account})")
+            AccountName::Unknown(account)
         } else {
-            account
+            AccountName::Known(account)
         }
+    }
+
+    /// Returns [`Self::account_name`] as a text.
+    fn display_name(&self, called: &str, is_found: bool) -> String {
+        self.account_name(called, is_found).listed()
     }
 
     /// Lists the accounts, kinds and periods that were looked up, using the same account names as

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use bailiwick_answer::package::NOT_KNOWN;
+use bailiwick_answer::package::AccountName;
 use bailiwick_service::failure::Failure;
 use bailiwick_threshold::{OpenedAccounts, PseudonymKey, pseudonym};
 use serde::Deserialize;
@@ -64,7 +64,7 @@ impl Answer {
                 .map(|(name, _)| name.clone())
                 .collect();
             if let [name] = &names[..]
-                && !record.account.starts_with(NOT_KNOWN)
+                && matches!(record.account_name(), AccountName::Known(_))
                 && self.person(&record.account).is_none()
             {
                 self.add_account(name, &record.account);
