@@ -18,6 +18,7 @@
 pub mod authority;
 pub mod bootstrap;
 pub mod caller;
+mod compat;
 pub mod confirmation;
 pub mod connect;
 pub mod data_folder;

@@ -12,6 +12,7 @@ mod assignments;
 mod authorities;
 mod call_backs;
 mod cases;
+mod compat;
 pub mod config;
 mod entry_reply;
 mod erasures;

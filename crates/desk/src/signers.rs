@@ -15,10 +15,6 @@ use bailiwick_types::Jurisdiction;
 
 use super::Desk;
 
-/// The first command version in which vaults accept passkey signatures on statements and panel
-/// decisions.
-const BY_PASSKEY: u16 = 10;
-
 pub(super) async fn read(desk: Call<Desk>, asked: OfJurisdiction) -> Result<SignerDetail, Problem> {
     let jurisdiction = asked.jurisdiction;
     desk.home_shard(jurisdiction).await?;
@@ -60,7 +56,8 @@ impl Desk {
         // Vaults that run an earlier version refuse to tell a desk their version. Treat that as no
         // support for passkey signatures.
         let asked = self.cluster.send(None, calls::READ_VERSIONS, &()).await;
-        let are_known = asked.is_ok_and(|versions| versions.commands >= BY_PASSKEY);
+        let are_known =
+            asked.is_ok_and(|versions| crate::compat::has_passkey_statements(&versions));
         self.has_passkeys.store(are_known, Ordering::Relaxed);
         are_known
     }

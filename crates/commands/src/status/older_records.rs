@@ -26,8 +26,6 @@ use super::services::JurisdictionRow;
 const READ_TIMEOUT: Duration = Duration::from_secs(30);
 /// The maximum number of jurisdictions that are read at the same time.
 const CONCURRENT_READS: usize = 16;
-/// The version of the replicated commands from which vaults let later reviewers decide.
-const LATER_REVIEWERS: u16 = 17;
 /// How long the vaults may take to close a key period that is due. They usually need seconds.
 const CLOSING_TIME: Duration = Duration::from_secs(600);
 
@@ -265,7 +263,7 @@ async fn read_margins<'a>(
     }
     let seated_now = |certificate| roster(certificate, &updates).seated_at(now);
     let newest = certificates.last().map(|(_, newest)| seated_now(newest));
-    let admitting = (certificates.iter()).filter(|_| versions.commands >= LATER_REVIEWERS);
+    let admitting = (certificates.iter()).filter(|_| crate::compat::has_later_reviewers(&versions));
     let day_old = (admitting.clone().rfind(|(from, _)| *from <= now))
         .map(|(_, certificate)| seated_now(certificate));
     let younger: Vec<_> = (admitting.filter(|(from, _)| *from > now))

@@ -32,7 +32,7 @@ const PAGE_BYTES: usize = 1 << 20;
 impl Vault {
     /// Sets a jurisdiction's first policy. A policy without terms is proposed as the older
     /// `SetPolicy` command, which every build can apply. This vault then checks that it is the first
-    /// policy, because replicas do so only from version 15 on.
+    /// policy, because replicas do so only with `Feature::SignedCommands`.
     pub(crate) async fn change_policy(
         &self,
         call: &CallContext<'_>,

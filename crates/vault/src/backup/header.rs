@@ -1,8 +1,8 @@
 //! The header of a snapshot file, which describes the snapshot in JSON so that a person can read it
 //! with `head`.
 //!
-//! This is version 1, and the version precedes the header in the file. The header contains no
-//! identifier of a subject.
+//! This is the first format, and the format's number precedes the header in the file. The header
+//! contains no identifier of a subject.
 
 use bailiwick_types::{
     ClusterId, Digest, GroupId, Jurisdiction, Name, NodeId, Region, ShardId, Timestamp,

@@ -15,7 +15,7 @@ use bailiwick_client::calls::{self, Call};
 use bailiwick_shard::directory::{
     self, ClusterView, CommandVersions, DirectoryCommand, DirectoryCommandBody,
 };
-use bailiwick_shard::{Command, CommandVersion};
+use bailiwick_shard::{Command, CommandVersion, Feature};
 use bailiwick_types::{GroupId, Identity, Name, NodeId, RejectionCode};
 use bytes::Bytes;
 
@@ -26,9 +26,6 @@ use crate::queries::read_blocking;
 /// How long a vault may take to report its command version before it counts as too old. Current
 /// builds report within seconds of starting, and builds from before this check never do.
 const REPORT_GRACE: Duration = Duration::from_secs(10);
-/// The command version from which vaults distinguish a group's member from earlier members on the
-/// same vault, in Raft logs and messages.
-const INCARNATIONS_VERSION: CommandVersion = CommandVersion(8);
 
 /// The command versions that this vault and the other vaults support.
 pub(crate) struct Versions {
@@ -114,7 +111,7 @@ impl Versions {
     /// Generates a random number that tells a group's new replica apart from earlier replicas on
     /// the same vault. Returns `None` while some vault does not support such numbers.
     pub(crate) fn draw_incarnation(&self) -> Option<u32> {
-        self.all_vaults_support(INCARNATIONS_VERSION)
+        self.all_vaults_support(Feature::MemberIds.version())
             .then(bailiwick_random::number)
     }
 

@@ -5,13 +5,10 @@ use bailiwick_api::Refusal;
 use bailiwick_api::erasure::{ErasurePage, ReadErasures};
 use bailiwick_api::evidence::{Evidence, PAGE_RECORDS, ReadHeld};
 use bailiwick_service::clock;
-use bailiwick_shard::{CommandBody, CommandVersion, query};
+use bailiwick_shard::{CommandBody, Feature, query};
 use bailiwick_types::{Identity, KeyId, ShardId};
 
 use crate::Vault;
-
-/// The command version from which a key period is ended in every partition.
-const PERIOD_ENDS: CommandVersion = CommandVersion(5);
 
 impl Vault {
     pub(crate) async fn read_erasures(
@@ -73,7 +70,10 @@ impl Vault {
             self.check_knows_partitions(shard).await?;
         }
         if let CommandBody::EndPeriod { kid } = body {
-            if !self.versions.all_vaults_support(PERIOD_ENDS) {
+            if !self
+                .versions
+                .all_vaults_support(Feature::PartitionedPeriodEnds.version())
+            {
                 return Ok(false);
             }
             if shard.partition == 0 {

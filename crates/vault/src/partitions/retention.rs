@@ -13,14 +13,13 @@ use bailiwick_client::calls;
 use bailiwick_envelope::layout::Layout;
 use bailiwick_envelope::partition::{KeptScope, PARTITIONS};
 use bailiwick_service::clock;
-use bailiwick_shard::query;
+use bailiwick_shard::{Feature, query};
 use bailiwick_storage::StoreView;
 use bailiwick_types::store::StoreError;
 use bailiwick_types::{Digest, Identity, KeyId, ShardId, Timestamp};
 
 use super::mirror::mirror_command;
 use super::notices::RetentionNotices;
-use crate::proposals::ENTRY_COMMANDS;
 use crate::{Vault, lock};
 
 /// The number of holds or requests in one message to a partition. The scope of each has at most 256
@@ -72,7 +71,10 @@ impl Vault {
         else {
             return Ok(());
         };
-        if !self.versions.all_vaults_support(ENTRY_COMMANDS) {
+        if !self
+            .versions
+            .all_vaults_support(Feature::PartitionedRetention.version())
+        {
             return Ok(());
         }
         let mut waiting: Vec<u16> = (0..layout.count())

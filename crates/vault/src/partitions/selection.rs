@@ -15,22 +15,19 @@ use bailiwick_envelope::partition::KeptScope;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_envelope::selection::Selection;
 use bailiwick_service::clock;
-use bailiwick_shard::{CommandBody, CommandVersion, Feature, FrozenParts, PartClaim, query};
+use bailiwick_shard::{CommandBody, Feature, FrozenParts, PartClaim, query};
 use bailiwick_types::{
     Category, Digest, Identity, KeyId, Name, RejectionCode, RequestId, RequestState, ShardId,
 };
 
 use crate::Vault;
 use crate::confirmation::readings::Part;
-use crate::proposals::{CallContext, ENTRY_COMMANDS, refuse_unless};
+use crate::proposals::{CallContext, refuse_unless};
 use crate::requests::release::PageQuery;
 
 /// The number of attempts to log a request, when other requests keep logging newer partition roots
 /// first.
 const MAX_SUBMISSIONS: usize = 5;
-/// The command version from which a partition's portion of a selection leaves out key periods that
-/// too few approvers could open.
-const READABLE_PARTS: CommandVersion = CommandVersion(6);
 
 impl Vault {
     /// Accepts a request in a jurisdiction with several partitions. Each partition that the scope
@@ -196,7 +193,11 @@ impl Vault {
         request: &DisclosureRequest,
         spent: &[KeyId],
     ) -> Result<(), Refusal> {
-        if spent.is_empty() || !self.versions.all_vaults_support(READABLE_PARTS) {
+        if spent.is_empty()
+            || !self
+                .versions
+                .all_vaults_support(Feature::SpentPeriods.version())
+        {
             return Ok(());
         }
         let kept = vec![kept_scope(request)];
@@ -221,7 +222,7 @@ impl Vault {
             if !Feature::PartitionedSearches.is_in(adopted) {
                 return Err(Refusal::Unavailable);
             }
-        } else if self.versions.all_vaults_support(ENTRY_COMMANDS) {
+        } else if self.versions.all_vaults_support(Feature::Entries.version()) {
             let kept = vec![kept_scope(&message.request)];
             let body = CommandBody::KeepRecords { shard, kept };
             self.propose_own(shard, body).await?;

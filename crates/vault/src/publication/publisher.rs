@@ -11,7 +11,7 @@ use bailiwick_api::session::{Certificates, ReadCertificates};
 use bailiwick_client::calls;
 use bailiwick_service::clock;
 use bailiwick_service::config::PublicSection;
-use bailiwick_shard::{CommandVersion, query};
+use bailiwick_shard::{Feature, query};
 use bailiwick_tlog::{SignedCheckpoint, sign_checkpoint};
 use bailiwick_types::limits::STAMP_LEAD;
 use bailiwick_types::{GroupId, ShardId};
@@ -38,8 +38,6 @@ const MAX_PAUSE: Duration = Duration::from_secs(5);
 const MIN_DEADLINE: Duration = Duration::from_secs(10);
 /// How long to wait for the signatures of outside witnesses.
 const WITNESS_DEADLINE: Duration = Duration::from_secs(6);
-/// The command version from which a log is padded at the end of each publication period.
-const PADDING: CommandVersion = CommandVersion(8);
 
 /// The reason why an audit log was not published at the end of a publication interval.
 #[derive(Debug, thiserror::Error)]
@@ -72,7 +70,7 @@ impl Vault {
             let patience = Duration::from_secs(public.period_seconds).max(MIN_DEADLINE);
             let until = Instant::now() + patience;
             let logs = futures::stream::iter(self.home_groups());
-            let step = if self.versions.all_vaults_support(PADDING) {
+            let step = if self.versions.all_vaults_support(Feature::Padding.version()) {
                 public.size_step
             } else {
                 0

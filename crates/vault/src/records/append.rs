@@ -9,18 +9,12 @@ use bailiwick_api::session::{
 use bailiwick_client::calls;
 use bailiwick_envelope::block::SealedBlock;
 use bailiwick_envelope::proposal::RetentionTerms;
-use bailiwick_shard::{CommandBody, CommandVersion, Feature, Outcome, query};
+use bailiwick_shard::{CommandBody, Feature, Outcome, query};
 use bailiwick_types::ShardId;
 
 use crate::Vault;
 use crate::proposals::{CallContext, unexpected_outcome};
 use crate::queries::read_inline;
-
-/// The command version from which a block comes with tags of its records' contents.
-const TAGGED_RECORDS: CommandVersion = CommandVersion(8);
-/// The command version from which records may have search tokens, the values by which a search
-/// finds a phone number or IP address.
-const SEARCH_TOKENS: CommandVersion = CommandVersion(10);
 
 impl Vault {
     pub(crate) async fn append_block(
@@ -49,7 +43,10 @@ impl Vault {
     ) -> Result<RecordsStored, Refusal> {
         let shard = message.shard;
         let block = message.block;
-        let body = if self.versions.all_vaults_support(TAGGED_RECORDS) {
+        let body = if self
+            .versions
+            .all_vaults_support(Feature::ContentTags.version())
+        {
             CommandBody::AppendRecords {
                 block: block.clone(),
                 contents: message.contents,
@@ -74,7 +71,7 @@ impl Vault {
         let shard = message.shard;
         let block = message.block;
         self.versions
-            .serve(SEARCH_TOKENS, calls::APPEND_SEARCHABLE)?;
+            .serve(Feature::Searches.version(), calls::APPEND_SEARCHABLE)?;
         let body = CommandBody::AppendSearchable {
             block: block.clone(),
             contents: message.contents,
@@ -89,7 +86,7 @@ impl Vault {
         message: ReadSearchSupport,
     ) -> Result<SearchSupport, Refusal> {
         let needed = match self.partitions(message.shard).await? {
-            1 => SEARCH_TOKENS,
+            1 => Feature::Searches.version(),
             _ => Feature::PartitionedSearches.version(),
         };
         let is_supported = self.versions.all_vaults_support(needed);

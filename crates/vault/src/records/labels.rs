@@ -15,20 +15,13 @@ use bailiwick_api::request::{
 use bailiwick_client::calls;
 use bailiwick_envelope::Encoder;
 use bailiwick_service::clock;
-use bailiwick_shard::{CommandBody, CommandVersion};
+use bailiwick_shard::{CommandBody, Feature};
 use bailiwick_transport::Operation;
 use bailiwick_types::{CommandKey, Identity, Name, ShardId};
 
 use crate::Vault;
 use crate::confirmation::readings::LinesWithRecords;
 use crate::proposals::command_key;
-
-/// The command version from which the audit log records look-ups, which ask on which days a subject
-/// has records.
-const LOOKUPS: CommandVersion = CommandVersion(8);
-/// The command version from which one leaf covers a query about which of an order's accounts have
-/// records.
-const LOOKUPS_AT_ONCE: CommandVersion = CommandVersion(9);
 
 /// The time window in seconds within which a repeated look-up is logged only once. A retry should
 /// not add a leaf, but asking all day long amounts to watching a subject and must show in the log.
@@ -70,7 +63,10 @@ impl Vault {
                 .u32(list.to.0)
                 .text(&case);
         });
-        if self.versions.all_vaults_support(LOOKUPS) {
+        if self
+            .versions
+            .all_vaults_support(Feature::LoggedLookups.version())
+        {
             let lookup = LogLookup {
                 shard: ShardId::home(list.shard.jurisdiction),
                 by: peer.id.clone(),
@@ -97,7 +93,7 @@ impl Vault {
         message: LookUpAccounts,
     ) -> Result<FoundAccounts, Refusal> {
         self.versions
-            .serve(LOOKUPS_AT_ONCE, calls::LOOK_UP_ACCOUNTS)?;
+            .serve(Feature::CombinedLookups.version(), calls::LOOK_UP_ACCOUNTS)?;
         let LookUpAccounts { shard, lines, case } = message;
         self.check_enrolled(peer, shard).await?;
         let key = key(&peer.id, Operation::LogLookups, |e| {

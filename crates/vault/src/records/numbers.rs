@@ -10,15 +10,11 @@ use bailiwick_api::numbers::{
 use bailiwick_api::partition::CheckRelease;
 use bailiwick_api::session::RecordsStored;
 use bailiwick_client::calls;
-use bailiwick_shard::{CommandBody, CommandVersion, Feature, Outcome, Proof, query};
+use bailiwick_shard::{CommandBody, Feature, Outcome, Proof, query};
 use bailiwick_types::{Name, RequestId, ShardId};
 
 use crate::Vault;
 use crate::proposals::{CallContext, unexpected_outcome};
-
-/// The command version from which the vaults can mark a phone number as no longer used by an
-/// account. Blocks then come with a tag that identifies each number.
-const NUMBER_STATES: CommandVersion = CommandVersion(14);
 
 impl Vault {
     /// Stores a block together with the tags that identify its phone numbers, so that they can
@@ -29,7 +25,8 @@ impl Vault {
         call: &CallContext<'_>,
         message: AppendNumbers,
     ) -> Result<RecordsStored, Refusal> {
-        self.versions.serve(NUMBER_STATES, calls::APPEND_NUMBERS)?;
+        self.versions
+            .serve(Feature::NumberStates.version(), calls::APPEND_NUMBERS)?;
         let body = CommandBody::AppendNumbers {
             block: message.block.clone(),
             contents: message.contents,
@@ -100,8 +97,10 @@ impl Vault {
         EndNumbers { shard, endings }: EndNumbers,
         proof: Option<Proof>,
     ) -> Result<Vec<EndingOutcome>, Refusal> {
-        self.versions
-            .serve(NUMBER_STATES, calls::END_NUMBERS.unsigned())?;
+        self.versions.serve(
+            Feature::NumberStates.version(),
+            calls::END_NUMBERS.unsigned(),
+        )?;
         let reported = endings.clone();
         let body = CommandBody::EndNumbers { shard, endings };
         let mut outcomes = match self.propose_repeatable(call, shard, body, proof).await? {

@@ -12,17 +12,13 @@ use bailiwick_envelope::assessment::AssessedDisposition;
 use bailiwick_envelope::order::COVER_NOTE_FILE;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_service::clock;
-use bailiwick_shard::{CommandBody, CommandVersion, Outcome, Proof, query};
+use bailiwick_shard::{CommandBody, Feature, Outcome, Proof, query};
 use bailiwick_types::{Identity, RequestId, Role, ShardId, Slot};
 use bytes::Bytes;
 
 use crate::Vault;
 use crate::proposals::{CallContext, shard_rejection};
 use crate::queries::read_inline;
-
-/// The command version from which only certain people may make the statements that others rely on,
-/// such as validating an order.
-const VOUCHING: CommandVersion = CommandVersion(5);
 
 impl Vault {
     /// Returns the calling approver's encrypted copy of a request's order.
@@ -121,7 +117,11 @@ impl Vault {
                 service: is_handed_on.then(|| call.peer.id.clone()),
             }
         } else {
-            statement_command(statement, self.versions.all_vaults_support(VOUCHING))
+            statement_command(
+                statement,
+                self.versions
+                    .all_vaults_support(Feature::Vouching.version()),
+            )
         };
         self.change_case(&CallContext { peer, ..*call }, shard, request, body)
             .await
@@ -291,7 +291,7 @@ mod tests {
         let statement = CaseStatement::sign(request, what, by, Timestamp(0), &key);
         let version =
             |may_vouch| statement_command(Box::new(statement.clone()), may_vouch).version();
-        assert_eq!(version(true), VOUCHING);
-        assert!(version(false) < VOUCHING);
+        assert_eq!(version(true), Feature::Vouching.version());
+        assert!(version(false) < Feature::Vouching.version());
     }
 }

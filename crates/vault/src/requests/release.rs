@@ -21,7 +21,7 @@ use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::search::SearchGap;
 use bailiwick_service::clock;
 use bailiwick_shard::{
-    CommandBody, CommandVersion, MemberRefusal, Outcome, Proof, Rejection, query, view,
+    CommandBody, Feature, MemberRefusal, Outcome, Proof, Rejection, query, view,
 };
 use bailiwick_types::limits::PARTIAL_CHUNK_RECORDS;
 use bailiwick_types::store::{ReadStore, StoreError};
@@ -34,8 +34,6 @@ use crate::confirmation::readings::SearchGaps;
 use crate::proposals::{CallContext, refuse_unless, shard_rejection, unexpected_outcome};
 use crate::queries::{read_inline, read_records, wait_deadline};
 
-/// The command version from which an approver's refusal is signed and logged as a leaf.
-const REFUSALS: CommandVersion = CommandVersion(3);
 /// The maximum total size of the partials in one answer. It is below the message limit, with room
 /// for framing.
 const PARTIALS_BYTES: usize = 3 << 20;
@@ -68,7 +66,11 @@ impl Vault {
                     outcome => Err(unexpected_outcome(&outcome)),
                 };
             }
-            MemberAnswer::RefuseSigned(refusal) if self.versions.all_vaults_support(REFUSALS) => {
+            MemberAnswer::RefuseSigned(refusal)
+                if self
+                    .versions
+                    .all_vaults_support(Feature::Refusals.version()) =>
+            {
                 CommandBody::RecordRefusal { refusal }
             }
             MemberAnswer::RefuseSigned(refusal) => {

@@ -11,18 +11,12 @@ use bailiwick_envelope::order::SealedFile;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_shard::rejection::PartitionRejection;
 use bailiwick_shard::{
-    CommandBody, CommandVersion, Entry, Feature, FrozenParts, OrderWithFiles, Outcome,
-    SubmittedOrder,
+    CommandBody, Entry, Feature, FrozenParts, OrderWithFiles, Outcome, SubmittedOrder,
 };
 use bailiwick_types::Name;
 
 use crate::Vault;
 use crate::proposals::{CallContext, shard_rejection};
-
-/// The command version from which the vaults store an order's attachments.
-const KEPT_FILES: CommandVersion = CommandVersion(9);
-/// The command version from which the vaults also store large attachments, in parts.
-const KEPT_PARTS: CommandVersion = CommandVersion(14);
 
 impl Vault {
     /// Accepts a request together with its order's attachments. Refuses while some vault is too old
@@ -32,7 +26,8 @@ impl Vault {
         call: &CallContext<'_>,
         message: SubmitWithFiles,
     ) -> Result<RequestView, Refusal> {
-        self.versions.serve(KEPT_FILES, calls::SUBMIT_WITH_FILES)?;
+        self.versions
+            .serve(Feature::OrderFiles.version(), calls::SUBMIT_WITH_FILES)?;
         self.submit_request(call, message.submit, message.files)
             .await
     }
@@ -43,7 +38,8 @@ impl Vault {
         call: &CallContext<'_>,
         message: SubmitFilePart,
     ) -> Result<(), Refusal> {
-        self.versions.serve(KEPT_PARTS, calls::SUBMIT_FILE_PART)?;
+        self.versions
+            .serve(Feature::FileParts.version(), calls::SUBMIT_FILE_PART)?;
         let body = CommandBody::KeepFilePart {
             request: message.request,
             part: message.part,

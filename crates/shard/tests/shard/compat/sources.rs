@@ -1,5 +1,5 @@
-//! Reads the sources of the shard and the client, to check that they name command versions only in
-//! their `compat` modules.
+//! Reads the sources of the shard, the client and the vault, to check that they name command versions
+//! only in their `compat` modules.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -67,7 +67,7 @@ fn version_numbers_are_recognised_in_code_names_and_comments() {
 fn only_compat_has_command_version_numbers() {
     let crates = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
     let mut places = Vec::new();
-    for name in ["shard", "client"] {
+    for name in ["shard", "client", "vault"] {
         let files = files_outside_compat(&crates.join(name));
         assert!(files.iter().any(|file| file.ends_with("src/lib.rs")));
         for file in files {
