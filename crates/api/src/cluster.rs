@@ -184,7 +184,8 @@ pub struct GroupStatus {
     pub term: u64,
     /// The index of the last entry in this node's Raft log.
     pub last_log: u64,
-    /// The index of the last Raft entry that this node has applied.
+    /// The index of the last Raft entry that this node has applied. In a [`NodeStatus`], it is 0
+    /// if the replica is damaged or leaving; [`ReplicaStatus`] says so in a field of its own.
     pub applied: u64,
     /// The nodes that vote in the group.
     pub voters: Vec<NodeId>,
@@ -194,6 +195,45 @@ pub struct GroupStatus {
     pub leaves: u64,
     /// Whether releases are frozen.
     pub frozen: bool,
+}
+
+/// The status of one group's replica on one node, with its condition. It succeeds [`GroupStatus`],
+/// which is released and so cannot get further fields.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ReplicaStatus {
+    /// The replica's figures.
+    pub group: GroupStatus,
+    /// Whether other vaults can count on the replica.
+    pub condition: ReplicaCondition,
+}
+
+impl ReplicaStatus {
+    /// Combines a replica's figures with its condition.
+    pub fn new(group: GroupStatus, condition: ReplicaCondition) -> Self {
+        Self { group, condition }
+    }
+
+    /// Returns the index of the last Raft entry that the replica has applied and will keep, or
+    /// `None` if no vault may count on the replica.
+    pub fn dependable_entry(&self) -> Option<u64> {
+        (self.condition == ReplicaCondition::Sound).then_some(self.group.applied)
+    }
+}
+
+/// Whether other vaults can count on a replica.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum ReplicaCondition {
+    /// The replica has no known damage, and stays on its vault.
+    Sound,
+    /// The replica's files are damaged.
+    Damaged,
+    /// The vault is about to delete the replica. Two vaults must not each delete theirs because the
+    /// other still has one.
+    Leaving,
+    /// The replica is empty, damaged or leaving, and its vault is too old to say which.
+    Unknown,
 }
 
 /// The arguments of `Operation::ReportCommands`, by which a node reports the newest command version

@@ -8,6 +8,7 @@ pub mod account;
 pub mod approver;
 pub mod cases;
 pub mod cluster;
+pub mod compat;
 pub mod confirmations;
 pub mod console;
 pub mod coverage;

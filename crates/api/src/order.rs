@@ -8,7 +8,9 @@ use bailiwick_envelope::statement::CaseStatement;
 use bailiwick_types::{RequestId, ShardId};
 use serde::{Deserialize, Serialize};
 
-pub use bailiwick_envelope::case::{Awaited, CaseView, OrderForMember};
+pub use bailiwick_envelope::case::{
+    Awaited, CaseView, OrderForMember, PendingStep, RequestProgress,
+};
 pub use bailiwick_envelope::order::{FilePart, SealedFile};
 
 /// The arguments of `Operation::ReadOrder`, by which an approver reads its own encrypted copy of an

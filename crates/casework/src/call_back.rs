@@ -5,12 +5,15 @@
 
 use bailiwick_api::request::RequestView;
 use bailiwick_api::schema::{Described, Object, Schemas};
-use bailiwick_envelope::case::Correction;
+use bailiwick_envelope::case::{Correction, PendingStep};
 use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_policy::register::{contact_digest, typed_contact_digest};
 use bailiwick_types::{Jurisdiction, Name, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+
+#[doc(hidden)]
+pub use crate::compat::awaits_call_by;
 
 /// The context of the call-back for one request.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -55,10 +58,10 @@ impl Described for CallPlan {
     }
 }
 
-/// Returns whether a request with these lines in its `waits_for` needs a call-back that `caller` may make.
-pub fn awaits_call_by(waits_for: &[String], caller: &Name) -> bool {
-    waits_for.iter().any(|line| {
-        matches!(Correction::from_words(line), Some((Correction::CallBack(clerk), _)) if clerk != *caller)
+/// Returns whether a request with these steps needs a call-back that `caller` may make.
+pub fn needs_call_by(steps: &[PendingStep], caller: &Name) -> bool {
+    steps.iter().any(|step| {
+        matches!(step, PendingStep::Correction(Correction::CallBack(clerk), _) if clerk != caller)
     })
 }
 
@@ -125,11 +128,11 @@ mod tests {
 
     #[test]
     fn the_clerk_who_entered_a_request_is_not_asked_to_call() {
-        let line = |lacking: Correction| [format!("{lacking} by {}", Timestamp(1_000_000))];
-        let call = line(Correction::CallBack(name("mila")));
-        assert!(awaits_call_by(&call, &name("noah")));
-        assert!(!awaits_call_by(&call, &name("mila")));
-        let transcription = line(Correction::Transcription(name("mila")));
-        assert!(!awaits_call_by(&transcription, &name("noah")));
+        let steps = |needed| [PendingStep::Correction(needed, Timestamp(1_000_000))];
+        let call = steps(Correction::CallBack(name("mila")));
+        assert!(needs_call_by(&call, &name("noah")));
+        assert!(!needs_call_by(&call, &name("mila")));
+        let transcription = steps(Correction::Transcription(name("mila")));
+        assert!(!needs_call_by(&transcription, &name("noah")));
     }
 }

@@ -3,12 +3,13 @@
 //! A misspelt account has no records either. So a second person must have compared the targets with the original.
 
 use bailiwick_api::request::{RequestState, RequestView};
+use bailiwick_envelope::case::PendingStep;
 use bailiwick_envelope::statement::Stated;
 
 use crate::target::{Reading, read_target};
 
 /// The line that a request's `waits_for` has until its typed order has been compared.
-pub const AWAITED: &str = "a second person to compare the order with its original";
+pub const AWAITED: &str = PendingStep::COMPARISON;
 
 /// The reason why a letter cannot be written yet.
 pub const NOT_COMPARED: &str = "no records were found, and no second person has compared the order's targets with its original";

@@ -1,7 +1,10 @@
-//! Finds out what a cluster with vaults of an earlier release cannot do.
+//! Finds out what a cluster with vaults of an earlier release cannot do, and reads the sentences
+//! that released programs pass.
 
 use bailiwick_api::cluster::VersionsInForce;
 use bailiwick_client::{CallFailure, Cluster, SendError, calls};
+use bailiwick_envelope::case::PendingStep;
+use bailiwick_types::Name;
 
 /// The first command version in which approvers can assess a request that has ended.
 const READING_ENDED_ORDERS: u16 = 12;
@@ -38,6 +41,15 @@ fn has_arrivals(reply: Result<VersionsInForce, SendError>) -> Result<bool, CallF
         Err(SendError::TooOld(_) | SendError::Failed(CallFailure::NotAuthorised(_))) => Ok(false),
         Err(error) => Err(error.into()),
     }
+}
+
+/// Works like [`crate::call_back::needs_call_by`], for the lines of a request's `waits_for`.
+pub fn awaits_call_by(waits_for: &[String], caller: &Name) -> bool {
+    let steps: Vec<PendingStep> = waits_for
+        .iter()
+        .filter_map(|line| PendingStep::from_words(line))
+        .collect();
+    crate::call_back::needs_call_by(&steps, caller)
 }
 
 #[cfg(test)]

@@ -81,6 +81,7 @@ mod transparency;
 pub mod trust;
 
 pub use administration::{erasure, holds, operator, register, rosters, signing, snapshot};
+pub use calls::VaultRefusal;
 pub use cluster::{CallFailure, Cluster, ClusterOptions, SendError};
 pub use records::{edge_http, leaders, normalise, retention, sealing};
 pub use requests::{

@@ -142,6 +142,9 @@ pub enum AskError {
     /// The other vault refused the call. The bytes are its encoded refusal.
     #[error("refused")]
     Refused(Bytes),
+    /// The other vault does not know the operation, and did nothing.
+    #[error("the operation is not served")]
+    NotServed,
     /// No answer arrived, so the call may or may not have been carried out.
     #[error("no answer: {0}")]
     NoAnswer(String),

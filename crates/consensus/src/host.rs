@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, RwLock, Weak};
 use std::time::Duration;
 
 use bailiwick_storage::{Disk, StoreView, UNFINISHED, Wal, WalStatistics};
-use bailiwick_transport::{CallError, Operation, Pool, PoolOptions};
+use bailiwick_transport::{CallError, Pool, PoolOptions, Procedure};
 use bailiwick_types::{GroupId, Identity, NodeId, Timestamp, VaultNode};
 use bytes::Bytes;
 use futures::future::BoxFuture;
@@ -278,18 +278,20 @@ impl Host {
     pub fn ask(
         &self,
         to: NodeId,
-        operation: Operation,
+        procedure: impl Into<Procedure>,
         payload: Bytes,
         deadline: Duration,
     ) -> BoxFuture<'_, Result<Bytes, AskError>> {
+        let procedure = procedure.into();
         Box::pin(async move {
             self.links
-                .call(to, operation, payload, deadline)
+                .call(to, procedure, payload, deadline)
                 .await
                 .map_err(|error| match error {
                     LinkError::Call(CallError::Refused { message, .. }) => {
                         AskError::Refused(message)
                     }
+                    LinkError::Call(CallError::NotServed) => AskError::NotServed,
                     other => AskError::NoAnswer(other.to_string()),
                 })
         })

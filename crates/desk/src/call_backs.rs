@@ -3,7 +3,7 @@
 use bailiwick_api::desk::OfRequest;
 use bailiwick_api::queue::Urgency;
 use bailiwick_api::request::RequestView;
-use bailiwick_casework::call_back::{CallPlan, WaitingCall, awaits_call_by, earlier_call};
+use bailiwick_casework::call_back::{CallPlan, WaitingCall, earlier_call, needs_call_by};
 use bailiwick_client::intake::read_request;
 use bailiwick_client::office_queue::office_queue;
 use bailiwick_envelope::assessment::AssessedDisposition;
@@ -75,7 +75,7 @@ pub(super) async fn plan(desk: Call<Desk>, of: OfRequest) -> Result<CallPlan, Pr
         entry.id != of.request
             && (entry.forum, &entry.authority) == (view.request.forum, &view.request.authority)
             && as_clerk.covers(entry.jurisdiction)
-            && awaits_call_by(&entry.waits_for, &desk.caller.id)
+            && needs_call_by(&entry.steps(), &desk.caller.id)
     });
     entries.sort_by_key(|entry| {
         let is_emergency = entry.priority == Some(Urgency::Emergency);

@@ -123,8 +123,10 @@ impl Notice {
 
 /// Returns the work that an open request needs.
 fn work_of(entry: &QueueEntry) -> Vec<Work> {
-    let tasks = (entry.waits_for.iter())
-        .filter_map(|words| TaskKind::awaited(words))
+    let tasks = entry
+        .steps()
+        .into_iter()
+        .filter_map(|step| TaskKind::for_step(&step))
         .map(|(kind, _)| match kind {
             TaskKind::Panel => (Audience::Panel, String::new()),
             _ => (Audience::Clerks, format!("{kind:?}")),

@@ -13,6 +13,7 @@ use bailiwick_api::desk::{
     OfRequest, OfficeDetail, OfficePart, Task, TaskKind, TaskList,
 };
 use bailiwick_api::moment::Moment;
+use bailiwick_api::order::PendingStep;
 use bailiwick_api::queue::{QueueEntry, Urgency};
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::comparison::{NOT_COMPARED, awaits_comparison};
@@ -78,8 +79,8 @@ impl Desk {
     /// Returns the to-do items, such as a call-back, that people have to carry out for an open
     /// request.
     fn tasks_of(&self, entry: &QueueEntry, now: Timestamp) -> Vec<Task> {
-        let task = |waits_for: &String| {
-            let (kind, by) = TaskKind::awaited(waits_for)?;
+        let task = |step: &PendingStep| {
+            let (kind, by) = TaskKind::for_step(step)?;
             let mut due = by.unwrap_or(entry.due);
             // The time allowed for the enforcing authority to object, or for another authority to
             // validate the order, is not shortened by the provider's own deadline for the arrival.
@@ -103,7 +104,7 @@ impl Desk {
                     .flatten(),
             })
         };
-        entry.waits_for.iter().filter_map(task).collect()
+        entry.steps().iter().filter_map(task).collect()
     }
 
     /// Builds the task of writing to the authority about a request that has ended.
@@ -512,7 +513,7 @@ mod tests {
 
     use bailiwick_envelope::case::Awaited;
     use bailiwick_envelope::request::DisclosureRequest;
-    use bailiwick_policy::next_step::waits_for;
+    use bailiwick_policy::next_step::progress;
     use bailiwick_shard::office_queue::due_at_office;
     use bailiwick_testkit::requests::{in_review, request};
     use bailiwick_types::{Role, Slot};
@@ -570,11 +571,10 @@ mod tests {
         assert_eq!(list[0], emergency);
     }
 
-    /// The desk derives the clerks' to-do items from the text of a request's `waits_for`, which
-    /// another crate writes. Vaults use separate code to choose the requests to list. This test
-    /// fails if either changes without the other.
+    /// Vaults use separate code to choose the requests to list. This test fails if that code or the
+    /// desk's tasks change without the other.
     #[test]
-    fn every_task_is_known_by_the_words_of_what_a_request_waits_for() {
+    fn vaults_list_exactly_the_requests_that_have_a_task() {
         let role = Role::Workflow;
         let slot = Slot::new(1).expect("a slot");
         for (awaited, kind) in [
@@ -588,13 +588,16 @@ mod tests {
             (Awaited::Recipient, None),
             (Awaited::AuthorityNotice, None),
         ] {
-            let words = waits_for(&waiting(awaited)).concat();
-            let task = TaskKind::awaited(&words);
-            assert_eq!(task.map(|(kind, _)| kind), kind, "{words}");
+            let task = TaskKind::for_step(&progress(&waiting(awaited)).steps[0]);
+            assert_eq!(task.map(|(kind, _)| kind), kind, "{awaited:?}");
+            let has_own_deadline = matches!(
+                awaited,
+                Awaited::Correction(_) | Awaited::EnforcingAuthority(_) | Awaited::Validation(_)
+            );
             let due = task.and_then(|(_, due)| due);
-            assert_eq!(due.is_some(), words.contains(&SOON.to_string()), "{words}");
+            assert_eq!(due, has_own_deadline.then_some(SOON.into()), "{awaited:?}");
             let is_listed = due_at_office(&awaited, SOON).is_some();
-            assert_eq!(is_listed, kind.is_some(), "{words}");
+            assert_eq!(is_listed, kind.is_some(), "{awaited:?}");
         }
     }
 }

@@ -9,7 +9,9 @@
 use std::mem::discriminant;
 
 use bailiwick_envelope::assessment::AssessedDisposition;
-use bailiwick_envelope::case::{Awaited, CaseView, Correction, RequestView};
+use bailiwick_envelope::case::{
+    Awaited, CaseView, Correction, PendingStep, RequestProgress, RequestView,
+};
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::statement::Stated;
 use bailiwick_envelope::ticket::TicketPriority;
@@ -122,34 +124,46 @@ pub fn wanted_findings(view: &RequestView) -> Option<String> {
     ))
 }
 
-/// Describes every party that must act on a request, starting with those that block it. Services of
-/// earlier releases parse these texts, so the wording must not change.
-pub fn waits_for(view: &RequestView) -> Vec<String> {
-    in_words(&view.awaited, decide_by(view), || correction(view))
-}
-
-/// Describes the parties that must act on a request without a ticket. Such a request can be
-/// described from `awaited` alone.
-pub fn unsigned_waits_for(awaited: &[Awaited]) -> Vec<String> {
-    in_words(awaited, None, || Correction::Signature)
-}
-
-/// Describes each party that a request is waiting for. A correction is shown as due no later than
-/// the deadline for the decision, `decide_by`. An emergency request lapses only days after that
+/// Returns a request with every step that it is waiting for.
+///
+/// A correction is due no later than the decision. An emergency request lapses only days after that
 /// deadline, and showing the later date would invite delay.
-fn in_words(
+pub fn progress(view: &RequestView) -> RequestProgress<'_> {
+    let steps = refine(&view.awaited, decide_by(view), || correction(view));
+    RequestProgress::new(view, steps)
+}
+
+/// Returns the steps of a request without a ticket, which follow from `awaited` alone.
+pub fn unsigned_steps(awaited: &[Awaited]) -> Vec<PendingStep> {
+    refine(awaited, None, || Correction::Signature)
+}
+
+/// Describes the steps of [`progress`] for people.
+pub fn waits_for(view: &RequestView) -> Vec<String> {
+    describe(&progress(view).steps)
+}
+
+/// Describes the steps of [`unsigned_steps`] for people.
+pub fn unsigned_waits_for(awaited: &[Awaited]) -> Vec<String> {
+    describe(&unsigned_steps(awaited))
+}
+
+fn describe(steps: &[PendingStep]) -> Vec<String> {
+    steps.iter().map(ToString::to_string).collect()
+}
+
+fn refine(
     awaited: &[Awaited],
     decide_by: Option<Timestamp>,
     correction: impl Fn() -> Correction,
-) -> Vec<String> {
+) -> Vec<PendingStep> {
     awaited
         .iter()
-        .map(|step| match step {
+        .map(|step| match *step {
             Awaited::Correction(by) => {
-                let by = decide_by.map_or(*by, |due| due.min(*by));
-                format!("{} by {by}", correction())
+                PendingStep::Correction(correction(), decide_by.map_or(by, |due| due.min(by)))
             }
-            other => other.to_string(),
+            action => action.into(),
         })
         .collect()
 }

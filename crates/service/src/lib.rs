@@ -27,6 +27,7 @@ pub mod accepted_bundle;
 pub mod access;
 pub mod backup_key;
 pub mod calls;
+pub mod compat;
 pub mod config;
 pub mod current;
 mod deprecated;

@@ -106,5 +106,12 @@ pub async fn connect_tls(address: &str, tls: &TlsConnector) -> io::Result<TlsStr
 /// When the body breaks off, or is longer than `limit` bytes.
 pub async fn read_body(body: Incoming, limit: usize) -> io::Result<Bytes> {
     let body = Limited::new(body, limit).collect().await;
-    Ok(body.map_err(io::Error::other)?.to_bytes())
+    let body = body.map_err(|error| {
+        if error.is::<http_body_util::LengthLimitError>() {
+            io::Error::new(io::ErrorKind::FileTooLarge, error)
+        } else {
+            io::Error::other(error)
+        }
+    });
+    Ok(body?.to_bytes())
 }

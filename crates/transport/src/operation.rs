@@ -413,6 +413,8 @@ operations! {
     ReadSessionHeaders = 0x070e, "read-session-headers", &[Recipient] => Vault;
     /// Read which of a vault's replicas are damaged, stopped, stuck or waiting for the disk.
     ReadReplicaFaults = 0x023e, "read-replica-faults", &[Operator, Auditor] => Vault;
+    /// Read the status of a vault's replicas, and whether each is damaged or leaving.
+    ReadReplicaStatus = 0x023f, "read-replica-status", &[Operator, Auditor, Vault] => Vault;
     /// Read how far behind the backups of the groups that a vault leads are.
     ReadBackups = 0x0280, "read-backups", &[Operator, Auditor] => Vault;
     /// Ask whether records may have details. A vault of an earlier release does not know this

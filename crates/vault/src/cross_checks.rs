@@ -11,7 +11,7 @@ use bailiwick_api::evidence::{
     CompareReplica, ConfirmSelection, Evidence, FrozenSelection, OwnReplica, ReadEvidence,
 };
 use bailiwick_api::session::{ConfirmSession, HeldSession};
-use bailiwick_client::calls;
+use bailiwick_client::{VaultRefusal, calls};
 use bailiwick_service::clock;
 use bailiwick_shard::{SessionState, query};
 use bailiwick_tlog::Checkpoint;
@@ -218,7 +218,7 @@ impl Vault {
     ) -> Result<Option<T>, Refusal> {
         let group = self
             .group(shard)
-            .map_err(|_| Refusal::NotFound(format!("group {shard}")))?;
+            .map_err(|_| VaultRefusal::GroupNotRunning(shard.to_string()))?;
         let mut applied = self.host.watch_applied(group).ok_or(Refusal::Unavailable)?;
         let until = Instant::now() + BEHIND;
         loop {

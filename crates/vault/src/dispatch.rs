@@ -135,6 +135,7 @@ impl Vault {
             procedure, payload;
             reply(calls::DIRECTORY, || ready(Ok(self.directory())));
             reply(calls::STATUS, || self.status());
+            reply(calls::READ_REPLICA_STATUS, || ready(self.replica_status()));
             answer(calls::ADMINISTER_CLUSTER, |m| self.initialise(call, m));
             answer(calls::CREATE_JURISDICTION, |m| self.create_jurisdiction(call, m));
             answer(calls::CHANGE_POLICY, |m| self.change_policy(call, m));

@@ -31,6 +31,7 @@ pub mod archive;
 pub mod backup;
 pub mod calls;
 mod cluster;
+mod compat;
 mod confirmation;
 mod cosigning;
 mod cross_checks;

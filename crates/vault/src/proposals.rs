@@ -20,19 +20,17 @@
 //! included in the hash.
 
 use bailiwick_api::Refusal;
-use bailiwick_client::calls;
+use bailiwick_client::{VaultRefusal, calls};
 use bailiwick_consensus::{Leader, ProposeError};
 use bailiwick_envelope::{Encoder, HashTag, hash};
-use bailiwick_shard::{Command, CommandBody, CommandVersion, Entry, Outcome, Rejection};
+use bailiwick_shard::rejection::RequestRejection;
+use bailiwick_shard::{Command, CommandBody, Entry, Outcome, Rejection};
 use bailiwick_transport::Procedure;
 use bailiwick_types::{CommandKey, GroupId, Identity, Name, RejectionCode, ShardId};
 use bytes::Bytes;
 
 use super::Vault;
 
-/// The command version from which a service may enter an order or statement that a person has
-/// signed.
-pub(super) const ENTRY_COMMANDS: CommandVersion = CommandVersion(3);
 /// The number of leading bytes of a block's message from which its command's idempotency key is
 /// derived. They identify the session and the block.
 const BLOCK_KEY_BYTES: usize = 128;
@@ -200,6 +198,9 @@ pub(super) fn shard_rejection(rejection: &Rejection) -> Refusal {
     // This is temporary, because the leader is about to propose the shard's first command.
     if *rejection == Rejection::NotInitialised {
         return Refusal::Unavailable;
+    }
+    if let Rejection::Request(RequestRejection::OverCap { found, cap }) = *rejection {
+        return VaultRefusal::OverCap { found, cap }.into();
     }
     Refusal::Rejected {
         code: rejection.code(),

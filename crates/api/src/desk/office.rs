@@ -1,7 +1,7 @@
 //! The intake desk's JSON types for clerks' work other than entering orders: their task list,
 //! letters to authorities, and a preview of the records that an order would match.
 
-use bailiwick_envelope::case::{Awaited, Correction};
+use bailiwick_envelope::case::{Awaited, Correction, PendingStep};
 use bailiwick_envelope::request::Purpose;
 use bailiwick_types::{Category, Jurisdiction, Name, RequestId, Slot};
 use serde::{Deserialize, Serialize};
@@ -74,27 +74,26 @@ impl TaskKind {
         Self::all().find(|kind| kind.as_str() == word)
     }
 
-    /// Parses one line of a request's `waits_for` list, which says who must act next. Returns the
-    /// task for the desk's staff and its deadline, if any. Returns `None` if approvers, reviewers
-    /// or the recipient must act next.
-    pub fn awaited(waits_for: &str) -> Option<(Self, Option<Moment>)> {
-        if let Some((lacking, by)) = Correction::from_words(waits_for) {
-            let kind = match lacking {
-                Correction::Signature => Self::Signature,
-                Correction::Transcription(_) => Self::Transcription,
-                Correction::CallBack(_) => Self::CallBack,
-                Correction::OrderOrCallBack | Correction::Order => Self::Correction,
-            };
-            return Some((kind, Some(Moment(by))));
-        }
-        let (kind, by) = match Awaited::from_words(waits_for)? {
-            Awaited::Notification => (Self::Notification, None),
-            Awaited::EnforcingAuthority(by) => (Self::Clearance, Some(Moment(by))),
-            Awaited::Panel(_) => (Self::Panel, None),
-            Awaited::Validation(by) => (Self::Validation, Some(Moment(by))),
+    /// Returns the task that a step gives the desk's staff, and its deadline, if any. Returns
+    /// `None` if approvers, reviewers or the recipient must act.
+    pub fn for_step(step: &PendingStep) -> Option<(Self, Option<Moment>)> {
+        let (kind, by) = match step {
+            PendingStep::Correction(needed, by) => {
+                let kind = match needed {
+                    Correction::Signature => Self::Signature,
+                    Correction::Transcription(_) => Self::Transcription,
+                    Correction::CallBack(_) => Self::CallBack,
+                    Correction::OrderOrCallBack | Correction::Order => Self::Correction,
+                };
+                (kind, Some(*by))
+            }
+            PendingStep::Action(Awaited::Notification) => (Self::Notification, None),
+            PendingStep::Action(Awaited::EnforcingAuthority(by)) => (Self::Clearance, Some(*by)),
+            PendingStep::Action(Awaited::Panel(_)) => (Self::Panel, None),
+            PendingStep::Action(Awaited::Validation(by)) => (Self::Validation, Some(*by)),
             _ => return None,
         };
-        Some((kind, by))
+        Some((kind, by.map(Moment)))
     }
 }
 

@@ -6,7 +6,7 @@ use bailiwick_api::desk::{
     AskedElsewhere, AssessmentDetail, AuthorityTitle, CaseDetail, DecisionDetail, ListedRequest,
     MemberWords, PanelDetail, RequestDetail, StatementDetail, ToSign,
 };
-use bailiwick_api::order::CaseView;
+use bailiwick_api::order::{CaseView, PendingStep};
 use bailiwick_api::queue::Seat;
 use bailiwick_api::request::{RequestSummary, RequestView};
 use bailiwick_envelope::Canonical;
@@ -14,7 +14,7 @@ use bailiwick_envelope::approval::Approval;
 use bailiwick_envelope::assessment::{AssessedDisposition, Assessment};
 use bailiwick_policy::{Register, RuleId, next_step};
 
-use crate::comparison::{AWAITED, awaits_comparison};
+use crate::comparison::awaits_comparison;
 
 /// Converts a request to its row in a list.
 pub fn listed(summary: RequestSummary) -> ListedRequest {
@@ -111,6 +111,8 @@ fn case(view: &CaseView) -> CaseDetail {
 /// Converts a request to the form in which the desk and the console show it.
 pub fn detail(view: &RequestView) -> RequestDetail {
     let request = &view.request;
+    let mut steps = next_step::progress(view).steps;
+    steps.extend(awaits_comparison(view, &[]).then_some(PendingStep::Comparison));
     RequestDetail {
         id: view.id,
         jurisdiction: request.jurisdiction,
@@ -127,10 +129,7 @@ pub fn detail(view: &RequestView) -> RequestDetail {
         entered_by: request.entered_by.clone(),
         received_at: view.logged_at.into(),
         lapses: request.not_after.into(),
-        waits_for: next_step::waits_for(view)
-            .into_iter()
-            .chain(awaits_comparison(view, &[]).then(|| AWAITED.to_owned()))
-            .collect(),
+        waits_for: bailiwick_api::compat::waits_for(&steps),
         decisions: view.decisions.iter().map(decision).collect(),
         released: view
             .releases

@@ -32,7 +32,7 @@ pub(super) async fn check(service: &ServiceFile) -> Vec<Finding> {
                 "it is running, but not ready: {}",
                 report.missing.join("; ")
             );
-            findings.push(if found.contains(" damaged") {
+            findings.push(if report.has_damage() {
                 let remedy = "see docs/runbooks.md, BailiwickReplicaFaulty";
                 Finding::fail("service", found, remedy)
             } else {

@@ -28,16 +28,12 @@ use bytes::Bytes;
 use super::{Call, SignedCall};
 
 /// Declares the calls, each as `CONSTANT = Procedure: Call<Request, Reply>`.
-///
-/// `too_old` is the text of the `NotFound` with which a vault refuses the call until all other
-/// vaults are upgraded. Released vaults send these texts, so they are part of the wire format and
-/// must never change. A new call needs no such text.
 macro_rules! calls {
-    ($($name:ident = $procedure:ident: $kind:ident<$request:ty, $reply:ty> $(, too_old: $text:literal)?;)*) => {
+    ($($name:ident = $procedure:ident: $kind:ident<$request:ty, $reply:ty>;)*) => {
         $(
             #[doc = concat!("The call of [`Procedure::", stringify!($procedure), "`].")]
             pub const $name: $kind<$request, $reply> =
-                $kind::new(Procedure::$procedure)$(.with_too_old_text($text))?;
+                $kind::new(Procedure::$procedure);
         )*
     };
 }
@@ -46,6 +42,7 @@ calls! {
     // The cluster
     DIRECTORY = Directory: Call<(), cluster::ClusterDescription>;
     STATUS = Status: Call<(), cluster::NodeStatus>;
+    READ_REPLICA_STATUS = ReadReplicaStatus: Call<(), Vec<cluster::ReplicaStatus>>;
     ADMINISTER_CLUSTER = AdministerCluster: Call<cluster::Initialise, Accepted>;
     CREATE_JURISDICTION = CreateJurisdiction: Call<cluster::CreateJurisdiction, Accepted>;
     BEGIN_NODE = BeginNode: Call<placement::BeginNode, Accepted>;
@@ -91,12 +88,9 @@ calls! {
     CONFIRM_SESSION = ConfirmSession: Call<session::ConfirmSession, session::HeldSession>;
     APPEND_BLOCK = AppendBlock: Call<session::AppendBlock, session::BlockStored>;
     APPEND_RECORDS = AppendRecords: Call<session::AppendRecords, session::RecordsStored>;
-    APPEND_SEARCHABLE = AppendSearchable: Call<session::AppendSearchable, session::RecordsStored>,
-        too_old: "room for search tokens, before all nodes are upgraded,";
-    APPEND_NUMBERS = AppendNumbers: Call<numbers::AppendNumbers, session::RecordsStored>,
-        too_old: "support for number tags";
-    END_NUMBERS = EndNumbers: SignedCall<numbers::EndNumbers, Vec<numbers::EndingOutcome>>,
-        too_old: "support for ending numbers";
+    APPEND_SEARCHABLE = AppendSearchable: Call<session::AppendSearchable, session::RecordsStored>;
+    APPEND_NUMBERS = AppendNumbers: Call<numbers::AppendNumbers, session::RecordsStored>;
+    END_NUMBERS = EndNumbers: SignedCall<numbers::EndNumbers, Vec<numbers::EndingOutcome>>;
     APPEND_RANKED = AppendRanked: Call<numbers::AppendRanked, session::RecordsStored>;
     REPORT_ENDINGS = ReportEndings: SignedCall<numbers::ReportEndings, Vec<numbers::EndingReceipt>>;
     FIND_NUMBERS = FindNumbers: Call<numbers::FindNumbers, Vec<bool>>;
@@ -108,8 +102,7 @@ calls! {
     READ_LOG_TIME = ReadLogTime: Call<ShardId, Timestamp>;
     LIST_LABELS = ListLabels: Call<request::ListLabels, request::LabelList>;
     LOOK_UP = LookUp: Call<request::LookUp, request::LabelList>;
-    LOOK_UP_ACCOUNTS = LookUpAccounts: Call<request::LookUpAccounts, request::FoundAccounts>,
-        too_old: "look-ups of several accounts, before all nodes are upgraded,";
+    LOOK_UP_ACCOUNTS = LookUpAccounts: Call<request::LookUpAccounts, request::FoundAccounts>;
     LOOK_UP_PART = LookUpPart: Call<request::LookUp, request::LabelList>;
     LOOK_UP_ACCOUNTS_PART = LookUpAccountsPart: Call<request::LookUpAccounts, request::FoundAccounts>;
     LOOK_UP_CONFIRMATIONS = LookUpConfirmations: Call<LookUpConfirmations, evidence::Evidence>;
@@ -118,8 +111,7 @@ calls! {
 
     // Retention
     READ_RETENTION = ReadRetention: Call<session::ReadRetention, Option<RetentionTerms>>;
-    DELETE_ACCOUNT = DeleteAccount: SignedCall<account::DeleteAccount, Option<Timestamp>>,
-        too_old: "support for deleting accounts";
+    DELETE_ACCOUNT = DeleteAccount: SignedCall<account::DeleteAccount, Option<Timestamp>>;
     READ_KEPT_BY_POLICY = ReadKeptByPolicy: Call<account::ReadKeptByPolicy, Vec<bool>>;
     ERASE_SUBJECT = EraseSubject: SignedCall<hold::EraseSubject, hold::Erased>;
     ERASE_SUBJECT_PART = EraseSubjectPart: SignedCall<hold::EraseSubject, hold::Erased>;
@@ -152,10 +144,8 @@ calls! {
 
     // Entering and deciding requests
     SUBMIT_REQUEST = SubmitRequest: Call<request::SubmitRequest, RequestView>;
-    SUBMIT_WITH_FILES = SubmitWithFiles: Call<request::SubmitWithFiles, RequestView>,
-        too_old: "room for an order's files, before all nodes are upgraded,";
-    SUBMIT_FILE_PART = SubmitFilePart: Call<order::SubmitFilePart, ()>,
-        too_old: "room for an order's large files, before all nodes are upgraded,";
+    SUBMIT_WITH_FILES = SubmitWithFiles: Call<request::SubmitWithFiles, RequestView>;
+    SUBMIT_FILE_PART = SubmitFilePart: Call<order::SubmitFilePart, ()>;
     READ_ORDER = ReadOrder: Call<order::ReadOrder, order::OrderForMember>;
     READ_FILES = ReadFiles: Call<order::ReadFiles, Vec<order::SealedFile>>;
     READ_FILE_PART = ReadFilePart: Call<order::ReadFilePart, Option<Bytes>>;
@@ -201,8 +191,7 @@ calls! {
     READ_NUMBER_SPANS = ReadNumberSpans:
         Call<numbers::ReadNumberSpans, Vec<Option<numbers::NumberSpan>>>;
     ACKNOWLEDGE_DELIVERY = AcknowledgeDelivery: Call<request::AcknowledgeDelivery, Accepted>;
-    LOG_ANSWER = LogAnswer: Call<request::LogAnswer, Accepted>,
-        too_old: "a leaf for answers, before all nodes are upgraded,";
+    LOG_ANSWER = LogAnswer: Call<request::LogAnswer, Accepted>;
 
     // Partitions
     FREEZE_PART = FreezePart: Call<partition::FreezePart, partition::FrozenPart>;

@@ -14,7 +14,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::{ATTEMPT_TIMEOUT, CallFailure, Cluster, decode_reply, encode_request};
-use crate::calls::Call;
+use crate::calls::{Call, VaultRefusal};
 
 /// Why a typed call failed.
 #[derive(Debug, Clone, thiserror::Error)]
@@ -35,15 +35,12 @@ pub enum SendError {
 impl SendError {
     /// Sorts a failure of `call` by what it means for that call.
     pub(crate) fn new<Request, Reply>(call: Call<Request, Reply>, failure: CallFailure) -> Self {
-        match &failure {
-            CallFailure::Refused(refusal @ Refusal::NotFound(text)) if call.is_too_old(refusal) => {
-                Self::TooOld(text.clone())
-            }
-            CallFailure::Refused(refusal @ Refusal::NotFound(text))
-                if call.is_missing_item(refusal) =>
-            {
-                Self::NotFound(text.clone())
-            }
+        let CallFailure::Refused(refusal) = &failure else {
+            return Self::Failed(failure);
+        };
+        match call.explain(refusal) {
+            VaultRefusal::TooOld { lacking } => Self::TooOld(lacking),
+            VaultRefusal::NotFound(item) => Self::NotFound(item),
             _ => Self::Failed(failure),
         }
     }

@@ -2,12 +2,17 @@
 //!
 //! Each function tries the current call first, and falls back only on [`crate::SendError::TooOld`].
 //! A missing item or any other failure is returned to the caller.
+//!
+//! The module also has the texts in which released error types carry facts that they have no field
+//! for.
 
 mod answers;
 mod certificates;
 mod lookups;
 mod orders;
 mod records;
+pub(crate) mod refusals;
+pub(crate) mod web;
 
 pub use answers::{FreezeState, read_freeze, try_log_answer};
 pub(crate) use answers::{

@@ -220,9 +220,13 @@ impl Web {
                 .map_err(|error| self.request_error(&error))?;
             let status = answer.status().as_u16();
             let encoding = answer.headers().get(CONTENT_ENCODING).cloned();
-            let body = read_body(answer.into_body(), most)
-                .await
-                .map_err(|error| self.request_error(&error))?;
+            let body =
+                read_body(answer.into_body(), most)
+                    .await
+                    .map_err(|error| match error.kind() {
+                        std::io::ErrorKind::FileTooLarge => WebError::too_large(&self.address),
+                        _ => self.request_error(&error),
+                    })?;
             let body = match encoding.as_ref().map(HeaderValue::as_bytes) {
                 None | Some(b"identity") => body,
                 Some(b"gzip") => expand(&body, most).map_err(|error| self.request_error(&error))?,

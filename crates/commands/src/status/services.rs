@@ -438,15 +438,9 @@ impl Overview {
     }
 }
 
-/// Returns whether a line of a health report applies to this jurisdiction. A line about one
-/// jurisdiction begins with its code or the name of one of its groups. Any other line applies to
-/// all.
+/// Returns whether a line of a health report applies to this jurisdiction.
 fn applies_to_jurisdiction(line: &str, jurisdiction: Jurisdiction) -> bool {
-    let subject = line.split([':', '/']).next().unwrap_or_default();
-    subject
-        .parse::<Jurisdiction>()
-        .ok()
-        .is_none_or(|named| named == jurisdiction)
+    bailiwick_service::compat::jurisdiction_of(line).is_none_or(|named| named == jurisdiction)
 }
 
 /// Returns whether a service is ready for a jurisdiction. A connected service that sends no report

@@ -8,8 +8,8 @@ use std::sync::RwLock;
 use std::time::Duration;
 
 use bailiwick_transport::{
-    CallError, ConnectError, Connection, ExpectedPeer, Operation, Pool, Purpose, StreamError,
-    StreamReceiver, StreamSender,
+    CallError, ConnectError, Connection, ExpectedPeer, Operation, Pool, Procedure, Purpose,
+    StreamError, StreamReceiver, StreamSender,
 };
 use bailiwick_types::{Identity, NodeId, PeerRole, VaultNode};
 use bytes::Bytes;
@@ -92,7 +92,7 @@ pub(crate) trait Route: Send + Sync + 'static {
     fn call(
         &self,
         to: VaultNode,
-        operation: Operation,
+        procedure: Procedure,
         payload: Bytes,
         deadline: Duration,
     ) -> BoxFuture<'_, Result<Bytes, LinkError>>;
@@ -125,13 +125,13 @@ impl Route for Connections {
     fn call(
         &self,
         to: VaultNode,
-        operation: Operation,
+        procedure: Procedure,
         payload: Bytes,
         deadline: Duration,
     ) -> BoxFuture<'_, Result<Bytes, LinkError>> {
         Box::pin(async move {
             let connection = self.connection(to, Purpose::Interactive).await?;
-            Ok(connection.call(operation, payload, deadline).await?)
+            Ok(connection.call(procedure, payload, deadline).await?)
         })
     }
 
@@ -224,12 +224,12 @@ impl Links {
     pub(crate) async fn call(
         &self,
         to: NodeId,
-        operation: Operation,
+        procedure: impl Into<Procedure>,
         payload: Bytes,
         deadline: Duration,
     ) -> Result<Bytes, LinkError> {
         let to = self.known_peer(to)?;
-        let call = self.route.call(to, operation, payload, deadline);
+        let call = self.route.call(to, procedure.into(), payload, deadline);
         tokio::time::timeout(deadline, call)
             .await
             .map_err(|_| LinkError::Timeout)?

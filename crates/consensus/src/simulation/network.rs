@@ -8,7 +8,8 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bailiwick_transport::{
-    CallError, ConnectError, Operation, Purpose, StreamReceiver, StreamSender, open_in_memory,
+    CallError, ConnectError, Operation, Procedure, Purpose, StreamReceiver, StreamSender,
+    open_in_memory,
 };
 use bailiwick_types::{NodeId, VaultNode};
 use bytes::Bytes;
@@ -150,11 +151,12 @@ impl Route for SimulatedRoute {
     fn call(
         &self,
         to: VaultNode,
-        operation: Operation,
+        procedure: Procedure,
         payload: Bytes,
         _deadline: Duration,
     ) -> BoxFuture<'_, Result<Bytes, LinkError>> {
         Box::pin(async move {
+            let operation = procedure.operation().ok_or(CallError::NotServed)?;
             let Listener { host, alive } = self.reach(&to).await?;
             let (answer, answered) = oneshot::channel();
             let from = self.from;

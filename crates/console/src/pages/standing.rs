@@ -5,8 +5,7 @@
 use bailiwick_answer::Language;
 use bailiwick_api::desk::{RequestDetail, TaskKind};
 use bailiwick_api::queue::QueueEntry;
-use bailiwick_casework::comparison;
-use bailiwick_envelope::case::Awaited;
+use bailiwick_envelope::case::{Awaited, PendingStep};
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_policy::RuleId;
@@ -53,7 +52,7 @@ pub(crate) struct RequestFacts<'a> {
     deadline: Timestamp,
     lapses: Timestamp,
     is_emergency: bool,
-    waits_for: &'a [String],
+    steps: Vec<PendingStep>,
     unsent: Option<bool>,
     is_wrongly_entered: bool,
     /// The whole request. An entry of the reviewers' queue lacks it.
@@ -75,7 +74,7 @@ impl<'a> From<&'a RequestDetail> for RequestFacts<'a> {
             lapses: detail.lapses.0,
             is_emergency: case
                 .is_some_and(|case| case.priority == TicketPriority::Emergency.as_str()),
-            waits_for: &detail.waits_for,
+            steps: detail.steps(),
             unsent: detail.unsent,
             is_wrongly_entered: detail.wrongly_entered == Some(true),
             whole: Some(detail),
@@ -92,7 +91,7 @@ impl<'a> From<&'a QueueEntry> for RequestFacts<'a> {
             deadline: entry.due.0,
             lapses: entry.lapses.0,
             is_emergency: entry.priority == Some(TicketPriority::Emergency),
-            waits_for: &entry.waits_for,
+            steps: entry.steps(),
             unsent: None,
             is_wrongly_entered: false,
             whole: None,
@@ -144,6 +143,34 @@ impl Duty {
         )
     }
 
+    /// Returns whether the duty moves to another clerk when the case is handed over. The clerk who
+    /// entered a request must still sign its transcription.
+    pub(crate) fn can_be_assigned(self) -> bool {
+        match self {
+            Self::Task(TaskKind::Panel | TaskKind::CallBack | TaskKind::Transcription)
+            | Self::Compare
+            | Self::Decide
+            | Self::Decided
+            | Self::Check
+            | Self::Approve(..)
+            | Self::Release
+            | Self::Recipient => false,
+            Self::Open
+            | Self::Find
+            | Self::Send
+            | Self::EnterAgain
+            | Self::Missed
+            | Self::Findings
+            | Self::Task(_)
+            | Self::Notice => true,
+        }
+    }
+
+    /// Returns whether the duty is only to send the authority an answer or a letter.
+    pub(crate) fn is_reply(self) -> bool {
+        matches!(self, Self::Send | Self::Task(TaskKind::Letter))
+    }
+
     fn name(self, language: Language) -> &'static str {
         match self {
             Self::Open => language.of(desk::OPEN_ANSWER),
@@ -174,8 +201,8 @@ pub(crate) struct NextStep {
     pub(crate) due: Option<Deadline>,
     /// Whether the step is on the reader's to-do list.
     pub(crate) is_yours: bool,
-    /// The line of the request's `waits_for` from which the step comes, if any.
-    pub(crate) awaited: String,
+    /// The request's own step from which this one comes, if any.
+    pub(crate) awaited: Option<PendingStep>,
 }
 
 /// A deadline, formatted for display.
@@ -219,13 +246,13 @@ impl RequestStatus {
         let deadline = detail.deadline;
         let remaining = duty_after_review(reader, detail);
         let is_waiting = detail.state.is_open() || remaining.is_some();
-        let after_review = remaining.map(|duty| (duty, None, ""));
-        let awaited = detail.waits_for.iter().filter_map(|line| {
-            let (duty, by) = awaited_duty(reader, detail, line)?;
-            Some((duty, by, line.as_str()))
+        let after_review = remaining.map(|duty| (duty, None, None));
+        let awaited = detail.steps.iter().filter_map(|step| {
+            let (duty, by) = awaited_duty(reader, detail, step)?;
+            Some((duty, by, Some(step)))
         });
         let mut steps: Vec<NextStep> = Vec::new();
-        for (duty, by, line) in after_review.into_iter().chain(awaited) {
+        for (duty, by, step) in after_review.into_iter().chain(awaited) {
             if steps.iter().any(|known| known.duty == duty) {
                 continue;
             }
@@ -241,7 +268,7 @@ impl RequestStatus {
                 in_charge: in_charge(reader, detail, duty),
                 due: due.map(|due| Deadline::new(language, due, reader.now)),
                 is_yours: is_yours(reader, duty),
-                awaited: line.to_owned(),
+                awaited: step.cloned(),
             });
         }
         steps.sort_by_key(|step| !step.is_yours);
@@ -344,16 +371,16 @@ fn duty_after_review(reader: &Reader<'_>, detail: &RequestFacts<'_>) -> Option<D
     }
 }
 
-/// Translates one line of a request's `waits_for` into a duty and its own deadline.
+/// Translates one of a request's steps into a duty and its own deadline.
 fn awaited_duty(
     reader: &Reader<'_>,
     detail: &RequestFacts<'_>,
-    line: &str,
+    step: &PendingStep,
 ) -> Option<(Duty, Option<Timestamp>)> {
-    if line == comparison::AWAITED {
+    if *step == PendingStep::Comparison {
         return (detail.unsent != Some(false)).then_some((Duty::Compare, None));
     }
-    if let Some((kind, by)) = TaskKind::awaited(line) {
+    if let Some((kind, by)) = TaskKind::for_step(step) {
         let whole = detail.whole;
         let seat = reader
             .seat
@@ -382,7 +409,10 @@ fn awaited_duty(
         };
         return Some((duty, by.map(|by| by.0)));
     }
-    let duty = match Awaited::from_words(line)? {
+    let PendingStep::Action(action) = *step else {
+        return None;
+    };
+    let duty = match action {
         Awaited::Assessment(..) => Duty::Check,
         Awaited::Approvals(role, more) => Duty::Approve(role, more),
         Awaited::Releases(..) => Duty::Release,
@@ -445,6 +475,8 @@ fn in_charge(reader: &Reader<'_>, detail: &RequestFacts<'_>, duty: Duty) -> Stri
 
 #[cfg(test)]
 mod tests {
+    use bailiwick_envelope::case::Correction;
+
     use super::*;
     use crate::testing::{name, request};
 
@@ -551,10 +583,10 @@ mod tests {
     fn a_call_back_is_for_a_colleague_and_due_with_the_request() {
         let detail = RequestDetail {
             state: RequestState::Incomplete,
-            waits_for: vec![
-                "somebody other than clerk-1 to call the authority back by 2026-12-20T09:00:00Z"
-                    .to_owned(),
-            ],
+            waits_for: bailiwick_api::compat::waits_for(&[PendingStep::Correction(
+                Correction::CallBack(name("clerk-1")),
+                Timestamp::parse_rfc3339("2026-12-20T09:00:00Z").expect("a time"),
+            )]),
             ..request()
         };
         let standing = RequestStatus::new(&clerk(&name("mila"), detail.received_at.0), &detail);

@@ -86,6 +86,7 @@ pub(crate) fn explain_refusal(language: Language, refusal: &OrderRefusal) -> Exp
         basic: FieldError::new(refusal.field, refusal.code.as_str(), &refusal.reason),
         cause: refusal.cause,
         line: None,
+        matched: None,
     };
     explain(language, &error)
 }

@@ -23,7 +23,7 @@ use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::intake_notes::send_note;
 use bailiwick_casework::review::history::{self, Signers};
 use bailiwick_client::intake::find_request;
-use bailiwick_envelope::case::Awaited;
+use bailiwick_envelope::case::{Awaited, PendingStep};
 use bailiwick_envelope::statement::Stated;
 use bailiwick_import::account_list::look_in;
 use bailiwick_policy::intake_note::IntakeNote;
@@ -250,13 +250,15 @@ impl Desk {
         if let Some(case) = &mut detail.case {
             case.secret_until = Some(until.into());
         }
-        detail.waits_for.retain(|line| {
+        let mut steps = detail.steps();
+        steps.retain(|step| {
             !matches!(
-                Awaited::from_words(line),
-                Some(Awaited::Notice | Awaited::Secrecy(_))
+                step,
+                PendingStep::Action(Awaited::Notice | Awaited::Secrecy(_))
             )
         });
-        detail.waits_for.push(Awaited::Secrecy(until).to_string());
+        steps.push(Awaited::Secrecy(until).into());
+        detail.set_steps(&steps);
     }
 
     /// Lists the notices that need a clerk, the most urgent first. One that waits for the backend

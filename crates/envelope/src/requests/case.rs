@@ -1,7 +1,7 @@
 //! A vault's view of a request's current state: the decisions and releases so far, the logged facts
 //! about its order, and who must act next. The vault cannot decrypt the order itself.
 
-use std::fmt;
+mod compat;
 
 use bailiwick_types::{Name, RequestId, RequestState, Role, Slot, Timestamp};
 use serde::{Deserialize, Serialize};
@@ -133,66 +133,6 @@ pub enum Awaited {
     AuthorityNotice,
 }
 
-impl Awaited {
-    /// Parses the `Display` text, which is the form in which services exchange these values.
-    /// Returns `None` for any text that this release would not write.
-    pub fn from_words(words: &str) -> Option<Self> {
-        let parts = || words.split([' ', ';']);
-        let by = parts()
-            .find_map(|part| Timestamp::parse_rfc3339(part).ok())
-            .unwrap_or_default();
-        let role = parts()
-            .find_map(|part| part.parse().ok())
-            .unwrap_or(Role::Workflow);
-        let number: u8 = parts()
-            .find_map(|part| part.parse().ok())
-            .unwrap_or_default();
-        let slot = Slot::new(number).ok();
-        [
-            Self::Correction(by),
-            Self::Notification,
-            Self::EnforcingAuthority(by),
-            Self::Panel(number),
-            Self::Approvals(role, number),
-            Self::Releases(role, number),
-            Self::Recipient,
-            Self::Validation(by),
-            Self::Notice,
-            Self::Secrecy(by),
-            Self::AuthorityNotice,
-        ]
-        .into_iter()
-        .chain(slot.map(|slot| Self::Assessment(role, slot)))
-        .find(|candidate| candidate.to_string() == words)
-    }
-}
-
-impl fmt::Display for Awaited {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Assessment(role, slot) => write!(formatter, "{role} {slot} to assess"),
-            Self::Correction(by) => write!(formatter, "the authority to correct it by {by}"),
-            Self::Notification => formatter.write_str("somebody to notify the enforcing authority"),
-            Self::EnforcingAuthority(by) => {
-                write!(formatter, "the enforcing authority, until {by}")
-            }
-            Self::Panel(more) => write!(formatter, "{more} of the rights panel"),
-            Self::Approvals(role, more) => write!(formatter, "{more} {role} reviewers"),
-            Self::Releases(role, more) => write!(formatter, "{more} {role} members to release"),
-            Self::Recipient => formatter.write_str("the recipient"),
-            Self::Validation(by) => write!(formatter, "the order's validation by {by}"),
-            Self::Notice => formatter.write_str("notice to the subject"),
-            Self::Secrecy(until) => write!(
-                formatter,
-                "the end of secrecy at {until}; nobody may tell the subject before"
-            ),
-            Self::AuthorityNotice => formatter.write_str(
-                "the issuing authority to inform the subject; the provider must not do so",
-            ),
-        }
-    }
-}
-
 /// The action that an incomplete request needs, and who must take it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Correction {
@@ -210,42 +150,44 @@ pub enum Correction {
     Transcription(Name),
 }
 
-impl Correction {
-    /// Parses the text that describes a needed correction and its deadline.
-    pub fn from_words(words: &str) -> Option<(Self, Timestamp)> {
-        let (subject, by) = words.rsplit_once(" by ")?;
-        let by = Timestamp::parse_rfc3339(by).ok()?;
-        // Vaults of earlier releases end this sentence differently.
-        if subject.starts_with("the authority to sign the order") {
-            return Some((Self::Signature, by));
+/// A step that a request is waiting for. Unlike [`Awaited`], it says which correction an incomplete
+/// request needs, and it covers the steps that only a desk knows about.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum PendingStep {
+    /// The request needs this correction by this time.
+    Correction(Correction, Timestamp),
+    /// A second person must compare an order that found no records with its original.
+    Comparison,
+    /// Any other action. It is never [`Awaited::Correction`].
+    Action(Awaited),
+}
+
+impl From<Awaited> for PendingStep {
+    /// Assumes that a correction is one of the order itself.
+    fn from(awaited: Awaited) -> Self {
+        match awaited {
+            Awaited::Correction(by) => Self::Correction(Correction::Order, by),
+            action => Self::Action(action),
         }
-        let entered_by = subject.split(' ').nth(3).and_then(|name| name.parse().ok());
-        let clerk = subject.split(' ').next().and_then(|name| name.parse().ok());
-        [Self::OrderOrCallBack, Self::Order]
-            .into_iter()
-            .chain(entered_by.map(Self::CallBack))
-            .chain(clerk.map(Self::Transcription))
-            .find(|candidate| candidate.to_string() == subject)
-            .map(|candidate| (candidate, by))
     }
 }
 
-impl fmt::Display for Correction {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Signature => {
-                formatter.write_str("the authority to sign the order; then enter the signed one")
-            }
-            Self::CallBack(entered_by) => write!(
-                formatter,
-                "somebody other than {entered_by} to call the authority back"
-            ),
-            Self::OrderOrCallBack => {
-                formatter.write_str("the authority to correct it, or somebody else to call it back")
-            }
-            Self::Order => formatter.write_str("the authority to correct it"),
-            Self::Transcription(clerk) => write!(formatter, "{clerk} to sign the transcription"),
-        }
+/// A request with the steps that it is waiting for. It succeeds [`RequestView`], which is released
+/// and so cannot get further fields.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct RequestProgress<'view> {
+    /// The request, as a vault reports it.
+    pub view: &'view RequestView,
+    /// The steps, starting with those that block the request.
+    pub steps: Vec<PendingStep>,
+}
+
+impl<'view> RequestProgress<'view> {
+    /// Combines a request with its steps.
+    pub fn new(view: &'view RequestView, steps: Vec<PendingStep>) -> Self {
+        Self { view, steps }
     }
 }
 
@@ -258,72 +200,4 @@ pub enum RecallReason {
     NotValidated,
     /// A request of this later generation has replaced the request.
     Superseded(u32),
-}
-
-impl RecallReason {
-    /// The text of [`Self::NotValidated`].
-    pub const NOT_VALIDATED: &'static str = "not validated in time";
-    const SUPERSEDED: &'static str = "superseded by generation ";
-
-    /// Parses the reason of a recall. Returns `None` for any other text.
-    pub fn from_words(words: &str) -> Option<Self> {
-        match words.strip_prefix(Self::SUPERSEDED) {
-            Some(generation) => generation.parse().ok().map(Self::Superseded),
-            None => (words == Self::NOT_VALIDATED).then_some(Self::NotValidated),
-        }
-    }
-}
-
-impl fmt::Display for RecallReason {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::NotValidated => formatter.write_str(Self::NOT_VALIDATED),
-            Self::Superseded(generation) => write!(formatter, "{}{generation}", Self::SUPERSEDED),
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    const SOON: Timestamp = Timestamp(1_800_000_000_000_000);
-
-    #[test]
-    fn awaited_round_trips_through_its_text() {
-        let role = Role::LegalReview;
-        let slot = Slot::new(2).expect("a slot");
-        for awaited in [
-            Awaited::Assessment(role, slot),
-            Awaited::Approvals(role, 3),
-            Awaited::Releases(role, 3),
-            Awaited::Panel(2),
-            Awaited::EnforcingAuthority(SOON),
-            Awaited::Secrecy(SOON),
-            Awaited::AuthorityNotice,
-        ] {
-            assert_eq!(Awaited::from_words(&awaited.to_string()), Some(awaited));
-        }
-        assert_eq!(Awaited::from_words("3 judges"), None);
-    }
-
-    #[test]
-    fn correction_round_trips_through_its_text() {
-        for lacking in [
-            Correction::Signature,
-            Correction::CallBack("anna".parse().expect("a name")),
-            Correction::Transcription("anna".parse().expect("a name")),
-            Correction::OrderOrCallBack,
-            Correction::Order,
-        ] {
-            let words = format!("{lacking} by {SOON}");
-            assert_eq!(Correction::from_words(&words), Some((lacking, SOON)));
-        }
-        let earlier =
-            format!("the authority to sign the order, which nobody can approve without by {SOON}");
-        assert_eq!(
-            Correction::from_words(&earlier),
-            Some((Correction::Signature, SOON))
-        );
-    }
 }

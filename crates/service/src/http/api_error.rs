@@ -27,6 +27,9 @@ pub struct ApiError {
     /// The line of an uploaded file at which the error was found.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub line: Option<u64>,
+    /// The number of records that a request matches at least, if that is more than its cap.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub matched: Option<u32>,
 }
 
 impl From<FieldError> for ApiError {
@@ -35,6 +38,7 @@ impl From<FieldError> for ApiError {
             basic,
             cause: None,
             line: None,
+            matched: None,
         }
     }
 }
@@ -59,6 +63,11 @@ pub(super) fn with_error_details(mut schemas: Value) -> Value {
             "minimum": 0,
             "description": "The line of an uploaded file at which the error was found.",
         });
+        properties["matched"] = json!({
+            "type": "integer",
+            "minimum": 0,
+            "description": "The number of records that a request matches at least, if that is more than its cap.",
+        });
     }
     schemas
 }
@@ -78,6 +87,7 @@ mod tests {
 
         error.cause = Some(ErrorCause::NoAccountColumn);
         error.line = Some(3);
+        error.matched = Some(140);
         let mut body = json!(ApiErrorBody { error });
         assert_eq!(body["error"]["cause"], "no_account_column");
         let released = ErrorBody::deserialize(&body).expect("the released type");

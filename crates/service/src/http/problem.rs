@@ -7,7 +7,7 @@ use axum::http::{HeaderName, HeaderValue, StatusCode};
 use axum::response::{IntoResponse, Response};
 use bailiwick_api::Refusal;
 use bailiwick_api::edge::FieldError;
-use bailiwick_client::{CallFailure, SendError};
+use bailiwick_client::{CallFailure, SendError, VaultRefusal};
 use bailiwick_policy::{ErrorCause, OrderRefusal};
 use bailiwick_types::RejectionCode;
 
@@ -132,7 +132,11 @@ impl Problem {
                 // Many messages begin with the field's name, which need not be shown twice.
                 let reason = message.strip_prefix(&format!("{field}: "));
                 let reason = reason.unwrap_or(message);
-                Self::new(StatusCode::CONFLICT, field, code.as_str(), reason)
+                let mut conflict = Self::new(StatusCode::CONFLICT, field, code.as_str(), reason);
+                if let VaultRefusal::OverCap { found, .. } = refusal.into() {
+                    conflict.error.matched = Some(found);
+                }
+                conflict
             }
             Refusal::Malformed(_) => problem(StatusCode::BAD_GATEWAY, "service", "version"),
             Refusal::Store => problem(StatusCode::BAD_GATEWAY, "service", "store"),

@@ -94,6 +94,11 @@ pub trait Health: Send + Sync + 'static {
         Vec::new()
     }
 
+    /// Returns whether the service is a vault with a damaged replica.
+    fn has_damage(&self) -> bool {
+        false
+    }
+
     /// Returns the id of the service's cluster, if it knows it.
     fn cluster(&self) -> Option<ClusterId> {
         None
@@ -141,6 +146,10 @@ pub struct HealthReport {
     /// The problems that do not stop the service from being ready, one line each.
     #[serde(default)]
     pub degraded: Vec<String>,
+    /// Whether the service is a vault with a damaged replica. Earlier releases do not report it, so
+    /// use [`Self::has_damage`].
+    #[serde(default)]
+    pub damaged: Option<bool>,
     /// The program's version.
     pub version: String,
     /// The service's current time, in seconds since 1970.
@@ -171,6 +180,7 @@ impl HealthReport {
             standby: state == HealthState::Standby,
             missing,
             degraded,
+            damaged: Some(service.has_damage()),
             version: env!("CARGO_PKG_VERSION").to_owned(),
             server_time_utc: clock::now().seconds(),
             cluster_id: service.cluster().map(|cluster| cluster.to_string()),

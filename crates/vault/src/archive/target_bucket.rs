@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use anyhow::{Context, anyhow, bail};
-use bailiwick_client::web::{Web, WebError};
+use bailiwick_client::web::Web;
 use bailiwick_service::config::BucketSection;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use bytes::Bytes;
@@ -30,8 +30,6 @@ const PAGE_BYTES: usize = 4 << 20;
 const MAX_PAGES: usize = 5000;
 /// The most characters of a server's error that are shown.
 const MESSAGE_CHARACTERS: usize = 200;
-/// The HTTP client's reason for an answer above its limit.
-const TOO_LARGE: &str = "length limit exceeded";
 
 /// Returns the name after which a listing that has reached this name should go on, if it may leave
 /// out those between them.
@@ -115,7 +113,7 @@ impl Bucket {
         let credentials = self.read_credentials().await?;
         let path = self.signed_path(&self.signer.get_object(Some(&credentials), name))?;
         let answer = match self.web.get(&path, OBJECT_BYTES).await {
-            Err(WebError::Unreachable { reason, .. }) if reason == TOO_LARGE => return Ok(None),
+            Err(error) if error.is_too_large() => return Ok(None),
             answer => answer?,
         };
         match answer {

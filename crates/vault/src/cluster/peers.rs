@@ -31,8 +31,8 @@ impl Vault {
             .unwrap_or(Err(Refusal::Unavailable))
     }
 
-    /// Calls another vault over the connections of Raft, which carry only calls that have an
-    /// `Operation`. Returns `None` if the vault does not answer within `deadline`.
+    /// Calls another vault over the connections of Raft. Returns `None` if the vault does not
+    /// answer within `deadline`.
     pub(crate) async fn ask_node_within<Request: Serialize, Reply: DeserializeOwned>(
         &self,
         to: NodeId,
@@ -40,19 +40,20 @@ impl Vault {
         request: &Request,
         deadline: Duration,
     ) -> Option<Result<Reply, Refusal>> {
-        let Some(operation) = call.procedure().operation() else {
-            return Some(Err(calls::unknown_operation(call.procedure())));
-        };
+        let procedure = call.procedure();
         let payload = match encode_message(request) {
             Ok(payload) => payload,
             Err(refusal) => return Some(Err(refusal)),
         };
-        match self.host.ask(to, operation, payload, deadline).await {
+        match self.host.ask(to, procedure, payload, deadline).await {
             Ok(reply) => Some(decode_message(&reply)),
             Err(AskError::Refused(refusal)) => {
                 Some(Err(codec::decode(&refusal).unwrap_or(Refusal::Unavailable)))
             }
-            Err(AskError::NoAnswer(_)) => None,
+            Err(AskError::NotServed) if procedure.operation().is_none() => {
+                Some(Err(calls::unknown_operation(procedure)))
+            }
+            Err(AskError::NotServed | AskError::NoAnswer(_)) => None,
         }
     }
 

@@ -37,6 +37,15 @@ impl Health for Vault {
         missing
     }
 
+    fn has_damage(&self) -> bool {
+        self.host.has_damaged_log()
+            || self
+                .host
+                .group_status()
+                .iter()
+                .any(|group| self.host.is_damaged(group.id))
+    }
+
     fn cluster(&self) -> Option<ClusterId> {
         Some(self.local_directory()?.cluster)
     }

@@ -1,7 +1,7 @@
 //! Reports the status of this vault and of the groups that it hosts.
 
 use bailiwick_api::Refusal;
-use bailiwick_api::cluster::{GroupStatus, NodeStatus};
+use bailiwick_api::cluster::{GroupStatus, NodeStatus, ReplicaCondition, ReplicaStatus};
 use bailiwick_consensus::GroupKind;
 use bailiwick_shard::query;
 
@@ -11,7 +11,20 @@ use crate::queries::read_inline;
 impl Vault {
     /// Returns this vault's status, read from its own replicas.
     pub(crate) async fn status(&self) -> Result<NodeStatus, Refusal> {
-        let mut groups = Vec::new();
+        let replicas = self.replica_status()?;
+        Ok(NodeStatus {
+            node: self.config.node,
+            name: self.config.name.clone(),
+            region: self.config.region.clone(),
+            version: env!("CARGO_PKG_VERSION").to_owned(),
+            started_at: self.started_at,
+            groups: replicas.into_iter().map(GroupStatus::from).collect(),
+        })
+    }
+
+    /// Returns the status of each of this vault's replicas.
+    pub(crate) fn replica_status(&self) -> Result<Vec<ReplicaStatus>, Refusal> {
+        let mut replicas = Vec::new();
         for status in self.host.group_status() {
             let shard = match status.kind {
                 GroupKind::Directory => None,
@@ -24,21 +37,20 @@ impl Vault {
                 },
                 _ => None,
             };
-            groups.push(GroupStatus {
+            let condition = if self.host.is_damaged(status.id) {
+                ReplicaCondition::Damaged
+            } else if self.leaving.load().contains(&status.id) {
+                ReplicaCondition::Leaving
+            } else {
+                ReplicaCondition::Sound
+            };
+            let group = GroupStatus {
                 id: status.id,
                 shard,
                 leader: status.leader,
                 term: status.term,
                 last_log: status.last_log,
-                // Two vaults must not each delete their replica because the other still has one,
-                // and no vault may count on a damaged one.
-                applied: if self.leaving.load().contains(&status.id)
-                    || self.host.is_damaged(status.id)
-                {
-                    0
-                } else {
-                    status.applied
-                },
+                applied: status.applied,
                 voters: status
                     .members
                     .iter()
@@ -48,15 +60,9 @@ impl Vault {
                 records: info.as_ref().map_or(0, |info| info.records),
                 leaves: info.as_ref().map_or(0, |info| info.leaves),
                 frozen: info.is_some_and(|info| info.frozen.is_some()),
-            });
+            };
+            replicas.push(ReplicaStatus::new(group, condition));
         }
-        Ok(NodeStatus {
-            node: self.config.node,
-            name: self.config.name.clone(),
-            region: self.config.region.clone(),
-            version: env!("CARGO_PKG_VERSION").to_owned(),
-            started_at: self.started_at,
-            groups,
-        })
+        Ok(replicas)
     }
 }

@@ -7,7 +7,6 @@
 
 use std::collections::BTreeMap;
 
-use bailiwick_client::calls;
 use bailiwick_consensus::GroupReport;
 use bailiwick_shard::directory::{ClusterView, GroupEntry};
 use bailiwick_shard::query;
@@ -55,14 +54,9 @@ impl Vault {
         others.dedup();
         let id = group.id;
         let asked = others.into_iter().map(|node| async move {
-            let known = self
-                .ask_node(node, calls::STATUS, &())
-                .await
-                .ok()?
-                .groups
-                .into_iter()
-                .find(|known| known.id == id)?;
-            Some((node, known.applied))
+            let replicas = self.ask_replica_status(node).await.ok()?;
+            let replica = replicas.iter().find(|replica| replica.group.id == id)?;
+            Some((node, replica.dependable_entry()?))
         });
         let applied = join_all(asked).await.into_iter().flatten().collect();
         is_safe(group, upto, &applied, self.fewest_copies(id))

@@ -112,8 +112,10 @@ impl Vault {
         peer: &Identity,
         message: LookUpConfirmations,
     ) -> Result<Evidence, Refusal> {
-        self.versions
-            .serve(LOOKUPS_AT_ONCE, calls::LOOK_UP_CONFIRMATIONS)?;
+        self.versions.serve(
+            Feature::CombinedLookups.version(),
+            calls::LOOK_UP_CONFIRMATIONS,
+        )?;
         let shard = message.shard;
         self.check_enrolled(peer, shard).await?;
         let key = key(&peer.id, Operation::LogLookups, |e| {

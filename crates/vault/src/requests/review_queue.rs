@@ -1,12 +1,12 @@
 //! Serves the review queue, which lists the open requests with their deadlines and the people that
 //! each is waiting for.
 
-use bailiwick_api::Refusal;
-use bailiwick_api::order::Awaited;
+use bailiwick_api::order::{Awaited, PendingStep};
 use bailiwick_api::queue::{
     LegalCategory, Needed, OfficePage, OfficeQueue, QUEUE_PAGE, QueueEntry, QueuePage, ReviewQueue,
     Seat,
 };
+use bailiwick_api::{Refusal, compat};
 use bailiwick_policy::next_step;
 use bailiwick_service::clock;
 use bailiwick_shard::office_queue::{OfficeQuery, office_queue};
@@ -79,36 +79,41 @@ fn queue_entries(
     found
         .into_iter()
         .map(|found| {
-            let waits_for = describe_awaited(store, &found, now)?;
-            Ok(queue_entry(found, waits_for, custody, now))
+            let steps = pending_steps(store, &found, now)?;
+            Ok(queue_entry(found, &steps, custody, now))
         })
         .collect()
 }
 
-/// Returns a description of what a request is waiting for. For an incomplete order, the missing
+/// Returns the steps that a request is waiting for. For an incomplete order, the missing
 /// items are taken from the approvers' assessments.
-fn describe_awaited(
+fn pending_steps(
     store: &dyn ReadStore,
     found: &queue::QueueEntry,
     now: Timestamp,
-) -> Result<Vec<String>, StoreError> {
+) -> Result<Vec<PendingStep>, StoreError> {
     // The request came without a ticket, so reading it would add nothing to its queue row. A page
     // may have hundreds of these.
     if found.priority.is_none() {
-        return Ok(next_step::unsigned_waits_for(&found.awaited));
+        return Ok(next_step::unsigned_steps(&found.awaited));
     }
     let is_incomplete = |item: &Awaited| matches!(item, Awaited::Correction(_));
     if found.awaited.iter().any(is_incomplete)
         && let Some(view) = query::request(store, found.id, now)?
     {
-        return Ok(next_step::waits_for(&view));
+        return Ok(next_step::progress(&view).steps);
     }
-    Ok(found.awaited.iter().map(ToString::to_string).collect())
+    Ok(found
+        .awaited
+        .iter()
+        .copied()
+        .map(PendingStep::from)
+        .collect())
 }
 
 fn queue_entry(
     found: queue::QueueEntry,
-    waits_for: Vec<String>,
+    steps: &[PendingStep],
     custody: Jurisdiction,
     now: Timestamp,
 ) -> QueueEntry {
@@ -142,7 +147,7 @@ fn queue_entry(
         lapses: found.lapses.into(),
         overdue: found.place.due <= now,
         priority: found.priority,
-        waits_for,
+        waits_for: compat::waits_for(steps),
         needed,
         undecided: found
             .undecided

@@ -1,12 +1,12 @@
 //! Shows which clerk is in charge of a case, and lets clerks take the case or hand it over.
 
 use axum::response::{IntoResponse, Redirect, Response};
-use bailiwick_api::desk::{Assignment, Handover, RequestDetail, TaskKind};
+use bailiwick_api::desk::{Assignment, Handover};
 use bailiwick_types::{Digest, Name};
 use serde::Deserialize;
 
 use crate::page_error::PageError;
-use crate::pages::standing::{Duty, RequestStatus};
+use crate::pages::standing::RequestStatus;
 use crate::visit::{Fields, PathParameters, Visit, own_path, parse_field};
 use crate::words::team;
 
@@ -63,19 +63,10 @@ pub(super) async fn read(visit: &Visit, id: Digest) -> Result<Option<Assignment>
 }
 
 /// Gives `assignee` the steps of a request that would otherwise fall to the clerk who entered it.
-/// That clerk must still sign the transcription.
-pub(super) fn assign_steps(
-    status: &mut RequestStatus,
-    detail: &RequestDetail,
-    assignee: Option<&Name>,
-) {
+pub(super) fn assign_steps(status: &mut RequestStatus, assignee: Option<&Name>) {
     let Some(assignee) = assignee else { return };
     for step in &mut status.steps {
-        let is_personal = matches!(
-            step.duty,
-            Duty::Task(TaskKind::Transcription) | Duty::Decide
-        );
-        if !is_personal && step.in_charge == detail.entered_by.as_str() {
+        if step.duty.can_be_assigned() {
             step.in_charge = assignee.to_string();
         }
     }

@@ -40,7 +40,7 @@ use crate::pages::{Shell, page};
 use crate::visit::{Fields, PathParameters, Visit};
 use crate::words::errors::{self, Explanation};
 use crate::words::reasons::LocalisedReason;
-use crate::words::{self, case, desk, team};
+use crate::words::{self, desk, team};
 
 /// The HTTP status with which the desk rejects an invalid order.
 const INVALID_ORDER_STATUS: StatusCode = StatusCode::UNPROCESSABLE_ENTITY;
@@ -304,7 +304,7 @@ async fn order_page(
     let is_entered = draft.arrival.iter().any(|it| it.entered_order.is_some());
     let assignment = assignment::read(&visit, id).await?;
     Ok(page(&OrderPage {
-        headline: headline(&visit, &draft, &facts, &stand),
+        headline: headline(&visit, &draft, &stand),
         ready: match evidence {
             _ if draft.is_preservation() => [
                 visit.say(words::arrival::PRESERVATION_READY),
@@ -532,19 +532,12 @@ fn problems_of(
     .collect()
 }
 
-fn headline(visit: &Visit, draft: &OrderDraft, facts: &[Fact], stand: &DraftStatus) -> String {
+fn headline(visit: &Visit, draft: &OrderDraft, stand: &DraftStatus) -> String {
     if let Some(Ok((order, _))) = &stand.order {
         let authority = visit.console.authority(&order.authority);
         return format!("{authority} ({}), {}", order.forum, order.reference);
     }
-    let known: Vec<&str> = facts
-        .iter()
-        .filter(|fact| {
-            [visit.say(case::AUTHORITY), visit.say(case::REFERENCE)].contains(&fact.name)
-        })
-        .flat_map(|fact| &fact.values)
-        .map(|value| value.text.as_str())
-        .collect();
+    let known = said::authority_and_reference(visit, draft, stand);
     match &draft.arrival {
         _ if !known.is_empty() => known.join(", "),
         Some(arrival) if !arrival.title.is_empty() => arrival.title.clone(),

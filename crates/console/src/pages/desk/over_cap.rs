@@ -1,7 +1,7 @@
 //! Tells a clerk that an order matches more records than its limit allows, and offers the field that raises the limit.
 
 use bailiwick_answer::Language;
-use bailiwick_types::{Jurisdiction, RejectionCode};
+use bailiwick_types::Jurisdiction;
 
 use super::fields::Field;
 use crate::page_error::PageError;
@@ -13,16 +13,12 @@ pub(super) const CAP_FIELD: &str = "cap";
 
 /// Returns how many records an order matches at least, if it was refused for matching too many.
 ///
-/// Vaults report the number only in their message. Counting can stop early, so more may exist.
+/// Counting can stop early, so more may exist.
 pub(super) fn matched_records(error: &PageError) -> Option<u32> {
     let PageError::Refused { error, .. } = error else {
         return None;
     };
-    if error.basic.code != RejectionCode::RequestOverCap.as_str() {
-        return None;
-    }
-    let mut words = error.basic.message.split(' ');
-    words.find_map(|word| word.parse().ok())
+    error.matched_records()
 }
 
 /// Explains the refusal. `allowed` is the highest limit that the policy accepts.

@@ -11,6 +11,7 @@ use bailiwick_api::console::{CaseFile, OrderSheet, Possible};
 use bailiwick_api::desk::{
     KeptOrder, OfRequest, RequestDetail, SignerDetail, TaskKind, Withdrawal,
 };
+use bailiwick_envelope::case::PendingStep;
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_policy::Order;
@@ -177,7 +178,7 @@ async fn request_page(
         None => None,
     };
     let assignee = assignment.as_ref().and_then(|(_, it)| it.assignee.as_ref());
-    assignment::assign_steps(&mut head.standing, detail, assignee);
+    assignment::assign_steps(&mut head.standing, assignee);
     head.clerk = assignee.unwrap_or(&detail.entered_by).to_string();
     let standing = &head.standing;
     let panel = panel_form(visit, detail, signer, open);
@@ -304,7 +305,7 @@ fn step(
             commands: commands(visit, detail, signer, TaskKind::Panel).filter(|_| !decides),
             ..told(tables::panel_how(language, false))
         },
-        Duty::Task(kind) => to_do(visit, detail, signer, kind, &next.awaited),
+        Duty::Task(kind) => to_do(visit, detail, signer, kind, next.awaited.as_ref()),
         Duty::Open => told(&cases::how_to_open(
             language,
             &moments::at(language, detail.lapses.0),
@@ -369,14 +370,14 @@ fn authority_can_complete(detail: &RequestDetail) -> bool {
     open_rules(detail).any(|rule| question(rule as u8, Language::English).is_some())
 }
 
-/// Builds the instructions for a call, letter or notification. `awaited` is the line of the
-/// request's `waits_for` that asks for it.
+/// Builds the instructions for a call, letter or notification. `awaited` is the request's step
+/// that asks for it.
 fn to_do(
     visit: &Visit,
     detail: &RequestDetail,
     signer: &SignerDetail,
     kind: TaskKind,
-    awaited: &str,
+    awaited: Option<&PendingStep>,
 ) -> Step {
     let calls = matches!(
         kind,

@@ -27,17 +27,44 @@ pub(super) fn facts(visit: &Visit, draft: &OrderDraft, stand: &DraftStatus) -> V
     }
 }
 
-/// Lists the fields that a clerk has typed in from a request to preserve records.
-fn preservation_facts(visit: &Visit, stand: &DraftStatus) -> Vec<Fact> {
-    let typed = |name, key: &str| texts(name, stand.filled.texts(key).to_vec());
-    let authority = stand
+/// Returns the authority and the reference of an order that is not complete, as far as they are
+/// known.
+pub(super) fn authority_and_reference(
+    visit: &Visit,
+    draft: &OrderDraft,
+    stand: &DraftStatus,
+) -> Vec<String> {
+    match &*draft.source {
+        Source::Received(received) => received
+            .issuing
+            .name
+            .iter()
+            .chain(&received.reference)
+            .cloned()
+            .collect(),
+        _ if draft.is_preservation() => typed_authority(visit, stand)
+            .into_iter()
+            .chain(stand.filled.texts("reference").iter().cloned())
+            .collect(),
+        _ => Vec::new(),
+    }
+}
+
+/// Returns the name of the registered authority that a clerk has chosen.
+fn typed_authority(visit: &Visit, stand: &DraftStatus) -> Option<String> {
+    stand
         .filled
         .value("authority")
         .filter(|_| !stand.is_unregistered())
         .and_then(|id| id.parse::<Name>().ok())
-        .map(|id| visit.console.authority(&id));
+        .map(|id| visit.console.authority(&id))
+}
+
+/// Lists the fields that a clerk has typed in from a request to preserve records.
+fn preservation_facts(visit: &Visit, stand: &DraftStatus) -> Vec<Fact> {
+    let typed = |name, key: &str| texts(name, stand.filled.texts(key).to_vec());
     [
-        texts(visit.say(case::AUTHORITY), authority),
+        texts(visit.say(case::AUTHORITY), typed_authority(visit, stand)),
         typed(visit.say(case::REFERENCE), "reference"),
         typed(visit.say(case::LEGAL_BASIS), "legal_basis"),
         typed(visit.say(case::ACCOUNTS), "scope.subjects"),

@@ -5,9 +5,8 @@ use axum::extract::multipart::{Multipart, MultipartRejection};
 use axum::response::Response;
 use bailiwick_answer::Language;
 use bailiwick_api::desk::{OrderPackage, RequestDetail, SignerDetail, TaskKind};
-use bailiwick_casework::comparison;
 use bailiwick_envelope::Canonical;
-use bailiwick_envelope::case::{Awaited, Correction};
+use bailiwick_envelope::case::{Awaited, Correction, PendingStep};
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_envelope::ticket::OrderValidation;
@@ -68,14 +67,15 @@ pub(super) fn state_form(
 
 /// Returns the facts that a person can state about a request after doing a to-do item of this kind,
 /// such as a call-back.
-pub(super) fn facts_of(kind: TaskKind, waits_for: &str) -> &'static [Fact] {
-    let lacking = Correction::from_words(waits_for).map(|(lacking, _)| lacking);
+pub(super) fn facts_of(kind: TaskKind, awaited: Option<&PendingStep>) -> &'static [Fact] {
+    let takes_call = matches!(
+        awaited,
+        Some(PendingStep::Correction(Correction::OrderOrCallBack, _))
+    );
     match kind {
         TaskKind::CallBack => &[Fact::Confirmed, Fact::Denied],
         // A second call-back is needed if some approvers did not accept the first.
-        TaskKind::Correction if lacking == Some(Correction::OrderOrCallBack) => {
-            &[Fact::Confirmed, Fact::Denied]
-        }
+        TaskKind::Correction if takes_call => &[Fact::Confirmed, Fact::Denied],
         TaskKind::Transcription => &[Fact::Transcribed],
         TaskKind::Notification => &[Fact::Notified],
         TaskKind::Clearance => &[Fact::Cleared, Fact::Objected],
@@ -87,16 +87,12 @@ pub(super) fn facts_of(kind: TaskKind, waits_for: &str) -> &'static [Fact] {
 /// Returns the facts that can be stated about a request in its current state, even if nothing on
 /// the clerks' to-do list asks for them.
 pub(super) fn facts_in(detail: &RequestDetail) -> Vec<Fact> {
+    let steps = detail.steps();
     let facts: &[Fact] = match detail.state {
         state if state.is_open() => &[Fact::Withdrawn],
         RequestState::Closed => &[Fact::Annulled],
         // A typed order has this as its next step. A signed one needs it only if a target is doubtful.
-        RequestState::NoData
-            if !detail
-                .waits_for
-                .iter()
-                .any(|line| line == comparison::AWAITED) =>
-        {
+        RequestState::NoData if !steps.contains(&PendingStep::Comparison) => {
             &[Fact::NoticeSettled, Fact::Compared]
         }
         state if state.is_disclosed() => &[Fact::NoticeSettled, Fact::Annulled, Fact::Objected],
@@ -107,11 +103,10 @@ pub(super) fn facts_in(detail: &RequestDetail) -> Vec<Fact> {
         .iter()
         .flat_map(|case| &case.statements)
         .any(|said| said.what == Fact::NoticeSettled.word());
-    let is_secret =
-        |waits_for: &String| matches!(Awaited::from_words(waits_for), Some(Awaited::Secrecy(_)));
+    let is_secret = |step: &PendingStep| matches!(step, PendingStep::Action(Awaited::Secrecy(_)));
     // A search discloses nothing to the authority, so there is no user to notify.
     let is_search = detail.purpose == Purpose::Search;
-    let is_over = is_search || is_told || detail.waits_for.iter().any(is_secret);
+    let is_over = is_search || is_told || steps.iter().any(is_secret);
     facts
         .iter()
         .filter(|fact| !(is_over && **fact == Fact::NoticeSettled))
@@ -396,7 +391,11 @@ mod tests {
     fn buttons_follow_what_a_request_waits_for() {
         let by = Timestamp(1_800_000_000_000_000);
         let offers_call = |lacking: Correction| {
-            facts_of(TaskKind::Correction, &format!("{lacking} by {by}")).contains(&Fact::Confirmed)
+            facts_of(
+                TaskKind::Correction,
+                Some(&PendingStep::Correction(lacking, by)),
+            )
+            .contains(&Fact::Confirmed)
         };
         assert!(offers_call(Correction::OrderOrCallBack));
         assert!(!offers_call(Correction::Order));
@@ -406,7 +405,7 @@ mod tests {
             detail.state = RequestState::Delivered;
             detail.purpose = Purpose::Identify;
             detail.case = None;
-            detail.waits_for = vec![awaited.to_string()];
+            detail.set_steps(&[awaited.into()]);
             facts_in(&detail).contains(&Fact::NoticeSettled)
         };
         assert!(offers_notice(Awaited::Notice));

@@ -64,6 +64,8 @@ pub(super) struct Row {
     /// The request's jurisdiction, or `None` for an order with no request or with several.
     pub(super) jurisdiction: Option<Jurisdiction>,
     pub(super) task: &'static str,
+    /// Whether the task is only to send an answer or a letter.
+    is_reply: bool,
     pub(super) in_charge: String,
     pub(super) contact: String,
     pub(super) left: String,
@@ -88,7 +90,7 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
         let mut standing = RequestStatus::new(&reader, detail);
         let assigned = read.assigned.iter().find(|it| it.request == detail.id);
         let assignee = assigned.map(|it| &it.assignee);
-        assign_steps(&mut standing, detail, assignee);
+        assign_steps(&mut standing, assignee);
         let listed = rows.len();
         rows.extend(
             standing
@@ -119,11 +121,7 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
         }
     }
     // An order with several requests has one row: its most urgent task, unless that is only a letter about one part.
-    let replies = [
-        visit.say(desk::SEND_ANSWER),
-        desk::tables::task(visit.language, TaskKind::Letter),
-    ];
-    rows.sort_by_key(|row| (replies.contains(&row.task), row.instant));
+    rows.sort_by_key(|row| (row.is_reply, row.instant));
     let mut orders = BTreeSet::new();
     rows.retain(|row| row.jurisdiction.is_some() || orders.insert(row.link.clone()));
     cases.retain(|case| !orders.contains(&case.link));
@@ -291,6 +289,7 @@ fn row(
         reference: detail.reference.clone(),
         jurisdiction: Some(detail.jurisdiction),
         task: step.name,
+        is_reply: step.duty.is_reply(),
         in_charge: step.in_charge.clone(),
         contact: list
             .tasks
@@ -315,6 +314,7 @@ fn reminder_row(visit: &Visit, reminder: Reminder, now: Timestamp) -> Row {
         reference: reminder.reference,
         jurisdiction: Some(reminder.jurisdiction),
         task: reminder.task,
+        is_reply: false,
         in_charge: reminder.in_charge,
         contact: String::new(),
         left: moments::time_left(visit.language, due, now),
@@ -341,6 +341,7 @@ fn to_enter(visit: &Visit, arrival: &ArrivalDetail, now: Timestamp) -> Row {
         } else {
             language.of(arrival::TO_ENTER)
         },
+        is_reply: false,
         in_charge: (arrival.assignee.as_ref()).map_or_else(
             || language.of(cases::ANY_CLERK).to_owned(),
             ToString::to_string,

@@ -125,7 +125,7 @@ pub(super) async fn show(
         .and_then(|it| it.assignee);
     for detail in &case.requests {
         let mut status = RequestStatus::new(&reader, detail);
-        assignment::assign_steps(&mut status, detail, assignee.as_ref());
+        assignment::assign_steps(&mut status, assignee.as_ref());
         let is_uncompared = is_partial && awaits_comparison(&outline, detail);
         let is_ready = !is_uncompared && awaits_letter(&outline, detail, &status);
         let task = if is_uncompared {

@@ -1,0 +1,102 @@
+//! Stores facts in released messages that have no field for them, and reads them back.
+//!
+//! - A request's steps are the sentences in `waits_for`.
+//! - A damaged or leaving replica reports that it has applied nothing.
+
+use bailiwick_envelope::case::PendingStep;
+
+use crate::cluster::{GroupStatus, ReplicaCondition, ReplicaStatus};
+use crate::desk::{RequestDetail, TaskKind};
+use crate::moment::Moment;
+use crate::queue::QueueEntry;
+
+/// Returns the value of a message's field `waits_for` for these steps.
+pub fn waits_for(steps: &[PendingStep]) -> Vec<String> {
+    steps.iter().map(ToString::to_string).collect()
+}
+
+fn steps(waits_for: &[String]) -> Vec<PendingStep> {
+    waits_for
+        .iter()
+        .filter_map(|line| PendingStep::from_words(line))
+        .collect()
+}
+
+impl QueueEntry {
+    /// Returns the steps that the request is waiting for, as far as this release knows them.
+    pub fn steps(&self) -> Vec<PendingStep> {
+        steps(&self.waits_for)
+    }
+}
+
+impl RequestDetail {
+    /// Returns the steps that the request is waiting for, as far as this release knows them.
+    pub fn steps(&self) -> Vec<PendingStep> {
+        steps(&self.waits_for)
+    }
+
+    /// Replaces the steps that the request is waiting for.
+    pub fn set_steps(&mut self, steps: &[PendingStep]) {
+        self.waits_for = waits_for(steps);
+    }
+}
+
+impl TaskKind {
+    /// Works like [`Self::for_step`], for one line of a request's `waits_for`.
+    pub fn awaited(waits_for: &str) -> Option<(Self, Option<Moment>)> {
+        Self::for_step(&PendingStep::from_words(waits_for)?)
+    }
+}
+
+impl From<ReplicaStatus> for GroupStatus {
+    fn from(replica: ReplicaStatus) -> Self {
+        Self {
+            applied: replica.dependable_entry().unwrap_or(0),
+            ..replica.group
+        }
+    }
+}
+
+impl From<GroupStatus> for ReplicaStatus {
+    fn from(group: GroupStatus) -> Self {
+        let condition = match group.applied {
+            0 => ReplicaCondition::Unknown,
+            _ => ReplicaCondition::Sound,
+        };
+        Self::new(group, condition)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_types::GroupId;
+
+    use super::*;
+
+    #[test]
+    fn no_release_counts_on_a_damaged_or_leaving_replica() {
+        let group = GroupStatus {
+            id: GroupId(1),
+            shard: None,
+            leader: None,
+            term: 2,
+            last_log: 9,
+            applied: 7,
+            voters: Vec::new(),
+            records: 0,
+            leaves: 0,
+            frozen: false,
+        };
+        for (condition, dependable) in [
+            (ReplicaCondition::Sound, Some(7)),
+            (ReplicaCondition::Damaged, None),
+            (ReplicaCondition::Leaving, None),
+        ] {
+            let replica = ReplicaStatus::new(group.clone(), condition);
+            assert_eq!(replica.dependable_entry(), dependable);
+            let released = GroupStatus::from(replica);
+            assert_eq!(released.applied, dependable.unwrap_or(0));
+            assert_eq!(ReplicaStatus::from(released).dependable_entry(), dependable);
+        }
+    }
+}
