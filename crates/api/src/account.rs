@@ -176,6 +176,48 @@ impl DeleteAccount {
     }
 }
 
+/// The arguments of `Procedure::ReadAccountDeletions`. The reply has one [`AccountDeletions`] for each
+/// of up to 1,024 released records.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ReadAccountDeletions {
+    /// The shard that has the records.
+    pub shard: ShardId,
+    /// The disclosure request in full, because only the home group stores it.
+    pub request: DisclosureRequest,
+    /// Each record's position.
+    pub records: Vec<RecordPosition>,
+}
+
+impl ReadAccountDeletions {
+    /// Creates the message.
+    pub fn new(shard: ShardId, request: DisclosureRequest, records: Vec<RecordPosition>) -> Self {
+        Self {
+            shard,
+            request,
+            records,
+        }
+    }
+}
+
+/// The deletions of an account id between which a record lies.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct AccountDeletions {
+    /// When an earlier account with the same id was deleted, unless that was before the request's
+    /// window.
+    pub earlier: Option<Minute>,
+    /// When the record's own account was deleted.
+    pub own: Option<Minute>,
+}
+
+impl AccountDeletions {
+    /// Creates the reply for one record.
+    pub fn new(earlier: Option<Minute>, own: Option<Minute>) -> Self {
+        Self { earlier, own }
+    }
+}
+
 /// The arguments of `Operation::ReadKeptByPolicy`. For up to 1,024 released records, it asks
 /// whether each would still be stored if no hold or request protected it from deletion. The reply
 /// has one `bool` for each record.

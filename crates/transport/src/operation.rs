@@ -411,6 +411,8 @@ operations! {
     /// of an earlier release does not know this operation, and the answer then states no times of
     /// storage.
     ReadSessionHeaders = 0x070e, "read-session-headers", &[Recipient] => Vault;
+    /// Read when the accounts of released records were deleted.
+    ReadAccountDeletions = 0x0328, "read-account-deletions", &[Recipient] => Vault;
     /// Read which of a vault's replicas are damaged, stopped, stuck or waiting for the disk.
     ReadReplicaFaults = 0x023e, "read-replica-faults", &[Operator, Auditor] => Vault;
     /// Read the status of a vault's replicas, and whether each is damaged or leaving.

@@ -112,6 +112,8 @@ calls! {
     // Retention
     READ_RETENTION = ReadRetention: Call<session::ReadRetention, Option<RetentionTerms>>;
     DELETE_ACCOUNT = DeleteAccount: SignedCall<account::DeleteAccount, Option<Timestamp>>;
+    READ_ACCOUNT_DELETIONS = ReadAccountDeletions:
+        Call<account::ReadAccountDeletions, Vec<account::AccountDeletions>>;
     READ_KEPT_BY_POLICY = ReadKeptByPolicy: Call<account::ReadKeptByPolicy, Vec<bool>>;
     ERASE_SUBJECT = EraseSubject: SignedCall<hold::EraseSubject, hold::Erased>;
     ERASE_SUBJECT_PART = EraseSubjectPart: SignedCall<hold::EraseSubject, hold::Erased>;

@@ -1,6 +1,7 @@
 //! The client side of a disclosure: submitting an order, reviewing it, deciding on it, and opening
 //! the released records.
 
+mod account_deletions;
 pub mod case;
 pub mod holdings;
 pub mod intake;

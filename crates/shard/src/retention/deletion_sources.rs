@@ -51,6 +51,21 @@ pub(super) fn in_force(
     Ok(take_back(&mut deletions, &thefts).map_or(Some(stored), |first| first.previous))
 }
 
+/// Returns the times of the remembered deletions that led to the tombstone `in_force`, the earliest
+/// first. Those of stolen services are left out as far as they were taken back.
+pub(super) fn times(
+    store: &dyn ReadStore,
+    key: &[u8],
+    in_force: EventTime,
+) -> Result<Vec<EventTime>, StoreError> {
+    let mut deletions = read(store, DELETION_SOURCES, key)?.unwrap_or_default();
+    take_back(&mut deletions, &thefts::declared(store)?);
+    // Each deletion remembers the time of the one before it.
+    let earlier = deletions.iter().skip(1).filter_map(|next| next.previous);
+    let last = (!deletions.is_empty()).then_some(in_force);
+    Ok(earlier.chain(last).collect())
+}
+
 /// Notes that the calling edge has moved the tombstone under `key` on from `previous`.
 pub(super) fn note(
     machine: &mut Machine<'_>,

@@ -15,6 +15,7 @@
 //!
 //! Phone numbers that stay while they are in use are not found by such passes: see [`numbers`].
 
+pub(crate) mod account_deletions;
 pub(crate) mod backdated;
 mod cohorts;
 mod deletion_sources;

@@ -164,6 +164,33 @@ impl Lifetimes {
     }
 }
 
+/// Returns the record at a position with its subject, if this partition has it.
+pub(super) fn find_listed(
+    store: &dyn ReadStore,
+    place: &RecordPosition,
+) -> Result<Option<(SubjectPseudonym, ListedRecord)>, StoreError> {
+    let Some((period, session)) = sessions::locate_session(store, &place.sid)? else {
+        return Ok(None);
+    };
+    let position = Position {
+        session,
+        block: place.block,
+        index: place.index,
+    };
+    let Some(record) = record_at(store, (period, position))? else {
+        return Ok(None);
+    };
+    let key = subject_key(&record.subject, record.minute, record.category, position);
+    let listed = ListedRecord {
+        rank: Rank::from_bytes(&store.get(subjects(period), &key)?.unwrap_or_default()),
+        period,
+        position,
+        minute: record.minute,
+        category: record.category,
+    };
+    Ok(Some((record.subject, listed)))
+}
+
 /// Returns, for each of up to 1,024 records of a request's subjects, whether the policy alone keeps
 /// it. A user who asks for their own data must get no other record, because it would reveal a hold
 /// or a request. Returns `None` if this partition does not know the policy at present.
@@ -184,28 +211,12 @@ pub fn kept_by_policy(
         lifetimes.push((line.subject, Lifetimes::read(store, terms, &line.subject)?));
     }
     let is_kept = |place: &RecordPosition| -> Result<bool, StoreError> {
-        let Some((period, session)) = sessions::locate_session(store, &place.sid)? else {
+        let Some((owner, listed)) = find_listed(store, place)? else {
             return Ok(false);
-        };
-        let position = Position {
-            session,
-            block: place.block,
-            index: place.index,
-        };
-        let Some(record) = record_at(store, (period, position))? else {
-            return Ok(false);
-        };
-        let key = subject_key(&record.subject, record.minute, record.category, position);
-        let listed = ListedRecord {
-            rank: Rank::from_bytes(&store.get(subjects(period), &key)?.unwrap_or_default()),
-            period,
-            position,
-            minute: record.minute,
-            category: record.category,
         };
         lifetimes
             .iter()
-            .find(|(subject, _)| *subject == record.subject)
+            .find(|(subject, _)| *subject == owner)
             .map_or(Ok(false), |(_, of)| of.keeps(store, &listed, now))
     };
     places

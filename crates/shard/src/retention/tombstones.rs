@@ -46,6 +46,16 @@ pub(crate) fn read(
     in_force(store, &key, store.get(TOMBSTONES, &key)?)
 }
 
+/// Returns the known times at which a backend deleted a subject's account, the earliest first.
+pub(super) fn deletions(
+    store: &dyn ReadStore,
+    subject: &SubjectPseudonym,
+) -> Result<Vec<EventTime>, StoreError> {
+    read(store, subject)?.map_or(Ok(Vec::new()), |tombstone| {
+        deletion_sources::times(store, &key(subject), tombstone)
+    })
+}
+
 /// Decodes the tombstone under `key`, and takes back the deletions of stolen services.
 fn in_force(
     store: &dyn ReadStore,

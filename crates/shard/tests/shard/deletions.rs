@@ -379,3 +379,52 @@ fn a_users_own_answer_has_no_record_that_only_a_hold_keeps() {
     purge(&mut world);
     assert_eq!(ages(&world), [10].into(), "the law keeps these for 30 days");
 }
+
+/// The law keeps the records of both deleted accounts, so one request selects those of three users.
+#[test]
+fn a_recipient_learns_between_which_deletions_of_an_id_a_record_lies() {
+    let mut world = governed();
+    let start = world.now;
+    let days_ago = |days: u32| start.minus(DAY * days).minute();
+    for (stored, deleted) in [(10, Some(8)), (6, Some(4)), (2, None)] {
+        store(&mut world, 1, stored);
+        if let Some(last) = deleted.map(days_ago) {
+            let (shard, subject) = (world.shard, subject(1));
+            let body = CommandBody::DeleteAccount {
+                shard,
+                subject,
+                last,
+            };
+            world.by("edge-1", body);
+        }
+    }
+    let mut request = world.request(1, 1);
+    request.scope[0].from = Minute(0);
+    world.submit(&request);
+    let page = query::evidence(&world.store, request.id(), 0, 100);
+    let records = page.unwrap().unwrap().records;
+    let places = Vec::from_iter(records.iter().map(|listed| listed.label.position(0)));
+    let around = |request| {
+        let found = query::account_deletions(&world.store, request, &places).unwrap();
+        let minutes = records.iter().map(|listed| listed.label.minute);
+        Vec::from_iter(minutes.zip(found).collect::<BTreeSet<_>>())
+    };
+    let [first, second] = [8, 4].map(|days| Some(days_ago(days)));
+    let users = [
+        (days_ago(10), (None, first)),
+        (days_ago(6), (first, second)),
+        (days_ago(2), (second, None)),
+    ];
+    assert_eq!(around(&request), users);
+
+    let mut recent = request.clone();
+    recent.scope[0].from = days_ago(3);
+    assert_eq!(around(&recent)[2].1, (None, None), "before the window");
+    let mut foreign = request.clone();
+    foreign.scope[0].subject = subject(2);
+    assert!(
+        around(&foreign)
+            .iter()
+            .all(|(_, found)| *found == (None, None))
+    );
+}

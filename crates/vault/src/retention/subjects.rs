@@ -2,7 +2,9 @@
 //! telling which records belong in the answer when they ask for their data.
 
 use bailiwick_api::Refusal;
-use bailiwick_api::account::{DeleteAccount, DeleteAccountAt, ReadKeptByPolicy};
+use bailiwick_api::account::{
+    AccountDeletions, DeleteAccount, DeleteAccountAt, ReadAccountDeletions, ReadKeptByPolicy,
+};
 use bailiwick_api::hold::{EraseSubject, Erased};
 use bailiwick_client::calls;
 use bailiwick_envelope::preservation::ErasureReceipt;
@@ -113,6 +115,23 @@ impl Vault {
             Outcome::AccountDeleted { kept_until } => Ok(kept_until),
             outcome => Err(unexpected_outcome(&outcome)),
         }
+    }
+
+    /// Returns when the accounts of a released request's records were deleted.
+    pub(crate) async fn read_account_deletions(
+        &self,
+        recipient: &Name,
+        message: ReadAccountDeletions,
+    ) -> Result<Vec<AccountDeletions>, Refusal> {
+        self.check_released(recipient, message.shard, message.request.id())
+            .await?;
+        let found = self
+            .query(message.shard, move |store| {
+                query::account_deletions(store, &message.request, &message.records)
+            })
+            .await?;
+        let reply = |(earlier, own)| AccountDeletions::new(earlier, own);
+        Ok(found.into_iter().map(reply).collect())
     }
 
     /// Returns which of a released request's records would also exist without holds and requests.

@@ -1,0 +1,59 @@
+//! Tells a recipient between which deletions of an account id a released record lies.
+//!
+//! Only the deletions that a backend has reported count. A clerk's erasure leaves the account with
+//! its user.
+
+use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
+
+use bailiwick_envelope::rank::EventTime;
+use bailiwick_envelope::request::DisclosureRequest;
+use bailiwick_envelope::selection::RecordPosition;
+use bailiwick_types::Minute;
+use bailiwick_types::store::{ReadStore, StoreError};
+
+use super::subject_records::find_listed;
+use super::tombstones;
+use crate::state::PAGE;
+
+/// The minutes of the last deletion before a record, and of the first one after it.
+type Around = (Option<Minute>, Option<Minute>);
+
+/// Returns the deletions around each of up to 1,024 records of a request's subjects.
+///
+/// A deletion from before the request's window is hidden, and so is one after the request's end, so
+/// that a recipient cannot keep following an account.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn account_deletions(
+    store: &dyn ReadStore,
+    request: &DisclosureRequest,
+    places: &[RecordPosition],
+) -> Result<Vec<Around>, StoreError> {
+    let mut known = BTreeMap::new();
+    let mut found = Vec::new();
+    for place in places.iter().take(PAGE) {
+        let record = find_listed(store, place)?.and_then(|(subject, record)| {
+            let lines = request.scope.iter().filter(|line| line.subject == subject);
+            Some((subject, record.time(), lines.map(|line| line.from).min()?))
+        });
+        let Some((subject, time, window_start)) = record else {
+            found.push((None, None));
+            continue;
+        };
+        let deletions = match known.entry(subject) {
+            Entry::Occupied(entry) => entry.into_mut(),
+            Entry::Vacant(entry) => entry.insert(tombstones::deletions(store, &subject)?),
+        };
+        let is_later = |deletion: &&EventTime| tombstones::covers(Some(**deletion), time);
+        let earlier = deletions.iter().rfind(|deletion| !is_later(deletion));
+        let later = deletions.iter().find(is_later);
+        let [earlier, later] = [earlier, later].map(|deletion| deletion.map(|at| at.minute));
+        found.push((
+            earlier.filter(|minute| window_start <= *minute),
+            later.filter(|minute| *minute <= request.not_after.minute()),
+        ));
+    }
+    Ok(found)
+}
