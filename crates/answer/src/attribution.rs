@@ -13,7 +13,8 @@ use crate::cover::{AddressSearch, AddressUse};
 use crate::language::Language;
 use crate::package::AnswerRecord;
 use crate::pdf::Document;
-use crate::readable::{format_account, format_instant};
+use crate::readable::{continued, format_account, format_instant};
+use crate::record_words::{describe_event, format_time};
 
 /// The maximum number of logins of one account that the letter lists. The tables of records have
 /// all of them.
@@ -247,16 +248,48 @@ impl AddressSearch {
         record.account == account && record.value.parse() == Ok(self.address)
     }
 
-    /// Adds the letter's section about this address. `records` are all records of the answer.
+    /// Returns the reservations about the link between `account` and this address, for the first
+    /// page. `records` are all records of the answer.
+    pub(crate) fn reservations(
+        &self,
+        account: &str,
+        records: &[AnswerRecord],
+        language: Language,
+    ) -> Vec<String> {
+        let logins = self.logins(account, records);
+        let about_port = match logins.first() {
+            Some((closest, _)) => closest.warning(),
+            None => Some(PORT_NOT_SHOWN),
+        };
+        let is_suspect = logins.iter().any(|(_, login)| login.suspect);
+        about_port
+            .into_iter()
+            .chain(is_suspect.then_some(MAY_BE_FORGED))
+            .map(|texts| language.of(texts).to_owned())
+            .collect()
+    }
+
+    /// Adds the annex's section about this address. `records` are all records of the answer.
     pub(crate) fn add_to(
         &self,
         document: &mut Document,
         records: &[AnswerRecord],
         language: Language,
     ) {
-        let ruled_out = self.other_ports;
         let label = language.of(["IP address", "Adresse IP", "IP-Adresse"]);
-        document.heading(&format!("{label} {}", self.address));
+        let heading = format!("{label} {}", self.address);
+        document.section(&heading, &continued(&heading, language), |document| {
+            self.add_comparison(document, records, language);
+        });
+    }
+
+    fn add_comparison(
+        &self,
+        document: &mut Document,
+        records: &[AnswerRecord],
+        language: Language,
+    ) {
+        let ruled_out = self.other_ports;
         document.paragraph(language.of([
             "Our search looked for the address in a period of time. Several people can use one address at the same time. The count below covers only the records that this search examined, so there may have been further users.",
             "Notre recherche a porté sur l'adresse pendant une période donnée. Plusieurs personnes peuvent utiliser une même adresse au même moment. Le nombre ci-dessous ne porte que sur les données examinées par cette recherche, et il peut donc y avoir eu d'autres utilisateurs.",
@@ -286,9 +319,11 @@ impl AddressSearch {
         }
         for account in &self.accounts {
             let label = language.of(["Account:", "Compte :", "Konto:"]);
-            document.keep_together(60.0);
-            document.facts(&[(label, format_account(account, language))]);
-            add_logins(document, &self.logins(account, records), language);
+            let logins = self.logins(account, records);
+            document.together(|document| {
+                document.facts(&[(label, format_account(account, language))]);
+                add_logins(document, &logins, language);
+            });
         }
     }
 
@@ -348,18 +383,18 @@ impl AddressSearch {
 }
 
 fn add_logins(document: &mut Document, logins: &[(Comparison, &AnswerRecord)], language: Language) {
-    let Some((closest, _)) = logins.first() else {
-        document.text(language.of([
+    if logins.is_empty() {
+        document.paragraph(language.of([
             "We do not know the port or the second of the login that matched, because that record is encrypted and was not opened for this answer. An order for this account's IP addresses at that time would include it.",
             "Nous ne connaissons ni le port ni la seconde de la connexion trouvée, car cette donnée est chiffrée et n'a pas été ouverte pour cette réponse. Une injonction portant sur les adresses IP de ce compte à ce moment l'inclurait.",
             "Port und Sekunde der gefundenen Anmeldung kennen wir nicht, weil dieser Datensatz verschlüsselt ist und für diese Antwort nicht geöffnet wurde. Eine Anordnung zu den IP-Adressen dieses Kontos in dieser Zeit würde ihn umfassen.",
         ]));
-        document.paragraph(language.of(PORT_NOT_SHOWN));
         return;
-    };
+    }
     let heads = [
-        ["Login (UTC)", "Connexion (UTC)", "Anmeldung (UTC)"],
+        ["Time (UTC)", "Heure (UTC)", "Zeit (UTC)"],
         ["Source port", "Port source", "Quellport"],
+        ["Event", "Événement", "Ereignis"],
         [
             "Compared with your order",
             "Comparaison avec votre injonction",
@@ -372,18 +407,16 @@ fn add_logins(document: &mut Document, logins: &[(Comparison, &AnswerRecord)], l
         .take(LOGINS_LISTED)
         .map(|(comparison, login)| {
             [
-                format_instant(&login.at),
+                format_time(login),
                 login
                     .port
                     .map_or_else(|| unknown.to_owned(), |port| port.to_string()),
+                describe_event(login, language).to_owned(),
                 comparison.describe(language),
             ]
         });
     let heads = heads.map(|head| language.of(head));
-    document.table([150.0, 85.0, 240.0], heads, rows);
-    if logins.iter().any(|(_, login)| login.suspect) {
-        document.paragraph(language.of(MAY_BE_FORGED));
-    }
+    document.table([150.0, 68.0, 65.0, 192.0], heads, rows);
     let mut listed = logins.iter().take(LOGINS_LISTED);
     if listed.any(|(_, login)| login.port.is_none()) {
         document.paragraph(language.of(PORT_NOT_STORED));
@@ -394,9 +427,6 @@ fn add_logins(document: &mut Document, logins: &[(Comparison, &AnswerRecord)], l
             "Les données jointes contiennent d'autres connexions depuis cette adresse.",
             "Die beigefügten Datensätze enthalten weitere Anmeldungen von dieser Adresse.",
         ]));
-    }
-    if let Some(warning) = closest.warning() {
-        document.paragraph(language.of(warning));
     }
 }
 

@@ -2,12 +2,14 @@
 
 use std::net::IpAddr;
 
+use bailiwick_envelope::search::SearchGap;
 use bailiwick_types::{Category, Jurisdiction, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::authenticity::CertificateText;
 use crate::elsewhere::FormerHolder;
 use crate::links::Links;
+use crate::retention::RetentionLimit;
 
 /// The details of the order that an answer states in addition to its heading and records. Unknown
 /// details are omitted from the answer.
@@ -44,6 +46,15 @@ pub struct Cover {
     /// The times of storage whose data may be lost, as far as they can affect the answer.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub losses: Vec<Period>,
+    /// The stored records that the search for the order's numbers and addresses could not select.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub gaps: Vec<SearchGap>,
+    /// Whether that search may have missed some of the records that it selected.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_search_partial: bool,
+    /// The limits of retention that can have removed records of the period.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub retention: Vec<RetentionLimit>,
     /// The state that issued the order, whose courts the certificate of authenticity addresses.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub forum: Option<Jurisdiction>,

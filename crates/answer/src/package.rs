@@ -18,11 +18,12 @@ use serde::{Deserialize, Serialize};
 
 #[doc(hidden)]
 pub use crate::compat::NOT_KNOWN;
+use crate::confirmations::{self, LastConfirmation};
 use crate::cover::{Cover, Period};
 use crate::elsewhere::{self, Elsewhere};
 use crate::heading::Heading;
 use crate::language::Language;
-use crate::readable::AnswerDocument;
+use crate::order::print_package;
 
 /// The identifier of the package format that this version writes.
 pub const FORMAT: &str = "bailiwick-answer-1";
@@ -96,6 +97,17 @@ pub struct AnswerRecord {
     pub elsewhere: Elsewhere,
     /// The record's id.
     pub record: String,
+    /// For a phone number in a package, its last confirmation, if `at` is an earlier one.
+    #[serde(flatten)]
+    pub last_confirmation: Option<LastConfirmation>,
+    /// The minute in which the record's account was deleted. Later records under the same id belong
+    /// to a new account.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub account_deleted_at: Option<String>,
+    /// The minute in which an earlier account with the same id was deleted, unless that was before
+    /// the request's period.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub earlier_account_deleted_at: Option<String>,
 }
 
 impl AnswerRecord {
@@ -210,7 +222,7 @@ pub struct Package {
     pub escaped: BTreeSet<char>,
 }
 
-/// Builds the package of an answer. The records are sorted by account, kind and time.
+/// Builds the package of an answer. The records are sorted by account, user, kind and time.
 ///
 /// # Errors
 /// Returns [`PackageError`] if a file cannot be serialised.
@@ -220,26 +232,20 @@ pub fn package(
     language: Language,
     request: &str,
     salt: &Digest,
-    mut records: Vec<AnswerRecord>,
+    records: Vec<AnswerRecord>,
 ) -> Result<Package, PackageError> {
+    let mut records = confirmations::separate(records);
     records.sort_by_cached_key(|record| {
         (
             record.account.clone(),
+            record.account_deleted_at.is_none(),
+            record.account_deleted_at.clone(),
             record.kind.clone(),
             // Without its zone, a whole second sorts before its fractions.
             record.at.trim_end_matches('Z').to_owned(),
         )
     });
-    // A phone number has a record for each time that it was confirmed. List each period only once.
-    // Two periods have the same start if the number ended and came back within a minute.
-    let mut numbers = BTreeSet::new();
-    records.retain(|record| {
-        let is_first = |from: &String| {
-            let start = [&record.account, &record.value, from].map(String::clone);
-            numbers.insert((start, record.until.clone(), record.at_least_until.clone()))
-        };
-        record.from.as_ref().is_none_or(is_first)
-    });
+    let records = confirmations::merge(records);
     let listed: Vec<ListedRecord<'_>> = records
         .iter()
         .map(|record| ListedRecord {
@@ -253,13 +259,7 @@ pub fn package(
         file("records.json", to_json(&listed)?),
     ];
     let certified: Vec<ListedFile> = files.iter().map(manifest_entry).collect();
-    let document = AnswerDocument {
-        heading,
-        cover,
-        language,
-        records: &records,
-    };
-    let printed = document.print(request, &certified);
+    let printed = print_package(heading, cover, language, request, &records, &certified);
     files.push(file("answer.pdf", printed.bytes));
     let manifest = Manifest {
         format: FORMAT.to_owned(),
@@ -315,6 +315,31 @@ fn escape_cell(text: &str) -> String {
     }
 }
 
+/// The head of a column, and the function that returns a record's cell in it.
+type Column = (&'static str, fn(&AnswerRecord) -> Option<String>);
+
+/// The last columns of `records.csv`. Each is there only if a record has a value for it.
+const LATER_COLUMNS: &[Column] = &[
+    ("last_confirmed_at", |record| {
+        Some(record.last_confirmation.clone()?.at)
+    }),
+    ("last_record", |record| {
+        Some(record.last_confirmation.clone()?.record)
+    }),
+    ("last_stored_from", |record| {
+        record.last_confirmation.clone()?.stored_from
+    }),
+    ("last_stored_until", |record| {
+        record.last_confirmation.clone()?.stored_until
+    }),
+    ("account_deleted_at", |record| {
+        record.account_deleted_at.clone()
+    }),
+    ("earlier_account_deleted_at", |record| {
+        record.earlier_account_deleted_at.clone()
+    }),
+];
+
 fn to_csv(records: &[AnswerRecord], cover: &Cover) -> Result<Vec<u8>, PackageError> {
     let mut writer = csv::Writer::from_writer(Vec::new());
     // Optional columns come last, so that the other columns have the same position in every answer.
@@ -338,6 +363,10 @@ fn to_csv(records: &[AnswerRecord], cover: &Cover) -> Result<Vec<u8>, PackageErr
     let is_uncertain = |record: &AnswerRecord| record.has_uncertain_period(cover);
     let has_uncertain = records.iter().any(is_uncertain);
     let looked_up = elsewhere::columns(records);
+    let later_columns: Vec<_> = LATER_COLUMNS
+        .iter()
+        .filter(|(_, cell)| records.iter().any(|record| cell(record).is_some()))
+        .collect();
     let optional = is_found
         .then_some("found_by")
         .into_iter()
@@ -345,7 +374,8 @@ fn to_csv(records: &[AnswerRecord], cover: &Cover) -> Result<Vec<u8>, PackageErr
         .chain(storage.into_iter().flatten())
         .chain(has_suspects.then_some("suspect"))
         .chain(has_uncertain.then_some("period_uncertain"))
-        .chain(looked_up.iter().map(|(name, _)| *name));
+        .chain(looked_up.iter().map(|(name, _)| *name))
+        .chain(later_columns.iter().map(|(head, _)| *head));
     writer.write_record(heads.into_iter().chain(optional))?;
     for record in records {
         let or_empty = |text: &Option<String>| text.clone().unwrap_or_default();
@@ -373,7 +403,12 @@ fn to_csv(records: &[AnswerRecord], cover: &Cover) -> Result<Vec<u8>, PackageErr
             .chain(stored.into_iter().flatten())
             .chain(has_suspects.then(|| record.suspect.to_string()))
             .chain(has_uncertain.then(|| is_uncertain(record).to_string()))
-            .chain(looked_up.iter().map(|(_, cell)| cell(&record.elsewhere)));
+            .chain(looked_up.iter().map(|(_, cell)| cell(&record.elsewhere)))
+            .chain(
+                later_columns
+                    .iter()
+                    .map(|(_, cell)| cell(record).unwrap_or_default()),
+            );
         writer.write_record(cells.into_iter().chain(optional))?;
     }
     writer

@@ -110,9 +110,9 @@ pub(crate) fn statements(records: &[AnswerRecord], language: Language) -> Vec<St
         *counts.entry(Timeliness::of_record(record)).or_default() += 1;
     }
     let about_periods = language.of([
-        "The start and the end of a phone number's period can come from other reports of the provider's service. I do not certify when those were made.",
-        "Le début et la fin de la période d'un numéro de téléphone peuvent provenir d'autres signalements du service du fournisseur. Je n'atteste pas la date à laquelle ceux-ci ont été faits.",
-        "Beginn und Ende des Zeitraums einer Telefonnummer können aus anderen Meldungen des Dienstes stammen. Ich bescheinige nicht, wann diese erfolgt sind.",
+        "The start, the last confirmation and the end of a phone number can come from other reports of the provider's service. I do not certify when those were made.",
+        "Le début, la dernière confirmation et la fin d'un numéro de téléphone peuvent provenir d'autres signalements du service du fournisseur. Je n'atteste pas la date à laquelle ceux-ci ont été faits.",
+        "Beginn, letzte Bestätigung und Ende einer Telefonnummer können aus anderen Meldungen des Dienstes stammen. Ich bescheinige nicht, wann diese erfolgt sind.",
     ]);
     let has_periods = records.iter().any(|record| record.from.is_some());
     counts

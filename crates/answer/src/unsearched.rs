@@ -41,17 +41,30 @@ pub fn describe(gap: &SearchGap, language: Language) -> String {
     format!("{records} {} {and} {} ({cause})", gap.from, gap.to)
 }
 
+const REMEDY: [&str; 3] = [
+    "If you can name the account, please send us an order for it.",
+    "Si vous pouvez désigner le compte, veuillez nous adresser une injonction le concernant.",
+    "Wenn Sie das Konto benennen können, senden Sie uns bitte eine Anordnung dazu.",
+];
+
+/// Returns the reservation of a search's result, whether or not the search found somebody.
+pub(crate) fn reservation(gaps: &[&SearchGap], language: Language) -> Option<String> {
+    let introduction = language.of([
+        "We could not search some or all of the following records, so we may have missed an account:",
+        "Nous n'avons pas pu examiner tout ou partie des données suivantes, et un compte a donc pu nous échapper :",
+        "Folgende Daten konnten wir ganz oder teilweise nicht durchsuchen, sodass uns ein Konto entgangen sein kann:",
+    ]);
+    let listed: Vec<String> = gaps.iter().map(|gap| describe(gap, language)).collect();
+    let (listed, remedy) = (listed.join("; "), language.of(REMEDY));
+    (!gaps.is_empty()).then(|| format!("{introduction} {listed}. {remedy}"))
+}
+
 /// Returns the paragraphs that replace the "no data" statement when a search was incomplete.
 pub fn paragraphs(gaps: &[SearchGap], language: Language) -> Vec<String> {
     let introduction = language.of([
         "We found nobody in the records that we could search. We cannot say that we hold no such data, because we could not search some or all of the following records:",
         "Nous n'avons trouvé personne dans les données que nous avons pu examiner. Nous ne pouvons pas affirmer que nous ne détenons pas ces données, car nous n'avons pas pu examiner tout ou partie des données suivantes :",
         "In den Daten, die wir durchsuchen konnten, haben wir niemanden gefunden. Wir können nicht erklären, dass uns keine solchen Daten vorliegen, weil wir folgende Daten ganz oder teilweise nicht durchsuchen konnten:",
-    ]);
-    let remedy = language.of([
-        "If you can name the account, please send us an order for it.",
-        "Si vous pouvez désigner le compte, veuillez nous adresser une injonction le concernant.",
-        "Wenn Sie das Konto benennen können, senden Sie uns bitte eine Anordnung dazu.",
     ]);
     let listed: Vec<String> = gaps
         .iter()
@@ -60,6 +73,6 @@ pub fn paragraphs(gaps: &[SearchGap], language: Language) -> Vec<String> {
     vec![
         introduction.to_owned(),
         listed.join("\n"),
-        remedy.to_owned(),
+        language.of(REMEDY).to_owned(),
     ]
 }

@@ -279,6 +279,9 @@ fn record(account: &str, value: &str, port: Option<u16>) -> AnswerRecord {
         stored_until: None,
         suspect: false,
         record: "0b1c".to_owned(),
+        last_confirmation: None,
+        account_deleted_at: None,
+        earlier_account_deleted_at: None,
     }
 }
 
@@ -331,7 +334,7 @@ fn a_package_says_whose_each_record_is_and_can_be_made_again() {
         "4711"
     );
     let page = text_of(file("answer.pdf")).unwrap();
-    let row = "\n192.0.2.7\n2026-12-01\ninconnu\ninconnu\ninconnu\n08:00:00\n";
+    let row = "\n192.0.2.7\n2026-12-01 08:00:00\ninconnu\ninconnu\ninconnu\ninconnu\n";
     assert!(page.contains("\nzoe\n") && page.contains(row), "{page}");
 }
 
@@ -395,13 +398,9 @@ fn an_answer_restates_its_order_and_says_what_was_not_found() {
         asked: ["Иван", "Петр", "محمد", "Łukasz", "王伟𓀀"]
             .map(asked)
             .concat(),
-        addresses: Vec::new(),
         left_out: vec!["Νίκος".to_owned()],
-        may_lack_records: false,
-        losses: Vec::new(),
-        delivery: None,
         forum: "DE".parse().ok(),
-        certificate_text: None,
+        ..Cover::default()
     };
     let heading = Heading {
         reference: "ΑΒΜ 12/Дело-7/قضية".to_owned(),
@@ -486,12 +485,9 @@ fn a_number_is_listed_once_with_its_start_and_end() {
     );
     assert!(table.contains(&format!(",{start},{change},\n")), "{table}");
     let text = text_of(&files[2].bytes).unwrap();
-    let rows = "+33199001214\n2021-03-01 10:00:00\n2026-05-02 11:30:00\nunknown\n\
-                +33199001215\n2026-05-02 11:30:00\n";
-    assert!(text.contains(rows), "{text}");
-    // The cell has two lines, and the next column's text comes between them.
-    let end = "11:30:00 confirmed on 1 December 2026; unknown no end was reported";
-    assert!(text.replace('\n', " ").contains(end), "{text}");
+    let rows = "+33199001214 2021-03-01 10:00:00 2026-12-01 08:00:00 2026-05-02 11:30:00 unknown \
+                +33199001215 2026-05-02 11:30:00 2026-12-01 08:00:00 no end was reported";
+    assert!(text.replace('\n', " ").contains(rows), "{text}");
 }
 
 #[test]
@@ -630,6 +626,13 @@ fn the_certificate_counts_prompt_and_late_records_separately() {
     }
 }
 
+fn found_by_address(record: AnswerRecord) -> AnswerRecord {
+    AnswerRecord {
+        found_by: (record.account == "zoe").then(|| "192.0.2.7".to_owned()),
+        ..record
+    }
+}
+
 /// Returns the cover of an order that names port 52002 of an address that two accounts used.
 fn shared_address(at: &str) -> Cover {
     Cover {
@@ -654,7 +657,7 @@ fn an_address_is_attributed_with_a_warning_if_the_login_may_be_forged() {
     for suspect in [false, true] {
         let login = AnswerRecord {
             suspect,
-            ..record("zoe", "192.0.2.7", Some(52002))
+            ..found_by_address(record("zoe", "192.0.2.7", Some(52002)))
         };
         let cover = shared_address("2026-12-01T08:00:00Z");
         let [_, text] = csv_and_text(&cover, Language::English, vec![login]);
@@ -683,25 +686,25 @@ fn the_letter_compares_the_login_that_matched_with_the_order() {
         (
             same_second,
             vec![login(Some(52002))],
-            "2026-12-01 08:00:00 52002 same port, same second",
+            "2026-12-01 08:00:00 52002 unknown same port, same second",
             None,
         ),
         (
             same_second,
             busy,
-            "your order 2026-12-01 08:00:00 52002 same port",
+            "your order 2026-12-01 08:00:00 52002 unknown same port",
             None,
         ),
         (
             same_second,
             vec![login(Some(41001))],
-            "08:00:00 41001 different port, same second",
+            "08:00:00 41001 unknown different port, same second",
             Some(0),
         ),
         (
             same_second,
             vec![login(None)],
-            "08:00:00 unknown port not compared",
+            "08:00:00 unknown unknown port not compared",
             Some(1),
         ),
         (
@@ -719,18 +722,19 @@ fn the_letter_compares_the_login_that_matched_with_the_order() {
         (
             "2026-12-01T08:00:01Z",
             vec![login(Some(52002))],
-            "52002 same port, different time",
+            "52002 unknown same port, different time",
             Some(2),
         ),
     ] {
+        let records = records.into_iter().map(found_by_address).collect();
         let [_, text] = csv_and_text(&shared_address(at), Language::English, records);
-        let (letter, _) = text.split_once("Zoë Example").unwrap();
+        let (letter, annex) = text.split_once("Zoë Example").unwrap();
         for said in [
             row,
             "Your order names: port 52002, 2026-12-01 08:00:0",
             "Accounts found: 2 Of these, in this answer: 1",
         ] {
-            assert!(letter.contains(said), "{said}: {letter}");
+            assert!(annex.contains(said), "{said}: {annex}");
         }
         for (index, words) in warnings.iter().enumerate() {
             assert_eq!(
@@ -747,15 +751,15 @@ fn the_letter_says_what_is_not_known_about_an_address() {
     let mut cover = shared_address("");
     cover.addresses[0].ordered.clear();
     cover.addresses[0].accounts_found = None;
-    let records = vec![record("zoe", "192.0.2.7", Some(41001))];
+    let records = vec![found_by_address(record("zoe", "192.0.2.7", Some(41001)))];
     for language in Language::ALL {
         let [_, text] = csv_and_text(&cover, language, records.clone());
         for said in [
             ["found: unknown", "trouvés : inconnu", "Konten: unbekannt"],
             [
-                "41001 port not compared",
-                "41001 port non comparé",
-                "41001 Port nicht verglichen",
+                "41001 unknown port not compared",
+                "41001 inconnu port non comparé",
+                "41001 unbekannt Port nicht verglichen",
             ],
             [
                 "does not establish",
@@ -909,16 +913,19 @@ fn the_first_page_of_an_answer_names_the_number_and_the_time_that_were_asked_abo
         let records = vec![found.clone()];
         let made = package(&heading(), &cover, language, "25388b61", &salt, records).unwrap();
         let text = text_of(&made.files[2].bytes).unwrap();
-        let (letter, _) = text.split_once("Zoë Example").unwrap();
+        let (letter, annex) = text.split_once("Zoë Example").unwrap();
         let kind = language.of([
             "Number on record",
             "Numéro enregistré",
             "Hinterlegte Nummer",
         ]);
         let law = language.of(["Regulation (EU)", "règlement (UE)", "Verordnung (EU)"]);
+        let lookup = format!("\nzoe\n{kind}\n2026-12-21 20:43\n1\n");
+        assert!(annex.contains(&lookup), "{annex}");
         for said in [
-            "\n+33199001214\nzoe\n",
-            &format!("\nzoe\n{kind}\n2026-12-21 20:43\n1\n"),
+            "\n+33199001214\n",
+            ": zoe.",
+            ": +33199001214\n",
             &format!("\n{law} 2023/1543\n"),
         ] {
             assert!(letter.contains(said), "{said}: {letter}");
@@ -981,13 +988,13 @@ fn every_file_of_an_answer_says_that_a_loss_can_affect_it() {
         let [table, text] = csv_and_text(&cover, language, records.clone());
         let marks = table.lines().map(|line| line.rsplit(',').next().unwrap());
         assert!(marks.eq(["period_uncertain", "false", "true"]), "{table}");
-        // The letter and the certificate each say it.
         for words in said {
-            assert_eq!(text.matches(words).count(), 2, "{words}: {text}");
+            assert_eq!(text.matches(words).count(), 1, "{words}: {text}");
         }
     }
     let [_, text] = csv_and_text(&cover, Language::English, records.clone());
     assert!(text.contains("(uncertain)"), "{text}");
+    assert!(text.contains("and are part of this certificate"), "{text}");
     let [table, text] = csv_and_text(&cover, Language::English, vec![login]);
     assert!(text.contains("may have lost") && !text.contains("wrong one"));
     assert!(!table.contains("uncertain") && !text.contains("uncertain"));

@@ -32,6 +32,7 @@ use bailiwick_types::account::{stored, unmarked};
 use bailiwick_types::{Digest, RejectionCode, RequestId, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
+use crate::answer_limits::AnswerLimits;
 use crate::confirmations::Confirmations;
 use crate::connections;
 use crate::correspondence::OrderSaid;
@@ -72,6 +73,8 @@ pub struct CoverNote {
     /// other jurisdictions.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub confirmations: BTreeMap<String, Confirmations>,
+    /// What the answer cannot cover.
+    pub limits: AnswerLimits,
     /// The authority's name, as it wrote it.
     pub authority: Option<String>,
     /// The authority's postal address.
@@ -132,6 +135,7 @@ impl CoverNote {
         let mut note = Self::of_document(&entered.document, key);
         note.received_at = received_at;
         note.confirmations = confirmations;
+        note.limits = entered.limits.clone();
         note.aliases = key.aliases_in(&entered.request.scope);
         let found = (entered.found.as_ref()).map(|found| key.by_first_pseudonyms(found));
         let proofs = found.iter().flat_map(|found| &found.records);

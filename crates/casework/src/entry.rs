@@ -28,6 +28,7 @@ use bailiwick_types::account;
 use bailiwick_types::limits::REQUEST_LIFETIME;
 use bailiwick_types::{Category, Digest, Name, SubjectPseudonym, Timestamp};
 
+use super::answer_limits::AnswerLimits;
 use super::found::AccountCounts;
 use super::search;
 
@@ -73,6 +74,8 @@ pub struct Entered {
     pub account_counts: AccountCounts,
     /// What the order asks for, if the request has an order.
     pub ordered: Option<bailiwick_policy::order::OrderScope>,
+    /// What the answer cannot cover.
+    pub limits: AnswerLimits,
 }
 
 /// The part of an order that a request asks for.
@@ -342,6 +345,7 @@ impl Entry<'_> {
             self.pseudonyms.cover(&mut request.scope, &mut request.salt);
         }
         Ok(Entered {
+            limits: AnswerLimits::new(self.custody, &request, &order.scope, self.now),
             request,
             document,
             ticket,

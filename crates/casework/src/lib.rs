@@ -23,6 +23,7 @@
 //! comparison      the second person whom a "no data" letter needs
 //! reading         the approvers' assessments that a "no data" letter needs
 //! losses          what a restore may have lost, as far as it affects a result
+//! answer_limits   the retention and the gaps of a search, as far as they affect a result
 //! letter          refusing an order, or asking about it
 //! disclose        the answer: opened records, packages and their encryption
 //! whole_order     the one letter that answers all requests of an order
@@ -31,6 +32,7 @@
 //! keys, files     the key files and other files that people name
 //! ```
 
+pub mod answer_limits;
 pub mod call_back;
 pub mod comparison;
 mod compat;

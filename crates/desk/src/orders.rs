@@ -196,9 +196,12 @@ pub(super) async fn enter_found(
     let entered = desk.prepare(asked, &desk.caller, enter, &ask, |entry| {
         entry.prepare_found(enter, found)
     })?;
-    let entered = entered
+    let mut entered = entered
         .with_counts(counts)
         .with_fits(count_fits(&searches, &order, key));
+    for search in &searches {
+        entered.limits.add_search(search);
+    }
     let reply = desk
         .enter(&desk.caller, entered, enter, asked.arrival)
         .await?;

@@ -353,15 +353,20 @@ fn pdf_text(package: &[u8], path: &Path) -> anyhow::Result<String> {
 
 /// Checks that each account heads its own number and address, and that the answer has no others.
 fn check_answer(text: &str, order: &MailedOrder, arrived: Timestamp) -> anyhow::Result<()> {
-    let (letter, rest) = text.split_once("\u{c}Datensätze").context("the records")?;
-    let (records, certificate) = rest.split_once('\u{c}').context("the certificate")?;
+    let (letter, annex) = text.split_once("\u{c}Anlage 1").context("the annex")?;
+    let (records, certificate) = annex
+        .split_once("Echtheitsbescheinigung")
+        .context("the certificate")?;
     let received = letter
         .lines()
         .find(|line| line.contains("Anordnung eingegangen am"))
         .context("the day of receipt")?;
     ensure!(received.contains(&bailiwick_answer::Language::German.date(arrived)));
     ensure!(letter.contains(&order.reference) && letter.contains("Sam Example"));
-    ensure!(certificate.contains("Echtheitsbescheinigung"));
+    ensure!(certificate.contains("Sam Example"));
+    let (number, _) = RECORDS[0];
+    let (first_page, _) = text.split_once('\u{c}').context("a page")?;
+    ensure!(first_page.contains("Telefonnummer: +49") && letter.contains(number));
 
     let mut account = "";
     let mut listed = Vec::new();

@@ -1,66 +1,118 @@
-//! Lays out the letter that answers a whole order: a table of its targets, the reasons for refusals, and an annex for
-//! each request whose records are enclosed.
+//! Lays out an answer: a letter whose table gives the result for each target, the reasons for
+//! refusals, and an annex for each request whose records are enclosed.
 
 use std::collections::BTreeSet;
 
 use bailiwick_types::Category;
 
-use super::{Enclosure, Outcome, Outline, Status, outcomes, words};
-use crate::cover::Cover;
-use crate::heading::{CLOSING, GREETING};
-use crate::letter::MAY_LACK_RECORDS;
-use crate::loss::{self, Statements};
-use crate::pdf::{Document, PrintedPdf};
-use crate::readable::{AnswerDocument, ESCAPES, format_account, format_period, order_facts};
-use crate::unsearched;
+use super::notes::Notes;
+use super::summary::Summary;
+use super::{Enclosure, Outcome, Outline, Status, outcomes, single, words};
+use crate::cover::{AddressSearch, Cover};
+use crate::grounds::Grounds;
+use crate::heading::{CLOSING, GREETING, Heading};
+use crate::language::Language;
+use crate::letter::{COVERED, Letter};
+use crate::package::{AnswerRecord, ListedFile};
+use crate::pdf::{Cell, Document, Paragraph, PrintedPdf};
+use crate::readable::{Annex, ESCAPES, format_account, format_period, order_facts};
+
+/// The number of paragraphs that stay on one page with the signature.
+const PARAGRAPHS_WITH_SIGNATURE: usize = 3;
 
 /// Prints the letter. An enclosure is left out unless the outline lists its request as opened.
 pub fn print(outline: &Outline, enclosures: &[Enclosure]) -> PrintedPdf {
-    let annexes = (outline.parts.iter().enumerate())
-        .filter(|(_, part)| part.status == Status::Opened)
-        .filter_map(|(number, part)| {
-            let enclosure = enclosures.iter().find(|it| it.request == part.request)?;
-            Some((number, enclosure))
-        });
-    let letter = OrderLetter {
-        outline,
-        annexes: annexes.collect(),
-        outcomes: outcomes(outline, enclosures),
-    };
-    let mut document = Document::new();
-    letter.add_letter(&mut document);
-    for (part, enclosure) in &letter.annexes {
-        let annex = AnswerDocument {
-            heading: &outline.heading,
-            // The letter's table already says what became of the other targets.
-            cover: &Cover {
-                left_out: Vec::new(),
-                ..enclosure.cover.clone()
-            },
-            language: outline.language,
-            records: &enclosure.records,
-        };
-        let title = letter.about_part(words::ANNEX, *part);
-        let request = enclosure.request.to_string();
-        annex.add_annex(&mut document, &title, &request, &enclosure.files);
-    }
-    document.finish(&outline.heading.reference)
+    OrderLetter::new(outline, enclosures, None).print()
 }
 
-struct OrderLetter<'a> {
-    outline: &'a Outline,
+/// Prints the `answer.pdf` of the package for `request`. Its certificate lists `files`.
+pub(crate) fn print_package(
+    heading: &Heading,
+    cover: &Cover,
+    language: Language,
+    request: &str,
+    records: &[AnswerRecord],
+    files: &[ListedFile],
+) -> PrintedPdf {
+    let (outline, enclosure) = single::describe(heading, cover, language, records, files);
+    OrderLetter::new(&outline, &[enclosure], Some(request)).print()
+}
+
+pub(super) struct OrderLetter<'a> {
+    pub(super) outline: &'a Outline,
     /// The enclosures, each after the position of its part.
-    annexes: Vec<(usize, &'a Enclosure)>,
+    pub(super) annexes: Vec<(usize, &'a Enclosure)>,
     outcomes: Vec<BTreeSet<Outcome>>,
+    /// The request whose package the letter belongs to, unless it answers the whole order.
+    package: Option<&'a str>,
 }
 
-impl OrderLetter<'_> {
-    fn say(&self, texts: [&'static str; 3]) -> &'static str {
+/// The notes and the accounts that the rows of the table have given so far.
+struct Shown<'a> {
+    notes: Notes,
+    /// Each account with the position of the part that has its records.
+    accounts: BTreeSet<(usize, &'a str)>,
+}
+
+impl<'a> OrderLetter<'a> {
+    fn new(outline: &'a Outline, enclosures: &'a [Enclosure], package: Option<&'a str>) -> Self {
+        let parts = outline.parts.iter().enumerate();
+        let annexes = parts
+            .filter(|(_, part)| part.status == Status::Opened)
+            .filter_map(|(number, part)| {
+                let is_its = |enclosure: &&Enclosure| enclosure.request == part.request;
+                Some((number, enclosures.iter().find(is_its)?))
+            });
+        Self {
+            outline,
+            annexes: annexes.collect(),
+            outcomes: outcomes(outline, enclosures),
+            package,
+        }
+    }
+
+    fn print(&self) -> PrintedPdf {
+        let outline = self.outline;
+        let mut document = Document::new();
+        self.add_letter(&mut document);
+        for (part, enclosure) in &self.annexes {
+            let annex = Annex {
+                heading: &outline.heading,
+                cover: &enclosure.cover,
+                language: outline.language,
+                records: &enclosure.records,
+            };
+            let title = self.about_part(words::ANNEX, *part);
+            let request = enclosure.request.to_string();
+            let request = self.package.unwrap_or(&request);
+            annex.add_to(&mut document, &title, request, &enclosure.files);
+        }
+        document.finish(&outline.heading.reference)
+    }
+
+    pub(super) fn say(&self, texts: [&'static str; 3]) -> &'static str {
         self.outline.language.of(texts)
     }
 
     fn has(&self, is_wanted: impl Fn(&Outcome) -> bool) -> bool {
         self.outcomes.iter().flatten().any(is_wanted)
+    }
+
+    /// Returns the enclosure of the part at this position.
+    pub(super) fn enclosure(&self, part: usize) -> Option<&'a Enclosure> {
+        let annex = self.annexes.iter().find(|(number, _)| *number == part);
+        annex.map(|(_, enclosure)| *enclosure)
+    }
+
+    /// Returns what an enclosure says about the target at `position`, if that is an IP address.
+    pub(super) fn address_search(
+        &self,
+        position: usize,
+        enclosure: &'a Enclosure,
+    ) -> Option<&'a AddressSearch> {
+        let target = &self.outline.targets[position];
+        let mut searches = enclosure.cover.addresses.iter();
+        searches.find(|search| target.kind.is_some() && search.address.to_string() == target.name)
     }
 
     fn add_letter(&self, document: &mut Document) {
@@ -70,7 +122,6 @@ impl OrderLetter<'_> {
         let is_partial = self.has(|outcome| *outcome == Outcome::Open);
         document.letterhead(&heading.sender);
         document.paragraph(&heading.authority);
-        document.space(6.0);
         document.paragraph(&language.date(heading.written_at));
         document.title(self.say(if is_partial {
             words::PARTIAL_TITLE
@@ -78,83 +129,188 @@ impl OrderLetter<'_> {
             words::TITLE
         }));
         let cover = Cover {
-            legal_basis: Some(outline.legal_basis.clone()),
+            legal_basis: Some(outline.legal_basis.clone()).filter(|cited| !cited.is_empty()),
             issued_at: outline.issued_at,
             ordered: outline.period,
             ..Cover::default()
         };
         document.facts(&order_facts(heading, &cover, language));
         document.paragraph(self.say(GREETING));
-        document.paragraph(self.say(words::OPENING));
-        self.add_table(document);
+        document.paragraph(self.say(match self.package {
+            Some(_) => words::PACKAGE_OPENING,
+            None => words::OPENING,
+        }));
 
+        let mut remarks = match self.package {
+            Some(_) => self.remarks_on_package(),
+            None => self.remarks_on_order(is_partial),
+        };
+        let reasons = self.reasons();
+        let sign = |document: &mut Document| {
+            document.text(self.say(CLOSING));
+            document.signature(&heading.signature_lines(language));
+        };
+        // The signature must not stand alone on a page.
+        let following = if remarks.is_empty() && reasons.is_empty() {
+            document.measure(|trial| {
+                trial.space(10.0);
+                trial.paragraph(self.say(ESCAPES));
+                sign(trial);
+            })
+        } else {
+            0.0
+        };
+        let heads = words::COLUMNS.map(|head| self.say(head));
+        let rows = self.rows().into_iter();
+        document.table_before(following, [105.0, 78.0, 292.0], heads, rows);
+        if !document.escaped().is_empty() {
+            remarks.push(self.say(ESCAPES).to_owned());
+        }
+        let first_reason = remarks.len();
+        let paragraphs: Vec<(usize, String)> = (0..).zip([remarks, reasons].concat()).collect();
+        let add = |document: &mut Document, paragraphs: &[(usize, String)]| {
+            for (number, paragraph) in paragraphs {
+                if *number == first_reason {
+                    document.heading(self.say(words::REFUSAL));
+                }
+                document.paragraph(paragraph);
+            }
+        };
+        let (first, last) =
+            paragraphs.split_at(paragraphs.len().saturating_sub(PARAGRAPHS_WITH_SIGNATURE));
+        add(document, first);
+        document.together(|document| {
+            add(document, last);
+            sign(document);
+        });
+    }
+
+    /// Returns the paragraphs that follow the table in the answer to a whole order.
+    fn remarks_on_order(&self, is_partial: bool) -> Vec<String> {
+        let outline = self.outline;
         let names_place = |outcome: &Outcome| {
             matches!(outcome, Outcome::Disclosed { .. }) || outcome.denial().is_some()
         };
+        let is_not_held = |outcome: &Outcome| matches!(outcome, Outcome::NotHeld { .. });
         let denies_account = outline
             .targets
             .iter()
             .zip(&self.outcomes)
-            .any(|(target, said)| {
-                target.kind.is_none() && said.iter().any(|it| matches!(it, Outcome::NotHeld { .. }))
-            });
-        let may_lack_records = outline.may_lack_records
-            || self.annexes.iter().any(|(_, it)| it.cover.may_lack_records);
-        let has_result = self.has(|outcome| {
-            !matches!(
-                outcome,
-                Outcome::Open | Outcome::Refused | Outcome::NotSearched
-            )
-        });
-        if let Some(reservation) = self.loss_reservation().filter(|_| has_result) {
-            document.paragraph(&reservation);
-        }
-        for (applies, remark) in [
-            (may_lack_records && has_result, MAY_LACK_RECORDS),
-            (is_partial, words::PARTIAL),
-            (self.has(names_place), words::COVERAGE),
-            (outline.period.is_some(), words::PERIOD_END),
-            (denies_account, words::SPELLING),
-            (!self.annexes.is_empty(), words::ANNEXES),
-            (!document.escaped().is_empty(), ESCAPES),
-        ] {
-            if applies {
-                document.paragraph(self.say(remark));
-            }
-        }
-        self.add_gaps(document);
-        self.add_refusals(document);
-        document.keep_together(85.0);
-        document.text(self.say(CLOSING));
-        document.signature(&heading.signature_lines(language));
-    }
-
-    /// Returns the reservation of the table. Each annex has its own about its records.
-    fn loss_reservation(&self) -> Option<String> {
-        let outline = self.outline;
-        let of_annexes = self.annexes.iter().flat_map(|(_, it)| &it.cover.losses);
-        let losses: Vec<_> = outline.losses.iter().chain(of_annexes).copied().collect();
-        let statements = Statements {
-            has_search: outline.targets.iter().any(|target| target.kind.is_some()),
-            ..Statements::default()
+            .any(|(target, said)| target.kind.is_none() && said.iter().any(is_not_held));
+        let paragraph = |sentences: &[(bool, [&'static str; 3])]| {
+            let applicable = sentences.iter().filter(|(applies, _)| *applies);
+            let texts: Vec<&str> = applicable.map(|(_, texts)| self.say(*texts)).collect();
+            (!texts.is_empty()).then(|| texts.join(" "))
         };
-        loss::full_reservation(&losses, statements, outline.language)
+        let paragraphs = [
+            paragraph(&[(is_partial, words::PARTIAL)]),
+            paragraph(&[
+                (self.has(names_place), words::COVERAGE),
+                (outline.period.is_some(), words::PERIOD_END),
+                (denies_account, words::SPELLING),
+            ]),
+            paragraph(&[(!self.annexes.is_empty(), words::ANNEXES)]),
+        ];
+        paragraphs.into_iter().flatten().collect()
     }
 
-    fn add_table(&self, document: &mut Document) {
+    /// Returns the paragraphs that follow the table in the letter of a package.
+    fn remarks_on_package(&self) -> Vec<String> {
+        let mut remarks = Vec::new();
+        for (_, Enclosure { cover, records, .. }) in &self.annexes {
+            let covered = self.say(COVERED);
+            remarks.extend(cover.custody.map(|place| format!("{covered} {place}.")));
+            if !cover.left_out.is_empty() {
+                let names = cover.left_out.join("\n    ");
+                remarks.push(format!("{}\n    {names}", self.say(words::LEFT_OUT)));
+            }
+            // The table has the reservation about addresses without a port.
+            let letter = Letter::Answer {
+                records: records.len(),
+                without_port: 0,
+            };
+            let sentences = letter.body(&Grounds::default(), self.outline.language);
+            remarks.push(sentences.join(" "));
+        }
+        remarks
+    }
+
+    fn rows(&self) -> Vec<[Cell; 3]> {
         let language = self.outline.language;
+        let mut shown = Shown {
+            notes: Notes::new(language),
+            accounts: BTreeSet::new(),
+        };
         let mut rows = Vec::new();
-        for (target, outcomes) in self.outline.targets.iter().zip(&self.outcomes) {
-            for (number, outcome) in outcomes.iter().enumerate() {
+        for (position, target) in self.outline.targets.iter().enumerate() {
+            for (number, outcome) in self.outcomes[position].iter().enumerate() {
+                let mut details = vec![Paragraph::Plain(self.details(outcome, number > 0))];
+                details.extend(self.results(position, outcome, &mut shown));
+                details.extend(shown.notes.cite(self.of_outcome(position, outcome)));
                 rows.push([
-                    target.label(language),
-                    outcome.label(language).to_owned(),
-                    self.details(outcome, number > 0),
+                    target.label(language).into(),
+                    outcome.label(language).to_owned().into(),
+                    Cell(details),
                 ]);
             }
         }
-        let heads = words::COLUMNS.map(|head| self.say(head));
-        document.table([140.0, 90.0, 245.0], heads, rows.into_iter());
+        rows
+    }
+
+    /// Returns the results themselves, if the outcome discloses records of the target at `position`.
+    fn results(&self, position: usize, outcome: &Outcome, shown: &mut Shown<'a>) -> Vec<Paragraph> {
+        let mut paragraphs = Vec::new();
+        let Outcome::Disclosed {
+            part,
+            accounts,
+            is_doubtful,
+            ..
+        } = outcome
+        else {
+            return paragraphs;
+        };
+        let Some(enclosure) = self.enclosure(*part) else {
+            return paragraphs;
+        };
+        let language = self.outline.language;
+        let search = self.address_search(position, enclosure);
+        let mut by_account: Vec<(&str, &[AnswerRecord])> = enclosure
+            .records
+            .chunk_by(|a, b| a.account == b.account)
+            .map(|records| (records[0].account.as_str(), records))
+            .filter(|(account, _)| accounts.contains(*account))
+            .collect();
+        // The annex also names the accounts to which the address led, but which have no records.
+        let linked = search.iter().flat_map(|search| &search.accounts);
+        let others = linked.filter(|account| !accounts.contains(*account));
+        by_account.extend(others.map(|account| (account.as_str(), &[][..])));
+        for (account, records) in by_account.iter().copied() {
+            let name = format_account(account, language);
+            let about = |texts| Paragraph::Plain(self.say(texts).replace("{account}", &name));
+            if !shown.accounts.insert((*part, account)) {
+                paragraphs.push(about(words::RESULTS_ABOVE));
+            } else {
+                paragraphs.extend((by_account.len() > 1).then(|| about(words::RESULTS_FOR)));
+                let mut summary = Summary {
+                    cover: &enclosure.cover,
+                    language,
+                    notes: &mut shown.notes,
+                    paragraphs: &mut paragraphs,
+                };
+                summary.add_account(account, records);
+            }
+            let mut doubts = search.map_or_else(Vec::new, |search| {
+                search.reservations(account, &enclosure.records, language)
+            });
+            let doubt = self.say(words::DOUBTFUL);
+            match doubts.first_mut() {
+                _ if !is_doubtful => {}
+                Some(reason) => *reason = format!("{doubt} {reason}"),
+                None => doubts.push(doubt.to_owned()),
+            }
+            paragraphs.extend(shown.notes.cite(doubts));
+        }
+        paragraphs
     }
 
     /// Fills the jurisdiction of a part and the number of its annex into a sentence.
@@ -179,22 +335,16 @@ impl OrderLetter<'_> {
                 part,
                 accounts,
                 records,
-                is_doubtful,
+                ..
             } => {
                 let names: Vec<String> = accounts
                     .iter()
                     .map(|account| format_account(account, language))
                     .collect();
                 // The accounts come last, because their names could look like placeholders.
-                let disclosed = self
-                    .about_part(words::DISCLOSED, *part)
+                self.about_part(words::DISCLOSED, *part)
                     .replace("{count}", &records.to_string())
-                    .replace("{accounts}", &names.join(", "));
-                if *is_doubtful {
-                    format!("{disclosed} {}", self.say(words::DOUBTFUL))
-                } else {
-                    disclosed
-                }
+                    .replace("{accounts}", &names.join(", "))
             }
             Outcome::NotHeld { part } => self.not_held(*part),
             Outcome::NothingOfAccount { part } => {
@@ -247,41 +397,24 @@ impl OrderLetter<'_> {
         }
     }
 
-    fn add_gaps(&self, document: &mut Document) {
-        let mut gaps = BTreeSet::new();
-        for (target, outcomes) in self.outline.targets.iter().zip(&self.outcomes) {
-            for outcome in outcomes {
-                if let Outcome::SearchIncomplete { part } = outcome
-                    && let Status::Searched(report) = &self.outline.parts[*part].status
-                {
-                    let all = report.gaps.iter().copied();
-                    gaps.extend(all.filter(|gap| Some(gap.category) == target.kind));
-                }
-            }
+    /// Returns each reason for a refusal once, and in a sequence that does not depend on who refused.
+    fn reasons(&self) -> Vec<String> {
+        if !self.has(|outcome| *outcome == Outcome::Refused) {
+            return Vec::new();
         }
-        if !gaps.is_empty() {
-            document.heading(self.say(words::GAPS));
-            for paragraph in unsearched::paragraphs(&Vec::from_iter(gaps), self.outline.language) {
-                document.paragraph(&paragraph);
-            }
-        }
-    }
-
-    /// Adds each reason once, and in a sequence that does not depend on who refused.
-    fn add_refusals(&self, document: &mut Document) {
-        let refusals: BTreeSet<&Vec<String>> = (self.outline.parts.iter())
+        let parts = self.outline.parts.iter();
+        let refusals: BTreeSet<&Vec<String>> = parts
             .filter_map(|part| match &part.status {
                 Status::Refused(reasons) => Some(reasons),
                 _ => None,
             })
             .collect();
-        if !self.has(|outcome| *outcome == Outcome::Refused) {
-            return;
-        }
-        document.heading(self.say(words::REFUSAL));
-        for paragraph in refusals.into_iter().flatten() {
-            document.paragraph(paragraph);
-        }
-        document.paragraph(self.say(words::NO_INFERENCE));
+        let last = self.say(words::NO_INFERENCE).to_owned();
+        refusals
+            .into_iter()
+            .flatten()
+            .cloned()
+            .chain([last])
+            .collect()
     }
 }

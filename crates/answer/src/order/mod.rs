@@ -6,8 +6,13 @@
 //! ```
 //! [`outcomes`] decides what the letter says of each target, and [`print()`] lays it out.
 
+#[cfg(test)]
+mod first_page_tests;
 mod letter;
+mod notes;
 mod outcome;
+mod single;
+mod summary;
 #[cfg(test)]
 mod tests;
 mod words;
@@ -22,8 +27,11 @@ use crate::cover::{Cover, Period};
 use crate::heading::Heading;
 use crate::language::Language;
 use crate::package::{AnswerRecord, ListedFile};
+use crate::readable::format_account;
+use crate::retention::RetentionLimit;
 
 pub use letter::print;
+pub(crate) use letter::print_package;
 pub use outcome::{Outcome, outcomes};
 pub use words::{refusal_reasons, stopped_reasons};
 
@@ -85,6 +93,9 @@ pub struct Part {
     pub is_narrower_repeat: bool,
     /// Whether a second person has compared its targets with the original.
     pub is_compared: bool,
+    /// The limits of retention that can affect its result. The list is written only if it has entries.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub retention: Vec<RetentionLimit>,
     /// How far it has come.
     pub status: Status,
 }
@@ -184,6 +195,6 @@ impl Target {
     pub fn label(&self, language: Language) -> String {
         let port = language.of(["port", "port", "Port"]);
         let ports = self.ports.iter().map(|number| format!(", {port} {number}"));
-        format!("{}{}", self.name, ports.collect::<String>())
+        format_account(&self.name, language) + &ports.collect::<String>()
     }
 }

@@ -49,6 +49,7 @@ fn part(place: &str, targets: &[usize], status: Status) -> Part {
         is_narrowed: false,
         is_narrower_repeat: false,
         is_compared: true,
+        retention: Vec::new(),
         status,
     }
 }
@@ -369,8 +370,7 @@ fn results_from_the_time_of_a_theft_have_a_reservation() {
     assert_eq!(count(no_data(), false, false), 0);
     assert_eq!(count(no_data(), true, false), 1);
     assert_eq!(count(refused(), true, false), 0);
-    // The letter, the annex and its certificate each have it.
-    assert_eq!(count(Status::Opened, false, true), 3);
+    assert_eq!(count(Status::Opened, false, true), 1);
 }
 
 #[test]
@@ -390,8 +390,7 @@ fn results_that_a_loss_can_affect_have_a_reservation_and_refusals_have_none() {
     assert_eq!(count(no_data(), 0, 0), 0);
     assert_eq!(count(no_data(), 1, 0), 1);
     assert_eq!(count(refused(), 1, 1), 0);
-    // The letter, the annex and its certificate each have it.
-    assert_eq!(count(Status::Opened, 0, 1), 3);
+    assert_eq!(count(Status::Opened, 0, 1), 1);
 }
 
 #[test]

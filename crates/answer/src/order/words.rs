@@ -58,10 +58,75 @@ pub(super) const NO_INFERENCE: Text = [
     "Nous indiquons un refus pour chaque identifiant qu'il pourrait concerner, que nous détenions ou non des données à son sujet. Il n'indique ni si nous détenons de telles données, ni où.",
     "Eine Ablehnung nennen wir bei jeder Kennung, die sie betreffen könnte, auch wenn zu dieser keine Daten gespeichert sind. Sie besagt nicht, ob oder wo solche Daten gespeichert sind.",
 ];
-pub(super) const GAPS: Text = [
-    "Records that we could not search",
-    "Données que nous n'avons pas pu examiner",
-    "Daten, die wir nicht durchsuchen konnten",
+pub(super) const PACKAGE_OPENING: Text = [
+    "We answer your order as follows:",
+    "Nous répondons comme suit à votre injonction :",
+    "wir beantworten Ihre Anordnung wie folgt:",
+];
+pub(super) const LEFT_OUT: Text = [
+    "Your order also names the following, which this answer does not cover:",
+    "Votre injonction désigne aussi les éléments suivants, sur lesquels cette réponse ne porte pas :",
+    "Ihre Anordnung nennt außerdem Folgendes, das diese Antwort nicht umfasst:",
+];
+pub(super) const NOTE: Text = ["Note {number}:", "Remarque {number} :", "Hinweis {number}:"];
+pub(super) const NOTE_APPLIES: Text = [
+    "Note {numbers} also applies.",
+    "La remarque {numbers} s'applique aussi.",
+    "Hinweis {numbers} gilt auch hier.",
+];
+pub(super) const NOTES_APPLY: Text = [
+    "Notes {numbers} also apply.",
+    "Les remarques {numbers} s'appliquent aussi.",
+    "Die Hinweise {numbers} gelten auch hier.",
+];
+pub(super) const PARTIAL_SEARCH: Text = [
+    "Our search may not have examined all the records concerned, so we may have missed an account.",
+    "Notre recherche n'a peut-être pas porté sur toutes les données concernées, et un compte a donc pu nous échapper.",
+    "Unsere Suche hat möglicherweise nicht alle betroffenen Daten erfasst, sodass uns ein Konto entgangen sein kann.",
+];
+pub(super) const RESULTS_FOR: Text = [
+    "Results for {account}:",
+    "Résultats pour {account} :",
+    "Ergebnisse zu {account}:",
+];
+pub(super) const RESULTS_ABOVE: Text = [
+    "The results for {account} are given above.",
+    "Les résultats pour {account} figurent ci-dessus.",
+    "Die Ergebnisse zu {account} stehen oben.",
+];
+pub(super) const NUMBER: Text = ["Phone number:", "Numéro de téléphone :", "Telefonnummer:"];
+pub(super) const CONFIRMED: Text = [
+    "Confirmed {first}",
+    "Confirmé le {first}",
+    "Bestätigt am {first}",
+];
+pub(super) const CONFIRMED_AGAIN: Text = [
+    "First confirmed {first}; last confirmed in this answer {last}",
+    "Première confirmation le {first} ; dernière dans cette réponse le {last}",
+    "Zuerst bestätigt am {first}; in dieser Antwort zuletzt am {last}",
+];
+pub(super) const UNTIL: Text = ["held until {end}", "fin : {end}", "zugeordnet bis {end}"];
+pub(super) const END: Text = ["end {end}", "terme {end}", "Ende {end}"];
+pub(super) const NO_NUMBER: Text = [
+    "We found no phone number.",
+    "Nous n'avons trouvé aucun numéro de téléphone.",
+    "Eine Telefonnummer haben wir nicht gefunden.",
+];
+pub(super) const ADDRESS: Text = ["IP address:", "Adresse IP :", "IP-Adresse:"];
+pub(super) const SEVERAL_USES: Text = [
+    "Records: {count}, from {first} to {last} ({events}).",
+    "Données : {count}, du {first} au {last} ({events}).",
+    "Datensätze: {count}, vom {first} bis zum {last} ({events}).",
+];
+pub(super) const FURTHER_ADDRESSES: Text = [
+    "Further IP addresses in the annex: {count}.",
+    "Autres adresses IP dans l'annexe : {count}.",
+    "Weitere IP-Adressen in der Anlage: {count}.",
+];
+pub(super) const NO_ADDRESS: Text = [
+    "We found no IP address for the period searched.",
+    "Nous n'avons trouvé aucune adresse IP pour la période examinée.",
+    "Eine IP-Adresse haben wir für den durchsuchten Zeitraum nicht gefunden.",
 ];
 pub(super) const ANNEX: Text = [
     "Annex {annex}: records kept in {place}",
@@ -79,9 +144,9 @@ pub(super) const DISCLOSED: Text = [
     "Konto: {accounts}. Datensätze im Rechtsraum {place}: {count}. Siehe Anlage {annex}.",
 ];
 pub(super) const DOUBTFUL: Text = [
-    "Our records do not prove that this is the user whom your order means. The annex compares the ports and times.",
-    "Nos données ne prouvent pas qu'il s'agit de l'utilisateur visé par votre injonction. L'annexe compare les ports et les heures.",
-    "Unsere Daten beweisen nicht, dass dies der in Ihrer Anordnung gemeinte Nutzer ist. Die Anlage vergleicht die Ports und Zeiten.",
+    "Our records do not prove that this is the user whom your order means.",
+    "Nos données ne prouvent pas qu'il s'agit de l'utilisateur visé par votre injonction.",
+    "Unsere Daten beweisen nicht, dass dies der in Ihrer Anordnung gemeinte Nutzer ist.",
 ];
 pub(super) const LEADS_TO_ACCOUNT: Text = [
     "Our search led to an account, and we looked up the records that you ask for.",

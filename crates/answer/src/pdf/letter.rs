@@ -14,7 +14,7 @@ use std::ops::Range;
 
 use unicode_bidi::{Direction, get_base_direction};
 
-use super::{BODY, Cell, Document, PrintedPdf, WIDTH};
+use super::{BODY, Document, IndentedLines, PrintedPdf, WIDTH};
 
 /// The marks that begin an item of a list, each with the sign that is printed for it.
 const MARKS: [(&str, &str); 4] = [("- ", "–"), ("[x] ", "☒"), ("[X] ", "☒"), ("[ ] ", "☐")];
@@ -123,7 +123,7 @@ impl Document {
             } else {
                 left
             };
-            let cells: Vec<Cell> = sign
+            let cells: Vec<IndentedLines> = sign
                 .take()
                 .into_iter()
                 .chain([(left, vec![line])])

@@ -11,6 +11,7 @@ mod extract;
 mod faces;
 mod font;
 mod letter;
+mod table;
 
 use std::collections::BTreeSet;
 use std::io::Write;
@@ -26,6 +27,7 @@ pub use extract::text_of;
 use faces::{Font, Weight};
 use font::Line;
 pub use letter::print_letter;
+pub(crate) use table::{Cell, Paragraph};
 
 // All lengths are in points.
 const PAGE_WIDTH: f32 = 595.0;
@@ -35,16 +37,17 @@ const MARGIN: f32 = 60.0;
 pub(crate) const WIDTH: f32 = PAGE_WIDTH - 2.0 * MARGIN;
 /// The space between two columns.
 const GUTTER: f32 = 8.0;
-/// The space above and below the text of a table's row.
-const PADDING: f32 = 2.0;
 /// The width of the labels in [`Document::facts`].
 const LABEL_WIDTH: f32 = 160.0;
+/// The maximum number of lines of a heading that is repeated on a further page.
+const CONTINUATION_LINES: usize = 12;
 
 const BODY: Style = Style::new(Weight::Regular, 9.5);
 const HEADING: Style = Style::new(Weight::Bold, 10.5);
 const TITLE: Style = Style::new(Weight::Bold, 13.0);
 const SMALL: Style = Style::new(Weight::Regular, 8.5);
-const SMALL_BOLD: Style = Style::new(Weight::Bold, 8.5);
+/// The text of an annex.
+const COMPACT: Style = Style::compact(Weight::Regular, 9.0);
 
 /// A finished PDF.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -76,20 +79,37 @@ pub fn on_pages(text: &str, title: &str) -> Vec<u8> {
 struct Style {
     weight: Weight,
     size: f32,
+    /// The distance between lines, as a multiple of the size.
+    spacing: f32,
+    /// The space below a paragraph.
+    gap: f32,
 }
 
 impl Style {
     const fn new(weight: Weight, size: f32) -> Self {
-        Self { weight, size }
+        Self {
+            weight,
+            size,
+            spacing: 1.4,
+            gap: 7.0,
+        }
+    }
+
+    const fn compact(weight: Weight, size: f32) -> Self {
+        Self {
+            spacing: 1.25,
+            gap: 4.0,
+            ..Self::new(weight, size)
+        }
     }
 
     fn leading(self) -> f32 {
-        self.size * 1.4
+        self.size * self.spacing
     }
 }
 
-/// The lines of one cell, and its distance from the left margin.
-type Cell = (f32, Vec<Line>);
+/// A distance from the left margin, and the lines of text that start there.
+type IndentedLines = (f32, Vec<Line>);
 
 /// A PDF document under construction. Content is added from top to bottom, page by page.
 pub(crate) struct Document {
@@ -100,6 +120,10 @@ pub(crate) struct Document {
     /// The glyphs of each font in use. Pages refer to a font by its position here.
     glyphs: Vec<UsedGlyphs>,
     escaped: BTreeSet<char>,
+    /// The style of running text.
+    body: Style,
+    /// The heading with which the current section goes on after a page break.
+    continuation: Option<String>,
 }
 
 impl Document {
@@ -112,7 +136,54 @@ impl Document {
                 .map(|weight| UsedGlyphs::new(weight.font()))
                 .into(),
             escaped: BTreeSet::new(),
+            body: BODY,
+            continuation: None,
         }
+    }
+
+    /// Sets the following text in the smaller type of an annex.
+    pub(crate) fn use_compact_type(&mut self) {
+        self.body = COMPACT;
+    }
+
+    /// Returns the height of the content that `add` adds, or that of a page if it needs more.
+    pub(crate) fn measure(&self, add: impl FnOnce(&mut Self)) -> f32 {
+        let mut trial = Self {
+            body: self.body,
+            ..Self::new()
+        };
+        add(&mut trial);
+        let bottom = if trial.full_pages.is_empty() {
+            trial.top
+        } else {
+            MARGIN
+        };
+        PAGE_HEIGHT - MARGIN - bottom
+    }
+
+    /// Adds content on one page, unless it is longer than that.
+    pub(crate) fn together(&mut self, add: impl Fn(&mut Self)) {
+        self.keep_together(self.measure(&add));
+        add(self);
+    }
+
+    /// Adds content below a heading. Each further page that it needs starts with `continuation`.
+    pub(crate) fn section(
+        &mut self,
+        heading: &str,
+        continuation: &str,
+        add: impl FnOnce(&mut Self),
+    ) {
+        self.keep_together(110.0);
+        self.heading(heading);
+        self.continued_as(continuation, add);
+    }
+
+    /// Adds content, and starts each further page that it needs with the heading `continuation`.
+    pub(crate) fn continued_as(&mut self, continuation: &str, add: impl FnOnce(&mut Self)) {
+        let outer = self.continuation.replace(continuation.to_owned());
+        add(self);
+        self.continuation = outer;
     }
 
     /// Adds the sender's name and address above a rule. Adds nothing if there are no lines.
@@ -148,45 +219,25 @@ impl Document {
     pub(crate) fn text(&mut self, text: &str) {
         for line in text.lines() {
             let words = line.trim_start_matches(' ');
-            let indent = (line.len() - words.len()) as f32 * BODY.size / 3.0;
-            self.block(words, BODY, indent.min(WIDTH / 2.0));
+            let indent = (line.len() - words.len()) as f32 * self.body.size / 3.0;
+            self.block(words, self.body, indent.min(WIDTH / 2.0));
         }
     }
 
     /// Adds text with space below it.
     pub(crate) fn paragraph(&mut self, text: &str) {
         self.text(text);
-        self.space(7.0);
+        self.space(self.body.gap);
     }
 
     /// Adds labels with their values. Each value has its own writing direction.
     pub(crate) fn facts(&mut self, facts: &[(&str, String)]) {
         for (label, value) in facts {
             let widths = [LABEL_WIDTH, WIDTH - LABEL_WIDTH];
-            let cells = self.cells(&widths, [*label, value.as_str()], BODY);
-            self.row(&cells, BODY);
+            let cells = self.cells(&widths, [*label, value.as_str()], self.body);
+            self.row(&cells, self.body);
         }
-        self.space(7.0);
-    }
-
-    /// Adds a table with columns of these widths. Its head is repeated on every page.
-    pub(crate) fn table<const N: usize>(
-        &mut self,
-        widths: [f32; N],
-        heads: [&str; N],
-        rows: impl Iterator<Item = [String; N]>,
-    ) {
-        let heads = self.cells(&widths, heads, SMALL_BOLD);
-        for (number, row) in rows.enumerate() {
-            let cells = self.cells(&widths, row.each_ref().map(String::as_str), SMALL);
-            let needed = height(&cells, SMALL) + 2.0 * PADDING;
-            if number == 0 || self.top - needed < MARGIN {
-                self.keep_together(needed + height(&heads, SMALL_BOLD) + 2.0 * PADDING);
-                self.ruled_row(&heads, SMALL_BOLD, 0.6);
-            }
-            self.ruled_row(&cells, SMALL, 0.15);
-        }
-        self.space(10.0);
+        self.space(self.body.gap);
     }
 
     /// Adds room to sign, and a line with these texts below it.
@@ -195,7 +246,7 @@ impl Document {
         self.rule(220.0, 0.5);
         self.space(2.0);
         for line in below {
-            self.block(line, BODY, 0.0);
+            self.block(line, self.body, 0.0);
         }
     }
 
@@ -217,6 +268,14 @@ impl Document {
             let full = std::mem::replace(&mut self.page, Content::new());
             self.full_pages.push(full);
             self.top = PAGE_HEIGHT - MARGIN;
+            if let Some(heading) = self.continuation.take() {
+                // A heading of any length must leave room for the content.
+                let mut lines = self.lines(&heading, HEADING, WIDTH);
+                lines.truncate(CONTINUATION_LINES);
+                self.row(&[(0.0, lines)], HEADING);
+                self.space(3.0);
+                self.continuation = Some(heading);
+            }
         }
     }
 
@@ -293,7 +352,7 @@ impl Document {
         widths: &[f32; N],
         texts: [&str; N],
         style: Style,
-    ) -> Vec<Cell> {
+    ) -> Vec<IndentedLines> {
         let mut left = 0.0;
         let mut cells = Vec::new();
         for (width, text) in widths.iter().zip(texts) {
@@ -303,15 +362,8 @@ impl Document {
         cells
     }
 
-    fn ruled_row(&mut self, cells: &[Cell], style: Style, thickness: f32) {
-        self.space(PADDING);
-        self.row(cells, style);
-        self.space(PADDING);
-        self.rule(WIDTH, thickness);
-    }
-
     /// Draws cells side by side, and continues on the next page if necessary.
-    fn row(&mut self, cells: &[Cell], style: Style) {
+    fn row(&mut self, cells: &[IndentedLines], style: Style) {
         for number in 0..line_count(cells) {
             self.keep_together(style.leading());
             for (left, lines) in cells {
@@ -380,13 +432,9 @@ fn font_resource_name(place: usize) -> String {
     format!("F{place}")
 }
 
-fn line_count(cells: &[Cell]) -> usize {
+fn line_count(cells: &[IndentedLines]) -> usize {
     let counts = cells.iter().map(|(_, lines)| lines.len());
     counts.max().unwrap_or(0)
-}
-
-fn height(cells: &[Cell], style: Style) -> f32 {
-    line_count(cells) as f32 * style.leading()
 }
 
 fn compress(bytes: &[u8]) -> Vec<u8> {
@@ -438,17 +486,6 @@ mod tests {
         let text = read(&"Zustellung an die Behörde ".repeat(400));
         assert_eq!(text.matches("Behörde").count(), 400);
         assert!(text.contains("\n2 / 3\n"), "{text}");
-    }
-
-    #[test]
-    fn a_table_repeats_its_head_on_every_page() {
-        let mut document = Document::new();
-        let rows = (0..100).map(|number| [format!("row {number}")]);
-        document.table([WIDTH], ["Head"], rows);
-        let text = text_of(&document.finish("title").bytes).expect("a PDF of this crate");
-        assert_eq!(text.matches("row ").count(), 100);
-        assert_eq!(text.matches("Head\nrow ").count(), 3);
-        assert!(text.ends_with("3 / 3\n"), "{text}");
     }
 
     #[test]

@@ -6,6 +6,7 @@ mod moved_accounts;
 mod opened_accounts;
 mod options;
 mod package;
+mod records_only;
 mod revised;
 #[cfg(test)]
 mod tests;
@@ -42,6 +43,7 @@ use crate::whole_order::enclosures::Findings;
 pub use kept::Kept;
 pub use options::AnswerOptions;
 pub use package::Package;
+pub use records_only::RecordsOnly;
 pub(crate) use revised::Origin;
 pub use revised::current_package;
 
@@ -274,6 +276,9 @@ impl Answer {
                 links: Default::default(),
                 left_out: note.left_out,
                 former_holders: Vec::new(),
+                gaps: note.limits.gaps,
+                is_search_partial: note.limits.is_search_partial,
+                retention: note.limits.retention,
                 may_lack_records: false,
                 losses: Vec::new(),
                 forum: Some(view.request.forum),

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_answer::Language;
 use bailiwick_answer::elsewhere::Elsewhere;
+use bailiwick_api::account::AccountDeletions;
 use bailiwick_client::storage_times::StorageTimes;
 use bailiwick_envelope::record::{IpEvent, IpRecord, Plaintext, TransportProtocol};
 use bailiwick_threshold::{OpenedRecord, Opening};
@@ -41,6 +42,12 @@ pub struct DisclosedRecord {
     /// When the record was stored.
     #[serde(flatten, skip_serializing_if = "Option::is_none")]
     pub storage: Option<Storage>,
+    /// When the record's account was deleted.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub account_deleted_at: Option<String>,
+    /// When an earlier account with the same id was deleted.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub earlier_account_deleted_at: Option<String>,
     /// The record's account. If that is unknown, `subject` followed by the first digits of the
     /// pseudonym.
     pub account: String,
@@ -129,6 +136,8 @@ pub fn disclosed(opening: &Opening) -> Vec<DisclosedRecord> {
             in_force: None,
             elsewhere: Elsewhere::default(),
             storage: None,
+            account_deleted_at: None,
+            earlier_account_deleted_at: None,
             account: unnamed(&opened.label.subject),
             subject: None,
         }
@@ -147,6 +156,15 @@ pub fn disclosed_with_storage(opening: &Opening, times: &StorageTimes) -> Vec<Di
         });
     }
     records
+}
+
+/// Adds the deletions of their account ids to the records. `deletions` has them by index.
+pub fn add_deletions(records: &mut [DisclosedRecord], deletions: &BTreeMap<u32, AccountDeletions>) {
+    for record in records {
+        let known = deletions.get(&record.index).copied().unwrap_or_default();
+        record.account_deleted_at = known.own.map(|minute| minute.to_string());
+        record.earlier_account_deleted_at = known.earlier.map(|minute| minute.to_string());
+    }
 }
 
 /// Removes the records whose indices are not in `kept`, and numbers the others again, so that no gap

@@ -18,6 +18,7 @@ use bailiwick_policy::Policy;
 use bailiwick_policy::vocabulary::DataCategory;
 use bailiwick_types::Category;
 
+use crate::answer_limits::retention_of;
 use crate::correspondence::coverage::Coverage;
 use crate::correspondence::{OrderSaid, scope_words};
 use crate::limits::RequestPolicies;
@@ -40,6 +41,12 @@ pub struct Draft<'a> {
     pub gaps: &'a [SearchGap],
     /// The writer's policies. A refusal states its limit if the request was entered under them.
     pub policies: &'a [&'a Policy],
+}
+
+/// Returns whether a request has looked for records without opening any.
+fn has_looked(view: &RequestView) -> bool {
+    let is_search = view.request.purpose == Purpose::Search;
+    view.state == RequestState::NoData || (is_search && view.state.is_disclosed())
 }
 
 impl Draft<'_> {
@@ -85,9 +92,7 @@ impl Draft<'_> {
         let request = &view.request;
         let is_search = request.purpose == Purpose::Search;
         let mut sentences = vec![scope_words::name_targets(&coverage.targets, language)];
-        let has_looked =
-            view.state == RequestState::NoData || (is_search && view.state.is_disclosed());
-        if denies_records && has_looked {
+        if denies_records && has_looked(view) {
             sentences.push(scope_words::name_place(request.jurisdiction, language));
             // The window of a search for a phone number is a time of storage, and not of use.
             let line = request
@@ -112,14 +117,28 @@ impl Draft<'_> {
         sentences
     }
 
-    /// Returns the reservations of a reply that denies records which may have been hidden or lost.
+    /// Returns the reservations of a reply that denies records which may have been deleted, hidden
+    /// or lost.
     fn reservations(&self) -> Vec<String> {
         if !self.denies_records() {
             return Vec::new();
         }
-        (self.coverage.may_lack_records)
-            .then(|| self.language.of(MAY_LACK_RECORDS).to_owned())
+        let mut reservations = Vec::new();
+        // Only a reply that names its jurisdiction may state that jurisdiction's retention.
+        if let Some(view) = self.view.filter(|view| has_looked(view)) {
+            let (request, ordered) = (&view.request, self.order.scope.as_ref());
+            let limits = retention_of(self.policies, request, ordered, view.logged_at);
+            let place = request.jurisdiction;
+            reservations.extend(
+                limits
+                    .iter()
+                    .map(|limit| limit.describe(place, self.language)),
+            );
+        }
+        let hidden = self.language.of(MAY_LACK_RECORDS).to_owned();
+        reservations
             .into_iter()
+            .chain(self.coverage.may_lack_records.then_some(hidden))
             .chain(loss::reservation(&self.coverage.losses, self.language))
             .collect()
     }

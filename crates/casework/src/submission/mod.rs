@@ -121,6 +121,8 @@ pub fn submit<'a>(
         if entered.request.scope.len() > SCOPE_LINES {
             return Err(SubmissionError::TooManySpellings);
         }
+        let jurisdiction = entered.request.jurisdiction;
+        entered.limits.read_gaps(cluster, jurisdiction).await;
         let files = options.files;
         let lookup = ConfirmationLookup {
             cluster,

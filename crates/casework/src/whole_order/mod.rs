@@ -27,6 +27,7 @@ use bailiwick_types::account::number_or_address;
 use bailiwick_types::{RequestId, SubjectPseudonym};
 use serde::{Deserialize, Serialize};
 
+use crate::answer_limits::retention_of;
 use crate::comparison::is_compared;
 use crate::correspondence::OrderSaid;
 use crate::correspondence::accounts::subjects;
@@ -257,6 +258,11 @@ impl WholeOrder<'_> {
         };
         let covered = self.positions(targets, is_covered);
         let status = self.status(request, targets)?;
+        let ordered = self.order.scope.as_ref();
+        let retention = match status {
+            Status::Open | Status::Refused(_) => Vec::new(),
+            _ => retention_of(self.policies, &view.request, ordered, view.logged_at),
+        };
         // Opened records stay in the letter even if the search that led to them is not at hand.
         (!covered.is_empty() || status == Status::Opened).then(|| Part {
             jurisdiction: view.request.jurisdiction,
@@ -266,6 +272,7 @@ impl WholeOrder<'_> {
             is_narrowed: Coverage::within_order(view, self.order, None).is_narrowed,
             is_narrower_repeat: false,
             is_compared: is_compared(view, &self.order.targets),
+            retention,
             status,
         })
     }

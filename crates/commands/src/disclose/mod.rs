@@ -17,7 +17,9 @@ use bailiwick_api::request::RequestView;
 use bailiwick_casework::disclose::answer::{Answer, AnswerOptions, Kept};
 use bailiwick_casework::disclose::in_force::add_spans;
 use bailiwick_casework::disclose::lapse::{patience, too_late};
-use bailiwick_casework::disclose::opened::{disclosed_with_storage, keep_only, lines};
+use bailiwick_casework::disclose::opened::{
+    add_deletions, disclosed_with_storage, keep_only, lines,
+};
 use bailiwick_casework::files::write_new;
 use bailiwick_casework::profile::pseudonym_key;
 use bailiwick_client::named::RequestName;
@@ -221,6 +223,11 @@ async fn open(
             .or_fail("could not read which records belong in the user's answer")?;
         keep_only(&mut records, &kept);
     } else {
+        let deletions = recipient
+            .account_deletions(&view.request, opened)
+            .await
+            .or_fail("could not read whether the accounts have been deleted")?;
+        add_deletions(&mut records, &deletions);
         let spans = recipient
             .number_spans(
                 &view.request,

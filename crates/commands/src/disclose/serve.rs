@@ -4,7 +4,7 @@
 //! ```text
 //! GET  /v1/packages              list the available answers
 //! POST /v1/packages              open a released request, and write its package
-//! GET  /v1/packages/{request}    download a package as one ZIP file
+//! GET  /v1/packages/{request}    download a package as one ZIP file; ?without_letter=true omits answer.pdf
 //! POST /v1/answers               print the one letter that answers a whole order
 //! POST /v1/searches/{jurisdiction}/{request}    run an approved search
 //!
@@ -27,7 +27,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::extract::{DefaultBodyLimit, Path as InPath, State};
+use axum::extract::{DefaultBodyLimit, Path as InPath, Query, State};
 use axum::http::StatusCode;
 use axum::http::header::CONTENT_TYPE;
 use axum::response::{IntoResponse, Response};
@@ -40,7 +40,7 @@ use bailiwick_api::packages::{
     AskedAnswer, OrderAnswer, PackageLine, PackageList, SearchOutcome, ToOpen,
 };
 use bailiwick_api::request::RequestView;
-use bailiwick_casework::disclose::answer::{AnswerOptions, current_package};
+use bailiwick_casework::disclose::answer::{AnswerOptions, RecordsOnly, current_package};
 use bailiwick_casework::disclose::deliveries::{self, acknowledge_noted};
 use bailiwick_casework::disclose::kept_packages::{
     self, delete_old, delete_unfinished, packages, zipped,
@@ -522,14 +522,35 @@ fn stopping() -> Problem {
     Problem::new(StatusCode::SERVICE_UNAVAILABLE, "call", "stopping", reason)
 }
 
+/// The query of a download.
+#[derive(serde::Deserialize)]
+struct DownloadQuery {
+    /// Whether the package goes with the letter to its whole order, and needs no letter of its own.
+    #[serde(default)]
+    without_letter: bool,
+}
+
 async fn download(
     State(state): State<Arc<ServerState>>,
     Extension(caller): Extension<Arc<Identity>>,
     InPath(request): InPath<RequestId>,
+    Query(query): Query<DownloadQuery>,
 ) -> Result<Response, Problem> {
     let places = state.places(&caller)?;
     let view = state.check(&places, request).await?;
     let package = state.package(&view).await?;
+    if query.without_letter {
+        let kept = package.clone();
+        let records = tokio::task::spawn_blocking(move || RecordsOnly::read(&kept)).await;
+        let not_opened = |failure| problem(&failure, "not_opened");
+        if let Some(records) = records.map_err(|_| stopping())?.map_err(not_opened)? {
+            let bytes = records
+                .log(&state.cluster, &view)
+                .await
+                .map_err(not_opened)?;
+            return Ok(([(CONTENT_TYPE, "application/zip")], bytes).into_response());
+        }
+    }
     match tokio::task::spawn_blocking(move || zipped(&package)).await {
         Ok(Ok(bytes)) => Ok(([(CONTENT_TYPE, "application/zip")], bytes).into_response()),
         _ => Err(no_answer()),

@@ -8,7 +8,9 @@ use std::path::Path;
 
 use bailiwick_casework::correspondence::found::{load as load_found, not_entered};
 use bailiwick_casework::entry::accounts_without_search;
-use bailiwick_casework::found::{AccountCounts, accounts_of, count_accounts, count_fits};
+use bailiwick_casework::found::{
+    AccountCounts, FoundFile, accounts_of, count_accounts, count_fits,
+};
 use bailiwick_casework::order_file::{order_failure, read_order};
 use bailiwick_casework::profile::{Profile, policies, pseudonym_key};
 use bailiwick_casework::search::needs_search;
@@ -161,7 +163,7 @@ pub(super) fn found_accounts(
     profile: &Profile,
     jurisdiction: Jurisdiction,
     options: &EnterOptions,
-) -> Result<(FoundAccounts, AccountCounts, Vec<TargetFit>), Failure> {
+) -> Result<(FoundAccounts, AccountCounts, Vec<TargetFit>, Vec<FoundFile>), Failure> {
     let mut order = read_order(&options.file)?;
     let findings = options.findings.as_deref();
     let findings = findings
@@ -188,7 +190,8 @@ pub(super) fn found_accounts(
     }
     let accounts = accounts_of(records).map_err(|error| not_entered(&options.file, error))?;
     let counts = count_accounts(&searches, &order, &key);
-    Ok((accounts, counts, count_fits(&searches, &order, &key)))
+    let fits = count_fits(&searches, &order, &key);
+    Ok((accounts, counts, fits, searches))
 }
 
 /// Where an order's searches and the lookup of its accounts have found something.

@@ -350,9 +350,10 @@ pub(super) fn prepare(
 ) -> Result<Entered, Failure> {
     let (mut ask, recipient) = request_from_options(options)?;
     let mut found = None;
+    let mut searches = Vec::new();
     if !options.found.is_empty() {
         let file = &options.file;
-        let (people, counts, fits) = found::found_accounts(profile, jurisdiction, options)?;
+        let (people, counts, fits, files) = found::found_accounts(profile, jurisdiction, options)?;
         let accounts =
             accounts_without_search(&ask).map_err(|error| order_failure(file, &error))?;
         if people.records.is_empty() && !accounts.is_empty() {
@@ -367,9 +368,10 @@ pub(super) fn prepare(
                 ));
             }
             found = Some((people, counts, fits));
+            searches = files;
         }
     }
-    build_request(
+    let mut entered = build_request(
         profile,
         jurisdiction,
         &ask,
@@ -381,7 +383,11 @@ pub(super) fn prepare(
                 .prepare_found(&ask, found)
                 .map(|entered| entered.with_counts(account_counts).with_fits(fits)),
         },
-    )
+    )?;
+    for search in &searches {
+        entered.limits.add_search(search);
+    }
+    Ok(entered)
 }
 
 /// Builds the search request for the subjects who used the order's phone numbers and IP addresses.

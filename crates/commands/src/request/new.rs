@@ -4,6 +4,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use bailiwick_api::request::{RequestState, RequestView};
+use bailiwick_casework::answer_limits::AnswerLimits;
 use bailiwick_casework::custody::{check_is_account, custodies_of_request};
 use bailiwick_casework::entry::Entered;
 use bailiwick_casework::found::AccountCounts;
@@ -218,6 +219,7 @@ async fn make_and_submit(
         found: None,
         account_counts: AccountCounts::new(),
         ordered: None,
+        limits: AnswerLimits::default(),
     };
     // The approvers get only the digest of `--document`, and `run` has its own check of `--subject`.
     submit_request(caller, entered, &[], duplicates, None).await

@@ -82,6 +82,10 @@ fn open_answer(folder: &Path, mail: &str, order: &MailedOrder) -> anyhow::Result
     run(folder, decrypt)?;
     let pdf = run(folder, "bsdtar -xOf answer.zip answer.pdf")?;
     let answer = pdf_text(&pdf, &folder.join("answer.pdf"))?;
+    // The archives with the records are not compressed, so a second letter in one would show.
+    let records = run(folder, "bsdtar -xOf answer.zip records-*.zip")?;
+    let records = String::from_utf8_lossy(&records);
+    ensure!(records.contains("records.csv") && !records.contains("answer.pdf"));
     let number = case_number(mail)?;
     let (arrival, _) = number.split_once('/').context("a case number")?;
     for text in [arrival, &order.reference, RECORDS[0].0, RECORDS[1].1] {

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use bailiwick_answer::confirmations::separate;
 use bailiwick_answer::package::AnswerRecord;
 use bailiwick_service::failure::{Failure, ForFile};
 
@@ -26,6 +27,6 @@ impl Kept<'_> {
         } else {
             self.text.lines().map(serde_json::from_str).collect()
         };
-        read.for_file(self.file)
+        read.map(separate).for_file(self.file)
     }
 }

@@ -3,6 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
+use bailiwick_answer::confirmations::separate;
 use bailiwick_answer::package::{AnswerRecord, MANIFEST};
 use bailiwick_answer::{Heading, Language};
 use bailiwick_api::request::RequestView;
@@ -55,7 +56,7 @@ impl Revision {
         let (Some(_), Some(records)) = (read(MANIFEST)?, read(RECORDS)?) else {
             return Ok(None);
         };
-        let mut records: Vec<AnswerRecord> = serde_json::from_slice(&records).for_file(kept)?;
+        let mut records = separate(serde_json::from_slice(&records).for_file(kept)?);
         let findings: Option<Findings> = read(FINDINGS)?
             .map(|bytes| serde_json::from_slice(&bytes))
             .transpose()

@@ -333,7 +333,7 @@ fn an_order_for_the_number_gets_the_matched_login_and_no_other_address() {
     let elsewhere = neighbours_records(&[Some(7)]).replace(SHARED, "198.51.100.9");
     let text = format!("{}\n{elsewhere}", neighbours_records(&[Some(52002)]));
     let made = texts(&answer, &text);
-    assert!(made[2].contains("52002 same port"), "{}", made[2]);
+    assert!(made[2].contains("52002 unknown same port"), "{}", made[2]);
     assert!(!made.concat().contains("198.51.100.9"), "{made:?}");
 }
 
@@ -384,13 +384,13 @@ fn an_account_is_named_unless_its_opened_logins_rule_it_out() {
             vec![ordered],
             vec![other, ordered],
             &both[..],
-            "52002 same port",
+            "52002 unknown same port",
         ),
         (
             vec![ordered, other],
             vec![other],
             &both[..],
-            "41001 same port",
+            "41001 unknown same port",
         ),
         (
             vec![ordered],

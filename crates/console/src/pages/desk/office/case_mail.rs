@@ -142,7 +142,7 @@ pub(super) fn add_table(visit: &Visit, sheet: &mut Sheet, mail: &CaseMail) {
     }
 }
 
-/// Fetches the answer's letter and the package of each opened request. The inner error says why the
+/// Fetches the answer's letter and the data files of each opened request. The inner error says why the
 /// answer cannot be mailed. A repeated answer must have all its records again.
 async fn files(
     visit: &Visit,
@@ -160,7 +160,7 @@ async fn files(
             return Ok(Err(w::NO_RECORDS));
         };
         let is_sent = (case.requests.iter()).any(|it| it.id == request && it.unsent == Some(false));
-        let path = format!("/v1/packages/{request}");
+        let path = format!("/v1/packages/{request}?without_letter=true");
         let body = match recipient.download(&visit.person, &path).await {
             // The letter then says that this part was answered separately, which is true.
             Err(PageError::NotFound) if is_sent && !is_repeated => continue,

@@ -1,0 +1,217 @@
+//! Decides which reservations apply to a row of the letter's table, and numbers them so that each
+//! is printed once.
+//!
+//! # Security
+//! A row that is refused or still open has no reservation, because one could show that its target
+//! has records, or where.
+
+use std::collections::BTreeSet;
+
+use bailiwick_envelope::search::SearchGap;
+use bailiwick_types::{Category, Jurisdiction};
+
+use super::letter::OrderLetter;
+use super::{Outcome, Part, Status, words};
+use crate::language::Language;
+use crate::letter::MAY_LACK_RECORDS;
+use crate::loss::{self, Statements};
+use crate::package::AnswerRecord;
+use crate::pdf::Paragraph;
+use crate::retention::RetentionLimit;
+use crate::unsearched;
+
+/// The reservations that a letter has printed so far. Each one's number follows from its position.
+pub(super) struct Notes {
+    language: Language,
+    printed: Vec<String>,
+}
+
+impl Notes {
+    pub(super) fn new(language: Language) -> Self {
+        Self {
+            language,
+            printed: Vec::new(),
+        }
+    }
+
+    /// Returns the paragraphs that state the new ones among `reservations`, and refer to the others.
+    pub(super) fn cite(&mut self, reservations: Vec<String>) -> Vec<Paragraph> {
+        let known = self.printed.len();
+        let mut earlier = BTreeSet::new();
+        let mut paragraphs = Vec::new();
+        for text in reservations {
+            match self.printed.iter().position(|printed| *printed == text) {
+                Some(position) if position < known => {
+                    earlier.insert(position + 1);
+                }
+                Some(_) => {}
+                None => {
+                    let number = (self.printed.len() + 1).to_string();
+                    let label = self.language.of(words::NOTE).replace("{number}", &number);
+                    paragraphs.push(Paragraph::Plain(format!("{label} {text}")));
+                    self.printed.push(text);
+                }
+            }
+        }
+        let reference = match earlier.len() {
+            0 => return paragraphs,
+            1 => words::NOTE_APPLIES,
+            _ => words::NOTES_APPLY,
+        };
+        let numbers: Vec<String> = earlier.iter().map(usize::to_string).collect();
+        let reference = self.language.of(reference);
+        paragraphs.push(Paragraph::Plain(
+            reference.replace("{numbers}", &numbers.join(", ")),
+        ));
+        paragraphs
+    }
+}
+
+impl OrderLetter<'_> {
+    /// Returns the reservations about one statement on the target at `position`.
+    pub(super) fn of_outcome(&self, position: usize, outcome: &Outcome) -> Vec<String> {
+        if matches!(
+            outcome,
+            Outcome::Open | Outcome::Refused | Outcome::NotSearched | Outcome::RestNotSearched
+        ) {
+            return Vec::new();
+        }
+        let sources = self.sources(position, outcome);
+        let mut reservations = Vec::new();
+        if let Some(part) = outcome.denial()
+            && let Some(enclosure) = self.enclosure(part)
+            && let Some(search) = self.address_search(position, enclosure)
+        {
+            // The annex names the accounts to which the address led, although they have no records.
+            let records = &enclosure.records;
+            let has_none = |account: &&String| records.iter().all(|own| own.account != **account);
+            for account in search.accounts.iter().filter(has_none) {
+                reservations.extend(search.reservations(account, records, self.outline.language));
+            }
+        }
+        reservations.extend(self.about_gaps(position, outcome, &sources));
+        reservations.extend(self.about_retention(position, &sources));
+        let is_hidden = |(number, _): &(usize, &Part)| {
+            let enclosure = self.enclosure(*number);
+            enclosure.is_some_and(|enclosure| enclosure.cover.may_lack_records)
+        };
+        if self.outline.may_lack_records || sources.iter().any(is_hidden) {
+            reservations.push(self.say(MAY_LACK_RECORDS).to_owned());
+        }
+        let is_lossy = |(number, _): &(usize, &Part)| {
+            let enclosure = self.enclosure(*number);
+            enclosure.is_some_and(|enclosure| !enclosure.cover.losses.is_empty())
+        };
+        if !self.outline.losses.is_empty() || sources.iter().any(is_lossy) {
+            reservations.extend(self.about_losses());
+        }
+        reservations
+    }
+
+    /// Returns the parts on which a statement rests, with their positions: its own, and the searches
+    /// for its target. One that names no jurisdiction rests on those of every jurisdiction.
+    fn sources(&self, position: usize, outcome: &Outcome) -> Vec<(usize, &Part)> {
+        let own = match outcome {
+            Outcome::Disclosed { part, .. } | Outcome::SearchIncomplete { part } => Some(*part),
+            _ => outcome.denial(),
+        };
+        let parts = &self.outline.parts;
+        let is_source = |(number, part): &(usize, &Part)| match (own, &part.status) {
+            (Some(own), _) if own == *number => true,
+            (_, Status::Searched(_)) => {
+                part.targets.contains(&position)
+                    && own.is_none_or(|own| parts[own].jurisdiction == part.jurisdiction)
+            }
+            // An annex can say that nobody is named, and why.
+            (None, Status::Opened) => part.targets.contains(&position),
+            _ => false,
+        };
+        parts.iter().enumerate().filter(is_source).collect()
+    }
+
+    /// Names the records that the search for a target could not examine, whatever it has found.
+    fn about_gaps(
+        &self,
+        position: usize,
+        outcome: &Outcome,
+        sources: &[(usize, &Part)],
+    ) -> Vec<String> {
+        let Some(kind) = self.outline.targets[position].kind else {
+            return Vec::new();
+        };
+        let mut gaps = BTreeSet::<&SearchGap>::new();
+        let mut is_partial = false;
+        let mut has_report = false;
+        for (_, part) in sources {
+            if let Status::Searched(report) = &part.status {
+                gaps.extend(&report.gaps);
+                is_partial |= !report.is_whole && report.matches.contains_key(&position);
+                has_report = true;
+            }
+        }
+        for enclosure in sources.iter().filter_map(|(part, _)| self.enclosure(*part)) {
+            // Intake has read the gaps twice, and their bounds may have moved in between.
+            if !has_report || gaps.is_empty() {
+                gaps.extend(&enclosure.cover.gaps);
+            }
+            is_partial |= enclosure.cover.is_search_partial;
+        }
+        let gaps: Vec<_> = gaps
+            .into_iter()
+            .filter(|gap| gap.category == kind)
+            .collect();
+        let says_so = matches!(outcome, Outcome::SearchIncomplete { .. });
+        let partial = (is_partial && !says_so).then(|| self.say(words::PARTIAL_SEARCH).to_owned());
+        unsearched::reservation(&gaps, self.outline.language)
+            .into_iter()
+            .chain(partial)
+            .collect()
+    }
+
+    /// Says from which day the kinds of record on which a statement rests are kept.
+    fn about_retention(&self, position: usize, sources: &[(usize, &Part)]) -> Vec<String> {
+        let searched = self.outline.targets[position].kind;
+        let mut affected: BTreeSet<(Jurisdiction, Category)> = BTreeSet::new();
+        for (number, part) in sources {
+            let is_asked = |kind| match self.enclosure(*number) {
+                Some(enclosure) => enclosure.cover.asked.iter().any(|asked| asked.kind == kind),
+                None => !part.is_search,
+            };
+            let kinds = self.limits(*number).map(|limit| limit.kind);
+            let kinds = kinds.filter(|kind| Some(*kind) == searched || is_asked(*kind));
+            affected.extend(kinds.map(|kind| (part.jurisdiction, kind)));
+        }
+        // An order's requests are entered at different times. The latest limit holds for them all.
+        let describe = |(place, kind)| {
+            let parts = self.outline.parts.iter().enumerate();
+            let latest = parts
+                .filter(|(_, part)| part.jurisdiction == place)
+                .flat_map(|(number, _)| self.limits(number))
+                .filter(|limit| limit.kind == kind)
+                .max_by_key(|limit| limit.kept_from)?;
+            Some(latest.describe(place, self.outline.language))
+        };
+        affected.into_iter().filter_map(describe).collect()
+    }
+
+    fn limits(&self, part: usize) -> impl Iterator<Item = &RetentionLimit> {
+        let enclosure = self.enclosure(part).into_iter();
+        let of_package = enclosure.flat_map(|enclosure| &enclosure.cover.retention);
+        self.outline.parts[part].retention.iter().chain(of_package)
+    }
+
+    /// Returns the one reservation about all the losses that can affect the letter.
+    fn about_losses(&self) -> Option<String> {
+        let outline = self.outline;
+        let enclosures = || self.annexes.iter().map(|(_, enclosure)| enclosure);
+        let of_annexes = enclosures().flat_map(|enclosure| &enclosure.cover.losses);
+        let losses: Vec<_> = outline.losses.iter().chain(of_annexes).copied().collect();
+        let records = || enclosures().flat_map(|enclosure| &enclosure.records);
+        let statements = Statements {
+            has_records: records().next().is_some(),
+            has_numbers: records().any(AnswerRecord::is_phone),
+            has_search: outline.targets.iter().any(|target| target.kind.is_some()),
+        };
+        loss::full_reservation(&losses, statements, outline.language)
+    }
+}

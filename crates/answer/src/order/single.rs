@@ -1,0 +1,113 @@
+//! Describes the package of one request as an order with one part, so that its letter reads like
+//! the one that answers a whole order.
+
+use bailiwick_types::{Category, RequestId};
+
+use super::{Enclosure, Outline, Part, Status, Target};
+use crate::cover::Cover;
+use crate::heading::Heading;
+use crate::language::Language;
+use crate::package::{AnswerRecord, ListedFile};
+
+/// The code that stands for a jurisdiction that a cover does not name. ISO 3166 assigns it to none.
+const UNKNOWN_PLACE: &str = "ZZ";
+/// The id that links the outline's only part to its enclosure. It is never printed.
+const ONLY_PART: RequestId = RequestId([0; 32]);
+
+/// Returns the outline of a package, and its only enclosure.
+pub(super) fn describe(
+    heading: &Heading,
+    cover: &Cover,
+    language: Language,
+    records: &[AnswerRecord],
+    files: &[ListedFile],
+) -> (Outline, Enclosure) {
+    let targets = targets(cover, records);
+    let unknown = || UNKNOWN_PLACE.parse().expect("two capital letters");
+    let part = Part {
+        jurisdiction: cover.custody.unwrap_or_else(unknown),
+        request: ONLY_PART,
+        is_search: false,
+        targets: (0..targets.len()).collect(),
+        is_narrowed: false,
+        is_narrower_repeat: false,
+        // Both committees have released the request, whichever of its accounts have records.
+        is_compared: true,
+        retention: Vec::new(),
+        status: Status::Opened,
+    };
+    let outline = Outline {
+        heading: heading.clone(),
+        language,
+        legal_basis: cover.legal_basis.clone().unwrap_or_default(),
+        issued_at: cover.issued_at,
+        period: cover.ordered,
+        targets,
+        parts: vec![part],
+        may_lack_records: false,
+        losses: Vec::new(),
+    };
+    let enclosure = Enclosure {
+        request: ONLY_PART,
+        cover: cover.clone(),
+        records: records.to_vec(),
+        files: files.to_vec(),
+    };
+    (outline, enclosure)
+}
+
+/// Lists the numbers and addresses that led to accounts, after the accounts to which none led.
+fn targets(cover: &Cover, records: &[AnswerRecord]) -> Vec<Target> {
+    let is_found = |account: &String| {
+        let mut searches = cover.addresses.iter();
+        let mut records = records.iter();
+        searches.any(|search| search.accounts.contains(account))
+            || records.any(|record| record.account == *account && record.found_by.is_some())
+    };
+    let asked = cover.asked.iter().map(|lookup| &lookup.account);
+    let mut accounts: Vec<&String> = asked.collect();
+    accounts.sort();
+    accounts.dedup();
+    accounts.retain(|account| !is_found(account));
+    let named = records.iter().filter(|record| record.found_by.is_none());
+    accounts.extend(named.map(|record| &record.account));
+    accounts.sort();
+    accounts.dedup();
+
+    let mut identifiers: Vec<String> = records
+        .iter()
+        .filter_map(|record| record.found_by.as_deref())
+        .flat_map(|found_by| found_by.split(", "))
+        .map(str::to_owned)
+        .chain(cover.addresses.iter().map(|used| used.address.to_string()))
+        .collect();
+    identifiers.sort();
+    identifiers.dedup();
+
+    let account = |name: &String| Target {
+        name: name.clone(),
+        kind: None,
+        ports: Vec::new(),
+    };
+    let identifier = |name: String| {
+        let mut ports: Vec<u16> = cover
+            .addresses
+            .iter()
+            .filter(|search| search.address.to_string() == name)
+            .flat_map(|search| &search.ordered)
+            .filter_map(|used| used.port)
+            .collect();
+        ports.sort_unstable();
+        ports.dedup();
+        let kind = Some(if name.starts_with('+') {
+            Category::Phone
+        } else {
+            Category::Ip
+        });
+        Target { name, kind, ports }
+    };
+    let accounts = accounts.into_iter().map(account);
+    accounts
+        .chain(identifiers.into_iter().map(identifier))
+        .collect()
+}

@@ -1,0 +1,155 @@
+//! Sums up the records of one account for the first page: each phone number with its times, and the
+//! latest IP addresses. Each is followed by its reservations.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use bailiwick_types::Category;
+
+use super::notes::Notes;
+use super::words;
+use crate::cover::Cover;
+use crate::language::Language;
+use crate::package::AnswerRecord;
+use crate::pdf::Paragraph;
+use crate::readable::{format_briefly, format_instant};
+use crate::record_words::{describe_end, describe_event, format_time};
+use crate::{reservations, users};
+
+/// The maximum number of one user's IP addresses on the first page. The annex has all of them.
+const ADDRESSES_LISTED: usize = 3;
+
+/// The paragraphs about one account, while they are collected.
+pub(super) struct Summary<'a> {
+    pub(super) cover: &'a Cover,
+    pub(super) language: Language,
+    pub(super) notes: &'a mut Notes,
+    pub(super) paragraphs: &'a mut Vec<Paragraph>,
+}
+
+impl Summary<'_> {
+    /// Adds the results for `account`. `records` are its records, sorted as a package sorts them.
+    pub(super) fn add_account(&mut self, account: &str, records: &[AnswerRecord]) {
+        let users = users::of_account(records, self.language);
+        for user in &users {
+            self.paragraphs
+                .extend(user.introduction.clone().map(Paragraph::Plain));
+            let (numbers, addresses): (Vec<&AnswerRecord>, Vec<&AnswerRecord>) =
+                user.records.iter().partition(|record| record.is_phone());
+            for number in numbers {
+                self.add_number(number);
+            }
+            self.add_addresses(&addresses);
+        }
+        if users.iter().any(|user| user.introduction.is_some()) {
+            let reservation = self.language.of(users::DIFFERENT_PEOPLE).to_owned();
+            self.paragraphs.extend(self.notes.cite(vec![reservation]));
+        }
+        for (kind, none) in [
+            (Category::Phone, words::NO_NUMBER),
+            (Category::Ip, words::NO_ADDRESS),
+        ] {
+            let mut lookups = self.cover.asked.iter();
+            if lookups.any(|lookup| lookup.account == account && lookup.kind == kind)
+                && records.iter().all(|record| record.kind != kind.as_str())
+            {
+                self.add(self.language.of(none).to_owned());
+            }
+        }
+    }
+
+    fn add(&mut self, text: String) {
+        self.paragraphs.push(Paragraph::Plain(text));
+    }
+
+    fn add_value(&mut self, label: [&str; 3], value: &str) {
+        let label = self.language.of(label);
+        self.paragraphs
+            .push(Paragraph::Bold(format!("{label} {value}")));
+    }
+
+    fn add_reservations(&mut self, records: &[&AnswerRecord]) {
+        let of_record =
+            |record: &&AnswerRecord| reservations::of_record(record, self.cover, self.language);
+        let texts = records.iter().flat_map(of_record).collect();
+        self.paragraphs.extend(self.notes.cite(texts));
+    }
+
+    fn add_number(&mut self, record: &AnswerRecord) {
+        let say = |texts| self.language.of(texts);
+        // The start of a period is the minute of its first confirmation, which may not be enclosed.
+        let minute = |instant: &str| instant.get(..16).map(str::to_owned);
+        let first = match &record.from {
+            Some(from) if minute(from) != minute(&record.at) => from,
+            _ => &record.at,
+        };
+        let last = record.last_confirmed_at();
+        let confirmed = if first == last {
+            words::CONFIRMED
+        } else {
+            words::CONFIRMED_AGAIN
+        };
+        let confirmed = say(confirmed)
+            .replace("{first}", &format_briefly(first))
+            .replace("{last}", &format_briefly(last));
+        let end = describe_end(record, self.cover, self.language);
+        let end = match (&record.until, &record.at_least_until, &record.from) {
+            (None, None, Some(_)) => end,
+            (None, None, None) => say(words::END).replace("{end}", &end),
+            _ => say(words::UNTIL).replace("{end}", &end),
+        };
+        let times = format!("{confirmed}{} {end}.", say([";", " ;", ";"]));
+        self.add_value(words::NUMBER, &record.value);
+        self.add(times);
+        self.add_reservations(&[record]);
+    }
+
+    /// Adds the addresses by which the account was found, and then those that it used last.
+    fn add_addresses(&mut self, records: &[&AnswerRecord]) {
+        let mut by_address = BTreeMap::<&str, Vec<&AnswerRecord>>::new();
+        for record in records {
+            by_address.entry(&record.value).or_default().push(record);
+        }
+        let mut addresses: Vec<Vec<&AnswerRecord>> = by_address.into_values().collect();
+        addresses.sort_by_cached_key(|uses| {
+            let last = uses[uses.len() - 1];
+            let mut targets = last.found_by.iter().flat_map(|all| all.split(", "));
+            let is_ordered = targets.any(|target| target == last.value);
+            std::cmp::Reverse((is_ordered, format_instant(&last.at)))
+        });
+        let further = addresses.split_off(addresses.len().min(ADDRESSES_LISTED));
+        for uses in &addresses {
+            self.add_value(words::ADDRESS, &uses[0].value);
+            self.add(describe_uses(uses, self.language));
+            self.add_reservations(uses);
+        }
+        if !further.is_empty() {
+            let sentence = self.language.of(words::FURTHER_ADDRESSES);
+            self.add(sentence.replace("{count}", &further.len().to_string()));
+            self.add_reservations(&further.concat());
+        }
+    }
+}
+
+/// Says when and how an address was used. `uses` are sorted by time, and there is at least one.
+fn describe_uses(uses: &[&AnswerRecord], language: Language) -> String {
+    let events: BTreeSet<&str> = uses
+        .iter()
+        .map(|record| describe_event(record, language))
+        .collect();
+    let events = Vec::from_iter(events).join(", ");
+    if let [only] = uses {
+        let label = language.of(["port", "port", "Port"]);
+        let port = only.port.map(|port| format!(", {label} {port}"));
+        return format!(
+            "{}, {events}{}.",
+            format_time(only),
+            port.unwrap_or_default()
+        );
+    }
+    language
+        .of(words::SEVERAL_USES)
+        .replace("{count}", &uses.len().to_string())
+        .replace("{first}", &format_time(uses[0]))
+        .replace("{last}", &format_time(uses[uses.len() - 1]))
+        .replace("{events}", &events)
+}

@@ -1,0 +1,239 @@
+//! Lays out tables. A table repeats its head on every page, and a row that runs over a page repeats
+//! its first cell.
+
+use std::collections::VecDeque;
+
+use super::faces::Weight;
+use super::font::Line;
+use super::{Document, GUTTER, MARGIN, Style, WIDTH};
+
+const CELL: Style = Style::compact(Weight::Regular, 8.5);
+const CELL_BOLD: Style = Style::compact(Weight::Bold, 8.5);
+/// The space above and below the text of a row.
+const PADDING: f32 = 2.5;
+/// The space between two paragraphs of a cell.
+const PARAGRAPH_GAP: f32 = 2.5;
+/// A row up to this height moves to the next page as a whole. A taller one starts where it is.
+const MAX_UNBROKEN_ROW: f32 = 160.0;
+
+/// One paragraph of a cell.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Paragraph {
+    Plain(String),
+    Bold(String),
+}
+
+/// The paragraphs of a cell.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Cell(pub(crate) Vec<Paragraph>);
+
+impl From<String> for Cell {
+    fn from(text: String) -> Self {
+        Self(vec![Paragraph::Plain(text)])
+    }
+}
+
+/// A line of a cell, with the space above it.
+struct CellLine {
+    gap: f32,
+    line: Line,
+    style: Style,
+}
+
+/// The lines of a cell that have yet to be drawn.
+struct Column {
+    left: f32,
+    lines: VecDeque<CellLine>,
+}
+
+impl Column {
+    fn height(&self) -> f32 {
+        let heights = self.lines.iter();
+        heights.map(|line| line.gap + line.style.leading()).sum()
+    }
+}
+
+fn row_height(columns: &[Column]) -> f32 {
+    columns.iter().map(Column::height).fold(0.0, f32::max) + 2.0 * PADDING
+}
+
+impl Document {
+    /// Adds a table with columns of these widths.
+    pub(crate) fn table<const N: usize>(
+        &mut self,
+        widths: [f32; N],
+        heads: [&str; N],
+        rows: impl Iterator<Item = [impl Into<Cell>; N]>,
+    ) {
+        self.table_before(0.0, widths, heads, rows);
+    }
+
+    /// Adds a table whose last row stays on one page with the `following` points of content.
+    pub(crate) fn table_before<const N: usize>(
+        &mut self,
+        following: f32,
+        widths: [f32; N],
+        heads: [&str; N],
+        rows: impl Iterator<Item = [impl Into<Cell>; N]>,
+    ) {
+        let heads = heads.map(|head| Cell(vec![Paragraph::Bold(head.to_owned())]));
+        let head_height = row_height(&self.columns(&widths, &heads));
+        let mut rows = rows.peekable();
+        let mut needs_head = true;
+        while let Some(row) = rows.next() {
+            let cells: [Cell; N] = row.map(Into::into);
+            let mut columns = self.columns(&widths, &cells);
+            let after = rows.peek().map_or(following, |_| 0.0);
+            let needed = row_height(&columns).min(MAX_UNBROKEN_ROW) + after;
+            if needs_head || self.top - needed < MARGIN {
+                self.keep_together(head_height + needed);
+                self.add_head(&widths, &heads);
+                needs_head = false;
+            }
+            self.draw_row(&mut columns, 0.15);
+            while columns.iter().any(|column| !column.lines.is_empty()) {
+                self.new_page();
+                self.add_head(&widths, &heads);
+                if columns[0].lines.is_empty() {
+                    self.repeat_first_cell(&mut columns, &widths, &cells[0]);
+                }
+                self.draw_row(&mut columns, 0.15);
+            }
+        }
+        self.space(9.0);
+    }
+
+    fn add_head(&mut self, widths: &[f32], heads: &[Cell]) {
+        let mut columns = self.columns(widths, heads);
+        self.draw_row(&mut columns, 0.6);
+    }
+
+    /// Puts the first cell beside the rest of its row, unless it is too long to be repeated.
+    fn repeat_first_cell(&mut self, columns: &mut [Column], widths: &[f32], cell: &Cell) {
+        let first = self.column(cell, 0.0, widths[0] - GUTTER);
+        if first.height() <= MAX_UNBROKEN_ROW {
+            columns[0] = first;
+        }
+    }
+
+    /// Breaks the cells of a row into lines. An address or an account must not be broken, so a
+    /// first cell with a word that is too wide for its column stands above the other cells.
+    fn columns(&mut self, widths: &[f32], cells: &[Cell]) -> Vec<Column> {
+        let mut columns = Vec::new();
+        let (mut left, mut drop) = (0.0, 0.0);
+        for (width, cell) in widths.iter().zip(cells) {
+            let stands_above = columns.is_empty() && widest_word(cell) > width - GUTTER;
+            let room = if stands_above { WIDTH } else { width - GUTTER };
+            let mut column = self.column(cell, left, room);
+            if stands_above {
+                drop = column.height().min(MAX_UNBROKEN_ROW / 2.0);
+            } else if let Some(first) = column.lines.front_mut() {
+                first.gap = drop;
+            }
+            columns.push(column);
+            left += width;
+        }
+        columns
+    }
+
+    fn column(&mut self, cell: &Cell, left: f32, room: f32) -> Column {
+        let mut lines = VecDeque::new();
+        for paragraph in &cell.0 {
+            let (text, style) = paragraph.styled();
+            let mut gap = if lines.is_empty() { 0.0 } else { PARAGRAPH_GAP };
+            for line in self.lines(text, style, room) {
+                let gap = std::mem::take(&mut gap);
+                lines.push_back(CellLine { gap, line, style });
+            }
+        }
+        Column { left, lines }
+    }
+
+    /// Draws as much of a row as fits on this page, cell by cell, with a rule below it.
+    fn draw_row(&mut self, columns: &mut [Column], thickness: f32) {
+        let start = self.top - PADDING;
+        let mut lowest = start;
+        for column in columns {
+            let mut top = start;
+            // The rule may lie in the margin, so rounding never leaves a measured row unfinished.
+            while let Some(next) = column.lines.front()
+                && top - next.gap - next.style.leading() >= MARGIN
+            {
+                top -= next.gap;
+                let baseline = top - next.style.size;
+                self.draw(&next.line, next.style, MARGIN + column.left, baseline);
+                top -= next.style.leading();
+                column.lines.pop_front();
+            }
+            lowest = lowest.min(top);
+        }
+        self.top = lowest - PADDING;
+        self.rule(WIDTH, thickness);
+    }
+}
+
+impl Paragraph {
+    fn styled(&self) -> (&str, Style) {
+        match self {
+            Self::Plain(text) => (text, CELL),
+            Self::Bold(text) => (text, CELL_BOLD),
+        }
+    }
+}
+
+fn widest_word(cell: &Cell) -> f32 {
+    let widths = cell
+        .0
+        .iter()
+        .map(Paragraph::styled)
+        .flat_map(|(text, style)| {
+            text.split(' ')
+                .map(move |word| Line::new(word, style.weight).width() * style.size)
+        });
+    widths.fold(0.0, f32::max)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::pdf::text_of;
+
+    fn read(document: Document) -> String {
+        text_of(&document.finish("title").bytes).expect("a PDF of this crate")
+    }
+
+    #[test]
+    fn a_table_repeats_its_head_and_its_owner_on_every_page() {
+        let mut document = Document::new();
+        document.section("ada", "ada (continued)", |document| {
+            let rows = (0..100).map(|number| [format!("row {number}")]);
+            document.table([WIDTH], ["Head"], rows);
+        });
+        document.new_page();
+        document.text("end");
+        let text = read(document);
+        assert_eq!(text.matches("row ").count(), 100);
+        assert_eq!(text.matches("ada (continued)\nHead\nrow ").count(), 2);
+        assert!(text.ends_with("3 / 4\nend\ntitle\n4 / 4\n"), "{text}");
+    }
+
+    #[test]
+    fn a_row_that_runs_over_a_page_repeats_its_first_cell() {
+        let mut document = Document::new();
+        let long = (0..100).map(|number| Paragraph::Plain(format!("line {number}")));
+        let row = [Cell::from("ada".to_owned()), Cell(long.collect())];
+        document.table([100.0, 375.0], ["Who", "What"], [row].into_iter());
+        let text = read(document);
+        assert_eq!(text.matches("line ").count(), 100);
+        assert_eq!(text.matches("Who\nWhat\nada\nline ").count(), 2, "{text}");
+    }
+
+    #[test]
+    fn a_long_word_in_the_first_cell_is_not_broken() {
+        let address = "2001:db8:aaaa:bbbb:cccc:dddd:eeee:ffff";
+        let mut document = Document::new();
+        let row = [address.to_owned(), "now".to_owned()];
+        document.table([100.0, 375.0], ["Who", "When"], [row].into_iter());
+        assert!(read(document).contains(&format!("\n{address}\nnow\n")));
+    }
+}

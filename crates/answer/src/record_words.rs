@@ -1,0 +1,53 @@
+//! Words the details of one record. The first page of a letter and its annexes both use them.
+
+use crate::cover::Cover;
+use crate::language::Language;
+use crate::package::AnswerRecord;
+use crate::readable::format_instant;
+
+pub(crate) const UNKNOWN: [&str; 3] = ["unknown", "inconnu", "unbekannt"];
+
+/// Formats the time at which an address was seen, with the possible error of the clock.
+pub(crate) fn format_time(record: &AnswerRecord) -> String {
+    let at = format_instant(&record.at);
+    match record.accuracy_ms {
+        None | Some(0) => at,
+        Some(error_ms) if error_ms % 1000 == 0 => format!("{at} ±{} s", error_ms / 1000),
+        Some(error_ms) => format!("{at} ±{error_ms} ms"),
+    }
+}
+
+/// Names the kind of event during which an address was seen.
+pub(crate) fn describe_event(record: &AnswerRecord, language: Language) -> &str {
+    match record.event.as_deref() {
+        Some("login") => language.of(["login", "connexion", "Anmeldung"]),
+        Some("session") => language.of(["session", "session", "Sitzung"]),
+        Some("message") => language.of(["message", "message", "Nachricht"]),
+        Some(other) => other,
+        None => language.of(UNKNOWN),
+    }
+}
+
+/// Says what is known about the end of a phone number. A number without a reported end may have
+/// passed to somebody else, so it is never described as being in use.
+pub(crate) fn describe_end(record: &AnswerRecord, cover: &Cover, language: Language) -> String {
+    let mut end = match (&record.until, &record.at_least_until, &record.from) {
+        (Some(until), ..) => format_instant(until),
+        (None, Some(until), _) => {
+            let at_least = language.of(["at least", "au moins", "mindestens"]);
+            format!("{at_least} {}", format_instant(until))
+        }
+        (None, None, Some(_)) => language
+            .of([
+                "no end was reported",
+                "aucune fin n'a été signalée",
+                "ein Ende wurde nicht gemeldet",
+            ])
+            .to_owned(),
+        (None, None, None) => language.of(UNKNOWN).to_owned(),
+    };
+    if record.has_uncertain_period(cover) {
+        end.push_str(language.of([" (uncertain)", " (incertain)", " (unsicher)"]));
+    }
+    end
+}

@@ -1,0 +1,121 @@
+//! Tells an authority that its order reaches back further than records are kept.
+
+use bailiwick_envelope::proposal::RetentionTerms;
+use bailiwick_envelope::schedule::DAY;
+use bailiwick_types::{Category, Jurisdiction, Timestamp};
+use serde::{Deserialize, Serialize};
+
+use crate::language::Language;
+
+const ADDRESSES: [&str; 3] = [
+    "In {place} we keep IP addresses for {days}. At the time of our search, that meant from {day}, {time} UTC.",
+    "Dans le ressort {place}, nous conservons les adresses IP pendant {days}, soit, au moment de notre recherche, depuis le {day}, {time} UTC.",
+    "Im Rechtsraum {place} bewahren wir IP-Adressen {days} auf, zur Zeit unserer Suche also ab dem {day}, {time} UTC.",
+];
+const ENDED_NUMBERS: [&str; 3] = [
+    "In {place} we keep a phone number for {days} after its end. At the time of our search, that meant ends from {day}, {time} UTC.",
+    "Dans le ressort {place}, nous conservons un numéro de téléphone pendant {days} après sa fin, soit, au moment de notre recherche, ceux encore utilisés le {day}, {time} UTC, ou depuis.",
+    "Im Rechtsraum {place} bewahren wir eine Telefonnummer nach ihrem Ende {days} auf, zur Zeit unserer Suche also bei einem Ende ab dem {day}, {time} UTC.",
+];
+const CONFIRMED_NUMBERS: [&str; 3] = [
+    "In {place} we keep a phone number for {days} after its confirmation. At the time of our search, that meant confirmations from {day}, {time} UTC.",
+    "Dans le ressort {place}, nous conservons un numéro de téléphone pendant {days} après sa confirmation, soit, au moment de notre recherche, ceux confirmés depuis le {day}, {time} UTC.",
+    "Im Rechtsraum {place} bewahren wir eine Telefonnummer nach ihrer Bestätigung {days} auf, zur Zeit unserer Suche also bei einer Bestätigung ab dem {day}, {time} UTC.",
+];
+const OLDER: [&str; 3] = [
+    "Older ones are deleted unless they have been preserved.",
+    "Les données plus anciennes sont supprimées, sauf mesure de conservation.",
+    "Ältere werden gelöscht, sofern sie nicht gesichert wurden.",
+];
+
+/// The time from which a jurisdiction kept one kind of record when a request was entered.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RetentionLimit {
+    /// The kind of record.
+    pub kind: Category,
+    /// The number of days for which the policy keeps such records.
+    pub days: u32,
+    /// Whether those days count from the end of a phone number.
+    pub counts_from_end: bool,
+    /// The start of the first minute that was not due for deletion.
+    pub kept_from: Timestamp,
+}
+
+impl RetentionLimit {
+    /// Returns the limit if it can have removed records of a period that starts at `from`, for a
+    /// search at `searched_at`. It depends on the policy alone, so it reveals no record or hold.
+    pub fn affecting(
+        terms: &RetentionTerms,
+        kind: Category,
+        from: Timestamp,
+        searched_at: Timestamp,
+    ) -> Option<Self> {
+        let days = terms.of(kind).max;
+        let kept_from = searched_at.minus(DAY * days).minute().end();
+        let is_phone = kind == Category::Phone;
+        // A number that is kept only from its confirmation can be deleted while it is in use.
+        let affects_any_period = is_phone && !terms.keeps_numbers_in_use;
+        (from < kept_from || affects_any_period).then_some(Self {
+            kind,
+            days,
+            counts_from_end: is_phone && terms.keeps_numbers_in_use,
+            kept_from,
+        })
+    }
+
+    /// Returns the reservation of a result from the jurisdiction `place`.
+    pub fn describe(&self, place: Jurisdiction, language: Language) -> String {
+        let rule = match self.kind {
+            Category::Ip => ADDRESSES,
+            Category::Phone if self.counts_from_end => ENDED_NUMBERS,
+            Category::Phone => CONFIRMED_NUMBERS,
+        };
+        let unit = match self.days {
+            1 => ["day", "jour", "Tag"],
+            _ => ["days", "jours", "Tage"],
+        };
+        let instant = self.kept_from.to_string();
+        let rule = language
+            .of(rule)
+            .replace("{place}", place.as_str())
+            .replace("{days}", &format!("{} {}", self.days, language.of(unit)))
+            .replace("{day}", &language.date(self.kept_from))
+            .replace("{time}", instant.get(11..16).unwrap_or_default());
+        format!("{rule} {}", language.of(OLDER))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_envelope::proposal::KeptDays;
+
+    use super::*;
+
+    #[test]
+    fn a_limit_is_stated_only_if_it_can_have_removed_records_of_the_period() {
+        let at = |text| Timestamp::parse_rfc3339(text).expect("an instant");
+        let now = at("2026-12-30T00:25:10Z");
+        let kept = KeptDays { min: 0, max: 180 };
+        let limit = |kind, keeps_numbers_in_use, from| {
+            let terms = RetentionTerms {
+                ip: kept,
+                phone: kept,
+                keeps_numbers_in_use,
+            };
+            RetentionLimit::affecting(&terms, kind, at(from), now)
+        };
+        let (deleted, kept) = ("2026-07-03T00:25:00Z", "2026-07-03T00:26:00Z");
+        assert_eq!(limit(Category::Ip, true, kept), None);
+        assert_eq!(limit(Category::Phone, true, kept), None);
+        let germany = "DE".parse().expect("a jurisdiction");
+        for (limit, rule) in [
+            (limit(Category::Ip, true, deleted), "addresses for 180 days"),
+            (limit(Category::Phone, true, deleted), "after its end"),
+            (limit(Category::Phone, false, kept), "its confirmation"),
+        ] {
+            let text = limit.expect("a limit").describe(germany, Language::English);
+            assert!(text.contains(rule), "{text}");
+            assert!(text.contains("from 3 July 2026, 00:26 UTC."), "{text}");
+        }
+    }
+}
