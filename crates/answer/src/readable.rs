@@ -10,7 +10,7 @@ use crate::cover::{Cover, Lookup, Period};
 use crate::grounds::translate_citation;
 use crate::heading::{BLANK, Heading};
 use crate::language::Language;
-use crate::package::{AnswerRecord, ListedFile, NOT_KNOWN};
+use crate::package::{AccountName, AnswerRecord, ListedFile};
 use crate::pdf::{Cell, Document, Paragraph};
 use crate::record_words::{UNKNOWN, describe_end, describe_event, format_time};
 use crate::storage::format_storage;
@@ -367,9 +367,9 @@ type Counts<'a> = BTreeMap<(&'a str, &'a str), usize>;
 /// Formats an account for the letter. An unknown account is described in the letter's language.
 pub(crate) fn format_account(account: &str, language: Language) -> String {
     let unknown = language.of(["Account not known", "Compte inconnu", "Konto nicht bekannt"]);
-    match account.strip_prefix(NOT_KNOWN) {
-        Some(person) if person.starts_with(" (") => format!("{unknown}{person}"),
-        _ => account.to_owned(),
+    match AccountName::from_listed(account) {
+        AccountName::Unknown(subject) => format!("{unknown} ({subject})"),
+        AccountName::Known(account) => account,
     }
 }
 
