@@ -147,6 +147,7 @@ fn found_by_address() -> (Cover, Vec<AnswerRecord>) {
         address: ADDRESS.parse().unwrap(),
         ordered: vec![AddressUse {
             port: None,
+            is_whole_minute: false,
             at: Some(at("2026-12-01T10:00:30Z")),
         }],
         accounts_found: Some(1),
