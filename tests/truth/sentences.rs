@@ -95,6 +95,7 @@ const RESERVATIONS: &[(&str, Claim)] = &[
     ("Our service reported that this account gave up a phone number at {} UTC. That report is waiting {}. ", Claim::Unconfirmed),
     ("We received a report that this account gave up or replaced a phone number at {} UTC. It may be forged{}. ", Claim::ForgedEnd),
     ("The account may {}. ", Claim::Remark),
+    ("That our search led to an account does not prove {}. ", Claim::Remark),
     ("A later confirmation shows only {}. It may have been the same number or another one. ", Claim::LaterConfirmation),
     ("The account confirmed a number again on {}. It may not have had {}. ", Claim::ConfirmedAgain),
     ("This result may be forged. The records {}. ", Claim::ForgedResult),

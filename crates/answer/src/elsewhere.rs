@@ -39,6 +39,12 @@ const NOT_ASKED: [&str; 3] = [
     "Nous n'avons pas pu demander à toutes les autres juridictions si le compte a de nouveau confirmé un numéro.",
     "Wir konnten nicht in jedem anderen Rechtsraum nachfragen, ob das Konto erneut eine Nummer bestätigt hat.",
 ];
+/// The reservation about an account that a number led to, and whose id no opened record shows.
+pub(crate) const HOLDER_NOT_CHECKED: [&str; 3] = [
+    "That our search led to an account does not prove that it had this number during the period, because we could not check whether it had confirmed a number in another jurisdiction.",
+    "Que notre recherche ait mené à un compte ne prouve pas qu'il avait ce numéro pendant la période, car nous n'avons pas pu vérifier s'il avait confirmé un numéro dans une autre juridiction.",
+    "Dass unsere Suche zu einem Konto geführt hat, beweist nicht, dass es diese Nummer im Zeitraum hatte, denn wir konnten nicht prüfen, ob es in einem anderen Rechtsraum eine Nummer bestätigt hatte.",
+];
 const FORMER_HOLDER: [&str; 3] = [
     "An account had confirmed {number}, but it confirmed a number again on {minute}, before the period of your order. We therefore cannot say that it had this number during the period, and do not name it.",
     "Un compte avait confirmé le {number}, mais il a de nouveau confirmé un numéro le {minute}, avant la période visée par votre injonction. Nous ne pouvons donc pas affirmer qu'il avait ce numéro pendant cette période, et ne le désignons pas.",

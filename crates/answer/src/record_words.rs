@@ -39,13 +39,14 @@ pub(crate) fn describe_end(record: &AnswerRecord, cover: &Cover, language: Langu
         }
         (None, None, Some(_)) => language
             .of([
-                "no end was reported",
-                "aucune fin n'a été signalée",
-                "ein Ende wurde nicht gemeldet",
+                "no end was reported in this jurisdiction",
+                "aucune fin n'a été signalée dans cette juridiction",
+                "in diesem Rechtsraum wurde kein Ende gemeldet",
             ])
             .to_owned(),
         (None, None, None) => language.of(UNKNOWN).to_owned(),
     };
+    end = record.elsewhere.end(language).unwrap_or(end);
     if record.has_uncertain_period(cover) {
         end.push_str(language.of([" (uncertain)", " (incertain)", " (unsicher)"]));
     }

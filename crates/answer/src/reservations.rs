@@ -20,8 +20,10 @@ const MAY_BE_FORGED: [&str; 3] = [
 
 /// Returns the reservations about a record, each as whole sentences.
 pub(crate) fn of_record(record: &AnswerRecord, cover: &Cover, language: Language) -> Vec<String> {
-    let has_no_end =
-        record.from.is_some() && record.until.is_none() && record.at_least_until.is_none();
+    let has_no_end = record.from.is_some()
+        && record.until.is_none()
+        && record.at_least_until.is_none()
+        && record.elsewhere.confirmed_again.is_none();
     // A login that links an account to the order's address has the reservations of that link.
     let is_link = cover.addresses.iter().any(|search| {
         search.accounts.contains(&record.account) && search.is_login_of(&record.account, record)
@@ -35,5 +37,6 @@ pub(crate) fn of_record(record: &AnswerRecord, cover: &Cover, language: Language
         .into_iter()
         .filter(|(applies, _)| *applies)
         .map(|(_, texts)| language.of(texts).to_owned())
+        .chain(crate::elsewhere::reservations(record, language))
         .collect()
 }

@@ -491,6 +491,38 @@ fn a_number_is_listed_once_with_its_start_and_end() {
 }
 
 #[test]
+fn a_later_confirmation_is_stated_in_place_of_an_end() {
+    let mut number = record("zoe", "+33199001214", None);
+    number.from = Some("2026-05-02T11:30:00Z".to_owned());
+    let [table, text] = csv_and_text(&Cover::default(), Language::English, vec![number.clone()]);
+    assert!(
+        text.contains("no end was reported in this jurisdiction"),
+        "{text}"
+    );
+    assert!(
+        !table.contains("again") && !text.contains("could not ask"),
+        "{table}"
+    );
+
+    number.elsewhere.confirmed_again = Some("2026-12-02T09:41:00Z".to_owned());
+    number.elsewhere.not_asked_elsewhere = true;
+    let [table, text] = csv_and_text(&Cover::default(), Language::English, vec![number]);
+    assert!(
+        table.contains(",confirmed_again,not_asked_elsewhere\n"),
+        "{table}"
+    );
+    assert!(table.ends_with(",,,2026-12-02T09:41:00Z,true\n"), "{table}");
+    for sentence in [
+        "the account confirmed a number again on 2026-12-02 09:41.",
+        "It may have been the same number or another one.",
+        "We could not ask every other jurisdiction",
+    ] {
+        assert!(text.contains(sentence), "{sentence}: {text}");
+    }
+    assert!(!text.contains("no end was reported"), "{text}");
+}
+
+#[test]
 fn a_number_that_ended_and_came_back_within_a_minute_is_listed_twice() {
     let minute = "2026-05-02T11:30:00Z";
     let number = |at: &str, until: Option<&str>| AnswerRecord {

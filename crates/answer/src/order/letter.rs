@@ -362,6 +362,11 @@ impl<'a> OrderLetter<'a> {
                 )
             }
             Outcome::SearchIncomplete { part } => self.about_part(words::INCOMPLETE, *part),
+            Outcome::FormerHolder { part, holder } => self
+                .enclosure(*part)
+                .and_then(|enclosure| enclosure.cover.former_holders.get(*holder))
+                .map(|holder| holder.sentence(language))
+                .unwrap_or_default(),
             Outcome::OtherPorts(count) => counted(words::OTHER_PORTS, count),
             Outcome::Ambiguous(count) if is_further => counted(words::OTHER_MATCHES, count),
             Outcome::Ambiguous(count) => counted(words::AMBIGUOUS, count),

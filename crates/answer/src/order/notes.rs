@@ -89,6 +89,14 @@ impl OrderLetter<'_> {
                 reservations.extend(search.reservations(account, records, self.outline.language));
             }
         }
+        if self.outline.targets[position].kind == Some(Category::Phone)
+            && matches!(
+                outcome,
+                Outcome::NothingOfAccount { .. } | Outcome::NothingOfAccounts { .. }
+            )
+        {
+            reservations.push(self.say(crate::elsewhere::HOLDER_NOT_CHECKED).to_owned());
+        }
         reservations.extend(self.about_gaps(position, outcome, &sources));
         reservations.extend(self.about_retention(position, &sources));
         let is_hidden = |(number, _): &(usize, &Part)| {
@@ -112,7 +120,9 @@ impl OrderLetter<'_> {
     /// for its target. One that names no jurisdiction rests on those of every jurisdiction.
     fn sources(&self, position: usize, outcome: &Outcome) -> Vec<(usize, &Part)> {
         let own = match outcome {
-            Outcome::Disclosed { part, .. } | Outcome::SearchIncomplete { part } => Some(*part),
+            Outcome::Disclosed { part, .. }
+            | Outcome::FormerHolder { part, .. }
+            | Outcome::SearchIncomplete { part } => Some(*part),
             _ => outcome.denial(),
         };
         let parts = &self.outline.parts;

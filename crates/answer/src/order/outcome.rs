@@ -9,7 +9,7 @@
 //! 2. Beside it, that jurisdiction says "not held" only in an answer that its committees have released.
 //! 3. Beside it, no other jurisdiction says "not held" without its committees, because the rest would be the place.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_types::{Category, Jurisdiction, Timestamp};
 
@@ -49,6 +49,13 @@ pub enum Outcome {
         part: usize,
         /// The number of accounts that match.
         matching: usize,
+    },
+    /// The number led to an account that confirmed a number again before the period.
+    FormerHolder {
+        /// The part.
+        part: usize,
+        /// The account's position among the former holders of the part's enclosure.
+        holder: usize,
     },
     /// This many accounts used the address, but none with a port that the order names.
     OtherPorts(usize),
@@ -253,8 +260,10 @@ impl TargetInOrder<'_> {
             Status::Searched(report) => report.matches.get(&self.position),
             _ => None,
         });
-        if let Some(matches) = matches.max_by_key(|matches| matches.accounts) {
-            self.add_other_matches(&mut outcomes, *matches);
+        let mut matches = matches.max_by_key(|matches| matches.accounts).copied();
+        self.add_former_holders(place, &mut outcomes, &mut matches);
+        if let Some(matches) = matches {
+            self.add_other_matches(&mut outcomes, matches);
         }
         if !is_narrowed.is_empty() && !is_narrowed.contains(&false) {
             outcomes.push(Outcome::RestNotSearched);
@@ -275,6 +284,47 @@ impl TargetInOrder<'_> {
                 self.enclosure(other)
                     .is_none_or(|enclosure| self.records_in(enclosure).iter().any(is_denied))
             })
+    }
+
+    /// Adds the accounts that turned out to have left before the period. They no longer count among
+    /// the search's `matches`, and the letter does not say that they have no records.
+    fn add_former_holders(
+        &self,
+        place: Jurisdiction,
+        outcomes: &mut Vec<Outcome>,
+        matches: &mut Option<Matches>,
+    ) {
+        // Several requests can be about the same account.
+        let mut former = BTreeMap::new();
+        for (part, request) in self.parts_in(place) {
+            let Some(enclosure) = self.enclosure(request) else {
+                continue;
+            };
+            for (holder, facts) in enclosure.cover.former_holders.iter().enumerate() {
+                if facts.number == self.target.name {
+                    former.insert(
+                        &facts.confirmed_again,
+                        Outcome::FormerHolder { part, holder },
+                    );
+                }
+            }
+        }
+        if former.is_empty() {
+            return;
+        }
+        let mut rest = matches.as_mut();
+        if let Some(rest) = &mut rest {
+            rest.accounts = rest.accounts.saturating_sub(former.len());
+            rest.requested = rest.requested.saturating_sub(former.len());
+        }
+        if rest.as_ref().is_none_or(|rest| rest.requested == 0) {
+            outcomes.retain(|outcome| outcome.denial().is_none());
+            let unnamed = rest.map_or(0, |rest| rest.accounts);
+            if outcomes.is_empty() && unnamed > 0 {
+                outcomes.push(Outcome::Ambiguous(unnamed));
+            }
+        }
+        outcomes.extend(former.into_values());
     }
 
     /// Says how many accounts match, unless the letter names them all. If the clerk has chosen only some, that those have

@@ -80,6 +80,12 @@ fn targets(cover: &Cover, records: &[AnswerRecord]) -> Vec<Target> {
         .flat_map(|found_by| found_by.split(", "))
         .map(str::to_owned)
         .chain(cover.addresses.iter().map(|used| used.address.to_string()))
+        .chain(
+            cover
+                .former_holders
+                .iter()
+                .map(|holder| holder.number.clone()),
+        )
         .collect();
     identifiers.sort();
     identifiers.dedup();

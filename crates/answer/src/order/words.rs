@@ -245,7 +245,8 @@ impl Outcome {
             Self::NothingOfAccount { .. } | Self::NothingOfAccounts { .. } => {
                 ["No records", "Aucune donnée", "Keine Datensätze"]
             }
-            Self::OtherPorts(_)
+            Self::FormerHolder { .. }
+            | Self::OtherPorts(_)
             | Self::Ambiguous(_)
             | Self::NoneFits(_)
             | Self::SuccessiveHolders(_) => ["Not attributed", "Non attribué", "Nicht zugeordnet"],

@@ -132,6 +132,19 @@ impl Answer {
             }
             record.kind != Category::Phone.as_str() || left <= minute(&record.at)
         });
+        for (account, former) in &marks {
+            for holder in former {
+                let links = &mut cover.links;
+                links
+                    .records
+                    .retain(|link| (&link.account, &link.target) != (account, &holder.number));
+                if let Some(fits) = links.fits.get_mut(&holder.number) {
+                    // The count applies only to two holders or more.
+                    let rest = fits.successive_holders.saturating_sub(1);
+                    fits.successive_holders = if rest > 1 { rest } else { 0 };
+                }
+            }
+        }
         cover.former_holders = marks.into_values().flatten().collect();
         cover
             .asked

@@ -616,3 +616,49 @@ fn the_pseudonyms_of_one_person_are_answered_as_one_account() {
     }
     assert!(answer(&people, false).make(&kept).is_err());
 }
+
+#[test]
+fn a_former_holder_is_not_named_for_the_number_in_the_order() {
+    let saved = serde_json::json!({
+        "account": "neighbour", "record": "0b1c", "at": "2026-01-01T08:00:00Z",
+        "kind": "phone", "value": NUMBER,
+        "former_holder": [{"number": NUMBER, "confirmed_again": "2026-02-01T09:41:00Z"}],
+    });
+    let folder = tempfile::tempdir().unwrap();
+    let subject = SubjectPseudonym([1; 16]);
+    let mut view = view_about(&[subject]);
+    view.request.scope[0].categories = vec![Category::Phone];
+    let mut note = CoverNote::default();
+    let person = Person {
+        account: None,
+        found_by: Some(NUMBER.to_owned()),
+    };
+    note.people.insert(subject, person);
+    let options = AnswerOptions {
+        language: Some(Language::English),
+        ..AnswerOptions::default()
+    };
+    let mut answer = Answer::with_note(&profile(folder.path()), &view, &options, note).unwrap();
+    answer
+        .people
+        .values_mut()
+        .for_each(|person| person.account = Some("neighbour".to_owned()));
+    let file = folder.path();
+    let text = saved.to_string();
+    let package = answer.make(&Kept { file, text: &text }).unwrap();
+    assert_eq!(package.records, 0);
+    let letter = package.files.iter().find(|file| file.name == "answer.pdf");
+    let letter = pdf::text_of(&letter.unwrap().bytes)
+        .unwrap()
+        .replace('\n', " ");
+    assert!(letter.contains("Not attributed"), "{letter}");
+    assert!(letter.contains("again on 2026-02-01 09:41"), "{letter}");
+    assert!(
+        !letter.contains("neighbour") && !letter.contains("No records"),
+        "{letter}"
+    );
+
+    // The package's own records no longer show why the account is missing.
+    let refusal = answer.make(&Kept { file, text: "[]" }).err().unwrap();
+    assert!(refusal.why.contains("former holder"), "{refusal}");
+}
