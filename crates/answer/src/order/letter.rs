@@ -308,6 +308,9 @@ impl<'a> OrderLetter<'a> {
                 Some(reason) => *reason = format!("{doubt} {reason}"),
                 None => doubts.push(doubt.to_owned()),
             }
+            let link = (self.outline.targets[position].name.as_str(), account);
+            let (cover, records) = (&enclosure.cover, &enclosure.records);
+            doubts.extend(crate::links::reservations(cover, link, records, language));
             paragraphs.extend(shown.notes.cite(doubts));
         }
         paragraphs
