@@ -210,7 +210,8 @@ fn nothing_uses_the_crates_for_earlier_releases() {
 #[test]
 fn the_features_crate_names_every_library() {
     let dependencies = dependencies();
-    for (name, libraries) in &dependencies {
+    // `texts` runs only in build scripts, for which Cargo chooses the features separately.
+    for (name, libraries) in dependencies.iter().filter(|(name, _)| *name != "texts") {
         let missing: Vec<&String> = libraries
             .difference(&dependencies["features"])
             .filter(|library| !library.starts_with("bailiwick-"))

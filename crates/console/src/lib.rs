@@ -34,6 +34,7 @@ mod session;
 mod site;
 #[cfg(test)]
 mod testing;
+mod texts;
 mod tickets;
 mod upstream;
 mod visit;

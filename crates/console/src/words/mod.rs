@@ -1,8 +1,8 @@
 //! All texts of the console's pages, in English, French and German. The French and German texts
 //! address the user formally. Texts are plain text, which the templates escape.
 //!
-//! A fixed text is a [`Text`] constant, a sentence that contains values is a function, and the texts
-//! for an enum are a `match` table. A missing translation is therefore a compile error.
+//! The wording is in `locales/*/console.ftl`. Each module here offers one section of those files,
+//! and adds the functions that choose a text, for example for a variant of an enum.
 
 pub(crate) mod arrival;
 pub(crate) mod call_back;
@@ -33,14 +33,7 @@ pub(crate) mod team;
 use bailiwick_answer::Language;
 
 /// A text in English, French and German.
-pub(crate) type Text = [&'static str; 3];
-
-/// Formats a count with its singular or plural noun: `1 case`, `2 cases`. French also uses the
-/// singular for zero.
-fn format_count(language: Language, count: u32, singular: &str, plural: &str) -> String {
-    let is_singular = count == 1 || (count == 0 && language == Language::French);
-    format!("{count} {}", if is_singular { singular } else { plural })
-}
+pub(crate) type Text = [&'static str; Language::ALL.len()];
 
 /// Returns `words` with its first letter in upper case.
 pub fn capitalised(words: &str) -> String {
@@ -55,52 +48,9 @@ pub fn capitalised(words: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use std::path::{Path, PathBuf};
-
     use bailiwick_policy::checklist::QUESTIONS;
 
     use super::*;
-
-    /// The English texts that are legitimately the same in French or German.
-    const SAME: [&str; 2] = ["Signature", "Status"];
-
-    /// Returns the path and the source of each file in these folders of this module.
-    fn sources(folders: &[&str]) -> Vec<(PathBuf, String)> {
-        let root = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/src/words"));
-        folders
-            .iter()
-            .flat_map(|folder| std::fs::read_dir(root.join(folder)).expect("a folder"))
-            .map(|file| file.expect("a file").path())
-            .filter(|path| path.is_file())
-            .map(|path| (path.clone(), std::fs::read_to_string(path).expect("text")))
-            .collect()
-    }
-
-    #[test]
-    fn every_text_is_translated() {
-        let mut count = 0;
-        for (path, source) in sources(&["", "desk", "office"]) {
-            for constant in source.split(concat!(": Text", " =")).skip(1) {
-                let texts: Vec<&str> = constant.split('"').skip(1).step_by(2).take(3).collect();
-                let is_copy = texts[1..].contains(&texts[0]) && !SAME.contains(&texts[0]);
-                assert!(!is_copy, "{}: {texts:?}", path.display());
-                count += 1;
-            }
-        }
-        assert!(count > 500, "{count} texts");
-    }
-
-    /// French puts a space before some punctuation marks. It must be a no-break space (U+00A0).
-    #[test]
-    fn no_line_begins_with_a_sign() {
-        for (path, source) in sources(&["", "desk"]) {
-            let letters: Vec<char> = source.chars().collect();
-            let breaks = letters
-                .windows(2)
-                .filter(|pair| matches!(pair, [' ', ':' | ';' | '?' | '»'] | ['«', ' ']));
-            assert_eq!(breaks.count(), 0, "{}", path.display());
-        }
-    }
 
     /// The questions on the English page must be exactly those that are signed.
     #[test]
