@@ -5,19 +5,21 @@ use bailiwick_answer::Language;
 use bailiwick_types::Timestamp;
 use bailiwick_types::time::MICROS_PER_MINUTE;
 
+use crate::texts::moments as text;
+
 const MONTHS: [[&str; 3]; 12] = [
-    ["Jan", "janv.", "Jan."],
-    ["Feb", "févr.", "Feb."],
-    ["Mar", "mars", "März"],
-    ["Apr", "avril", "Apr."],
-    ["May", "mai", "Mai"],
-    ["Jun", "juin", "Juni"],
-    ["Jul", "juil.", "Juli"],
-    ["Aug", "août", "Aug."],
-    ["Sep", "sept.", "Sept."],
-    ["Oct", "oct.", "Okt."],
-    ["Nov", "nov.", "Nov."],
-    ["Dec", "déc.", "Dez."],
+    text::MONTH_JAN,
+    text::MONTH_FEB,
+    text::MONTH_MAR,
+    text::MONTH_APR,
+    text::MONTH_MAY,
+    text::MONTH_JUN,
+    text::MONTH_JUL,
+    text::MONTH_AUG,
+    text::MONTH_SEP,
+    text::MONTH_OCT,
+    text::MONTH_NOV,
+    text::MONTH_DEC,
 ];
 
 /// Formats a date, for example as `23 Nov 2026`.
@@ -36,27 +38,15 @@ pub(crate) fn at(language: Language, at: Timestamp) -> String {
 /// `overdue by 2 days`.
 pub(crate) fn time_left(language: Language, due: Timestamp, now: Timestamp) -> String {
     let minutes = due.0.abs_diff(now.0) / MICROS_PER_MINUTE;
-    let (count, unit) = match minutes {
-        0..120 => (minutes, 0),
-        120..2880 => (minutes / 60, 1),
-        _ => (minutes / 1440, 2),
+    let length = match minutes {
+        0..120 => text::minutes(language, minutes),
+        120..2880 => text::hours(language, minutes / 60),
+        _ => text::days(language, minutes / 1440),
     };
-    let units = match (language, count) {
-        (Language::English, 1) => ["minute", "hour", "day"],
-        (Language::English, _) => ["minutes", "hours", "days"],
-        (Language::French, 0 | 1) => ["minute", "heure", "jour"],
-        (Language::French, _) => ["minutes", "heures", "jours"],
-        (Language::German, 1) => ["Minute", "Stunde", "Tag"],
-        (Language::German, _) => ["Minuten", "Stunden", "Tagen"],
-    };
-    let length = format!("{count} {}", units[unit]);
-    match (language, due <= now) {
-        (Language::English, false) => format!("in {length}"),
-        (Language::English, true) => format!("overdue by {length}"),
-        (Language::French, false) => format!("dans {length}"),
-        (Language::French, true) => format!("en retard de {length}"),
-        (Language::German, false) => format!("in {length}"),
-        (Language::German, true) => format!("seit {length} überfällig"),
+    if due <= now {
+        text::overdue_by(language, &length)
+    } else {
+        text::due_in(language, &length)
     }
 }
 

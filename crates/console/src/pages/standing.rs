@@ -466,7 +466,7 @@ fn in_charge(reader: &Reader<'_>, detail: &RequestFacts<'_>, duty: Duty) -> Stri
         }
         (_, None) => language.of(cases::ANY_CLERK).to_owned(),
         (Duty::Task(TaskKind::CallBack) | Duty::Compare, Some(whole)) => {
-            cases::colleague_of(language, &whole.entered_by)
+            cases::colleague_of(language, whole.entered_by.as_str())
         }
         (Duty::Recipient, Some(whole)) => whole.recipient.to_string(),
         (_, Some(whole)) => whole.entered_by.to_string(),

@@ -12,6 +12,7 @@ use super::cases::refusal_reason;
 use super::codes::refusal_of;
 use super::desk::tables;
 use super::error_table;
+use crate::texts::errors::*;
 
 /// An error for people to read. `templates/explained.html` shows it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -54,26 +55,16 @@ pub(crate) fn explain(language: Language, error: &ApiError) -> Explanation {
     let text = match (known, RefusalCode::from_word(error.code.as_str())) {
         (Some(text), _) => language.of(text).to_owned(),
         (None, Some(code)) => {
-            let refused = language.of([
-                "The order cannot be accepted.",
-                "L'injonction ne peut pas être acceptée.",
-                "Die Anordnung kann nicht angenommen werden.",
-            ]);
+            let refused = language.of(ORDER_CANNOT_ACCEPTED);
             let reason = refusal_reason(language, refusal_of(language, code));
             format!("{refused} {reason}")
         }
-        (None, None) => language
-            .of([
-                "The server does not accept this. If you cannot see why, show the technical details to the console's operator.",
-                "Le serveur ne l'accepte pas. Si vous n'en voyez pas la raison, montrez les détails techniques à l'exploitant de la console.",
-                "Der Server nimmt das nicht an. Wenn Sie den Grund nicht erkennen, zeigen Sie dem Betreiber der Konsole die technischen Einzelheiten.",
-            ])
-            .to_owned(),
+        (None, None) => language.of(SERVER_DOES_NOT_ACCEPT).to_owned(),
     };
     let key = error.field.trim_start_matches("order.");
     match tables::field(language, key) {
         Some(label) => {
-            let colon = language.of([":", " :", ":"]);
+            let colon = language.of(COLON);
             Explanation::with_detail(format!("{label}{colon} {text}"), error)
         }
         None => Explanation::with_detail(text, error),
@@ -94,26 +85,10 @@ pub(crate) fn explain_refusal(language: Language, refusal: &OrderRefusal) -> Exp
 /// Explains why a file cannot be read as an order.
 pub(crate) fn explain_read_error(language: Language, error: &ReadError) -> Explanation {
     let text = language.of(match error {
-        ReadError::TooLong(_) => [
-            "The file is too large for an order.",
-            "Le fichier est trop volumineux pour une injonction.",
-            "Die Datei ist zu groß für eine Anordnung.",
-        ],
-        ReadError::OtherKind { .. } | ReadError::Withdrawal { .. } => [
-            "The file is not an order to disclose or preserve data.",
-            "Le fichier n'est pas une injonction de production ou de conservation.",
-            "Die Datei ist keine Anordnung zur Herausgabe oder Sicherung von Daten.",
-        ],
-        ReadError::Field { .. } => [
-            "A part of the file is missing or not valid.",
-            "Une partie du fichier manque ou n'est pas valide.",
-            "Ein Teil der Datei fehlt oder ist ungültig.",
-        ],
-        _ => [
-            "The file is damaged, or has a format that this program does not know.",
-            "Le fichier est endommagé, ou son format est inconnu de ce programme.",
-            "Die Datei ist beschädigt oder hat ein Format, das dieses Programm nicht kennt.",
-        ],
+        ReadError::TooLong(_) => READ_ERROR_TOO_LONG,
+        ReadError::OtherKind { .. } | ReadError::Withdrawal { .. } => READ_ERROR_OTHER_KIND,
+        ReadError::Field { .. } => READ_ERROR_FIELD,
+        _ => READ_ERROR_OTHER,
     });
     Explanation::with_detail(text, error)
 }
@@ -121,53 +96,21 @@ pub(crate) fn explain_read_error(language: Language, error: &ReadError) -> Expla
 /// Explains why an upload has no order: it is empty, or has only the result of a search.
 pub(crate) fn no_order(language: Language, has_found: bool) -> Explanation {
     Explanation::plain(language.of(if has_found {
-        [
-            "This is the result of a search: drop the order with it.",
-            "Ceci est le résultat d'une recherche : déposez l'injonction avec lui.",
-            "Das ist das Ergebnis einer Suche: Legen Sie die Anordnung zusammen damit ab.",
-        ]
+        ONLY_SEARCH_RESULT
     } else {
-        [
-            "The file is empty.",
-            "Le fichier est vide.",
-            "Die Datei ist leer.",
-        ]
+        EMPTY_FILE
     }))
 }
 
 /// Says what to enter into a field of the order form whose value is not valid.
 pub(crate) fn field_advice(language: Language, key: &str) -> &'static str {
     language.of(match (key, input(key)) {
-        ("scope.subjects", _) => [
-            "Answer the question about this line at the top of the page.",
-            "Répondez à la question sur cette ligne en haut de la page.",
-            "Beantworten Sie die Frage zu dieser Zeile oben auf der Seite.",
-        ],
-        (_, Some(Input::Instant)) => [
-            "Enter a real date and time.",
-            "Saisissez une date et une heure valides.",
-            "Geben Sie ein gültiges Datum mit Uhrzeit ein.",
-        ],
-        (_, Some(Input::Choice(_) | Input::Choices(_))) => [
-            "Choose one of the options.",
-            "Choisissez l'une des options.",
-            "Wählen Sie eine der Möglichkeiten.",
-        ],
-        ("offence.maximum_years", _) => [
-            "Enter a whole number, such as 5.",
-            "Saisissez un nombre entier, par exemple 5.",
-            "Geben Sie eine ganze Zahl ein, etwa 5.",
-        ],
-        ("forum", _) => [
-            "Enter a state's code of two capital letters, such as DE.",
-            "Saisissez le code d'un État en deux majuscules, par exemple DE.",
-            "Geben Sie das Kürzel eines Staates aus zwei Großbuchstaben ein, etwa DE.",
-        ],
-        _ => [
-            "Use up to 64 lower-case letters, digits and hyphens, without spaces or accents.",
-            "Utilisez jusqu'à 64 minuscules, chiffres et traits d'union, sans espace ni accent.",
-            "Verwenden Sie bis zu 64 Kleinbuchstaben, Ziffern und Bindestriche, ohne Leerzeichen und Umlaute.",
-        ],
+        ("scope.subjects", _) => FIELD_ADVICE_SCOPE_SUBJECTS,
+        (_, Some(Input::Instant)) => FIELD_ADVICE_INSTANT,
+        (_, Some(Input::Choice(_) | Input::Choices(_))) => FIELD_ADVICE_CHOICE,
+        ("offence.maximum_years", _) => FIELD_ADVICE_OFFENCE_MAXIMUM_YEARS,
+        ("forum", _) => FIELD_ADVICE_FORUM,
+        _ => FIELD_ADVICE_OTHER,
     })
 }
 

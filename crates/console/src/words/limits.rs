@@ -5,42 +5,30 @@ use bailiwick_policy::{Measurement, Reason};
 
 use super::cases::number;
 use crate::moments;
+use crate::texts::limits::*;
 
 /// Returns a sentence with the value and the limit behind a failed rule, or `None` if the reason
 /// involves no limit.
 pub(crate) fn limit(language: Language, reason: Reason, evidence: &str) -> Option<String> {
-    let numbers = |values: &[u32]| -> Vec<String> {
-        values
-            .iter()
-            .map(|value| number(language, *value))
-            .collect()
-    };
-    let (texts, values) = match (reason, Measurement::parse(evidence)?) {
+    let figure = |value| number(language, value);
+    Some(match (reason, Measurement::parse(evidence)?) {
         (
             Reason::OrderExpired | Reason::OrderNotValidYet,
             Measurement::Validity { from, until },
-        ) => (
-            [
-                "The order is valid from {0} to {1}.",
-                "L'injonction est valable du {0} au {1}.",
-                "Die Anordnung gilt vom {0} bis zum {1}.",
-            ],
-            vec![moments::at(language, from), moments::at(language, until)],
-        ),
+        ) => {
+            let [from, until] = [from, until].map(|at| moments::at(language, at));
+            validity(language, &from, &until)
+        }
         (
             Reason::WindowTooLong,
             Measurement::Window {
                 minutes,
                 max_minutes,
             },
-        ) => (
-            [
-                "It covers {0}, and the limit is {1}.",
-                "Elle couvre {0}, et la limite est de {1}.",
-                "Er umfasst {0}, erlaubt sind höchstens {1}.",
-            ],
-            lengths(language, minutes, max_minutes).to_vec(),
-        ),
+        ) => {
+            let [length, limit] = lengths(language, minutes, max_minutes);
+            period_length(language, &length, &limit)
+        }
         (
             Reason::TooManySubjects,
             Measurement::RequestSize {
@@ -55,98 +43,42 @@ pub(crate) fn limit(language: Language, reason: Reason, evidence: &str) -> Optio
                 people: count,
                 max_people: limit,
             },
-        ) => (
-            [
-                "It concerns {0} accounts, and the limit is {1}.",
-                "Cela concerne {0} comptes, et la limite est de {1}.",
-                "Betroffen sind {0} Konten, die Grenze liegt bei {1}.",
-            ],
-            numbers(&[count, limit]),
-        ),
+        ) => accounts(language, &figure(count), &figure(limit)),
         (
             Reason::CapOutOfRange,
             Measurement::RequestSize {
                 cap, max_records, ..
             },
-        ) => (
-            [
-                "The request allows {0} records, and the policy allows 1 to {1}.",
-                "La demande permet {0} enregistrements, et les règles en permettent de 1 à {1}.",
-                "Das Ersuchen lässt {0} Datensätze zu, die Regeln erlauben 1 bis {1}.",
-            ],
-            numbers(&[cap, max_records]),
-        ),
-        (Reason::MoreThanCap, Measurement::RequestSize { cap, selected, .. }) => (
-            [
-                "{0} records were found, and the request's limit is {1}.",
-                "{0} enregistrements ont été trouvés, et la limite de la demande est de {1}.",
-                "Gefunden wurden {0} Datensätze, die Grenze des Ersuchens liegt bei {1}.",
-            ],
-            numbers(&[selected?, cap]),
-        ),
-        (Reason::OffenceTooMinor, Measurement::OffenceThreshold { years }) => (
-            [
-                "The maximum sentence in years must be at least {0}.",
-                "La peine maximale, en années, doit être d'au moins {0}.",
-                "Die Höchststrafe in Jahren muss mindestens {0} betragen.",
-            ],
-            numbers(&[years]),
-        ),
-        (Reason::GagTooLong, Measurement::GagLimit { days }) => (
-            [
-                "The limit is {0} days.",
-                "La limite est de {0} jours.",
-                "Erlaubt sind höchstens {0} Tage.",
-            ],
-            numbers(&[days]),
-        ),
+        ) => cap_too_high(language, &figure(cap), &figure(max_records)),
+        (Reason::MoreThanCap, Measurement::RequestSize { cap, selected, .. }) => {
+            selection(language, &figure(selected?), &figure(cap))
+        }
+        (Reason::OffenceTooMinor, Measurement::OffenceThreshold { years }) => {
+            threshold(language, &figure(years))
+        }
+        (Reason::GagTooLong, Measurement::GagLimit { days }) => secrecy(language, &figure(days)),
         (
             _,
             Measurement::Arrival {
                 arrived_at,
                 wait_until,
             },
-        ) => (
-            [
-                "The stated arrival is {0}, so the wait ends on {1}.",
-                "L'arrivée indiquée est le {0}, et l'attente prend donc fin le {1}.",
-                "Als Eingang ist der {0} angegeben, die Wartezeit endet daher am {1}.",
-            ],
-            vec![
-                moments::at(language, arrived_at),
-                moments::at(language, wait_until),
-            ],
-        ),
-        (_, Measurement::ValidationPeriod { hours }) => (
-            [
-                "The time limit is {0} hours from receipt.",
-                "Le délai est de {0} heures après la réception.",
-                "Die Frist beträgt {0} Stunden ab Eingang.",
-            ],
-            numbers(&[hours]),
-        ),
+        ) => {
+            let [arrival, end] = [arrived_at, wait_until].map(|at| moments::at(language, at));
+            wait(language, &arrival, &end)
+        }
+        (_, Measurement::ValidationPeriod { hours }) => validation(language, &figure(hours)),
         _ => return None,
-    };
-    Some(fill_in(language.of(texts), &values))
-}
-
-/// Replaces `{0}`, `{1}` and so on in a text.
-fn fill_in(text: &str, values: &[String]) -> String {
-    values
-        .iter()
-        .enumerate()
-        .fold(text.to_owned(), |text, (at, value)| {
-            text.replace(&format!("{{{at}}}"), value)
-        })
+    })
 }
 
 /// Formats a period's length and its limit, which are given in minutes, in the largest unit that
 /// suits the limit. The length is rounded up and the limit down, so that they never look equal.
 fn lengths(language: Language, length: u32, limit: u32) -> [String; 2] {
     let (minutes, unit) = match limit {
-        0..120 => (1, ["minutes", "minutes", "Minuten"]),
-        120..2880 => (60, ["hours", "heures", "Stunden"]),
-        _ => (1440, ["days", "jours", "Tage"]),
+        0..120 => (1, MINUTES),
+        120..2880 => (60, HOURS),
+        _ => (1440, DAYS),
     };
     let tenths = [
         (u64::from(length) * 10).div_ceil(minutes),
@@ -157,7 +89,7 @@ fn lengths(language: Language, length: u32, limit: u32) -> [String; 2] {
         let unit = language.of(unit);
         match tenths % 10 {
             0 => format!("{whole} {unit}"),
-            rest => format!("{whole}{}{rest} {unit}", language.of([".", ",", ","])),
+            rest => format!("{whole}{}{rest} {unit}", language.of(DECIMAL_SEPARATOR)),
         }
     })
 }

@@ -4,8 +4,6 @@
 //! The wording is in `locales/*/console.ftl`. Each module here offers one section of those files,
 //! and adds the functions that choose a text, for example for a variant of an enum.
 
-pub(crate) mod arrival;
-pub(crate) mod call_back;
 pub(crate) mod case;
 pub(crate) mod cases;
 pub(crate) mod codes;
@@ -15,22 +13,19 @@ pub(crate) mod enrol;
 pub(crate) mod enrolment;
 mod error_table;
 pub(crate) mod errors;
-pub(crate) mod layout;
 pub(crate) mod limits;
-pub(crate) mod mail;
 pub(crate) mod offences;
 pub(crate) mod office;
 pub(crate) mod page_errors;
-pub(crate) mod passkey;
-pub(crate) mod queue;
 pub(crate) mod reasons;
 pub(crate) mod remarks;
 pub(crate) mod rules;
-pub(crate) mod second_look;
-pub(crate) mod sign_in;
-pub(crate) mod team;
 
 use bailiwick_answer::Language;
+
+pub(crate) use crate::texts::{
+    arrival, call_back, layout, mailed_file as mail, passkey, queue, second_look, sign_in, team,
+};
 
 /// A text in English, French and German.
 pub(crate) type Text = [&'static str; Language::ALL.len()];

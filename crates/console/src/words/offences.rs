@@ -2,38 +2,33 @@
 
 use bailiwick_answer::Language;
 
-/// Each code with its French and its German name.
-#[rustfmt::skip]
-const NAMES: [[&str; 3]; 18] = [
-    ["apostasy", "apostasie", "Abfall vom Glauben"],
-    ["attack-on-information-systems", "attaque contre des systèmes d'information", "Angriff auf Informationssysteme"],
-    ["child-sexual-abuse", "abus sexuels sur des enfants", "sexueller Missbrauch von Kindern"],
-    ["criticism-of-the-government", "critique du gouvernement", "Kritik an der Regierung"],
-    ["defamation", "diffamation", "üble Nachrede oder Verleumdung"],
-    ["defamation-of-the-state", "diffamation de l'État", "Verleumdung des Staates"],
-    ["fraud", "escroquerie", "Betrug"],
-    ["fraud-of-non-cash-payment", "fraude aux moyens de paiement autres que les espèces", "Betrug mit unbaren Zahlungsmitteln"],
-    ["incitement", "provocation à la haine ou à une infraction", "Aufstachelung zu Hass oder Straftaten"],
-    ["insult", "injure", "Beleidigung"],
-    ["insulting-the-state", "outrage à l'État", "Verunglimpfung des Staates"],
-    ["malicious-communication", "communication malveillante", "böswillige Mitteilung"],
-    ["other", "autre infraction", "andere Straftat"],
-    ["press-offence", "délit de presse", "Pressedelikt"],
-    ["rumours", "diffusion de rumeurs", "Verbreitung von Gerüchten"],
-    ["seditious-speech", "propos séditieux", "aufrührerische Äußerung"],
-    ["terrorist-offence", "infraction terroriste", "terroristische Straftat"],
-    ["unlicensed-assembly", "rassemblement non autorisé", "nicht genehmigte Versammlung"],
-];
+use crate::texts::offences::*;
 
 /// Translates an offence code. Returns `None` in English, which the codes are written in, and for
 /// a code that an operator has added to a policy.
 pub(crate) fn translate(language: Language, code: &str) -> Option<&'static str> {
-    let [_, french, german] = NAMES.into_iter().find(|[known, ..]| *known == code)?;
-    match language {
-        Language::English => None,
-        Language::French => Some(french),
-        Language::German => Some(german),
-    }
+    let name = match code {
+        "apostasy" => APOSTASY,
+        "attack-on-information-systems" => ATTACK_ON_INFORMATION_SYSTEMS,
+        "child-sexual-abuse" => CHILD_SEXUAL_ABUSE,
+        "criticism-of-the-government" => CRITICISM_OF_THE_GOVERNMENT,
+        "defamation" => DEFAMATION,
+        "defamation-of-the-state" => DEFAMATION_OF_THE_STATE,
+        "fraud" => FRAUD,
+        "fraud-of-non-cash-payment" => FRAUD_OF_NON_CASH_PAYMENT,
+        "incitement" => INCITEMENT,
+        "insult" => INSULT,
+        "insulting-the-state" => INSULTING_THE_STATE,
+        "malicious-communication" => MALICIOUS_COMMUNICATION,
+        "other" => OTHER,
+        "press-offence" => PRESS_OFFENCE,
+        "rumours" => RUMOURS,
+        "seditious-speech" => SEDITIOUS_SPEECH,
+        "terrorist-offence" => TERRORIST_OFFENCE,
+        "unlicensed-assembly" => UNLICENSED_ASSEMBLY,
+        _ => return None,
+    };
+    (language != Language::English).then(|| language.of(name))
 }
 
 #[cfg(test)]

@@ -6,19 +6,7 @@ use bailiwick_api::desk::MatchedBy;
 use bailiwick_policy::Order;
 
 use super::facts::Fact;
-use crate::words::Text;
-
-const CONNECTIONS: Text = ["Port and time", "Port et heure", "Port und Zeit"];
-const MATCHES: Text = [
-    "Result of the search",
-    "Résultat de la recherche",
-    "Ergebnis der Suche",
-];
-const COUNTS: Text = [
-    "{address}. Accounts that used the address: {all}. Of these, with other ports: {other}.",
-    "{address}. Comptes ayant utilisé l'adresse : {all}. Dont avec d'autres ports : {other}.",
-    "{address}. Konten, die die Adresse benutzt haben: {all}. Davon mit anderen Ports: {other}.",
-];
+use crate::texts::addresses as text;
 
 /// Returns the facts about an order's IP addresses. An order without any has none.
 pub(super) fn facts(language: Language, file: &CaseFile, matches: &[MatchedBy]) -> Vec<Fact> {
@@ -28,21 +16,22 @@ pub(super) fn facts(language: Language, file: &CaseFile, matches: &[MatchedBy]) 
         .and_then(|sheet| Order::parse(sheet.text.as_ref()?).ok());
     let connections = order.iter().flat_map(|order| &order.scope.connections);
     let counts = matches.iter().map(|matched| {
-        language
-            .of(COUNTS)
-            .replace("{all}", &matched.accounts_found.to_string())
-            .replace("{other}", &matched.other_ports.to_string())
-            .replace("{address}", &matched.subject)
+        text::counts(
+            language,
+            &matched.subject,
+            matched.accounts_found,
+            matched.other_ports,
+        )
     });
     let mut facts = vec![
         Fact {
-            name: language.of(CONNECTIONS),
+            name: language.of(text::CONNECTIONS),
             values: connections
                 .map(|connection| connection.to_string().into())
                 .collect(),
         },
         Fact {
-            name: language.of(MATCHES),
+            name: language.of(text::MATCHES),
             values: counts.map(Into::into).collect(),
         },
     ];

@@ -38,7 +38,7 @@ impl AssignmentForm {
             sentence: match assignee {
                 None => visit.say(team::NOT_TAKEN).to_owned(),
                 Some(clerk) if *clerk == visit.person => visit.say(team::TAKEN_BY_YOU).to_owned(),
-                Some(clerk) => visit.say(team::TAKEN_BY).replace("{}", clerk.as_str()),
+                Some(clerk) => team::taken_by(visit.language, clerk.as_str()),
             },
             action: visit.console.address(&format!("/orders/{id}/hand-over")),
             back: visit.path.clone(),

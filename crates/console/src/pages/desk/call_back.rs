@@ -31,16 +31,13 @@ pub(super) async fn notes(visit: &Visit, of: &OfRequest) -> CallNotes {
     let CallPlan { earlier, waiting } = read_plan(visit, of).await;
     let is_own = |call: &EarlierCall| call.confirmed && call.by == visit.person;
     let note = |call: &EarlierCall| {
-        let (class, text) = match call.confirmed {
-            false => ("problem", w::DENIED),
-            true if is_own(call) => ("note", w::CONFIRMED_TO_YOU),
-            true => ("note", w::CONFIRMED_TO_COLLEAGUE),
-        };
-        let text = visit
-            .say(text)
-            .replace("{time}", &moments::at(visit.language, call.at))
-            .replace("{person}", call.by.as_str());
-        (class, text)
+        let (language, person) = (visit.language, call.by.as_str());
+        let time = moments::at(language, call.at);
+        match call.confirmed {
+            false => ("problem", w::denied(language, &time, person)),
+            true if is_own(call) => ("note", w::confirmed_to_you(language, &time)),
+            true => ("note", w::confirmed_to_colleague(language, person, &time)),
+        }
     };
     let waiting = waiting.into_iter().map(|call| {
         let mut details = vec![format!(

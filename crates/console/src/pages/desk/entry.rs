@@ -482,11 +482,10 @@ pub(crate) async fn enter(
             }
         }
         if result.is_new {
-            let text = visit.say(found::LEFT_OUT);
             let subjects = left_out(jurisdiction).into_iter();
             result
                 .lines
-                .extend(subjects.map(|subject| text.replace("{subject}", subject)));
+                .extend(subjects.map(|subject| found::left_out(visit.language, subject)));
         }
         requests.push(result);
     }

@@ -15,6 +15,7 @@ use super::draft::OrderDraft;
 use super::fields::{Choice, Field};
 use crate::moments;
 use crate::page_error::PageError;
+pub(super) use crate::texts::found::*;
 use crate::visit::Visit;
 use crate::words::desk;
 
@@ -22,41 +23,6 @@ use crate::words::desk;
 const PERSON: &str = "person-";
 /// The number of pseudonym digits to display. The search's recipient sees the same number.
 const DIGITS: usize = 16;
-
-/// Says who else used an address that the order names with a port or a time.
-const OTHER_USERS: [&str; 3] = [
-    "This counts only the best matches for the port and the time. Accounts that used the address: {all}. Of these, with other ports: {other}.",
-    "Seules les meilleures correspondances avec le port et l'heure sont comptées. Comptes ayant utilisé l'adresse : {all}. Dont avec d'autres ports : {other}.",
-    "Gezählt sind nur die besten Treffer für Port und Zeit. Konten, die die Adresse benutzt haben: {all}. Davon mit anderen Ports: {other}.",
-];
-
-/// Says what to do if no number or address is attributed and the clerk has chosen nobody.
-pub(super) const CHOOSE: [&str; 3] = [
-    "Nothing was entered. The result is “Not attributed”, and the answer is on the order's case page. To ask for an account's data all the same, go back to the order and choose it.",
-    "Rien n'a été saisi. Le résultat est « Non attribué », et la réponse se trouve sur la page du dossier. Pour demander tout de même les données d'un compte, revenez à l'injonction et choisissez-le.",
-    "Es wurde nichts eingetragen. Das Ergebnis lautet „Nicht zugeordnet“, und die Antwort steht auf der Seite des Vorgangs. Um dennoch die Daten eines Kontos anzufordern, gehen Sie zurück zur Anordnung und wählen Sie es aus.",
-];
-
-/// Says what follows if the clerk chooses nobody.
-const NOT_ATTRIBUTED: [&str; 3] = [
-    "{subject} is not attributed: unless you choose an account, nobody's data open for it.",
-    "{subject} n'est pas attribué : si vous ne choisissez aucun compte, aucune donnée n'est ouverte à ce titre.",
-    "{subject} ist nicht zugeordnet: Wenn Sie kein Konto wählen, werden dazu keine Daten geöffnet.",
-];
-
-/// Says that the request leaves a number or an address out.
-pub(super) const LEFT_OUT: [&str; 3] = [
-    "The request leaves out {subject}, because you chose no account. Its result is “Not attributed”.",
-    "La demande omet {subject}, car vous n'avez choisi aucun compte. Son résultat est « Non attribué ».",
-    "Das Ersuchen lässt {subject} aus, weil Sie kein Konto gewählt haben. Das Ergebnis lautet „Nicht zugeordnet“.",
-];
-
-/// Explains the choice of accounts that fit only by doubtful records.
-const RIVALS: [&str; 3] = [
-    "These accounts fit {subject} only by records that were stored after the order, or that may be forged. They are left out unless you choose them.",
-    "Ces comptes ne correspondent à {subject} que par des données stockées après l'injonction, ou peut-être falsifiées. Ils sont omis si vous ne les choisissez pas.",
-    "Diese Konten passen zu {subject} nur durch Datensätze, die nach der Anordnung gespeichert wurden oder gefälscht sein können. Sie bleiben außen vor, wenn Sie sie nicht wählen.",
-];
 
 /// The search results for an order in one jurisdiction.
 pub(super) struct SearchResults {
@@ -146,16 +112,11 @@ pub(super) fn lines(language: Language, people: &[SearchResults]) -> Vec<String>
             let listed = search.people.len();
             let mut line = desk::people_found(language, &search.subject, jurisdiction, listed);
             if search.accounts_found as usize > listed {
-                let others = language
-                    .of(OTHER_USERS)
-                    .replace("{all}", &search.accounts_found.to_string())
-                    .replace("{other}", &search.other_ports.to_string());
+                let others = other_users(language, search.accounts_found, search.other_ports);
                 line = format!("{line} {others}");
             }
             if needs_choice(search) {
-                let result = language
-                    .of(NOT_ATTRIBUTED)
-                    .replace("{subject}", &search.subject);
+                let result = not_attributed(language, &search.subject);
                 line = format!("{line} {result}");
             }
             line
@@ -180,7 +141,7 @@ pub(super) fn choices(language: Language, people: &[SearchResults]) -> Vec<Field
             offers.push((desk::meant_hint(language, &search.subject), &search.people));
         }
         if !search.rivals.is_empty() {
-            let hint = language.of(RIVALS).replace("{subject}", &search.subject);
+            let hint = rivals(language, &search.subject);
             offers.push((hint, &search.rivals));
         }
     }

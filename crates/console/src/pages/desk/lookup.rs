@@ -10,7 +10,7 @@ use futures::future::join_all;
 use super::draft::OrderDraft;
 use crate::pages::jurisdiction_sentence;
 use crate::visit::Visit;
-use crate::words::{Text, arrival, desk};
+use crate::words::{arrival, desk};
 
 /// The result of looking up some accounts in each of a clerk's jurisdictions.
 #[derive(Clone, Default)]
@@ -100,7 +100,7 @@ impl Lookup {
             if is_account(target) {
                 lines.extend((!is_described).then(|| self.account_line(language, target)));
             } else if !is_searched {
-                lines.push(fill_in(language, arrival::NEEDS_SEARCH, target, &[]));
+                lines.push(arrival::needs_search(language, target));
             }
         }
         let lost: Vec<Jurisdiction> = (self.replies.iter())
@@ -146,22 +146,17 @@ impl Lookup {
 pub(in crate::pages) fn describe_account(language: Language, records: &AccountRecords) -> String {
     let account = &records.account;
     if !records.found.is_empty() {
-        fill_in(language, arrival::HAS_RECORDS, account, &records.found)
+        arrival::has_records(language, account, &join_places(&records.found))
     } else if records.unknown.is_empty() {
-        fill_in(language, arrival::HAS_NO_RECORDS, account, &[])
+        arrival::has_no_records(language, account)
     } else {
-        fill_in(
-            language,
-            arrival::MAY_HAVE_RECORDS,
-            account,
-            &records.unknown,
-        )
+        arrival::may_have_records(language, account, &join_places(&records.unknown))
     }
 }
 
 /// Says that records may have been lost in `places`.
 pub(in crate::pages) fn describe_loss(language: Language, places: &[Jurisdiction]) -> String {
-    fill_in(language, desk::MAY_BE_LOST, "", places)
+    desk::may_be_lost(language, &join_places(places))
 }
 
 async fn look(
@@ -180,12 +175,9 @@ fn is_account(target: &str) -> bool {
     number_or_address(target).is_none()
 }
 
-fn fill_in(language: Language, text: Text, target: &str, places: &[Jurisdiction]) -> String {
+fn join_places(places: &[Jurisdiction]) -> String {
     let places: Vec<&str> = places.iter().map(Jurisdiction::as_str).collect();
-    language
-        .of(text)
-        .replace("{places}", &places.join(", "))
-        .replace("{target}", target)
+    places.join(", ")
 }
 
 /// Describes which jurisdictions have records, have none, or could not be checked.

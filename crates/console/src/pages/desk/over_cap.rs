@@ -24,16 +24,11 @@ pub(super) fn matched_records(error: &PageError) -> Option<u32> {
 /// Explains the refusal. `allowed` is the highest limit that the policy accepts.
 pub(super) fn explain(language: Language, matched: u32, allowed: u32) -> Explanation {
     let text = if matched <= allowed {
-        arrival::OVER_CAP
+        arrival::over_cap(language, matched)
     } else {
-        arrival::OVER_POLICY
+        arrival::over_policy(language, matched, allowed)
     };
-    Explanation::plain(
-        language
-            .of(text)
-            .replace("{matched}", &matched.to_string())
-            .replace("{allowed}", &allowed.to_string()),
-    )
+    Explanation::plain(text)
 }
 
 /// The form that enters an order again with a higher limit, and with the clerk's other choices unchanged.

@@ -15,16 +15,10 @@ use bailiwick_policy::connection::{Connection, format_time};
 use bailiwick_types::account::marked;
 use bailiwick_types::{Jurisdiction, Timestamp};
 
-use crate::words::{Text, arrival};
+use crate::words::arrival;
 
 /// The field of an order that has its subjects.
 pub(super) const SUBJECTS: &str = "scope.subjects";
-
-const READ_WITH_MINUTE: Text = [
-    "Its time was read as the whole minute {time} (UTC).",
-    "Son heure a été lue comme toute la minute {time} (UTC).",
-    "Die Zeit wurde als die ganze Minute {time} (UTC) gelesen.",
-];
 
 /// Returns the subjects and connections of an order with these targets.
 pub(super) fn scope_of(targets: &[TypedTarget]) -> Draft {
@@ -131,12 +125,11 @@ impl TypedTarget {
             let time = format_time(at, self.is_whole_minute)
                 .replace('T', " ")
                 .replace('Z', "");
-            let text = if self.is_whole_minute {
-                READ_WITH_MINUTE
+            sentences.push(if self.is_whole_minute {
+                arrival::read_with_minute(language, &time)
             } else {
-                arrival::READ_WITH_TIME
-            };
-            sentences.push(language.of(text).replace("{time}", &time));
+                arrival::read_with_time(language, &time)
+            });
         }
         if self.is_out_of_season {
             sentences.push(language.of(arrival::OUT_OF_SEASON).to_owned());
@@ -145,47 +138,38 @@ impl TypedTarget {
     }
 
     fn describe_kind(&self, language: Language) -> Option<String> {
-        let text = match self.reading {
-            Reading::Phone(_) => arrival::READ_AS_NUMBER,
+        let (typed, subject) = (&self.typed, &self.subject());
+        Some(match self.reading {
+            Reading::Phone(_) => arrival::read_as_number(language, typed, subject),
             Reading::Address {
                 port: Some(port), ..
-            } => {
-                let text = self.fill_in(arrival::READ_WITH_PORT, &self.subject(), language);
-                return Some(text.replace("{port}", &port.to_string()));
+            } => arrival::read_with_port(language, typed, subject, port),
+            Reading::Address { .. } => arrival::read_as_address(language, typed, subject),
+            Reading::AsWritten if self.quoted_account.is_some() => {
+                arrival::read_as_account(language, typed, subject)
             }
-            Reading::Address { .. } => arrival::READ_AS_ADDRESS,
-            Reading::AsWritten if self.quoted_account.is_some() => arrival::READ_AS_ACCOUNT,
             _ => return None,
-        };
-        Some(self.fill_in(text, &self.subject(), language))
+        })
     }
 
     /// Asks the clerk what an ambiguous line means.
     pub(super) fn question(&self, language: Language) -> Option<String> {
         if let Some(Err(problem)) = self.time {
-            let text = match problem {
-                TimeProblem::Zone => arrival::TIME_NEEDS_ZONE,
-                TimeProblem::Day => arrival::TIME_NEEDS_DAY,
-                TimeProblem::OutsidePeriod => arrival::TIME_OUTSIDE_PERIOD,
-            };
-            return Some(self.fill_in(text, "", language));
+            return Some(match problem {
+                TimeProblem::Zone => arrival::time_needs_zone(language, &self.typed),
+                TimeProblem::Day => arrival::time_needs_day(language, &self.typed),
+                TimeProblem::OutsidePeriod => arrival::time_outside_period(language, &self.typed),
+            });
         }
         let Reading::Ambiguous { candidate } = &self.reading else {
             return None;
         };
         Some(match candidate {
             Some(subject) if subject.parse::<IpAddr>().is_ok() => {
-                self.fill_in(arrival::ACCOUNT_OR_ADDRESS, subject, language)
+                arrival::account_or_address(language, &self.typed, subject)
             }
-            Some(subject) => self.fill_in(arrival::ACCOUNT_OR_CANDIDATE, subject, language),
-            None => self.fill_in(arrival::ACCOUNT_OR_NUMBER, "", language),
+            Some(subject) => arrival::account_or_candidate(language, &self.typed, subject),
+            None => arrival::account_or_number(language, &self.typed),
         })
-    }
-
-    fn fill_in(&self, text: Text, subject: &str, language: Language) -> String {
-        language
-            .of(text)
-            .replace("{subject}", subject)
-            .replace("{typed}", &self.typed)
     }
 }

@@ -3,6 +3,8 @@
 
 use bailiwick_answer::Language;
 
+use crate::texts::facts::*;
+
 /// A fact that a user can state with one button.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Fact {
@@ -92,66 +94,18 @@ impl Fact {
     /// Returns the fact as a sentence without a final full stop.
     pub(crate) fn text(self, language: Language) -> &'static str {
         language.of(match self {
-            Self::Confirmed => [
-                "The authority has confirmed the order by phone",
-                "L'autorité a confirmé l'injonction par téléphone",
-                "Die Behörde hat die Anordnung am Telefon bestätigt",
-            ],
-            Self::Denied => [
-                "The authority has not confirmed the order",
-                "L'autorité n'a pas confirmé l'injonction",
-                "Die Behörde hat die Anordnung nicht bestätigt",
-            ],
-            Self::Notified => [
-                "The enforcing authority has been notified",
-                "L'autorité chargée de l'exécution a été informée",
-                "Die Vollstreckungsbehörde wurde unterrichtet",
-            ],
-            Self::Cleared => [
-                "The enforcing authority does not object",
-                "L'autorité chargée de l'exécution n'a pas d'objection",
-                "Die Vollstreckungsbehörde hat keine Einwände",
-            ],
-            Self::Objected => [
-                "The enforcing authority objects",
-                "L'autorité chargée de l'exécution a des objections",
-                "Die Vollstreckungsbehörde hat Einwände",
-            ],
-            Self::Validated => [
-                "Another authority has validated the order",
-                "Une autre autorité a validé l'injonction",
-                "Eine andere Behörde hat die Anordnung bestätigt",
-            ],
-            Self::ValidatedOnPaper => [
-                "I have read the validation on paper, and its authority has confirmed it to me by phone",
-                "J'ai lu la validation sur papier, et l'autorité qui l'a émise me l'a confirmée par téléphone",
-                "Ich habe die schriftliche Bestätigung gelesen, und ihre Behörde hat sie mir am Telefon bekräftigt",
-            ],
-            Self::Annulled => [
-                "A court has annulled the order",
-                "Une juridiction a annulé l'injonction",
-                "Ein Gericht hat die Anordnung aufgehoben",
-            ],
-            Self::NoticeSettled => [
-                "The person has been told, or may be told",
-                "La personne a été informée, ou peut l'être",
-                "Die Person wurde unterrichtet oder darf es jetzt werden",
-            ],
-            Self::Transcribed => [
-                "What I entered says what the original says",
-                "Ce que j'ai saisi est conforme à l'original",
-                "Was ich eingetragen habe, entspricht dem Original",
-            ],
-            Self::Compared => [
-                "I have compared the targets and the period with the original, and they match",
-                "J'ai comparé les cibles et la période à l'original, et elles sont conformes",
-                "Ich habe die Kennungen und den Zeitraum mit dem Original verglichen, und sie stimmen überein",
-            ],
-            Self::Withdrawn => [
-                "The authority has withdrawn the order",
-                "L'autorité a retiré l'injonction",
-                "Die Behörde hat die Anordnung zurückgezogen",
-            ],
+            Self::Confirmed => CONFIRMED,
+            Self::Denied => DENIED,
+            Self::Notified => NOTIFIED,
+            Self::Cleared => CLEARED,
+            Self::Objected => OBJECTED,
+            Self::Validated => VALIDATED,
+            Self::ValidatedOnPaper => VALIDATED_ON_PAPER,
+            Self::Annulled => ANNULLED,
+            Self::NoticeSettled => NOTICE_SETTLED,
+            Self::Transcribed => TRANSCRIBED,
+            Self::Compared => COMPARED,
+            Self::Withdrawn => WITHDRAWN,
         })
     }
 }

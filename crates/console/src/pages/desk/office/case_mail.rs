@@ -74,10 +74,10 @@ pub(super) fn add_form(
     let Some(address) = &mail.address else {
         return sheet.text(visit.say(w::NO_ADDRESS));
     };
-    sheet.subheading(visit.say(w::SEND_ANSWER).replace("{}", address));
+    sheet.subheading(w::send_answer(visit.language, address));
     let file = certificate_file(visit, case);
     match certificate(file.as_deref()) {
-        Some(usable) => sheet.text(visit.say(w::FOR_CERTIFICATE).replace("{}", &usable.subject)),
+        Some(usable) => sheet.text(w::for_certificate(visit.language, &usable.subject)),
         None => {
             if file.is_some() {
                 sheet.note(visit.say(w::UNUSABLE_CERTIFICATE));
@@ -108,7 +108,7 @@ pub(super) fn add_table(visit: &Visit, sheet: &mut Sheet, mail: &CaseMail) {
     let words = |text: Text| Value::from(visit.say(text).to_owned());
     let sent = mail.sent.iter().map(|sent| {
         let by = sent.by.as_ref().map(|by| format!(" ({by})"));
-        let name = visit.say(w::sent(sent.kind)).replace("{}", &sent.to);
+        let name = w::sent(language, sent.kind, &sent.to);
         let row = Row {
             first: Link::plain(name + &by.unwrap_or_default()),
             values: vec![

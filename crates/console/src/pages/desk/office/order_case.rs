@@ -77,10 +77,10 @@ fn part_row(
     task: Option<Text>,
 ) -> Row {
     let kind = match detail.purpose {
-        Purpose::Search => w::SEARCH_IN,
-        _ => w::RECORDS_IN,
+        Purpose::Search => w::search_in,
+        _ => w::records_in,
     };
-    let name = visit.say(kind).replace("{}", detail.jurisdiction.as_str());
+    let name = kind(visit.language, detail.jurisdiction.as_str());
     let comparison = status.steps.iter().find(|step| step.duty == Duty::Compare);
     let step = comparison.or(status.steps.first());
     let task = task.map_or_else(|| step.map_or("", |step| step.name), |task| visit.say(task));

@@ -16,7 +16,7 @@ use crate::words::office::forms;
 use crate::words::{self, Text};
 
 /// The text of a field that has no hint.
-pub(super) const NO_HINT: Text = [""; 3];
+pub(super) const NO_HINT: Text = [""; _];
 
 #[derive(Template)]
 #[template(path = "desk/sheet.html")]

@@ -85,11 +85,7 @@ impl Wait {
                     .filter(|place| *place == forum || wanted.contains(place))
                     .map(Jurisdiction::as_str)
                     .collect();
-                (!codes.is_empty()).then(|| {
-                    language
-                        .of(w::NOT_IN_EFFECT)
-                        .replace("{}", &codes.join(", "))
-                })
+                (!codes.is_empty()).then(|| w::not_in_effect(language, &codes.join(", ")))
             }
         }
     }

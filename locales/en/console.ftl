@@ -1,0 +1,2163 @@
+### The texts of the console's pages.
+### CONTRIBUTING.md explains the format, under "Texts and languages".
+
+## accounts: The texts for the page that names the account behind a phone number or an IP address.
+
+accounts-link = Name the account behind a number or address
+accounts-title = Name the account
+accounts-intro = A search finds a person only under a pseudonym. To name their account in the answer, add an export of your service's accounts. The list is compared once and is not stored. Records open only once, so you cannot add the account here later.
+accounts-list = List of accounts
+accounts-list-hint = One account on each line, or a CSV file with a column “account”. Up to 32 MB, or 128 MB before compression with gzip.
+accounts-no-list = Choose a list of accounts
+accounts-unreadable = Choose a text or CSV file of accounts within the size limit. This file could not be read, and nothing was opened.
+accounts-no-column = Give the column with the accounts the heading “account”. This table has no such column, so nothing was opened.
+accounts-line = First line with a problem
+accounts-missing = Choose another list. This one lacks an account, so nothing was opened. An earlier list may still have an account that was deleted since.
+accounts-certificate = The authority's certificate
+accounts-certificate-hint = Optional. Add it if the authority sent one for encryption after the order.
+accounts-if-missing = If an account is not found
+accounts-anyway = Open the records anyway. The answer will say that the account is not known.
+
+## addresses: The facts about an order's IP addresses.
+
+addresses-connections = Port and time
+addresses-matches = Result of the search
+
+# Values: $address, $all (number), $other (number)
+addresses-counts = { $address }. Accounts that used the address: { $all }. Of these, with other ports: { $other }.
+
+## arrival: The texts for an order's arrival: its original files, its deadline, and the form for
+## typing it in.
+
+arrival-original = The original
+arrival-file = File
+arrival-withdrawal = This message is a withdrawal
+arrival-withdraws-order = The authority withdraws an earlier order. Confirm with the authority which one it means. Then open that request and record the withdrawal there, or release the preservation.
+arrival-withdraws-tasks = The authority withdraws parts of an earlier order. Ask the authority whether anything remains. If not, open that request and record the withdrawal there, or release the preservation.
+arrival-find-withdrawn = Find the request
+arrival-sender = From
+arrival-subject = Subject
+arrival-sent = Sent
+arrival-download = Download
+arrival-not-shown = Browsers cannot show this kind of file. Download it to read it.
+arrival-shortened = Only the beginning is shown. Download the file to read all of it.
+arrival-not-kept = This file is missing, or is not the one that the order names. Do not approve an order that you cannot compare with its original.
+arrival-arrived = Arrived
+arrival-arrived-at = When it arrived (UTC)
+arrival-arrived-hint = The legal deadline runs from then. If you leave this empty, the time at which your mail server received the e-mail counts, or the present moment.
+arrival-due = Answer due
+arrival-to-enter = Enter the order
+arrival-to-preserve = Preserve the records
+arrival-aim = What does the authority ask for?
+arrival-disclose = To disclose records
+arrival-preserve = To preserve records, without disclosing them
+arrival-choose-authority = First choose the authority that sent it.
+arrival-authority-hint = If the register does not have it, choose the last entry. You can then type the order already.
+arrival-other-officer = Somebody who is not in the register
+arrival-legal-basis-hint = Type it as the order cites it. If the policy spells the same law differently, its spelling is added in brackets.
+arrival-other-offence = Another offence
+arrival-offence-hint = The policy has special rules for the offences in this list.
+arrival-optional = Only if the order says so.
+arrival-period = Period
+arrival-current-number = None: the order asks for the current phone number.
+arrival-period-hint = Leave this empty if the order asks only for the current phone number.
+arrival-gag = Secret until (UTC)
+arrival-correct = Correct what was typed
+arrival-sealed = The original has the authority's seal, and nothing is missing.
+arrival-by-call = Nothing is missing. After you enter it, you sign that it says what the original says, and a colleague calls the authority back.
+arrival-emergency = An emergency needs its officer's signature. Call the authority now, at the contact in the register, and ask for the signed order.
+arrival-paper-validation = If the order has no officer's electronic signature, its validation may be on paper. Two people must each read it, and call the validating authority at the contact in the register, never at one from the paper.
+arrival-validator = The validating authority's id in the register
+arrival-would-fail = This order would not pass as it is
+arrival-would-fail-hint = Check what was typed, or ask for less than the order does. If you enter it unchanged, the refusal is recorded, and you can write to the authority.
+arrival-preservation-ready = These records can be preserved
+arrival-preservation-hint = Nothing is disclosed. The records are kept from deletion once reviewers have agreed.
+arrival-preserved = The preservation has been entered
+arrival-not-preserved = The preservation has not been entered everywhere
+arrival-preserved-before = It was entered here before.
+arrival-to-agree = Nothing is preserved until a reviewer agrees. The reviewers see the hold on their first page.
+arrival-nothing-to-keep = There are no records to preserve here.
+arrival-close = Close without a request
+arrival-close-hint = Do this if the files are not an order, or if you have answered in another way. To open the case again, drop the same files.
+
+# Values: $typed, $subject
+arrival-read-as-number = { $typed } was read as the phone number { $subject }. If it is an account id, type it in double quotes.
+
+# Values: $typed, $subject
+arrival-read-as-address = { $typed } was read as the IP address { $subject }. Without a port, the search can find another user of that address.
+
+# Values: $typed, $subject, $port (number)
+arrival-read-with-port = { $typed } was read as the IP address { $subject } with the port { $port }. Users of other ports will not be named.
+
+# Values: $typed, $subject
+arrival-account-or-address = Is { $typed } an account id? Then type it in double quotes. If the order means { $subject }, type only that address and its port, if it names one: { $subject }, Port 12345.
+
+# Values: $typed, $subject
+arrival-read-as-account = { $typed } was read as the account id { $subject }.
+
+# Values: $typed, $subject
+arrival-account-or-candidate = Is { $typed } an account id? Then type it in double quotes. If the order means { $subject }, type that instead.
+
+# Values: $typed
+arrival-account-or-number = Is { $typed } an account id? Then type it in double quotes. If it is a phone number or an IP address, check its digits, and begin a number with + and its country code.
+
+# Values: $target, $places
+arrival-has-records = { $target } has records in { $places }.
+
+# Values: $target
+arrival-has-no-records = { $target } has no such records. Compare its spelling with the original, including capital letters.
+
+# Values: $target, $places
+arrival-may-have-records = { $target } may have records in { $places }, where it could not be checked.
+
+# Values: $target
+arrival-needs-search = { $target } needs a search.
+
+# Values: $matched (number)
+arrival-over-cap = At least { $matched } records match, which is more than the limit in the form. If the order asks for all of them, raise the limit.
+
+# Values: $matched (number), $allowed (number)
+arrival-over-policy = At least { $matched } records match, and the policy allows { $allowed } for one request. Go back to the order, and ask for fewer accounts or a shorter period.
+
+arrival-raise-cap = Raise the limit
+arrival-until-hint = The minute that you type is included. To include a whole day, type 23:59.
+arrival-period-end-hint = The minute that you type is included, unless the period is whole hours, such as 18:00 to 19:00. To include a whole day, type 23:59.
+arrival-zone = Time zone of the order
+arrival-zone-hint = It applies to all times in this form. Type a place such as Europe/Berlin, or CET, or +01:00. If it is empty, the times are in UTC.
+arrival-targets-hint = Type each account, phone number or IP address as the order has it, such as 203.0.113.70, Port 52002, 21:14:50 CET.
+
+# Values: $time
+arrival-read-with-time = Its time was read as { $time } (UTC).
+
+arrival-out-of-season = On that day, clocks did not show this time zone. Ask the authority whether it means summer or winter time.
+
+# Values: $typed
+arrival-time-needs-zone = Which time zone does { $typed } mean? Add it to the line, such as CET, CEST or UTC.
+
+# Values: $typed
+arrival-time-needs-day = Which day does { $typed } mean? Add the date before the time, such as 31.12.2026.
+
+# Values: $typed
+arrival-time-outside-period = The time in { $typed } is outside the order's period. Check both, and their time zones.
+
+arrival-search-to-preserve = The records behind a number or an address can be preserved only after a search. Fill in the other fields of the order's form, enter the search, and preserve again once it has run.
+arrival-not-searched-here = The numbers and addresses have not been searched for here. Run that search, and preserve again. If it is refused or has no records to examine, tell the authority.
+arrival-compare = Compare the targets with the original
+arrival-compare-hint = No records were found. Before a letter says so, a colleague of the clerk who entered the order compares each account, number and address, and the period, with the original. If something differs, enter the order again.
+arrival-subjects-with-records = Of these, with records here (a UUID counts once for each letter case)
+arrival-ask-about-threat = This is an emergency. Have the authority confirm the accounts and that a life is in danger, not only the file number.
+
+# Values: $time
+arrival-read-with-minute = Its time was read as the whole minute { $time } (UTC).
+
+## call_back: The texts for a call-back that covers several requests.
+
+call_back-same-call = The same call can cover these requests. Each opens in turn, and needs its own signature.
+call_back-same-order = same order
+
+# Values: $time
+call_back-confirmed-to-you = The authority has confirmed this same order to you, and you signed that on { $time }. You need not call again, but this request needs your signature too.
+
+# Values: $person, $time
+call_back-confirmed-to-colleague = The authority has confirmed this same order to { $person }, who signed that on { $time } and can sign here without a new call. Sign only if you have called yourself.
+
+# Values: $time, $person
+call_back-denied = This order may be forged. On { $time }, { $person } signed that the authority did not confirm it.
+
+call_back-next-part = This page shows another request of the same order. You have signed for:
+call_back-next-order = This page shows a different order of the same authority. Ask about it before you hang up. You have signed for:
+
+## case: The texts of a case's page.
+
+# Values: $count (number)
+case-address-count = { $count ->
+    [one] { $count } IP address
+   *[other] { $count } IP addresses
+}
+
+# Values: $count (number)
+case-phone-count = { $count ->
+    [one] { $count } phone number
+   *[other] { $count } phone numbers
+}
+
+case-title = Case
+case-back = Back to the list
+case-due = Decide by
+case-logged = Your decision is logged
+case-logged-hint = You have nothing else to decide in this case.
+case-taken-back = Your decision has been taken back
+case-taken-back-hint = It no longer counts.
+case-other-order = The order does not match this request
+case-order-fault = The order cannot be shown at the moment
+case-who = Who is asking, and under which law
+case-authority = Authority
+case-reference = Case reference
+case-legal-basis = Legal basis
+case-instrument = Kind of order
+case-officer = Officer
+case-signature = Signature
+case-unsigned = None: the order came unsigned
+case-issued-by = Issued by
+case-validated-by = Validated by
+case-issued-at = Issued
+case-valid-until = Valid until
+case-whom = Who it is about
+case-accounts = Accounts
+
+# The label for subjects that an order names by phone number or IP address.
+case-numbers = Phone numbers and IP addresses
+
+case-not-shown = Not shown
+case-part = Their role in the case
+case-what-for = What it is for
+case-purpose = Purpose
+case-offence = Offence
+case-case-type = Kind of case
+case-urgency = Urgency
+case-threat = Threat to life
+case-secret = Secret until
+case-secret-hint = Until then, nobody may tell the person.
+case-which = Which records it covers
+case-found = Records
+case-recipient = Who receives them
+case-from = Period begins
+case-to = Period ends
+case-days = Records by day (UTC)
+case-day = Day
+case-records = Records
+case-rules = What the rules found
+case-unchecked = No rules were checked: there is no order that can be read.
+case-approved = approved
+case-earlier = Earlier requests
+case-first = Nobody has asked about these accounts before.
+case-order = The order as the authority wrote it
+case-files = Files that came with it (SHA-256):
+case-checklist = Checklist
+case-checklist-hint = An approval needs a yes to every question. Answer yes if a question does not apply. Your answers are saved as you go.
+case-skip-answers = You can refuse without any answers: go to your decision.
+case-question-1 = Is the order authentic?
+case-question-2 = Is the authority competent for this?
+case-question-3 = Does the legal basis really cover it?
+case-question-4 = Is the order necessary and proportionate as it stands?
+case-question-5 = Is conduct described, and not only a label?
+case-question-6 = Is the offence something other than protected speech?
+case-question-7 = Is the case free of persecution for politics, religion, ethnicity, orientation or seeking asylum?
+case-question-8 = Does the order respect professional secrecy, such as a lawyer's or a journalist's?
+case-question-9 = Is the person safe from torture, the death penalty and an unfair trial?
+case-question-10 = Is the disclosure compatible with the law of third countries?
+case-question-11 = Is any secrecy towards the person lawful and limited in time?
+case-question-12 = Is this the least intrusive category of data that is enough?
+case-question-13 = Is the effect on other people as small as possible?
+case-question-14 = Are this authority's earlier requests free of any pattern of abuse?
+case-kept = Your answers are saved.
+case-lost = Your answers are not being saved at the moment. Do not close this page.
+case-keep = Save my answers
+case-problem = There is a problem
+case-unanswered = Answer this question.
+case-decision = Your decision
+case-approve = Approve
+case-refuse = Refuse
+case-reason = Reason for refusal
+case-choose = Choose a reason
+case-choose-error = A refusal needs a reason.
+case-refusal-final = A refusal that ends the case cannot be taken back.
+case-refusal-to-panel = A refusal goes to the rights panel first. One that ends the case cannot be taken back.
+
+# The hint that a reviewer can have an order corrected or narrowed by choosing one of the first
+# refusal reasons.
+case-correction = If the order must be corrected or asks for too much, choose one of the first two reasons. Whoever entered the request can then enter a corrected or smaller one, and everybody decides again.
+
+# The text that precedes the time from which an approval counts.
+case-counts-from = Your approval counts from
+
+case-counts-sooner = In an emergency, confirm it with your key file (“bailiwick review confirm”): it then counts at once.
+case-look-again = Look again on another device that has your key file: its Bailiwick icon, or “bailiwick review look”, opens a page with what was signed in your name. If you did not decide something, take it back there. If you have no such device, ask whoever runs your organisation's server to look for you.
+case-take-back = Take my decision back
+case-answers = Your answers
+case-keep-answers = The log has only a salted digest of them. If you wrote a note or a reason, download them now: this console then keeps no copy for an audit.
+case-yes = Yes
+case-no = No
+case-add-note = Add a note
+case-contradicts = You cannot approve while this answer is no.
+case-contradicted = You answered no to a question. Refuse the request, or correct the answer.
+case-objection = Why do you object?
+case-objection-hint = Only needed for a refusal. Your reason and your answers are encrypted for the rights panel. Clerks and the authority cannot read them.
+case-objection-error = Write your reason for the rights panel, in at most 4,000 characters.
+case-reason-unsent = Your objection is logged, but its reason was not sent
+case-reason-unsent-hint = Download your answers and give them to the rights panel yourself. Tell the person who runs this console.
+case-download-answers = Download your answers
+case-objections = Objections
+case-no-written-reason = The written reason has not arrived, or cannot be opened here. Ask the reviewer for it.
+
+# An offence from the conduct, the offence's code, and the maximum sentence in years.
+# Values: $conduct, $code, $years (number)
+case-offence-of = { $years ->
+    [one] { $conduct } ({ $code }, up to { $years } year in prison)
+   *[other] { $conduct } ({ $code }, up to { $years } years in prison)
+}
+
+case-and = and
+case-none = none
+
+# Values: $jurisdiction
+case-policy-of = Policy of { $jurisdiction }
+
+# Values: $count (number)
+case-met = { $count ->
+    [one] 1 rule raises no objection
+   *[other] { $count } rules raise no objection
+}
+
+# The number of approvals that a committee still needs.
+# Values: $committee, $more (number)
+case-needed = { $more ->
+    [one] { $committee }: { $more } more approval needed.
+   *[other] { $committee }: { $more } more approvals needed.
+}
+
+# Values: $reason
+case-refused = refused: { $reason }
+
+# Values: $seat (number)
+case-panel-seat = Rights panel, seat { $seat }
+
+# Values: $missing (number)
+case-open-questions = { $missing ->
+    [one] An approval needs an answer to every question. { $missing } is missing.
+   *[other] An approval needs an answer to every question. { $missing } are missing.
+}
+
+## case_links: Tells reviewers what their approver has found about the records that link an order's
+## numbers and addresses to accounts, and decides which further questions they must answer.
+
+case_links-heading = How the person was found
+
+# Values: $target
+case_links-covered = { $target }. The audit log covered the linking records before the order's date.
+
+# Values: $target, $time
+case_links-after-order = Finding: a record that links { $target } to an account was stored after the order was issued ({ $time }). A person who knew the order could have chosen this account.
+
+# Values: $target
+case_links-uncovered = Finding: the audit log does not prove that the records which link { $target } to an account existed on the order's date. Only the provider says so.
+
+# Values: $target
+case_links-suspect = Finding: a record that links { $target } to an account may be forged. It is from the time of a declared theft.
+
+# Values: $target
+case_links-other-time = Finding: an account used { $target } only long after the order's time.
+
+# Values: $target, $count (number)
+case_links-chosen = Finding: { $target } singles nobody out, and the clerk chose. Accounts that fit: { $count }.
+
+# Values: $target, $count (number)
+case_links-successive = Finding: { $count } accounts had { $target } one after another in the order's period.
+
+# Values: $target, $count (number)
+case_links-rivals = Finding: further accounts fit { $target } only by records that were stored after the order or may be forged: { $count }.
+
+case_links-question-1 = Does the original bear the date that was entered for the order?
+case_links-question-2 = Is every finding about how the person was found explained?
+
+## case_mail: The texts for a case's correspondence by e-mail, and for the e-mails to be sorted.
+
+case_mail-title = E-mails to sort
+case_mail-sort = Sort the e-mails
+case_mail-nothing = No e-mail is waiting here.
+case_mail-not-working = E-mail is not working properly. Tell the desk's operator.
+case_mail-of-cases-title = About cases
+case_mail-of-cases-meaning = Read each reply, because it can contain a new order or withdraw one.
+case_mail-of-strangers-title = Unknown senders
+case_mail-of-strangers-meaning = The register does not have these addresses. An authority's first order arrives here, and its deadline is running.
+case_mail-more = More e-mails appear when these are sorted.
+case_mail-take = This is a new order
+case_mail-discard = Discard
+case_mail-noted = Take off the list
+case_mail-to-case = Open the case
+case_mail-correspondence = E-mails
+case_mail-column-e-mail = E-mail
+case_mail-column-time = Time
+case_mail-column-state = State
+case_mail-column-since = Since
+
+# Values: $address
+case_mail-send-answer = Send the answer to { $address }
+
+case_mail-send = Send by e-mail
+case_mail-send-again = Send again by e-mail
+
+# Values: $address
+case_mail-letter-goes-to = By e-mail, the letter goes unencrypted to { $address }, the address in the register. Do not put records into it.
+
+case_mail-no-address = The answer cannot be e-mailed, because the register has no address of this authority, or it is not active.
+
+# Values: $subject
+case_mail-for-certificate = The address is the one in the register. The answer is encrypted to the authority's certificate, { $subject }.
+
+case_mail-goes-unsigned = The letter and the certificate of authenticity go without a signature. If the authority needs one, send a signed copy as well.
+case_mail-with-passphrase = The address is the one in the register. The answer is encrypted with a passphrase, which you see once and give to the authority by telephone.
+case_mail-unusable-certificate = The authority's certificate has expired or cannot be used for encryption. Ask for a new one.
+case_mail-not-sent = The answer was not sent
+case_mail-too-large = The answer has more than 16 MB, which is too much for an e-mail. Download it, and deliver it in another way.
+case_mail-no-records = This console cannot get the opened records. Only a clerk who can download them can send them, and only while they are kept.
+case_mail-call = Give the passphrase by telephone
+case_mail-call-hint = The encrypted answer is on its way. Call the number in the register, and never put the passphrase into an e-mail. The hyphens are part of it.
+case_mail-passphrase = Passphrase
+case_mail-shown-once = The passphrase is stored nowhere, and is not shown again. If it is lost, send the answer again.
+case_mail-item-unknown = Unknown sender
+case_mail-item-reply = Reply
+case_mail-item-bounce = Report of a failed delivery
+
+# Values: $address
+case_mail-sent-acknowledgement = Acknowledgement to { $address }
+
+# Values: $address
+case_mail-sent-letter = Letter to { $address }
+
+# Values: $address
+case_mail-sent-answer-for-certificate = Answer to { $address }, for its certificate
+
+# Values: $address
+case_mail-sent-answer-with-passphrase = Answer to { $address }, with a passphrase
+
+case_mail-delivery-waiting = Being sent
+case_mail-delivery-failed = Sending failed
+case_mail-delivery-sent = Sent
+case_mail-delivery-bounced = Undeliverable
+case_mail-delivery-confirmed = Receipt confirmed
+
+## cases: The texts for finding cases, and for a case's summary, next steps and timeline.
+
+cases-one-case = 1 case
+
+# Values: $first, $last, $all
+cases-range-of-cases = Cases { $first } to { $last } of { $all }
+
+# Values: $named, $more (number)
+cases-and-more = { $named } and { $more } more
+
+# Values: $authority, $data, $subjects
+cases-demand-with-search = { $authority } asks who is behind { $subjects }, and for { $data } of the accounts found.
+
+# Values: $authority, $data, $subjects
+cases-demand-for-accounts = { $authority } asks for { $data } linked to { $subjects }.
+
+cases-title = All cases
+cases-search = Search the cases
+cases-search-hint = Enter a case number, an authority, its reference or a clerk. Accounts cannot be searched.
+cases-find = Search
+cases-state = State
+cases-totals = Cases by state
+cases-all = All
+cases-open = In progress
+cases-granted = Granted
+cases-ended = Refused or ended
+cases-one-state = One state
+cases-released = Released
+cases-used = Opened or searched
+cases-none-found = No request matches. Check the spelling, use fewer words, or choose another state.
+cases-pages = Pages
+cases-newer = Newer cases
+cases-older = Older cases
+cases-received = Entered
+cases-next-step = Next step
+cases-in-charge = In charge
+cases-number = Case number
+cases-jurisdiction = Jurisdiction
+cases-arrivals = Files without a request
+cases-closed-arrival = Closed
+cases-in-holds = Search the holds instead
+cases-all-open = See all cases in progress
+cases-missed = Not opened in time
+cases-missed-meaning = The request was approved, but it expired before the recipient used it.
+cases-wrongly-entered = Entered incorrectly
+cases-wrongly-entered-meaning = The request was refused because of how it was entered. The order itself was not refused.
+cases-answer-sent = Answer sent
+cases-answer-sent-meaning = The records were opened and sent to the authority.
+cases-no-objection = No rule stands against the request.
+cases-waiting = Waiting for others
+cases-missed-task = Settle the expired request
+cases-missed-hint = If the order is still valid, enter it again. Otherwise ask the authority for a new one. Then mark this request as done.
+cases-check-task = Automatic check of the order
+cases-approve-task = Decision of the reviewers
+cases-release-task = Final check and release
+cases-recipient-task = Collection by the recipient
+cases-notice-task = Notice to the user
+cases-servers = The committees' servers
+cases-any-clerk = Any clerk
+cases-only-search = This request only finds out whose number or address that is.
+cases-expires-first = The order expires before that, and no records open after
+cases-summary = The order in brief
+cases-requires = The rule requires:
+cases-timeline = Timeline
+cases-no-timeline = The timeline cannot be read at the moment. Reload the page in a minute.
+cases-arrived = The authority's files arrived
+cases-entered = entered the request
+cases-approved = approved the request
+cases-cleared = let the request go on
+cases-confirmed = confirmed the decision
+cases-taken-back = took the decision back
+cases-not-released = did not release its share
+cases-was-refused = The request was refused
+cases-replaced = A corrected request replaced this one
+cases-lapsed = The request's time ran out
+cases-stopped = stopped the request
+cases-searched = made the search
+cases-opened = opened the records
+cases-sent = marked the reply to the authority as sent
+cases-details = Technical details
+cases-unreadable-order = Do not approve this request. Reload the page in a minute, and tell the console's operator if this message stays.
+cases-other-order = The request asks for something that the order does not say. Refuse it.
+cases-assumed = This value was derived from the file. Compare it with the original.
+cases-remarks = Some parts of the file were unclear. Compare the order with the original.
+cases-no-reminders = This list is incomplete: holds, notices to users or changes to the register could not be read. Reload the page in a minute.
+cases-incomplete-look = Something could not be read or sent, so this page may be incomplete. Reload it in a minute.
+cases-thousands-separator = ,
+
+# Names the people who may call the authority back about a request that `clerk` entered.
+# Values: $clerk
+cases-colleague-of = A colleague of { $clerk }
+
+cases-reason = Reason:
+cases-refused = refused:
+cases-one-member = committee member
+cases-several-members = committee members
+cases-assessed = checked the order automatically
+cases-released-its-share = released its share
+cases-released-by-other = released their shares
+
+# Says until when a request's records can be opened.
+# Values: $until
+cases-how-to-open = Open them on this page. The answer is then a file under “Answers”. The records cannot be opened after { $until }.
+
+cases-demand-phones = the phone numbers
+cases-demand-addresses = the IP addresses
+cases-demand-both = the phone numbers and IP addresses
+
+# Says which period an order covers.
+# Values: $from, $to
+cases-period = The period runs from { $from } to { $to }.
+
+# Quotes the conduct that an order describes.
+# Values: $conduct
+cases-conduct = The alleged conduct is “{ $conduct }”.
+
+## codes: The states of a request, and the names of other fixed values.
+
+codes-state-in-review = In review
+codes-state-in-review-meaning = Both committees decide.
+codes-state-approved = Approved
+codes-state-approved-meaning = The committees' machines check everything once more.
+codes-state-releasing = Being released
+codes-state-releasing-meaning = The first members have released their part.
+codes-state-disclosed = Ready to open
+codes-state-disclosed-meaning = The recipient can open the records.
+codes-state-delivered = Records opened
+codes-state-delivered-meaning = The recipient has opened the records.
+codes-state-no-data = No records
+codes-state-no-data-meaning = No such records were found.
+codes-state-refused = Refused
+codes-state-refused-meaning = Nothing is disclosed.
+codes-state-recalled = Recalled
+codes-state-recalled-meaning = The request was stopped, or a later one has taken its place.
+codes-state-lapsed = Lapsed
+codes-state-lapsed-meaning = Its time has run out. Nothing is disclosed.
+codes-state-triage = Being checked
+codes-state-triage-meaning = The committees' machines check the order against the rules.
+codes-state-incomplete = Incomplete
+codes-state-incomplete-meaning = Something must be added or corrected, or the authority called back.
+codes-state-held-for-authority = With the enforcing authority
+codes-state-held-for-authority-meaning = The enforcing authority can still object.
+codes-state-escalated = With the rights panel
+codes-state-escalated-meaning = The rights panel decides whether the case goes on.
+codes-state-withdrawn = Withdrawn
+codes-state-withdrawn-meaning = The request was withdrawn before anything was disclosed.
+codes-state-closed = Closed
+codes-state-closed-meaning = The records have been opened, and notice to the person is settled.
+codes-state-failed = Failed
+codes-state-failed-meaning = It was approved, but too many members refuse to release the records.
+codes-category-subscriber = A user's phone number
+codes-category-identification = Data to identify a user, including IP addresses
+codes-category-traffic = Traffic data, including IP addresses over a period
+codes-purpose-identify = To identify a person
+codes-purpose-history = To see which addresses were used over time
+codes-purpose-search = To find out whose phone number or IP address it is
+codes-none = None: this only finds out who used a number or an address
+codes-instrument-production = European Production Order
+codes-instrument-preservation = European Preservation Order
+codes-priority-routine = Routine
+codes-priority-high = High priority
+codes-priority-emergency = Emergency: a life is in danger
+codes-committee-workflow = Workflow committee
+codes-committee-legal-review = Legal review committee
+codes-seat-seat = seat
+
+## codes, state: The states of a search.
+
+codes-search-state-disclosed = Ready to search
+codes-search-state-disclosed-meaning = The recipient can find out who used the number or address.
+codes-search-state-delivered = Searched
+codes-search-state-delivered-meaning = The recipient has made the search, and knows its result.
+codes-search-state-no-data = Not searched
+codes-search-state-no-data-meaning = No records of that time can be searched.
+codes-search-state-failed = It was approved, but too many members refuse to take part in it.
+
+## codes, refusal: A short description of a refusal code.
+
+codes-refusal-authenticity = it may be forged
+codes-refusal-invalid-issuing-authority = this authority may not order it
+codes-refusal-incomplete = something is missing
+codes-refusal-manifest-errors = it has an obvious error
+codes-refusal-insufficient-information = more information is needed
+codes-refusal-service-not-covered = the law does not cover these data
+codes-refusal-offence-not-covered = the offence does not justify disclosure
+codes-refusal-overbroad = it asks for too much
+codes-refusal-not-reachable-use-mla = it must come through mutual legal assistance
+codes-refusal-conflict-of-law = another state's law forbids it
+codes-refusal-immunity-or-privilege = an immunity or privilege protects the person
+codes-refusal-press-or-expression = it affects the freedom of the press or of expression
+codes-refusal-political-offence = the offence is political
+codes-refusal-fundamental-rights = it endangers fundamental rights
+codes-refusal-ne-bis-in-idem = the person has already been tried
+codes-refusal-not-suspect = the person is not a suspect
+codes-refusal-data-not-held = there are no such records
+codes-refusal-expired = the order has expired
+codes-refusal-de-facto-impossibility = it cannot be done
+codes-refusal-enforcing-authority = the enforcing authority objects
+codes-refusal-duplicate = it has already been answered
+
+## codes, issuer: The role in which an order was issued.
+
+codes-issuer-judge = A judge
+codes-issuer-court = A court
+codes-issuer-investigating-judge = An investigating judge
+codes-issuer-prosecutor = A public prosecutor
+codes-issuer-police = The police
+codes-issuer-agency = Another agency of the state
+codes-issuer-grand-jury = A grand jury
+codes-issuer-independent-authoriser = An independent body that authorises orders
+codes-issuer-central-authority = A central authority for mutual legal assistance
+
+## codes, subject: The subject's role in the case, such as suspect or witness.
+
+codes-subject-suspect = Suspect
+codes-subject-accused = Accused
+codes-subject-convicted = Convicted
+codes-subject-victim = Victim or missing person
+codes-subject-witness = Witness
+codes-subject-unstated = The order does not say
+
+## codes, victim: The kind of person whose life is in danger.
+
+codes-victim-child = A child
+codes-victim-known-person = One or more known people
+codes-victim-public = The public
+codes-victim-subject = The user
+
+## codes, case type: A type of case.
+
+codes-case-type-child-exploitation = Child sexual abuse or exploitation
+codes-case-type-corruption = Corruption or bribery
+codes-case-type-cybercrime = Cybercrime
+codes-case-type-defamation = Defamation
+codes-case-type-drugs = Drugs
+codes-case-type-harassment = Harassment or threats
+codes-case-type-hate-speech = Hate speech
+codes-case-type-human-trafficking = Human trafficking
+codes-case-type-missing-person = A missing person
+codes-case-type-money-laundering = Money laundering
+codes-case-type-fraud = Fraud
+codes-case-type-sexual-abuse = Sexual abuse or exploitation
+codes-case-type-theft = Theft
+codes-case-type-terrorism = Terrorism or a threat to the public
+codes-case-type-violence = Violence
+codes-case-type-other = Another kind
+codes-case-type-not-specified = The order does not say
+
+## codes, statement: Describes a logged statement, given its code.
+
+codes-statement-called-back = has called the authority back
+codes-statement-transcribed = has signed the transcription
+codes-statement-notified = has notified the enforcing authority
+codes-statement-enforcing-cleared = states that the enforcing authority does not object
+codes-statement-enforcing-objected = states that the enforcing authority objects
+codes-statement-validated = has handed in the order's validation
+codes-statement-annulled = states that a court has annulled the order
+codes-statement-notice-settled = states that notice to the person is settled
+codes-statement-withdrawn = states that the authority has withdrawn the order
+
+## codes, obstacle: Explains why a reviewer cannot decide on a case, given the approver's code for
+## the reason.
+
+codes-obstacle-decided = Your organisation has decided on this case already.
+codes-obstacle-own-request = You entered this request, so others must decide on it.
+codes-obstacle-key-too-new = Some of these records are older than your passkey, which counts for them only in requests entered a day after its certification. Decide with an older key file (“bailiwick review”), or have the request entered again later.
+codes-obstacle-no-key = Your organisation's trust file does not name your passkey. Ask whoever keeps that file.
+codes-obstacle-no-passkey = You have no passkey for decisions here. Ask the console's operator for an invitation.
+codes-obstacle-taken-back = You have taken a decision back. To make the same one again, you need your key file (“bailiwick review”).
+codes-obstacle-other = There is nothing for you to decide at the moment.
+
+## decide: The texts of the page that asks for a signature.
+
+# Values: $records, $accounts (number), $recipient, $authority, $reference
+decide-approval = { $accounts ->
+    [0] You approve the disclosure of { $records } of the order's accounts to { $recipient }, as requested by { $authority } ({ $reference }).
+    [one] You approve the disclosure of { $records } of { $accounts } account to { $recipient }, as requested by { $authority } ({ $reference }).
+   *[other] You approve the disclosure of { $records } of { $accounts } accounts to { $recipient }, as requested by { $authority } ({ $reference }).
+}
+
+decide-refused-at-once = Your committee can then no longer approve the case: it is refused at once.
+
+# Values: $needed (number), $left (number)
+decide-still-needed = { $needed ->
+    [one] { $left ->
+        [one] Your committee then needs { $needed } more approval. { $left } member can still give one.
+       *[other] Your committee then needs { $needed } more approval. { $left } members can still give one.
+    }
+   *[other] { $left ->
+        [one] Your committee then needs { $needed } more approvals. { $left } member can still give one.
+       *[other] Your committee then needs { $needed } more approvals. { $left } members can still give one.
+    }
+}
+
+decide-title = Sign your decision
+decide-is-final = You can take a decision back until the records are released or the case is refused. After that it is final.
+decide-to-panel = The rights panel decides first whether the case goes on.
+decide-take-back-title = Take your decision back
+decide-taken-back = It then no longer counts. To make the same decision again, you need your key file (“bailiwick review”).
+decide-answers = Your answers: you sign a digest of them
+decide-sign = Sign with your passkey
+decide-rule = If your security key is asked for at any other time, stop and call us.
+decide-back = Back to the case, without signing
+
+# Values: $recipient, $authority, $reference
+decide-search-approval = You approve that { $recipient } finds out who used the phone numbers and IP addresses in the order from { $authority } ({ $reference }). No records are disclosed.
+
+# Values: $authority, $reference, $reason
+decide-refusal = You refuse the request from { $authority } ({ $reference }). Your reason: { $reason }.
+
+# The prompt for taking a decision back, from the authority and its reference.
+# Values: $authority, $reference
+decide-take-back = You take back your decision on the request from { $authority } ({ $reference }).
+
+## desk: The texts of an intake desk's pages.
+
+# The accessible name of the navigation tabs.
+desk-parts = Sections of the console
+
+desk-tasks = To do
+desk-panel = Rights panel
+desk-orders = Enter an order
+desk-answers = Answers
+desk-task = What to do
+desk-contact = Contact in the register
+desk-no-tasks = There is nothing to do.
+desk-no-panel = Nothing waits for the rights panel.
+desk-panel-hint = Each member opens the request here, reads the order and decides. If the order was not entered in this console, a reviewer shows it to you.
+desk-more = This list shows only the most urgent tasks. There are more.
+
+# The heading of the list of requests in progress.
+desk-going-on = Requests in progress
+
+desk-drop = Drop the file that the authority sent, with everything that came with it.
+desk-drop-again = Drop the order of this request again, or the corrected one. Then choose what is still asked for.
+desk-unreadable = These files contain no order that this program can read
+
+# The description of the file formats that the console can read.
+desk-readable = It reads messages in the format ETSI TS 103 120 (XML or JSON), orders that an officer has signed with this program (JSON), and forms that somebody has filled in (TOML or JSON). If the order came on paper or as a PDF, drop the scan or the PDF, and type in what it says.
+
+desk-files = The order, and the files that came with it
+desk-files-hint = An e-mail (.eml), a PDF, a scan or an ETSI message, up to 32 MB in all. The files are kept as a case, and its deadline runs.
+desk-read = Read the files
+desk-other-file = Drop another file
+
+# The headline of an order whose authority is not known yet.
+desk-an-order = An order
+
+desk-ready = This order can be entered
+desk-ready-hint = Its officer has signed it, and nothing is missing.
+desk-not-ready = This order cannot be entered yet
+desk-unsigned = The authority's officer has not signed it, and the policy accepts nothing that came with it instead. Send it back to be signed, then enter the signed file as a new order.
+desk-other-files = It lists other files than those that you dropped. Drop it again with everything that came with it.
+desk-no-paper = Drop the scan or the PDF of the order, too: a digest of it is part of what is entered.
+desk-other-case = It belongs to another case than the request that you are replacing.
+desk-said = What it says
+desk-asked-data = Asks for
+desk-found = What would be found
+desk-remarks = Check this before you go on
+desk-untried = No rules have been checked yet: too much is missing.
+desk-would-refuse = Would be refused
+desk-would-ask = A person decides
+desk-next = What to do next
+desk-fill-in = Fill in what is missing
+desk-fill-in-hint = Also check what was taken from the file.
+desk-check = Check again
+desk-to-sign = Have the order signed
+desk-to-sign-hint = The authority's officer signs this file on their own device, and sends it back:
+desk-take-order = Download the order to sign
+desk-enter = Enter the order
+desk-enter-hint = You cannot decide on a request that you have entered.
+
+# The title of the search that an order needs if it names a phone number or IP address.
+desk-search = Search for the person first
+
+desk-search-hint = The order names somebody by a phone number or an IP address. Both committees decide whether you may find out whose it is. After that, the page of the request leads you on to the order.
+
+# The warning that a restore or a recovery may have lost records that concern an order.
+# Values: $places
+desk-may-be-lost = After a system failure, such records may have been lost in { $places }. An account that seems to have none may have had some, and a phone number may have passed to another account. The answer to the authority says so.
+
+# The notice that a search found no subject, which is followed by a command.
+desk-nobody-found = The search has found nobody. This command writes the letter to the authority, and names any records that could not be searched:
+
+# The label of the choice among several people who used the same number or address. The hint names
+# that number or address.
+desk-meant = Whom does the order mean?
+
+desk-place = In which jurisdictions
+desk-place-hint = A request is entered in each of them, and decided separately.
+desk-recipient = Who receives the records
+desk-recipient-hint = Only this recipient's key opens them.
+
+# The label of the recipient field for a search.
+desk-searcher = Who makes the search
+
+desk-searcher-hint = Only this recipient's key shows who was found.
+desk-dual = Where else is the conduct an offence?
+desk-conflict = Does another state's law forbid the disclosure?
+desk-protected = Is the person specially protected?
+
+# The hint that an unanswered finding counts as not checked.
+desk-unchecked-hint = If you leave this open, it counts as not checked, and the order comes back as incomplete.
+
+desk-less = Ask for less than the order does
+desk-less-hint = Remove what is not needed.
+desk-cap = Maximum number of records
+desk-cap-hint = If more are found, the order is not entered.
+desk-entered = The order has been entered
+desk-entered-again = This order was entered before
+
+# The heading that confirms that a search was entered.
+desk-search-entered = The search has been entered
+
+desk-search-entered-again = This search was entered before
+desk-not-entered = It was not entered here.
+desk-before-restore = This order may have been answered already, because earlier requests were lost when a backup was restored. Check your files, and withdraw the new request if it was.
+desk-answered-before = An order with this authority and reference was answered before a backup was restored. Withdraw the new request if it is for the same order.
+desk-not-applied = A request for this order is already open, so your changes were not applied. To correct it, replace it on the request's page.
+desk-entered-yourself = You have already entered it: this is the same request.
+desk-see-request = See the request
+desk-back-to-order = Back to the order
+desk-nothing-to-do = There is nothing for you to do.
+
+# The to-do text that is shown if the clerk left a finding unanswered that the approvers need.
+desk-findings = Answer what was left open
+
+desk-findings-hint = The checks need an answer that was left open when this was entered. If you entered it here, choose “Ask for less, or correct it”, drop the order again, and answer. If a command entered it, run that command again with --findings.
+
+# The text that introduces the shell commands for signing a statement, shown to a user whose passkey
+# may not sign it. `by_file_yet` is used instead while the servers accept no passkeys at all.
+desk-by-file = Your passkey cannot sign this. Somebody with the right key file can, on their own device:
+
+desk-by-file-yet = Passkeys cannot sign this until every server has been updated. Until then, sign it with a key file on your own device:
+desk-called = Contact that you called
+desk-validation = The file from the validating authority
+desk-state = State what has happened
+desk-sign-statement = Sign your statement
+
+# The warning for a statement that stops any further disclosure.
+desk-ends = After that, nothing more is disclosed for this request.
+
+# The warning before a user ends the secrecy of an order that no approver has read.
+desk-unread = No committee member has read this order. Check in the order itself that it is no longer secret: once you have signed, anybody may learn of it.
+
+# The advice to check a signed statement on another device (a second look), shown for a statement
+# that lets the request proceed.
+desk-look-again = No records are released in the first minutes after you sign. Use this time to ask a reviewer to check on another device: their page of this request shows what was signed. If that is not what you meant to sign, withdraw the request.
+
+desk-stated = Your statement is logged
+desk-stated-hint = This page shows what follows from it.
+desk-clear = Let the request go on
+desk-panel-final = You can decide only once: this decision cannot be changed.
+desk-acts = What you can do
+desk-answer = Get the answer
+desk-answer-order = Further files (rarely needed)
+desk-answer-hint = Records open only once. Add the authority's certificate if it sent one after the order.
+desk-open-answer = Open the records
+
+# The to-do text for running an approved search. The following fields explain how to run it,
+# introduce the command, and name the files to upload afterwards.
+desk-find = Find out whose it is
+
+desk-find-hint = Whoever has the recipient's key runs this command, and gives you the file that it writes. Drop that file here, with the order: then you can enter the order about the person who was found.
+
+# The explanation that replaces `find_hint` once the search has been run.
+desk-found-hint = The search has been made. Ask whoever has the recipient's key for the file with its result. Drop that file here, with the order: then you can enter the order about the person who was found.
+
+desk-by-recipient = On the recipient's device:
+desk-found-files = The file from the search, and the order with everything that came with it
+desk-letter = Write to the authority
+desk-letter-kind = Type of letter
+desk-plain-letter = A letter
+desk-annex = The European form (Annex III)
+desk-own-language = The authority's language
+desk-write = Write the letter
+desk-letter-text = Text of the letter
+desk-letter-edit-hint = Correct the text where needed, and fill in any blanks (______). A line of === makes the line above it a heading, and [x] is a ticked box. Your changes are not saved here, so keep the PDF.
+desk-download-pdf = Download as PDF
+desk-unprintable = The PDF cannot show these characters. Remove them, or download it again to have their codes printed instead:
+desk-sent = Mark as sent
+desk-sent-hint = The case stays under “To do”, with its deadline, until you record that the authority has been sent its answer or the refusal.
+desk-answer-due = Answer the authority by
+desk-send-answer = Send the answer
+desk-send-answer-hint = Download it under “Answers”, send it to the authority, and then mark it as sent. With a mail service, “The whole case” does that by e-mail.
+
+# The to-do text that is shown if the approvers refused a request because of how it was entered.
+desk-enter-again = Enter the order again
+
+desk-enter-again-hint = The committee members refused how this request was entered, and not the order: there is nothing to tell the authority. Correct what they object to, and drop the order again.
+desk-done = Mark as done
+desk-replace = Ask for less, or correct it
+desk-replace-hint = A new request takes the place of this one, and everybody decides again.
+desk-withdraw = Withdraw the request
+desk-withdraw-reason = Reason
+desk-withdraw-hint = It appears in the log, so do not name anybody.
+desk-back-to-request = Back to the request
+desk-no-answers = There are no answers here at the moment. To get one, open the records of a request: “To do” lists those that are ready.
+desk-answers-hint = Each holds the records, a letter and a list of its files.
+desk-encrypted-to = Encrypted to the authority's certificate:
+desk-has-escapes = The PDF cannot show some characters, and has their Unicode code points instead.
+desk-made-at = Created
+desk-kept-until = Kept until
+desk-file = File
+
+# The number of tasks, and how many of them are overdue.
+# Values: $tasks (number), $overdue (number)
+desk-counts = { $overdue ->
+    [0] { $tasks ->
+        [one] { $tasks } task.
+       *[other] { $tasks } tasks.
+    }
+   *[other] { $tasks ->
+        [one] { $tasks } task, { $overdue } overdue.
+       *[other] { $tasks } tasks, { $overdue } overdue.
+    }
+}
+
+# Values: $count (number)
+desk-missing = { $count ->
+    [one] 1 detail is missing: fill it in.
+   *[other] { $count } details are missing: fill them in.
+}
+
+# Values: $jurisdiction
+desk-no-policy = It comes from { $jurisdiction }, for which this desk has no policy.
+
+# Values: $jurisdiction
+desk-no-objection = Judging by the order alone, no rule of { $jurisdiction } stands in its way.
+
+# Values: $jurisdiction
+desk-objections = Under the rules of { $jurisdiction }, it would not pass as it is:
+
+# Values: $jurisdictions
+desk-found-in = There are records in { $jurisdictions }.
+
+# Values: $jurisdictions
+desk-none-in = There are no records in { $jurisdictions }.
+
+# Values: $jurisdictions
+desk-unknown-in = No answer from { $jurisdictions }: there may be records there, too.
+
+# A search result from the number or address, the jurisdiction, and the number of people found.
+# Values: $subject, $jurisdiction, $count (number)
+desk-people-found = { $count ->
+    [0] { $subject } ({ $jurisdiction }): nobody was found.
+    [one] { $subject } ({ $jurisdiction }): 1 account was found.
+   *[other] { $subject } ({ $jurisdiction }): { $count } accounts were found.
+}
+
+# Values: $subject
+desk-meant-hint = Several accounts have used { $subject }. If you cannot tell which one is meant, ask the authority for the exact time.
+
+# The number of a person's records, and the times of the first and the last.
+# Values: $count (number), $first, $last
+desk-records-from = { $count ->
+    [one] 1 record, { $first }
+   *[other] { $count } records, { $first } – { $last }
+}
+
+# Values: $field, $value
+desk-changed-meanwhile = “{ $field }” was changed after you opened this page, so your entry “{ $value }” was not saved. The form shows the saved value.
+
+# Values: $person
+desk-entered-before = { $person } has already entered it: this is the same request.
+
+# Values: $count (number)
+desk-asked-elsewhere = { $count ->
+    [one] 1 request elsewhere concerns the same accounts or the same order.
+   *[other] { $count } requests elsewhere concern the same accounts or the same order.
+}
+
+# The signing prompt from the authority, its reference, and the stated fact.
+# Values: $authority, $reference, $fact
+desk-you-state = For the request from { $authority } ({ $reference }), you state: “{ $fact }.”
+
+# The prompt for letting a request proceed, from the authority and its reference.
+# Values: $authority, $reference
+desk-panel-clears = As a member of the rights panel, you let the request from { $authority } ({ $reference }) go on to the reviewers.
+
+# The prompt for a panel's refusal, from the authority, its reference and the reason.
+# Values: $authority, $reference, $reason
+desk-panel-refuses = As a member of the rights panel, you refuse the request from { $authority } ({ $reference }). Your reason: { $reason }.
+
+# Values: $contact
+desk-call = Call { $contact }. Never use a number from the order: whoever forges an order puts their own number in it.
+
+## desk_tables: The texts for enumerated values on an intake desk's pages: kinds of task, and the
+## fields of an order with their options.
+
+desk_tables-you-have-decided = You have decided
+desk_tables-decide-whether-request-goes = Decide whether the request goes on
+desk_tables-request-now-waits-other = The request now waits for other members of the panel to decide.
+desk_tables-read-order-before-answer = Read the order before you answer the checklist. If it is not on this page, ask a reviewer to show it to you. Each member of the panel decides separately.
+desk_tables-option-terms-violation = Yes
+desk_tables-option-terms-violation-no = No
+desk_tables-kind-phone = Phone numbers
+desk_tables-kind-ip = IP addresses
+desk_tables-no = No
+desk_tables-conflict-possible = Perhaps: the rights panel decides
+desk_tables-conflict-confirmed = Yes
+desk_tables-i-have-checked = I have checked: none of these
+
+## desk_tables, task: The short title of an entry in the clerks' to-do list.
+
+desk_tables-task-transcription = Sign the transcription
+desk_tables-task-call-back = Call the authority back
+desk_tables-task-correction = Ask the authority for a correction
+desk_tables-task-signature = Ask for the signed order
+desk_tables-task-notification = Notify the enforcing authority
+desk_tables-task-clearance = Ask whether the enforcing authority objects
+desk_tables-task-panel = Decision of the rights panel
+desk_tables-task-validation = Ask for the order's validation
+desk_tables-task-letter = Tell the authority that it will receive nothing
+
+## desk_tables, how: The instructions for an entry in the clerks' to-do list, without the contact to
+## call.
+
+desk_tables-how-transcription = The person who entered the order compares it with the original once more, and signs. Then a colleague calls the authority back.
+desk_tables-how-call-back = Take the number from the register of authorities. Somebody other than the person who entered the request must call, and sign a statement of what the authority said.
+desk_tables-how-correction = Write the letter on this page. When the corrected order arrives, enter it in place of this request.
+desk_tables-how-signature = Nobody can approve the request before that. When the signed order arrives, enter it: it takes the place of the unsigned one.
+desk_tables-how-notification = Send it the order's certificate, and sign a statement that you did.
+desk_tables-how-clearance = The records go out when its time is over. If it answers before then, two people sign a statement of what it said.
+desk_tables-how-panel = Each member of the panel decides separately. The request goes on only when enough of them have decided.
+desk_tables-how-validation = Another authority must confirm with its signature that the order is justified. Hand in the file that it sends.
+desk_tables-how-letter = Write the letter on this page, and mark it as sent when you have sent it.
+
+## desk_tables, field: The labels of an order's fields.
+
+desk_tables-field-forum = State that issued it (such as DE)
+desk_tables-field-instrument = Kind of order
+desk_tables-field-legal-basis = Legal basis
+desk_tables-field-authority = Issuing authority
+desk_tables-field-officer = Who signed it
+desk_tables-field-issuer = In which role it was issued
+desk_tables-field-validator-kind = In which role it was validated
+desk_tables-field-validator-authority = Validating authority, as in the register
+desk_tables-field-reference = Case reference
+desk_tables-field-offence-code = Offence
+desk_tables-field-offence-label = The conduct in words
+desk_tables-field-offence-maximum-years = Maximum sentence in years
+desk_tables-field-case-type = Kind of case
+desk_tables-field-subject-role = The person's role in the case
+desk_tables-field-terms-violation = Does the conduct violate your terms of service?
+desk_tables-field-priority = Urgency
+desk_tables-field-threat-victim = Whose life is in danger
+desk_tables-field-threat-statement = What the danger is
+desk_tables-field-issued-at = Issued at (UTC)
+desk_tables-field-valid-from = Valid from (UTC)
+desk_tables-field-valid-until = Valid until (UTC)
+desk_tables-field-scope-subjects = Accounts, numbers and addresses, one per line
+desk_tables-field-scope-kinds = Which records
+desk_tables-field-scope-purpose = Purpose
+desk_tables-field-scope-from = The period begins (UTC)
+desk_tables-field-scope-to = The period ends (UTC)
+
+## desk_tables, dual: The clerk's finding on dual criminality: whether the conduct is also an
+## offence where the records are kept, and where the provider is established.
+
+desk_tables-dual-where-records-where = Where the records are, and where we are
+desk_tables-dual-only-where-records = Only where the records are
+desk_tables-dual-only-where-we-are = Only where we are
+desk_tables-dual-nowhere-else = Nowhere else
+
+## desk_tables, protected: A class of specially protected people.
+
+desk_tables-protected-journalist = A journalist, or their source
+desk_tables-protected-lawyer = A lawyer
+desk_tables-protected-member-of-parliament = A member of a parliament
+desk_tables-protected-refugee = A refugee or asylum seeker
+desk_tables-protected-non-governmental = A non-governmental organisation or its staff
+
+## enrol: The texts of the pages for enrolling passkeys.
+
+enrol-title = Create your passkeys
+enrol-begin = Enter the code from your invitation. You then create two passkeys: one to sign in, and one to sign your decisions.
+enrol-unknown-code = This code does not work. It can be used once, within 24 hours: ask for a new one.
+enrol-code = Code
+enrol-next = Continue
+enrol-first-step-1-4 = Step 1 of 4: create the passkey that signs you in. Save it on this computer.
+enrol-first-step-2-4 = Step 2 of 4: try the passkey that signs you in.
+enrol-second-step-3-4 = Step 3 of 4: create the passkey that signs your decisions. Have your security key ready.
+enrol-second-step-4-4 = Step 4 of 4: try the passkey that signs your decisions.
+
+# The introduction for users who need only a sign-in passkey. `only` and `made_one` are their
+# instructions and their closing text.
+enrol-begin-one = Enter the code from your invitation. You then create the passkey that signs you in.
+
+enrol-only-step-1-2 = Step 1 of 2: create your passkey. Save it on this computer.
+enrol-only-step-2-2 = Step 2 of 2: try your passkey.
+enrol-made-one = Your passkey is ready. You can sign in now.
+enrol-make = Create the passkey
+enrol-try-it = Try it
+enrol-made = Your passkeys are ready. The second one counts as soon as the trust files name it.
+enrol-send = Send this line to whoever keeps your organisation's trust file:
+enrol-compare = They run it and call you. Read these digits and letters to each other over the phone:
+enrol-wait = If they are the same, your passkey is entered. You will be told when it counts.
+enrol-sign-in = Sign in
+
+## enrolment: Why a new passkey cannot be enrolled.
+
+enrolment-no-key = Your browser or password manager did not hand over the passkey's public key. Update it, or save the passkey somewhere else.
+enrolment-other-key = This passkey has a type of key that is not supported. Use a device or password manager that offers ES256, EdDSA or RS256.
+enrolment-not-verified = This passkey did not check who you are. Set a PIN or a fingerprint for it, and create it again.
+enrolment-not-present = This passkey signed without asking you to confirm. Set it to ask every time, and create it again.
+enrolment-address = This passkey signed for another address than the console's. Open the console at the address in your invitation, and start again.
+enrolment-framed = Your browser reports that this page is embedded in another one. Open the console in its own tab, and create the passkey again.
+enrolment-signature = The trial signature does not match the new passkey or this page. Create the passkey again, and choose the same one when you try it.
+enrolment-malformed = Your device or password manager answered in a form that the standard for passkeys does not allow. Update it, or save the passkey somewhere else.
+
+## erasure: The texts for the pages that erase a user's records, and for the letter to the user.
+
+erasure-erasure = Erasure
+erasure-title = Erase a user's records
+erasure-intro = Use this page when a user asks for erasure. You see where they have records before anything is erased.
+erasure-account = Account ID
+erasure-account-hint = The ID under which your service stores the account. Do not enter a phone number.
+erasure-account-error = Enter the account's ID
+erasure-is-number = Enter the account's ID, not a phone number or an IP address
+erasure-verified = Who is asking
+erasure-is-owner = I have checked that the person who asks owns this account
+erasure-verified-error = Confirm that the person owns the account
+erasure-language = Language of the letter to the user
+erasure-effect = This cannot be undone. Records that a hold, an open request or a legal duty protects are erased later, when that protection ends.
+erasure-found-in = Has records in
+erasure-empty-in = Has no records in
+erasure-unknown-in = Could not be checked in
+erasure-nowhere = No records were found. Check the account's ID before you sign.
+erasure-done = The request is processed
+erasure-done-hint = Download the letter now, and print this page for your file. Neither is kept.
+erasure-partly = The erasure is not complete. Start it again later. It failed in:
+erasure-erased = Erased
+erasure-owed = Kept under a legal duty
+erasure-held = Kept for a hold or a request
+erasure-receipts = Receipts in the audit log
+erasure-secret = A hold or an open request protects some records. The letter does not reveal this. Do not tell the user unless you are sure that you may.
+erasure-letter = Letter to the user
+erasure-addressee = To the holder of the account
+erasure-subject = Your request for erasure
+erasure-letter-erased = We have acted on your request under Article 17 of the General Data Protection Regulation (GDPR). We have erased the phone numbers and IP addresses that we had logged for your account, except for any that we must keep.
+erasure-letter-kept = If the law requires us to keep a record, or it is needed for legal claims (Article 17(3) GDPR), it stays encrypted and is erased automatically as soon as that reason ends. We give this information to everyone who asks for erasure.
+erasure-letter-rights = You have the right to lodge a complaint with a supervisory authority, and to seek a judicial remedy (Articles 77 and 79 GDPR).
+
+## errors: Why a service refused a call, or why a file or a field cannot be read.
+
+errors-order-cannot-accepted = The order cannot be accepted.
+errors-server-does-not-accept = The server does not accept this. If you cannot see why, show the technical details to the console's operator.
+errors-colon = :
+errors-only-search-result = This is the result of a search: drop the order with it.
+errors-empty-file = The file is empty.
+
+## errors, explain read error: Explains why a file cannot be read as an order.
+
+errors-read-error-too-long = The file is too large for an order.
+errors-read-error-other-kind = The file is not an order to disclose or preserve data.
+errors-read-error-field = A part of the file is missing or not valid.
+errors-read-error-other = The file is damaged, or has a format that this program does not know.
+
+## errors, field advice: Says what to enter into a field of the order form whose value is not valid.
+
+errors-field-advice-scope-subjects = Answer the question about this line at the top of the page.
+errors-field-advice-instant = Enter a real date and time.
+errors-field-advice-choice = Choose one of the options.
+errors-field-advice-offence-maximum-years = Enter a whole number, such as 5.
+errors-field-advice-forum = Enter a state's code of two capital letters, such as DE.
+errors-field-advice-other = Use up to 64 lower-case letters, digits and hyphens, without spaces or accents.
+
+## facts: The facts that a person can state about a request, on a button and in the signing prompt.
+
+facts-confirmed = The authority has confirmed the order by phone
+facts-denied = The authority has not confirmed the order
+facts-notified = The enforcing authority has been notified
+facts-cleared = The enforcing authority does not object
+facts-objected = The enforcing authority objects
+facts-validated = Another authority has validated the order
+facts-validated-on-paper = I have read the validation on paper, and its authority has confirmed it to me by phone
+facts-annulled = A court has annulled the order
+facts-notice-settled = The person has been told, or may be told
+facts-transcribed = What I entered says what the original says
+facts-compared = I have compared the targets and the period with the original, and they match
+facts-withdrawn = The authority has withdrawn the order
+
+## forms: The texts that several of the office's pages share.
+
+forms-problem = There is a problem
+forms-back = Back
+forms-continue = Continue
+forms-jurisdiction = Jurisdiction
+forms-no-passkey = You have no passkey for signing. Ask your operator for an invitation.
+
+## found: The result of a search.
+
+# Says who else used an address that the order names with a port or a time.
+# Values: $all (number), $other (number)
+found-other-users = This counts only the best matches for the port and the time. Accounts that used the address: { $all }. Of these, with other ports: { $other }.
+
+# Says what to do if no number or address is attributed and the clerk has chosen nobody.
+found-choose = Nothing was entered. The result is “Not attributed”, and the answer is on the order's case page. To ask for an account's data all the same, go back to the order and choose it.
+
+# Says what follows if the clerk chooses nobody.
+# Values: $subject
+found-not-attributed = { $subject } is not attributed: unless you choose an account, nobody's data open for it.
+
+# Says that the request leaves a number or an address out.
+# Values: $subject
+found-left-out = The request leaves out { $subject }, because you chose no account. Its result is “Not attributed”.
+
+# Explains the choice of accounts that fit only by doubtful records.
+# Values: $subject
+found-rivals = These accounts fit { $subject } only by records that were stored after the order, or that may be forged. They are left out unless you choose them.
+
+## holds: The texts for the pages about holds.
+
+holds-holds = Holds
+holds-hold = Hold
+holds-intro = A hold protects records from deletion. It discloses nothing.
+holds-none = There are no matching holds.
+holds-more = Only the newest holds are shown. Search to find older ones.
+holds-search-label = Reference or authority
+holds-search = Search
+holds-state = State
+holds-asked-by = Requested by
+holds-basis = Legal basis and reference
+holds-ends = Ends
+holds-officer = Signed by the officer
+holds-unsigned = No officer has signed this request with a key. A clerk typed it in from the authority's letter.
+holds-moderation = Moderation case
+holds-entered-by = Entered by
+holds-received = Received
+holds-account-count = Number of accounts
+holds-extensions = Extensions used
+holds-persons = Reviewers needed to start it
+holds-decisions = Signed decisions
+holds-decision = Decision
+holds-reviewer = Reviewer
+holds-your-decision = Your decision
+holds-no-decision = There is nothing for you to sign now.
+holds-agree = Agree to the hold
+holds-refuse = Refuse the hold
+holds-extend = Extend the hold
+holds-release = Release the hold
+holds-agree-effect = Once enough reviewers have agreed, the records are protected from deletion until the time below. Nobody can read them because of this.
+holds-refuse-effect = A refused hold never starts. The records are deleted when their retention ends.
+holds-extend-effect = Extend a hold only if the authority has asked for it. Once enough reviewers have signed, the hold lasts until the time below.
+holds-release-effect = Once both committees have signed, records that only this hold has kept are deleted. This cannot be undone.
+holds-decided = Your decision is recorded
+holds-decided-hint = The state below shows whether other reviewers still have to sign.
+holds-to-decide = Decide on a hold
+holds-to-join = Another reviewer has signed to extend or release a hold
+holds-unagreed = Remind the reviewers: nothing is preserved until they agree
+holds-ending = A hold ends soon
+holds-ending-hint = This hold ends soon. If the authority still needs the records, it must send a production order or ask for an extension. Reviewers sign an extension on their own page for this hold.
+holds-by-reviewers = Only reviewers can extend or release a hold. Tell them if the authority asks for either.
+holds-production = Production order
+holds-production-files = The production order, with everything that came with it
+holds-production-hint = When you enter the order, it is linked to this hold.
+holds-see-request = See the linked request
+holds-see-hold = See the hold
+holds-see-holds = See all holds
+holds-entered-order = Or link a request that is already entered
+holds-entered-order-hint = These requests are about the same accounts.
+holds-choose-request = Choose a request
+holds-link = Link the request
+holds-linked = The request is linked to the hold
+holds-not-linked = The request could not be linked to the hold. Check that both name the same accounts, and link it on the hold's page.
+holds-cancel = Cancel the hold
+holds-cancel-hint = Cancel a hold that was entered by mistake, or that the authority has withdrawn.
+holds-cancelled = The hold is cancelled
+holds-for-authority = Enter an authority's request
+holds-for-moderation = Preserve records for a moderation case
+holds-accounts = Account IDs
+holds-accounts-hint = One on each line. Do not enter phone numbers or IP addresses.
+holds-accounts-error = Enter from 1 to 256 account IDs
+holds-case-hint = The reference of your own case. Do not include personal data.
+holds-case-error = Enter the reference of the moderation case
+holds-own-basis = Basis
+holds-own-basis-hint = For example, terms of service, section 4.
+holds-basis-error = Enter the basis of the hold
+holds-waiting = Waiting for reviewers
+holds-waiting-means = Nothing is preserved until enough reviewers agree.
+holds-active = Active
+holds-extended = Extended
+holds-active-means = The records are protected from deletion.
+holds-with-order = Production order entered
+holds-released = Released
+holds-refused = Refused
+holds-no-records = No records
+holds-withdrawn = Cancelled
+holds-expired = Expired
+holds-ended-means = This hold protects no records.
+holds-for-reviewers = Reviewers
+
+## layout: The texts of the layout around every page, and of the error page.
+
+layout-skip = Skip to main content
+layout-signed-in = Signed in as
+layout-sign-out = Sign out
+layout-languages = Language
+layout-send-again = Send it again
+layout-home = Back to the home page
+
+# The line on printouts, from the user's name and the time.
+# Values: $person, $at
+layout-printed = Printed for { $person }, as of { $at }.
+
+## limits: The limit that a rule found exceeded.
+
+# Values: $from, $until
+limits-validity = The order is valid from { $from } to { $until }.
+
+# Values: $length, $limit
+limits-period-length = It covers { $length }, and the limit is { $limit }.
+
+# Values: $count, $limit
+limits-accounts = It concerns { $count } accounts, and the limit is { $limit }.
+
+# Values: $cap, $limit
+limits-cap-too-high = The request allows { $cap } records, and the policy allows 1 to { $limit }.
+
+# Values: $selected, $cap
+limits-selection = { $selected } records were found, and the request's limit is { $cap }.
+
+# Values: $years
+limits-threshold = The maximum sentence in years must be at least { $years }.
+
+# Values: $days
+limits-secrecy = The limit is { $days } days.
+
+# Values: $arrival, $end
+limits-wait = The stated arrival is { $arrival }, so the wait ends on { $end }.
+
+# Values: $hours
+limits-validation = The time limit is { $hours } hours from receipt.
+
+limits-minutes = minutes
+limits-hours = hours
+limits-days = days
+limits-decimal-separator = .
+
+## mailed_file: The texts for files that arrive by e-mail.
+
+mailed_file-encrypted = This file is encrypted. Open it with the mail program that has the key, and save what it contains.
+mailed_file-not-opened = This file could not be opened, so any files within it are not shown. Load the page again, or download the file to read it.
+mailed_file-page = Fax page
+mailed_file-damaged-page = This page is damaged, so parts of it are missing or wrong. Ask the sender for a new copy if they matter.
+mailed_file-unreadable-page = This page cannot be shown. Download the file to read it, and check that no later pages are missing.
+
+## moments: Dates, and the time that is left until a deadline.
+
+# Values: $count (number)
+moments-minutes = { $count ->
+    [one] { $count } minute
+   *[other] { $count } minutes
+}
+
+# Values: $count (number)
+moments-hours = { $count ->
+    [one] { $count } hour
+   *[other] { $count } hours
+}
+
+# Values: $count (number)
+moments-days = { $count ->
+    [one] { $count } day
+   *[other] { $count } days
+}
+
+# Values: $length
+moments-due-in = in { $length }
+
+# Values: $length
+moments-overdue-by = overdue by { $length }
+
+moments-month-jan = Jan
+moments-month-feb = Feb
+moments-month-mar = Mar
+moments-month-apr = Apr
+moments-month-may = May
+moments-month-jun = Jun
+moments-month-jul = Jul
+moments-month-aug = Aug
+moments-month-sep = Sep
+moments-month-oct = Oct
+moments-month-nov = Nov
+moments-month-dec = Dec
+
+## offences: The names of offences. English pages show the code from the order instead.
+
+offences-apostasy = apostasy
+offences-attack-on-information-systems = attack-on-information-systems
+offences-child-sexual-abuse = child-sexual-abuse
+offences-criticism-of-the-government = criticism-of-the-government
+offences-defamation = defamation
+offences-defamation-of-the-state = defamation-of-the-state
+offences-fraud = fraud
+offences-fraud-of-non-cash-payment = fraud-of-non-cash-payment
+offences-incitement = incitement
+offences-insult = insult
+offences-insulting-the-state = insulting-the-state
+offences-malicious-communication = malicious-communication
+offences-other = other
+offences-press-offence = press-offence
+offences-rumours = rumours
+offences-seditious-speech = seditious-speech
+offences-terrorist-offence = terrorist-offence
+offences-unlicensed-assembly = unlicensed-assembly
+
+## order_case: The texts for the page that shows all requests of an order.
+
+order_case-title = The whole case
+order_case-ready-title = Ready to answer
+order_case-ready-meaning = Every target has its result. One letter answers the whole order.
+order_case-open-title = In progress
+order_case-open-meaning = Some parts are not finished. You can send the others as a partial answer.
+order_case-only-a-part = This is one part of an order. The letter that answers all of it is here:
+order_case-parts = Parts
+order_case-part = Part
+
+# Values: $jurisdiction
+order_case-search-in = Search in { $jurisdiction }
+
+# Values: $jurisdiction
+order_case-records-in = Records in { $jurisdiction }
+
+order_case-targets = What the letter will say
+order_case-target = Target
+order_case-result = Result
+order_case-opened = Result of the opened records
+order_case-not-entered = No request covers some of the targets. Enter the order for them, or the letter says that they were not searched.
+order_case-download = Download the answer
+order_case-download-partial = Download a partial answer
+order_case-annex-iii = If part of a European order is refused, the authority also needs the form of Annex III. Write it on that part's page.
+
+## page_errors: The texts of the error pages, which explain each error and how to recover from it.
+
+page_errors-refused = That did not work
+page_errors-away-title = No answer at the moment
+page_errors-away-advice = Your organisation's server is not answering. Nothing was decided. Try again in a minute.
+page_errors-expired-title = This page has expired
+page_errors-expired-advice = It was open for more than ten minutes, or has been used already. Nothing was done. Start again.
+page_errors-ended-title = This page has expired
+page_errors-ended-advice = It was not used for half an hour. Nothing was done. Close this tab, and start again with the Bailiwick icon or “bailiwick review look”.
+page_errors-not-verified-title = Your key did not check who you are
+page_errors-not-verified-advice = Nothing was done. Set a PIN or a fingerprint for the key, and sign again.
+page_errors-not-verified-signature-does-title = The signature does not count
+page_errors-not-verified-signature-does-advice = Nothing was done. Start again on this console's own page. If it happens again, call us.
+page_errors-unknown-passkey-title = Unknown passkey
+page_errors-unknown-passkey-advice = This passkey is not enrolled for this purpose. If you have two, use the other one.
+page_errors-not-found-title = Page not found
+page_errors-not-found-advice = The address may be wrong, or the case does not concern your organisation.
+page_errors-malformed-title = This form cannot be read
+page_errors-malformed-advice = Nothing was done. Reload the page, and try again.
+page_errors-no-validator-title = This is not an authority's id
+page_errors-no-validator-advice = Nothing was done. Look the validating authority up in the register, and type its id.
+page_errors-no-validation-title = No validation in this file
+page_errors-no-validation-advice = Nothing was done. Ask the validating authority for the file that it has signed.
+page_errors-too-large-title = These files are too large
+page_errors-too-large-advice = Together they may have up to 32 MB. Nothing was kept. Drop the order alone, or ask the authority for a smaller scan.
+page_errors-foreign-title = This came from another page
+page_errors-foreign-advice = Nothing was done. Open the console at its own address. If you did not expect this, call us.
+page_errors-other-name-title = Another address
+page_errors-other-name-advice = This console answers only at its own address:
+page_errors-not-allowed-title = You do not have access
+page_errors-not-allowed-advice = You are signed in, but your organisation has not given you the role that this page needs. If you are new, ask for your entry in the trust file.
+page_errors-unconfirmed-title = It is signed, but not confirmed
+page_errors-unconfirmed-advice = Your organisation's server has not answered. Send the same signature again: it counts once. Do not sign a second time.
+
+## passkey: The messages that the page's script shows about passkeys, mostly for errors in the
+## browser.
+
+passkey-cancelled = Nothing was done: you cancelled, or it took too long. Try again.
+passkey-address = Passkeys do not work at this address. Open the console at its usual one.
+passkey-unable = This browser does not support passkeys. Use an up-to-date one.
+passkey-failed = That did not work. Try again, or call us.
+passkey-script = Scripts are turned off in your browser. Passkeys need them.
+passkey-development = Sign with the development passkey
+
+## queue: The texts of the reviewer's queue.
+
+queue-title = Cases for you to decide
+queue-title-all = All open cases
+queue-next = Next
+queue-open = Open the case
+queue-emergency = Emergency
+queue-mine = To decide
+queue-all = Open cases
+queue-due = Due
+queue-case = Authority and case
+queue-wanted = Data requested
+queue-found = Found
+queue-more = More cases
+queue-none = No cases are open.
+queue-none-own = Nothing is waiting for you.
+
+# The notice that the listed jurisdictions do not answer.
+# Values: $jurisdictions
+queue-missing = No answer from { $jurisdictions } at the moment: cases there are missing from this list.
+
+# The number of open cases, and how many of them are overdue.
+# Values: $open (number), $overdue (number)
+queue-counts = { $overdue ->
+    [0] { $open ->
+        [one] { $open } case is open.
+       *[other] { $open } cases are open.
+    }
+   *[other] { $open ->
+        [one] { $open } case is open, { $overdue } overdue.
+       *[other] { $open } cases are open, { $overdue } overdue.
+    }
+}
+
+# Values: $count (number)
+queue-records = { $count ->
+    [one] { $count } record
+   *[other] { $count } records
+}
+
+## reasons: The explanations of why a rule does not pass.
+
+reasons-look-alike-authority = The authority has almost the same name as an accepted one, but is a different authority.
+reasons-authority-not-listed = The authority is not on the list of accepted authorities.
+reasons-other-authority-named = The order names a different authority.
+reasons-authority-not-registered = The authority is not in our register.
+reasons-other-authority-registered = The entry in the register belongs to a different authority.
+reasons-authority-not-confirmed = The authority's entry in this jurisdiction's register has not taken effect.
+reasons-authority-inactive = The authority is not yet accepted, or is no longer accepted.
+reasons-authority-without-key = The register has no key for this authority.
+reasons-order-unsigned = The order is not signed, so it cannot be approved.
+reasons-officer-not-registered = The officer who signed is not in our register.
+reasons-other-officer-registered = The entry in the register belongs to a different officer.
+reasons-officer-of-other-authority = The officer who signed belongs to a different authority.
+reasons-officer-inactive = The officer who signed is not yet authorised, or is no longer authorised.
+reasons-other-key-signed = The order was not signed with the key of the officer it names.
+reasons-emergency-unsigned = An emergency order must be signed by the officer it names, and this one is not.
+reasons-seal-not-accepted = The order has only the authority's seal. The policy requires the officer's signature.
+reasons-sealed-files-to-compare = The authority's seal covers the attached files. Does the order say the same as they do?
+reasons-seal-may-be-revoked = The authority's seal covers the attached files. Does the order say the same as they do? It is not known whether the seal has been revoked.
+reasons-call-back-not-accepted = The order was typed in from its original, and the policy does not accept a call-back for it.
+reasons-transcription-unsigned = The person who typed the order in has not signed the transcription.
+reasons-transcription-to-compare = A clerk typed the order in, and the authority confirmed it in a call-back. Does it say what the original says?
+reasons-validator-not-called-back = The validating authority has not confirmed the order in a call-back.
+reasons-receipt-unknown = It is not known when the order was received.
+reasons-arrival-shortens-wait = The clerk states that the order arrived before it was entered, which shortens the wait for the enforcing authority. Check that date against the original.
+reasons-policy-not-in-force-at-receipt = The policy was not yet in force when the order was received.
+reasons-instrument-unknown = The policy for the issuing state does not recognise this kind of order.
+reasons-instrument-not-for-category = This kind of order cannot be used to ask for this category of data.
+reasons-issuer-in-other-role = According to the register, the authority acts in a different capacity.
+reasons-authority-not-competent = The authority is not competent for this category of data.
+reasons-subject-access-by-authority = Only the provider's own office may pass on a user's request for their own data.
+reasons-office-with-other-instrument = The provider's own office may only pass on users' requests for their own data.
+reasons-issuer-not-allowed = The issuer of the order may not ask for this category of data.
+reasons-validator-missing = No competent authority has validated the order.
+reasons-validator-not-allowed = The validating authority may not ask for this category of data itself.
+reasons-validator-not-verified = The signature of the validating authority has not been verified.
+reasons-documents-missing = No document is attached.
+reasons-documents-differ = The attached documents are not those that the order names, or they have been changed.
+reasons-signed-outside-certificate = The signer's certificate was not valid at the time of signing.
+reasons-signed-before-issue = The order was signed before its date of issue.
+reasons-order-not-valid-yet = The order is not valid yet.
+reasons-order-expired = The order has expired.
+reasons-legal-basis-missing = No legal basis is given.
+reasons-other-legal-basis = The order cites a different legal basis from the request.
+reasons-legal-basis-unknown = The legal basis cited does not provide for this kind of order.
+reasons-reference-missing = No case reference is given.
+reasons-other-reference = The order has a different case reference from the request.
+reasons-offence-missing = No offence is named.
+reasons-conduct-not-described = The alleged conduct is not described.
+reasons-earlier-not-looked-up = Nobody has checked for earlier requests.
+reasons-answered-before = This authority has already had an answer to the same request in the same case.
+reasons-asked-elsewhere = Another request concerned the same order or the same person.
+reasons-no-emergency-for-category = The policy has no emergency procedure for this category of data.
+reasons-threat-missing = The order does not say what the danger is.
+reasons-emergency-officer-unknown = The officer who claims the emergency is not in the register.
+reasons-not-called-back-yet = The authority has not been called back yet.
+reasons-not-called-back = The authority was not called back.
+reasons-called-back-by-enterer = The authority was called back by the same person who entered the request.
+reasons-called-back-elsewhere = The authority was not called back on the number in the register.
+reasons-call-back-not-confirmed = The authority did not confirm the order by phone.
+reasons-too-many-emergencies = This officer has claimed more emergencies today than the policy allows.
+reasons-first-order-is-emergency = No earlier order from this officer is on record, and this one claims an emergency.
+reasons-too-many-unsigned-emergencies = This authority has sent more emergencies without an officer's signature today than the policy allows.
+reasons-emergency-by-call-back = This emergency has neither an electronic signature nor a seal. Only a call to the authority confirms it.
+reasons-no-validation-timer = No deadline is set for validating the order afterwards.
+reasons-validation-too-late = The deadline for validation is later than the policy allows.
+reasons-validation-missed = The deadline has passed, and no validation of the order is recorded.
+reasons-enforcing-not-notified = The enforcing authority has not been notified.
+reasons-enforcing-objects = The enforcing authority objects.
+reasons-enforcing-may-object = The enforcing authority still has time to object.
+reasons-notice-missing = It is not recorded whether the person is to be informed.
+reasons-provider-does-not-inform = Under this policy, it is not for the provider to inform the person.
+reasons-order-has-gag = The order forbids informing the person.
+reasons-other-gag = The recorded ban on informing the person differs from the one in the order.
+reasons-gag-too-long = The order forbids informing the person for longer than the policy allows.
+reasons-hold-missing = The records are not protected from deletion.
+reasons-hold-not-yet = The records are not yet protected from deletion.
+reasons-hold-ended = The records are no longer protected from deletion.
+reasons-scope-empty = The request does not ask for anything.
+reasons-subject-nil = One of the accounts is left blank.
+reasons-kinds-missing = The request does not say which kinds of data it asks for.
+reasons-asked-twice = The request asks twice for the same data of one account.
+reasons-window-reversed = A period ends before it begins.
+reasons-window-in-future = The period extends into the future.
+reasons-several-kinds-of-identifier = A search for a number or an address must name exactly one kind of data.
+reasons-window-too-long = The period is longer than the policy allows.
+reasons-identification-over-history = The stated purpose is to identify a person, but the period is long enough to reveal a history of their activity.
+reasons-address-not-public = One of the IP addresses is not a public address.
+reasons-instant-missing = No exact time is given for an IP address.
+reasons-instant-in-future = The time given for an IP address is in the future.
+reasons-port-zero = The port number given for an IP address is zero, which is not valid.
+reasons-port-missing = Several people share one of the IP addresses, and no port number is given to tell them apart.
+reasons-port-may-be-missing = No port number is given for an IP address, and it is not known whether several people share the address.
+reasons-subjects-missing = The request names no account.
+reasons-too-many-subjects = The request covers more accounts than the policy allows.
+reasons-cap-out-of-range = The maximum number of records is zero, or higher than the policy allows.
+reasons-more-than-cap = More records were found than the request allows.
+reasons-search-not-allowed = The policy does not allow searching for a person by this kind of number or address.
+reasons-number-for-account = A phone number is given where an account must be named.
+reasons-address-for-account = An IP address is given where an account must be named.
+reasons-several-people = A number or an address matches more people than the policy allows.
+reasons-kind-not-allowed = The policy does not allow one of the kinds of data requested.
+reasons-kind-not-of-instrument = This kind of order does not cover one of the kinds of data requested.
+reasons-purpose-not-of-instrument = This kind of order cannot be used for this purpose.
+reasons-policy-of-other-state = The policy belongs to a state that neither issued the order nor keeps the records.
+reasons-forum-never-answered = We never answer orders from this state.
+reasons-forum-does-not-reach = The issuing state may not ask directly for records that are kept here.
+reasons-instrument-needs-assistance = This kind of order must go through mutual legal assistance.
+reasons-instrument-does-not-reach = This kind of order cannot be used to ask directly for records that are kept here.
+reasons-decided-by-stranger = A decision was signed with a key that belongs to none of the reviewers for that seat.
+reasons-decided-by-enterer = The person who entered the request has also decided on it.
+reasons-person-decided-twice = One person has decided twice.
+reasons-slot-decided-twice = Two decisions were made for the same seat.
+reasons-quorum-missing = At least one committee does not have enough approvals.
+reasons-other-policies = The request is based on a different version of the policies from ours.
+reasons-policy-not-in-force = The policy is not yet in force.
+reasons-other-leaf = The log entry belongs to a different request, or is not confirmed yet.
+reasons-not-logged = It has not been verified that the request is in the log.
+reasons-other-recipient-key = The recipient's key is not the one that we have on record.
+reasons-other-recipient-certificate = The recipient's certificate is not the one that we have on record.
+reasons-recipient-not-for-authority = The recipient may not receive records for this authority.
+reasons-recipient-not-for-searches = The recipient may not receive search results. To allow it, add “searches = true” to its entry in every member's trust file.
+reasons-offence-too-minor = The offence is not serious enough for this category of data.
+reasons-dual-criminality-not-looked-up = Nobody has checked whether the conduct is also an offence here.
+reasons-no-offence-here = The conduct is not an offence where the records are kept, or where the provider is established.
+reasons-offence-never-answered = Nothing is disclosed for this kind of offence.
+reasons-speech-offence = The offence concerns speech or is political.
+reasons-panel-decides-case-type = The rights panel decides cases of this kind.
+reasons-panel-decides-forum = The rights panel decides all cases from this state.
+reasons-no-terms-violation = The conduct does not breach the terms of service.
+reasons-subject-convicted = The person has already been convicted. Is the order meant to enforce the sentence?
+reasons-subject-is-victim = The person is the victim in an emergency.
+reasons-subject-not-suspect = The person is not a suspect.
+reasons-subject-role-missing = The order does not say what role the person has in the case.
+reasons-conflict-not-looked-up = Nobody has checked whether another state's law forbids the disclosure.
+reasons-conflict-of-law = Another state's law forbids the disclosure.
+reasons-conflict-possible = Another state's law may forbid the disclosure.
+reasons-protection-not-looked-up = Nobody has checked whether the person is specially protected.
+reasons-subject-may-be-protected = The person may be specially protected.
+reasons-policy-without-instruments = The policy lists no kinds of orders, so this rule cannot be checked.
+reasons-order-unknown = We have not been given the order.
+
+## register: The texts for the pages about the register of authorities.
+
+register-authorities = Authorities
+register-authority = Authority
+register-intro = One member of the rights panel proposes a new or changed authority, and another confirms it.
+register-none = This jurisdiction's register has no authorities.
+register-add = Add an authority
+register-change = Change this authority
+register-a-change = Change to the register
+register-changes = Changes that are not in effect yet
+register-unconfirmed = Waiting for a second person
+register-confirmed = Confirmed
+register-lapses = Lapses unless confirmed by
+register-takes-effect = Takes effect
+register-since = In effect since
+register-proposed-by = Proposed by
+register-confirmed-by = Confirmed by
+register-name = Short name
+register-name-hint = Lower-case letters, digits and hyphens, such as amtsgericht-berlin. It cannot be changed later.
+register-name-error = Enter a short name with only lower-case letters, digits and hyphens
+register-name-taken = This short name is already in use
+register-forum = Country
+register-forum-hint = Its two-letter code, such as DE.
+register-forum-error = Enter a country's two-letter code
+register-kind = Type of authority
+register-kind-error = Choose the type of authority
+register-competences = Data that it may order
+register-subscriber = Subscriber data
+register-identification = Data that identifies a user
+register-traffic = Traffic data
+register-nothing = None
+register-status = Status
+register-status-error = Choose a status
+register-pending = Not yet active
+register-active = Active
+register-suspended = Suspended
+register-revoked = Revoked
+register-contact = Contact for call-backs
+register-contact-hint = A phone number from an official directory or a meeting in person. Never take it from an order.
+register-contact-error = Enter a contact of at most 250 characters
+register-keys = Signing keys
+register-seals = Fingerprints of electronic seals
+register-hex-hint = Optional. One on each line, with 64 characters from 0 to 9 and a to f.
+register-keys-error = Enter at most 16 keys of 64 characters each
+register-seals-error = Enter at most 16 fingerprints of 64 characters each
+register-officers = Officers
+register-officer-status = Status of an officer
+register-officer-name = New officer's short name
+register-officer-hint = Optional. Add an officer only if they sign orders with their own key.
+register-officer-key = New officer's key
+register-officer-key-error = Enter the officer's key, which has 64 characters
+register-officer-until = Date on which that key expires
+register-officer-until-error = Enter an expiry date in the future
+register-call = Notes of the call to the authority
+register-call-hint = Call the contact above yourself. Write down who answered and what they confirmed. You need no call to suspend or restrict an authority.
+register-call-error = Call the authority, and enter your notes in at most 250 characters
+register-unchanged = Change at least one detail
+register-propose = Propose this entry
+register-propose-effect = Check every detail. Nothing changes until another member of the rights panel confirms it.
+register-proposed = Your proposal is recorded
+register-proposed-hint = It is now on the To do list of the panel's other members.
+register-own-proposal = You proposed this change, so another person must confirm it.
+register-confirm = Confirm this change
+register-to-confirm = Confirm a change to the register
+register-confirm-effect = Check the contact and the keys against a source of your own. Whoever controls them can send orders in this authority's name.
+register-is-confirmed = The change is confirmed
+register-proposed-entry = Proposed entry
+register-files = What the approvers need
+register-files-hint = Once this entry is in effect, an approver refuses the authority's orders until its own register has exactly the same entry. This page can neither see nor change those registers, so that the provider alone cannot add an authority.
+register-step-1-who = You
+register-step-1-what = Download the entry, and send it to the administrators of both organisations that run approvers.
+register-step-2-who = Each administrator
+register-step-2-what = Check the entry with the authority, and put it into the register of the organisation's approvers and desks. The file says how.
+register-step-3-who = Two operators
+register-step-3-what = If the jurisdiction's policy neither lists the authority nor admits its state and kind, change the policy. Both administrators must then install it.
+register-download = Download the entry
+register-replaced = Current values that it replaces
+register-from = List from this id on
+register-from-hint = Type an authority's id, or its first letters.
+register-more = More authorities
+
+## remarks: Remarks on an authority's file, and the names of its identifiers and kinds of data.
+
+remarks-asks-for-content = the order asks for content, which is not kept: tell the authority
+remarks-notification-unclear = the order contradicts itself about whether the enforcing authority was notified: ask before anything is sent
+remarks-no-judge = the order asks for traffic or content data, but no judge or court has issued or validated it
+remarks-no-offence = the order asks for traffic or content data, but no offence is ticked
+remarks-issued-before-validation = the order was issued in an emergency, before anybody validated it
+remarks-approved-before-validation = it was issued in an emergency, before anybody validated it
+remarks-no-threat = this is an emergency, but the order does not say what is threatened: ask the authority at once
+remarks-no-certificate = the answer must be encrypted, but the file has no X.509 certificate: ask the authority for one
+remarks-encrypted-answer = the answer will be encrypted to the certificate in this file, if the file is entered with the order
+remarks-test = it is marked as a test
+
+# Values: $kind
+remarks-unknown-object = unknown object: { $kind }
+
+remarks-other-message = it belongs to an object of another message: find that one first
+remarks-unidentified-authorisation = the message's authorisation has no identifier: ask whether this task belongs to it
+
+# Values: $object, $message
+remarks-other-state = it names { $object }, but the message names { $message }: ask which state issued it
+
+# Values: $note
+remarks-note = the authority adds: { $note }
+
+# Values: $at
+remarks-deadline = the authority sets a deadline: { $at }
+
+remarks-checksum-differs = if the checksum is a SHA-256, the checksum does not match: the contents were changed on the way
+
+# Values: $status
+remarks-status = it is { $status }, so the order may not be in force
+
+remarks-several-identifiers = there are several identifiers in one task: they may all mean the same person
+
+# Values: $kind
+remarks-account-type = an account of the type { $kind } is meant: one of another type may have the same identifier, and be somebody else's
+
+# Values: $field, $value
+remarks-not-understood = not understood: { $field } = { $value }
+
+# Values: $count (number)
+remarks-several-parts = the file has { $count } parts, and each is an order of its own. This page shows the first; “bailiwick order convert --part 2” makes the next
+
+## remarks, data: The name of a category of data.
+
+remarks-data-subscriber = Subscriber data
+remarks-data-identification = Data that identify a user
+remarks-data-traffic = Traffic data
+remarks-data-content = Content data
+remarks-data-other = Other data
+
+## remarks, identifier: Describes an identifier.
+
+remarks-identifier-account = Account
+remarks-identifier-phone = Phone number
+remarks-identifier-address-port = port
+remarks-identifier-address-ip-address = IP address
+
+## report: The texts for the pages of the quarterly transparency report and the yearly sheet.
+
+report-report = Report
+report-title = Transparency report
+report-intro = The report is built from the audit logs, so anyone can verify its figures.
+report-quarter = Quarter
+report-quarter-error = Choose a quarter
+report-build = Build the report
+report-no-counts = The audit logs have no figures for this quarter yet.
+report-unfinished = This quarter is not over, so the figures will still change. Do not publish them yet.
+report-has-tags = The evidence in this download identifies users by tags. Publish the report without the folder “openings”, and give that folder only to auditors.
+report-covers = Jurisdictions in the report
+report-left-out = Left out, because they have no figures or you do not work there
+report-country = Requesting country
+report-fulfilled = Requests fulfilled
+report-users = Users affected
+report-no-rows = No request was fulfilled in this quarter.
+report-download = Download the report
+report-download-hint = The ZIP file has the web page to publish, the tables, and the evidence.
+report-not-counted = Not counted yet
+report-yearly = Yearly sheet for the Digital Services Act
+report-yearly-intro = This is sheet 3 of the Commission's template, with the member states' orders to provide information. Its figures come from the desk, so readers cannot verify them with the audit logs.
+report-year = Year
+report-year-error = Choose a year
+report-service = Name of your service
+report-service-error = Enter the name of your service, in at most 200 characters
+report-year-unfinished = This year is not over, so the figures will still change. Do not publish them yet.
+report-orders = Orders of member states
+report-without-case-type = Of these, counted as “not specified” because the desk does not know the type of case
+report-waiting = Arrivals that are not counted until you enter them
+report-complete-since = Orders may be missing if they arrived before
+report-small-numbers = The sheet shows exact numbers, even where a policy hides them in the quarterly report. A row with few orders can reveal a secret case, so have your lawyer read the sheet before you publish it.
+report-download-sheet = Download the sheet
+
+## rules: The plain-language descriptions of the policy rules and of their outcomes.
+
+rules-demand-r01 = We know the authority, and it may send us orders.
+rules-demand-r02 = The order really comes from this authority.
+rules-demand-r03 = The policy was in force when the request was entered.
+rules-demand-r04 = This kind of order can ask for these data.
+rules-demand-r05 = Whoever issued the order may ask for these data.
+rules-demand-r06 = If the issuer may not issue the order alone, a competent authority has validated it. The policy may let an emergency order be validated later.
+rules-demand-r07 = The order is attached, unchanged and in force, and was signed with a certificate that was valid at the time.
+rules-demand-r08 = The order cites a legal basis that provides for this kind of order.
+rules-demand-r09 = The order names its case and the offence, and describes the conduct.
+rules-demand-r10 = The offence is serious enough for these data, or is on the list of offences for which that is not required.
+rules-demand-r11 = Where the policy requires it, the conduct is also an offence both where the records are kept and where we are established. Listed offences are exempt.
+rules-demand-r12 = The policy does not exclude the offence. The rights panel decides cases about speech or politics, and others that the policy names.
+rules-demand-r13 = The person is a suspect, and the conduct breaches our terms of service, each where the policy requires it.
+rules-demand-r14 = The accounts are identified correctly, and each only once.
+rules-demand-r15 = The period is over and is not too long. An IP address is public and comes with its exact time, and with its port if it is shared.
+rules-demand-r16 = The request does not cover too many people or records.
+rules-demand-r17 = The policy allows the kinds of records, their purpose, and any search by phone number or IP address.
+rules-demand-r18 = This state may ask directly for records that are kept here.
+rules-demand-r19 = No other state's law forbids the disclosure.
+rules-demand-r20 = The authority has not already had an answer to this. Reviewers judge any other request about the same order or person.
+rules-demand-r21 = In an emergency, a life is in danger, a second person has called the authority back, and the officer is within the daily limit. The rights panel decides if it is the officer's first order, or has neither a signature nor a seal.
+rules-demand-r22 = An emergency order that has to be validated later has a deadline for that, which has not passed.
+rules-demand-r23 = The enforcing authority was notified and has not objected. Except in an emergency, it has agreed or its time is over.
+rules-demand-r24 = It is settled who informs the person, or until when that is forbidden. Such a ban is not longer than the policy allows.
+rules-demand-r25 = The person has no special protection, such as journalists or lawyers have. Otherwise the rights panel decides.
+rules-demand-r26 = Enough reviewers of each committee have approved. No person decides twice, or on a request that they entered.
+rules-demand-r27 = The records are protected from deletion.
+rules-demand-r28 = The request is based on the version of the policies that we hold ourselves.
+rules-demand-r29 = The request is in the log.
+rules-demand-r30 = The recipient and its key are on record for this authority, and for searches if the request is one.
+
+## rules, failure: Describes a rule's failure, if the description of its code would be vague or
+## untrue.
+
+rules-failure-r01-invalid-issuing-authority = the authority is not registered for such orders
+rules-failure-r04-service-not-covered = this kind of order cannot ask for these data
+rules-failure-r06-invalid-issuing-authority = no competent authority has validated it
+rules-failure-r06-authenticity = its validation could not be verified
+rules-failure-r10-offence-not-covered = the offence is not serious enough
+rules-failure-r11-offence-not-covered = the conduct is not an offence where the records are kept, or where we are established
+rules-failure-r12 = the policy excludes this offence
+rules-failure-r13-offence-not-covered = the order shows no breach of our terms of service
+rules-failure-r15-overbroad = the period is too long
+rules-failure-r17-service-not-covered = the policy does not allow these data or this search
+rules-failure-r21-authenticity = the emergency could not be confirmed
+rules-failure-r22-invalid-issuing-authority = it was not validated in time
+rules-failure-r29-authenticity = its entry in the log could not be verified
+rules-failure-r30-authenticity = the chosen recipient may not receive the answer
+
+## rules, outcome: A rule's outcome.
+
+rules-outcome-pass = Met
+rules-outcome-not-applicable = Does not apply
+rules-outcome-fail = Not met
+rules-outcome-needs-human = For you to judge
+
+## rules, disposition: Describes an approver's automatic assessment of a request, with the rule
+## behind it and any refusal code.
+
+rules-disposition-review = The committees can decide.
+rules-disposition-escalate = The rights panel decides first.
+rules-disposition-refuse = The request must be refused.
+rules-disposition-deny = The policy is not complete, and permits nothing.
+
+## search: The texts for the page that runs an approved search.
+
+search-run = Run the search
+search-run-hint = The search is approved. Run it to see who used the number or address. Then enter the order about that person, which the committees must also approve.
+search-show = Show the result
+search-show-hint = The search has been run. Open its result to continue.
+search-result = Result of the search
+search-has-more = The result may be incomplete: more people may have used the number or address. If approvers are still releasing their shares, open the result again later. Otherwise ask the authority for a shorter period.
+search-enter = Continue to the order
+search-nobody = The search found nobody in this jurisdiction. If the order was also searched elsewhere, check those results before you write to the authority.
+search-language-hint = Leave this empty for the authority's own language.
+
+## second_look: The texts of the page on which reviewers check the decisions signed in their name.
+
+second_look-title = Signed in your name
+second_look-lead = These are your decisions of the last 30 days, as the log has them. This computer has verified them, and has not asked the page on which you signed. If you did not decide one of them, take it back.
+second_look-none = The log has no decision of yours from the last 30 days.
+second_look-not-shown = The vaults do not show what it was about. If that surprises you, call whoever runs your organisation's server.
+second_look-by-key-file = Signed with your key file, and final
+second_look-by-passkey = Signed with your passkey
+second_look-confirmed = Signed with your passkey, and confirmed
+second_look-confirm = Confirm my approval
+second_look-confirm-hint = It then counts at once. Do this only if you decided exactly what is written here.
+second_look-sent = Signed and sent. The log shows it in a moment: load this page again.
+
+## service_error, for cause: Why a server refused a call, by the cause of the error.
+
+service_error-account-count = Name 1 to 256 accounts.
+service_error-end-before-start = The end is before the start.
+service_error-unregistered-key = The register does not have the key with which this order was signed. Ask the authority whether it is genuine, and have the register updated if it is.
+service_error-unsigned = This order needs its officer's signature. Ask the authority for the signed order.
+service_error-beyond-order = A request cannot ask for more than the order does.
+service_error-no-end = The period has no end. Ask the authority for one.
+service_error-search-too-long = The period is longer than the policy allows for a search by IP address. Enter a shorter one.
+service_error-wildcard-or-range = Name each account by itself, without wildcards or ranges.
+service_error-not-an-account = A phone number or an IP address is not an account. Name the account.
+service_error-invalid-account = An account's name must have 1 to 128 bytes, without invisible characters.
+service_error-duplicate-subject = An account is named twice.
+service_error-missing = This detail is missing.
+service_error-unusable-certificate = The authority's certificate cannot be used, so nothing was opened. Ask for another one, and add its file.
+
+## service_error, for code: Why a server refused a call, if the error has no specific cause.
+
+service_error-code-mailed-before = This e-mail has been sent before, and was not sent again. The case's page shows it.
+service_error-code-other-address = The authority's entry in the register has changed, so nothing was sent. Open the case again.
+service_error-code-secret-notice = The order is still secret, so nobody may tell the user. Nothing was changed.
+service_error-code-not-due-notice = The case has changed, or its notice has been confirmed already. Open the page again.
+service_error-code-vaults-not-told = The desk has recorded the change of secrecy, but could not tell the vaults. It tries again every hour.
+service_error-code-unread-reply-notice = An e-mail about this case has not been sorted, and may extend its secrecy. Read it first.
+service_error-code-inbox-full = The desk's inbox is full. Enter or close some waiting cases, or ask the desk's operator for more room.
+service_error-code-conflict-from = A colleague has taken this case or handed it over in the meantime. Open the case again to see who is in charge.
+service_error-code-conflict-received-at = The order has been entered, so its time of arrival can no longer be changed.
+service_error-code-future-received-at = The time of arrival is in the future. Go back, and give it in UTC.
+service_error-code-length-files = Drop 1 to 64 files, with at most 32 MB in all.
+service_error-code-length-q = The search is too long. Use at most 32 words.
+service_error-code-length-reason = Enter a reason of 1 to 1,024 bytes.
+service_error-code-length = Too many accounts were found for one request. Enter the order several times, each time for some of them.
+service_error-code-length-kinds = Choose at least one kind of record.
+service_error-code-range-days = A preservation lasts 1 to 366 days.
+service_error-code-authenticity-ticket = The signature does not match this order, so the file was changed or is forged. Call the authority at the contact in the register.
+service_error-code-overbroad-subjects = The order names too many accounts or numbers for one request. Enter it in parts.
+service_error-code-insufficient-information-subjects = More people have used this number or address than the policy allows. Ask the authority whom it means.
+service_error-code-service-not-covered-subjects = The policy allows no search by this kind of number or address. Ask the authority for the account.
+service_error-code-length-text-empty-too = The text is empty or too long.
+service_error-code-request-over-cap = The maximum number of records is too small for the records found, or is not allowed. Change it, or ask for less.
+service_error-code-request-lapsed = The order has expired, or is valid for longer than a request can be.
+service_error-code-request-recipient = This recipient may not receive the result of this request. Choose another one.
+service_error-code-request-policy = The desk does not have the policy that is in force. Tell its operator.
+service_error-code-request-too-many-open = A limit on the number of such actions has been reached. Finish some open cases, or try again tomorrow.
+service_error-code-request-state = The case has moved on, so this is no longer possible. Open its page again.
+service_error-code-own-request = You entered this request, so somebody else must do this.
+service_error-code-decided = This has already been decided.
+service_error-code-decision-same-person = You have already acted in this case, and this step needs a second person.
+service_error-code-taken-back = You have taken this decision back. To make it again, you need your key file.
+service_error-code-other-key = Your passkey is not accepted for this. Ask the person who keeps the trust file.
+service_error-code-decision-signature = The signature is invalid or too old. Sign again.
+service_error-code-authenticity-signature = The signature is not from the person that it names. Sign again with your own passkey.
+service_error-code-decision-no-order = This request has no signed order. Enter the signed order first.
+service_error-code-case-validation = This validation is for another order, or is not from an authority that may validate it. On paper, it needs the contact in the register, and an order without an electronic signature.
+service_error-code-case-not-notified = Record first that the enforcing authority has been notified.
+service_error-code-case-objection-late = The enforcing authority's time to object has ended.
+service_error-code-case-secret = The order may still be secret, so the user must not be told yet.
+service_error-code-hold-authority = The authority is not in this jurisdiction's register, or may not ask for a preservation.
+service_error-code-hold-other-subjects = The request is not about the accounts that this hold protects.
+service_error-code-change-entry = The register cannot take this entry. Check that no other authority or officer has one of its keys or seals.
+service_error-code-hold-no-terms = This jurisdiction's policy allows no preservation.
+service_error-code-hold-period = The policy does not allow a preservation for this long, or no further extension.
+service_error-code-hold-replayed-subjects = The hold that was entered for this before has ended, or covers other accounts. For a moderation case, reword the basis or try again in an hour.
+service_error-code-hold-replayed = This has already been entered.
+service_error-code-change-expired = The proposal has expired. Make it again.
+service_error-code-change-callback = Call the authority back before you confirm this change.
+service_error-code-no-letter = There is nothing to write to the authority about this request at the moment.
+service_error-code-no-form = Annex III is only for European orders. Write a letter instead.
+service_error-code-frozen = The request has been stopped, or the jurisdiction is frozen. Nothing can be released.
+service_error-code-not-opened = This could not be opened. Try again in a minute, and tell the console's operator if it fails again.
+service_error-code-not-allowed = You do not have the role that this needs in this jurisdiction.
+service_error-code-not-served = Your organisation's server is not set up for this jurisdiction or recipient. Tell its operator.
+service_error-code-ambiguous-subjects = A subject written as account(ID) could mean two accounts. In an order, write account(account(ID)) if the whole text is the id. In a hold, give the id alone.
+service_error-code-other-jurisdiction = This search result is from another jurisdiction.
+service_error-code-outcome-unknown = The vaults did not confirm this. Open the case's page to see whether it was done.
+service_error-code-unavailable = The servers are not answering at the moment. Nothing was done. Try again in a minute.
+service_error-code-disk = A server cannot read or write its data. Tell the console's operator.
+service_error-code-unconfirmed = This server cannot confirm that its list of people is current, so nobody has access. Tell your organisation's administrator.
+service_error-code-version = This is not possible until every server has been updated.
+service_error-code-malformed = A value is not valid. Go back, and check what you entered.
+
+## sign_in: The texts of the sign-in page.
+
+sign_in-title = Sign in
+sign_in-hint = Use the passkey on this computer, with your fingerprint, your face or a PIN.
+sign_in-button = Sign in with your passkey
+sign_in-rule = Your security key is for decisions only. If it is asked for here, stop and call us.
+sign_in-new = No passkey yet?
+sign_in-enrol = Use your invitation
+
+## team: The texts for working as a team: taking a case, handing it over, corrections that were not
+## applied, and going on to the next case.
+
+team-not-taken = No clerk has taken this case.
+team-taken-by-you = You are in charge of this case.
+
+# Values: $clerk
+team-taken-by = { $clerk } is in charge of this case.
+
+team-take = Take this case
+team-hand-over = Hand over
+team-hand-over-to = Hand this case over to
+team-correct-time = Correct the time of arrival
+team-correct-time-hint = The deadline counts from this time. You cannot change it after the order is entered.
+team-save-time = Save the time
+team-time-not-saved = The time of arrival that you gave was not saved. It is in the future, or these files were dropped before. The time shown above counts.
+team-arrived-before-issue = The order cannot have arrived before it was issued. Check both dates, because the reviewers' deadline counts from the later one.
+team-order-changed = Nothing was entered, because the order was changed after you opened its page. Check it again before you go on.
+team-differs-from-entered = This order was changed after it was entered, and its request does not have the changes. To apply them, replace the request on its page.
+team-save-first = Your changes to the order are not saved. Choose “Check again” first.
+team-previous-logged = Your decision on the previous case is logged
+team-next-is-open = This page shows your next case. You have decided on:
+
+## user_notice: The texts for the page about the notice to a case's users.
+
+user_notice-tell = Tell the user
+user_notice-chase = Ask why the notice has not been delivered
+user_notice-settle = Settle the notice
+user_notice-settle-hint = Once the users have been told, here or in another way, sign the statement about that on the page of each request. This ends the task, and the case's files are then deleted after the usual time.
+user_notice-lost = Lost request
+user_notice-lost-hint = A request of this case was lost when a backup was restored, so no statement can be signed for it. Once its users have been told, settle the notice here.
+user_notice-told = The users have been told.
+user_notice-told-error = Confirm that the users have been told.
+user_notice-confirmed-by = Confirmed by
+user_notice-confirmed-at = Confirmed on
+user_notice-waiting = Notices not yet delivered
+user_notice-delivered = Notices delivered
+user_notice-undeliverable = Notices that could not be delivered
+user_notice-skipped = Users whose account is unknown
+user_notice-kept-until = Files are kept until
+user_notice-stopped = A confirmed notice has been stopped. Your service may already have fetched it, so ask its operators at once not to deliver it.
+user_notice-message = What the user will read
+user_notice-message-hint = Your service gets this text in English, French and German, and chooses the user's language. Each user's text names only the kinds of data that were approved for their account, whether or not it had such records.
+user_notice-unnamed = Users found by a search
+user_notice-subject = Subject
+user_notice-text = Message
+user_notice-list-hint = The desk knows the users found by a search only under pseudonyms. Add an export of your service's accounts, with one on each line or as a CSV file with a column “account”. The list is not stored.
+user_notice-anyway = Tell the other users anyway
+user_notice-missing = Choose a list that has every user's account. Nothing was confirmed.
+user_notice-unreadable = Choose a text file, or a CSV file with a column “account”. This file could not be read, and nothing was confirmed.
+user_notice-check = A delivered notice cannot be taken back
+user_notice-checked = I have checked that no order, extension or law forbids telling these users
+user_notice-check-error = Confirm that nothing forbids telling the users
+user_notice-confirm = Confirm the notice
+user_notice-extend = Extend the secrecy
+user_notice-extend-hint = Record it here if the authority orders secrecy for longer. Notices that have not been delivered are stopped, and have to be confirmed again afterwards.
+user_notice-last-day = Last day of secrecy
+user_notice-last-day-hint = The order stays secret until this day has ended in every time zone.
+user_notice-last-day-error = Enter a day within the next ten years
+user_notice-basis = Decision
+user_notice-basis-hint = The court, date and file number of the decision that extends the secrecy.
+user_notice-basis-error = Name the decision, in at most 1,024 bytes
+user_notice-recorded-by = Recorded by
+user_notice-cancelled-by = Cancelled by
+user_notice-cancel = Cancel an extension
+user_notice-cancel-hint = Do this only if a colleague recorded it in error, or the authority has lifted it. Record the correct extension first.
+user_notice-extension = Extension until
+user_notice-extension-error = Choose the extension to cancel
+
+## user_notice, stage: The name and the meaning of each stage.
+
+user_notice-stage-not-owed = No notice
+user_notice-stage-not-owed-meaning = No records were released to an authority.
+user_notice-stage-by-authority = Do not tell the user
+user_notice-stage-by-authority-meaning = For this kind of order, that is the issuing authority's task.
+user_notice-stage-secret = Still secret
+user_notice-stage-secret-meaning = Nobody may tell the user. The task appears on the list when the secrecy has ended.
+user_notice-stage-due = To be confirmed
+user_notice-stage-due-meaning = The desk knows of no secrecy that still applies. The notice goes out only after you confirm it.
+user_notice-stage-confirmed = Confirmed
+user_notice-stage-confirmed-meaning = Your service can now fetch the notice and deliver it.
+user_notice-stage-reported = To be settled
+user_notice-stage-reported-meaning = No notice is waiting for your service any more.
+user_notice-stage-settled = Settled
+user_notice-stage-settled-meaning = A person has stated that the users have been told, or may be.
+user_notice-stage-other = In progress
+user_notice-stage-other-meaning = Nobody is told while a request of this order is still open.
+
+## waiting: The texts for finding an order's authority, and for an order whose authority waits to be
+## registered.
+
+waiting-authority-name = Name of the authority
+waiting-validator-name = Name of the validating authority
+waiting-search-hint = Type some words of its name. The list below then offers the 20 closest matches.
+waiting-not-registered = An authority that is not in the register yet
+waiting-not-at-desk = The authority is not active in the register. Ask the rights panel to add it, and then choose it here. What you type stays saved.
+
+# Values: $jurisdictions
+waiting-not-in-effect = The authority's entry has not taken effect in the register of { $jurisdictions }. The approvers would refuse the order until then. What you type stays saved.
+
+waiting-meanwhile = Meanwhile: preserve the records, and write to the authority
+waiting-title = While the authority waits to be registered
+waiting-intro = Registering an authority takes two people and a day. The order stays on your list, and its deadline runs.
+waiting-preserve = Preserve the records as our own case
+waiting-preserve-hint = The hold is not in the authority's name. It protects the records once reviewers have agreed to it. Enter it first, and the letter will mention it.
+waiting-placed = The hold has been entered. It protects the records once reviewers have agreed to it.
+waiting-no-accounts = No account has been saved on the order's page, so nothing can be preserved.
+waiting-only-accounts = A phone number or an IP address needs a search, which is possible only once the authority is registered.
+waiting-basis = Our own decision, while the authority of an order waits to be registered
+waiting-letter = Letter to the authority
+waiting-no-address = The desk cannot e-mail this letter, because it has no registered address or no mail service. Download it, and send it to an address from an official directory. Never use an address from the order or its e-mail.
+waiting-your-reference = Your reference:
+waiting-our-case = Our case:
+waiting-subject = Registration of your authority
+waiting-letter-wait = We have received an order in the name of your authority. We can examine it only once your authority's entry in our register has taken effect. Two people must verify that entry, and it takes effect a day later. This letter is not a decision on the order.
+waiting-letter-preserved = On our own initiative, we have started our procedure for preserving any records that we hold about the accounts that the order names. This does not say whether such accounts or records exist.
+waiting-letter-others = Until then, we cannot search for the phone numbers or IP addresses that the order names, and so cannot preserve their users' records.
+waiting-letter-next = You need not send the order again. If it did not come from you, please tell us at once.
