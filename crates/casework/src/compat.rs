@@ -2,14 +2,19 @@
 //! that released programs pass.
 
 use bailiwick_api::cluster::VersionsInForce;
+use bailiwick_api::request::RequestView;
+use bailiwick_client::large_files::submit_large_file;
 use bailiwick_client::{CallFailure, Cluster, SendError, calls};
 use bailiwick_envelope::case::PendingStep;
+use bailiwick_policy::intake_note::IntakeNote;
 use bailiwick_types::Name;
 
 /// The first command version in which approvers can assess a request that has ended.
 const READING_ENDED_ORDERS: u16 = 12;
 /// The first command version in which deadlines count from an order's arrival.
 const DEADLINES_FROM_ARRIVAL: u16 = 17;
+/// The first command version in which a request can have extensions.
+const EXTENSIONS: u16 = 18;
 
 /// Returns whether approvers can assess a request that has ended. If the vaults do not answer, it assumes that they can.
 pub(crate) async fn reads_ended_orders(cluster: &Cluster) -> bool {
@@ -30,14 +35,37 @@ pub(crate) async fn counts_from_arrival(cluster: &Cluster) -> Result<bool, CallF
     has_arrivals(cluster.send(None, calls::READ_VERSIONS, &()).await)
 }
 
-/// Returns whether the vaults accept intake's notes, which came in the same version as arrivals.
-pub(crate) async fn accepts_notes(cluster: &Cluster) -> Result<bool, CallFailure> {
-    counts_from_arrival(cluster).await
+/// Sends a note as a file to the vaults of release 1.1.0. Earlier ones accept no notes, which came in
+/// the same version as arrivals.
+pub(crate) async fn send_note_as_file(
+    cluster: &Cluster,
+    view: &RequestView,
+    note: &IntakeNote,
+) -> Result<(), CallFailure> {
+    if !counts_from_arrival(cluster).await? {
+        return Ok(());
+    }
+    submit_large_file(cluster, view.request.jurisdiction, view.id, &note.to_file()).await
+}
+
+/// Returns whether the vaults accept a request with extensions.
+pub(crate) async fn accepts_extensions(cluster: &Cluster) -> Result<bool, CallFailure> {
+    has_version(
+        cluster.send(None, calls::READ_VERSIONS, &()).await,
+        EXTENSIONS,
+    )
 }
 
 fn has_arrivals(reply: Result<VersionsInForce, SendError>) -> Result<bool, CallFailure> {
+    has_version(reply, DEADLINES_FROM_ARRIVAL)
+}
+
+fn has_version(
+    reply: Result<VersionsInForce, SendError>,
+    version: u16,
+) -> Result<bool, CallFailure> {
     match reply {
-        Ok(versions) => Ok(versions.commands >= DEADLINES_FROM_ARRIVAL),
+        Ok(versions) => Ok(versions.commands >= version),
         Err(SendError::TooOld(_) | SendError::Failed(CallFailure::NotAuthorised(_))) => Ok(false),
         Err(error) => Err(error.into()),
     }

@@ -3,8 +3,8 @@
 //! recipient, and the vaults store it with the order's files.
 //!
 //! ```text
-//! request's salt = H("salt", "cover note", note)      its first 8 bytes are "encrypt:" if the answer must be encrypted
-//! sealed         = HPKE(recipient; info = E("documents", "cover note", request); note)
+//! seed of the request's salt = H("salt", "cover note", note)
+//! sealed                     = HPKE(recipient; info = E("documents", "cover note", request); note)
 //! ```
 //!
 //! # Security
@@ -17,8 +17,10 @@ use std::net::IpAddr;
 
 use bailiwick_answer::cover::AddressUse;
 use bailiwick_api::request::RequestView;
-use bailiwick_client::Cluster;
+use bailiwick_client::extensions::read_extensions;
 use bailiwick_client::large_files::{read_large_file, submit_large_file};
+use bailiwick_client::{CallFailure, Cluster};
+use bailiwick_envelope::extensions::{RequestExtensions, RequestProperties};
 use bailiwick_envelope::letter_case::other_cases;
 use bailiwick_envelope::order::{COVER_NOTE_FILE, OrderDocument, SealedFile};
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
@@ -33,6 +35,7 @@ use bailiwick_types::{Digest, RejectionCode, RequestId, SubjectPseudonym, Timest
 use serde::{Deserialize, Serialize};
 
 use crate::answer_limits::AnswerLimits;
+use crate::compat::accepts_extensions;
 use crate::confirmations::Confirmations;
 use crate::connections;
 use crate::correspondence::OrderSaid;
@@ -40,9 +43,6 @@ use crate::correspondence::accounts::People;
 use crate::disclose::encryption::is_for_encryption;
 use crate::entry::Entered;
 use crate::link_notes::LinkNotes;
-
-/// The prefix of a request's salt if its answer must be encrypted.
-const MUST_ENCRYPT: &[u8; 8] = b"encrypt:";
 
 /// A note is padded to a multiple of this length, which would otherwise show the vaults whether an
 /// account has numbers in another jurisdiction.
@@ -115,7 +115,10 @@ bailiwick_types::debug_as!(CoverNote as note: "CoverNote({} people, redacted)", 
 
 /// A serialised cover note whose hash has been stored in its request's salt, so that the request's
 /// id covers the note.
-pub struct BoundNote(Vec<u8>);
+pub struct BoundNote {
+    bytes: Vec<u8>,
+    properties: RequestProperties,
+}
 
 impl CoverNote {
     /// Writes the note for a request that has not been submitted yet, and binds the request to it,
@@ -267,39 +270,60 @@ impl CoverNote {
         self.salt = Digest(request.salt);
         let mut bytes = serde_json::to_vec(&self).expect("all keys of a note are texts");
         bytes.resize(bytes.len().next_multiple_of(PADDED_BYTES), b' ');
-        request.salt = salt_of(
-            &bytes,
-            self.certificates.is_some(),
-            request.pseudonym_keys(),
-        );
-        BoundNote(bytes)
+        let mut properties = RequestProperties::under_keys(request.pseudonym_keys());
+        properties.must_encrypt = self.certificates.is_some();
+        // These properties need no list of extensions, so every release can take the request.
+        properties.bind(request, seed_of(&bytes));
+        properties.is_narrowed = self.narrows_answer();
+        BoundNote { bytes, properties }
+    }
+
+    /// Returns whether the request opens records that the answer must leave out. A recipient of an
+    /// earlier release then gets no shares.
+    fn narrows_answer(&self) -> bool {
+        let mut uses = self.addresses.values().flat_map(|address| &address.uses);
+        self.opens_matched_logins || uses.any(|used| used.port.is_some())
     }
 
     /// Reads a request's note for its recipient. Returns `None` if the vaults have none: an earlier release entered the
     /// request, or it ended a month ago.
     ///
     /// # Errors
-    /// [`Failure`] when the vaults do not answer, or show a note that the request is not bound to.
+    /// [`Failure`] when the vaults do not answer, or show a note that the request is not bound to. A
+    /// request with extensions also fails without its note, because its answer would say too much.
     pub async fn read(
         cluster: &Cluster,
         view: &RequestView,
         key: &DecapsulationKey,
     ) -> Result<Option<Self>, Failure> {
-        read_large_file(cluster, view.request.jurisdiction, view.id, COVER_NOTE_FILE)
+        let what = "could not read the request's cover note";
+        let request = &view.request;
+        let file = read_large_file(cluster, request.jurisdiction, view.id, COVER_NOTE_FILE)
             .await
-            .or_fail("could not read the request's cover note")?
-            .map(|file| Self::open(&view.request, key, &file.sealed))
-            .transpose()
+            .or_fail(what)?;
+        match file {
+            Some(file) => {
+                let extensions = read_extensions(cluster, request).await.or_fail(what)?;
+                Self::open(request, extensions.as_ref(), key, &file.sealed).map(Some)
+            }
+            None if request.has_extensions() && view.selection.count > 0 => Err(Failure::refused(
+                what,
+                "the vaults do not have it, and it says which records the answer must leave out",
+                "enter the order again",
+            )),
+            None => Ok(None),
+        }
     }
 
     fn open(
         request: &DisclosureRequest,
+        extensions: Option<&RequestExtensions>,
         key: &DecapsulationKey,
         sealed: &[u8],
     ) -> Result<Self, Failure> {
         hpke::open(key, &info(request.id()), sealed)
             .ok()
-            .filter(|bytes| salt_of(bytes, must_encrypt(request), request.pseudonym_keys()) == request.salt)
+            .filter(|bytes| request.has_seed(seed_of(bytes), extensions))
             .and_then(|bytes| serde_json::from_slice(&bytes).ok())
             .ok_or_else(|| {
                 Failure::refused(
@@ -333,6 +357,26 @@ impl CoverNote {
 }
 
 impl BoundNote {
+    /// Binds the request to a list of extensions if it needs one and the vaults accept it, which
+    /// changes the request's id again. The list must be submitted with the request.
+    ///
+    /// # Errors
+    /// [`CallFailure`] when the vaults do not answer.
+    pub async fn extend(
+        &self,
+        cluster: &Cluster,
+        request: &mut DisclosureRequest,
+    ) -> Result<Option<RequestExtensions>, CallFailure> {
+        if !self.properties.is_narrowed || !accepts_extensions(cluster).await? {
+            return Ok(None);
+        }
+        Ok(self.bind_extensions(request))
+    }
+
+    fn bind_extensions(&self, request: &mut DisclosureRequest) -> Option<RequestExtensions> {
+        self.properties.bind(request, seed_of(&self.bytes))
+    }
+
     /// Encrypts the note to the recipient and stores it in the vaults with its request. Returns a
     /// warning if that fails. The request remains valid either way.
     pub async fn submit(&self, cluster: &Cluster, view: &RequestView) -> Option<String> {
@@ -366,7 +410,7 @@ impl BoundNote {
             &mut bailiwick_random::rng(),
             recipient,
             &info(request.id()),
-            &self.0,
+            &self.bytes,
         )?;
         Ok(SealedFile {
             number: COVER_NOTE_FILE,
@@ -378,18 +422,14 @@ impl BoundNote {
 /// Returns whether a request's order asks for an encrypted answer. This works even without the
 /// cover note.
 pub fn must_encrypt(request: &DisclosureRequest) -> bool {
-    request.salt.starts_with(MUST_ENCRYPT)
+    request.must_encrypt()
 }
 
-fn salt_of(note: &[u8], must_encrypt: bool, keys: u16) -> [u8; 32] {
-    let Digest(mut salt) = hash(HashTag::Salt, |e| {
+fn seed_of(note: &[u8]) -> [u8; 32] {
+    let Digest(seed) = hash(HashTag::Salt, |e| {
         e.text("cover note").bytes(note);
     });
-    if must_encrypt {
-        salt[..MUST_ENCRYPT.len()].copy_from_slice(MUST_ENCRYPT);
-    }
-    bailiwick_envelope::pseudonym_keys::mark(&mut salt, keys);
-    salt
+    seed
 }
 
 fn info(request: RequestId) -> Vec<u8> {
@@ -426,6 +466,33 @@ mod tests {
         }
     }
 
+    #[test]
+    fn only_a_request_whose_answer_is_narrowed_is_kept_from_released_recipients() {
+        let login = |port| AddressNote {
+            uses: vec![AddressUse { port, at: None }],
+            ..AddressNote::default()
+        };
+        for (opens_matched_logins, port, is_narrowed) in [
+            (false, None, false),
+            (true, None, true),
+            (false, Some(4000), true),
+        ] {
+            let note = CoverNote {
+                opens_matched_logins,
+                addresses: [(IpAddr::from([203, 0, 113, 9]), login(port))].into(),
+                ..CoverNote::default()
+            };
+            let mut request = view_about(&[]).request;
+            let bound = note.bind(&mut request);
+            let extensions = bound.bind_extensions(&mut request);
+            assert_eq!(request.has_extensions(), is_narrowed);
+            let sealed = bound.seal(&request).unwrap().sealed;
+            let open = |shown| CoverNote::open(&request, shown, &recipient(), &sealed);
+            assert!(open(extensions.as_ref()).is_ok());
+            assert_eq!(open(None).is_err(), is_narrowed);
+        }
+    }
+
     /// Anyone can seal a note to the recipient's public key, so a vault could swap the names of two suspects.
     #[test]
     fn only_the_note_that_the_request_is_bound_to_opens() {
@@ -435,7 +502,12 @@ mod tests {
         let forged = CoverNote::of_document(&document(&["Петр"]), &key).bind(&mut request.clone());
         let bound = note.bind(&mut request);
         let open = |note: &BoundNote| {
-            CoverNote::open(&request, &recipient(), &note.seal(&request).unwrap().sealed)
+            CoverNote::open(
+                &request,
+                None,
+                &recipient(),
+                &note.seal(&request).unwrap().sealed,
+            )
         };
         let people = open(&bound).unwrap().people;
         assert_eq!(

@@ -1,12 +1,13 @@
 //! Sends intake's [notes](bailiwick_policy::intake_note) about requests to the vaults.
 
 use bailiwick_api::request::RequestView;
-use bailiwick_client::large_files::submit_large_file;
-use bailiwick_client::{CallFailure, Cluster};
+use bailiwick_client::{CallFailure, Cluster, SendError};
 use bailiwick_policy::intake_note::IntakeNote;
+use bailiwick_service::calls::NOTE_REQUEST;
+use bailiwick_types::ShardId;
 use futures::future::BoxFuture;
 
-use crate::compat::accepts_notes;
+use crate::compat::send_note_as_file;
 
 /// Sends a note. It does nothing while a vault runs a release that does not accept notes.
 ///
@@ -18,9 +19,12 @@ pub fn send_note<'a>(
     note: IntakeNote,
 ) -> BoxFuture<'a, Result<(), CallFailure>> {
     Box::pin(async move {
-        if !accepts_notes(cluster).await? {
-            return Ok(());
+        let shard = ShardId::home(view.request.jurisdiction);
+        let message = (shard, view.id, note);
+        match cluster.send(shard, NOTE_REQUEST, &message).await {
+            Ok(_) => Ok(()),
+            Err(SendError::TooOld(_)) => send_note_as_file(cluster, view, &message.2).await,
+            Err(error) => Err(error.into()),
         }
-        submit_large_file(cluster, view.request.jurisdiction, view.id, &note.to_file()).await
     })
 }

@@ -85,8 +85,8 @@ pub use calls::VaultRefusal;
 pub use cluster::{CallFailure, Cluster, ClusterOptions, SendError};
 pub use records::{edge_http, leaders, normalise, retention, sealing};
 pub use requests::{
-    case, holdings, intake, large_files, named, numbers, office_queue, pseudonym_keys, queue,
-    recipient, related, reviewer, search, storage_times,
+    case, extensions, holdings, intake, large_files, named, numbers, office_queue, pseudonym_keys,
+    queue, recipient, related, reviewer, search, storage_times,
 };
 pub use transparency::history::Forked;
 pub use transparency::{auditor, certificates, checkpoint, mirror, opened, receipt, web};

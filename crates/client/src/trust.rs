@@ -11,7 +11,7 @@ use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::certificate::TrustRoster;
 use bailiwick_envelope::continuation::LogBefore;
 use bailiwick_envelope::departed_members::{FormerMember, check_former};
-use bailiwick_envelope::people::{Caseworker, PanelKey, PanelMember};
+use bailiwick_envelope::people::{Caseworker, PanelKey, PanelMember, TrustedOperator};
 use bailiwick_envelope::second_look::SecondLookWait;
 use bailiwick_envelope::trust_table::{TrustReader, TrustTable};
 use bailiwick_types::{Category, Jurisdiction, Name, Role, Slot};
@@ -63,6 +63,8 @@ pub struct JurisdictionTrust {
     pub recipients: Vec<TrustedRecipient>,
     /// The present and retired edges, whose signatures prove that a record was stored.
     pub edges: Vec<TrustedEdge>,
+    /// The operators who may sign commands.
+    pub operators: Vec<TrustedOperator>,
 }
 
 /// Reads a trust file as a client, which ignores the settings that only approvers need and does not
@@ -96,6 +98,7 @@ impl From<TrustTable<Client>> for JurisdictionTrust {
             search: table.search,
             recipients: table.recipients,
             edges: table.edges,
+            operators: table.operators,
         }
     }
 }

@@ -12,7 +12,9 @@
 //! objects as canonical bytes.
 
 mod committee;
+mod compat;
 pub mod encoding;
+pub mod extensions;
 mod fields;
 pub mod keys;
 mod log;
@@ -32,7 +34,7 @@ pub use committee::{
 pub use encoding::{Canonical, DecodeError, Decoder, Encoder};
 pub use fields::Field;
 pub use keys::{EncapsulationKey, IdentityKey, Signature, SigningKey};
-pub use log::{change, continuation, coverage, leaf, report, step, tally, total};
+pub use log::{change, continuation, coverage, event, leaf, report, step, tally, total};
 pub use records::origin;
 pub use records::{
     acknowledgement, block, details, ending, header, label, layout, loss, numbers, partition,

@@ -1,17 +1,15 @@
-//! Facts about a request that only intake knows, and that the vaults need. A note is uploaded like
-//! a file of the order, under a reserved number. It is neither encrypted nor logged.
+//! Facts about a request that only intake knows, and that the vaults need. A note is neither
+//! encrypted nor logged, and can follow its request at any time.
 //!
 //! # Security
 //! A note is intake's claim. Approvers do not use it, and it has no effect on a release.
 
 use std::collections::BTreeMap;
 
-use bailiwick_envelope::order::{COVER_NOTE_FILE, SealedFile};
-use bailiwick_types::{SubjectPseudonym, Timestamp, codec};
+use bailiwick_types::{SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
-/// The file number under which a note is uploaded.
-pub const INTAKE_NOTE_FILE: u8 = COVER_NOTE_FILE + 1;
+pub use compat::INTAKE_NOTE_FILE;
 
 /// The first pseudonym for each alias in a request's scope.
 pub type Aliases = BTreeMap<SubjectPseudonym, SubjectPseudonym>;
@@ -25,13 +23,22 @@ pub enum IntakeNote {
     SecretUntil(Timestamp),
 }
 
-impl IntakeNote {
-    /// Returns the file to upload.
-    pub fn to_file(&self) -> SealedFile {
-        let bytes = codec::encode(self).expect("a scope's pseudonyms fit into a message");
-        SealedFile {
-            number: INTAKE_NOTE_FILE,
-            sealed: bytes.into(),
+/// Released programs send a note as if it were a file of the order, under a reserved number.
+mod compat {
+    use bailiwick_envelope::order::{COVER_NOTE_FILE, SealedFile};
+    use bailiwick_types::codec;
+
+    /// The file number under which released programs upload a note.
+    pub const INTAKE_NOTE_FILE: u8 = COVER_NOTE_FILE + 1;
+
+    impl super::IntakeNote {
+        /// Returns the file to upload to a released vault.
+        pub fn to_file(&self) -> SealedFile {
+            let bytes = codec::encode(self).expect("a scope's pseudonyms fit into a message");
+            SealedFile {
+                number: INTAKE_NOTE_FILE,
+                sealed: bytes.into(),
+            }
         }
     }
 }

@@ -28,8 +28,8 @@ use crate::records::{blocks, indexes, lookups, sessions, stored_blocks};
 use crate::rejection::{ContinuationRejection, Rejection};
 use crate::report::tally;
 use crate::requests::{
-    self, decisions, delivery, entry, file_parts, objections, releases, second_looks, timers,
-    triage, triage_people,
+    self, decisions, delivery, entry, file_parts, intake_notes, objections, releases, second_looks,
+    timers, triage, triage_people,
 };
 use crate::retention::{self, ended_cases, partitioned, subject_erasure};
 use crate::state::idempotency::{KeyStatus, command_digest, recall, remember};
@@ -207,7 +207,9 @@ fn dispatch(machine: &mut Machine<'_>, key: CommandKey, job: Job) -> Result<Outc
             order,
             files,
             file_limit,
-        } => entry::enter_order(machine, *order, &files, file_limit),
+            extensions,
+        } => entry::enter_order(machine, *order, &files, file_limit, extensions.as_ref()),
+        Job::KeepNote(request, note) => intake_notes::store_note(machine, request, note),
         Job::KeepFilePart(request, part) => file_parts::store_part(machine, request, &part),
         Job::Assess { assessment, turn } => triage::assess(machine, assessment, turn),
         Job::RefuseRequest(assessment) => triage::refuse(machine, assessment),

@@ -10,6 +10,7 @@ use bailiwick_envelope::consent::PasskeyConsent;
 use bailiwick_envelope::continuation::Continuation;
 use bailiwick_envelope::ending::Ending;
 use bailiwick_envelope::erasure::ErasureStep;
+use bailiwick_envelope::extensions::{ExtendedRoster, RequestExtensions};
 use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::hold::{HoldOrder, SignedHoldDecision};
 use bailiwick_envelope::offer::{KeyOffer, LoggedUpdate};
@@ -23,9 +24,9 @@ use bailiwick_envelope::release::ReleaseIntent;
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::roster::SignedRosterUpdate;
 use bailiwick_envelope::second_look::SecondLook;
-use bailiwick_envelope::signers::SignerRoster;
 use bailiwick_envelope::statement::CaseStatement;
 use bailiwick_envelope::theft::Theft;
+use bailiwick_policy::intake_note::IntakeNote;
 use bailiwick_types::{
     CertificateId, ClusterId, Digest, HoldId, KeyId, Minute, Name, RequestId, Role, ShardId, Slot,
     SubjectPseudonym, Timestamp,
@@ -73,7 +74,7 @@ pub(crate) enum Job {
         reason: String,
     },
     Unfreeze,
-    PublishSigners(Box<SignerRoster>),
+    PublishSigners(Box<ExtendedRoster>),
     ConsentToDeletion,
     DeclareTheft(Theft),
     Adopt(CommandVersion),
@@ -113,7 +114,10 @@ pub(crate) enum Job {
         order: Box<SubmittedOrder>,
         files: Vec<SealedFile>,
         file_limit: u8,
+        extensions: Option<RequestExtensions>,
     },
+    /// Stores intake's note, which is `None` if it came as a file that does not decode.
+    KeepNote(RequestId, Option<IntakeNote>),
     KeepFilePart(RequestId, FilePart),
     Assess {
         assessment: Assessment,

@@ -446,6 +446,22 @@ operations! {
     ReadPseudonymKeys = 0x026c, "read-pseudonym-keys", &[Edge, Intake, ApproverWorkflow, ApproverLegalReview, Reviewer, Recipient, Operator, Auditor] => Vault;
     /// Read which backends and edges have been declared stolen.
     ReadThefts = 0x0261, "read-thefts", &[Edge, Intake, ApproverWorkflow, ApproverLegalReview, Reviewer, Recipient, Operator, Auditor] => Vault;
+    /// Read each operator's declaration of a theft, with its signature.
+    ReadTheftDeclarations = 0x0219, "read-theft-declarations", &[Edge, Intake, ApproverWorkflow, ApproverLegalReview, Reviewer, Recipient, Operator, Auditor] => Vault;
+    /// Tell a group's leader which backends have called an edge.
+    ReportBackends = 0x021a, "report-backends", EDGES => Vault;
+    /// Read which names a theft can be declared for, and how many records it would mark.
+    PreviewTheft = 0x021b, "preview-theft", OPERATORS => Vault;
+    /// Submit an approver's list of signers that has extensions.
+    PublishExtendedSigners = 0x0218, "publish-extended-signers", APPROVERS => Vault;
+    /// Enter a request with its files and its list of extensions.
+    SubmitExtended = 0x0640, "submit-extended", &[Intake] => Vault;
+    /// Read a request's list of extensions.
+    ReadExtensions = 0x0641, "read-extensions", REQUEST_READERS => Vault;
+    /// Fetch the partials of a request, as a recipient that has understood its extensions.
+    ReadExtendedPartials = 0x0642, "read-extended-partials", &[Recipient] => Vault;
+    /// State a request's aliases, or extend the secrecy of its order.
+    NoteRequest = 0x0643, "note-request", &[Intake] => Vault;
     /// Raise the number of a jurisdiction's partitions, and ask whether the new ones are ready.
     Grow = 0x0750, "grow", OPERATORS => Vault;
     /// Read every number of partitions that a jurisdiction has had.

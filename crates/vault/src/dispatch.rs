@@ -146,6 +146,10 @@ impl Vault {
             answer_signed(calls::DECLARE_THEFT, |m, p| self.declare_theft(call, m, p));
             answer(calls::READ_PSEUDONYM_KEYS, |m| self.read_pseudonym_keys(m));
             answer(calls::READ_THEFTS, |m| self.read_thefts(m));
+            answer(calls::READ_THEFT_DECLARATIONS, |m| self.read_theft_declarations(m));
+            answer(calls::REPORT_BACKENDS, |m| ready(self.report_backends(m)));
+            answer(calls::PREVIEW_THEFT, |m| self.preview_theft(m));
+            answer(calls::PUBLISH_EXTENDED_SIGNERS, |m| self.publish_extended_signers(peer, m));
             answer(calls::READ_LOSSES, |m| self.query(m, |store| bailiwick_shard::query::losses(store)));
             answer_signed(calls::CONSENT_TO_DELETION, |m, p| self.consent_to_deletion(call, m, p));
             reply(READ_DIRECTORY, || self.linearizable_directory());
@@ -216,7 +220,10 @@ impl Vault {
             answer(calls::RESUPPLY, |m| self.resupply(peer, m));
             answer(calls::READ_ROSTERS, |m| self.read_rosters(peer, m));
             answer(calls::READ_LOG, |m| self.read_log(peer, m));
-            answer(calls::SUBMIT_REQUEST, |m| self.submit_request(call, m, Vec::new()));
+            answer(calls::SUBMIT_REQUEST, |m| self.submit_request(call, m, Default::default()));
+            answer(calls::SUBMIT_EXTENDED, |m| self.submit_extended(call, m));
+            answer(calls::READ_EXTENSIONS, |m| self.read_extensions(peer, m));
+            answer(bailiwick_service::calls::NOTE_REQUEST, |m| self.note_request(peer, m));
             answer(calls::SUBMIT_WITH_FILES, |m| self.submit_with_files(call, m));
             answer(calls::DECIDE, |m| self.decide(call, m));
             answer(calls::LOOK_AGAIN, |m| self.look_again(call, m));
@@ -268,7 +275,8 @@ impl Vault {
             answer(calls::LOG_LOOKUPS, |m| self.log_lookups(peer, m));
             answer(calls::APPEND_RELEASE, |m| self.append_release(call, m));
             answer(calls::PUT_PARTIAL, |m| self.put_partial(peer, m));
-            answer(calls::READ_PARTIALS, |m| self.read_partials(name, m));
+            answer(calls::READ_PARTIALS, |m| self.read_plain_partials(name, m));
+            answer(calls::READ_EXTENDED_PARTIALS, |m| self.read_partials(name, m));
             answer(calls::READ_CIPHERTEXT, |m| self.unless_grown(m.shard, self.read_ciphertext(name, m)));
             answer(calls::READ_SESSION_HEADERS, |m| self.read_session_headers(name, m));
             answer(calls::READ_PART_GAPS, |m| self.read_part_gaps(peer, m));

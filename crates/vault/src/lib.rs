@@ -112,6 +112,7 @@ pub struct Vault {
     disk: DiskId,
     versions: Arc<Versions>,
     services: ServiceBoard,
+    backends: access::thefts::KnownBackends,
     relays: Relays,
     metrics: VaultMetrics,
     snapshots: Snapshots,

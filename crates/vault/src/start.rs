@@ -98,6 +98,7 @@ pub fn run(
             spool: Spool::default(),
             bundles: Shelf::open(watcher::bundle_folder(), accepted),
             services: ServiceBoard::default(),
+            backends: Default::default(),
             relays: Relays::default(),
             cosigning: Mutex::default(),
             comparisons: Mutex::default(),

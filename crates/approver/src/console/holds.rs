@@ -10,7 +10,6 @@ use bailiwick_client::calls;
 use bailiwick_client::intake::Intake;
 use bailiwick_envelope::change::PreservationPhase;
 use bailiwick_envelope::hold::SignedHoldDecision;
-use bailiwick_envelope::pseudonym_keys::marked_keys;
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_policy::AttributedText;
 use bailiwick_service::http::{Call, Problem, check_signature, signed};
@@ -54,7 +53,7 @@ pub(super) async fn read(console: Call<Console>, params: OfHold) -> Result<HoldC
     let view = cases::read(&console.cluster, params.jurisdiction, params.hold).await?;
     let mut case = hold_case(&console, &view);
     if view.phase == PreservationPhase::Received {
-        let (scope, keys) = (&view.order.scope, marked_keys(&view.order.salt));
+        let (scope, keys) = (&view.order.scope, view.order.pseudonym_keys());
         let key = console.approver.pseudonyms.get(&params.jurisdiction);
         // The page divides the hold's pseudonyms by its number of keys, so that number must be true.
         if keys > 1 && !key.is_some_and(|key| is_whole(key, keys, scope)) {

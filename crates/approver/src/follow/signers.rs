@@ -7,10 +7,11 @@ use std::time::Duration;
 
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
-use bailiwick_api::root::PublishSigners;
 use bailiwick_client::calls;
+use bailiwick_envelope::extensions::ExtendedRoster;
+use bailiwick_envelope::signers::SignerRoster;
 use bailiwick_service::clock;
-use bailiwick_types::RejectionCode;
+use bailiwick_types::{RejectionCode, ShardId};
 use tokio::time::Instant;
 
 use super::connections::{Link, LinkError};
@@ -56,11 +57,11 @@ impl JurisdictionFollower {
         let keys = self.approver.keys.lock().await;
         let pseudonyms = self.approver.pseudonyms.get(&self.shard.jurisdiction);
         let signed = keys.sign_roster_with_keys(&self.trust, pseudonyms, clock::now());
-        drop(keys);
         // The approver's slot was checked when the follower was created.
         let Ok(roster) = signed else { return };
-        let message: PublishSigners = (self.shard, vec![roster]);
-        let pause = match link.call(calls::PUBLISH_SIGNERS, &message).await {
+        let extended = keys.extend_roster(&roster, pseudonyms);
+        drop(keys);
+        let pause = match publish(link, self.shard, roster, extended).await {
             Ok(Accepted) => return,
             Err(LinkError::Refused(Refusal::Rejected { code, message }))
                 if code != RejectionCode::UpgradeFirst =>
@@ -75,4 +76,23 @@ impl JurisdictionFollower {
         };
         self.roster_attempt.retry_at = Some(Instant::now() + pause);
     }
+}
+
+/// Sends the list with its extensions. Vaults of earlier releases get it without them.
+async fn publish(
+    link: &Link,
+    shard: ShardId,
+    plain: SignerRoster,
+    extended: Option<ExtendedRoster>,
+) -> Result<Accepted, LinkError> {
+    if let Some(extended) = extended {
+        let call = calls::PUBLISH_EXTENDED_SIGNERS;
+        match link.call(call, &(shard, extended)).await {
+            Err(LinkError::NotServed) => {}
+            Err(LinkError::Refused(refusal)) if call.is_too_old(&refusal) => {}
+            result => return result,
+        }
+    }
+    link.call(calls::PUBLISH_SIGNERS, &(shard, vec![plain]))
+        .await
 }

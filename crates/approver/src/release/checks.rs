@@ -16,6 +16,8 @@ use bailiwick_disclosure::{
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::approval::RosterReference;
 use bailiwick_envelope::certificate::VerifiedCertificate;
+use bailiwick_envelope::extensions::RequestProperties;
+use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_service::clock;
 use bailiwick_tlog::SignedCheckpoint;
 use bailiwick_types::RequestId;
@@ -156,6 +158,8 @@ impl JurisdictionFollower {
         if inputs.order.request.id() != request {
             return Err(LinkError::Malformed.into());
         }
+        self.ensure_extensions_are_known(link, &inputs.order.request)
+            .await?;
         let is_loaded =
             |roster: &RosterReference| self.certificates.contains_key(&roster.certificate);
         if !rosters.iter().all(is_loaded) {
@@ -292,6 +296,25 @@ impl JurisdictionFollower {
             )),
             other => other.map_err(refusal_error),
         }
+    }
+
+    /// Postpones a release while the leader withholds the request's extensions, or while this
+    /// release of the approver does not know a critical one.
+    async fn ensure_extensions_are_known(
+        &mut self,
+        link: &Link,
+        request: &DisclosureRequest,
+    ) -> Result<(), StepError> {
+        if !request.has_extensions() {
+            return Ok(());
+        }
+        let (shard, id) = (self.shard, request.id());
+        let shown = link.call(calls::READ_EXTENSIONS, &(shard, id)).await?;
+        if let Err(error) = RequestProperties::verify(request, shown.as_ref()) {
+            tracing::warn!(%shard, request = %id, %error, "a release waits");
+            return Err(StepError::Behind);
+        }
+        Ok(())
     }
 
     /// Postpones a release until each of its partitions has declared the thefts of edges that the trust

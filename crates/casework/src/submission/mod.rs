@@ -2,7 +2,7 @@
 //! [`Options`]. The steps are:
 //!
 //! 1. Add the other letter case of each UUID, look for the accounts' phone numbers in the other
-//!    jurisdictions, and bind the cover note to the request.
+//!    jurisdictions, and bind the cover note and the extensions to the request.
 //! 2. Look for a request that was already entered for the same order.
 //! 3. Check that the order is unambiguous, and that the approvers can authenticate it.
 //! 4. Encrypt the order to the approvers, and submit it with the request and the small files.
@@ -138,6 +138,11 @@ pub fn submit<'a>(
             options.received_at,
             confirmations,
         );
+        let extensions = match &note {
+            Some(note) => note.extend(cluster, &mut entered.request).await,
+            None => Ok(None),
+        };
+        let extensions = extensions.map_err(SubmissionError::Lookup)?;
         let before = if options.duplicates == Duplicates::Ignore {
             EnteredBefore::default()
         } else {
@@ -180,8 +185,8 @@ pub fn submit<'a>(
         let proofs = usize::from(entered.found.is_some());
         let small_count = attachments.small.len() - proofs;
         let (view, stored) = intake
-            .submit_with_files(
-                entered.request,
+            .submit_extended(
+                (entered.request, extensions),
                 entered.ticket,
                 documents,
                 attachments.small,

@@ -13,6 +13,7 @@ use bailiwick_api::{
 
 use bailiwick_envelope::coverage::BlockProof;
 use bailiwick_envelope::evidence::ProvenLeaf;
+use bailiwick_envelope::extensions::{ExtendedRoster, RequestExtensions};
 use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::layout::LayoutHistory;
 use bailiwick_envelope::leaf::OpenedLeaf;
@@ -20,9 +21,9 @@ use bailiwick_envelope::loss::Loss;
 use bailiwick_envelope::proposal::RetentionTerms;
 use bailiwick_envelope::pseudonym_keys::ScheduledKey;
 use bailiwick_envelope::search::SearchGap;
-use bailiwick_envelope::theft::{DeclaredTheft, Theft};
+use bailiwick_envelope::theft::{DeclaredTheft, Theft, TheftDeclaration, TheftPreview};
 use bailiwick_transport::Procedure;
-use bailiwick_types::{ShardId, Timestamp};
+use bailiwick_types::{Name, RequestId, ShardId, Timestamp};
 use bytes::Bytes;
 
 use super::{Call, SignedCall};
@@ -68,6 +69,10 @@ calls! {
     DECLARE_THEFT = DeclareTheft: SignedCall<(ShardId, Theft), bool>;
     READ_PSEUDONYM_KEYS = ReadPseudonymKeys: Call<ShardId, Vec<ScheduledKey>>;
     READ_THEFTS = ReadThefts: Call<ShardId, Vec<DeclaredTheft>>;
+    READ_THEFT_DECLARATIONS = ReadTheftDeclarations: Call<ShardId, Vec<TheftDeclaration>>;
+    REPORT_BACKENDS = ReportBackends: Call<(ShardId, Vec<Name>), Accepted>;
+    PREVIEW_THEFT = PreviewTheft: Call<(ShardId, Theft), TheftPreview>;
+    PUBLISH_EXTENDED_SIGNERS = PublishExtendedSigners: Call<(ShardId, ExtendedRoster), Accepted>;
     GROW = Grow: SignedCall<(ShardId, u16), bool>;
     READ_LAYOUT = ReadLayout: Call<ShardId, LayoutHistory>;
     READ_LOSSES = ReadLosses: Call<ShardId, Vec<Loss>>;
@@ -146,6 +151,8 @@ calls! {
 
     // Entering and deciding requests
     SUBMIT_REQUEST = SubmitRequest: Call<request::SubmitRequest, RequestView>;
+    SUBMIT_EXTENDED = SubmitExtended: Call<(request::SubmitWithFiles, RequestExtensions), RequestView>;
+    READ_EXTENSIONS = ReadExtensions: Call<(ShardId, RequestId), Option<RequestExtensions>>;
     SUBMIT_WITH_FILES = SubmitWithFiles: Call<request::SubmitWithFiles, RequestView>;
     SUBMIT_FILE_PART = SubmitFilePart: Call<order::SubmitFilePart, ()>;
     READ_ORDER = ReadOrder: Call<order::ReadOrder, order::OrderForMember>;
@@ -182,6 +189,7 @@ calls! {
     PROVE_BLOCK = ProveBlock: Call<ProveBlock, Option<BlockProof>>;
     APPEND_RELEASE = AppendRelease: Call<evidence::AppendRelease, evidence::MemberAnswered>;
     PUT_PARTIAL = PutPartial: Call<evidence::PutPartial, Accepted>;
+    READ_EXTENDED_PARTIALS = ReadExtendedPartials: Call<evidence::ReadPartials, evidence::Partials>;
     READ_PARTIALS = ReadPartials: Call<evidence::ReadPartials, evidence::Partials>;
     READ_CIPHERTEXT = ReadCiphertext: Call<evidence::ReadCiphertext, evidence::Ciphertexts>;
     READ_SESSION_HEADERS = ReadSessionHeaders: Call<evidence::ReadEvidence, Vec<SessionHeader>>;

@@ -11,6 +11,7 @@ use bailiwick_envelope::Canonical;
 use bailiwick_envelope::authorisation::Action;
 use bailiwick_envelope::case::RecallReason;
 use bailiwick_envelope::certificate::{Member, VerifiedCertificate};
+use bailiwick_envelope::extensions::RequestExtensions;
 use bailiwick_envelope::found::{FOUND_FILE, FoundAccounts};
 use bailiwick_envelope::order::{
     FILE_PARTS_BYTES, FILES_BYTES, OrderDocument, SealedDocument, SealedFile,
@@ -249,6 +250,36 @@ impl Intake {
             &self.cluster,
             SubmitWithFiles { submit, files },
         ))
+    }
+
+    /// Submits a request like [`Intake::submit_with_files`], with the list of extensions to which it
+    /// is bound, if it has one.
+    ///
+    /// # Errors
+    /// Returns [`CallFailure`], also if there is a list and a vault runs an earlier release.
+    pub fn submit_extended(
+        &self,
+        (request, extensions): (DisclosureRequest, Option<RequestExtensions>),
+        ticket: Option<OrderTicket>,
+        documents: Vec<SealedDocument>,
+        files: Vec<SealedFile>,
+    ) -> BoxFuture<'_, Result<(RequestView, usize), CallFailure>> {
+        let Some(extensions) = extensions else {
+            return self.submit_with_files(request, ticket, documents, files);
+        };
+        let shard = ShardId::home(request.jurisdiction);
+        let count = files.len();
+        let submit = SubmitRequest {
+            shard,
+            request,
+            ticket,
+            documents,
+        };
+        let message = (SubmitWithFiles { submit, files }, extensions);
+        let submitted = self
+            .cluster
+            .ask_shard(shard, calls::SUBMIT_EXTENDED, &message);
+        Box::pin(submitted.map_ok(move |view| (view, count)))
     }
 
     /// Recalls or withdraws a request: nothing more is released for it.

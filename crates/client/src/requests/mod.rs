@@ -3,6 +3,7 @@
 
 mod account_deletions;
 pub mod case;
+pub mod extensions;
 pub mod holdings;
 pub mod intake;
 pub mod large_files;

@@ -12,6 +12,7 @@ use bailiwick_api::request::{AcknowledgeDelivery, LogAnswer, RequestState, Reque
 use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::release::{PartialPlace, ReleaseIntent};
+use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_threshold::{
     DecapsulationKey, OpenedAccounts, Opening, OpeningError, SelectedRecord, VerifiedPartial,
     open_records_and_accounts,
@@ -26,6 +27,7 @@ use crate::calls;
 use crate::certificates::{CertificatesError, read_certificates};
 use crate::cluster::{CallFailure, Cluster};
 use crate::compat::read_whole_records;
+use crate::extensions::read_extensions;
 use crate::intake::read_request;
 use crate::partitions;
 use crate::receipt::Step;
@@ -220,6 +222,7 @@ impl Recipient {
             {
                 return Err(DiscloseError::OtherRequest(request));
             }
+            read_extensions(&self.cluster, &view.request).await?;
             let certificates = self.certificates(jurisdiction, &view).await?;
             let by_period = by_period(&certificates);
             let mut collected = ReleaseMaterial::default();
@@ -310,7 +313,7 @@ impl Recipient {
         let fetches = collected.records.is_none() && is_there;
         let jurisdiction = view.request.jurisdiction;
         let fetching = fetches.then(|| self.ciphertexts(jurisdiction, view));
-        let asking = asked.map(|id| self.collect(jurisdiction, id, by_period, collected));
+        let asking = asked.map(|id| self.collect(&view.request, id, by_period, collected));
         let fetching = OptionFuture::from(fetching);
         let asking = OptionFuture::from(asking);
         let (opened, fetched, asked) = tokio::join!(opening, fetching, asking);
@@ -323,12 +326,16 @@ impl Recipient {
 
     async fn collect(
         &self,
-        jurisdiction: Jurisdiction,
+        entered: &DisclosureRequest,
         request: RequestId,
         by_period: &ByPeriod<'_>,
         collected: &mut ReleaseMaterial,
     ) -> Result<(), DiscloseError> {
-        let shard = ShardId::home(jurisdiction);
+        let shard = ShardId::home(entered.jurisdiction);
+        let call = match entered.has_extensions() {
+            true => calls::READ_EXTENDED_PARTIALS,
+            false => calls::READ_PARTIALS,
+        };
         let wait_ms = WAIT.as_millis() as u32;
         let message = ReadPartials {
             shard,
@@ -338,7 +345,7 @@ impl Recipient {
         };
         let (_, read) = self
             .cluster
-            .ask_with_name(shard, calls::READ_PARTIALS, &message, WAIT)
+            .ask_with_name(shard, call, &message, WAIT)
             .await?;
         if read.held < collected.known {
             // The leader has changed, and the new leader's list of partials starts from the

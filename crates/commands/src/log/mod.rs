@@ -12,17 +12,19 @@ pub mod open;
 
 use std::path::PathBuf;
 
-use bailiwick_client::TrustFile;
 use bailiwick_client::auditor::{VerifiedLog, read_log};
 use bailiwick_client::named::RequestName;
+use bailiwick_client::{CallFailure, SendError, TrustFile, calls};
 use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::continuation::Continuation;
+use bailiwick_envelope::event::LoggedEvent;
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_envelope::tally::CaseEvent;
+use bailiwick_envelope::theft::TheftDeclaration;
 use bailiwick_service::failure::calls::verification_failure;
 use bailiwick_service::failure::{Failure, OrFail};
 use bailiwick_tlog::{MerkleTree, leaf_hash};
-use bailiwick_types::{Digest, Jurisdiction};
+use bailiwick_types::{Digest, Jurisdiction, ShardId};
 use clap::Subcommand;
 use serde::Serialize;
 
@@ -146,7 +148,8 @@ pub fn run(verb: &LogVerb, global: &GlobalOptions) -> Result<(), Failure> {
             let mut leaves = read_whole(caller, &trust, *jurisdiction).await?.leaves;
             leaves.retain(|(_, leaf)| leaf.content != LeafContent::Padding);
             let skipped = leaves.len().saturating_sub(*lines as usize);
-            print(&leaf_lines(&leaves[skipped..]), caller.output);
+            let thefts = read_theft_declarations(caller, *jurisdiction).await?;
+            print(&event_lines(&leaves[skipped..], &thefts), caller.output);
             Ok(())
         }),
         LogVerb::Verify { code: jurisdiction } => global.with_caller(async |caller| {
@@ -263,15 +266,45 @@ pub fn recompute(log: &VerifiedLog) -> Result<(), RootMismatch> {
 
 /// Converts leaves and their indices into table rows.
 pub fn leaf_lines(leaves: &[(u64, OpenedLeaf)]) -> Vec<LeafLine> {
-    let line = |(index, leaf): &(u64, OpenedLeaf)| LeafLine {
-        index: *index,
-        logged_at: leaf.logged_at.to_string(),
-        kind: leaf.content.kind().as_str(),
-        request: leaf
-            .content
-            .request()
-            .map(|request| request.to_string()[..8].to_owned()),
-        says: describe(&leaf.content),
+    event_lines(leaves, &[])
+}
+
+/// Reads the declarations behind the leaves of thefts. Vaults of earlier releases keep none.
+async fn read_theft_declarations(
+    caller: &Caller,
+    jurisdiction: Jurisdiction,
+) -> Result<Vec<TheftDeclaration>, Failure> {
+    let home = ShardId::home(jurisdiction);
+    match caller
+        .cluster
+        .send(home, calls::READ_THEFT_DECLARATIONS, &home)
+        .await
+    {
+        Err(SendError::TooOld(_)) => Ok(Vec::new()),
+        reply => reply
+            .map_err(CallFailure::from)
+            .or_fail(format!("could not read the thefts of {jurisdiction}")),
+    }
+}
+
+fn event_lines(leaves: &[(u64, OpenedLeaf)], thefts: &[TheftDeclaration]) -> Vec<LeafLine> {
+    let line = |(index, leaf): &(u64, OpenedLeaf)| {
+        let event = LoggedEvent::of(&leaf.content, thefts);
+        LeafLine {
+            index: *index,
+            logged_at: leaf.logged_at.to_string(),
+            kind: event.kind(),
+            request: leaf
+                .content
+                .request()
+                .map(|request| request.to_string()[..8].to_owned()),
+            says: match event {
+                LoggedEvent::Theft(declaration) => {
+                    format!("{} declares stolen: {}", declaration.by, declaration.theft)
+                }
+                _ => describe(&leaf.content),
+            },
+        }
     };
     leaves.iter().map(line).collect()
 }

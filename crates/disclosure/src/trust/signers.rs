@@ -3,6 +3,8 @@
 
 use std::collections::BTreeSet;
 
+use bailiwick_envelope::extensions::ExtendedRoster;
+use bailiwick_envelope::pseudonym_keys::KeySuccessor;
 use bailiwick_envelope::signers::{Grant, Right, SignerRoster, Signers};
 use bailiwick_envelope::statement::Stated;
 use bailiwick_threshold::PseudonymKey;
@@ -108,8 +110,7 @@ impl MemberKeys {
     ) -> Result<SignerRoster, KeysError> {
         let seat = self.seat(trust)?;
         let mut signers = trust.signers.clone();
-        let successors = pseudonyms.into_iter().flat_map(PseudonymKey::successors);
-        signers.grants.extend(successors.map(|key| key.to_grant()));
+        signers.add_released_successors(&successors_of(pseudonyms));
         Ok(SignerRoster::sign(
             (trust.jurisdiction, &trust.origin),
             (seat.role, seat.slot),
@@ -118,4 +119,19 @@ impl MemberKeys {
             self.signing_key(),
         ))
     }
+
+    /// Signs a list of signers again with this member's extensions. Returns `None` if it has none.
+    pub fn extend_roster(
+        &self,
+        roster: &SignerRoster,
+        pseudonyms: Option<&PseudonymKey>,
+    ) -> Option<ExtendedRoster> {
+        let extensions = ExtendedRoster::extensions_for(&successors_of(pseudonyms));
+        (!extensions.is_empty())
+            .then(|| ExtendedRoster::sign(roster.clone(), extensions, self.signing_key()))
+    }
+}
+
+fn successors_of(pseudonyms: Option<&PseudonymKey>) -> Vec<KeySuccessor> {
+    pseudonyms.map_or_else(Vec::new, |key| key.successors().collect())
 }

@@ -6,6 +6,7 @@ pub mod certificate;
 pub mod departed_members;
 pub(crate) mod effective_threshold;
 pub mod enrolment;
+pub(crate) mod extended_roster;
 pub mod offer;
 pub mod people;
 pub mod resupply;

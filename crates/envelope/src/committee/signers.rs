@@ -205,7 +205,7 @@ impl SignerRoster {
         )
     }
 
-    fn encode_fields(&self, encoder: &mut Encoder) {
+    pub(super) fn encode_fields(&self, encoder: &mut Encoder) {
         encoder
             .text(self.jurisdiction.as_str())
             .text(&self.origin)

@@ -1,13 +1,16 @@
 //! The declaration that a backend or an edge has been stolen since a given time
 //! (docs/operations.md, "A stolen backend or edge").
 
+use std::collections::BTreeSet;
 use std::fmt;
 use std::time::Duration;
 
-use bailiwick_types::{Name, Timestamp};
+use bailiwick_types::{Name, ShardId, Timestamp};
 use serde::{Deserialize, Serialize};
 
+use crate::authorisation::{Action, Authorisation};
 use crate::encoding::Encoder;
+use crate::people::TrustedOperator;
 
 /// How long after a declaration an edge may still accept a stolen backend's records.
 const EDGES_LEARN_WITHIN: Duration = Duration::from_secs(60);
@@ -109,4 +112,67 @@ impl DeclaredTheft {
                 Sender::Edge => self.theft.name == *edge,
             }
     }
+}
+
+/// One operator's declaration of a theft.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct TheftDeclaration {
+    /// The statement.
+    pub theft: Theft,
+    /// The operator.
+    pub by: Name,
+    /// The origin that the group's log had at the time, which the signature names.
+    pub origin: String,
+    /// The operator's signature. It is `None` if the jurisdiction requires no signatures.
+    pub signature: Option<Authorisation>,
+}
+
+impl TheftDeclaration {
+    /// Creates a declaration without a signature.
+    pub fn new(theft: Theft, by: Name, origin: String) -> Self {
+        Self {
+            theft,
+            by,
+            origin,
+            signature: None,
+        }
+    }
+}
+
+impl Theft {
+    /// Returns whether two of `operators` have signed this statement for `shard`. `origin` is that
+    /// of any log of the cluster, because only its trust domain counts.
+    pub fn is_signed_by_two(
+        &self,
+        declarations: &[TheftDeclaration],
+        (origin, shard): (&str, ShardId),
+        operators: &[TrustedOperator],
+    ) -> bool {
+        let action = Action::DeclareTheft(self.clone());
+        let signers: BTreeSet<&Name> = declarations
+            .iter()
+            .filter(|declaration| declaration.theft == *self)
+            .filter(|declaration| declaration.origin.split('/').next() == origin.split('/').next())
+            .filter_map(|declaration| {
+                let signature = declaration.signature.as_ref()?;
+                let operator = operators.iter().find(|known| known.key == signature.key)?;
+                let verified = signature.verify((&declaration.origin, shard), &action);
+                verified.is_ok().then_some(&operator.person)
+            })
+            .collect();
+        signers.len() >= 2
+    }
+}
+
+/// What the declaration of a theft would do in one partition.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct TheftPreview {
+    /// The services of the theft's kind that the partition's leader knows.
+    pub known_names: BTreeSet<Name>,
+    /// The number of records that would be marked, including those that have since been erased.
+    pub records: u64,
+    /// Whether the vault stopped counting at its limit.
+    pub has_more: bool,
 }

@@ -12,6 +12,7 @@ pub mod letter_case;
 pub mod notice;
 pub mod order;
 pub mod panel;
+pub(crate) mod properties;
 pub mod refusal;
 pub mod release;
 pub mod request;

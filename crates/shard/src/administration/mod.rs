@@ -12,4 +12,5 @@ pub(crate) mod passkey_changes;
 pub(crate) mod pseudonym_keys;
 pub(crate) mod root;
 pub(crate) mod signed;
+pub(crate) mod theft_preview;
 pub(crate) mod thefts;

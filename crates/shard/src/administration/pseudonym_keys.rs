@@ -4,14 +4,12 @@
 //! The invariant is that no open hold, and no request at its entry, covers a minute in which a key
 //! that it does not name is in use.
 
-use bailiwick_envelope::pseudonym_keys::{
-    KEYS, KeySuccessor, NOTICE, ScheduledKey, key_at, last_minute, marked_keys,
-};
+use bailiwick_envelope::pseudonym_keys::{KEYS, NOTICE, ScheduledKey, key_at, last_minute};
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_types::Minute;
 use bailiwick_types::store::{ReadStore, StoreError};
 
-use super::root::root;
+use super::root::agreed_successors;
 use crate::compat::Feature;
 use crate::holds;
 use crate::machine::{Machine, Stop};
@@ -27,16 +25,13 @@ pub fn schedule(store: &dyn ReadStore) -> Result<Vec<ScheduledKey>, StoreError> 
     Ok(read(store, PSEUDONYM_KEYS, &[])?.unwrap_or_default())
 }
 
-/// Schedules the successors that are new in the root. A key stays even if it leaves the root, because
+/// Schedules the successors on which the approvers newly agree. A key stays even if they drop it, because
 /// records may have been stored under it.
 pub(crate) fn follow_root(machine: &mut Machine<'_>) -> Result<(), StoreError> {
     if machine.state.shard.partition != 0 || !machine.has(Feature::PseudonymKeys)? {
         return Ok(());
     }
-    let grants = root(machine.reader())?.map(|root| root.signers.grants);
-    let mut agreed: Vec<KeySuccessor> = (grants.iter().flatten())
-        .filter_map(KeySuccessor::from_grant)
-        .collect();
+    let mut agreed = agreed_successors(machine)?;
     agreed.sort();
     let mut keys = schedule(machine.reader())?;
     let known = keys.len();
@@ -64,7 +59,7 @@ pub(crate) fn bring_forward(machine: &mut Machine<'_>) -> Result<(), StoreError>
     for id in holds::open(machine.reader())? {
         if let Some(hold) = holds::load(machine.reader(), id)? {
             let end = Minute(last_minute(&hold.order.scope).0.saturating_add(1));
-            covered.push((marked_keys(&hold.order.salt), end));
+            covered.push((hold.order.pseudonym_keys(), end));
         }
     }
     for entry in &mut keys {

@@ -4,9 +4,13 @@
 //! Only the approvers of the newest key certificate have a say. Each certificate keeps a quorum of
 //! each committee from the one before, so every root goes back to the first committees.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::authorisation::VALID_FOR;
+use bailiwick_envelope::extensions::ExtendedRoster;
 use bailiwick_envelope::leaf::LeafContent;
+use bailiwick_envelope::pseudonym_keys::KeySuccessor;
 use bailiwick_envelope::signers::{Root, SignerRoster, Signers};
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Role, Slot};
@@ -20,7 +24,7 @@ use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::rejection::SignerRejection;
 use crate::state::rows::{MemberRow, parse, read, write};
-use crate::state::tables::{ROOT, SIGNER_ROSTERS, member_key};
+use crate::state::tables::{ROOT, ROSTER_EXTENSIONS, SIGNER_ROSTERS, member_key};
 
 /// The list of accepted signers that a slot's approver sent last, with that approver's key.
 #[derive(Serialize, Deserialize)]
@@ -50,17 +54,43 @@ pub fn rosters(store: &dyn ReadStore) -> Result<Vec<SignerRoster>, StoreError> {
         .collect()
 }
 
+/// Works like [`rosters`], and returns each list with its extensions.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn extended_rosters(store: &dyn ReadStore) -> Result<Vec<ExtendedRoster>, StoreError> {
+    rosters(store)?
+        .into_iter()
+        .map(|roster| with_extensions(store, roster))
+        .collect()
+}
+
+fn with_extensions(
+    store: &dyn ReadStore,
+    roster: SignerRoster,
+) -> Result<ExtendedRoster, StoreError> {
+    let key = member_key(&[], roster.role, roster.slot, &[]);
+    let extensions = read(store, ROSTER_EXTENSIONS, &key)?.unwrap_or_default();
+    Ok(ExtendedRoster::new(roster, extensions))
+}
+
 /// Stores an approver's list of accepted signers, and logs the root if that list changes it. This
 /// also works during a freeze, so that a stolen key can be removed before the freeze ends.
-pub(crate) fn publish(machine: &mut Machine<'_>, roster: SignerRoster) -> Result<Outcome, Stop> {
+pub(crate) fn publish(
+    machine: &mut Machine<'_>,
+    extended: ExtendedRoster,
+) -> Result<Outcome, Stop> {
+    let roster = &extended.roster;
     let role = roster.role;
     let slot = roster.slot;
-    let is_valid = is_for_here(machine, &roster) && roster.signers.is_bounded();
+    let is_valid = is_for_here(machine, roster)
+        && roster.signers.is_bounded()
+        && extended.key_successors().is_ok();
     let member = occupant_key(machine, role, slot)?
-        .filter(|member| is_valid && roster.verify(member).is_ok())
+        .filter(|member| is_valid && extended.verify(member).is_ok())
         .ok_or(SignerRejection::Roster { role, slot })?;
     let known = current_signer_roster(machine, role, slot)?;
-    if known.is_some_and(|known| known != roster && known.issued_at >= roster.issued_at)
+    if known.is_some_and(|known| known != *roster && known.issued_at >= roster.issued_at)
         || roster.issued_at > machine.stamp.plus(VALID_FOR)
     {
         return Err(SignerRejection::RosterTime.into());
@@ -69,6 +99,12 @@ pub(crate) fn publish(machine: &mut Machine<'_>, roster: SignerRoster) -> Result
     // unadopted.
     adopt(machine, Feature::SignedCommands.version())?;
     let key = member_key(&[], role, slot, &[]);
+    if !extended.extensions.is_empty() {
+        write(machine.store, ROSTER_EXTENSIONS, &key, &extended.extensions)?;
+    } else if machine.reader().get(ROSTER_EXTENSIONS, &key)?.is_some() {
+        machine.store.delete(ROSTER_EXTENSIONS, &key)?;
+    }
+    let roster = extended.roster;
     write(
         machine.store,
         SIGNER_ROSTERS,
@@ -164,4 +200,35 @@ fn committee_signers(
         lists.extend(current_signer_roster(machine, role, slot)?.map(|roster| roster.signers));
     }
     Ok((usize::from(threshold.needed()), lists))
+}
+
+/// Returns the successors of the pseudonym key that a quorum of each committee lists.
+pub(super) fn agreed_successors(machine: &Machine<'_>) -> Result<Vec<KeySuccessor>, StoreError> {
+    let store = machine.reader();
+    if !machine.has(Feature::Extensions)? {
+        return Ok(root(store)?.map_or_else(Vec::new, |root| root.signers.released_successors()));
+    }
+    let mut agreed = committee_successors(machine, Role::Workflow)?;
+    let others = committee_successors(machine, Role::LegalReview)?;
+    agreed.retain(|key| others.contains(key));
+    Ok(agreed)
+}
+
+/// Returns the successors that a quorum of one committee lists.
+fn committee_successors(
+    machine: &Machine<'_>,
+    role: Role,
+) -> Result<Vec<KeySuccessor>, StoreError> {
+    let threshold = first_period(machine.reader(), machine.state.certificates)?.threshold(role);
+    let mut votes: BTreeMap<KeySuccessor, BTreeSet<Slot>> = BTreeMap::new();
+    for slot in threshold.slots() {
+        if let Some(roster) = current_signer_roster(machine, role, slot)? {
+            let listed = with_extensions(machine.reader(), roster)?.key_successors();
+            for key in listed.unwrap_or_default() {
+                votes.entry(key).or_default().insert(slot);
+            }
+        }
+    }
+    votes.retain(|_, slots| slots.len() >= usize::from(threshold.needed()));
+    Ok(votes.into_keys().collect())
 }

@@ -172,6 +172,10 @@ impl VerifiedSignature {
     /// Records the signature as used, and deletes some that have expired.
     pub(crate) fn spend(self, machine: &mut Machine<'_>) -> Result<(), StoreError> {
         proofs::remember(machine, &self.action, &self.proof)?;
+        if let (Action::DeclareTheft(theft), Proof::Signature(signed)) = (&self.action, self.proof)
+        {
+            super::thefts::keep_signature(machine, theft, signed)?;
+        }
         mark_used(machine, &self.key)
     }
 }

@@ -5,24 +5,27 @@
 //! arrival, and are compared with the declared thefts whenever they are read. It only restricts, so
 //! it takes effect at once, also during a freeze. Each partition counts its own two operators.
 
-use bailiwick_envelope::leaf::LeafContent;
-use bailiwick_envelope::theft::{DeclaredTheft, Sender, Theft};
-use bailiwick_envelope::{HashTag, hash};
+use bailiwick_envelope::authorisation::Authorisation;
+use bailiwick_envelope::theft::{DeclaredTheft, Sender, Theft, TheftDeclaration};
+use bailiwick_envelope::{Canonical, sha256};
 use bailiwick_types::limits::SESSION_GRACE;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Name, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use super::changes::CONFIRM_WITHIN;
+use crate::compat::Feature;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::records::numbers::checks::Place;
 use crate::rejection::{BlockRejection, ChangeRejection, Rejection};
-use crate::state::rows::{SessionRow, read, write};
+use crate::state::rows::{SessionRow, parse, read, write};
 use crate::state::tables::{THEFTS, sessions};
 
 const DECLARED: &[u8] = b"declared";
 const PROPOSED: &[u8] = b"proposed";
+/// The key prefix of the operators' declarations.
+const DECLARATIONS: &[u8] = b"by";
 /// The number of one operator's declarations that may wait for a second operator.
 const PROPOSALS_PER_OPERATOR: usize = 32;
 
@@ -63,10 +66,9 @@ pub(crate) fn declare(machine: &mut Machine<'_>, theft: Theft) -> Result<Outcome
         let limit = PROPOSALS_PER_OPERATOR;
         return Err(ChangeRejection::TooMany { limit }.into());
     }
-    let digest = hash(HashTag::CommandKey, |e| {
-        theft.encode(e).text(by.as_str());
-    });
-    machine.log(LeafContent::Enrolment { digest })?;
+    let declaration = callers_declaration(machine, theft.clone());
+    machine.log(declaration.leaf())?;
+    keep_declaration(machine, &declaration)?;
     if let Some(first) = first {
         proposals.remove(first);
         thefts.push(DeclaredTheft::new(theft, at));
@@ -76,6 +78,45 @@ pub(crate) fn declare(machine: &mut Machine<'_>, theft: Theft) -> Result<Outcome
     }
     write(machine.store, THEFTS, PROPOSED, &proposals)?;
     Ok(Outcome::Accepted)
+}
+
+fn callers_declaration(machine: &Machine<'_>, theft: Theft) -> TheftDeclaration {
+    TheftDeclaration::new(theft, machine.by.clone(), machine.state.origin.clone())
+}
+
+fn keep_declaration(
+    machine: &mut Machine<'_>,
+    declaration: &TheftDeclaration,
+) -> Result<(), StoreError> {
+    if !machine.has(Feature::TheftDeclarations)? {
+        return Ok(());
+    }
+    let key = [DECLARATIONS, &sha256(&declaration.leaf().to_bytes()).0].concat();
+    write(machine.store, THEFTS, &key, declaration)
+}
+
+/// Keeps the signature of an accepted declaration, so that edges can verify it. Operators can thus
+/// also sign a theft again that an earlier release has stored without signatures.
+pub(super) fn keep_signature(
+    machine: &mut Machine<'_>,
+    theft: &Theft,
+    signature: Authorisation,
+) -> Result<(), StoreError> {
+    let mut declaration = callers_declaration(machine, theft.clone());
+    declaration.signature = Some(signature);
+    keep_declaration(machine, &declaration)
+}
+
+/// Returns each operator's declarations, including those that no second operator has made.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn declarations(store: &dyn ReadStore) -> Result<Vec<TheftDeclaration>, StoreError> {
+    store
+        .scan_prefix(THEFTS, DECLARATIONS, usize::MAX)?
+        .iter()
+        .map(|(_, row)| parse(THEFTS, row))
+        .collect()
 }
 
 /// Gives a new partition the thefts that were declared before it was added.
@@ -136,10 +177,11 @@ pub(crate) fn is_suspect(
     }
     let key = position.session.to_be_bytes();
     let session: Option<SessionRow> = read(store, sessions(period), &key)?;
-    Ok(session.is_some_and(|session| {
-        let until = session.expires_at.plus(SESSION_GRACE);
-        thefts
-            .iter()
-            .any(|theft| theft.may_have_stored(&session.edge, session.committed_at, until))
-    }))
+    Ok(session.is_some_and(|session| thefts.iter().any(|theft| marks_session(theft, &session))))
+}
+
+/// Returns whether a thief may have sent records of this session.
+pub(super) fn marks_session(theft: &DeclaredTheft, session: &SessionRow) -> bool {
+    let until = session.expires_at.plus(SESSION_GRACE);
+    theft.may_have_stored(&session.edge, session.committed_at, until)
 }

@@ -6,8 +6,11 @@
 //! 1. [`CommandBody::is_unreadable_by_earlier_builds`] applies before the shard's state is read.
 //! 2. [`check_content`] applies after a retry has been recognised and the signature verified.
 
+use bailiwick_envelope::extensions::RequestExtensions;
 use bailiwick_envelope::found::FOUND_FILE;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
+use bailiwick_policy::intake_note::INTAKE_NOTE_FILE;
+use bailiwick_types::codec;
 
 use super::adopted::adopted;
 use super::wire::{CommandBody, has_seals};
@@ -188,10 +191,24 @@ pub(crate) fn into_job(machine: &Machine<'_>, body: CommandBody) -> Result<Job, 
             order,
             files: Vec::new(),
             file_limit: FOUND_FILE,
+            extensions: None,
         },
-        Wire::EnterWithFiles(entry) => enter_with_files(*entry, FOUND_FILE),
+        Wire::EnterWithFiles(entry) => enter_with_files(*entry, FOUND_FILE, None),
         // A search's follow-up may have one more file, which shows the subject that it found.
-        Wire::EnterSearch(entry) => enter_with_files(*entry, FOUND_FILE + 1),
+        Wire::EnterSearch(entry) => enter_with_files(*entry, FOUND_FILE + 1, None),
+        Wire::EnterExtended(extended) => {
+            let (entry, extensions) = *extended;
+            enter_with_files(entry, FOUND_FILE + 1, Some(extensions))
+        }
+        Wire::NoteRequest(request, note) => Job::KeepNote(request, Some(note)),
+        Wire::KeepFilePart { request, part }
+            if (part.number, part.part) == (INTAKE_NOTE_FILE, 0)
+                && machine.has(Feature::PseudonymKeys)? =>
+        {
+            Job::KeepNote(request, codec::decode(&part.bytes).ok())
+        }
+        Wire::PublishSigners(roster) => Job::PublishSigners(Box::new((*roster).into())),
+        Wire::PublishExtendedSigners(roster) => Job::PublishSigners(roster),
         Wire::StateCase { statement } => Job::StateCase {
             statement,
             service: None,
@@ -237,7 +254,6 @@ pub(crate) fn into_job(machine: &Machine<'_>, body: CommandBody) -> Result<Job, 
         Wire::Settle => Job::Settle,
         Wire::Freeze { reason } => Job::Freeze { reason },
         Wire::Unfreeze => Job::Unfreeze,
-        Wire::PublishSigners(roster) => Job::PublishSigners(roster),
         Wire::DeclareTheft(theft) => Job::DeclareTheft(theft),
         // `apply` has already handled this command, unless it came inside a signed one.
         Wire::RecordLoss { .. } => return Err(Rejection::Malformed.into()),
@@ -322,10 +338,15 @@ pub(crate) fn into_job(machine: &Machine<'_>, body: CommandBody) -> Result<Job, 
     })
 }
 
-fn enter_with_files(entry: OrderWithFiles, file_limit: u8) -> Job {
+fn enter_with_files(
+    entry: OrderWithFiles,
+    file_limit: u8,
+    extensions: Option<RequestExtensions>,
+) -> Job {
     Job::EnterOrder {
         order: Box::new(entry.order),
         files: entry.files,
         file_limit,
+        extensions,
     }
 }

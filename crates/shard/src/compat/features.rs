@@ -264,4 +264,8 @@ features! {
 
     /// The home group keeps a Merkle tree of its blocks, and logs its root within ten minutes.
     BlockTree = 18,
+    /// Requests and lists of signers can have extensions, and intake's notes have their own command.
+    Extensions = 18,
+    /// A shard keeps each operator's declaration of a theft, with its signature.
+    TheftDeclarations = 18,
 }

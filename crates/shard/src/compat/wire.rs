@@ -13,6 +13,7 @@ use bailiwick_envelope::consent::PasskeyConsent;
 use bailiwick_envelope::continuation::Continuation;
 use bailiwick_envelope::ending::Ending;
 use bailiwick_envelope::erasure::ErasureStep;
+use bailiwick_envelope::extensions::{ExtendedRoster, RequestExtensions};
 use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::hold::{HoldDecision, SignedHoldDecision};
 use bailiwick_envelope::numbers::NumberTag;
@@ -31,6 +32,7 @@ use bailiwick_envelope::signers::SignerRoster;
 use bailiwick_envelope::statement::CaseStatement;
 use bailiwick_envelope::theft::Theft;
 use bailiwick_envelope::{Canonical, EncapsulationKey, IdentityKey, Signature};
+use bailiwick_policy::intake_note::IntakeNote;
 use bailiwick_policy::register::AuthorityEntry;
 use bailiwick_types::codec::{self, CodecError};
 use bailiwick_types::{
@@ -615,6 +617,12 @@ pub enum CommandBody {
     },
     /// The home group tells another partition that the jurisdiction has grown.
     CopyLayout(CopiedLayout),
+    /// Intake enters a request of any kind with its files and its list of extensions.
+    EnterExtended(Box<(OrderWithFiles, RequestExtensions)>),
+    /// Intake states a fact about a request.
+    NoteRequest(RequestId, IntakeNote),
+    /// Like [`CommandBody::PublishSigners`], for a list that has extensions.
+    PublishExtendedSigners(Box<ExtendedRoster>),
 }
 
 impl CommandBody {

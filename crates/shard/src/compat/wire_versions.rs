@@ -162,6 +162,9 @@ impl CommandBody {
             | Self::DeleteAccountAt { .. } => Feature::OrderedEvents,
             Self::DeclareTheft(_) => Feature::DeclaredThefts,
             Self::Grow { .. } | Self::CopyLayout(_) => Feature::Growth,
+            Self::EnterExtended(_) | Self::NoteRequest(..) | Self::PublishExtendedSigners(_) => {
+                Feature::Extensions
+            }
             Self::RecordLoss { .. } => Feature::Losses,
             Self::KeepObjection { .. } => Feature::SealedObjections,
         }

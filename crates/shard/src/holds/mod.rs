@@ -25,7 +25,6 @@ use bailiwick_envelope::hold::{
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_envelope::proposal::PreservationTerms;
-use bailiwick_envelope::pseudonym_keys::marked_keys;
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_envelope::ticket::{OfficerSignature, OrderTicket, TicketError};
 use bailiwick_policy::AuthorityEntry;
@@ -235,7 +234,7 @@ pub(crate) fn store_new_hold(
         .preservation
         .ok_or(HoldRejection::NoTerms)?;
     check_order(machine, &order, &terms)?;
-    pseudonym_keys::check_scope(machine, &order.scope, marked_keys(&order.salt))?;
+    pseudonym_keys::check_scope(machine, &order.scope, order.pseudonym_keys())?;
     check_origin(machine, &order, &origin)?;
     let open = machine.reader().scan_prefix(HOLD_ENDS, &[], HOLDS_LIMIT)?;
     if open.len() >= HOLDS_LIMIT {

@@ -46,8 +46,9 @@ pub use crate::administration::changes::{
 pub use crate::administration::consents::{deletion_obstacle, unfreeze_obstacle};
 pub use crate::administration::enrolment::all_enrolments as enrolments;
 pub use crate::administration::pseudonym_keys::schedule as pseudonym_keys;
-pub use crate::administration::root::{root, rosters as signer_rosters};
-pub use crate::administration::thefts::declared as thefts;
+pub use crate::administration::root::{extended_rosters, root, rosters as signer_rosters};
+pub use crate::administration::theft_preview::preview as preview_theft;
+pub use crate::administration::thefts::{declarations as theft_declarations, declared as thefts};
 pub use crate::compat::adopted::adopted as adopted_version;
 pub use crate::holds::guard::kept_by_requests;
 pub use crate::holds::{count_ending as holds_ending, load as hold, open_count as open_holds};
@@ -90,6 +91,7 @@ pub use requests::{
     request_state, requests, requests_about, requests_named, selected, whole_records,
 };
 
+pub use crate::requests::extensions::request_extensions;
 pub use crate::requests::file_parts::cover_note_part;
 pub use crate::requests::history::history;
 pub use crate::requests::objections::sealed_objection;

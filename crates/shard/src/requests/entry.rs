@@ -6,6 +6,7 @@
 //! caller may enter in another's name, and the service's claim is recorded in the audit log.
 
 use bailiwick_envelope::change::EnteredFor;
+use bailiwick_envelope::extensions::RequestExtensions;
 use bailiwick_envelope::hold::HoldOrder;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::order::SealedFile;
@@ -14,7 +15,7 @@ use bailiwick_types::limits::REQUEST_LIFETIME;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Digest, Name};
 
-use super::submission;
+use super::{extensions, submission};
 use crate::administration::enrolment::{Kind, find};
 use crate::holds;
 use crate::machine::{Machine, Stop};
@@ -48,6 +49,7 @@ pub(crate) fn enter_order(
     order: SubmittedOrder,
     files: &[SealedFile],
     file_limit: u8,
+    list: Option<&RequestExtensions>,
 ) -> Result<Outcome, Stop> {
     let request = &order.request;
     let id = request.id();
@@ -61,7 +63,9 @@ pub(crate) fn enter_order(
         return Err(RequestRejection::Lifetime { latest }.into());
     }
     submission::check_files(files, file_limit)?;
+    extensions::check(machine, request, list)?;
     let outcome = submission::take_order(machine, order)?;
+    extensions::keep(machine, &id, list)?;
     submission::keep_files(machine, &id, files)?;
     log_person(machine, id.0, person)?;
     Ok(outcome)

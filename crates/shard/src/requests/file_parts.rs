@@ -7,14 +7,11 @@
 use bailiwick_envelope::order::{
     ATTACHMENTS, COVER_NOTE_FILE, FILE_PART_BYTES, FILE_PARTS_BYTES, FilePart,
 };
-use bailiwick_policy::intake_note::INTAKE_NOTE_FILE;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Name, RequestId};
 
 use super::entry::has_entered;
-use super::intake_notes;
 use super::triage::illegal_event;
-use crate::compat::Feature;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::rejection::{CaseRejection, RequestRejection};
@@ -58,9 +55,6 @@ pub(crate) fn store_part(
     part: &FilePart,
 ) -> Result<Outcome, Stop> {
     let row = requests::load(machine.reader(), &id)?.ok_or(RequestRejection::Unknown(id))?;
-    if (part.number, part.part) == (INTAKE_NOTE_FILE, 0) && machine.has(Feature::PseudonymKeys)? {
-        return intake_notes::store_note(machine, &row, &part.bytes);
-    }
     if !has_entered(
         machine.reader(),
         &id.0,

@@ -9,7 +9,7 @@ use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_policy::intake_note::{Aliases, INTAKE_NOTE_FILE, IntakeNote};
 use bailiwick_types::limits::NOTICE_AWAITED;
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{RequestId, Timestamp, codec};
+use bailiwick_types::{RequestId, Timestamp};
 
 use super::entry::{check_service, has_entered};
 use super::file_parts::part_key;
@@ -18,20 +18,20 @@ use super::triage::illegal_event;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::rejection::{CaseRejection, RequestRejection};
-use crate::state::rows::{RequestRow, parse, read, write};
+use crate::state::rows::{parse, read, write};
 use crate::state::tables::{FILES, NOTICES};
 
-/// Checks and stores an encoded note from an enrolled intake service.
+/// Checks and stores a note from an enrolled intake service.
 pub(crate) fn store_note(
     machine: &mut Machine<'_>,
-    row: &RequestRow,
-    note: &[u8],
+    id: RequestId,
+    note: Option<IntakeNote>,
 ) -> Result<Outcome, Stop> {
+    let row = super::load(machine.reader(), &id)?.ok_or(RequestRejection::Unknown(id))?;
     check_service(machine)?;
     let request = &row.request;
-    match codec::decode(note).map_err(|_| RequestRejection::Files)? {
+    match note.ok_or(RequestRejection::Files)? {
         IntakeNote::Aliases(aliases) => {
-            let id = request.id();
             if !has_entered(machine.reader(), &id.0, &request.entered_by, &machine.by)? {
                 return Err(CaseRejection::Person(machine.by.clone()).into());
             }

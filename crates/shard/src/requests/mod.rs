@@ -7,6 +7,7 @@ pub(crate) mod decisions;
 pub(crate) mod delivery;
 pub(crate) mod entry;
 pub(crate) mod evidence;
+pub(crate) mod extensions;
 pub(crate) mod file_parts;
 pub(crate) mod history;
 pub(crate) mod intake_notes;

@@ -112,9 +112,11 @@
 //!                              one of these, then " by cohort"              CohortRow
 //! 113   -    DAILY_SIZES       day u64                                      SizeRow
 //! 114   -    THEFTS            "declared" or "proposed"                     a list of DeclaredTheft or Proposal
+//!                              "by" | hash of theft and operator 32         TheftDeclaration
 //! 115   -    DELETION_SOURCES  hash of subject 32                           a list of Deletion
 //! 116   -    LOSSES            "open" or "closed"                           its start, or a list of Loss
 //! 130   -    SIGNER_ROSTERS    role u8 | slot u8                            RosterRow
+//! 141   -    ROSTER_EXTENSIONS role u8 | slot u8                            Extensions
 //! 131   -    ROOT              (empty)                                      Root
 //! 132   -    USED_SIGNATURES   expiry u64 | hash of the signature 32        (empty)
 //! 133   -    CONSENTS          topic                                        names with log times
@@ -231,6 +233,7 @@ pub(crate) const THEFTS: Table = Table::new(114);
 pub(crate) const DELETION_SOURCES: Table = Table::new(115);
 pub(crate) const LOSSES: Table = Table::new(116);
 pub(crate) const SIGNER_ROSTERS: Table = Table::new(130);
+pub(crate) const ROSTER_EXTENSIONS: Table = Table::new(141);
 pub(crate) const ROOT: Table = Table::new(131);
 pub(crate) const USED_SIGNATURES: Table = Table::new(132);
 pub(crate) const CONSENTS: Table = Table::new(133);

@@ -322,6 +322,7 @@ fn stories() -> Vec<World> {
         people_with_passkeys::signed(),
         searches::searched().0,
         crate::signed::history(),
+        crate::extensions::history(),
         crate::home_proofs::history(),
     ];
     worlds.extend(partitions());

@@ -20,6 +20,7 @@ mod deletions;
 mod directory;
 mod entries;
 mod erasures;
+mod extensions;
 mod finding;
 mod growth;
 mod held_model;

@@ -23,7 +23,7 @@ use crate::holds::{agree, order, place};
 use crate::orders::{person, triaged};
 use crate::world::*;
 
-const ORIGIN: &str = "bailiwick.example/FR";
+pub const ORIGIN: &str = "bailiwick.example/FR";
 
 pub fn grant(right: Right, who: &str) -> Grant {
     Grant::new(right, name(who), IdentityKey::of(&person(who)))
@@ -64,7 +64,7 @@ pub fn trust(world: &mut World, grants: BTreeSet<Grant>) {
     publish(world, &members(), &Signers::new(grants, 1));
 }
 
-fn rooted() -> World {
+pub fn rooted() -> World {
     let mut world = World::governed();
     world.seat_panel();
     crate::retention::write(&mut world, &[1, 2], 1);

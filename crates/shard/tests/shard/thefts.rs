@@ -1,6 +1,7 @@
 //! Tests what changes when two operators declare a backend or an edge stolen, and what stays.
 
 use bailiwick_envelope::ending::{Ending, EndingKind};
+use bailiwick_envelope::event::LoggedEvent;
 use bailiwick_envelope::numbers::{NumberEnd, NumberTag};
 use bailiwick_envelope::rank::{EventTime, Rank};
 use bailiwick_envelope::theft::{Sender, Theft};
@@ -164,4 +165,69 @@ fn a_number_that_may_be_forged_ends_none_in_another_jurisdiction() {
     world.wait(120);
     store(&mut world, Some(3), ago(5).start());
     assert_eq!(successor(&mut world), Some(ago(5)));
+}
+
+#[test]
+fn an_auditor_sees_each_signed_declaration_as_a_theft() {
+    let mut world = crate::signed::rooted();
+    world.adopt();
+    let first = query::log_size(&world.store).unwrap();
+    let theft = Theft::new(Sender::Backend, "backend-1".parse().unwrap(), START);
+    for operator in ["olga", "omar"] {
+        let body = CommandBody::DeclareTheft(theft.clone());
+        assert_eq!(
+            crate::signed::send(&mut world, operator, body),
+            Outcome::Accepted
+        );
+    }
+    let declarations = query::theft_declarations(&world.store).unwrap();
+    let group = (crate::signed::ORIGIN, world.shard);
+    let action = bailiwick_envelope::authorisation::Action::DeclareTheft(theft);
+    let mut operators = Vec::new();
+    for (leaf, index) in query::leaves(&world.store, 0, 1024)
+        .unwrap()
+        .iter()
+        .zip(0..)
+    {
+        let event = LoggedEvent::of(&leaf.content, &declarations);
+        assert_eq!(event.kind() == "theft", index >= first);
+        if let LoggedEvent::Theft(declaration) = event {
+            declaration
+                .signature
+                .unwrap()
+                .verify(group, &action)
+                .unwrap();
+            operators.push(declaration.by.to_string());
+        }
+    }
+    assert_eq!(operators, ["olga", "omar"]);
+}
+
+#[test]
+fn a_preview_counts_the_records_that_a_theft_would_mark() {
+    let mut world = World::ready();
+    world.adopt();
+    let mut session = world.open("edge-1", 1);
+    for count in [3, 2] {
+        let records = world.records_of(1, count);
+        assert!(world.append(&mut session, records).is_empty());
+    }
+    let preview = |world: &World, sender, id: &str, since| {
+        let theft = Theft::new(sender, id.parse().unwrap(), since);
+        query::preview_theft(&world.store, &theft, world.now).unwrap()
+    };
+    assert_eq!(
+        preview(&world, Sender::Backend, "backend-1", START).records,
+        5
+    );
+    assert_eq!(preview(&world, Sender::Edge, "edge-1", START).records, 5);
+    let misspelt = preview(&world, Sender::Edge, "egde-1", START);
+    assert_eq!(misspelt.records, 0);
+    assert!(misspelt.known_names.contains(&name("edge-1")));
+    assert!(!misspelt.known_names.contains(&name("egde-1")));
+    world.wait(86_400);
+    assert_eq!(
+        preview(&world, Sender::Backend, "backend-1", world.now).records,
+        0
+    );
 }

@@ -6,4 +6,4 @@ mod enrolments;
 pub(super) mod root;
 pub(super) mod seats;
 mod signers;
-mod thefts;
+pub(crate) mod thefts;

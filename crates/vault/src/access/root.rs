@@ -5,12 +5,13 @@ use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::root::{ConsentToDeletion, PublishSigners, RootStatus};
 use bailiwick_client::calls;
+use bailiwick_envelope::extensions::ExtendedRoster;
 use bailiwick_envelope::offer::LoggedUpdate;
 use bailiwick_envelope::pseudonym_keys::ScheduledKey;
 use bailiwick_envelope::signers::SignerRoster;
 use bailiwick_service::clock;
 use bailiwick_shard::version::SIGNED_COMMANDS;
-use bailiwick_shard::{CommandBody, HomeProof, Proof, query, rosters};
+use bailiwick_shard::{CommandBody, Feature, HomeProof, Proof, query, rosters};
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{
     CertificateId, GroupId, Identity, Jurisdiction, PeerRole, RejectionCode, ShardId,
@@ -32,6 +33,8 @@ pub(crate) enum SignerUpdate {
     Update(Box<LoggedUpdate>),
     /// The signatures behind a decision of the home group.
     Proof(HomeProof),
+    /// An approver's roster of signers that has extensions.
+    ExtendedSigners(Box<ExtendedRoster>),
 }
 
 impl Vault {
@@ -54,6 +57,21 @@ impl Vault {
         Ok(Accepted)
     }
 
+    /// Stores an approver's roster that has extensions.
+    pub(crate) async fn publish_extended_signers(
+        &self,
+        peer: &Identity,
+        (shard, roster): (ShardId, ExtendedRoster),
+    ) -> Result<Accepted, Refusal> {
+        let version = Feature::Extensions.version();
+        self.versions
+            .serve(version, calls::PUBLISH_EXTENDED_SIGNERS)?;
+        self.check_enrolled(peer, shard).await?;
+        let body = CommandBody::PublishExtendedSigners(Box::new(roster));
+        self.propose_as(&peer.id, shard, body).await?;
+        Ok(Accepted)
+    }
+
     /// Stores a roster, a roster update or a proof that the home group passes on to this partition.
     pub(crate) async fn copy_signers(
         &self,
@@ -67,6 +85,10 @@ impl Vault {
                     SignerUpdate::Signers(roster) => {
                         let is_new = !query::signer_rosters(store)?.contains(&*roster);
                         is_new.then_some(CommandBody::PublishSigners(roster))
+                    }
+                    SignerUpdate::ExtendedSigners(roster) => {
+                        let is_new = !query::extended_rosters(store)?.contains(&*roster);
+                        is_new.then_some(CommandBody::PublishExtendedSigners(roster))
                     }
                     SignerUpdate::Update(update) => {
                         let is_new = !rosters::is_copied(store, &update)?;
@@ -90,11 +112,16 @@ impl Vault {
     pub(crate) async fn mirror_signers(&self, shard: ShardId) -> Result<(), Refusal> {
         let home = ShardId::home(shard.jurisdiction);
         let rosters = self
-            .query(home, |store| query::signer_rosters(store))
+            .query(home, |store| query::extended_rosters(store))
             .await?;
         // Send them one by one, because together they could exceed the size of a message.
-        for roster in rosters {
-            let message = (shard, SignerUpdate::Signers(Box::new(roster)));
+        for extended in rosters {
+            let update = if extended.extensions.is_empty() {
+                SignerUpdate::Signers(Box::new(extended.roster))
+            } else {
+                SignerUpdate::ExtendedSigners(Box::new(extended))
+            };
+            let message = (shard, update);
             let Accepted = self.call_group(shard, COPY_SIGNERS, &message).await?;
         }
         Ok(())

@@ -1,13 +1,32 @@
 //! Handles the declaration that a backend or an edge has been stolen.
 
+use std::collections::BTreeSet;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
 use bailiwick_api::Refusal;
+use bailiwick_api::cluster::Accepted;
 use bailiwick_client::calls;
-use bailiwick_envelope::theft::{DeclaredTheft, Theft};
+use bailiwick_envelope::theft::{DeclaredTheft, Sender, Theft, TheftDeclaration, TheftPreview};
+use bailiwick_service::clock;
 use bailiwick_shard::{CommandBody, Feature, Proof, query};
-use bailiwick_types::ShardId;
+use bailiwick_types::{Name, ShardId};
 
 use crate::Vault;
 use crate::proposals::CallContext;
+
+/// The most backends that a vault remembers.
+const KNOWN_BACKENDS: usize = 1024;
+
+/// The backends that edges have reported since this vault started. They only help an operator to
+/// notice a misspelt name.
+#[derive(Default)]
+pub(crate) struct KnownBackends(Mutex<BTreeSet<Name>>);
+
+impl KnownBackends {
+    fn lock(&self) -> MutexGuard<'_, BTreeSet<Name>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
 
 impl Vault {
     /// Records an operator's declaration, and returns whether two operators have now made it.
@@ -29,5 +48,45 @@ impl Vault {
 
     pub(crate) async fn read_thefts(&self, shard: ShardId) -> Result<Vec<DeclaredTheft>, Refusal> {
         self.query(shard, |store| query::thefts(store)).await
+    }
+
+    pub(crate) async fn read_theft_declarations(
+        &self,
+        shard: ShardId,
+    ) -> Result<Vec<TheftDeclaration>, Refusal> {
+        self.query(shard, |store| query::theft_declarations(store))
+            .await
+    }
+
+    pub(crate) fn report_backends(
+        &self,
+        (shard, names): (ShardId, Vec<Name>),
+    ) -> Result<Accepted, Refusal> {
+        self.check_leads(shard)?;
+        let mut known = self.backends.lock();
+        for name in names {
+            if known.len() < KNOWN_BACKENDS {
+                known.insert(name);
+            }
+        }
+        Ok(Accepted)
+    }
+
+    pub(crate) async fn preview_theft(
+        &self,
+        (shard, theft): (ShardId, Theft),
+    ) -> Result<TheftPreview, Refusal> {
+        self.check_leads(shard)?;
+        let is_backend = theft.sender == Sender::Backend;
+        let now = clock::now();
+        let mut preview = self
+            .query(shard, move |store| query::preview_theft(store, &theft, now))
+            .await?;
+        if is_backend {
+            preview
+                .known_names
+                .extend(self.backends.lock().iter().cloned());
+        }
+        Ok(preview)
     }
 }

@@ -10,7 +10,6 @@ use bailiwick_api::partition::{
 use bailiwick_api::request::{RequestView, SubmitRequest};
 use bailiwick_client::calls;
 use bailiwick_envelope::layout::Layout;
-use bailiwick_envelope::order::SealedFile;
 use bailiwick_envelope::partition::KeptScope;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_envelope::selection::Selection;
@@ -24,6 +23,7 @@ use crate::Vault;
 use crate::confirmation::readings::Part;
 use crate::proposals::{CallContext, refuse_unless};
 use crate::requests::release::PageQuery;
+use crate::requests::submission::Enclosures;
 
 /// The number of attempts to log a request, when other requests keep logging newer partition roots
 /// first.
@@ -37,7 +37,7 @@ impl Vault {
         &self,
         call: &CallContext<'_>,
         message: SubmitRequest,
-        files: Vec<SealedFile>,
+        enclosures: Enclosures,
         layout: Layout,
     ) -> Result<RequestView, Refusal> {
         let shard = message.shard;
@@ -55,8 +55,12 @@ impl Vault {
             attempts += 1;
             let parts = self.collect_parts(shard, &message.request, layout).await?;
 
-            let entered =
-                self.enter_order(&call.peer.id, message.clone(), files.clone(), Some(parts));
+            let entered = self.enter_order(
+                &call.peer.id,
+                message.clone(),
+                enclosures.clone(),
+                Some(parts),
+            );
             match entered.await {
                 Ok(_) => return self.entered_request(shard, id).await,
                 // Another request has logged a newer Merkle root of a partition's log in the

@@ -9,5 +9,5 @@ mod reading;
 pub(crate) mod release;
 mod review_queue;
 pub(super) mod spool;
-mod submission;
+pub(crate) mod submission;
 mod timers;

@@ -128,6 +128,25 @@ impl Vault {
         Ok(Accepted)
     }
 
+    /// Serves a recipient that may not know extensions, and so gets no partials of a request that
+    /// has any. It would otherwise put records into the answer that must be left out.
+    pub(crate) async fn read_plain_partials(
+        &self,
+        recipient: &Name,
+        read: ReadPartials,
+    ) -> Result<Partials, Refusal> {
+        let view = self
+            .request_of_recipient(recipient, read.shard, read.request)
+            .await?;
+        let is_plain = !view.request.has_extensions();
+        refuse_unless(is_plain, RejectionCode::NotReleasing, || {
+            "this recipient is too old to write the answer to this request. Upgrade it, and open \
+             the request again"
+                .to_owned()
+        })?;
+        self.read_partials(recipient, read).await
+    }
+
     pub(crate) async fn read_partials(
         &self,
         recipient: &Name,

@@ -2,23 +2,75 @@
 //! encrypted order.
 
 use bailiwick_api::Refusal;
+use bailiwick_api::cluster::Accepted;
 use bailiwick_api::order::SubmitFilePart;
 use bailiwick_api::request::{RequestView, SubmitRequest, SubmitWithFiles};
 use bailiwick_client::calls;
+use bailiwick_envelope::extensions::RequestExtensions;
 use bailiwick_envelope::found::FOUND_FILE;
 use bailiwick_envelope::layout::Layout;
 use bailiwick_envelope::order::SealedFile;
 use bailiwick_envelope::request::Purpose;
+use bailiwick_policy::intake_note::IntakeNote;
+use bailiwick_service::calls::NOTE_REQUEST;
 use bailiwick_shard::rejection::PartitionRejection;
 use bailiwick_shard::{
-    CommandBody, Entry, Feature, FrozenParts, OrderWithFiles, Outcome, SubmittedOrder,
+    CommandBody, Entry, Feature, FrozenParts, OrderWithFiles, Outcome, SubmittedOrder, query,
 };
-use bailiwick_types::Name;
+use bailiwick_types::{Identity, Name, RequestId, ShardId};
 
 use crate::Vault;
 use crate::proposals::{CallContext, shard_rejection};
 
+/// The parts of a submission that only some requests have.
+#[derive(Clone, Default)]
+pub(crate) struct Enclosures {
+    files: Vec<SealedFile>,
+    extensions: Option<RequestExtensions>,
+}
+
 impl Vault {
+    /// Accepts a request with its attachments and its list of extensions.
+    pub(crate) async fn submit_extended(
+        &self,
+        call: &CallContext<'_>,
+        (message, extensions): (SubmitWithFiles, RequestExtensions),
+    ) -> Result<RequestView, Refusal> {
+        self.versions
+            .serve(Feature::Extensions.version(), calls::SUBMIT_EXTENDED)?;
+        let enclosures = Enclosures {
+            files: message.files,
+            extensions: Some(extensions),
+        };
+        self.submit_request(call, message.submit, enclosures).await
+    }
+
+    /// Returns a request's list of extensions.
+    pub(crate) async fn read_extensions(
+        &self,
+        peer: &Identity,
+        (shard, request): (ShardId, RequestId),
+    ) -> Result<Option<RequestExtensions>, Refusal> {
+        self.check_enrolled(peer, shard).await?;
+        self.query(shard, move |store| {
+            query::request_extensions(store, request)
+        })
+        .await
+    }
+
+    /// Stores intake's note about a request.
+    pub(crate) async fn note_request(
+        &self,
+        peer: &Identity,
+        (shard, request, note): (ShardId, RequestId, IntakeNote),
+    ) -> Result<Accepted, Refusal> {
+        self.versions
+            .serve(Feature::Extensions.version(), NOTE_REQUEST)?;
+        let body = CommandBody::NoteRequest(request, note);
+        self.propose_as(&peer.id, shard, body).await?;
+        Ok(Accepted)
+    }
+
     /// Accepts a request together with its order's attachments. Refuses while some vault is too old
     /// to store them.
     pub(crate) async fn submit_with_files(
@@ -28,8 +80,11 @@ impl Vault {
     ) -> Result<RequestView, Refusal> {
         self.versions
             .serve(Feature::OrderFiles.version(), calls::SUBMIT_WITH_FILES)?;
-        self.submit_request(call, message.submit, message.files)
-            .await
+        let enclosures = Enclosures {
+            files: message.files,
+            extensions: None,
+        };
+        self.submit_request(call, message.submit, enclosures).await
     }
 
     /// Stores one part of a large attachment of an order.
@@ -52,13 +107,13 @@ impl Vault {
         &self,
         call: &CallContext<'_>,
         message: SubmitRequest,
-        files: Vec<SealedFile>,
+        enclosures: Enclosures,
     ) -> Result<RequestView, Refusal> {
         self.open_report_period(message.shard).await;
         let shard = message.shard;
         self.check_knows_partitions(shard).await?;
         let layout = self.layout(shard).await?;
-        match self.submit_under(call, message, files, layout).await {
+        match self.submit_under(call, message, enclosures, layout).await {
             // The jurisdiction has grown during this call, so the caller should send it again.
             Err(Refusal::Rejected { .. }) if self.layout(shard).await? != layout => {
                 Err(Refusal::Unavailable)
@@ -71,7 +126,7 @@ impl Vault {
         &self,
         call: &CallContext<'_>,
         message: SubmitRequest,
-        files: Vec<SealedFile>,
+        enclosures: Enclosures,
         layout: Layout,
     ) -> Result<RequestView, Refusal> {
         let count = layout.count();
@@ -84,11 +139,11 @@ impl Vault {
             return Err(shard_rejection(&PartitionRejection::Search.into()));
         }
         if count > 1 {
-            return self.submit_parts(call, message, files, layout).await;
+            return self.submit_parts(call, message, enclosures, layout).await;
         }
         let shard = message.shard;
         let id = message.request.id();
-        self.enter_order(&call.peer.id, message, files, None)
+        self.enter_order(&call.peer.id, message, enclosures, None)
             .await?;
         self.entered_request(shard, id).await
     }
@@ -99,7 +154,7 @@ impl Vault {
         &self,
         by: &Name,
         message: SubmitRequest,
-        files: Vec<SealedFile>,
+        enclosures: Enclosures,
         parts: Option<FrozenParts>,
     ) -> Result<Outcome, Refusal> {
         let order = SubmittedOrder {
@@ -108,9 +163,12 @@ impl Vault {
             documents: message.documents,
             parts,
         };
+        let Enclosures { files, extensions } = enclosures;
         let is_of_search = order.request.purpose == Purpose::Search
             || files.iter().any(|file| file.number == FOUND_FILE);
-        let body = if is_of_search {
+        let body = if let Some(extensions) = extensions {
+            CommandBody::EnterExtended(Box::new((OrderWithFiles { order, files }, extensions)))
+        } else if is_of_search {
             CommandBody::EnterSearch(Box::new(OrderWithFiles { order, files }))
         } else if !files.is_empty() {
             CommandBody::EnterWithFiles(Box::new(OrderWithFiles { order, files }))

@@ -167,7 +167,7 @@ fn facts(visit: &Visit, case: &HoldCase, until: Timestamp) -> Vec<Fact> {
     );
     if let Ok(order) = decode_canonical::<HoldOrder>(&hold.to_sign) {
         let pseudonyms: BTreeSet<_> = order.scope.iter().map(|line| line.subject).collect();
-        let keys = bailiwick_envelope::pseudonym_keys::marked_keys(&order.salt);
+        let keys = order.pseudonym_keys();
         let accounts = pseudonyms.len().div_ceil(usize::from(keys));
         let kinds: BTreeSet<_> = order
             .scope

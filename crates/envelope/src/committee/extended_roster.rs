@@ -1,0 +1,91 @@
+//! An approver's list of signers with [extensions](crate::extensions) (docs/cryptography.md
+//! section 17).
+//!
+//! ```text
+//! roster = Sig(m, "signers", jurisdiction, origin, R, m, issued_at, unfreeze_signers, grants, extensions)
+//! ```
+//! An empty list is left out, which gives the signature of a plain [`SignerRoster`].
+
+use serde::{Deserialize, Serialize};
+
+use crate::encoding::{Canonical, Decoder, Encoder};
+use crate::extensions::{ExtensionError, ExtensionTag, Extensions};
+use crate::keys::{IdentityKey, SignatureError, SigningKey, sign};
+use crate::pseudonym_keys::{KEYS, KeySuccessor};
+use crate::signers::SignerRoster;
+use crate::tags::SignatureTag;
+
+/// A list of signers whose signature also covers its extensions.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ExtendedRoster {
+    /// The list of signers, with the signature.
+    pub roster: SignerRoster,
+    /// The extensions.
+    pub extensions: Extensions,
+}
+
+impl ExtendedRoster {
+    /// Joins a list of signers with the extensions that it was signed with.
+    pub fn new(roster: SignerRoster, extensions: Extensions) -> Self {
+        Self { roster, extensions }
+    }
+
+    /// Signs a list of signers again, together with `extensions`.
+    pub fn sign(roster: SignerRoster, extensions: Extensions, key: &SigningKey) -> Self {
+        let mut extended = Self { roster, extensions };
+        extended.roster.signature = sign(key, SignatureTag::Signers, |e| extended.encode_fields(e));
+        extended
+    }
+
+    /// Verifies the approver's signature.
+    ///
+    /// # Errors
+    /// [`SignatureError`] when the key did not sign the list with exactly these extensions.
+    pub fn verify(&self, member: &IdentityKey) -> Result<(), SignatureError> {
+        let fill = |e: &mut Encoder| self.encode_fields(e);
+        member.verify(SignatureTag::Signers, fill, &self.roster.signature)
+    }
+
+    /// Returns the extensions of an approver that has these successors of the pseudonym key.
+    pub fn extensions_for(successors: &[KeySuccessor]) -> Extensions {
+        let mut extensions = Extensions::default();
+        if !successors.is_empty() {
+            let mut value = Encoder::new();
+            value.items(successors);
+            extensions.set_critical(ExtensionTag::KEY_SUCCESSORS, value.finish());
+        }
+        extensions
+    }
+
+    /// Returns the successors of the pseudonym key that the approver has.
+    ///
+    /// # Errors
+    /// Returns [`ExtensionError`] if their list is invalid, or if another extension is critical.
+    pub fn key_successors(&self) -> Result<Vec<KeySuccessor>, ExtensionError> {
+        let tag = ExtensionTag::KEY_SUCCESSORS;
+        self.extensions.check_critical(&[tag])?;
+        let Some(value) = self.extensions.value(tag) else {
+            return Ok(self.roster.signers.released_successors());
+        };
+        let mut decoder = Decoder::new(value);
+        decoder
+            .items("successors", usize::from(KEYS))
+            .ok()
+            .filter(|_| decoder.is_empty())
+            .ok_or(ExtensionError::Value(tag.number))
+    }
+
+    fn encode_fields(&self, encoder: &mut Encoder) {
+        self.roster.encode_fields(encoder);
+        if !self.extensions.is_empty() {
+            self.extensions.encode(encoder);
+        }
+    }
+}
+
+impl From<SignerRoster> for ExtendedRoster {
+    fn from(roster: SignerRoster) -> Self {
+        Self::new(roster, Extensions::default())
+    }
+}

@@ -1,0 +1,17 @@
+//! The bytes of a theft's leaf. Released approvers stop cosigning at a kind of leaf that they do not
+//! know, and released auditors could never read that log again. The log therefore has only the
+//! declaration's hash, in the form of an enrolment.
+
+use crate::leaf::LeafContent;
+use crate::tags::{HashTag, hash};
+use crate::theft::TheftDeclaration;
+
+impl TheftDeclaration {
+    /// Returns the content of the leaf that logs this declaration.
+    pub fn leaf(&self) -> LeafContent {
+        let digest = hash(HashTag::CommandKey, |e| {
+            self.theft.encode(e).text(self.by.as_str());
+        });
+        LeafContent::Enrolment { digest }
+    }
+}

@@ -1,0 +1,33 @@
+//! The events of the audit log, including those that [`LeafContent`] has no variant for.
+
+use crate::leaf::LeafContent;
+use crate::theft::TheftDeclaration;
+
+/// The event that a leaf records. Unlike [`LeafContent`], this list may grow.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum LoggedEvent<'a> {
+    /// The leaf's content describes the whole event.
+    Plain(&'a LeafContent),
+    /// An operator declared that a backend or an edge has been stolen.
+    Theft(&'a TheftDeclaration),
+}
+
+impl<'a> LoggedEvent<'a> {
+    /// Reads a leaf. A vault has supplied `declarations`, but one counts only if the leaf has its
+    /// hash.
+    pub fn of(content: &'a LeafContent, declarations: &'a [TheftDeclaration]) -> Self {
+        declarations
+            .iter()
+            .find(|declaration| declaration.leaf() == *content)
+            .map_or(Self::Plain(content), Self::Theft)
+    }
+
+    /// Returns the name of the event's kind, such as `theft`.
+    pub fn kind(self) -> &'static str {
+        match self {
+            Self::Plain(content) => content.kind().as_str(),
+            Self::Theft(_) => "theft",
+        }
+    }
+}

@@ -1,0 +1,128 @@
+//! Tests that a shard keeps the extensions of requests and of lists of signers, and that its leader can
+//! neither strip nor change them.
+
+use bailiwick_envelope::extensions::{
+    ExtendedRoster, ExtensionTag, Extensions, RequestExtensions, RequestProperties,
+};
+use bailiwick_envelope::pseudonym_keys::KeySuccessor;
+use bailiwick_envelope::request::DisclosureRequest;
+use bailiwick_envelope::signers::{SignerRoster, Signers};
+use bailiwick_policy::intake_note::IntakeNote;
+use bailiwick_shard::{CommandBody, OrderWithFiles, Outcome, query};
+use bailiwick_types::{Minute, Role, Slot};
+
+use crate::orders::stocked;
+use crate::signed::{ORIGIN, publishing, refused};
+use crate::world::*;
+
+fn narrowed(world: &World, seed: u8) -> (DisclosureRequest, RequestExtensions) {
+    let mut request = world.request(1, 1);
+    let mut properties = RequestProperties::under_keys(1);
+    properties.is_narrowed = true;
+    let list = properties.bind(&mut request, [seed; 32]).unwrap();
+    (request, list)
+}
+
+fn entering(world: &World, request: &DisclosureRequest, list: RequestExtensions) -> CommandBody {
+    let order = world.order_of(request.clone(), None);
+    let files = Vec::new();
+    CommandBody::EnterExtended(Box::new((OrderWithFiles { order, files }, list)))
+}
+
+fn successor() -> KeySuccessor {
+    KeySuccessor::new(2, Minute(0), [9; 16])
+}
+
+/// Signs a list that has no grants, and so names the successor only in its extensions.
+fn roster(world: &World, seat: (Role, Slot), extensions: Extensions) -> ExtendedRoster {
+    let key = identity(seat.0, seat.1);
+    let signers = Signers::new([].into(), 1);
+    let plain = SignerRoster::sign((jurisdiction(), ORIGIN), seat, world.now, signers, &key);
+    ExtendedRoster::sign(plain, extensions, &key)
+}
+
+fn extending(roster: ExtendedRoster) -> CommandBody {
+    CommandBody::PublishExtendedSigners(Box::new(roster))
+}
+
+/// Builds a history for `any_command`.
+pub fn history() -> World {
+    let mut world = stocked();
+    let (request, list) = narrowed(&world, 1);
+    world.by("intake-1", entering(&world, &request, list));
+    let note = IntakeNote::SecretUntil(world.now);
+    let outcome = world.by("intake-1", CommandBody::NoteRequest(request.id(), note));
+    assert_eq!(outcome, Outcome::Accepted);
+    let extensions = ExtendedRoster::extensions_for(&[successor()]);
+    world.by(
+        "member",
+        extending(roster(&world, members()[0], extensions)),
+    );
+    world
+}
+
+#[test]
+fn a_request_is_entered_only_with_its_own_extensions() {
+    let mut world = stocked();
+    world.adopt();
+    let (request, list) = narrowed(&world, 1);
+    let stripped = world.entering(request.clone());
+    refused(&mut world, "intake-1", stripped);
+    let changed = entering(&world, &request, narrowed(&world, 2).1);
+    refused(&mut world, "intake-1", changed);
+
+    let outcome = world.by("intake-1", entering(&world, &request, list.clone()));
+    assert!(
+        matches!(outcome, Outcome::RequestLogged { .. }),
+        "{outcome:?}"
+    );
+    let kept = query::request_extensions(&world.store, request.id()).unwrap();
+    assert_eq!(kept, Some(list));
+}
+
+#[test]
+fn a_list_of_signers_counts_only_with_the_extensions_that_were_signed() {
+    let mut world = World::governed();
+    world.adopt();
+    let listed = ExtendedRoster::extensions_for(&[successor()]);
+    let seat = members()[0];
+    let genuine = roster(&world, seat, listed.clone());
+    refused(&mut world, "member", publishing(genuine.roster.clone()));
+    let other = ExtendedRoster::extensions_for(&[KeySuccessor::new(2, Minute(0), [8; 16])]);
+    let changed = ExtendedRoster::new(genuine.roster, other);
+    refused(&mut world, "member", extending(changed));
+    let mut unknown = listed.clone();
+    unknown.set_critical(ExtensionTag::new(900), Vec::new());
+    let unknown = extending(roster(&world, seat, unknown));
+    refused(&mut world, "member", unknown);
+
+    let mut extensions = listed;
+    extensions.set_optional(ExtensionTag::new(900), Vec::new());
+    for (role, scheduled) in [(Role::Workflow, 0), (Role::LegalReview, 1)] {
+        for seat in members().into_iter().filter(|seat| seat.0 == role) {
+            let body = extending(roster(&world, seat, extensions.clone()));
+            assert_eq!(world.by("member", body), Outcome::Accepted);
+        }
+        assert_eq!(
+            query::pseudonym_keys(&world.store).unwrap().len(),
+            scheduled
+        );
+    }
+    assert_eq!(
+        query::pseudonym_keys(&world.store).unwrap()[0].key,
+        successor()
+    );
+
+    // A later plain list replaces the extensions too.
+    world.wait(1);
+    let plain = roster(&world, seat, Extensions::default());
+    assert_eq!(
+        world.by("member", publishing(plain.roster.clone())),
+        Outcome::Accepted
+    );
+    assert!(
+        query::extended_rosters(&world.store)
+            .unwrap()
+            .contains(&plain)
+    );
+}
