@@ -470,6 +470,8 @@ impl FieldErrorCode {
     pub const NOT_REACHED: &'static str = "not_reached";
     /// The day's budget for ending phone numbers or for deleting accounts is used up.
     pub const OVER_BUDGET: &'static str = "over_budget";
+    /// The backend has been declared stolen in the record's jurisdiction.
+    pub const STOLEN: &'static str = "stolen";
 }
 
 shapes! {

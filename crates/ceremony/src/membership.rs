@@ -1,6 +1,8 @@
 //! The changes that an organisation makes to its own roster. [`Organisation::publish`] checks the
 //! result as a whole, so that one command can remove a member and admit its successor.
 
+use std::collections::BTreeSet;
+
 use bailiwick_envelope::certificate::TrustedReviewer;
 use bailiwick_envelope::departed_members::FormerMember;
 use bailiwick_envelope::roster::Departure;
@@ -264,6 +266,25 @@ impl Roster {
                 edge.stolen_since?,
             ))
         })
+    }
+
+    /// Returns the names of the present and former backends, or of the edges.
+    pub fn senders(&self, sender: Sender) -> BTreeSet<Name> {
+        let wanted = match sender {
+            Sender::Edge => Kind::Edge,
+            _ => Kind::Backend,
+        };
+        let cards = self.members.iter().map(|member| &member.card);
+        cards
+            .map(|card| (card.kind, &card.name))
+            .chain(
+                self.departed
+                    .iter()
+                    .map(|former| (former.kind, &former.name)),
+            )
+            .filter(|(kind, _)| *kind == wanted)
+            .map(|(_, name)| name.clone())
+            .collect()
     }
 
     /// Returns whether this card was admitted, possibly with an earlier signing request.

@@ -213,7 +213,7 @@ pub fn yes_or_no(holds: bool) -> String {
 }
 
 /// Formats a count with its singular or plural noun: `1 record`, `2 records`.
-pub(crate) fn counted(count: impl Into<u64>, singular: &str, many: &str) -> String {
+pub fn counted(count: impl Into<u64>, singular: &str, many: &str) -> String {
     match count.into() {
         1 => format!("1 {singular}"),
         count => format!("{count} {many}"),

@@ -111,7 +111,7 @@ impl Service for Edge {
         caller: &Identity,
         _: Option<Jurisdiction>,
     ) -> Result<Vec<AccessRole>, Problem> {
-        if self.stolen.contains(&caller.id) {
+        if self.is_stolen_everywhere(&caller.id) {
             return Err(forbidden("this backend has been declared stolen"));
         }
         let role = if self.config.store_only.contains(&caller.id) {
@@ -120,6 +120,9 @@ impl Service for Edge {
             AccessRole::Backend
         };
         let is_backend = caller.role == PeerRole::Backend;
+        if is_backend {
+            self.stolen.note_caller(&caller.id);
+        }
         Ok(Vec::from_iter(is_backend.then_some(role)))
     }
 }
@@ -419,7 +422,14 @@ impl Edge {
     ) -> Result<Vec<RecordResult>, Response> {
         let begun = Instant::now();
         let own_ids = have_own_ids(&inputs);
-        let records = self.admit(inputs).await?;
+        let mut records = self.admit(inputs).await?;
+        for admission in &mut records {
+            if let Ok((record, _)) = admission
+                && let Err(error) = self.stolen.check(record.custody, backend)
+            {
+                *admission = Err(error);
+            }
+        }
         let guesses = self.find_guesses(&records, &own_ids);
         let events: Vec<_> = (records.iter().flatten())
             .map(|(record, _)| Event {

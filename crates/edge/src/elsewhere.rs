@@ -76,6 +76,10 @@ impl Notice {
 }
 
 impl BackendEvent for Notice {
+    fn jurisdiction(&self) -> Jurisdiction {
+        self.destination().0
+    }
+
     fn backend(&self) -> Option<&Name> {
         match self {
             Self::Confirmation(Confirmation { backend, .. })

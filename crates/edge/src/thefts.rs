@@ -1,14 +1,19 @@
 //! Learns from the vaults which backends have been declared stolen, so that the edge refuses them.
+//!
+//! A vault's word counts only for its own jurisdiction, whose records it could refuse anyway. A theft
+//! counts in another jurisdiction only if two operators whom the trust file lists there have signed it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, PoisonError, RwLock};
 use std::time::Duration;
 
-use bailiwick_client::{SendError, calls};
-use bailiwick_envelope::theft::Sender;
+use bailiwick_api::edge::{FieldError, FieldErrorCode};
+use bailiwick_client::{SendError, TrustFile, calls};
+use bailiwick_envelope::theft::{Sender, Theft, TheftDeclaration};
 use bailiwick_service::current::Current;
 use bailiwick_types::{Jurisdiction, Name, ShardId, Timestamp};
 use futures::future::join_all;
+use tokio::sync::Notify;
 
 use super::Edge;
 
@@ -17,27 +22,85 @@ use super::Edge;
 const ASKED_EVERY: Duration = Duration::from_secs(10);
 /// The pause after a round in which a jurisdiction did not answer.
 const RETRY: Duration = Duration::from_secs(1);
+/// The most backends whose names an edge reports.
+const REPORTED_BACKENDS: usize = 256;
 
-/// The backends that any served jurisdiction has declared stolen, with the earliest time of each theft.
+/// The backends that the edge knows.
 #[derive(Default)]
-pub(super) struct StolenBackends(RwLock<BTreeMap<Name, Timestamp>>);
+pub(super) struct StolenBackends {
+    /// For each stolen backend, the earliest time of its theft in each jurisdiction that refuses it.
+    thefts: RwLock<BTreeMap<Name, BTreeMap<Jurisdiction, Timestamp>>>,
+    /// The backends that have called. The vaults compare the name in a declaration with them.
+    callers: RwLock<BTreeSet<Name>>,
+    /// Starts the next round of questions early, so that the vaults learn of a new caller.
+    new_caller: Notify,
+}
 
 impl StolenBackends {
-    pub(super) fn contains(&self, backend: &Name) -> bool {
-        self.since(backend).is_some()
+    pub(super) fn since(&self, jurisdiction: Jurisdiction, backend: &Name) -> Option<Timestamp> {
+        let thefts = self.thefts.read().unwrap_or_else(PoisonError::into_inner);
+        thefts.get(backend)?.get(&jurisdiction).copied()
     }
 
-    pub(super) fn since(&self, backend: &Name) -> Option<Timestamp> {
-        let names = self.0.read().unwrap_or_else(PoisonError::into_inner);
-        names.get(backend).copied()
-    }
-
-    pub(super) fn insert(&self, backend: Name, since: Timestamp) {
-        let mut names = self.0.write().unwrap_or_else(PoisonError::into_inner);
-        if names.get(&backend).is_none_or(|known| since < *known) {
-            tracing::warn!(%backend, %since, "refusing a backend that has been declared stolen");
-            names.insert(backend, since);
+    pub(super) fn insert(&self, jurisdiction: Jurisdiction, backend: Name, since: Timestamp) {
+        let mut thefts = self.thefts.write().unwrap_or_else(PoisonError::into_inner);
+        let known = thefts.entry(backend.clone()).or_default();
+        if known.get(&jurisdiction).is_none_or(|known| since < *known) {
+            tracing::warn!(%jurisdiction, %backend, %since, "refusing a backend that has been declared stolen");
+            known.insert(jurisdiction, since);
         }
+    }
+
+    /// Refuses a stolen backend's record for one jurisdiction.
+    pub(super) fn check(&self, custody: Jurisdiction, backend: &Name) -> Result<(), FieldError> {
+        if self.since(custody, backend).is_none() {
+            return Ok(());
+        }
+        let message = format!("this backend has been declared stolen in {custody}");
+        Err(FieldError::new("custody", FieldErrorCode::STOLEN, &message))
+    }
+
+    /// Remembers that a backend has called.
+    pub(super) fn note_caller(&self, backend: &Name) {
+        let callers = self.callers.read().unwrap_or_else(PoisonError::into_inner);
+        let is_new = callers.len() < REPORTED_BACKENDS && !callers.contains(backend);
+        drop(callers);
+        if is_new {
+            let mut callers = self.callers.write().unwrap_or_else(PoisonError::into_inner);
+            callers.insert(backend.clone());
+            self.new_caller.notify_one();
+        }
+    }
+
+    fn callers(&self) -> Vec<Name> {
+        let callers = self.callers.read().unwrap_or_else(PoisonError::into_inner);
+        callers.iter().cloned().collect()
+    }
+
+    /// Applies a theft that the vaults of `source` report, with the declarations that they show.
+    fn learn(
+        &self,
+        trust: &TrustFile,
+        source: Jurisdiction,
+        theft: &Theft,
+        declarations: &[TheftDeclaration],
+    ) {
+        for trusted in &trust.jurisdictions {
+            let group = (trusted.origin.as_str(), ShardId::home(source));
+            if trusted.jurisdiction == source
+                || theft.is_signed_by_two(declarations, group, &trusted.operators)
+            {
+                self.insert(trusted.jurisdiction, theft.name.clone(), theft.since);
+            }
+        }
+    }
+}
+
+impl Edge {
+    /// Returns whether every served jurisdiction refuses a backend.
+    pub(super) fn is_stolen_everywhere(&self, backend: &Name) -> bool {
+        let is_stolen = |code: &Jurisdiction| self.stolen.since(*code, backend).is_some();
+        !self.custodies.is_empty() && self.custodies.keys().all(is_stolen)
     }
 }
 
@@ -51,25 +114,130 @@ pub(super) async fn follow(current: Arc<Current<Edge>>) {
             .map(|jurisdiction| ask(&edge, *jurisdiction))
             .collect();
         let is_complete = !join_all(questions).await.contains(&false);
+        let stolen = edge.stolen.clone();
         drop(edge);
-        tokio::time::sleep(if is_complete { ASKED_EVERY } else { RETRY }).await;
+        let pause = if is_complete { ASKED_EVERY } else { RETRY };
+        let _ = tokio::time::timeout(pause, stolen.new_caller.notified()).await;
     }
 }
 
 /// Adds one jurisdiction's stolen backends to the list, without waiting for any other jurisdiction.
 /// Returns whether it answered.
 async fn ask(edge: &Edge, jurisdiction: Jurisdiction) -> bool {
-    let home = ShardId::home(jurisdiction);
-    match edge.cluster.send(home, calls::READ_THEFTS, &home).await {
-        Ok(thefts) => {
-            for declared in thefts {
-                if declared.theft.sender == Sender::Backend {
-                    edge.stolen
-                        .insert(declared.theft.name, declared.theft.since);
-                }
-            }
-            true
+    match exchange(edge, ShardId::home(jurisdiction)).await {
+        Ok(()) | Err(SendError::TooOld(_)) => true,
+        Err(_) => false,
+    }
+}
+
+async fn exchange(edge: &Edge, home: ShardId) -> Result<(), SendError> {
+    let (cluster, trust) = (&edge.cluster, &edge.identity.trust);
+    let mut thefts = cluster.send(home, calls::READ_THEFTS, &home).await?;
+    thefts.retain(|declared| declared.theft.sender == Sender::Backend);
+    let learn = |declarations: &[TheftDeclaration]| {
+        for declared in &thefts {
+            edge.stolen
+                .learn(trust, home.jurisdiction, &declared.theft, declarations);
         }
-        Err(failure) => matches!(failure, SendError::TooOld(_)),
+    };
+    // Vaults of earlier releases fail the further calls.
+    learn(&[]);
+    if !thefts.is_empty() {
+        let call = calls::READ_THEFT_DECLARATIONS;
+        learn(&cluster.send(home, call, &home).await?);
+    }
+    let callers = (home, edge.stolen.callers());
+    cluster.send(home, calls::REPORT_BACKENDS, &callers).await?;
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_envelope::authorisation::{Action, Authorisation};
+    use bailiwick_envelope::{IdentityKey, SigningKey};
+    use bailiwick_testkit::parties::name;
+
+    use super::*;
+
+    fn code(text: &str) -> Jurisdiction {
+        text.parse().expect("a jurisdiction")
+    }
+
+    fn key(number: u8) -> SigningKey {
+        SigningKey::from_bytes(&[number; 32])
+    }
+
+    /// The keys 1 and 2 are operators in DE and US, and 3 is the first one's second key. FR has 1 and 4.
+    fn trust() -> TrustFile {
+        let table = |jurisdiction: &str, operators: &[(&str, u8)]| {
+            let committee = serde_json::json!({"needed": 2, "members": []});
+            let operators: Vec<_> = operators
+                .iter()
+                .map(|(person, number)| serde_json::json!({"person": person, "key": IdentityKey::of(&key(*number))}))
+                .collect();
+            serde_json::json!({
+                "jurisdiction": jurisdiction,
+                "origin": format!("example.org/{jurisdiction}"),
+                "roster": {"workflow": committee, "legal-review": committee},
+                "operators": operators,
+            })
+        };
+        let both = [("olga", 1), ("omar", 2), ("olga", 3)];
+        let french = [("olga", 1), ("fanny", 4)];
+        let tables = [table("DE", &both), table("FR", &french), table("US", &both)];
+        let text = serde_json::json!({"jurisdictions": tables}).to_string();
+        serde_json::from_str(&text).expect("a trust file")
+    }
+
+    fn theft(backend: &str) -> Theft {
+        Theft::new(Sender::Backend, name(backend), Timestamp(5))
+    }
+
+    /// Returns a declaration about `backend-1`, with a signature on the theft of `signed`.
+    fn declaration(signer: u8, signed: &str, origin: &str) -> TheftDeclaration {
+        let group = (origin, ShardId::home(code("US")));
+        let action = Action::DeclareTheft(theft(signed));
+        let mut declaration =
+            TheftDeclaration::new(theft("backend-1"), name("anyone"), origin.to_owned());
+        declaration.signature = Some(Authorisation::sign(
+            group,
+            &action,
+            Timestamp(9),
+            [0; 16],
+            &key(signer),
+        ));
+        declaration
+    }
+
+    /// Returns the jurisdictions that refuse `backend-1` after the American vaults have reported it.
+    fn refusing(declarations: &[TheftDeclaration]) -> Vec<&'static str> {
+        let stolen = StolenBackends::default();
+        stolen.learn(&trust(), code("US"), &theft("backend-1"), declarations);
+        assert!(stolen.check(code("US"), &name("backend-2")).is_ok());
+        ["DE", "FR", "US"]
+            .into_iter()
+            .filter(|text| stolen.check(code(text), &name("backend-1")).is_err())
+            .collect()
+    }
+
+    #[test]
+    fn only_two_operators_signatures_stop_a_backend_in_another_jurisdiction() {
+        let origin = "example.org/US";
+        let first = declaration(1, "backend-1", origin);
+        assert_eq!(refusing(&[]), ["US"]);
+        for (second, why) in [
+            (first.clone(), "the same signature"),
+            (declaration(3, "backend-1", origin), "the same person"),
+            (declaration(9, "backend-1", origin), "an unknown key"),
+            (declaration(2, "backend-2", origin), "another theft"),
+            (
+                declaration(2, "backend-1", "example.com/US"),
+                "another cluster",
+            ),
+        ] {
+            assert_eq!(refusing(&[first.clone(), second]), ["US"], "{why}");
+        }
+        let second = declaration(2, "backend-1", origin);
+        assert_eq!(refusing(&[first, second]), ["DE", "US"]);
     }
 }

@@ -2,7 +2,7 @@
 //! takes it out of the outbox.
 
 use bailiwick_service::clock;
-use bailiwick_types::{Name, Timestamp};
+use bailiwick_types::{Jurisdiction, Name, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use super::endings::CopiedEnding;
@@ -32,7 +32,10 @@ impl<T: BackendEvent> TimedEvent<T> {
     /// The vaults refuse a stolen backend's name, so its events from before the theft go without it.
     pub(super) fn to_send(&self, stolen: &StolenBackends) -> Option<T> {
         let mut event = self.event.clone();
-        if let Some(since) = event.backend().and_then(|backend| stolen.since(backend)) {
+        if let Some(since) = event
+            .backend()
+            .and_then(|backend| stolen.since(event.jurisdiction(), backend))
+        {
             if self.accepted_at.is_none_or(|at| since <= at) {
                 return None;
             }
@@ -69,10 +72,18 @@ impl<T> From<StoredEntry<T>> for TimedEvent<T> {
 pub(super) trait BackendEvent: Clone {
     fn backend(&self) -> Option<&Name>;
 
+    /// Returns the jurisdiction to which the event is sent.
+    fn jurisdiction(&self) -> Jurisdiction;
+
     fn remove_backend(&mut self);
 }
 
 impl BackendEvent for CopiedEnding {
+    fn jurisdiction(&self) -> Jurisdiction {
+        let ((jurisdiction, ..), _) = self;
+        *jurisdiction
+    }
+
     fn backend(&self) -> Option<&Name> {
         let ((_, backend, _), _) = self;
         backend.as_ref()
@@ -122,7 +133,7 @@ mod tests {
         let stolen = StolenBackends::default();
         // The earliest of several declarations counts.
         for since in [200, 100, 300] {
-            stolen.insert(name("backend-1"), Timestamp(since));
+            stolen.insert(france(), name("backend-1"), Timestamp(since));
         }
         let (entries, _) = outbox.read::<TimedEvent<T>>("q", 0, 10)?;
         let sent: Vec<_> = entries.iter().map(|entry| entry.to_send(&stolen)).collect();
