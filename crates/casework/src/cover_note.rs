@@ -282,7 +282,12 @@ impl CoverNote {
     /// earlier release then gets no shares.
     fn narrows_answer(&self) -> bool {
         let mut uses = self.addresses.values().flat_map(|address| &address.uses);
-        self.opens_matched_logins || uses.any(|used| used.port.is_some())
+        self.opens_matched_logins
+            || uses.any(|used| used.port.is_some())
+            || self
+                .confirmations
+                .values()
+                .any(|account| account.hides_number)
     }
 
     /// Reads a request's note for its recipient. Returns `None` if the vaults have none: an earlier release entered the
