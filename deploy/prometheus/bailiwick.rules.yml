@@ -246,6 +246,13 @@ groups:
         annotations:
           summary: "records of {{ $labels.jurisdiction }} should have been deleted {{ $value | humanizeDuration }} ago"
           runbook_url: docs/runbooks.md#alert-BailiwickRetentionBehind
+      - alert: BailiwickUnconfirmedEndings
+        expr: quantile by (jurisdiction, partition) (0.5, bailiwick_unconfirmed_endings) > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $value }} endings of phone numbers in {{ $labels.jurisdiction }} were over the daily budget, and are not confirmed"
+          runbook_url: docs/runbooks.md#alert-BailiwickUnconfirmedEndings
       - alert: BailiwickBackupBehind
         # Only a leader knows how far the backup reaches. The others report 0, or an earlier time.
         expr: time() - max by (group, jurisdiction, partition) (bailiwick_backup_reach_timestamp_seconds) > 300 and max by (group, jurisdiction, partition) (bailiwick_backup_configured) == 1

@@ -835,6 +835,39 @@ tests:
       - alertname: BailiwickRetentionBehind
         eval_time: 80m
         exp_alerts: []
+  - name: UnconfirmedEndings fires
+    interval: 1m
+    input_series:
+      - series: 'bailiwick_unconfirmed_endings{instance="vault-1:7461",job="bailiwick-vault",jurisdiction="FR",partition="0"}'
+        values: '0x20'
+      - series: 'bailiwick_unconfirmed_endings{instance="vault-2:7461",job="bailiwick-vault",jurisdiction="FR",partition="0"}'
+        values: '12x20'
+      - series: 'bailiwick_unconfirmed_endings{instance="vault-3:7461",job="bailiwick-vault",jurisdiction="FR",partition="0"}'
+        values: '12x20'
+    alert_rule_test:
+      - alertname: BailiwickUnconfirmedEndings
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels:
+              jurisdiction: 'FR'
+              partition: '0'
+              severity: 'ticket'
+            exp_annotations:
+              summary: '12 endings of phone numbers in FR were over the daily budget, and are not confirmed'
+              runbook_url: docs/runbooks.md#alert-BailiwickUnconfirmedEndings
+  - name: UnconfirmedEndings is quiet
+    interval: 1m
+    input_series:
+      - series: 'bailiwick_unconfirmed_endings{instance="vault-1:7461",job="bailiwick-vault",jurisdiction="FR",partition="0"}'
+        values: '12x20'
+      - series: 'bailiwick_unconfirmed_endings{instance="vault-2:7461",job="bailiwick-vault",jurisdiction="FR",partition="0"}'
+        values: '12x2 0x18'
+      - series: 'bailiwick_unconfirmed_endings{instance="vault-3:7461",job="bailiwick-vault",jurisdiction="FR",partition="0"}'
+        values: '12x2 0x18'
+    alert_rule_test:
+      - alertname: BailiwickUnconfirmedEndings
+        eval_time: 10m
+        exp_alerts: []
   - name: BackupBehind fires for a backup that has stopped, and for one that never began
     interval: 1m
     input_series:

@@ -56,7 +56,7 @@ pub struct Batch;
 
 impl Described for Batch {
     fn schema(schemas: &mut Schemas) -> Value {
-        let items = schemas.of::<RecordInput>();
+        let items = schemas.of::<BackendRecord>();
         json!({ "type": "array", "items": items, "minItems": 1, "maxItems": BATCH_RECORDS })
     }
 }
@@ -83,6 +83,50 @@ shapes! {
         /// One use of an IP address.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub ip: Option<IpInput>,
+    }
+}
+
+shapes! {
+    /// One record as a backend sends it to the edge.
+    #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+    #[serde(deny_unknown_fields)]
+    #[non_exhaustive]
+    pub struct BackendRecord as RecordInput one of (phone: PhoneRecord, ip: IpRecord) {
+        /// The record's id, a lower-case UUID. If it is omitted, the edge derives it from the
+        /// record's content, so that a record that is sent twice is stored once.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub id: Option<String> as Option<Uuid>,
+        /// The subject's account id at the service, 1 to 128 bytes. It never leaves the edge in clear.
+        pub account: String as AccountId,
+        /// The subject's declared or verified country of residence (ISO 3166-1 alpha-2). It decides
+        /// which jurisdiction keeps the record. If it is omitted, the phone number's country
+        /// decides.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub residence: Option<String> as Option<CountryCode>,
+        /// A phone number; exactly one of `phone` and `ip` is given.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub phone: Option<PhoneInput>,
+        /// One use of an IP address.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub ip: Option<IpInput>,
+        /// Only with `phone`: the `custody` that the edge returned for the account's previous
+        /// number. If that is another jurisdiction, the previous number ends there.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub former_custody: Option<String> as Option<CountryCode>,
+    }
+}
+
+impl BackendRecord {
+    /// Separates the record from the account's former custody.
+    pub fn split(self) -> (RecordInput, Option<String>) {
+        let record = RecordInput {
+            id: self.id,
+            account: self.account,
+            residence: self.residence,
+            phone: self.phone,
+            ip: self.ip,
+        };
+        (record, self.former_custody)
     }
 }
 
@@ -117,6 +161,7 @@ impl<'de> Deserialize<'de> for Whole {
 
 // Unencrypted records must not reach a log line through `{:?}`.
 redacted_debug!(
+    BackendRecord,
     RecordInput,
     PhoneInput,
     IpInput,

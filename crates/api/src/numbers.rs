@@ -7,7 +7,9 @@ use bailiwick_types::{Minute, Name, RecordId, ShardId, SubjectPseudonym};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
-pub use bailiwick_envelope::ending::{Ending, EndingKind, EndingReceipt, Successor};
+pub use bailiwick_envelope::ending::{
+    Doubt, DoubtfulEnding, Ending, EndingKind, EndingReceipt, Successor, UnconfirmedEndings,
+};
 pub use bailiwick_envelope::numbers::{
     EndingOutcome, ExpiringNumbers, NumberEnd, NumberSpan, NumberTag,
 };
@@ -51,7 +53,7 @@ impl AppendRanked {
 }
 
 /// The arguments of `Procedure::ReportEndings`, which stores up to 1,000 endings of phone numbers.
-/// The reply has one [`EndingReceipt`] for each.
+/// The reply has one [`EndingReceipt`] for each. `Procedure::KeepEndings` takes the same arguments.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct ReportEndings {
@@ -75,7 +77,8 @@ impl ReportEndings {
 }
 
 /// The arguments of `Procedure::FindNumbers`, which asks whether each of up to 1,024 subjects has a
-/// phone record or an ending. The vaults store nothing about the question.
+/// phone record or an ending. `Procedure::FindEndable` also says yes for every erased subject. The
+/// vaults store nothing about either question.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct FindNumbers {
@@ -114,6 +117,23 @@ pub struct ReadNumberSpans {
     pub request: DisclosureRequest,
     /// Each record's position and id.
     pub records: Vec<(RecordPosition, RecordId)>,
+}
+
+/// The arguments of `Procedure::ReadPartDoubts`. The reply is a list of [`DoubtfulEnding`].
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ReadPartDoubts {
+    /// The partition.
+    pub shard: ShardId,
+    /// The request in full, because only the home group stores it.
+    pub request: DisclosureRequest,
+}
+
+impl ReadPartDoubts {
+    /// Creates the arguments.
+    pub fn new(shard: ShardId, request: DisclosureRequest) -> Self {
+        Self { shard, request }
+    }
 }
 
 /// The arguments of `Operation::CountExpiringNumbers`, which counts the phone numbers that are

@@ -23,7 +23,7 @@ use crate::outcome::Outcome;
 use crate::padding;
 use crate::partitions::{self, growth, parts};
 use crate::period_end;
-use crate::records::numbers::{endings, reports};
+use crate::records::numbers::{endings, reports, unconfirmed};
 use crate::records::{blocks, indexes, lookups, sessions, stored_blocks};
 use crate::rejection::{ContinuationRejection, Rejection};
 use crate::report::tally;
@@ -199,6 +199,13 @@ fn dispatch(machine: &mut Machine<'_>, key: CommandKey, job: Job) -> Result<Outc
             backend,
             endings,
         } => reports::record(machine, shard, backend.as_ref(), &endings),
+        Job::KeepEndings {
+            shard,
+            backend,
+            endings,
+        } => reports::keep(machine, shard, backend.as_ref(), &endings),
+        Job::AcceptEndings(until) => unconfirmed::accept(machine, until),
+        Job::ConfirmEndings => unconfirmed::confirm(machine),
         Job::CountBlocks => stored_blocks::begin(machine),
         Job::IndexPeriods => indexes::build(machine),
         Job::LogLookups { case, accounts } => lookups::log(machine, case, accounts),

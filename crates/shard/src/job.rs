@@ -101,6 +101,13 @@ pub(crate) enum Job {
         backend: Option<Name>,
         endings: Vec<Ending>,
     },
+    KeepEndings {
+        shard: ShardId,
+        backend: Option<Name>,
+        endings: Vec<Ending>,
+    },
+    AcceptEndings(Timestamp),
+    ConfirmEndings,
     CountBlocks,
     IndexPeriods,
     LogLookups {
@@ -227,6 +234,9 @@ impl Job {
                 | Self::AppendBlock(_)
                 | Self::EndNumbers { .. }
                 | Self::ReportEndings { .. }
+                | Self::KeepEndings { .. }
+                | Self::AcceptEndings(_)
+                | Self::ConfirmEndings
                 | Self::Decide(_)
                 | Self::RecordRelease(_)
                 | Self::RefuseRelease(..)

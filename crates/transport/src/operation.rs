@@ -407,6 +407,18 @@ operations! {
     DeleteAccountAt = 0x0322, "delete-account-at", EDGES => Vault;
     /// Ask whether accounts that confirmed a number in another jurisdiction have one in this one.
     FindNumbers = 0x0323, "find-numbers", EDGES => Vault;
+    /// Store endings that are over the daily budget, or that refused numbers imply.
+    KeepEndings = 0x0360, "keep-endings", EDGES => Vault;
+    /// Ask which subjects have a phone record or an ending, or have been erased.
+    FindEndable = 0x0361, "find-endable", EDGES => Vault;
+    /// Accept the unconfirmed endings that had arrived by a given time.
+    AcceptEndings = 0x0362, "accept-endings", OPERATORS => Vault;
+    /// Read how many endings wait for their confirmation.
+    CountUnconfirmedEndings = 0x0363, "count-unconfirmed-endings", &[Operator, Auditor] => Vault;
+    /// Read the doubtful endings of the phone numbers of a request's subjects.
+    ReadDoubtfulEndings = 0x0364, "read-doubtful-endings", &[Intake, ApproverWorkflow, ApproverLegalReview, Reviewer, Recipient, Auditor] => Vault;
+    /// Ask a partition for the doubtful endings of a request's subjects.
+    ReadPartDoubts = 0x0365, "read-part-doubts", VAULTS => Vault;
     /// Fetch the headers of the sessions in which a released selection's records were stored. A vault
     /// of an earlier release does not know this operation, and the answer then states no times of
     /// storage.

@@ -188,6 +188,12 @@ impl Vault {
             answer(calls::APPEND_NUMBERS, |m| self.append_numbers(call, m));
             answer(calls::APPEND_RANKED, |m| self.append_ranked(call, m));
             answer(calls::FIND_NUMBERS, |m| self.find_numbers(m));
+            answer(calls::FIND_ENDABLE, |m| self.find_endable(m));
+            answer_signed(calls::KEEP_ENDINGS, |m, p| self.keep_endings(call, m, p));
+            answer_signed(calls::ACCEPT_ENDINGS, |m, p| self.accept_endings(call, m, p));
+            answer(calls::COUNT_UNCONFIRMED_ENDINGS, |m| self.count_unconfirmed_endings(m));
+            answer(calls::READ_DOUBTFUL_ENDINGS, |m| self.read_doubtful_endings(peer, m));
+            answer(calls::READ_PART_DOUBTS, |m| self.read_part_doubts(peer, m));
             answer_signed(calls::REPORT_ENDINGS, |m, p| self.report_endings(call, m, p));
             answer_signed(calls::DELETE_ACCOUNT_AT, |m, p| self.delete_account_at(call, m, p));
             answer_signed(calls::END_NUMBERS, |m, p| self.end_numbers(call, m, p));

@@ -99,6 +99,12 @@ calls! {
     APPEND_RANKED = AppendRanked: Call<numbers::AppendRanked, session::RecordsStored>;
     REPORT_ENDINGS = ReportEndings: SignedCall<numbers::ReportEndings, Vec<numbers::EndingReceipt>>;
     FIND_NUMBERS = FindNumbers: Call<numbers::FindNumbers, Vec<bool>>;
+    KEEP_ENDINGS = KeepEndings: SignedCall<numbers::ReportEndings, ()>;
+    FIND_ENDABLE = FindEndable: Call<numbers::FindNumbers, Vec<bool>>;
+    ACCEPT_ENDINGS = AcceptEndings: SignedCall<(ShardId, Timestamp), numbers::UnconfirmedEndings>;
+    COUNT_UNCONFIRMED_ENDINGS = CountUnconfirmedEndings: Call<ShardId, numbers::UnconfirmedEndings>;
+    READ_DOUBTFUL_ENDINGS = ReadDoubtfulEndings: Call<order::ReadOrder, Vec<numbers::DoubtfulEnding>>;
+    READ_PART_DOUBTS = ReadPartDoubts: Call<numbers::ReadPartDoubts, Vec<numbers::DoubtfulEnding>>;
     DELETE_ACCOUNT_AT = DeleteAccountAt: SignedCall<account::DeleteAccountAt, Option<Timestamp>>;
     COUNT_EXPIRING_NUMBERS = CountExpiringNumbers:
         Call<numbers::CountExpiringNumbers, Vec<numbers::ExpiringNumbers>>;

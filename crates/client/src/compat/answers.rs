@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use bailiwick_api::evidence::{Ciphertexts, ReadCiphertext, ReadEvidence};
-use bailiwick_api::numbers::{NumberSpan, ReadNumberSpans};
+use bailiwick_api::numbers::{DoubtfulEnding, NumberSpan, ReadNumberSpans};
 use bailiwick_api::order::ReadOrder;
 use bailiwick_api::request::ReadRequest;
 use bailiwick_api::search::{FindRecordPage, FoundRecords};
@@ -95,6 +95,15 @@ pub(crate) async fn read_number_spans(
             .send(message.shard, calls::READ_NUMBER_SPANS, message)
             .await,
     )
+}
+
+/// Reads a request's doubtful endings. None are known until all vaults support them.
+pub(crate) async fn read_doubtful_endings(
+    cluster: &Cluster,
+    message: &ReadOrder,
+) -> Result<Vec<DoubtfulEnding>, CallFailure> {
+    let call = calls::READ_DOUBTFUL_ENDINGS;
+    empty_if_too_old(cluster.send(message.shard, call, message).await)
 }
 
 /// Reads the session headers of a page of a selection. A vault of an earlier release gives none.

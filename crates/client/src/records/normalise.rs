@@ -37,10 +37,11 @@ pub use bailiwick_api::edge::CustodyBasis;
 pub use content::{ContentTag, RecordKey};
 pub use custody::{Rules, Unplanned, Unserved};
 pub use deletion::{NormalisedDeletion, parse_deletion};
-pub use ending::{NormalisedEnding, normalise_ending, normalise_named_ending};
+pub use ending::{NormalisedEnding, former_ending, normalise_ending, normalise_named_ending};
 pub use instant::parse_instant;
 pub use json::{
-    RECORD_BYTES, parse_batch, parse_ending, parse_endings, parse_named_endings, parse_record,
+    RECORD_BYTES, parse_backend_batch, parse_backend_record, parse_batch, parse_ending,
+    parse_endings, parse_named_endings, parse_record,
 };
 pub use numbering::numbering_plans;
 pub use phone::{E164, may_be_phone, parse_phone};

@@ -7,16 +7,20 @@
 use std::collections::BTreeMap;
 
 use bailiwick_api::numbers::ReadNumberSpans;
+use bailiwick_api::order::ReadOrder;
 use bailiwick_envelope::label::Label;
 use bailiwick_envelope::request::DisclosureRequest;
-use bailiwick_types::{Category, Minute, RecordId, ShardId, SubjectPseudonym};
+use bailiwick_types::{
+    Category, Jurisdiction, Minute, RecordId, RequestId, ShardId, SubjectPseudonym,
+};
 use futures::future::BoxFuture;
 
-use crate::cluster::CallFailure;
-use crate::compat::read_number_spans;
+use crate::cluster::{CallFailure, Cluster};
+use crate::compat::{read_doubtful_endings, read_number_spans};
 use crate::partitions::layout;
 use crate::recipient::Recipient;
 
+pub use bailiwick_envelope::ending::{Doubt, DoubtfulEnding};
 pub use bailiwick_envelope::numbers::{NumberEnd, NumberSpan};
 
 /// The maximum number of records in one call.
@@ -43,6 +47,21 @@ impl NumberSpans {
                 .insert((label.subject, label.minute, label.record), span);
         }
     }
+}
+
+/// Asks the vaults for the doubtful endings of the numbers that a request's subjects may have had in
+/// its period. A recipient should ask before it reads the spans, so that it does not miss an ending
+/// that is confirmed in between.
+///
+/// # Errors
+/// [`CallFailure`].
+pub async fn doubtful_endings(
+    cluster: &Cluster,
+    jurisdiction: Jurisdiction,
+    request: RequestId,
+) -> Result<Vec<DoubtfulEnding>, CallFailure> {
+    let shard = ShardId::home(jurisdiction);
+    read_doubtful_endings(cluster, &ReadOrder { shard, request }).await
 }
 
 impl Recipient {

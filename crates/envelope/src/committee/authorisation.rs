@@ -67,6 +67,10 @@ pub enum Action {
     DeclareTheft(Theft),
     /// Raises the number of partitions to this one.
     Grow(u16),
+    /// Stores endings from this backend that are over the budget, or that refused numbers imply.
+    KeepEndings(Option<Name>, Vec<Ending>),
+    /// Accepts the unconfirmed endings that had arrived by this log time.
+    AcceptEndings(Timestamp),
 }
 
 impl Action {
@@ -90,6 +94,11 @@ impl Action {
                 .text("report-endings")
                 .text(backend.as_ref().map_or("", Name::as_str))
                 .list(|e| endings.iter().for_each(|ending| ending.encode(e))),
+            Self::KeepEndings(backend, endings) => e
+                .text("keep-endings")
+                .text(backend.as_ref().map_or("", Name::as_str))
+                .list(|e| endings.iter().for_each(|ending| ending.encode(e))),
+            Self::AcceptEndings(until) => e.text("accept-endings").u64(until.0),
             Self::DeleteAccountAt {
                 backend,
                 subject,

@@ -1,7 +1,7 @@
 //! An edge's report that an account no longer has a phone number, and the vaults' reply
 //! (docs/cryptography.md section 15).
 
-use bailiwick_types::{Minute, RecordId, SubjectPseudonym};
+use bailiwick_types::{Minute, RecordId, SubjectPseudonym, Timestamp, worded_enum};
 use serde::{Deserialize, Serialize};
 
 use crate::encoding::Encoder;
@@ -33,9 +33,10 @@ pub enum EndingKind {
     Number(NumberTag),
     /// The account gave up the number of this record. No other number ends.
     Record(RecordId),
-    /// The account confirmed the number with this tag in another jurisdiction.
+    /// The account confirmed the number with this tag, and it is not stored under this pseudonym.
+    /// Only edges of release 1.1.0 send this to another jurisdiction.
     ConfirmedElsewhere(NumberTag),
-    /// The account confirmed a number in another jurisdiction, which differs from the one with this
+    /// The account confirmed a number under another pseudonym, which differs from the one with this
     /// tag. The tag is [`NumberTag::NONE`] if the two may be the same.
     ReplacedElsewhere(NumberTag),
 }
@@ -94,7 +95,7 @@ impl EndingReceipt {
     }
 }
 
-/// The confirmation or ending that ends a number of another jurisdiction or letter case.
+/// The confirmation or ending that ends a number under another of the account's pseudonyms.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Successor {
@@ -127,4 +128,55 @@ impl Successor {
             ..Self::confirmation(at, is_certain)
         }
     }
+}
+
+worded_enum! {
+    /// The reason that a reported end of a phone number is not relied on.
+    #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+    #[serde(rename_all = "lowercase")]
+    #[non_exhaustive]
+    pub enum Doubt {
+        /// The ending was over the daily budget, and has not been confirmed yet.
+        Unconfirmed => "unconfirmed",
+        /// A backend or an edge that has been declared stolen may have sent the report.
+        Theft => "theft",
+    }
+}
+
+/// A reported end of a phone number that answers show, but that selections and retention ignore.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct DoubtfulEnding {
+    /// The account's pseudonym.
+    pub subject: SubjectPseudonym,
+    /// The minute of the reported end.
+    pub minute: Minute,
+    /// Why the end is doubtful.
+    pub doubt: Doubt,
+    /// The minute of a later end of the same number that is not doubtful, if there is one.
+    pub ended_by: Option<Minute>,
+}
+
+impl DoubtfulEnding {
+    /// Creates a doubtful ending that no other end follows.
+    pub fn new(subject: SubjectPseudonym, minute: Minute, doubt: Doubt) -> Self {
+        Self {
+            subject,
+            minute,
+            doubt,
+            ended_by: None,
+        }
+    }
+}
+
+/// A summary of the endings that wait for their confirmation in one group.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct UnconfirmedEndings {
+    /// The number of endings.
+    pub count: u64,
+    /// The log times at which the oldest and the newest arrived, unless there are none.
+    pub arrived: Option<(Timestamp, Timestamp)>,
+    /// Two operators have accepted the endings that had arrived by this log time.
+    pub accepted_until: Timestamp,
 }

@@ -179,7 +179,7 @@ pub enum EndingOutcome {
     Repeated,
     /// The account had no number just before the reported minute.
     NoNumber,
-    /// The daily limit on ending phone numbers is reached, so nothing was changed.
+    /// The daily limit on ending phone numbers is reached, so no number was ended.
     OverBudget,
 }
 

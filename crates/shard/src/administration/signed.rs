@@ -108,6 +108,10 @@ impl CommandBody {
                 Action::ReportEndings(backend.clone(), endings.clone()),
                 EDGE,
             ),
+            Self::KeepEndings {
+                backend, endings, ..
+            } => (Action::KeepEndings(backend.clone(), endings.clone()), EDGE),
+            Self::AcceptEndings(until) => (Action::AcceptEndings(*until), OPERATOR),
             Self::DeleteAccountAt {
                 backend,
                 subject,

@@ -268,4 +268,7 @@ features! {
     Extensions = 18,
     /// A shard keeps each operator's declaration of a theft, with its signature.
     TheftDeclarations = 18,
+    /// Endings that are over the daily budget are stored as unconfirmed, and two operators can accept
+    /// them. A stated span stops at a doubtful ending.
+    UnconfirmedEndings = 18,
 }

@@ -623,6 +623,21 @@ pub enum CommandBody {
     NoteRequest(RequestId, IntakeNote),
     /// Like [`CommandBody::PublishSigners`], for a list that has extensions.
     PublishExtendedSigners(Box<ExtendedRoster>),
+    /// An edge stores endings that were over the daily budget, as unconfirmed, and the times of
+    /// numbers that it has refused as too old.
+    KeepEndings {
+        /// The group that has the subjects' records.
+        shard: ShardId,
+        /// The backend whose call led to the endings.
+        backend: Option<Name>,
+        /// The endings.
+        endings: Vec<Ending>,
+    },
+    /// An operator accepts the unconfirmed endings that had arrived by this log time. It takes two
+    /// operators.
+    AcceptEndings(Timestamp),
+    /// Confirms the oldest unconfirmed endings, as far as they are accepted or the budget has room.
+    ConfirmEndings,
 }
 
 impl CommandBody {

@@ -160,6 +160,9 @@ impl CommandBody {
             Self::AppendRanked { .. }
             | Self::ReportEndings { .. }
             | Self::DeleteAccountAt { .. } => Feature::OrderedEvents,
+            Self::KeepEndings { .. } | Self::AcceptEndings(_) | Self::ConfirmEndings => {
+                Feature::UnconfirmedEndings
+            }
             Self::DeclareTheft(_) => Feature::DeclaredThefts,
             Self::Grow { .. } | Self::CopyLayout(_) => Feature::Growth,
             Self::EnterExtended(_) | Self::NoteRequest(..) | Self::PublishExtendedSigners(_) => {

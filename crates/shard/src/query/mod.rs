@@ -66,6 +66,9 @@ pub use crate::period_end::{
 pub use crate::records::block_tree::{blocks_root, is_due as must_cover_blocks, prove_block};
 pub use crate::records::indexes::must_build as must_index;
 pub use crate::records::numbers::expiring::count as expiring_numbers;
+pub use crate::records::numbers::unconfirmed::{
+    is_due as must_confirm_endings, summary as unconfirmed_endings,
+};
 pub use crate::records::sessions::view as session;
 pub use crate::records::stored_blocks::is_counted as counts_blocks;
 pub use crate::report::tally::quarter as report_period;
@@ -83,7 +86,9 @@ pub use cases::{CasePage, CaseQuery, search_cases};
 pub use confirmations::confirmations;
 pub use holds::{held_evidence, holds, kept_by_holds, urgent_holds};
 pub use labels::{labels, lines_with_records};
-pub use numbers::{endings_without_effect, number_spans, subjects_with_numbers};
+pub use numbers::{
+    doubtful_endings, endable_subjects, endings_without_effect, number_spans, subjects_with_numbers,
+};
 pub use overview::{ShardOverview, overview};
 pub use requests::{
     ciphertexts, evidence, frozen_evidence, frozen_selection, indexed, order_file_part,

@@ -1,13 +1,16 @@
 //! Tells a recipient during which time an account had a phone number that was disclosed to it or
 //! found by a search, and tells an edge what it needs to know to end numbers.
 
+use bailiwick_envelope::ending::DoubtfulEnding;
 use bailiwick_envelope::numbers::{NumberEnd, NumberSpan};
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_envelope::selection::RecordPosition;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Minute, RecordId, SubjectPseudonym};
 
-use crate::records::numbers::{has_numbers, is_confirmed_and_kept, number_periods, spans};
+use crate::records::numbers::spans::{SpanUse, doubts, spans};
+use crate::records::numbers::{has_numbers, is_confirmed_and_kept, number_periods};
+use crate::retention::tombstones;
 use crate::state::PAGE;
 
 /// Returns, for each of up to 1,024 phone records, the time span during which the account had that
@@ -32,18 +35,39 @@ pub fn number_spans(
                 .any(|line| line.asks_for_numbers_of(subject))
     };
     let last = request.not_after.minute();
-    // A search uses the ends to decide who had a number during a window, and does not print them.
-    let rounds_up = request.purpose == Purpose::Search;
-    let mut found = spans(
-        store,
-        &records[..records.len().min(PAGE)],
-        allowed,
-        last,
-        rounds_up,
-    )?;
+    let span_use = match request.purpose {
+        Purpose::Search => SpanUse::Search,
+        _ => SpanUse::Answer,
+    };
+    let asked = &records[..records.len().min(PAGE)];
+    let mut found = spans(store, asked, allowed, last, span_use)?;
     for span in found.iter_mut().flatten() {
         if span.end.minute().is_some_and(|end| last < end) {
             span.end = NumberEnd::Open;
+        }
+    }
+    Ok(found)
+}
+
+/// Returns the doubtful endings of the numbers that a request's subjects may have had in its period.
+/// A search names no subjects, and has none.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn doubtful_endings(
+    store: &dyn ReadStore,
+    request: &DisclosureRequest,
+) -> Result<Vec<DoubtfulEnding>, StoreError> {
+    let mut found = Vec::new();
+    if request.purpose == Purpose::Search {
+        return Ok(found);
+    }
+    let periods = number_periods(store)?;
+    for line in &request.scope {
+        for ending in doubts(store, &periods, line, request.not_after.minute())? {
+            if !found.contains(&ending) {
+                found.push(ending);
+            }
         }
     }
     Ok(found)
@@ -66,7 +90,7 @@ pub fn endings_without_effect(
 }
 
 /// Returns, for each of up to 1,024 subjects, whether it has a phone record or an ending that could
-/// concern an event in another jurisdiction or letter case.
+/// concern an event under another pseudonym of the same account.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
@@ -80,4 +104,20 @@ pub fn subjects_with_numbers(
         .take(PAGE)
         .map(|subject| has_numbers(store, &periods, subject))
         .collect()
+}
+
+/// Works like [`subjects_with_numbers`], but also returns true for every erased subject. A hold may
+/// keep such a subject's number, and the result must not show whether it does.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn endable_subjects(
+    store: &dyn ReadStore,
+    subjects: &[SubjectPseudonym],
+) -> Result<Vec<bool>, StoreError> {
+    let periods = number_periods(store)?;
+    let is_endable = |subject| {
+        Ok(tombstones::read(store, subject)?.is_some() || has_numbers(store, &periods, subject)?)
+    };
+    subjects.iter().take(PAGE).map(is_endable).collect()
 }

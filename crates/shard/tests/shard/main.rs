@@ -63,5 +63,6 @@ mod stolen_backend;
 mod tally;
 mod thefts;
 mod totals;
+mod unconfirmed;
 mod world;
 mod writing;

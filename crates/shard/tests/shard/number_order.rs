@@ -19,19 +19,19 @@ use crate::retention::{kept, sweep};
 use crate::world::*;
 
 /// Returns the time that is `millis` milliseconds after the start of the minute `days` days ago.
-fn time(days: u32, millis: u64) -> Timestamp {
+pub fn time(days: u32, millis: u64) -> Timestamp {
     Timestamp(ago(days).start().0 + millis * 1000)
 }
 
 /// Converts a time as an edge does.
-fn event_time(time: Timestamp) -> EventTime {
+pub fn event_time(time: Timestamp) -> EventTime {
     let seed = sha256(&time.minute().0.to_be_bytes());
     let secret = std::array::from_fn(|index| seed.0[index % 32].wrapping_mul(index as u8 | 1));
     let offset = (time.seconds() as u32).wrapping_mul(0x9e37_79b9);
     EventTime::new(time.minute(), Rank::new([1, 0], &secret, offset, time))
 }
 
-fn tag(number: u8) -> NumberTag {
+pub fn tag(number: u8) -> NumberTag {
     NumberTag([1, 0, 0, number])
 }
 
@@ -60,7 +60,7 @@ pub fn store(world: &mut World, number: Option<u8>, at: Timestamp) {
     assert!(matches!(outcome, Outcome::BlockStored(_)), "{outcome:?}");
 }
 
-fn report_all(world: &mut World, endings: Vec<Ending>) -> Vec<EndingReceipt> {
+pub fn report_all(world: &mut World, endings: Vec<Ending>) -> Vec<EndingReceipt> {
     let body = CommandBody::ReportEndings {
         shard: world.shard,
         backend: None,

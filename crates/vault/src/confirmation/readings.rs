@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use bailiwick_api::confirmations::LookUpConfirmations;
 use bailiwick_api::evidence::Evidence;
-use bailiwick_api::numbers::{NumberSpan, ReadNumberSpans};
+use bailiwick_api::numbers::{DoubtfulEnding, NumberSpan, ReadNumberSpans, ReadPartDoubts};
 use bailiwick_api::request::{LabelList, ListLabels};
 use bailiwick_api::search::{FindRecordPage, FoundRecords, ReadPartGaps};
 use bailiwick_envelope::leaf::OpenedLeaf;
@@ -79,6 +79,7 @@ readings![
     ReadNumberSpans,
     ReadPartGaps,
     LookUpConfirmations,
+    ReadPartDoubts,
 ];
 
 /// Reads some leaves of the audit log, and the root hash of the log that ends with them. The result
@@ -194,6 +195,14 @@ impl Reading for ReadPartGaps {
 
     fn read(&self, store: &dyn ReadStore) -> Result<Self::Output, StoreError> {
         query::find_gaps(store, &self.request)
+    }
+}
+
+impl Reading for ReadPartDoubts {
+    type Output = Vec<DoubtfulEnding>;
+
+    fn read(&self, store: &dyn ReadStore) -> Result<Self::Output, StoreError> {
+        query::doubtful_endings(store, &self.request)
     }
 }
 

@@ -25,6 +25,7 @@ struct GroupRetention {
     /// The number of seconds for which the oldest due key period has been waiting for its records
     /// to be deleted.
     lag: f64,
+    unconfirmed_endings: u64,
 }
 
 /// The metrics that only a jurisdiction's home group has.
@@ -87,6 +88,12 @@ pub(crate) fn encode(
         Some(Unit::Seconds),
         "How long the oldest of these periods has waited",
         of(|group| group.lag),
+    )?;
+    metrics.gauge(
+        "bailiwick_unconfirmed_endings",
+        None,
+        "Endings of phone numbers that were over the daily budget and are not confirmed yet",
+        of(|group| group.unconfirmed_endings as f64),
     )?;
     let of =
         |read: fn(&HomeGroupMetrics) -> f64| homes.iter().map(move |home| (home.of, read(home)));
@@ -165,6 +172,7 @@ fn read(
         labels,
         retention,
         lag,
+        unconfirmed_endings: query::unconfirmed_endings(&view)?.count,
     };
     Ok((group, home))
 }

@@ -2,6 +2,7 @@
 //! sealed blocks are then stored under that session.
 
 mod append;
+mod endings;
 mod labels;
 mod numbers;
 mod sessions;

@@ -81,7 +81,7 @@ impl Vault {
     }
 
     /// Returns which subjects have a phone record. The read is linearizable, so of two numbers that
-    /// are stored in two jurisdictions at the same time, at least one finds the other.
+    /// are stored under two pseudonyms at the same time, at least one finds the other.
     pub(crate) async fn find_numbers(&self, message: FindNumbers) -> Result<Vec<bool>, Refusal> {
         self.query(message.shard, move |store| {
             query::subjects_with_numbers(store, &message.subjects)

@@ -101,6 +101,7 @@ impl Vault {
         let steps = [
             (due.index && indexes).then_some(CommandBody::IndexPeriods),
             due.forget.then_some(CommandBody::Forget),
+            due.confirm_endings.then_some(CommandBody::ConfirmEndings),
             (due.purge && may_delete).then_some(CommandBody::PurgeErased),
         ];
         let mut more = false;
@@ -262,6 +263,8 @@ struct DueWork {
     sweep: bool,
     /// Whether records of erased subjects wait for deletion.
     purge: bool,
+    /// Whether endings that were over the daily budget can be confirmed.
+    confirm_endings: bool,
     /// Whether a quarter of the report must be opened or closed.
     count: bool,
     activations: Vec<CommandBody>,
@@ -296,6 +299,7 @@ impl DueWork {
             settle: query::must_settle(store, now)?,
             sweep: query::retention(store, now)?.due_since.is_some(),
             purge: query::must_purge(store, now)?,
+            confirm_endings: query::must_confirm_endings(store, now)?,
             count: is_home && behind && !query::certificates(store)?.is_empty(),
             activations: activations(store, shard)?,
             erase: query::next_erasure(store, now)?,

@@ -4,6 +4,7 @@ mod admin;
 pub mod cluster;
 pub mod diagnose;
 pub mod drill;
+pub mod endings;
 pub mod enrol;
 pub mod freeze;
 pub mod jurisdiction;
@@ -24,6 +25,7 @@ use clap::Subcommand;
 
 use diagnose::{DebugOptions, DiagnoseOptions};
 use drill::DrillOptions;
+use endings::EndingsOptions;
 use enrol::EnrolVerb;
 use freeze::FreezeOptions;
 use jurisdiction::JurisdictionVerb;
@@ -67,6 +69,8 @@ pub enum OperatorVerb {
     Unfreeze(FreezeOptions),
     /// Declare that a backend or an edge has been stolen. It takes two operators.
     Stolen(TheftOptions),
+    /// Show the endings of phone numbers that were over the daily budget, or accept them. Accepting takes two operators.
+    Endings(EndingsOptions),
     /// Show whose signatures a jurisdiction requires, or how to make it require them.
     Signers {
         /// The jurisdiction.
@@ -102,6 +106,7 @@ pub(super) fn run(verb: &OperatorVerb, global: &GlobalOptions) -> Result<(), Fai
         OperatorVerb::Freeze(options) => freeze::freeze(options, global),
         OperatorVerb::Unfreeze(options) => freeze::unfreeze(options, global),
         OperatorVerb::Stolen(options) => theft::declare(options, global),
+        OperatorVerb::Endings(options) => endings::run(options, global),
         OperatorVerb::Signers { code: jurisdiction } => signers::run(*jurisdiction, global),
         OperatorVerb::Snapshot(verb) => snapshot::run(verb, global),
         OperatorVerb::Recover(options) => recover::run(options, global.output()),

@@ -2,13 +2,16 @@
 //! number.
 
 use bailiwick_api::edge::{CustodyBasis, EndingInput, FieldError, NamedEndingInput};
+use bailiwick_envelope::record::Plaintext;
 use bailiwick_types::account::plain;
 use bailiwick_types::{Jurisdiction, Minute, RecordId, Timestamp};
 use zeroize::Zeroizing;
 
 use super::custody::Origin;
 use super::written_value::bare_number;
-use super::{Code, Rules, account, both, fault, given_id, instant, parse_phone};
+use super::{
+    Code, NormalisedRecord, Rules, account, both, fault, given_id, instant, is_given, parse_phone,
+};
 
 /// A validated statement that an account no longer has its phone number. `Debug` hides the account.
 #[non_exhaustive]
@@ -89,4 +92,39 @@ pub fn normalise_named_ending(
         digits: number.map(|number| Zeroizing::new(number.digits)),
         record,
     })
+}
+
+/// Returns the ending that a new number implies in the account's `former_custody`, or `None` if that
+/// is empty or is the number's own custody. The ending says nothing about the new number.
+///
+/// # Errors
+/// [`FieldError`] of the field `former_custody` if the record is no phone number, or if the country
+/// is invalid or is not served.
+pub fn former_ending(
+    record: &NormalisedRecord,
+    former_custody: &str,
+    rules: &Rules,
+) -> Result<Option<NormalisedEnding>, FieldError> {
+    const FIELD: &str = "former_custody";
+    if !is_given(former_custody, true) {
+        return Ok(None);
+    }
+    let Plaintext::Phone(phone) = &record.plaintext else {
+        let message = "only a phone number can name a former custody";
+        return Err(fault(FIELD, Code::Form, message));
+    };
+    let former = rules
+        .custody(Some(former_custody), None)
+        .map_err(|error| fault(FIELD, error.code, &error.message))?;
+    Ok(
+        (former.jurisdiction != record.custody).then(|| NormalisedEnding {
+            account: record.account.clone(),
+            custody: former.jurisdiction,
+            basis: former.basis,
+            minute: phone.confirmed_at.minute(),
+            at: phone.confirmed_at,
+            digits: None,
+            record: None,
+        }),
+    )
 }

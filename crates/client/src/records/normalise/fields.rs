@@ -7,7 +7,7 @@
 use std::fmt;
 
 use bailiwick_api::edge::{
-    EndingInput, FieldError, IpInput, NamedEndingInput, PhoneInput, RecordInput, Whole,
+    BackendRecord, EndingInput, FieldError, IpInput, NamedEndingInput, PhoneInput, Whole,
 };
 use bailiwick_envelope::record::{IpEvent, TransportProtocol};
 use bailiwick_types::Timestamp;
@@ -29,10 +29,17 @@ const LISTED_FAULTS: usize = 12;
 const DISTANT: Timestamp = Timestamp(u64::MAX / 2);
 
 /// Reads a record.
-pub(super) fn record(raw: &RawValue) -> Result<RecordInput, FieldError> {
+pub(super) fn record(raw: &RawValue) -> Result<BackendRecord, FieldError> {
     let mut faults = Faults::default();
-    let object = faults.object("", raw, &["id", "account", "residence", "phone", "ip"]);
-    let Some(object) = object else {
+    let known = [
+        "id",
+        "account",
+        "residence",
+        "phone",
+        "ip",
+        "former_custody",
+    ];
+    let Some(object) = faults.object("", raw, &known) else {
         return Err(faults.into_error());
     };
     // MongoDB's document id is not a record id.
@@ -51,15 +58,12 @@ pub(super) fn record(raw: &RawValue) -> Result<RecordInput, FieldError> {
             .as_deref()
             .map(|text| custody::parse_residence(plain(text))),
     );
-    let phone = object.get("phone").and_then(|raw| faults.phone(raw));
-    let ip = object.get("ip").and_then(|raw| faults.ip(raw));
-    faults.finish(RecordInput {
-        id,
-        account,
-        residence,
-        phone,
-        ip,
-    })
+    let mut record = BackendRecord::default();
+    (record.id, record.account, record.residence) = (id, account, residence);
+    record.phone = object.get("phone").and_then(|raw| faults.phone(raw));
+    record.ip = object.get("ip").and_then(|raw| faults.ip(raw));
+    record.former_custody = faults.text(&object, "former_custody");
+    faults.finish(record)
 }
 
 /// Reads a backend's JSON report that an account no longer has its phone number.

@@ -7,7 +7,8 @@
 use std::fmt;
 
 use bailiwick_api::edge::{
-    BATCH_RECORDS, BODY_BYTES, EndingInput, FieldError, NamedEndingInput, RecordInput,
+    BATCH_RECORDS, BODY_BYTES, BackendRecord, EndingInput, FieldError, NamedEndingInput,
+    RecordInput,
 };
 use serde::Deserialize;
 use serde::de::{Deserializer, SeqAccess, Visitor};
@@ -22,14 +23,34 @@ pub const RECORD_BYTES: usize = 1024;
 /// The size of a short record's JSON, for estimating the number of records in a body.
 const SHORT_RECORD_BYTES: usize = 128;
 
-type ParsedRecord = Result<RecordInput, FieldError>;
+type ParsedRecord = Result<BackendRecord, FieldError>;
 
-/// Parses the body of `POST /v1/records`.
+/// Parses a body of `POST /v1/records` whose records name no former custody.
 ///
 /// # Errors
 /// [`FieldError`] of field `body` or `records` when it is not JSON of the call's form, or has no or
 /// too many records.
-pub fn parse_batch(body: &[u8]) -> Result<Vec<ParsedRecord>, FieldError> {
+pub fn parse_batch(body: &[u8]) -> Result<Vec<Result<RecordInput, FieldError>>, FieldError> {
+    let records = parse_backend_batch(body)?;
+    Ok(records.into_iter().map(refuse_former_custody).collect())
+}
+
+fn refuse_former_custody(parsed: ParsedRecord) -> Result<RecordInput, FieldError> {
+    match parsed?.split() {
+        (record, None) => Ok(record),
+        (_, Some(_)) => Err(fault(
+            "record",
+            Code::UnknownField,
+            "unknown field former_custody",
+        )),
+    }
+}
+
+/// Parses the body of `POST /v1/records`.
+///
+/// # Errors
+/// As [`parse_batch`].
+pub fn parse_backend_batch(body: &[u8]) -> Result<Vec<ParsedRecord>, FieldError> {
     match well_formed_batch(body) {
         Some(records) => Ok(records),
         None => Ok(batch(body)?.into_iter().map(record).collect()),
@@ -48,7 +69,7 @@ fn well_formed_batch(body: &[u8]) -> Option<Vec<ParsedRecord>> {
     }
     let mut records = Vec::with_capacity((body.len() / SHORT_RECORD_BYTES).min(BATCH_RECORDS));
     while records.len() < BATCH_RECORDS {
-        let mut values = serde_json::Deserializer::from_str(rest).into_iter::<RecordInput>();
+        let mut values = serde_json::Deserializer::from_str(rest).into_iter::<BackendRecord>();
         records.push(Ok(values.next()?.ok()?));
         if values.byte_offset() > RECORD_BYTES {
             return None;
@@ -126,11 +147,19 @@ fn batch(body: &[u8]) -> Result<Vec<&RawValue>, FieldError> {
     Ok(records.texts)
 }
 
+/// Parses a body of `POST /v1/record` that names no former custody.
+///
+/// # Errors
+/// [`FieldError`] names the field at fault.
+pub fn parse_record(body: &[u8]) -> Result<RecordInput, FieldError> {
+    refuse_former_custody(parse_backend_record(body))
+}
+
 /// Parses the body of `POST /v1/record`.
 ///
 /// # Errors
 /// [`FieldError`] names the field at fault.
-pub fn parse_record(body: &[u8]) -> ParsedRecord {
+pub fn parse_backend_record(body: &[u8]) -> ParsedRecord {
     // The usual record has exactly the API's types, and needs only one pass.
     if body.len() <= RECORD_BYTES
         && let Ok(text) = std::str::from_utf8(body)
@@ -254,7 +283,7 @@ mod tests {
         ] {
             let general = batch(body.as_bytes())
                 .map(|records| records.into_iter().map(record).collect::<Vec<_>>());
-            assert_eq!(parse_batch(body.as_bytes()), general, "{body}");
+            assert_eq!(parse_backend_batch(body.as_bytes()), general, "{body}");
             let fast = well_formed_batch(body.as_bytes());
             assert_eq!(fast.is_some(), is_usual, "{body}");
         }

@@ -9,6 +9,7 @@ use std::cmp::Ordering;
 use std::collections::BTreeMap;
 
 use bailiwick_envelope::block::BorrowedRecord;
+use bailiwick_envelope::ending::Doubt;
 use bailiwick_envelope::numbers::{NumberEnd, NumberSpan, NumberTag};
 use bailiwick_envelope::rank::{EventTime, Rank};
 use bailiwick_types::store::{ReadStore, StoreError};
@@ -42,8 +43,10 @@ pub(super) struct Confirmation {
     /// The time of the earliest such ending, rounded up to a minute.
     gone_from: Option<Minute>,
     /// The minute of the earliest ending that may or may not concern this record, because their
-    /// tags or ranks cannot be compared.
+    /// tags or ranks cannot be compared, or that is not relied on.
     doubted_at: Option<Minute>,
+    /// The reason that the ending of `doubted_at` is not relied on, if it is of that kind.
+    doubt: Option<Doubt>,
 }
 
 impl Confirmation {
@@ -82,10 +85,10 @@ impl Confirmation {
     }
 
     /// Notes a doubtful ending unless an earlier one is known. Returns whether it did.
-    fn note_doubt(&mut self, minute: Minute) -> bool {
+    fn note_doubt(&mut self, minute: Minute, doubt: Option<Doubt>) -> bool {
         let is_new = self.doubted_at.is_none_or(|known| minute < known);
         if is_new {
-            self.doubted_at = Some(minute);
+            (self.doubted_at, self.doubt) = (Some(minute), doubt);
         }
         is_new
     }
@@ -96,7 +99,7 @@ impl Confirmation {
 pub(crate) enum EndedBy {
     /// The account's next phone record.
     Record(Place),
-    /// A number in another jurisdiction, which was reported at this log time.
+    /// A number that is not stored under this pseudonym, and was reported at this log time.
     Elsewhere(Timestamp),
     /// An ending or a deletion that arrived at this log time.
     Backend(Timestamp),
@@ -179,6 +182,7 @@ impl History {
                     reported: None,
                     gone_from: None,
                     doubted_at: None,
+                    doubt: None,
                     minute,
                     period: period.number,
                     position: Position::from_key_tail(&key).ok_or_else(|| corrupt(table))?,
@@ -212,6 +216,25 @@ impl History {
         store: &dyn ReadStore,
         report: &Report,
     ) -> Result<bool, StoreError> {
+        self.apply_with(store, report, None)
+    }
+
+    /// Applies an ending that is not relied on. It changes only the result of [`Self::stated_spans`].
+    pub(super) fn apply_doubtful(
+        &mut self,
+        store: &dyn ReadStore,
+        report: &Report,
+        doubt: Doubt,
+    ) -> Result<bool, StoreError> {
+        self.apply_with(store, report, Some(doubt))
+    }
+
+    fn apply_with(
+        &mut self,
+        store: &dyn ReadStore,
+        report: &Report,
+        doubt: Option<Doubt>,
+    ) -> Result<bool, StoreError> {
         let minute = report.at.minute;
         let (named_place, named_tag) = match report.cause {
             Cause::Number(tag) => (None, Some(tag)),
@@ -242,8 +265,8 @@ impl History {
             let is_last = is_before(record) && last.is_some_and(|last| last.is_same_moment(record));
             let is_unordered = record.time().compare(report.at).is_none();
             has_changed |= match concerns(record) {
-                Some(true) if is_last => record.note_end(report),
-                Some(true) | None if is_last || is_unordered => record.note_doubt(minute),
+                Some(true) if is_last && doubt.is_none() => record.note_end(report),
+                Some(true) | None if is_last || is_unordered => record.note_doubt(minute, doubt),
                 _ => false,
             };
         }
@@ -429,9 +452,12 @@ impl History {
 
     /// Returns, for each record by key period and position, the time span that an answer states for
     /// its number. After a doubtful ending, the number is only known to have lasted until then,
-    /// and again from its next confirmation.
+    /// and again from its next confirmation. The reason for the doubt comes with the span.
     /// The end is rounded down to its minute, unless `rounds_up` is set.
-    pub(super) fn stated_spans(&self, rounds_up: bool) -> BTreeMap<Place, NumberSpan> {
+    pub(super) fn stated_spans(
+        &self,
+        rounds_up: bool,
+    ) -> BTreeMap<Place, (NumberSpan, Option<Doubt>)> {
         let mut spans = BTreeMap::new();
         for Run {
             mut span,
@@ -449,12 +475,14 @@ impl History {
                 record.doubted_at.is_none_or(|minute| next.minute <= minute)
             };
             for part in records.chunk_by(is_unbroken) {
-                let end = part
+                let (end, doubt) = part
                     .last()
-                    .and_then(|last| last.doubted_at)
-                    .filter(|minute| span.end.minute().is_none_or(|end| *minute < end))
-                    .map_or(span.end, NumberEnd::NotBefore);
-                let stated = NumberSpan::new(part[0].minute, end);
+                    .and_then(|last| Some((last.doubted_at?, last.doubt)))
+                    .filter(|(minute, _)| span.end.minute().is_none_or(|end| *minute < end))
+                    .map_or((span.end, None), |(minute, doubt)| {
+                        (NumberEnd::NotBefore(minute), doubt)
+                    });
+                let stated = (NumberSpan::new(part[0].minute, end), doubt);
                 spans.extend(part.iter().map(|record| (record.place(), stated)));
             }
         }
@@ -545,7 +573,7 @@ fn precedence(end: NumberEnd) -> (Option<Minute>, bool) {
     (end.minute(), !matches!(end, NumberEnd::At(_)))
 }
 
-/// Returns the end that an ending gives a record's number. If the number in another jurisdiction may
+/// Returns the end that an ending gives a record's number. If the number under another pseudonym may
 /// be the same one, the account may still have it, so the end is only a lower bound.
 fn reported_end(report: &Report, record: &Confirmation) -> (NumberEnd, EndedBy) {
     let minute = report.at.minute;
@@ -596,6 +624,7 @@ mod tests {
             reported: None,
             gone_from: None,
             doubted_at: None,
+            doubt: None,
         }
     }
 

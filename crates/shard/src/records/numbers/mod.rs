@@ -11,26 +11,23 @@ pub(crate) mod endings;
 pub(crate) mod expiring;
 mod history;
 pub(crate) mod reports;
+pub(crate) mod spans;
 mod successors;
+pub(crate) mod unconfirmed;
 
-use std::collections::btree_map::{BTreeMap, Entry};
-
-use bailiwick_envelope::block::{BorrowedBlock, SealedRecord};
-use bailiwick_envelope::numbers::{NumberEnd, NumberSpan, NumberTag};
+use bailiwick_envelope::block::BorrowedBlock;
+use bailiwick_envelope::numbers::{NumberEnd, NumberTag};
 use bailiwick_envelope::request::ScopeLine;
-use bailiwick_envelope::selection::RecordPosition;
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{Category, Minute, RecordId, SubjectPseudonym, Timestamp};
+use bailiwick_types::{Category, Minute, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use super::sessions;
-use crate::administration::thefts;
 use crate::compat::{Feature, has_feature};
 use crate::machine::Machine;
 use crate::outcome::INDEX_BITS;
 use crate::retention::{PlacedRecord, tombstones};
-use crate::state::rows::{PeriodStatistics, corrupt, read, statistics, write};
-use crate::state::tables::{Position, numbers, records, subject_key};
+use crate::state::rows::{PeriodStatistics, read, statistics, write};
+use crate::state::tables::{Position, numbers, subject_key};
 
 use history::History;
 pub(crate) use history::{EndedBy, NumberRecord};
@@ -219,7 +216,8 @@ pub(crate) fn has_numbers(
     subject: &SubjectPseudonym,
 ) -> Result<bool, StoreError> {
     let history = History::read(store, periods, subject, Minute(u32::MAX))?;
-    let endings = reports::read(store, subject, Minute(u32::MAX))?;
+    let mut endings = reports::read(store, subject, Minute(u32::MAX))?;
+    endings.extend(unconfirmed::read(store, subject, Minute(u32::MAX))?);
     let mut times: Vec<_> = endings
         .iter()
         .filter(|ending| ending.is_backends_ending())
@@ -274,79 +272,4 @@ fn add_numbers_in_force(
         lines.extend(carried(&history, line.from).map(|confirmed| line.carried_from(confirmed)));
     }
     Ok(lines)
-}
-
-/// Returns, for each phone record in `asked`, the time span during which the account had that
-/// number. Only records up to the minute `last` are considered. An end is rounded down to its
-/// minute, unless `rounds_up` is set.
-///
-/// An entry is `None` unless a phone record with that id is at that position and its subject is
-/// `allowed`.
-pub(crate) fn spans(
-    store: &dyn ReadStore,
-    asked: &[(RecordPosition, RecordId)],
-    allowed: impl Fn(&SubjectPseudonym) -> bool,
-    last: Minute,
-    rounds_up: bool,
-) -> Result<Vec<Option<NumberSpan>>, StoreError> {
-    let periods = number_periods(store)?;
-    let mut known = BTreeMap::new();
-    let mut spans = Vec::with_capacity(asked.len());
-    for (place, id) in asked {
-        let found = phone_record(store, place)?
-            .filter(|(_, (_, record))| record.record == *id && allowed(&record.subject));
-        let Some((period, (position, record))) = found else {
-            spans.push(None);
-            continue;
-        };
-        let of_subject = match known.entry(record.subject) {
-            Entry::Occupied(entry) => entry.into_mut(),
-            Entry::Vacant(entry) => {
-                let history = History::read(store, &periods, &record.subject, last)?;
-                entry.insert(trusted_spans(store, &history, rounds_up)?)
-            }
-        };
-        spans.push(of_subject.get(&(period, position)).copied());
-    }
-    Ok(spans)
-}
-
-/// Returns the spans of a history. The end of a number that a thief may have replaced is only a
-/// lower bound.
-fn trusted_spans(
-    store: &dyn ReadStore,
-    history: &History,
-    rounds_up: bool,
-) -> Result<BTreeMap<checks::Place, NumberSpan>, StoreError> {
-    let mut spans = history.stated_spans(rounds_up);
-    let declared = thefts::declared(store)?;
-    for phone in history.number_records() {
-        if let (Some(EndedBy::Record(next)), NumberEnd::At(end)) = (phone.ended_by, phone.span.end)
-            && thefts::is_suspect(store, &declared, next)?
-            && let Some(span) = spans.get_mut(&(phone.period, phone.position))
-        {
-            span.end = NumberEnd::NotBefore(end);
-        }
-    }
-    Ok(spans)
-}
-
-/// Reads the phone record at a position, with the number of its key period.
-fn phone_record(
-    store: &dyn ReadStore,
-    place: &RecordPosition,
-) -> Result<Option<(u32, PlacedRecord)>, StoreError> {
-    let Some((period, session)) = sessions::locate_session(store, &place.sid)? else {
-        return Ok(None);
-    };
-    let position = Position {
-        session,
-        block: place.block,
-        index: place.index,
-    };
-    let Some(row) = store.get(records(period), &position.key())? else {
-        return Ok(None);
-    };
-    let record = SealedRecord::from_row(&row).map_err(|_| corrupt(records(period)))?;
-    Ok((record.category == Category::Phone).then_some((period, (position, record))))
 }

@@ -3,7 +3,8 @@
 //! An ending is a row of its own, and is matched with the subject's phone records whenever those are
 //! read. It therefore has the same effect whether it arrives before or after them. A row stays until
 //! the subject's records are erased, so that a number which is sent again stays ended. Like a
-//! tombstone's, its key has only a hash of the pseudonym.
+//! tombstone's, its key has only a hash of the pseudonym. The `unconfirmed` module has the endings
+//! that were over the budget.
 //!
 //! # Security
 //! The reply to a backend's ending, and its charge to the budget, depend only on the times of the
@@ -15,13 +16,14 @@ use std::cmp::Ordering;
 use bailiwick_envelope::ending::{Ending, EndingKind, EndingReceipt};
 use bailiwick_envelope::numbers::{EndingOutcome, NumberTag};
 use bailiwick_envelope::rank::EventTime;
+use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_envelope::{HashTag, hash};
-use bailiwick_types::store::{ReadStore, StoreError};
+use bailiwick_types::store::{ReadStore, StoreError, Table};
 use bailiwick_types::{Minute, Name, RecordId, ShardId, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use super::history::History;
-use super::{NumberPeriod, checks, endings, number_periods, successors};
+use super::{NumberPeriod, checks, endings, number_periods, successors, unconfirmed};
 use crate::administration::thefts;
 use crate::daily_budget::spend_budget;
 use crate::machine::{Machine, Stop};
@@ -61,7 +63,7 @@ pub(super) enum Cause {
     /// A backend ended the number of this record. The record's tag is added once it is known,
     /// because the record may be deleted before later confirmations of its number.
     Record(RecordId, Option<NumberTag>),
-    /// The account confirmed a number in another jurisdiction, which differs from the one with this
+    /// The account confirmed a number that is not stored under this pseudonym, and which differs from the one with this
     /// tag.
     Elsewhere(NumberTag),
     /// The account was deleted.
@@ -98,7 +100,12 @@ impl Report {
         !is_derived && !self.is_copy
     }
 
-    fn key(&self, subject: &SubjectPseudonym) -> Vec<u8> {
+    /// Returns whether a stolen service has sent this ending.
+    pub(super) fn is_void(&self, declared: &[DeclaredTheft]) -> bool {
+        thefts::is_void(declared, &self.edge, self.backend.as_ref(), self.stored_at)
+    }
+
+    pub(super) fn key(&self, subject: &SubjectPseudonym) -> Vec<u8> {
         [
             &prefix(subject)[..],
             &self.at.minute.0.to_be_bytes(),
@@ -123,30 +130,41 @@ pub(super) fn read(
     subject: &SubjectPseudonym,
     last: Minute,
 ) -> Result<Vec<Report>, StoreError> {
-    let mut reports = read_all(store, subject, last)?;
+    without_void(store, read_all(store, subject, last)?)
+}
+
+/// Removes the endings of stolen services.
+pub(super) fn without_void(
+    store: &dyn ReadStore,
+    mut reports: Vec<Report>,
+) -> Result<Vec<Report>, StoreError> {
     if !reports.is_empty() {
         let declared = thefts::declared(store)?;
-        reports.retain(|report| {
-            !thefts::is_void(
-                &declared,
-                &report.edge,
-                report.backend.as_ref(),
-                report.stored_at,
-            )
-        });
+        reports.retain(|report| !report.is_void(&declared));
     }
     Ok(reports)
 }
 
-fn read_all(
+/// Works like [`read`], but includes the endings of stolen services.
+pub(super) fn read_all(
     store: &dyn ReadStore,
+    subject: &SubjectPseudonym,
+    last: Minute,
+) -> Result<Vec<Report>, StoreError> {
+    read_table(store, NUMBER_REPORTS, subject, last)
+}
+
+/// Reads a subject's rows up to and including the minute `last` from a table of endings.
+pub(super) fn read_table(
+    store: &dyn ReadStore,
+    table: Table,
     subject: &SubjectPseudonym,
     last: Minute,
 ) -> Result<Vec<Report>, StoreError> {
     let first = prefix(subject);
     let end = [&first[..], &last.0.saturating_add(1).to_be_bytes()].concat();
-    rows_between(store, NUMBER_REPORTS, first, Some(end), PAGE)
-        .map(|row| parse(NUMBER_REPORTS, &row?.1))
+    rows_between(store, table, first, Some(end), PAGE)
+        .map(|row| parse(table, &row?.1))
         .collect()
 }
 
@@ -174,19 +192,15 @@ pub(crate) fn record(
             EndingKind::ConfirmedElsewhere(tag) => {
                 let history =
                     History::read(machine.reader(), &periods, &ending.subject, LAST_MINUTE)?;
-                let before = history.tag_before(ending.at);
-                let is_same = before.and_then(|own| own.is_same_number(tag));
                 // This jurisdiction has refused the number, so there is no record that needs an end.
                 let is_refused = is_erased && ending.is_other_case;
                 if !is_refused {
                     successor = successors::find(machine, &history, ending, tag)?;
-                } else if is_same == Some(true) || may_be_stored(&history, ending.at, tag) {
+                } else if may_repeat(&history, ending.at, tag) {
                     receipts.push(EndingReceipt::new(EndingOutcome::Ended, None));
                     continue;
                 }
-                // The other jurisdiction's tag is not stored.
-                let replaced = before.filter(|_| is_same == Some(false));
-                Cause::Elsewhere(replaced.unwrap_or(NumberTag::NONE))
+                replacement(&history, ending.at, tag)
             }
             _ => Cause::AnyNumber,
         };
@@ -195,18 +209,93 @@ pub(crate) fn record(
             ..Report::new(machine, backend, ending.at, cause)
         };
         let outcome = if report.is_backends_ending() {
-            record_backends_ending(machine, &periods, &ending.subject, report)?
+            record_backends_ending(machine, &periods, &ending.subject, report, Charge::Budget)?
         } else if is_erased && matches!(cause, Cause::Elsewhere(_)) {
             record_late_number(machine, &periods, &ending.subject, report)?;
             EndingOutcome::Ended
         } else {
-            // A number that arrives later is compared with the other jurisdictions in its turn.
+            // A number that arrives later is compared with the other pseudonyms in its turn.
             store_if_effective(machine, &periods, &ending.subject, report)?;
             EndingOutcome::Ended
         };
         receipts.push(EndingReceipt::new(outcome, successor));
     }
     Ok(Outcome::EndingsRecorded(receipts))
+}
+
+/// Stores backends' endings and their copies as unconfirmed. A confirmation among `endings` is that of
+/// a number which the edge has refused as too old, and ends the number before it.
+pub(crate) fn keep(
+    machine: &mut Machine<'_>,
+    shard: ShardId,
+    backend: Option<&Name>,
+    endings: &[Ending],
+) -> Result<Outcome, Stop> {
+    endings::check(machine, shard, endings.iter().map(|ending| &ending.subject))?;
+    thefts::check_backend(machine, backend)?;
+    let periods = number_periods(machine.reader())?;
+    for ending in endings {
+        let (subject, at) = (&ending.subject, ending.at);
+        let history = History::read(machine.reader(), &periods, subject, at.minute)?;
+        let cause = match ending.kind {
+            EndingKind::Number(tag) => Cause::Number(tag),
+            EndingKind::Record(id) => {
+                Cause::Record(id, history.tag_of_record(machine.reader(), id, at.minute)?)
+            }
+            EndingKind::ConfirmedElsewhere(tag) if may_repeat(&history, at, tag) => continue,
+            EndingKind::ConfirmedElsewhere(tag) => replacement(&history, at, tag),
+            EndingKind::ReplacedElsewhere(tag) => Cause::Elsewhere(tag),
+            _ => Cause::AnyNumber,
+        };
+        let report = Report {
+            is_copy: ending.is_other_case,
+            ..Report::new(machine, backend, at, cause)
+        };
+        if matches!(cause, Cause::Elsewhere(_)) {
+            record_late_number(machine, &periods, subject, report)?;
+        } else {
+            unconfirmed::add(machine, subject, &report)?;
+        }
+    }
+    Ok(Outcome::Accepted)
+}
+
+/// Whether an ending counts against the daily budget.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Charge {
+    Budget,
+    /// Two operators have accepted the ending.
+    Free,
+}
+
+impl Charge {
+    /// Returns false if the budget has no room.
+    fn pay(self, machine: &mut Machine<'_>) -> Result<bool, StoreError> {
+        Ok(self == Self::Free || Removal::Ending.charge(machine, 1)?)
+    }
+}
+
+/// Puts an unconfirmed ending into force, and returns false if the budget has no room for it. It keeps
+/// its time of arrival, so that the declaration of a theft can still take it back.
+pub(super) fn confirm(
+    machine: &mut Machine<'_>,
+    periods: &[NumberPeriod],
+    subject: &SubjectPseudonym,
+    report: Report,
+    charge: Charge,
+) -> Result<bool, StoreError> {
+    let is_void = report.is_void(&thefts::declared(machine.reader())?);
+    if report.is_backends_ending() && !is_void {
+        let outcome = record_backends_ending(machine, periods, subject, report, charge)?;
+        return Ok(outcome != EndingOutcome::OverBudget);
+    }
+    // A thief's ending stays without effect, and is kept only for answers to show. A copy is charged
+    // here, because its original may be in another group.
+    let is_paid = is_void || charge.pay(machine)?;
+    if is_paid {
+        store_if_effective(machine, periods, subject, report)?;
+    }
+    Ok(is_paid)
 }
 
 /// Ends the number that a subject had when its account was deleted.
@@ -226,6 +315,7 @@ fn record_backends_ending(
     periods: &[NumberPeriod],
     subject: &SubjectPseudonym,
     report: Report,
+    charge: Charge,
 ) -> Result<EndingOutcome, StoreError> {
     let at = report.at;
     // The endings of an erased subject stay only while a hold keeps its records, so they must not
@@ -240,7 +330,7 @@ fn record_backends_ending(
     let mut same_instant = read(machine.reader(), subject, at.minute)?;
     same_instant.retain(|known| known.at == at && known.is_backends_ending());
     let is_repeat = !is_erased && !same_instant.is_empty();
-    if !is_repeat && !Removal::Ending.charge(machine, 1)? {
+    if !is_repeat && !charge.pay(machine)? {
         return Ok(EndingOutcome::OverBudget);
     }
     let is_known = |known: &Report| known.cause.key() == report.cause.key();
@@ -257,15 +347,27 @@ fn record_backends_ending(
     })
 }
 
-/// Returns whether a confirmation may be a stored record that was sent again.
-fn may_be_stored(history: &History, at: EventTime, tag: NumberTag) -> bool {
-    history.since(at.minute).iter().any(|record| {
-        record.time().compare(at).is_none_or(Ordering::is_eq)
-            && record.row().tag.is_same_number(tag) != Some(false)
-    })
+/// Returns whether a confirmation repeats the number before it, or may be a stored record that was
+/// sent again.
+fn may_repeat(history: &History, at: EventTime, tag: NumberTag) -> bool {
+    let before = history.tag_before(at);
+    before.and_then(|own| own.is_same_number(tag)) == Some(true)
+        || history.since(at.minute).iter().any(|record| {
+            record.time().compare(at).is_none_or(Ordering::is_eq)
+                && record.row().tag.is_same_number(tag) != Some(false)
+        })
 }
 
-/// Ends an erased account's number at the time of another one that arrived after the erasure.
+/// Returns the cause for a confirmation that is not stored under this pseudonym. It has the tag of the
+/// replaced number, and never the new one.
+fn replacement(history: &History, at: EventTime, tag: NumberTag) -> Cause {
+    let differs = |own: &NumberTag| own.is_same_number(tag) == Some(false);
+    let replaced = history.tag_before(at).filter(differs);
+    Cause::Elsewhere(replaced.unwrap_or(NumberTag::NONE))
+}
+
+/// Ends a number at the time of another one that was refused, because it is too old or arrived after
+/// the account's erasure.
 ///
 /// # Security
 /// An end starts the time for which the law keeps the number, so false numbers could have it deleted
@@ -281,8 +383,8 @@ fn record_late_number(
         return Ok(());
     }
     // If the tags cannot be compared, the late number may only repeat the stored one.
-    let may_repeat = report.is_copy && report.cause == Cause::Elsewhere(NumberTag::NONE);
-    if may_repeat || !spend_budget(machine, ENDINGS, b"late", 1, ENDINGS_A_DAY)? {
+    let is_uncertain = report.is_copy && report.cause == Cause::Elsewhere(NumberTag::NONE);
+    if is_uncertain || !spend_budget(machine, ENDINGS, b"late", 1, ENDINGS_A_DAY)? {
         (report.cause, report.is_copy) = (Cause::Number(NumberTag::NONE), true);
     }
     store_if_effective(machine, periods, subject, report)
@@ -345,16 +447,25 @@ pub(crate) fn forget(
 ) -> Result<(), StoreError> {
     let erased = tombstones::read(machine.reader(), subject)?;
     let mut reports = read_all(machine.reader(), subject, LAST_MINUTE)?;
+    let mut waiting = unconfirmed::read_all(machine.reader(), subject, LAST_MINUTE)?;
     reports.retain(|report| tombstones::covers(erased, report.at));
-    let Some(last) = reports.last() else {
+    waiting.retain(|report| tombstones::covers(erased, report.at));
+    let minutes = reports
+        .iter()
+        .chain(&waiting)
+        .map(|report| report.at.minute);
+    let Some(last) = minutes.max() else {
         return Ok(());
     };
     let periods = number_periods(machine.reader())?;
-    let history = History::read(machine.reader(), &periods, subject, last.at.minute)?;
+    let history = History::read(machine.reader(), &periods, subject, last)?;
     let first = history.since(Minute(0)).first();
     if first.is_none_or(|first| !tombstones::covers(erased, first.time())) {
         for report in reports {
             machine.store.delete(NUMBER_REPORTS, &report.key(subject))?;
+        }
+        for report in waiting {
+            unconfirmed::remove(machine, subject, &report)?;
         }
     }
     Ok(())

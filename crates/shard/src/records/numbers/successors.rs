@@ -1,5 +1,9 @@
-//! Finds the event in this group that ends a number which has arrived in another jurisdiction, or
-//! under the other letter case of a UUID (docs/cryptography.md section 15).
+//! Finds the event under one of an account's pseudonyms that ends a number which has arrived under
+//! another: the other letter case of a UUID, or another pseudonym key (docs/cryptography.md
+//! section 15).
+//!
+//! Edges of release 1.1.0 also asked this about numbers of other jurisdictions, and the Raft logs
+//! have those commands.
 
 use bailiwick_envelope::ending::{Ending, Successor};
 use bailiwick_envelope::numbers::NumberTag;
@@ -8,6 +12,7 @@ use bailiwick_types::store::StoreError;
 
 use super::history::History;
 use super::reports::{self, Cause, LAST_MINUTE};
+use super::unconfirmed;
 use crate::administration::thefts;
 use crate::daily_budget::spend_budget;
 use crate::machine::Machine;
@@ -15,7 +20,7 @@ use crate::retention::removal_budget::ENDINGS_A_DAY;
 use crate::state::tables::ENDINGS;
 
 /// The number of times a day that a group compares a stored number and its exact time with those of
-/// another jurisdiction. A stolen edge could otherwise test guesses without limit.
+/// another pseudonym. A stolen edge could otherwise test guesses without limit.
 const COMPARISONS_A_DAY: u32 = ENDINGS_A_DAY;
 
 /// Returns the first confirmation or ending that ends the number with `tag`, which the subject has
@@ -38,11 +43,16 @@ pub(super) fn find(
         }
     }
     // An ending concerns only its own jurisdiction, because backends also send one when a user moves.
-    let mut endings = if confirmed.is_other_case {
-        reports::read(machine.reader(), &confirmed.subject, LAST_MINUTE)?
-    } else {
-        Vec::new()
-    };
+    let mut endings = Vec::new();
+    if confirmed.is_other_case {
+        endings = reports::read(machine.reader(), &confirmed.subject, LAST_MINUTE)?;
+        // An unconfirmed ending must not end the other number, so it counts like one whose tag cannot
+        // be compared.
+        for mut ending in unconfirmed::read(machine.reader(), &confirmed.subject, LAST_MINUTE)? {
+            ending.cause = Cause::Number(NumberTag::NONE);
+            endings.push(ending);
+        }
+    }
     endings.retain(|ending| ending.is_backends_ending() && at.minute <= ending.at.minute);
     if records.is_empty() && endings.is_empty() {
         return Ok(None);

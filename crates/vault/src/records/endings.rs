@@ -1,0 +1,114 @@
+//! Handles the endings of phone numbers that are not in force: those that were over the daily budget,
+//! and those from a declared theft.
+
+use std::collections::BTreeSet;
+
+use bailiwick_api::Refusal;
+use bailiwick_api::numbers::{
+    DoubtfulEnding, FindNumbers, ReadPartDoubts, ReportEndings, UnconfirmedEndings,
+};
+use bailiwick_api::order::ReadOrder;
+use bailiwick_client::calls;
+use bailiwick_shard::{CommandBody, CommandVersion, Feature, Proof, query};
+use bailiwick_types::{Identity, PeerRole, ShardId, Timestamp};
+
+use crate::Vault;
+use crate::proposals::CallContext;
+
+const VERSION: CommandVersion = Feature::UnconfirmedEndings.version();
+
+impl Vault {
+    /// Stores endings that were over the budget, or that refused numbers imply.
+    pub(crate) async fn keep_endings(
+        &self,
+        call: &CallContext<'_>,
+        message: ReportEndings,
+        proof: Option<Proof>,
+    ) -> Result<(), Refusal> {
+        self.versions
+            .serve(VERSION, calls::KEEP_ENDINGS.unsigned())?;
+        let shard = message.shard;
+        let body = CommandBody::KeepEndings {
+            shard,
+            backend: message.backend,
+            endings: message.endings,
+        };
+        self.propose_repeatable(call, shard, body, proof).await?;
+        Ok(())
+    }
+
+    /// Returns which subjects may have a number that an event under another pseudonym ends.
+    pub(crate) async fn find_endable(&self, message: FindNumbers) -> Result<Vec<bool>, Refusal> {
+        self.query(message.shard, move |store| {
+            query::endable_subjects(store, &message.subjects)
+        })
+        .await
+    }
+
+    /// Records that an operator accepts the endings that had arrived by `until`.
+    pub(crate) async fn accept_endings(
+        &self,
+        call: &CallContext<'_>,
+        (shard, until): (ShardId, Timestamp),
+        proof: Option<Proof>,
+    ) -> Result<UnconfirmedEndings, Refusal> {
+        self.versions
+            .serve(VERSION, calls::ACCEPT_ENDINGS.unsigned())?;
+        let body = CommandBody::AcceptEndings(until);
+        self.propose_repeatable(call, shard, body, proof).await?;
+        tracing::warn!(by = %call.peer, group = %shard, %until, "an operator accepted endings");
+        self.count_unconfirmed_endings(shard).await
+    }
+
+    pub(crate) async fn count_unconfirmed_endings(
+        &self,
+        shard: ShardId,
+    ) -> Result<UnconfirmedEndings, Refusal> {
+        self.query(shard, |store| query::unconfirmed_endings(store))
+            .await
+    }
+
+    /// Collects the doubtful endings of a request's subjects from their partitions. A recipient may
+    /// ask only about a request that is being released to it.
+    pub(crate) async fn read_doubtful_endings(
+        &self,
+        peer: &Identity,
+        ReadOrder { shard, request }: ReadOrder,
+    ) -> Result<Vec<DoubtfulEnding>, Refusal> {
+        self.versions.serve(VERSION, calls::READ_DOUBTFUL_ENDINGS)?;
+        if peer.role == PeerRole::Recipient {
+            self.check_released(&peer.id, shard, request).await?;
+        }
+        let view = self.linearizable_request(shard, request).await?;
+        let request = view
+            .ok_or_else(|| Refusal::NotFound(format!("request {request}")))?
+            .request;
+        let layout = self.layout(shard).await?;
+        let partitions: BTreeSet<u16> = request
+            .scope
+            .iter()
+            .map(|line| layout.of_numbers(&line.subject))
+            .collect();
+        let mut endings = Vec::new();
+        for partition in partitions {
+            let read = ReadPartDoubts::new(ShardId { partition, ..shard }, request.clone());
+            endings.extend(if read.shard == shard {
+                self.confirmed_query(shard, read).await?
+            } else {
+                self.call_group(read.shard, calls::READ_PART_DOUBTS, &read)
+                    .await?
+            });
+        }
+        Ok(endings)
+    }
+
+    /// Tells the home group's leader about the doubtful endings in this partition.
+    pub(crate) async fn read_part_doubts(
+        &self,
+        peer: &Identity,
+        read: ReadPartDoubts,
+    ) -> Result<Vec<DoubtfulEnding>, Refusal> {
+        self.check_home(peer, read.shard.jurisdiction)?;
+        self.confirmed_query(read.shard, read).await
+    }
+}
