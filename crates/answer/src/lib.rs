@@ -12,6 +12,7 @@ pub mod authenticity;
 mod compat;
 pub mod confirmations;
 pub mod cover;
+pub mod doubt;
 pub mod elsewhere;
 mod failed_rule;
 pub mod grounds;

@@ -20,6 +20,7 @@ use serde::{Deserialize, Serialize};
 pub use crate::compat::NOT_KNOWN;
 use crate::confirmations::{self, LastConfirmation};
 use crate::cover::{Cover, Period};
+use crate::doubt::DoubtfulEnd;
 use crate::elsewhere::{self, Elsewhere};
 use crate::heading::Heading;
 use crate::language::Language;
@@ -82,6 +83,9 @@ pub struct AnswerRecord {
     /// Until when the account is known to have had the number, if its end is not known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at_least_until: Option<String>,
+    /// A reported end that is not relied on. For a phone number, it is the time `at_least_until`.
+    #[serde(flatten)]
+    pub doubt: Option<DoubtfulEnd>,
     /// The start of the period in which the vaults stored the record, in UTC. Absent if that is
     /// not known, as for records that an earlier release opened.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -338,6 +342,13 @@ const LATER_COLUMNS: &[Column] = &[
     ("earlier_account_deleted_at", |record| {
         record.earlier_account_deleted_at.clone()
     }),
+    ("doubtful_end", |record| {
+        Some(record.doubt.clone()?.doubtful_end)
+    }),
+    ("doubtful_because", |record| {
+        Some(record.doubt.as_ref()?.doubtful_because.as_str().to_owned())
+    }),
+    ("ended_by", |record| record.doubt.clone()?.ended_by),
 ];
 
 fn to_csv(records: &[AnswerRecord], cover: &Cover) -> Result<Vec<u8>, PackageError> {

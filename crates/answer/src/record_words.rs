@@ -46,6 +46,10 @@ pub(crate) fn describe_end(record: &AnswerRecord, cover: &Cover, language: Langu
             .to_owned(),
         (None, None, None) => language.of(UNKNOWN).to_owned(),
     };
+    end = record
+        .doubt
+        .as_ref()
+        .map_or(end, |doubt| doubt.mark(language));
     end = record.elsewhere.end(language).unwrap_or(end);
     if record.has_uncertain_period(cover) {
         end.push_str(language.of([" (uncertain)", " (incertain)", " (unsicher)"]));

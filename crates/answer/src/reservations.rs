@@ -37,6 +37,7 @@ pub(crate) fn of_record(record: &AnswerRecord, cover: &Cover, language: Language
         .into_iter()
         .filter(|(applies, _)| *applies)
         .map(|(_, texts)| language.of(texts).to_owned())
+        .chain(record.doubt.iter().map(|end| end.reservation(language)))
         .chain(crate::elsewhere::reservations(record, language))
         .collect()
 }

@@ -275,6 +275,7 @@ fn record(account: &str, value: &str, port: Option<u16>) -> AnswerRecord {
         until: None,
         at_least_until: None,
         elsewhere: bailiwick_answer::elsewhere::Elsewhere::default(),
+        doubt: None,
         stored_from: None,
         stored_until: None,
         suspect: false,

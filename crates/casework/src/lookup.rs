@@ -15,6 +15,7 @@ use bailiwick_types::account::{AccountError, named, number_or_address};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use crate::review::doubts::Doubts;
 use crate::review::links::LinkReport;
 
 /// Says whether a jurisdiction has records of some accounts, and of which. It has no `Debug`, because it names them.
@@ -257,6 +258,9 @@ pub struct CaseReply {
     /// Whether a restore or a recovery may have lost records that concern the request.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub may_be_lost: bool,
+    /// The reported ends of the accounts' phone numbers that the selection ignores.
+    #[serde(default, skip_serializing_if = "Doubts::is_empty")]
+    pub doubts: Doubts,
 }
 
 impl Described for CaseReply {
@@ -273,6 +277,7 @@ impl Described for CaseReply {
         let mut links = schemas.of::<Vec<LinkReport>>();
         links["description"] = "The findings about how each person was found.".into();
         schema["properties"]["links"] = links;
+        schema["properties"]["doubts"] = schemas.of::<Doubts>();
         schema
     }
 }

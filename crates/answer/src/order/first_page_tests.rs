@@ -382,3 +382,28 @@ fn every_page_says_whose_records_it_has_and_none_has_only_a_signature() {
         }
     }
 }
+
+#[test]
+fn a_doubtful_end_stands_beside_the_result_with_its_reason() {
+    for (reason, mark, why) in [
+        (
+            "unconfirmed",
+            "(unconfirmed)",
+            "is waiting for confirmation",
+        ),
+        ("theft", "(may be forged)", "It may be forged, because"),
+    ] {
+        let end = "2026-09-01T08:15:00Z";
+        let doubt =
+            json!({ "at_least_until": end, "doubtful_end": end, "doubtful_because": reason });
+        let records = [record("ada", NUMBER, "07-12", doubt)];
+        let cover = cover(&["ada"], &[Category::Phone]);
+        let answer = printed(reason, &cover, Language::English, &records);
+        let cell = format!("End: end reported for 2026-09-01 08:15 {mark}");
+        assert_says(&answer.pages[0], &[&cell, why]);
+        assert!(!answer.pages.concat().contains("no end was reported"));
+        assert!(answer.csv.contains(",doubtful_end,doubtful_because\n"));
+        assert!(answer.csv.ends_with(&format!(",{end},{reason}\n")));
+        assert_eq!(answer.records[0].doubt, records[0].doubt);
+    }
+}

@@ -14,6 +14,7 @@ use bailiwick_api::partition::{PartPage, ReadPart};
 use bailiwick_api::request::RequestView;
 use bailiwick_casework::lookup::{AccountRecords, CaseReply};
 use bailiwick_casework::losses::Inquiry;
+use bailiwick_casework::review::doubts::Doubts;
 use bailiwick_casework::review::views;
 use bailiwick_client::intake::read_request;
 use bailiwick_client::related::related_requests;
@@ -89,6 +90,7 @@ pub(super) async fn read(console: Call<Console>, params: OfRequest) -> Result<Ca
     let may_be_lost = inquiry
         .is_doubtful(&console.cluster, params.jurisdiction)
         .await;
+    let doubts = Doubts::read(&console.cluster, &view).await;
     let secret_until = view.case.as_ref().and_then(CaseView::secret_until);
     let log = console.followed_log(params.jurisdiction);
     let log = log.as_deref();
@@ -114,6 +116,7 @@ pub(super) async fn read(console: Call<Console>, params: OfRequest) -> Result<Ca
         matches,
         links,
         may_be_lost,
+        doubts,
     })
 }
 

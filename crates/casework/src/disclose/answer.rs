@@ -320,6 +320,15 @@ impl Answer {
         }
     }
 
+    /// Returns whether a phone number in the order led to the subject that a record names as `called`.
+    pub fn is_found_by_number(&self, called: &str) -> bool {
+        let found_by = self
+            .person(called)
+            .and_then(|(_, person)| person.found_by.as_deref());
+        let is_number = |target: &str| target.parse::<IpAddr>().is_err();
+        found_by.is_some_and(|targets| targets.split(", ").any(is_number))
+    }
+
     /// Finds the subject whose display name or account is `called`. An empty name matches if the
     /// request has only one subject.
     fn person(&self, called: &str) -> Option<(&String, &Person)> {

@@ -4,6 +4,7 @@
 pub mod answer;
 mod confirmed_again;
 pub mod deliveries;
+pub mod doubts;
 pub mod encryption;
 pub mod in_force;
 pub mod kept_packages;

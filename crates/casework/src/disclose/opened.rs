@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_answer::Language;
+use bailiwick_answer::doubt::DoubtfulEnd;
 use bailiwick_answer::elsewhere::Elsewhere;
 use bailiwick_api::account::AccountDeletions;
 use bailiwick_client::storage_times::StorageTimes;
@@ -39,6 +40,9 @@ pub struct DisclosedRecord {
     /// The result of asking the other jurisdictions about the account.
     #[serde(flatten)]
     pub elsewhere: Elsewhere,
+    /// A reported end of a phone number that is not relied on.
+    #[serde(flatten, skip_serializing_if = "Option::is_none")]
+    pub doubt: Option<DoubtfulEnd>,
     /// When the record was stored.
     #[serde(flatten, skip_serializing_if = "Option::is_none")]
     pub storage: Option<Storage>,
@@ -64,6 +68,7 @@ impl DisclosedRecord {
             Some(end) => vec![span.map_or(end.clone(), |span| format!("{}; {end}", span.from))],
             None => Vec::from_iter(span.map(ToString::to_string)),
         };
+        parts.extend(self.doubt.iter().map(|end| end.mark(Language::English)));
         if self.elsewhere.not_asked_elsewhere {
             parts.push("another jurisdiction could not be asked".to_owned());
         }
@@ -135,6 +140,7 @@ pub fn disclosed(opening: &Opening) -> Vec<DisclosedRecord> {
             at: at.to_string(),
             in_force: None,
             elsewhere: Elsewhere::default(),
+            doubt: None,
             storage: None,
             account_deleted_at: None,
             earlier_account_deleted_at: None,

@@ -4,9 +4,11 @@
 //! cover more than those that the record would get if it were opened now.
 
 use bailiwick_answer::cover::Cover;
+use bailiwick_answer::doubt::DoubtfulEnd;
 use bailiwick_answer::package::AnswerRecord;
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::{CallFailure, Cluster, SendError, calls, partitions};
+use bailiwick_envelope::ending::Doubt;
 use bailiwick_envelope::theft::{DeclaredTheft, Sender};
 use bailiwick_service::failure::{Failure, OrFail};
 use bailiwick_types::{ShardId, Timestamp};
@@ -56,11 +58,21 @@ impl Thefts {
             };
             has_changed |= is_suspect && !record.suspect;
             record.suspect |= is_suspect;
-            if doubts_ends && record.until.is_some() {
-                record.at_least_until = record.until.take();
+            if let Some(end) = record.until.take_if(|_| doubts_ends) {
+                record.at_least_until = Some(end.clone());
+                record.doubt = Some(DoubtfulEnd {
+                    doubtful_end: end,
+                    doubtful_because: Doubt::Theft,
+                    ended_by: None,
+                });
                 has_changed = true;
             }
             has_changed |= doubts_ends && record.elsewhere.doubt();
+            if let Some(doubt) = record.doubt.as_mut().filter(|_| doubts_ends) {
+                let had_bound = doubt.ended_by.take().is_some();
+                has_changed |= had_bound || doubt.doubtful_because != Doubt::Theft;
+                doubt.doubtful_because = Doubt::Theft;
+            }
         }
         has_changed
     }

@@ -1,6 +1,7 @@
 //! Lists and describes requests under review, for both the intake desk and the reviewers' console.
 
 pub mod cases;
+pub mod doubts;
 pub mod history;
 pub mod links;
 pub mod objection;

@@ -15,6 +15,7 @@ use std::time::Duration;
 
 use bailiwick_api::request::RequestView;
 use bailiwick_casework::disclose::answer::{Answer, AnswerOptions, Kept};
+use bailiwick_casework::disclose::doubts::add_doubts;
 use bailiwick_casework::disclose::in_force::add_spans;
 use bailiwick_casework::disclose::lapse::{patience, too_late};
 use bailiwick_casework::disclose::opened::{
@@ -23,6 +24,7 @@ use bailiwick_casework::disclose::opened::{
 use bailiwick_casework::files::write_new;
 use bailiwick_casework::profile::pseudonym_key;
 use bailiwick_client::named::RequestName;
+use bailiwick_client::numbers::doubtful_endings;
 use bailiwick_disclosure::release::dispute::Dispute;
 use bailiwick_envelope::record::Plaintext;
 use bailiwick_envelope::request::Purpose;
@@ -228,6 +230,9 @@ async fn open(
             .await
             .or_fail("could not read whether the accounts have been deleted")?;
         add_deletions(&mut records, &deletions);
+        let doubts = doubtful_endings(&caller.cluster, view.request.jurisdiction, view.id)
+            .await
+            .or_fail("could not read the doubtful endings of phone numbers")?;
         let spans = recipient
             .number_spans(
                 &view.request,
@@ -236,6 +241,9 @@ async fn open(
             .await
             .or_fail("could not read when the accounts had their phone numbers")?;
         add_spans(&mut records, (&view.request, opened), &spans);
+        add_doubts(&mut records, &view.request.scope, &doubts, |subject| {
+            answer.is_found_by_number(subject)
+        });
     }
     let key = pseudonym_key(&caller.profile, view.request.jurisdiction).ok();
     let sealed = answer.add_opened_accounts(&inputs.accounts, key.as_ref());

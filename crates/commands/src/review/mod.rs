@@ -17,6 +17,7 @@ use bailiwick_api::order::CaseView;
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::letter::refusal_code;
 use bailiwick_casework::profile::ReviewerSection;
+use bailiwick_casework::review::doubts::Doubts;
 use bailiwick_client::JurisdictionTrust;
 use bailiwick_client::named::RequestName;
 use bailiwick_envelope::approval::Decision;
@@ -178,6 +179,7 @@ pub fn run(verb: &ReviewVerb, global: &GlobalOptions) -> Result<(), Failure> {
             check_panel(&view)?;
         }
         let trust = caller.profile.trust_of(view.request.jurisdiction).ok();
+        note_fields(&Doubts::read(&caller.cluster, &view).await.fields());
         confirm_decision(&view, trust.as_ref(), section, decision, options.yes)?;
         let kept = KeptAnswers::of(global.profile.as_deref(), view.id);
         let file = options.checklist.as_deref();
@@ -218,6 +220,7 @@ async fn show(
     let view = read_named(caller, request, jurisdiction).await?;
     let trust = caller.profile.trust_of(view.request.jurisdiction).ok();
     let mut fields = details(&view, trust.as_ref());
+    fields.extend(Doubts::read(&caller.cluster, &view).await.fields());
     fields.extend(related_requests(&caller.cluster, &view).await);
     caller.output.fields(&fields);
     Ok(())

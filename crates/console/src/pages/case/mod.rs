@@ -2,6 +2,7 @@
 //! would ask for them, next to the checklist and the decision form.
 
 mod addresses;
+mod doubts;
 pub(super) mod facts;
 pub(super) mod findings;
 mod form;
@@ -71,6 +72,7 @@ pub(crate) async fn show(visit: Visit, CasePath(of): CasePath) -> Result<Respons
         matches,
         links,
         may_be_lost,
+        doubts,
     } = visit.read(&of).await?;
     let events = timeline(&visit, &of, &file).await;
     let mut shown = case_page(&visit, &of, &file, &links, events, None);
@@ -82,6 +84,7 @@ pub(crate) async fn show(visit: Visit, CasePath(of): CasePath) -> Result<Respons
         section
             .facts
             .extend(addresses::facts(visit.language, &file, &matches));
+        section.facts.extend(doubts::fact(visit.language, &doubts));
     }
     let people = shown
         .sections
