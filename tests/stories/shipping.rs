@@ -1,18 +1,20 @@
 //! Tests what a backend does over HTTP: the first calls of docs/api.md, the answers of
 //! `POST /v1/ingest`, and a real syslog-ng with the sample configuration.
 
+mod moves;
 mod syslog_ng;
 mod theft;
 
 use std::path::Path;
 use std::process::Command;
+use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::{BACKEND, INTAKE};
+use bailiwick_cli::dev::layout::{BACKEND, INTAKE, OPERATOR, SECOND_OPERATOR};
 use bailiwick_tests::https::HttpsClient;
 use bailiwick_tests::joiner::done_as;
 use bailiwick_tests::pages::{commands, page};
-use bailiwick_tests::{Running, cluster, inside, window};
+use bailiwick_tests::{Running, cluster, eventually, inside, window};
 use bailiwick_transport::ExpectedPeer;
 use serde_json::{Value, json};
 
@@ -26,6 +28,9 @@ async fn a_backend_and_its_log_shipper_lose_no_record() -> anyhow::Result<()> {
     endings_and_deletions(&cluster)
         .await
         .context("endings and deletions")?;
+    moves::only_a_named_former_custody_hears_of_a_number(&cluster)
+        .await
+        .context("a user who moves")?;
     number_as_account(&cluster)
         .await
         .context("a number as an account id")?;
@@ -145,26 +150,28 @@ async fn endings_and_deletions(cluster: &Running) -> anyhow::Result<()> {
     let (_, answer) = ingest(cluster, &number(181).to_string()).await?;
     ensure!(answer["stored"] == 1, "{answer}");
 
-    // Endings over the daily budget wait at the edge, and do not hold up the shipper.
+    // Endings over the daily budget are stored as unconfirmed, and do not hold up the shipper.
     let endings = (0..1_001).map(|index| {
         let account = format!("leaver-{index}");
         json!({ "account": account, "number": "+33639980050", "ended_at": start }).to_string()
     });
     let (status, answer) = ingest(cluster, &endings.collect::<Vec<_>>().join("\n")).await?;
     ensure!(status == 200 && answer["stored"] == 1_001, "{answer}");
-    let mut waiting = None;
-    for _ in 0..100 {
-        let scrape = cluster.scrape("edge-1").await?;
-        waiting = scrape
-            .value("bailiwick_edge_outbox_bytes", &[])
-            .filter(|bytes| *bytes > 0.0);
-        if waiting.is_some() {
-            break;
-        }
-        tokio::time::sleep(std::time::Duration::from_millis(200)).await;
+    let show = ["operator", "endings", "FR"];
+    let shown = done_as(cluster, BINARY, OPERATOR, &show).await?;
+    ensure!(shown["unconfirmed"] == "1", "{shown}");
+    let newest = shown["newest"].as_str().context("the time of arrival")?;
+    let accept = [&show[..], &["--accept-until", newest, "--yes"]].concat();
+    for (operator, state) in [(OPERATOR, "waiting"), (SECOND_OPERATOR, "accepted")] {
+        let shown = done_as(cluster, BINARY, operator, &accept).await?;
+        let printed = shown["state"].as_str().unwrap_or_default();
+        ensure!(printed.starts_with(state), "{operator}: {shown}");
     }
-    ensure!(waiting.is_some(), "the last ending is not in the outbox");
-    Ok(())
+    eventually("the confirmation", Duration::from_secs(60), || async {
+        let shown = done_as(cluster, BINARY, OPERATOR, &show).await?;
+        Ok((shown["unconfirmed"] == "0").then_some(()))
+    })
+    .await
 }
 
 /// An account whose id is a phone number is stored, listed, and disclosed without a search.

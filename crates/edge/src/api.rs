@@ -14,13 +14,13 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::post;
 use axum::{Extension, Json, Router};
 use bailiwick_api::edge::{
-    BODY_BYTES, CheckedRecord, CheckedRecords, ErrorBody, FieldError, FieldErrorCode,
-    PutNamedEndings, PutRecords, PutRecordsReply, RecordInput, RecordResult, RecordStatus,
+    BODY_BYTES, BackendRecord, CheckedRecord, CheckedRecords, ErrorBody, FieldError,
+    FieldErrorCode, PutNamedEndings, PutRecords, PutRecordsReply, RecordResult, RecordStatus,
 };
 use bailiwick_api::numbers::{NumberTag, Rank};
 use bailiwick_client::normalise::{
-    ContentTag, NormalisedRecord, format_record_id, identify, parse_batch, parse_named_endings,
-    parse_record,
+    ContentTag, NormalisedEnding, NormalisedRecord, Rules, format_record_id, former_ending,
+    identify, parse_backend_batch, parse_backend_record, parse_named_endings,
 };
 use bailiwick_client::retention::{check_retention, may_be_due, replaced_numbers};
 use bailiwick_client::sealing::{Appended, Sealed, SealingError};
@@ -35,11 +35,11 @@ use bailiwick_types::{
 use tokio::task::JoinError;
 
 use super::Edge;
-use super::elsewhere::Confirmation;
 use super::endings::OverBudget;
 use super::guesses::Guess;
 use super::key_choice::{Event, KeyChoice};
 use super::metrics::AccountChange;
+use super::notices::Confirmation;
 use super::refusals::Tally;
 
 /// The `Retry-After` value, in seconds, when the edge is overloaded.
@@ -62,7 +62,7 @@ const RESULT_BYTES: usize = 128;
 /// Returns all of the edge's routes.
 fn routes() -> Vec<Route<Arc<Edge>>> {
     vec![
-        Route::raw::<RecordInput, RecordResult>(
+        Route::raw::<BackendRecord, RecordResult>(
             "/v1/record",
             "putRecord",
             "Store one record.",
@@ -180,7 +180,7 @@ async fn put_one(
     Extension(caller): Extension<Arc<Identity>>,
     body: Bytes,
 ) -> Result<Response, Response> {
-    let record = parse_record(&body).map_err(|error| {
+    let record = parse_backend_record(&body).map_err(|error| {
         let mut tally = Tally::default();
         tally.add(&error);
         edge.metrics.refusals.report(&tally);
@@ -201,9 +201,11 @@ async fn put_batch(
     Extension(caller): Extension<Arc<Identity>>,
     body: Bytes,
 ) -> Result<Response, Response> {
-    let records = compute(body.len() / USUAL_RECORD_BYTES, move || parse_batch(&body))
-        .await?
-        .map_err(bad_request)?;
+    let records = compute(body.len() / USUAL_RECORD_BYTES, move || {
+        parse_backend_batch(&body)
+    })
+    .await?
+    .map_err(bad_request)?;
     let results = edge.put(&caller.id, records).await?;
     edge.metrics.refusals.report(&Tally::from_results(&results));
     let count = results.len();
@@ -269,16 +271,18 @@ fn erased_error() -> FieldError {
 
 async fn check_batch(
     State(edge): State<Arc<Edge>>,
+    Extension(caller): Extension<Arc<Identity>>,
     body: Bytes,
 ) -> Result<Json<CheckedRecords>, Response> {
-    let inputs = tokio::task::spawn_blocking(move || parse_batch(&body))
+    let inputs = tokio::task::spawn_blocking(move || parse_backend_batch(&body))
         .await
         .map_err(stopping)?
         .map_err(bad_request)?;
     let own_ids = have_own_ids(&inputs);
     let results = edge
-        .admit(inputs)
+        .admit(&caller.id, inputs)
         .await?
+        .records
         .into_iter()
         .zip(own_ids)
         .map(|(admission, has_own_id)| dry_run_result(admission, has_own_id))
@@ -314,7 +318,7 @@ struct Group {
     records: Vec<RecordToSeal>,
     contents: Vec<ContentTag>,
     numbers: Vec<(NumberTag, Rank)>,
-    /// The phone numbers that other jurisdictions must hear of, each with its index in the call.
+    /// The phone numbers that their accounts' other pseudonyms must hear of, each with its index in the call.
     confirmations: Vec<(usize, Confirmation)>,
     /// For each searchable record, the pseudonym of its phone number or IP address.
     identifiers: Vec<Option<SubjectPseudonym>>,
@@ -328,8 +332,44 @@ type Groups = BTreeMap<(ShardId, u16), Group>;
 /// A normalised record with its content tag, or the reason that it is refused.
 type Admission = Result<(NormalisedRecord, ContentTag), FieldError>;
 
+/// A call's records after their validation.
+struct Admissions {
+    /// One entry for each input.
+    records: Vec<Admission>,
+    /// The endings in the accounts' former jurisdictions, each with its number's index in the call.
+    former_endings: Vec<(usize, NormalisedEnding)>,
+    /// The phone numbers that are refused because they are past their retention.
+    too_old: Vec<NormalisedRecord>,
+}
+
+impl Admissions {
+    fn refuse_as_too_old(&mut self, index: usize, error: FieldError) {
+        if let Ok((record, _)) = std::mem::replace(&mut self.records[index], Err(error))
+            && record.plaintext.category() == Category::Phone
+        {
+            self.too_old.push(record);
+        }
+    }
+}
+
+/// Returns the ending that a record's former custody implies, if its sender `may_end` numbers.
+fn permitted_former_ending(
+    record: &NormalisedRecord,
+    former_custody: Option<&str>,
+    rules: &Rules,
+    may_end: bool,
+) -> Result<Option<NormalisedEnding>, FieldError> {
+    let ending = former_ending(record, former_custody.unwrap_or_default(), rules)?;
+    if ending.is_some() && !may_end {
+        let message = "this certificate may only store records, and a former custody ends a number: \
+                       send it with one that is not in the edge's `store_only`";
+        return Err(FieldError::new("former_custody", "not_allowed", message));
+    }
+    Ok(ending)
+}
+
 /// Returns for each input whether the backend gave its id.
-fn have_own_ids(inputs: &[Result<RecordInput, FieldError>]) -> Vec<bool> {
+fn have_own_ids(inputs: &[Result<BackendRecord, FieldError>]) -> Vec<bool> {
     inputs
         .iter()
         .map(|input| input.as_ref().is_ok_and(|input| input.id.is_some()))
@@ -362,23 +402,35 @@ impl Edge {
     /// Normalises records, and refuses those that are already past their retention.
     async fn admit(
         self: &Arc<Self>,
-        inputs: Vec<Result<RecordInput, FieldError>>,
-    ) -> Result<Vec<Admission>, Response> {
+        backend: &Name,
+        inputs: Vec<Result<BackendRecord, FieldError>>,
+    ) -> Result<Admissions, Response> {
         let now = clock::now();
         let edge = self.clone();
-        let mut records: Vec<Admission> = compute(inputs.len(), move || {
-            let read = |input| {
+        let may_end = !self.config.store_only.contains(backend);
+        let backend = backend.clone();
+        let mut admitted = compute(inputs.len(), move || {
+            let mut former_endings = Vec::new();
+            let read = |(index, input): (usize, Result<BackendRecord, FieldError>)| {
+                let (input, former_custody) = input?.split();
                 let (record, tag) = identify(input, &edge.rules, now, &edge.record_key)?;
                 super::accounts::check(&record.account, edge.config.opaque_accounts)?;
+                edge.stolen.check(record.custody, &backend)?;
+                let former = former_custody.as_deref();
+                let ending = permitted_former_ending(&record, former, &edge.rules, may_end)?;
+                former_endings.extend(ending.map(|ending| (index, ending)));
                 Ok((record, tag))
             };
-            inputs
-                .into_iter()
-                .map(|input| input.and_then(read))
-                .collect()
+            let records = inputs.into_iter().enumerate().map(read).collect();
+            Admissions {
+                records,
+                former_endings,
+                too_old: Vec::new(),
+            }
         })
         .await?;
-        let with_old_records: BTreeSet<Jurisdiction> = records
+        let with_old_records: BTreeSet<Jurisdiction> = admitted
+            .records
             .iter()
             .flatten()
             .filter(|(record, _)| may_be_due(&record.plaintext, now))
@@ -395,22 +447,23 @@ impl Edge {
             .into_iter()
             .flatten()
             .collect();
-        for admitted in &mut records {
-            if let Ok((record, _)) = admitted
+        for index in 0..admitted.records.len() {
+            if let Ok((record, _)) = &admitted.records[index]
                 && let Some(terms) = terms.get(&record.custody)
                 && let Err(error) = check_retention(&record.plaintext, (record.custody, terms), now)
             {
-                *admitted = Err(error);
+                admitted.refuse_as_too_old(index, error);
             }
         }
-        let accepted = records
+        let accepted = admitted
+            .records
             .iter()
             .enumerate()
-            .filter_map(|(index, admitted)| Some((index, &admitted.as_ref().ok()?.0)));
+            .filter_map(|(index, admission)| Some((index, &admission.as_ref().ok()?.0)));
         for (index, error) in replaced_numbers(accepted, &terms, now) {
-            records[index] = Err(error);
+            admitted.refuse_as_too_old(index, error);
         }
-        Ok(records)
+        Ok(admitted)
     }
 
     /// Normalises, seals and stores a call's records, and returns one result for each, in order.
@@ -418,18 +471,15 @@ impl Edge {
     pub(super) async fn put(
         self: &Arc<Self>,
         backend: &Name,
-        inputs: Vec<Result<RecordInput, FieldError>>,
+        inputs: Vec<Result<BackendRecord, FieldError>>,
     ) -> Result<Vec<RecordResult>, Response> {
         let begun = Instant::now();
         let own_ids = have_own_ids(&inputs);
-        let mut records = self.admit(inputs).await?;
-        for admission in &mut records {
-            if let Ok((record, _)) = admission
-                && let Err(error) = self.stolen.check(record.custody, backend)
-            {
-                *admission = Err(error);
-            }
-        }
+        let Admissions {
+            records,
+            former_endings,
+            too_old,
+        } = self.admit(backend, inputs).await?;
         let guesses = self.find_guesses(&records, &own_ids);
         let events: Vec<_> = (records.iter().flatten())
             .map(|(record, _)| Event {
@@ -488,7 +538,8 @@ impl Edge {
                 }
             }
         }
-        self.announce(backend, confirmations, &results).await;
+        self.announce(backend, confirmations, &results, &too_old)
+            .await;
         self.metrics.put(begun.elapsed());
         if overloaded {
             self.metrics.overloaded.inc();
@@ -508,6 +559,9 @@ impl Edge {
         for (place, guess) in guesses {
             guess.conceal(&mut results[place]);
         }
+        // This comes last, or the ending would show whether a concealed guess was right.
+        self.end_former_numbers(backend, former_endings, &mut results)
+            .await;
         Ok(results)
     }
 
@@ -708,6 +762,45 @@ mod tests {
             .map(|rule| rule.action.trim_start_matches("POST /v1/"))
             .collect();
         assert_eq!(allowed, ["record", "records", "records/check", "ingest"]);
+    }
+
+    #[test]
+    fn a_former_custody_is_an_ending_that_names_no_number_and_that_a_shipper_cannot_send()
+    -> anyhow::Result<()> {
+        let rules = Rules {
+            served: BTreeSet::from(["DE".parse()?, "US".parse()?]),
+            ..Rules::default()
+        };
+        let now = bailiwick_types::Timestamp::from_seconds(1_800_000_000);
+        let phone = r#""phone":{"number":"+493023125010","confirmed_at":1795503600}"#;
+        let login = r#""ip":{"address":"8.8.8.8","seen_at":1795503600}"#;
+        for (content, former, may_end, expected) in [
+            (phone, "us", true, Ok(Some("US"))),
+            (phone, "DE", false, Ok(None)),
+            (phone, "", false, Ok(None)),
+            (phone, "US", false, Err("not_allowed")),
+            (phone, "FR", true, Err("unserved")),
+            (login, "US", true, Err("form")),
+        ] {
+            let text = format!(
+                r#"{{"account":"a","residence":"DE",{content},"former_custody":"{former}"}}"#
+            );
+            let (input, former) = parse_backend_record(text.as_bytes())?.split();
+            let (record, _) = identify(input, &rules, now, &crate::RecordKey::new([1; 32]))?;
+            match permitted_former_ending(&record, former.as_deref(), &rules, may_end) {
+                Ok(None) => assert_eq!(expected, Ok(None), "{text}"),
+                Ok(Some(ending)) => {
+                    assert_eq!(expected, Ok(Some(ending.custody.as_str())), "{text}");
+                    assert_eq!(ending.at, record.plaintext.observed_at());
+                    assert!(ending.digits.is_none() && ending.record.is_none());
+                }
+                Err(error) => {
+                    assert_eq!(error.field, "former_custody");
+                    assert_eq!(expected, Err(error.code.as_str()), "{text}");
+                }
+            }
+        }
+        Ok(())
     }
 
     /// A client that checks only the HTTP status must not mistake a lost record for a stored one.

@@ -1,5 +1,5 @@
-//! Delivers the entries of the outbox in the background: the numbers and endings that another
-//! jurisdiction or letter case has not heard of yet, and a shipper's endings that were over the daily budget.
+//! Delivers the entries of the outbox in the background: the numbers and endings that another letter
+//! case or pseudonym key has not heard of yet.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -7,50 +7,27 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_api::edge::BATCH_RECORDS;
-use bailiwick_api::numbers::EndingOutcome;
 use bailiwick_service::current::Current;
 use bailiwick_types::Jurisdiction;
-use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::task::spawn_blocking;
 use tokio::time::Instant;
 
 use super::Edge;
-use super::elsewhere::Notice;
 use super::endings::CopiedEnding;
+use super::notices::Notice;
 use super::timed_event::TimedEvent;
 
 /// The pause between two attempts to deliver the outbox.
 const PAUSE: Duration = Duration::from_secs(2);
-/// The pause after a jurisdiction's budget for endings was found to be used up.
-const BUDGET_PAUSE: Duration = Duration::from_secs(600);
 /// The shortest time between two warnings in the log.
 const WARNING_PAUSE: Duration = Duration::from_secs(60);
-
-/// The kinds of queue. Each jurisdiction has one of each kind.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Queue {
-    Numbers,
-    Endings,
-}
-
-impl Queue {
-    fn prefix(self) -> &'static str {
-        match self {
-            Self::Numbers => "numbers-",
-            Self::Endings => "endings-",
-        }
-    }
-
-    /// Returns the largest size of a queue. It is enough for about 4 million numbers, or for 50,000
-    /// endings with their copies.
-    fn limit(self) -> u64 {
-        match self {
-            Self::Numbers => 1 << 30,
-            Self::Endings => 32 << 20,
-        }
-    }
-}
+/// The start of the name of a jurisdiction's queue.
+const NOTICES: &str = "numbers-";
+/// The start of the name of a queue in which release 1.1.0 kept endings that were over the budget.
+const OLD_ENDINGS: &str = "endings-";
+/// The largest size of a queue, which is enough for about 4 million numbers.
+const QUEUE_BYTES: u64 = 1 << 30;
 
 /// The progress in one queue.
 struct Cursor<T> {
@@ -58,7 +35,6 @@ struct Cursor<T> {
     offset: u64,
     /// The entries that have been read and are not delivered yet.
     waiting: Vec<TimedEvent<T>>,
-    paused_until: Instant,
 }
 
 impl<T: DeserializeOwned + Send + 'static> Cursor<T> {
@@ -66,32 +42,30 @@ impl<T: DeserializeOwned + Send + 'static> Cursor<T> {
         Self {
             offset: 0,
             waiting: Vec::new(),
-            paused_until: Instant::now(),
         }
     }
 
-    /// Reads the next entries unless some are waiting. Returns whether there are any to deliver now.
+    /// Reads the next entries unless some are waiting. Returns whether there are any to deliver.
     async fn fill(&mut self, edge: &Edge, name: &str) -> io::Result<bool> {
         if self.waiting.is_empty() {
             let (outbox, name, offset) = (edge.outbox.clone(), name.to_owned(), self.offset);
             (self.waiting, self.offset) =
                 spawn_blocking(move || outbox.read(&name, offset, BATCH_RECORDS)).await??;
         }
-        Ok(!self.waiting.is_empty() && self.paused_until <= Instant::now())
+        Ok(!self.waiting.is_empty())
     }
 }
 
 impl Edge {
     /// Writes entries for a jurisdiction to the outbox.
-    pub(super) async fn defer<T: Serialize + Send + 'static>(
+    pub(super) async fn defer(
         &self,
-        queue: Queue,
         jurisdiction: Jurisdiction,
-        entries: Vec<TimedEvent<T>>,
+        entries: Vec<TimedEvent<Notice>>,
     ) -> io::Result<()> {
         let outbox = self.outbox.clone();
-        let name = format!("{}{jurisdiction}", queue.prefix());
-        spawn_blocking(move || outbox.push(&name, &entries, queue.limit())).await?
+        let name = format!("{NOTICES}{jurisdiction}");
+        spawn_blocking(move || outbox.push(&name, &entries, QUEUE_BYTES)).await?
     }
 
     async fn deliver_numbers(&self, name: &str, cursor: &mut Cursor<Notice>) -> anyhow::Result<()> {
@@ -102,43 +76,28 @@ impl Edge {
         Ok(())
     }
 
-    async fn deliver_endings(
+    /// Has the vaults store the endings that release 1.1.0 has queued. They confirm them as far as the
+    /// budget has room.
+    async fn deliver_old_endings(
         self: &Arc<Self>,
         name: &str,
         cursor: &mut Cursor<CopiedEnding>,
     ) -> anyhow::Result<()> {
         while cursor.fill(self, name).await? {
-            let mut endings = Vec::new();
-            cursor.waiting.retain(|entry| {
-                let Some((own, _)) = entry.to_send(&self.stolen) else {
-                    return false;
+            let (mut endings, mut notices) = (Vec::new(), Vec::new());
+            for entry in &cursor.waiting {
+                let Some((own, copies)) = entry.to_send(&self.stolen) else {
+                    continue;
                 };
                 endings.push(own);
-                true
-            });
-            let receipts = self.report_all(&endings).await?;
-            let mut notices = Vec::new();
-            for (entry, receipt) in std::mem::take(&mut cursor.waiting)
-                .into_iter()
-                .zip(receipts)
-            {
-                if receipt.outcome == EndingOutcome::OverBudget {
-                    cursor.waiting.push(entry);
-                    continue;
-                }
-                let (_, copies) = entry.event;
-                for copy in copies {
-                    notices.push(TimedEvent {
-                        accepted_at: entry.accepted_at,
-                        event: Notice::Ending(copy),
-                    });
-                }
+                notices.extend(copies.into_iter().map(|copy| TimedEvent {
+                    accepted_at: entry.accepted_at,
+                    event: Notice::Kept(copy),
+                }));
             }
+            self.keep_all(&endings).await?;
             self.notify(notices).await;
-            if !cursor.waiting.is_empty() {
-                cursor.paused_until = Instant::now() + BUDGET_PAUSE;
-                anyhow::bail!("today's budget for ending phone numbers is used up");
-            }
+            cursor.waiting.clear();
         }
         Ok(())
     }
@@ -163,12 +122,12 @@ pub(super) async fn run(current: Arc<Current<Edge>>) {
             .outbox
             .set(sizes.values().sum::<u64>().try_into().unwrap_or(i64::MAX));
         for name in sizes.into_keys() {
-            let delivered = if name.starts_with(Queue::Numbers.prefix()) {
+            let delivered = if name.starts_with(NOTICES) {
                 let cursor = numbers.entry(name.clone()).or_insert_with(Cursor::new);
                 edge.deliver_numbers(&name, cursor).await
-            } else if name.starts_with(Queue::Endings.prefix()) {
+            } else if name.starts_with(OLD_ENDINGS) {
                 let cursor = endings.entry(name.clone()).or_insert_with(Cursor::new);
-                edge.deliver_endings(&name, cursor).await
+                edge.deliver_old_endings(&name, cursor).await
             } else {
                 continue;
             };

@@ -1,7 +1,7 @@
 //! Handles a backend's statements that accounts no longer have their phone numbers. The edge
 //! replaces each account id with its pseudonym, and sends the statement to the group that has the
 //! account's records. Once that group has stored it, copies go to a UUID's other letter case, and to
-//! the other pseudonym keys.
+//! the other pseudonym keys. An ending that is over the daily budget is stored as unconfirmed.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -24,10 +24,9 @@ use bailiwick_types::{Jurisdiction, Name, RejectionCode, ShardId, SubjectPseudon
 use zeroize::Zeroizing;
 
 use super::Edge;
-use super::deferred::Queue;
-use super::elsewhere::Notice;
-use super::key_choice::Event;
+use super::key_choice::{Event, leaderless};
 use super::metrics::AccountChange;
+use super::notices::Notice;
 use super::timed_event::TimedEvent;
 
 /// An ending with its jurisdiction and the backend that it comes from.
@@ -39,13 +38,13 @@ pub(super) type CopiedEnding = (AddressedEnding, Vec<AddressedEnding>);
 /// The endings for one shard, with their indices in the call.
 type Group = (Vec<usize>, Vec<Ending>);
 
-/// The treatment of an ending that is over the daily budget.
+/// The reply to an ending that is over the daily budget, and has been stored as unconfirmed.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum OverBudget {
-    /// Tell the backend, which sends it again.
+    /// Tell the backend that it is not in force yet.
     Refuse,
-    /// Keep it in the outbox, because a shipper can only repeat a whole call.
-    Defer,
+    /// Report it as stored, because the caller would otherwise repeat its other events too.
+    Accept,
 }
 
 impl Edge {
@@ -58,12 +57,56 @@ impl Edge {
         over_budget: OverBudget,
     ) -> Vec<RecordResult> {
         let now = clock::now();
-        let mut groups = BTreeMap::<ShardId, Group>::new();
-        let mut copied = BTreeMap::<usize, CopiedEnding>::new();
-        let mut results = Vec::with_capacity(inputs.len());
-        let endings: Vec<_> = (inputs.into_iter())
+        let endings = inputs
+            .into_iter()
             .map(|input| input.and_then(|input| normalise_named_ending(input, &self.rules, now)))
             .collect();
+        self.store_endings(backend, endings, over_budget).await
+    }
+
+    /// Ends the numbers of accounts that have moved, in their former jurisdictions. Each ending comes
+    /// with the index of its new number's result, which becomes `Unknown` if the ending is not stored.
+    pub(super) async fn end_former_numbers(
+        self: &Arc<Self>,
+        backend: &Name,
+        mut endings: Vec<(usize, NormalisedEnding)>,
+        results: &mut [RecordResult],
+    ) {
+        endings.retain(|(index, _)| is_confirmation(&results[*index]));
+        if endings.is_empty() {
+            return;
+        }
+        let silent = self.leaders.without_leader();
+        let (indices, endings): (Vec<usize>, Vec<_>) = endings
+            .into_iter()
+            .map(|(index, ending)| {
+                if silent.contains(&ending.custody) {
+                    (index, Err(leaderless(ending.custody)))
+                } else {
+                    (index, Ok(ending))
+                }
+            })
+            .unzip();
+        let ended = self
+            .store_endings(Some(backend), endings, OverBudget::Accept)
+            .await;
+        for (index, ended) in indices.into_iter().zip(ended) {
+            if let Some(error) = former_failure(ended) {
+                (results[index].status, results[index].error) =
+                    (RecordStatus::Unknown, Some(error));
+            }
+        }
+    }
+
+    async fn store_endings(
+        self: &Arc<Self>,
+        backend: Option<&Name>,
+        endings: Vec<Result<NormalisedEnding, FieldError>>,
+        over_budget: OverBudget,
+    ) -> Vec<RecordResult> {
+        let mut groups = BTreeMap::<ShardId, Group>::new();
+        let mut copied = BTreeMap::<usize, CopiedEnding>::new();
+        let mut results = Vec::with_capacity(endings.len());
         let events: Vec<_> = (endings.iter().flatten())
             .map(|ending| Event {
                 custody: ending.custody,
@@ -111,7 +154,7 @@ impl Edge {
         let answers = futures::future::join_all(calls).await;
         let mut notices = Vec::new();
         for ((shard, (places, _)), answer) in groups.iter().zip(answers) {
-            let (mut late_places, mut late) = (Vec::new(), Vec::new());
+            let (mut late_places, mut late, mut late_copies) = (Vec::new(), Vec::new(), Vec::new());
             for (at, place) in places.iter().enumerate() {
                 let outcome = answer.as_ref().map(|outcomes| outcomes.get(at).copied());
                 (results[*place].status, results[*place].error) = match outcome {
@@ -123,22 +166,28 @@ impl Edge {
                     (Some(EndingOutcome::Ended | EndingOutcome::Repeated), Some((_, copies))) => {
                         notices.extend(copies.into_iter().map(Notice::Ending).map(TimedEvent::now));
                     }
-                    (Some(EndingOutcome::OverBudget), Some(ending)) => {
+                    (Some(EndingOutcome::OverBudget), Some((own, copies))) => {
                         late_places.push(*place);
-                        late.push(TimedEvent::now(ending));
+                        late.push(own);
+                        late_copies.extend(copies);
                     }
                     _ => {}
                 }
             }
-            if over_budget == OverBudget::Refuse || late.is_empty() {
+            if let Err(error) = self.keep_all(&late).await {
+                tracing::warn!(%shard, %error, "cannot store endings that are over the budget");
                 continue;
             }
-            if let Err(error) = self.defer(Queue::Endings, shard.jurisdiction, late).await {
-                tracing::warn!(%shard, %error, "cannot keep endings in the outbox");
-                continue;
-            }
-            for place in late_places {
-                (results[place].status, results[place].error) = (RecordStatus::Stored, None);
+            notices.extend(
+                late_copies
+                    .into_iter()
+                    .map(Notice::Kept)
+                    .map(TimedEvent::now),
+            );
+            if over_budget == OverBudget::Accept {
+                for place in late_places {
+                    (results[place].status, results[place].error) = (RecordStatus::Stored, None);
+                }
             }
         }
         self.notify(notices).await;
@@ -230,15 +279,8 @@ impl Edge {
         &self,
         endings: &[AddressedEnding],
     ) -> anyhow::Result<Vec<EndingReceipt>> {
-        let mut groups = BTreeMap::<(ShardId, Option<Name>), Group>::new();
-        for (place, (jurisdiction, backend, ending)) in endings.iter().enumerate() {
-            let shard = self.known_shard(*jurisdiction, &ending.subject)?;
-            let (places, endings) = groups.entry((shard, backend.clone())).or_default();
-            places.push(place);
-            endings.push(*ending);
-        }
         let mut by_place = BTreeMap::new();
-        for ((shard, backend), (places, endings)) in groups {
+        for ((shard, backend), (places, endings)) in self.by_group(endings)? {
             let receipts = self.report(shard, backend.as_ref(), &endings).await?;
             anyhow::ensure!(
                 receipts.len() == places.len(),
@@ -247,6 +289,36 @@ impl Edge {
             by_place.extend(places.into_iter().zip(receipts));
         }
         Ok(by_place.into_values().collect())
+    }
+
+    /// Has the vaults store endings that were over the budget, and the times of numbers that are too
+    /// old.
+    pub(super) async fn keep_all(&self, endings: &[AddressedEnding]) -> anyhow::Result<()> {
+        for ((shard, backend), (_, endings)) in self.by_group(endings)? {
+            for page in endings.chunks(BATCH_RECORDS) {
+                let action = Action::KeepEndings(backend.clone(), page.to_vec());
+                let message = ReportEndings::new(shard, backend.clone(), page.to_vec());
+                self.cluster
+                    .send_signed(shard, calls::KEEP_ENDINGS, message, action)
+                    .await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Sorts endings by their shard and their backend.
+    fn by_group(
+        &self,
+        endings: &[AddressedEnding],
+    ) -> anyhow::Result<BTreeMap<(ShardId, Option<Name>), Group>> {
+        let mut groups = BTreeMap::<_, Group>::new();
+        for (place, (jurisdiction, backend, ending)) in endings.iter().enumerate() {
+            let shard = self.known_shard(*jurisdiction, &ending.subject)?;
+            let (places, endings) = groups.entry((shard, backend.clone())).or_default();
+            places.push(place);
+            endings.push(*ending);
+        }
+        Ok(groups)
     }
 
     async fn report(
@@ -284,6 +356,43 @@ impl Edge {
             .send_signed(shard, calls::END_NUMBERS, message, action)
             .await
     }
+}
+
+fn has_code(result: &RecordResult, code: &str) -> bool {
+    let error = result.error.as_ref();
+    error.is_some_and(|error| error.code.as_str() == code)
+}
+
+/// Returns whether a number with this result ends the account's earlier one. It does so even if it is
+/// too old to store, or its account is erased.
+fn is_confirmation(result: &RecordResult) -> bool {
+    matches!(
+        result.status,
+        RecordStatus::Stored | RecordStatus::Duplicate
+    ) || has_code(result, FieldErrorCode::ERASED)
+        || has_code(result, FieldErrorCode::PAST_RETENTION)
+}
+
+/// Returns the reason that a new number must be sent again, if its former custody has not stored the
+/// ending.
+fn former_failure(ended: RecordResult) -> Option<FieldError> {
+    if matches!(ended.status, RecordStatus::Stored | RecordStatus::Duplicate)
+        || has_code(&ended, FieldErrorCode::NO_NUMBER)
+    {
+        return None;
+    }
+    let cause = ended.error.unwrap_or_else(|| {
+        FieldError::new(
+            "record",
+            FieldErrorCode::NoSession,
+            "its vaults did not answer",
+        )
+    });
+    let message = format!(
+        "the previous number may not have been ended, so send this record again: {}",
+        cause.message
+    );
+    Some(FieldError::new("former_custody", cause.code, &message))
 }
 
 fn status(outcome: Option<EndingOutcome>) -> (RecordStatus, Option<FieldError>) {

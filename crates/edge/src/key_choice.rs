@@ -18,6 +18,7 @@ use bailiwick_types::{Jurisdiction, Minute, Timestamp};
 use futures::future::join_all;
 
 use super::Edge;
+use super::number_lookups::Topic;
 
 /// The pause between two rounds of questions.
 const ASKED_EVERY: Duration = Duration::from_secs(10);
@@ -124,14 +125,7 @@ impl Edge {
                 .await
                 .map_err(|error| unreachable(jurisdiction, &error))??,
         };
-        let minute = until.max(now).minute();
-        self.check_has_keys(jurisdiction, &schedule, minute)?;
-        // A number also ends the account's numbers in the other jurisdictions.
-        for other in self.custodies.keys().filter(|_| ends_records) {
-            if let Some((_, known)) = self.schedules.get(*other) {
-                self.check_has_keys(*other, &known, minute)?;
-            }
-        }
+        self.check_has_keys(jurisdiction, &schedule, until.max(now).minute())?;
         Ok(schedule)
     }
 
@@ -158,7 +152,8 @@ impl Edge {
         ))
     }
 
-    /// Returns the keys for each event, or the temporary reason that it cannot be stored.
+    /// Returns the keys for each event, or the temporary reason that it cannot be stored. Events do not
+    /// wait for a jurisdiction without a leader if that would hold up those of another.
     pub(super) async fn choose_keys(
         &self,
         events: &[Event<'_>],
@@ -167,10 +162,23 @@ impl Edge {
         let groups: BTreeSet<_> = (events.iter())
             .map(|event| (event.custody, event.is_number))
             .collect();
-        let questions: Vec<_> = (groups.into_iter())
+        let mut silent = self.leaders.without_leader();
+        if groups.iter().all(|(custody, _)| silent.contains(custody)) {
+            silent.clear();
+        }
+        let questions: Vec<_> = groups
+            .into_iter()
+            .filter(|(custody, _)| !silent.contains(custody))
             .map(|group| self.choose_keys_in(group, events))
             .collect();
-        let mut chosen = vec![Ok(KeyChoice::new(1)); events.len()];
+        let unasked = |event: &Event<'_>| {
+            if silent.contains(&event.custody) {
+                Err(leaderless(event.custody))
+            } else {
+                Ok(KeyChoice::new(1))
+            }
+        };
+        let mut chosen: Vec<_> = events.iter().map(unasked).collect();
         for (index, number) in join_all(questions).await.into_iter().flatten() {
             chosen[index] = number;
         }
@@ -225,8 +233,10 @@ impl Edge {
                 }
             }
         }
-        let in_use =
-            (self.have_numbers(&places).await).map_err(|error| unreachable(custody, &error))?;
+        let in_use = self
+            .ask_about(Topic::InUse, &places)
+            .await
+            .map_err(|error| unreachable(custody, &error))?;
         // The candidates ascend, so the newest pseudonym with numbers wins.
         for ((index, number), is_in_use) in candidates.into_iter().zip(in_use) {
             if is_in_use {
@@ -235,6 +245,11 @@ impl Edge {
         }
         Ok(numbers)
     }
+}
+
+/// Returns the temporary reason for not sending an event to a jurisdiction that has no leader.
+pub(super) fn leaderless(jurisdiction: Jurisdiction) -> FieldError {
+    unreachable(jurisdiction, &"no vault leads a group for its records")
 }
 
 fn unreachable(jurisdiction: Jurisdiction, cause: &dyn std::fmt::Display) -> FieldError {

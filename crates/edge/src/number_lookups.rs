@@ -11,12 +11,24 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use anyhow::{anyhow, ensure};
 use bailiwick_api::edge::BATCH_RECORDS;
 use bailiwick_api::numbers::FindNumbers;
-use bailiwick_client::{Cluster, calls};
+use bailiwick_client::{Cluster, SendError, calls};
 use bailiwick_types::{ShardId, SubjectPseudonym};
 use futures::future::join_all;
 use tokio::sync::oneshot;
 
 type Answers = anyhow::Result<Vec<bool>>;
+
+/// What a question asks about each subject.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Topic {
+    /// Whether it has a phone record or an ending that no erasure covers.
+    InUse,
+    /// Whether it has one of those, or is erased. A hold may then still keep its number.
+    Endable,
+}
+
+/// The group to ask, and what to ask it.
+type Channel = (ShardId, Topic);
 
 /// A question that calls can still join.
 #[derive(Default)]
@@ -28,18 +40,18 @@ struct Question {
 
 /// The questions that have not been sent yet. Clones share them.
 #[derive(Clone, Default)]
-pub(super) struct NumberLookups(Arc<Mutex<BTreeMap<ShardId, Question>>>);
+pub(super) struct NumberLookups(Arc<Mutex<BTreeMap<Channel, Question>>>);
 
 impl NumberLookups {
-    /// Returns whether each subject has a phone record or an ending in a group.
+    /// Returns a group's answer for each subject.
     pub(super) async fn ask(
         &self,
         cluster: &Cluster,
-        shard: ShardId,
+        channel: Channel,
         subjects: Vec<SubjectPseudonym>,
     ) -> Answers {
         let cluster = cluster.clone();
-        self.join(shard, subjects, move |all| send(cluster, shard, all))
+        self.join(channel, subjects, move |all| send(cluster, channel, all))
             .await?
     }
 
@@ -47,20 +59,20 @@ impl NumberLookups {
     /// one answer for each subject.
     fn join<F: Future<Output = Answers> + Send>(
         &self,
-        shard: ShardId,
+        channel: Channel,
         subjects: Vec<SubjectPseudonym>,
         send: impl FnOnce(Vec<SubjectPseudonym>) -> F + Send + 'static,
     ) -> oneshot::Receiver<Answers> {
         let (reply, answers) = oneshot::channel();
         let mut questions = self.lock();
-        let question = questions.entry(shard).or_default();
+        let question = questions.entry(channel).or_default();
         question.askers.push((subjects.len(), reply));
         question.subjects.extend(subjects);
         if question.askers.len() == 1 {
             let lookups = self.clone();
             tokio::spawn(async move {
                 tokio::task::yield_now().await;
-                let mut question = lookups.lock().remove(&shard).unwrap_or_default();
+                let mut question = lookups.lock().remove(&channel).unwrap_or_default();
                 let gone: Vec<_> = question
                     .askers
                     .iter_mut()
@@ -82,16 +94,29 @@ impl NumberLookups {
         answers
     }
 
-    fn lock(&self) -> MutexGuard<'_, BTreeMap<ShardId, Question>> {
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<Channel, Question>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-async fn send(cluster: Cluster, shard: ShardId, subjects: Vec<SubjectPseudonym>) -> Answers {
+async fn send(
+    cluster: Cluster,
+    (shard, topic): Channel,
+    subjects: Vec<SubjectPseudonym>,
+) -> Answers {
     let mut all = Vec::with_capacity(subjects.len());
     for page in subjects.chunks(BATCH_RECORDS) {
         let question = FindNumbers::new(shard, page.to_vec());
-        let answers = cluster.send(shard, calls::FIND_NUMBERS, &question).await?;
+        let call = match topic {
+            Topic::InUse => calls::FIND_NUMBERS,
+            Topic::Endable => calls::FIND_ENDABLE,
+        };
+        let answers = match cluster.send(shard, call, &question).await {
+            Err(SendError::TooOld(_)) if topic == Topic::Endable => {
+                cluster.send(shard, calls::FIND_NUMBERS, &question).await?
+            }
+            answers => answers?,
+        };
         ensure!(
             answers.len() == page.len(),
             "expected one answer for each subject"
@@ -110,14 +135,14 @@ mod tests {
     #[tokio::test]
     async fn calls_share_a_question_only_until_it_is_sent() -> anyhow::Result<()> {
         let lookups = NumberLookups::default();
-        let shard = ShardId::home("FR".parse()?);
+        let channel = (ShardId::home("FR".parse()?), Topic::InUse);
         let (sent, mut sizes) = mpsc::unbounded_channel();
         let answerable = Arc::new(Semaphore::new(0));
         // Odd subjects have numbers, and a question about subject 0 fails.
         let ask = |subjects: &[u8]| {
             let (sent, answerable) = (sent.clone(), answerable.clone());
             let subjects = subjects.iter().map(|byte| SubjectPseudonym([*byte; 16]));
-            lookups.join(shard, subjects.collect(), move |all| async move {
+            lookups.join(channel, subjects.collect(), move |all| async move {
                 sent.send(all.len())?;
                 drop(answerable.acquire().await?);
                 ensure!(all[0].0[0] != 0, "no leader");

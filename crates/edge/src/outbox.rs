@@ -4,6 +4,9 @@
 //! Each queue is a file of JSON lines. Before it is read, it is renamed, so that new entries go to a
 //! new file. It is deleted once all its entries are delivered. After a restart it is read from its
 //! beginning again, so an entry must be safe to deliver twice.
+//!
+//! Each write begins with the line `{"outbox_format":2}`, which applies to the lines after it. Release
+//! 1.1.0 wrote no such line.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File, OpenOptions};
@@ -12,11 +15,20 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use bailiwick_service::files;
-use serde::Serialize;
 use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 
 /// The extension of a queue's file while it is being delivered.
 const SENDING: &str = "sending";
+/// The version of the entries that this build writes. It reads the unmarked version 1 too.
+const FORMAT: u32 = 2;
+
+/// The line that states the version of the entries after it.
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum VersionMark {
+    OutboxFormat(u32),
+}
 
 /// A folder of queues. All methods block.
 pub(super) struct Outbox {
@@ -43,7 +55,8 @@ impl Outbox {
         limit: u64,
     ) -> io::Result<()> {
         // Each entry starts a new line, so that a write that a crash cut short spoils no later one.
-        let mut lines = Vec::new();
+        let mut lines = vec![b'\n'];
+        serde_json::to_writer(&mut lines, &VersionMark::OutboxFormat(FORMAT))?;
         for entry in entries {
             lines.push(b'\n');
             serde_json::to_writer(&mut lines, entry)?;
@@ -81,6 +94,7 @@ impl Outbox {
 
     /// Reads up to `count` entries from `offset` on, and returns them with the next offset. All
     /// entries before `offset` must have been delivered. The list is empty if the queue is.
+    /// Entries of a later release are an error, and stay in their file.
     pub(super) fn read<T: DeserializeOwned>(
         &self,
         queue: &str,
@@ -102,12 +116,23 @@ impl Outbox {
             let mut entries = Vec::new();
             let mut line = Vec::new();
             while entries.len() < count && reader.read_until(b'\n', &mut line)? > 0 {
-                offset += line.len() as u64;
-                match serde_json::from_slice(&line) {
-                    Ok(entry) => entries.push(entry),
-                    Err(_) if line == b"\n" => {}
-                    Err(_) => tracing::warn!(queue, "skipping a damaged entry of the outbox"),
+                match serde_json::from_slice::<VersionMark>(&line) {
+                    Ok(VersionMark::OutboxFormat(format)) if format <= FORMAT => {}
+                    Ok(_) if !entries.is_empty() => break,
+                    Ok(VersionMark::OutboxFormat(format)) => {
+                        return Err(io::Error::other(format!(
+                            "{} has entries of format {format}, and this program reads up \
+                             to format {FORMAT}: run the release that wrote them",
+                            sending.display()
+                        )));
+                    }
+                    Err(_) => match serde_json::from_slice(&line) {
+                        Ok(entry) => entries.push(entry),
+                        Err(_) if line == b"\n" => {}
+                        Err(_) => tracing::warn!(queue, "skipping a damaged entry of the outbox"),
+                    },
                 }
+                offset += line.len() as u64;
                 line.clear();
             }
             if !entries.is_empty() {
@@ -153,6 +178,25 @@ mod tests {
             offset = next;
         }
         assert_eq!(delivered, [[1], [2], [3], [4]]);
+        Ok(())
+    }
+
+    #[test]
+    fn unmarked_entries_are_read_and_those_of_a_later_format_are_left_alone() -> io::Result<()> {
+        let folder = tempfile::tempdir()?;
+        let outbox = Outbox::open(folder.path())?;
+        let file = folder.path().join("q");
+        fs::write(&file, "\n[1]")?;
+        outbox.push("q", &[[2]], 100)?;
+        let written = fs::read_to_string(&file)?;
+        assert_eq!(written, "\n[1]\n{\"outbox_format\":2}\n[2]");
+        fs::write(&file, written + "\n{\"outbox_format\":3}\n[3]")?;
+
+        let (entries, offset) = outbox.read::<[u8; 1]>("q", 0, 10)?;
+        assert_eq!(entries, [[1], [2]]);
+        let later = outbox.read::<[u8; 1]>("q", offset, 10);
+        assert!(later.is_err_and(|error| error.to_string().contains("format 3")));
+        assert!(outbox.sending("q").exists());
         Ok(())
     }
 }

@@ -106,8 +106,8 @@ mod tests {
     use serde::de::DeserializeOwned;
 
     use super::*;
-    use crate::elsewhere::Notice;
     use crate::endings::AddressedEnding;
+    use crate::notices::Notice;
     use crate::outbox::Outbox;
 
     fn ending(backend: Option<&str>) -> AddressedEnding {

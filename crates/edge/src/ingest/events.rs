@@ -8,8 +8,10 @@
 use std::cell::LazyCell;
 
 use axum::body::Bytes;
-use bailiwick_api::edge::{FieldError, FieldErrorCode, NamedEndingInput, RecordInput};
-use bailiwick_client::normalise::{NormalisedDeletion, parse_deletion, parse_ending, parse_record};
+use bailiwick_api::edge::{BackendRecord, FieldError, FieldErrorCode, NamedEndingInput};
+use bailiwick_client::normalise::{
+    NormalisedDeletion, parse_backend_record, parse_deletion, parse_ending,
+};
 use bailiwick_types::Timestamp;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
@@ -20,7 +22,7 @@ type Placed<T> = Vec<(usize, Result<T, FieldError>)>;
 /// The events of a call. A text that is none of the three kinds counts as an invalid record.
 #[derive(Default)]
 pub(super) struct Events {
-    pub(super) records: Placed<RecordInput>,
+    pub(super) records: Placed<BackendRecord>,
     pub(super) endings: Placed<NamedEndingInput>,
     pub(super) deletions: Placed<NormalisedDeletion>,
 }
@@ -88,8 +90,8 @@ fn is_whole_line(body: &[u8], text: &[u8]) -> bool {
     })
 }
 
-pub(super) fn parse_record_text(text: &[u8]) -> Result<RecordInput, FieldError> {
-    parse_record(text).map_err(|error| match error.code {
+pub(super) fn parse_record_text(text: &[u8]) -> Result<BackendRecord, FieldError> {
+    parse_backend_record(text).map_err(|error| match error.code {
         FieldErrorCode::Syntax => FieldError::new("record", error.code, "not valid JSON"),
         _ => error,
     })

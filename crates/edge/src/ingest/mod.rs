@@ -103,7 +103,7 @@ async fn ingest(
     }
     for (places, endings) in batches(events.endings, BATCH_RECORDS) {
         let results = edge
-            .end_numbers(Some(&caller.id), endings, OverBudget::Defer)
+            .end_numbers(Some(&caller.id), endings, OverBudget::Accept)
             .await;
         outcomes.add(places, results).map_err(send_again)?;
     }

@@ -1,15 +1,16 @@
-//! Makes a new phone number end the account's old one in its other *places*: the other jurisdictions,
-//! the other letter case of a UUID, and the other pseudonym keys (docs/cryptography.md section 15).
+//! Makes a new phone number end the account's old one in its other *places* within the same
+//! jurisdiction: the other letter case of a UUID, and the other pseudonym keys (docs/cryptography.md
+//! section 15). No other jurisdiction hears of the number.
 //!
 //! ```text
-//! a number is stored in DE -> ask FR whether the account has a number there (nearly always: no)
-//!   -> tell FR of the confirmation, which ends FR's earlier number
-//!   -> if FR names a later confirmation of its own, end the number in DE at that time
+//! a number is stored -> ask whether the account may have one in another place (nearly always: no)
+//!   -> tell that place of the confirmation, which ends its earlier number
+//!   -> if that place has a later event, end the new number at that time
 //! ```
-//! A backend's ending travels in the same way, but only between the places in its jurisdiction.
+//! A backend's ending travels in the same way.
 //!
-//! A number that arrives after its account's deletion is refused. It still ends the account's earlier
-//! number, which a hold or the law may keep, and which would otherwise last until the deletion.
+//! A number is refused if it is too old, or arrives after its account's deletion. It still ends the
+//! account's earlier number, which a hold or the law may keep.
 //!
 //! The event is stored before the question is asked, so the result does not depend on the order of
 //! arrival. If a step fails, the outbox keeps the event, and the backend's call succeeds.
@@ -30,11 +31,11 @@ use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 
 use super::Edge;
-use super::deferred::Queue;
 use super::endings::AddressedEnding;
+use super::number_lookups::Topic;
 use super::timed_event::{BackendEvent, TimedEvent};
 
-/// How long a backend's call waits for the other jurisdictions.
+/// How long a backend's call waits for the other places.
 const PATIENCE: Duration = Duration::from_secs(3);
 
 /// A jurisdiction, with an account's pseudonym there.
@@ -46,6 +47,8 @@ pub(super) struct Confirmation {
     backend: Option<Name>,
     /// The place that has stored the number.
     stored_in: Place,
+    /// The place to tell. It is in another jurisdiction only in an entry that release 1.1.0 has left
+    /// in the outbox.
     other: Place,
     at: Timestamp,
     tag: NumberTag,
@@ -60,17 +63,20 @@ pub(super) enum Notice {
     /// The copy of a backend's ending.
     Ending(AddressedEnding),
     /// The effect of a number that was refused because its account is erased. It is sent without the
-    /// question, because vaults do not say whether an erased account still has a number.
+    /// question.
     Refused(AddressedEnding),
+    /// The copy of an ending that was over the budget, or the effect of a number that was refused as
+    /// too old.
+    Kept(AddressedEnding),
 }
 
 impl Notice {
     fn destination(&self) -> Place {
         match self {
             Self::Confirmation(confirmation) => confirmation.other,
-            Self::Ending((jurisdiction, _, ending)) | Self::Refused((jurisdiction, _, ending)) => {
-                (*jurisdiction, ending.subject)
-            }
+            Self::Ending((jurisdiction, _, ending))
+            | Self::Refused((jurisdiction, _, ending))
+            | Self::Kept((jurisdiction, _, ending)) => (*jurisdiction, ending.subject),
         }
     }
 }
@@ -84,14 +90,16 @@ impl BackendEvent for Notice {
         match self {
             Self::Confirmation(Confirmation { backend, .. })
             | Self::Ending((_, backend, _))
-            | Self::Refused((_, backend, _)) => backend.as_ref(),
+            | Self::Refused((_, backend, _))
+            | Self::Kept((_, backend, _)) => backend.as_ref(),
         }
     }
 
     fn remove_backend(&mut self) {
         let (Self::Confirmation(Confirmation { backend, .. })
         | Self::Ending((_, backend, _))
-        | Self::Refused((_, backend, _))) = self;
+        | Self::Refused((_, backend, _))
+        | Self::Kept((_, backend, _))) = self;
         *backend = None;
     }
 }
@@ -104,42 +112,50 @@ impl Edge {
         stored_as: SubjectPseudonym,
         tag: NumberTag,
     ) -> Vec<Confirmation> {
-        let Plaintext::Phone(phone) = &record.plaintext else {
+        let (Plaintext::Phone(phone), Some(served)) =
+            (&record.plaintext, self.custodies.get(&record.custody))
+        else {
             return Vec::new();
         };
-        let stored_in = (record.custody, stored_as);
+        let key = &served.pseudonym_key;
         let other_cases = Zeroizing::new(other_cases(&record.account));
         let mut confirmations = Vec::new();
         for account in std::iter::once(&*record.account).chain(other_cases.iter()) {
-            for (jurisdiction, served) in &self.custodies {
-                let key = &served.pseudonym_key;
-                for (number, subject) in (1..).zip(key.all_pseudonyms(pseudonym(key, account))) {
-                    let other = (*jurisdiction, subject);
-                    let name = key.private_name(number, account);
-                    let other_tag = self.record_key.tag_of_number(&name, &phone.digits);
-                    confirmations.push(Confirmation {
-                        backend: None,
-                        stored_in,
-                        other,
-                        at: phone.confirmed_at,
-                        tag,
-                        other_tag,
-                    });
-                }
+            for (number, subject) in (1..).zip(key.all_pseudonyms(pseudonym(key, account))) {
+                let name = key.private_name(number, account);
+                confirmations.push(Confirmation {
+                    backend: None,
+                    stored_in: (record.custody, stored_as),
+                    other: (record.custody, subject),
+                    at: phone.confirmed_at,
+                    tag,
+                    other_tag: self.record_key.tag_of_number(&name, &phone.digits),
+                });
             }
         }
         confirmations
     }
 
     /// Tells each account's places of the numbers that a backend has sent. Each confirmation comes
-    /// with the index of its record's result.
+    /// with the index of its record's result. `too_old` has the numbers that the edge has refused.
     pub(super) async fn announce(
         self: &Arc<Self>,
         backend: &Name,
         confirmations: Vec<(usize, Confirmation)>,
         results: &[RecordResult],
+        too_old: &[NormalisedRecord],
     ) {
         let mut notices = Vec::new();
+        for record in too_old {
+            // The number is stored under no pseudonym, so only the other half of a confirmation is used.
+            let nowhere = SubjectPseudonym([0; 16]);
+            for mut confirmation in self.confirmations_for_places(record, nowhere, NumberTag::NONE)
+            {
+                confirmation.backend = Some(backend.clone());
+                let ending = self.forward(&Notice::Confirmation(confirmation));
+                notices.push(TimedEvent::now(Notice::Kept(ending)));
+            }
+        }
         for (index, mut confirmation) in confirmations {
             let result = &results[index];
             let is_own = confirmation.other == confirmation.stored_in;
@@ -153,20 +169,11 @@ impl Edge {
             if is_stored && !is_own {
                 notices.push(TimedEvent::now(Notice::Confirmation(confirmation)));
             } else if code == Some(FieldErrorCode::ERASED) {
-                notices.push(TimedEvent::now(self.refusal_notice(confirmation)));
+                let ending = self.forward(&Notice::Confirmation(confirmation));
+                notices.push(TimedEvent::now(Notice::Refused(ending)));
             }
         }
         self.notify(notices).await;
-    }
-
-    /// Returns the notice of a refused number. Only its own jurisdiction gets the number's tag.
-    fn refusal_notice(&self, confirmation: Confirmation) -> Notice {
-        let own = confirmation.stored_in.0;
-        let (jurisdiction, backend, mut ending) = self.forward(&Notice::Confirmation(confirmation));
-        if jurisdiction != own {
-            ending.kind = EndingKind::ReplacedElsewhere(NumberTag::NONE);
-        }
-        Notice::Refused((jurisdiction, backend, ending))
     }
 
     /// Delivers notices, now or through the outbox.
@@ -194,16 +201,20 @@ impl Edge {
                 return;
             }
         }
-        if let Err(error) = self.defer(Queue::Numbers, other, notices).await {
+        if let Err(error) = self.defer(other, notices).await {
             tracing::error!(
                 jurisdiction = %other, %error,
-                "new phone numbers and endings will not end the accounts' numbers in this jurisdiction: send them again later"
+                "new phone numbers and endings will not end the accounts' numbers under other pseudonyms: send them again later"
             );
         }
     }
 
-    /// Returns whether each place has a phone record or an ending.
-    pub(super) async fn have_numbers(&self, places: &[Place]) -> anyhow::Result<Vec<bool>> {
+    /// Asks the vaults about each place.
+    pub(super) async fn ask_about(
+        &self,
+        topic: Topic,
+        places: &[Place],
+    ) -> anyhow::Result<Vec<bool>> {
         let mut by_shard = BTreeMap::<ShardId, Vec<usize>>::new();
         for (index, (jurisdiction, subject)) in places.iter().enumerate() {
             by_shard
@@ -214,7 +225,10 @@ impl Edge {
         let mut known = vec![true; places.len()];
         for (shard, asked) in by_shard {
             let subjects = asked.iter().map(|index| places[*index].1).collect();
-            let answers = self.lookups.ask(&self.cluster, shard, subjects).await?;
+            let answers = self
+                .lookups
+                .ask(&self.cluster, (shard, topic), subjects)
+                .await?;
             for (index, answer) in asked.into_iter().zip(answers) {
                 known[index] = answer;
             }
@@ -222,11 +236,11 @@ impl Edge {
         Ok(known)
     }
 
-    /// Returns the notices whose subject has a phone record or an ending at their destination. The
-    /// vaults get nothing but the pseudonym for all others.
+    /// Returns the notices whose subject may have a phone record or an ending at their destination.
+    /// The vaults get nothing but the pseudonym for all others.
     async fn with_numbers<'a>(&self, notices: &'a [Notice]) -> anyhow::Result<Vec<&'a Notice>> {
         let places: Vec<Place> = notices.iter().map(Notice::destination).collect();
-        let known = self.have_numbers(&places).await?;
+        let known = self.ask_about(Topic::Endable, &places).await?;
         Ok((notices.iter().zip(known))
             .filter_map(|(notice, is_known)| is_known.then_some(notice))
             .collect())
@@ -239,26 +253,32 @@ impl Edge {
             .iter()
             .filter_map(|notice| notice.to_send(&self.stolen))
             .partition(|notice| matches!(notice, Notice::Refused(_)));
-        let mut known = self.with_numbers(&notices).await?;
+        let known = self.with_numbers(&notices).await?;
+        let (kept, mut known): (Vec<&Notice>, Vec<&Notice>) = known
+            .into_iter()
+            .partition(|notice| matches!(notice, Notice::Kept(_)));
         known.extend(&refused);
         let forward: Vec<_> = known.iter().map(|notice| self.forward(notice)).collect();
         let receipts = self.report_all(&forward).await?;
         let mut back = Vec::new();
         for (notice, receipt) in known.into_iter().zip(receipts) {
+            // One jurisdiction's reply must never end another's number.
             if let (Notice::Confirmation(confirmation), Some(successor)) =
                 (notice, receipt.successor)
+                && confirmation.other.0 == confirmation.stored_in.0
             {
                 back.push(self.back(confirmation, successor));
             }
         }
         self.report_all(&back).await?;
-        Ok(())
+        let kept: Vec<_> = kept.iter().map(|notice| self.forward(notice)).collect();
+        self.keep_all(&kept).await
     }
 
     /// Returns the ending that a notice's destination gets.
     fn forward(&self, notice: &Notice) -> AddressedEnding {
         match notice {
-            Notice::Ending(copy) | Notice::Refused(copy) => copy.clone(),
+            Notice::Ending(copy) | Notice::Refused(copy) | Notice::Kept(copy) => copy.clone(),
             Notice::Confirmation(confirmation) => {
                 let (jurisdiction, subject) = confirmation.other;
                 let at = self.record_key.event_time(&subject, confirmation.at);
