@@ -36,7 +36,7 @@ const MAY_HAVE_LOST_NUMBER: [&str; 3] = [
 ];
 const NOT_ASKED: [&str; 3] = [
     "We could not ask every other jurisdiction whether the account confirmed a number again.",
-    "Nous n'avons pas pu demander à toutes les autres juridictions si le compte a de nouveau confirmé un numéro.",
+    "Nous n'avons pas pu demander dans tous les autres ressorts si le compte a de nouveau confirmé un numéro.",
     "Wir konnten nicht in jedem anderen Rechtsraum nachfragen, ob das Konto erneut eine Nummer bestätigt hat.",
 ];
 /// The reservation about an account that a number led to, and whose id no opened record shows.

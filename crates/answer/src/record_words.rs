@@ -40,7 +40,7 @@ pub(crate) fn describe_end(record: &AnswerRecord, cover: &Cover, language: Langu
         (None, None, Some(_)) => language
             .of([
                 "no end was reported in this jurisdiction",
-                "aucune fin n'a été signalée dans cette juridiction",
+                "aucune fin n'a été signalée dans ce ressort",
                 "in diesem Rechtsraum wurde kein Ende gemeldet",
             ])
             .to_owned(),

@@ -42,7 +42,7 @@ pub(super) struct OrderLetter<'a> {
     pub(super) outline: &'a Outline,
     /// The enclosures, each after the position of its part.
     pub(super) annexes: Vec<(usize, &'a Enclosure)>,
-    outcomes: Vec<BTreeSet<Outcome>>,
+    pub(super) outcomes: Vec<BTreeSet<Outcome>>,
     /// The request whose package the letter belongs to, unless it answers the whole order.
     package: Option<&'a str>,
 }

@@ -67,13 +67,18 @@ impl Notes {
     }
 }
 
+/// Returns whether a statement says anything about the records.
+fn is_result(outcome: &Outcome) -> bool {
+    !matches!(
+        outcome,
+        Outcome::Open | Outcome::Refused | Outcome::NotSearched | Outcome::RestNotSearched
+    )
+}
+
 impl OrderLetter<'_> {
     /// Returns the reservations about one statement on the target at `position`.
     pub(super) fn of_outcome(&self, position: usize, outcome: &Outcome) -> Vec<String> {
-        if matches!(
-            outcome,
-            Outcome::Open | Outcome::Refused | Outcome::NotSearched | Outcome::RestNotSearched
-        ) {
+        if !is_result(outcome) {
             return Vec::new();
         }
         let sources = self.sources(position, outcome);
@@ -191,17 +196,33 @@ impl OrderLetter<'_> {
             let kinds = kinds.filter(|kind| Some(*kind) == searched || is_asked(*kind));
             affected.extend(kinds.map(|kind| (part.jurisdiction, kind)));
         }
-        // An order's requests are entered at different times. The latest limit holds for them all.
+        if affected.is_empty() {
+            return Vec::new();
+        }
+        // An order's requests are entered at different times, and the latest limit holds for them
+        // all. A request whose result the letter hides must not show in that time.
+        let shown = self.parts_with_results();
         let describe = |(place, kind)| {
-            let parts = self.outline.parts.iter().enumerate();
-            let latest = parts
+            let latest = shown
+                .iter()
                 .filter(|(_, part)| part.jurisdiction == place)
-                .flat_map(|(number, _)| self.limits(number))
+                .flat_map(|(number, _)| self.limits(*number))
                 .filter(|limit| limit.kind == kind)
                 .max_by_key(|limit| limit.kept_from)?;
             Some(latest.describe(place, self.outline.language))
         };
         affected.into_iter().filter_map(describe).collect()
+    }
+
+    /// Returns the parts on which any result in the table rests, with their positions.
+    fn parts_with_results(&self) -> Vec<(usize, &Part)> {
+        let mut parts = Vec::new();
+        for (position, outcomes) in self.outcomes.iter().enumerate() {
+            for outcome in outcomes.iter().filter(|outcome| is_result(outcome)) {
+                parts.extend(self.sources(position, outcome));
+            }
+        }
+        parts
     }
 
     fn limits(&self, part: usize) -> impl Iterator<Item = &RetentionLimit> {

@@ -92,7 +92,9 @@ impl Summary<'_> {
             .replace("{first}", &format_briefly(first))
             .replace("{last}", &format_briefly(last));
         let end = describe_end(record, self.cover, self.language);
+        let is_clause = record.doubt.is_some() || record.elsewhere.confirmed_again.is_some();
         let end = match (&record.until, &record.at_least_until, &record.from) {
+            _ if is_clause => end,
             (None, None, Some(_)) => end,
             (None, None, None) => say(words::END).replace("{end}", &end),
             _ => say(words::UNTIL).replace("{end}", &end),

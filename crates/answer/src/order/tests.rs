@@ -329,6 +329,28 @@ fn a_refused_or_open_part_shows_neither_who_has_records_nor_where() {
     }
 }
 
+/// The account has no records in DE, which the letter must not show beside the refusal in FR.
+#[test]
+fn the_retention_does_not_show_a_request_whose_result_is_hidden() {
+    let with_limit = |part: Part, day: u64| Part {
+        retention: vec![RetentionLimit {
+            kind: Category::Phone,
+            days: 180,
+            counts_from_end: true,
+            kept_from: Timestamp::from_seconds(day * 86_400),
+        }],
+        ..part
+    };
+    let letter = text(vec![
+        with_limit(search([0, 0], true, true), 0),
+        with_limit(part("DE", &[0], no_data()), 1),
+        part("FR", &[0], refused()),
+    ]);
+    let letter = letter.replace('\n', " ");
+    assert!(letter.contains("ends from 1 January 1970"), "{letter}");
+    assert!(!letter.contains("2 January 1970"), "{letter}");
+}
+
 #[test]
 fn a_search_shows_no_match_before_its_records_are_released() {
     for status in [None, Some(refused()), Some(Status::Open)] {
