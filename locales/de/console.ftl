@@ -264,6 +264,13 @@ case-open-questions = { $missing ->
    *[other] Für eine Genehmigung muss jede Frage beantwortet sein. { $missing } fehlen noch.
 }
 
+## case_doubts: Tells reviewers that an account's phone number has a reported end which the request
+## ignores.
+
+case_doubts-name = Zweifelhaftes Ende einer Telefonnummer
+case_doubts-end = Ein Konto hat seine Telefonnummer möglicherweise aufgegeben: { $end }. Der Vorgang behandelt die Nummer als weiter genutzt, und die Antwort nennt den Zweifel.
+case_doubts-unknown = Das ließ sich nicht prüfen. Laden Sie die Seite neu, bevor Sie entscheiden.
+
 ## case_links: Tells reviewers what their approver has found about the records that link an order's
 ## numbers and addresses to accounts, and decides which further questions they must answer.
 

@@ -334,6 +334,16 @@ case-open-questions = { $missing ->
    *[other] An approval needs an answer to every question. { $missing } are missing.
 }
 
+## case_doubts: Tells reviewers that an account's phone number has a reported end which the request
+## ignores.
+
+case_doubts-name = Doubtful end of a phone number
+
+# Values: $end
+case_doubts-end = An account may have given up its phone number: { $end }. The request treats the number as still in use, and the answer will state the doubt.
+
+case_doubts-unknown = This could not be checked. Load the page again before you decide.
+
 ## case_links: Tells reviewers what their approver has found about the records that link an order's
 ## numbers and addresses to accounts, and decides which further questions they must answer.
 

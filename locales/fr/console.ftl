@@ -260,6 +260,13 @@ case-refused = refusé : { $reason }
 case-panel-seat = Collège des droits fondamentaux, siège { $seat }
 case-open-questions = Une approbation exige une réponse à chaque question. Il en manque { $missing }.
 
+## case_doubts: Tells reviewers that an account's phone number has a reported end which the request
+## ignores.
+
+case_doubts-name = Fin douteuse d'un numéro de téléphone
+case_doubts-end = Un compte a peut-être abandonné son numéro de téléphone : { $end }. La demande traite le numéro comme encore utilisé, et la réponse mentionnera ce doute.
+case_doubts-unknown = Cela n'a pas pu être vérifié. Rechargez la page avant de décider.
+
 ## case_links: Tells reviewers what their approver has found about the records that link an order's
 ## numbers and addresses to accounts, and decides which further questions they must answer.
 

@@ -11,10 +11,12 @@ use bailiwick_types::Timestamp;
 
 use crate::cover::{AddressSearch, AddressUse};
 use crate::language::Language;
+use crate::language::Text;
 use crate::package::AnswerRecord;
 use crate::pdf::Document;
 use crate::readable::{continued, format_account, format_instant};
 use crate::record_words::{describe_event, format_time};
+use crate::texts::attribution as text;
 
 /// The maximum number of logins of one account that the letter lists. The tables of records have
 /// all of them.
@@ -85,115 +87,47 @@ impl Comparison {
 
     fn describe(self, language: Language) -> String {
         let port = language.of(match self.port {
-            Agreement::Same => ["same port", "même port", "gleicher Port"],
-            Agreement::Different => ["different port", "port différent", "anderer Port"],
-            _ => [
-                "port not compared",
-                "port non comparé",
-                "Port nicht verglichen",
-            ],
+            Agreement::Same => text::SAME,
+            Agreement::Different => text::DIFFERENT,
+            _ => text::PORT_NOT_COMPARED,
         });
         let second = language.of(match self.second {
-            Agreement::Same => ["same second", "même seconde", "gleiche Sekunde"],
-            Agreement::SameMinute => ["same minute", "même minute", "gleiche Minute"],
-            Agreement::WithinError => [
-                "within the clock's error",
-                "dans la marge d'erreur de l'horloge",
-                "innerhalb des Uhrenfehlers",
-            ],
-            Agreement::Different => ["different time", "heure différente", "andere Zeit"],
-            Agreement::NotOrdered | Agreement::NotRecorded => [
-                "time not compared",
-                "heure non comparée",
-                "Zeit nicht verglichen",
-            ],
+            Agreement::Same => text::SAME_SAME_SECOND,
+            Agreement::SameMinute => text::SAME_MINUTE,
+            Agreement::WithinError => text::WITHIN_ERROR,
+            Agreement::Different => text::DIFFERENT_DIFFERENT_TIME,
+            Agreement::NotOrdered | Agreement::NotRecorded => text::NOT_ORDERED,
         });
         format!("{port}, {second}")
     }
 
     /// Returns the warning for an account whose closest login compares like this, if it needs one.
-    fn warning(self) -> Option<[&'static str; 3]> {
+    fn warning(self) -> Option<Text> {
         match self.port {
             _ if self.is_exact() => None,
-            Agreement::Same => Some([
-                "This account used the port in your order, but our records do not show that it did so at the time in your order.",
-                "Ce compte a utilisé le port indiqué dans votre injonction, mais nos données n'établissent pas qu'il l'a fait à l'heure indiquée.",
-                "Dieses Konto hat den Port aus Ihrer Anordnung benutzt. Unsere Daten zeigen aber nicht, dass dies zur dort genannten Zeit geschah.",
-            ]),
-            Agreement::Different => Some([
-                "The port of each of these logins differs from the one in your order. This account may belong to another person who used the same address.",
-                "Le port de chacune de ces connexions diffère de celui de votre injonction. Ce compte peut appartenir à une autre personne ayant utilisé la même adresse.",
-                "Der Port jeder dieser Anmeldungen weicht von dem in Ihrer Anordnung ab. Dieses Konto kann einer anderen Person gehören, die dieselbe Adresse benutzt hat.",
-            ]),
-            _ => Some(PORT_NOT_SHOWN),
+            Agreement::Same => Some(text::WARNING_SAME),
+            Agreement::Different => Some(text::WARNING_DIFFERENT),
+            _ => Some(text::PORT_NOT_SHOWN),
         }
     }
 }
 
-const PORT_NOT_SHOWN: [&str; 3] = [
-    "This answer does not establish that this account used a port that your order names. The account may belong to another person who used the same address.",
-    "Cette réponse n'établit pas que ce compte a utilisé un port indiqué dans votre injonction. Le compte peut appartenir à une autre personne ayant utilisé la même adresse.",
-    "Diese Antwort belegt nicht, dass dieses Konto einen in Ihrer Anordnung genannten Port benutzt hat. Das Konto kann einer anderen Person gehören, die dieselbe Adresse benutzt hat.",
-];
-
-const PORT_NOT_STORED: [&str; 3] = [
-    "Where the source port is given as unknown, our service did not store one for that login.",
-    "Lorsque le port source est indiqué comme inconnu, notre service n'en a enregistré aucun pour cette connexion.",
-    "Wo der Quellport als unbekannt angegeben ist, hat unser Dienst zu dieser Anmeldung keinen gespeichert.",
-];
-
-const MAY_BE_FORGED: [&str; 3] = [
-    "One or more of this account's logins from this address may be forged. They may have been stored while an unauthorised person was able to add records.",
-    "Une ou plusieurs connexions de ce compte depuis cette adresse sont peut-être falsifiées. Elles ont pu être stockées alors qu'une personne non autorisée était en mesure d'ajouter des données.",
-    "Eine oder mehrere Anmeldungen dieses Kontos von dieser Adresse sind möglicherweise gefälscht. Sie können gespeichert worden sein, als Unbefugte Datensätze hinzufügen konnten.",
-];
-
-const NOBODY_NAMED: [&str; 3] = [
-    "Others used this address, but none of the logins that we compared has a port that your order names. We therefore attribute this address to nobody.",
-    "D'autres personnes ont utilisé cette adresse, mais aucune des connexions que nous avons comparées n'a un port indiqué dans votre injonction. Nous n'attribuons donc cette adresse à personne.",
-    "Andere haben diese Adresse benutzt, aber keine der verglichenen Anmeldungen hat einen in Ihrer Anordnung genannten Port. Wir ordnen diese Adresse deshalb niemandem zu.",
-];
-
-const OTHERS_NOT_NAMED: [&str; 3] = [
-    "The logins that we compared of other users of this address have other ports. We do not attribute this address to them.",
-    "Les connexions d'autres utilisateurs de cette adresse que nous avons comparées ont d'autres ports. Nous ne leur attribuons pas cette adresse.",
-    "Die von uns verglichenen Anmeldungen anderer Nutzer dieser Adresse haben andere Ports. Wir ordnen ihnen diese Adresse nicht zu.",
-];
-
-const OTHERS_NOT_COMPARED: [&str; 3] = [
-    "This answer does not compare the ports of the remaining accounts that were found. One of them may have used a port that your order names.",
-    "Cette réponse ne compare pas les ports des autres comptes trouvés. L'un d'eux peut avoir utilisé un port indiqué dans votre injonction.",
-    "Diese Antwort vergleicht die Ports der übrigen gefundenen Konten nicht. Eines von ihnen kann einen in Ihrer Anordnung genannten Port benutzt haben.",
-];
-
 /// Returns the paragraph for an address that `accounts` accounts used, none of them with a port that
 /// the order names.
 pub fn nobody_named(language: Language, address: IpAddr, accounts: usize) -> String {
-    let count = language.of([
-        "Accounts with other ports:",
-        "Comptes avec d'autres ports :",
-        "Konten mit anderen Ports:",
-    ]);
-    let label = language.of(["IP address", "Adresse IP", "IP-Adresse"]);
+    let count = language.of(text::ACCOUNTS_WITH_OTHER_PORTS);
+    let label = language.of(text::IP_ADDRESS);
     format!(
         "{label} {address}. {} {count} {accounts}.",
-        language.of(NOBODY_NAMED)
+        language.of(text::NOBODY_NAMED)
     )
 }
-
-pub(crate) const NONE_FITS: [&str; 3] = [
-    "Accounts that used this address: {count}. Our records do not show that any of them used it at the time and with the port that your order means, so we name nobody.",
-    "Comptes ayant utilisé cette adresse : {count}. Nos données n'établissent pas que l'un d'eux l'a utilisée à l'heure et avec le port visés par votre injonction. Nous ne désignons donc personne.",
-    "Konten, die diese Adresse benutzt haben: {count}. Unsere Daten zeigen nicht, dass eines davon sie zu der Zeit und mit dem Port benutzt hat, die Ihre Anordnung meint. Wir nennen deshalb niemanden.",
-];
 
 /// Returns the paragraph for an address that `accounts` accounts used, none of them demonstrably at
 /// the order's time.
 pub fn none_fits(language: Language, address: IpAddr, accounts: usize) -> String {
-    let label = language.of(["IP address", "Adresse IP", "IP-Adresse"]);
-    let text = language
-        .of(NONE_FITS)
-        .replace("{count}", &accounts.to_string());
+    let label = language.of(text::IP_ADDRESS);
+    let text = text::none_fits(language, accounts);
     format!("{label} {address}. {text}")
 }
 
@@ -204,9 +138,9 @@ impl AddressUse {
     }
 
     fn describe(self, language: Language) -> String {
-        let label = language.of(["port", "port", "Port"]);
+        let label = language.of(text::PORT);
         let port = self.port.map(|port| format!("{label} {port}"));
-        let whole = language.of(["the whole minute", "toute la minute", "die ganze Minute"]);
+        let whole = language.of(text::THE_WHOLE_MINUTE);
         let at = self.at.map(|at| {
             let time = format_instant(&at.to_string());
             match time.strip_suffix(":00") {
@@ -259,12 +193,12 @@ impl AddressSearch {
         let logins = self.logins(account, records);
         let about_port = match logins.first() {
             Some((closest, _)) => closest.warning(),
-            None => Some(PORT_NOT_SHOWN),
+            None => Some(text::PORT_NOT_SHOWN),
         };
         let is_suspect = logins.iter().any(|(_, login)| login.suspect);
         about_port
             .into_iter()
-            .chain(is_suspect.then_some(MAY_BE_FORGED))
+            .chain(is_suspect.then_some(text::MAY_BE_FORGED))
             .map(|texts| language.of(texts).to_owned())
             .collect()
     }
@@ -276,7 +210,7 @@ impl AddressSearch {
         records: &[AnswerRecord],
         language: Language,
     ) {
-        let label = language.of(["IP address", "Adresse IP", "IP-Adresse"]);
+        let label = language.of(text::IP_ADDRESS);
         let heading = format!("{label} {}", self.address);
         document.section(&heading, &continued(&heading, language), |document| {
             self.add_comparison(document, records, language);
@@ -290,24 +224,16 @@ impl AddressSearch {
         language: Language,
     ) {
         let ruled_out = self.other_ports;
-        document.paragraph(language.of([
-            "Our search looked for the address in a period of time. Several people can use one address at the same time. The count below covers only the records that this search examined, so there may have been further users.",
-            "Notre recherche a porté sur l'adresse pendant une période donnée. Plusieurs personnes peuvent utiliser une même adresse au même moment. Le nombre ci-dessous ne porte que sur les données examinées par cette recherche, et il peut donc y avoir eu d'autres utilisateurs.",
-            "Unsere Suche galt der Adresse in einem bestimmten Zeitraum. Mehrere Personen können eine Adresse gleichzeitig benutzen. Die folgende Zahl betrifft nur die Daten, die diese Suche erfasst hat; es kann also weitere Nutzer gegeben haben.",
-        ]));
+        document.paragraph(language.of(text::SEARCH_LOOKED_ADDRESS_PERIOD));
         document.facts(&self.facts(ruled_out, language));
         if ruled_out > 0 {
             document.paragraph(language.of(if self.accounts.is_empty() {
-                NOBODY_NAMED
+                text::NOBODY_NAMED
             } else {
-                OTHERS_NOT_NAMED
+                text::OTHERS_NOT_NAMED
             }));
         }
-        let label = language.of([
-            "Login with another port:",
-            "Connexion avec un autre port :",
-            "Anmeldung mit anderem Port:",
-        ]);
+        let label = language.of(text::LOGIN_WITH_ANOTHER_PORT);
         for login in self.other_logins.iter().take(LOGINS_LISTED) {
             document.facts(&[(label, login.describe(language))]);
         }
@@ -315,10 +241,10 @@ impl AddressSearch {
         if self.accounts_found.is_some_and(|found| found > examined)
             && self.ordered.iter().any(|ordered| ordered.port.is_some())
         {
-            document.paragraph(language.of(OTHERS_NOT_COMPARED));
+            document.paragraph(language.of(text::OTHERS_NOT_COMPARED));
         }
         for account in &self.accounts {
-            let label = language.of(["Account:", "Compte :", "Konto:"]);
+            let label = language.of(text::ACCOUNT);
             let logins = self.logins(account, records);
             document.together(|document| {
                 document.facts(&[(label, format_account(account, language))]);
@@ -328,18 +254,10 @@ impl AddressSearch {
     }
 
     fn facts(&self, ruled_out: usize, language: Language) -> Vec<(&'static str, String)> {
-        let unknown = language.of(["unknown", "inconnu", "unbekannt"]);
-        let found = language.of(["Accounts found:", "Comptes trouvés :", "Gefundene Konten:"]);
-        let answered = language.of([
-            "Of these, in this answer:",
-            "Dont dans cette réponse :",
-            "Davon in dieser Antwort:",
-        ]);
-        let ordered = language.of([
-            "Your order names:",
-            "Votre injonction indique :",
-            "Ihre Anordnung nennt:",
-        ]);
+        let unknown = language.of(text::UNKNOWN);
+        let found = language.of(text::ACCOUNTS_FOUND);
+        let answered = language.of(text::THESE_ANSWER);
+        let ordered = language.of(text::YOUR_ORDER_NAMES);
         let count = self
             .accounts_found
             .map_or_else(|| unknown.to_owned(), |count| count.to_string());
@@ -348,11 +266,7 @@ impl AddressSearch {
             .iter()
             .filter(|used| **used != AddressUse::default())
             .map(|used| (ordered, used.describe(language)));
-        let other_ports = language.of([
-            "Of these, with other ports:",
-            "Dont avec d'autres ports :",
-            "Davon mit anderen Ports:",
-        ]);
+        let other_ports = language.of(text::THESE_OTHER_PORTS);
         uses.chain([(found, count), (answered, self.accounts.len().to_string())])
             .chain((ruled_out > 0).then(|| (other_ports, ruled_out.to_string())))
             .collect()
@@ -384,24 +298,16 @@ impl AddressSearch {
 
 fn add_logins(document: &mut Document, logins: &[(Comparison, &AnswerRecord)], language: Language) {
     if logins.is_empty() {
-        document.paragraph(language.of([
-            "We do not know the port or the second of the login that matched, because that record is encrypted and was not opened for this answer. An order for this account's IP addresses at that time would include it.",
-            "Nous ne connaissons ni le port ni la seconde de la connexion trouvée, car cette donnée est chiffrée et n'a pas été ouverte pour cette réponse. Une injonction portant sur les adresses IP de ce compte à ce moment l'inclurait.",
-            "Port und Sekunde der gefundenen Anmeldung kennen wir nicht, weil dieser Datensatz verschlüsselt ist und für diese Antwort nicht geöffnet wurde. Eine Anordnung zu den IP-Adressen dieses Kontos in dieser Zeit würde ihn umfassen.",
-        ]));
+        document.paragraph(language.of(text::DO_NOT_KNOW_PORT));
         return;
     }
     let heads = [
-        ["Time (UTC)", "Heure (UTC)", "Zeit (UTC)"],
-        ["Source port", "Port source", "Quellport"],
-        ["Event", "Événement", "Ereignis"],
-        [
-            "Compared with your order",
-            "Comparaison avec votre injonction",
-            "Vergleich mit Ihrer Anordnung",
-        ],
+        text::TIME_UTC,
+        text::SOURCE_PORT,
+        text::EVENT,
+        text::COMPARED_WITH_YOUR_ORDER,
     ];
-    let unknown = language.of(["unknown", "inconnu", "unbekannt"]);
+    let unknown = language.of(text::UNKNOWN);
     let rows = logins
         .iter()
         .take(LOGINS_LISTED)
@@ -419,14 +325,10 @@ fn add_logins(document: &mut Document, logins: &[(Comparison, &AnswerRecord)], l
     document.table([150.0, 68.0, 65.0, 192.0], heads, rows);
     let mut listed = logins.iter().take(LOGINS_LISTED);
     if listed.any(|(_, login)| login.port.is_none()) {
-        document.paragraph(language.of(PORT_NOT_STORED));
+        document.paragraph(language.of(text::PORT_NOT_STORED));
     }
     if logins.len() > LOGINS_LISTED {
-        document.paragraph(language.of([
-            "The enclosed records have further logins from this address.",
-            "Les données jointes contiennent d'autres connexions depuis cette adresse.",
-            "Die beigefügten Datensätze enthalten weitere Anmeldungen von dieser Adresse.",
-        ]));
+        document.paragraph(language.of(text::ENCLOSED_RECORDS_FURTHER_LOGINS));
     }
 }
 

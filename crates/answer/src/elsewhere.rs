@@ -8,48 +8,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::language::Language;
 use crate::package::AnswerRecord;
-
-const CONFIRMED_AGAIN: [&str; 3] = [
-    "the account confirmed a number again on {minute}",
-    "le compte a de nouveau confirmé un numéro le {minute}",
-    "das Konto hat am {minute} erneut eine Nummer bestätigt",
-];
-const MAY_BE_FORGED: [&str; 3] = [
-    "{minute} (may be forged)",
-    "{minute} (peut-être falsifié)",
-    "{minute} (möglicherweise gefälscht)",
-];
-const ENDED_AT_THE_LATEST: [&str; 3] = [
-    "{confirmation}; ended by {minute} at the latest",
-    "{confirmation} ; fin au plus tard le {minute}",
-    "{confirmation}; Ende spätestens am {minute}",
-];
-const PROVES_ONLY_THE_MINUTE: [&str; 3] = [
-    "A later confirmation shows only that the account confirmed a number in that minute. It may have been the same number or another one.",
-    "Une confirmation ultérieure montre seulement que le compte a confirmé un numéro à cette minute. Il peut s'agir du même numéro ou d'un autre.",
-    "Eine spätere Bestätigung zeigt nur, dass das Konto in dieser Minute eine Nummer bestätigt hat. Es kann dieselbe oder eine andere Nummer gewesen sein.",
-];
-const MAY_HAVE_LOST_NUMBER: [&str; 3] = [
-    "The account confirmed a number again on {minute}. It may not have had the number in your order after that.",
-    "Le compte a de nouveau confirmé un numéro le {minute}. Il se peut qu'il n'ait plus eu ensuite le numéro indiqué dans votre injonction.",
-    "Das Konto hat am {minute} erneut eine Nummer bestätigt. Möglicherweise hatte es die Nummer aus Ihrer Anordnung danach nicht mehr.",
-];
-const NOT_ASKED: [&str; 3] = [
-    "We could not ask every other jurisdiction whether the account confirmed a number again.",
-    "Nous n'avons pas pu demander dans tous les autres ressorts si le compte a de nouveau confirmé un numéro.",
-    "Wir konnten nicht in jedem anderen Rechtsraum nachfragen, ob das Konto erneut eine Nummer bestätigt hat.",
-];
-/// The reservation about an account that a number led to, and whose id no opened record shows.
-pub(crate) const HOLDER_NOT_CHECKED: [&str; 3] = [
-    "That our search led to an account does not prove that it had this number during the period, because we could not check whether it had confirmed a number in another jurisdiction.",
-    "Que notre recherche ait mené à un compte ne prouve pas qu'il avait ce numéro pendant la période, car nous n'avons pas pu vérifier s'il avait confirmé un numéro dans une autre juridiction.",
-    "Dass unsere Suche zu einem Konto geführt hat, beweist nicht, dass es diese Nummer im Zeitraum hatte, denn wir konnten nicht prüfen, ob es in einem anderen Rechtsraum eine Nummer bestätigt hatte.",
-];
-const FORMER_HOLDER: [&str; 3] = [
-    "An account had confirmed {number}, but it confirmed a number again on {minute}, before the period of your order. We therefore cannot say that it had this number during the period, and do not name it.",
-    "Un compte avait confirmé le {number}, mais il a de nouveau confirmé un numéro le {minute}, avant la période visée par votre injonction. Nous ne pouvons donc pas affirmer qu'il avait ce numéro pendant cette période, et ne le désignons pas.",
-    "Ein Konto hatte {number} bestätigt, hat aber am {minute}, vor dem Zeitraum Ihrer Anordnung, erneut eine Nummer bestätigt. Wir können deshalb nicht sagen, dass es diese Nummer in dem Zeitraum hatte, und nennen es nicht.",
-];
+use crate::texts::elsewhere as text;
+pub(crate) use crate::texts::elsewhere::HOLDER_NOT_CHECKED;
 
 /// The result of asking the other jurisdictions about a record's account. Times are whole minutes
 /// in UTC. An IP record has a result only if a phone number led to its account.
@@ -78,13 +38,10 @@ impl Elsewhere {
     /// Describes the end of a phone number if the account confirmed a number again.
     pub fn end(&self, language: Language) -> Option<String> {
         let minute = self.confirmation_time(language)?;
-        let confirmation = language.of(CONFIRMED_AGAIN).replace("{minute}", &minute);
+        let confirmation = text::confirmed_again(language, &minute);
         Some(match &self.at_most_until {
             None => confirmation,
-            Some(end) => language
-                .of(ENDED_AT_THE_LATEST)
-                .replace("{minute}", &format_minute(end))
-                .replace("{confirmation}", &confirmation),
+            Some(end) => text::ended_at_the_latest(language, &confirmation, &format_minute(end)),
         })
     }
 
@@ -123,10 +80,7 @@ impl FormerHolder {
     /// Explains why the answer does not name the account.
     pub fn sentence(&self, language: Language) -> String {
         let minute = mark(&self.confirmed_again, self.suspect, language);
-        language
-            .of(FORMER_HOLDER)
-            .replace("{minute}", &minute)
-            .replace("{number}", &self.number)
+        text::former_holder(language, &self.number, &minute)
     }
 }
 
@@ -135,16 +89,14 @@ pub fn reservations(record: &AnswerRecord, language: Language) -> Vec<String> {
     let elsewhere = &record.elsewhere;
     let confirmation = elsewhere.confirmation_time(language).map(|minute| {
         if record.is_phone() {
-            language.of(PROVES_ONLY_THE_MINUTE).to_owned()
+            language.of(text::PROVES_ONLY_THE_MINUTE).to_owned()
         } else {
-            language
-                .of(MAY_HAVE_LOST_NUMBER)
-                .replace("{minute}", &minute)
+            text::may_have_lost_number(language, &minute)
         }
     });
     let not_asked = elsewhere
         .not_asked_elsewhere
-        .then(|| language.of(NOT_ASKED).to_owned());
+        .then(|| language.of(text::NOT_ASKED).to_owned());
     confirmation.into_iter().chain(not_asked).collect()
 }
 
@@ -179,7 +131,7 @@ pub(crate) fn columns(records: &[AnswerRecord]) -> Vec<Column> {
 fn mark(minute: &str, is_suspect: bool, language: Language) -> String {
     let minute = format_minute(minute);
     if is_suspect {
-        language.of(MAY_BE_FORGED).replace("{minute}", &minute)
+        text::may_be_forged(language, &minute)
     } else {
         minute
     }

@@ -10,8 +10,10 @@ use bailiwick_types::{Jurisdiction, Timestamp};
 use crate::failed_rule::FailedRule;
 use crate::impossibility::Certificate;
 use crate::language::Language;
+use crate::language::Text;
 use crate::limits::Limits;
 use crate::reasons::reason;
+use crate::texts::grounds as text;
 
 /// The states of the European Economic Area, in which Regulation (EU) 2016/679 applies.
 const EEA: [&str; 30] = [
@@ -25,28 +27,6 @@ const THRESHOLD_RULE: u8 = 10;
 const OFFENCE_RULES: RangeInclusive<u8> = 10..=12;
 /// The most characters of an offence's description that a refusal quotes.
 const QUOTED_CHARACTERS: usize = 300;
-/// The sentence that invites an authority to object. A refusal has it when no correction of the
-/// order would help.
-const OBJECT: [&str; 3] = [
-    "If you disagree with this assessment, please send us your reasons in writing, quoting our reference.",
-    "Si vous contestez cette appréciation, veuillez nous en indiquer les raisons par écrit, en rappelant notre référence.",
-    "Wenn Sie diese Einschätzung nicht teilen, nennen Sie uns bitte schriftlich Ihre Gründe und geben Sie dabei unser Zeichen an.",
-];
-/// The remedy for an offence that is serious enough only for subscriber data.
-const SUBSCRIBER_DATA: [&str; 3] = [
-    "An order limited to subscriber data may be possible.",
-    "Une injonction limitée aux données relatives aux abonnés peut être possible.",
-    "Möglicherweise kommt eine Anordnung in Betracht, die auf Teilnehmerdaten beschränkt ist.",
-];
-/// The reason for a request that lapsed while its order may still have been valid.
-const UNFINISHED: [&str; 3] = [
-    "We could not obtain all the information and confirmations that we need in the time allowed.",
-    "Nous n'avons pas pu obtenir, dans le délai imparti, toutes les informations et confirmations nécessaires.",
-    "Wir konnten nicht alle erforderlichen Angaben und Bestätigungen fristgerecht einholen.",
-];
-
-const REGULATION: [&str; 3] = ["Regulation (EU)", "règlement (UE)", "Verordnung (EU)"];
-const ARTICLE: [&str; 3] = ["Article", "article", "Artikel"];
 
 /// An article of a regulation, and optionally its paragraph.
 type Article = (u8, Option<u8>);
@@ -80,24 +60,15 @@ impl Grounds {
         let dated = self.issued_at.map_or_else(String::new, |at| {
             format!(
                 " {} {}",
-                language.of(["of", "du", "vom"]),
+                language.of(text::ORDER_OF_DATE),
                 language.date(at)
             )
         });
-        let text = if is_part {
-            [
-                "We are unable to carry out part of your order{}.",
-                "Nous ne sommes pas en mesure d'exécuter une partie de votre injonction{}.",
-                "Einen Teil Ihrer Anordnung{} können wir nicht ausführen.",
-            ]
+        if is_part {
+            text::cannot_carry_out_part(language, &dated)
         } else {
-            [
-                "We are unable to carry out your order{}.",
-                "Nous ne sommes pas en mesure d'exécuter votre injonction{}.",
-                "Ihre Anordnung{} können wir nicht ausführen.",
-            ]
-        };
-        language.of(text).replace("{}", &dated)
+            text::cannot_carry_out(language, &dated)
+        }
     }
 
     fn failed_rules(&self, code: RefusalCode) -> impl Iterator<Item = FailedRule> {
@@ -123,9 +94,9 @@ impl Grounds {
 
     /// Returns the reason for a refusal, with each failed rule and its limit.
     pub(crate) fn reasons(&self, code: RefusalCode, language: Language) -> String {
-        let say = |texts: [&'static str; 3]| language.of(texts).to_owned();
+        let say = |texts: Text| language.of(texts).to_owned();
         if code == RefusalCode::Expired && self.is_unfinished {
-            return say(UNFINISHED);
+            return say(text::UNFINISHED);
         }
         let details = self.failed_rules(code).flat_map(|failed| {
             std::iter::once(say(failed.why))
@@ -157,12 +128,8 @@ impl Grounds {
         if let Some((end, _)) = offence.char_indices().nth(QUOTED_CHARACTERS) {
             offence.replace_range(end.., "…");
         }
-        let sentence = language.of([
-            "The order describes the offence as \"{}\".",
-            "L'injonction décrit l'infraction comme suit : « {} ».",
-            "Die Anordnung beschreibt die Tat als „{}“.",
-        ]);
-        (is_about_offence && !offence.is_empty()).then(|| sentence.replace("{}", &offence))
+
+        (is_about_offence && !offence.is_empty()).then(|| text::quoted_offence(language, &offence))
     }
 
     /// Invites the authority to object, if the refusal rests on an assessment and has no remedy.
@@ -175,7 +142,7 @@ impl Grounds {
         if is_fact || !self.remedy(code, language).is_empty() {
             ""
         } else {
-            language.of(OBJECT)
+            language.of(text::OBJECT)
         }
     }
 
@@ -185,7 +152,7 @@ impl Grounds {
         let mut remedies: Vec<&str> = self
             .failed_rules(code)
             .map(|failed| match failed.rule {
-                THRESHOLD_RULE if self.limits.allows_subscriber_data => SUBSCRIBER_DATA,
+                THRESHOLD_RULE if self.limits.allows_subscriber_data => text::SUBSCRIBER_DATA,
                 _ => failed.remedy.unwrap_or(general),
             })
             .map(|texts| language.of(texts))
@@ -200,7 +167,7 @@ impl Grounds {
 
     /// Returns the paragraph that names the provisions on which a refusal rests.
     pub(crate) fn legal_basis(&self, code: RefusalCode, language: Language) -> String {
-        let label = language.of(["Legal basis:", "Base légale :", "Rechtsgrundlage:"]);
+        let label = language.of(text::LEGAL_BASIS);
         let basis = match self.certificate {
             Some(certificate) => european_basis(certificate, code, self.is_listed(code), language),
             None => self.national_basis(language),
@@ -212,28 +179,14 @@ impl Grounds {
         let provision = match self.custody.as_ref().map(|state| state.as_str()) {
             Some("US") => " (18 U.S.C. § 2702(a)(3))",
             Some("GB") => " (UK GDPR, Article 6(1))",
-            Some(state) if EEA.contains(&state) => language.of([
-                " (Regulation (EU) 2016/679, Article 6(1))",
-                " (règlement (UE) 2016/679, article 6, paragraphe 1)",
-                " (Verordnung (EU) 2016/679, Artikel 6 Absatz 1)",
-            ]),
+            Some(state) if EEA.contains(&state) => language.of(text::REGULATION_EU_2016_679),
             _ => "",
         };
-        let duty = language
-            .of([
-                "We may disclose personal data only as far as the law requires or permits it{}.",
-                "Nous ne pouvons communiquer des données à caractère personnel que dans la mesure où la loi l'exige ou le permet{}.",
-                "Personenbezogene Daten dürfen wir nur herausgeben, soweit das Gesetz es verlangt oder erlaubt{}.",
-            ])
-            .replace("{}", provision);
+        let duty = text::duty_of_secrecy(language, provision);
         let Some(cited) = self.cited.as_deref().filter(|cited| !cited.is_empty()) else {
             return duty;
         };
-        let examined = language.of([
-            "We have examined your order under the provisions that it cites:",
-            "Nous avons examiné votre injonction au regard des dispositions qu'elle invoque :",
-            "Geprüft haben wir Ihre Anordnung anhand der darin genannten Vorschriften:",
-        ]);
+        let examined = language.of(text::EXAMINED_ORDER_UNDER_PROVISIONS);
         let cited = translate_citation(cited, language);
         format!("{duty} {examined} {}.", cited.trim_end_matches('.'))
     }
@@ -242,10 +195,10 @@ impl Grounds {
 /// Translates the English citation of an EU regulation into `language`. Policies cite regulations in
 /// English, even for orders in other languages. Other citations are returned unchanged.
 pub(crate) fn translate_citation(citation: &str, language: Language) -> String {
-    match citation.strip_prefix(REGULATION[0]) {
+    match citation.strip_prefix("Regulation (EU)") {
         Some(rest) => {
-            let rest = rest.replace(ARTICLE[0], language.of(ARTICLE));
-            format!("{}{rest}", language.of(REGULATION))
+            let rest = rest.replace("Article", language.of(text::ARTICLE));
+            format!("{}{rest}", language.of(text::REGULATION))
         }
         None => citation.to_owned(),
     }
@@ -287,22 +240,16 @@ fn european_basis(
         .chain(unmet.filter(|_| is_listed))
         .map(|article| cite(article, language))
         .collect();
-    let regulation = language.of(REGULATION);
-    let with = language.of([
-        " in conjunction with ",
-        ", en liaison avec l'",
-        " in Verbindung mit ",
-    ]);
+    let regulation = language.of(text::REGULATION);
+    let with = language.of(text::IN_CONJUNCTION_WITH);
     format!("{regulation} 2023/1543, {}.", articles.join(with))
 }
 
 fn cite(article: Article, language: Language) -> String {
     let (number, paragraph) = article;
-    let article = language.of(ARTICLE);
-    let paragraph = paragraph.map_or_else(String::new, |paragraph| match language {
-        Language::English => format!("({paragraph})"),
-        Language::French => format!(", paragraphe {paragraph}"),
-        Language::German => format!(" Absatz {paragraph}"),
+    let article = language.of(text::ARTICLE);
+    let paragraph = paragraph.map_or_else(String::new, |paragraph| {
+        text::cited_paragraph(language, paragraph)
     });
     format!("{article} {number}{paragraph}")
 }

@@ -4,6 +4,8 @@ use bailiwick_types::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use crate::language::Language;
+use crate::texts::heading as text;
+pub(crate) use crate::texts::heading::{CLOSING, GREETING};
 
 /// The placeholder for a field that a person fills in by hand.
 pub const BLANK: &str = "______";
@@ -27,30 +29,12 @@ pub struct Heading {
     pub written_at: Timestamp,
 }
 
-/// The salutation of a letter, in each language.
-pub(crate) const GREETING: [&str; 3] = [
-    "Dear Sir or Madam,",
-    "Madame, Monsieur,",
-    "Sehr geehrte Damen und Herren,",
-];
-
-/// The closing phrase of a letter, in each language.
-pub(crate) const CLOSING: [&str; 3] = [
-    "Yours faithfully,",
-    "Veuillez agréer, Madame, Monsieur, l'expression de notre considération distinguée.",
-    "Mit freundlichen Grüßen",
-];
-
 impl Heading {
     /// Returns both file numbers and the date of receipt, each with its label.
     pub(crate) fn references(&self, language: Language) -> [(&'static str, String); 3] {
-        let yours = ["Your reference:", "Votre référence :", "Ihr Zeichen:"];
-        let ours = ["Our reference:", "Notre référence :", "Unser Zeichen:"];
-        let received = [
-            "Order received on",
-            "Injonction reçue le",
-            "Anordnung eingegangen am",
-        ];
+        let yours = text::YOUR_REFERENCE;
+        let ours = text::OUR_REFERENCE;
+        let received = text::ORDER_RECEIVED_ON;
         [
             (language.of(yours), self.reference.clone()),
             (language.of(ours), self.case.clone()),
@@ -110,7 +94,7 @@ impl PlainLetter<'_> {
             language.date(self.written_at),
             self.references.join("\n"),
             underline(self.subject, '='),
-            language.of(GREETING).to_owned(),
+            language.of(text::GREETING).to_owned(),
         ];
         let mut body = self.body.to_vec();
         if let Some(first) = body.first_mut().filter(|_| language == Language::German) {
@@ -120,7 +104,7 @@ impl PlainLetter<'_> {
             .iter()
             .chain(&body)
             .map(String::as_str)
-            .chain([language.of(CLOSING)])
+            .chain([language.of(text::CLOSING)])
             .filter(|part| !part.is_empty())
             .collect();
         format!(
@@ -155,6 +139,6 @@ fn signature_lines(signatory: &[String], language: Language) -> Vec<String> {
     if !signatory.is_empty() {
         return signatory.to_vec();
     }
-    let prompt = ["Name and position", "Nom et fonction", "Name und Funktion"];
+    let prompt = text::NAME_AND_POSITION;
     vec![language.of(prompt).to_owned()]
 }

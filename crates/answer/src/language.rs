@@ -6,9 +6,11 @@ use std::str::FromStr;
 use bailiwick_types::{Jurisdiction, Timestamp, worded_enum};
 use serde::{Deserialize, Serialize};
 
+use crate::texts::date as text;
+
 worded_enum! {
-    /// A language, identified by its ISO 639-1 code. Arrays of translations follow the order of
-    /// these variants.
+    /// A language, identified by its ISO 639-1 code. The strings of a [`Text`] follow the order
+    /// of these variants.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
     pub enum Language {
         /// English.
@@ -19,6 +21,9 @@ worded_enum! {
         German => "de",
     }
 }
+
+/// A text in every language, in the order of [`Language::ALL`].
+pub type Text = [&'static str; Language::ALL.len()];
 
 /// The lowercase codes and names by which people and forms refer to each language.
 const NAMES: [(Language, [&str; 6]); 3] = [
@@ -41,19 +46,19 @@ const NAMES: [(Language, [&str; 6]); 3] = [
 #[error("unsupported language {0}: choose en, fr or de")]
 pub struct UnknownLanguage(String);
 
-const MONTHS: [[&str; 3]; 12] = [
-    ["January", "janvier", "Januar"],
-    ["February", "février", "Februar"],
-    ["March", "mars", "März"],
-    ["April", "avril", "April"],
-    ["May", "mai", "Mai"],
-    ["June", "juin", "Juni"],
-    ["July", "juillet", "Juli"],
-    ["August", "août", "August"],
-    ["September", "septembre", "September"],
-    ["October", "octobre", "Oktober"],
-    ["November", "novembre", "November"],
-    ["December", "décembre", "Dezember"],
+const MONTHS: [Text; 12] = [
+    text::MONTH_JANUARY,
+    text::MONTH_FEBRUARY,
+    text::MONTH_MARCH,
+    text::MONTH_APRIL,
+    text::MONTH_MAY,
+    text::MONTH_JUNE,
+    text::MONTH_JULY,
+    text::MONTH_AUGUST,
+    text::MONTH_SEPTEMBER,
+    text::MONTH_OCTOBER,
+    text::MONTH_NOVEMBER,
+    text::MONTH_DECEMBER,
 ];
 
 impl Language {
@@ -78,7 +83,7 @@ impl Language {
     }
 
     /// Selects this language's text from `texts`, which must be in the order of [`Language::ALL`].
-    pub fn of(self, texts: [&str; 3]) -> &str {
+    pub fn of(self, texts: [&str; Self::ALL.len()]) -> &str {
         texts[self as usize]
     }
 
@@ -88,7 +93,7 @@ impl Language {
     }
 
     /// Formats the UTC date of `at` as it is written in a letter, using the given month names.
-    pub fn date_with(self, at: Timestamp, months: &[[&str; 3]; 12]) -> String {
+    pub fn date_with(self, at: Timestamp, months: &[[&str; Self::ALL.len()]; 12]) -> String {
         let text = at.to_string();
         let mut parts = text.get(..10).unwrap_or_default().split('-');
         let mut next = || parts.next().and_then(|part| part.parse::<usize>().ok());
@@ -99,11 +104,7 @@ impl Language {
             return text;
         };
         let month = self.of(*names);
-        match self {
-            Self::French if day == 1 => format!("1er {month} {year}"),
-            Self::English | Self::French => format!("{day} {month} {year}"),
-            Self::German => format!("{day}. {month} {year}"),
-        }
+        text::written(self, day, month, year)
     }
 }
 

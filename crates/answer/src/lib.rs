@@ -34,6 +34,7 @@ pub mod reply;
 mod reservations;
 pub mod retention;
 mod storage;
+mod texts;
 pub mod unsearched;
 pub mod user_notice;
 mod users;

@@ -1,6 +1,8 @@
 //! States to an authority the limit that its order exceeds.
 
 use crate::language::Language;
+use crate::language::Text;
+use crate::texts::limits as text;
 
 /// The limits that applied to a refused order. A limit that is not known is left out of the letter.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -18,62 +20,34 @@ pub struct Limits {
 impl Limits {
     /// Returns a sentence with the limit of the rule that has this number.
     pub(crate) fn describe_limit(&self, rule: u8, language: Language) -> Option<String> {
-        let (texts, value) = match rule {
-            10 => (
-                [
-                    "It must be punishable by a maximum sentence of at least {}.",
-                    "Elle doit être punie d'une peine maximale d'au moins {}.",
-                    "Das Höchstmaß der Freiheitsstrafe muss mindestens {} betragen.",
-                ],
-                format_count(self.offence_years?, YEARS, language),
+        Some(match rule {
+            10 => text::sentence_at_least(
+                language,
+                &format_count(self.offence_years?, YEARS, language),
             ),
-            15 => (
-                [
-                    "The limit is {}.",
-                    "La limite est de {}.",
-                    "Zulässig ist eine Dauer von höchstens {}.",
-                ],
-                format_duration(self.window_minutes?, language),
-            ),
+            15 => text::longest_period(language, &format_duration(self.window_minutes?, language)),
             16 => {
                 let (persons, records) = self.persons_and_records?;
                 let both = [
                     format_count(persons, PERSONS, language),
                     format_count(records, RECORDS, language),
                 ];
-                (
-                    [
-                        "The limit for this order is {}.",
-                        "La limite pour cette injonction est de {}.",
-                        "Die Grenze für diese Anordnung liegt bei {}.",
-                    ],
-                    both.join(language.of([" and ", " et ", " und "])),
-                )
+                text::largest_size(language, &both.join(language.of(text::AND)))
             }
             _ => return None,
-        };
-        Some(language.of(texts).replace("{}", &value))
+        })
     }
 }
 
 /// A unit's singular and plural in each language. German has the case that its sentence needs.
-type Unit = [[&'static str; 3]; 2];
+type Unit = [Text; 2];
 
-const YEARS: Unit = [["year", "an", "Jahr"], ["years", "ans", "Jahre"]];
-const DAYS: Unit = [["day", "jour", "Tag"], ["days", "jours", "Tagen"]];
-const HOURS: Unit = [["hour", "heure", "Stunde"], ["hours", "heures", "Stunden"]];
-const MINUTES: Unit = [
-    ["minute", "minute", "Minute"],
-    ["minutes", "minutes", "Minuten"],
-];
-const PERSONS: Unit = [
-    ["person", "personne", "Person"],
-    ["persons", "personnes", "Personen"],
-];
-const RECORDS: Unit = [
-    ["record", "enregistrement", "Datensatz"],
-    ["records", "enregistrements", "Datensätzen"],
-];
+const YEARS: Unit = [text::YEAR, text::YEARS];
+const DAYS: Unit = [text::DAY, text::DAYS];
+const HOURS: Unit = [text::HOUR, text::HOURS];
+const MINUTES: Unit = [text::MINUTE, text::MINUTES];
+const PERSONS: Unit = [text::PERSON, text::PERSONS];
+const RECORDS: Unit = [text::RECORD, text::RECORDS];
 
 fn format_count(count: u32, unit: Unit, language: Language) -> String {
     format!("{count} {}", language.of(unit[usize::from(count != 1)]))
@@ -90,5 +64,5 @@ fn format_duration(minutes: u32, language: Language) -> String {
     .filter(|(count, _)| *count > 0)
     .map(|(count, unit)| format_count(count, unit, language))
     .collect();
-    parts.join(language.of([" and ", " et ", " und "]))
+    parts.join(language.of(text::AND))
 }

@@ -15,39 +15,7 @@ use crate::cover::Cover;
 use crate::language::Language;
 use crate::package::AnswerRecord;
 use crate::readable::{format_account, format_instant};
-
-type Text = [&'static str; 3];
-
-const CHOSEN: Text = [
-    "Accounts that fit {target} equally well: {count}. Our records do not show which of them your order means.",
-    "Comptes correspondant aussi bien à {target} : {count}. Nos données n'établissent pas lequel est visé par votre injonction.",
-    "Konten, die gleich gut zu {target} passen: {count}. Unsere Daten zeigen nicht, welches davon Ihre Anordnung meint.",
-];
-const CONTESTED: Text = [
-    "Accounts that may fit {target}: {count}. Others used the address too, and our records do not single this one out.",
-    "Comptes pouvant correspondre à {target} : {count}. D'autres ont aussi utilisé l'adresse, et nos données ne permettent pas d'isoler celui-ci.",
-    "Konten, die zu {target} passen können: {count}. Auch andere haben die Adresse benutzt, und unsere Daten weisen nicht eindeutig auf dieses Konto.",
-];
-const SUCCESSIVE: Text = [
-    "Accounts that had {target} one after another in the period: {count}. An account's records can be from a time when it did not have this number.",
-    "Comptes ayant eu {target} l'un après l'autre pendant la période : {count}. Les données d'un compte peuvent dater d'un moment où il n'avait pas ce numéro.",
-    "Konten, die {target} im Zeitraum nacheinander hatten: {count}. Die Daten eines Kontos können aus einer Zeit stammen, in der es diese Nummer nicht hatte.",
-];
-const RIVALS: Text = [
-    "Further accounts that fit {target} only by records that were stored after the order was issued, or that may be forged: {count}.",
-    "Autres comptes ne correspondant à {target} que par des données stockées après l'émission de l'injonction, ou peut-être falsifiées : {count}.",
-    "Weitere Konten, die nur durch Datensätze zu {target} passen, die nach Erlass der Anordnung gespeichert wurden oder gefälscht sein können: {count}.",
-];
-const AFTER_ORDER: Text = [
-    "A record that links {target} to account {account} was stored at {stored} UTC, after the order was issued ({issued} UTC).",
-    "Une donnée qui rattache {target} au compte {account} a été stockée le {stored} UTC, après l'émission de l'injonction ({issued} UTC).",
-    "Ein Datensatz, der {target} dem Konto {account} zuordnet, wurde am {stored} UTC gespeichert, nach Erlass der Anordnung ({issued} UTC).",
-];
-const SUSPECT: Text = [
-    "A record that links {target} to account {account} may be forged. It may have been stored while an unauthorised person was able to add records.",
-    "Une donnée qui rattache {target} au compte {account} est peut-être falsifiée. Elle a pu être stockée alors qu'une personne non autorisée était en mesure d'ajouter des données.",
-    "Ein Datensatz, der {target} dem Konto {account} zuordnet, ist möglicherweise gefälscht. Er kann gespeichert worden sein, als Unbefugte Datensätze hinzufügen konnten.",
-];
+use crate::texts::links as text;
 
 /// How the numbers and addresses of an order led to the accounts in an answer.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -109,22 +77,23 @@ pub fn reservations(
     records: &[AnswerRecord],
     language: Language,
 ) -> Vec<String> {
-    let say = |text: Text| language.of(text).replace("{target}", target);
     let counts = cover.links.fits.get(target).copied().unwrap_or_default();
-    let chosen = if counts.chosen_among == 1 {
-        CONTESTED
-    } else {
-        CHOSEN
-    };
-    let mut reservations: Vec<String> = [
-        (chosen, counts.chosen_among),
-        (SUCCESSIVE, counts.successive_holders),
-        (RIVALS, counts.rivals),
-    ]
-    .into_iter()
-    .filter(|(_, count)| *count > 0)
-    .map(|(text, count)| say(text).replace("{count}", &count.to_string()))
-    .collect();
+    let mut reservations = Vec::new();
+    match counts.chosen_among {
+        0 => {}
+        1 => reservations.push(text::contested(language, target, 1)),
+        count => reservations.push(text::chosen(language, target, count)),
+    }
+    if counts.successive_holders > 0 {
+        reservations.push(text::successive(
+            language,
+            target,
+            counts.successive_holders,
+        ));
+    }
+    if counts.rivals > 0 {
+        reservations.push(text::rivals(language, target, counts.rivals));
+    }
     let mut links = cover
         .links
         .records
@@ -140,19 +109,20 @@ pub fn reservations(
     {
         let time =
             |at: Timestamp| format_instant(&Timestamp::from_seconds(at.seconds()).to_string());
-        reservations.push(
-            say(AFTER_ORDER)
-                .replace("{stored}", &time(origin.stored_at))
-                .replace("{issued}", &time(issued_at))
-                .replace("{account}", &name),
-        );
+        reservations.push(text::after_order(
+            language,
+            target,
+            &name,
+            &time(origin.stored_at),
+            &time(issued_at),
+        ));
     }
     // An opened record that may be forged has its own reservation.
     let is_stated = records
         .iter()
         .any(|record| record.suspect && record.account == account && record.value == target);
     if links.any(|link| link.is_suspect) && !is_stated {
-        reservations.push(say(SUSPECT).replace("{account}", &name));
+        reservations.push(text::suspect(language, target, &name));
     }
     reservations
 }

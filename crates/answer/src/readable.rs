@@ -10,36 +10,14 @@ use crate::cover::{Cover, Lookup, Period};
 use crate::grounds::translate_citation;
 use crate::heading::{BLANK, Heading};
 use crate::language::Language;
+use crate::language::Text;
 use crate::package::{AccountName, AnswerRecord, ListedFile};
 use crate::pdf::{Cell, Document, Paragraph};
 use crate::record_words::{UNKNOWN, describe_end, describe_event, format_time};
 use crate::storage::format_storage;
+use crate::texts::annex as text;
+pub(crate) use crate::texts::annex::ESCAPES;
 use crate::users;
-
-const ACCOUNT: [&str; 3] = ["Account", "Compte", "Konto"];
-const DATA: [&str; 3] = ["Data", "Données", "Daten"];
-const STORED: [&str; 3] = ["Stored (UTC)", "Stockage (UTC)", "Gespeichert (UTC)"];
-
-/// The certificate's last statement, which introduces the list of files.
-const FILES_CERTIFIED: [&str; 3] = [
-    "The files below contain the same records. Their SHA-256 hashes show whether they have been changed.",
-    "Les fichiers ci-dessous contiennent les mêmes données. Leur empreinte SHA-256 permet de vérifier qu'ils n'ont pas été modifiés.",
-    "Die folgenden Dateien enthalten dieselben Datensätze. Ihre SHA-256-Prüfsummen zeigen, ob sie verändert wurden.",
-];
-
-/// The certificate's statement if records may have been hidden or lost. The letter has the reason.
-const MAY_BE_INCOMPLETE: [&str; 3] = [
-    "These records may be incomplete or out of date. The notes in our letter say why, and are part of this certificate.",
-    "Ces données peuvent être incomplètes ou périmées. Les remarques de notre lettre en donnent la raison et font partie de cette attestation.",
-    "Diese Datensätze können unvollständig oder überholt sein. Die Hinweise in unserem Schreiben nennen den Grund und sind Teil dieser Bescheinigung.",
-];
-
-/// The remark that explains code points in square brackets.
-pub(crate) const ESCAPES: [&str; 3] = [
-    "Characters that this document cannot show are printed as Unicode code points in square brackets. The files records.csv and records.json contain the original characters.",
-    "Les caractères que ce document ne peut pas afficher sont remplacés par leur point de code Unicode entre crochets. Les fichiers records.csv et records.json contiennent les caractères d'origine.",
-    "Zeichen, die dieses Dokument nicht darstellen kann, stehen als Unicode-Codepunkte in eckigen Klammern. Die Dateien records.csv und records.json enthalten die ursprünglichen Zeichen.",
-];
 
 /// The annex with the records of one request.
 pub(crate) struct Annex<'a> {
@@ -75,7 +53,7 @@ impl Annex<'_> {
         document.together(|document| self.add_certificate(document, request, files));
     }
 
-    fn say(&self, texts: [&'static str; 3]) -> &'static str {
+    fn say(&self, texts: Text) -> &'static str {
         self.language.of(texts)
     }
 
@@ -101,13 +79,9 @@ impl Annex<'_> {
             return;
         }
         let when = if self.cover.is_current {
-            ["As of (UTC)", "Situation au (UTC)", "Stand (UTC)"]
+            text::AS_OF_UTC
         } else {
-            [
-                "Period searched (UTC)",
-                "Période examinée (UTC)",
-                "Durchsuchter Zeitraum (UTC)",
-            ]
+            text::PERIOD_SEARCHED_UTC
         };
         let write = |searched: Period| {
             if self.cover.is_current {
@@ -116,8 +90,8 @@ impl Annex<'_> {
                 format_period(searched)
             }
         };
-        let heads = [ACCOUNT, DATA, when, ["Records", "Résultats", "Datensätze"]];
-        let none = self.say(["none", "aucun", "keine"]);
+        let heads = [text::ACCOUNT, text::DATA, when, text::RECORDS];
+        let none = self.say(text::NONE);
         let rows = periods.into_iter().map(|((account, kind), periods)| {
             let periods: Vec<String> = periods.into_iter().map(write).collect();
             let count = counts.get(&(account, kind.as_str()));
@@ -137,11 +111,7 @@ impl Annex<'_> {
             !counts.contains_key(&(lookup.account.as_str(), lookup.kind.as_str()))
         };
         if self.cover.asked.iter().any(is_missing) {
-            document.paragraph(self.say([
-                "Where the table says \"none\", we found no such records of that account for that period.",
-                "Lorsque le tableau indique « aucun », nous n'avons trouvé aucune donnée de ce type pour ce compte et cette période.",
-                "Wo die Tabelle „keine“ nennt, haben wir zu diesem Konto und Zeitraum keine solchen Daten gefunden.",
-            ]));
+            document.paragraph(self.say(text::WHERE_TABLE_SAYS_NONE));
         }
     }
 
@@ -150,7 +120,7 @@ impl Annex<'_> {
             let account = format_account(&records[0].account, self.language);
             document.section(&account, &continued(&account, self.language), |document| {
                 if let Some(found_by) = &records[0].found_by {
-                    let label = self.say(["Found by:", "Trouvé par :", "Gefunden über:"]);
+                    let label = self.say(text::FOUND_BY);
                     document.text(&format!("{label} {found_by}"));
                 }
                 for user in users::of_account(records, self.language) {
@@ -159,19 +129,11 @@ impl Annex<'_> {
             });
         }
         if self.records.iter().any(AnswerRecord::is_phone) {
-            document.paragraph(self.say([
-                "Our service gave the times of a phone number. Its start and end are known only to the minute.",
-                "Les dates d'un numéro proviennent de notre service. Son début et sa fin sont connus à la minute près.",
-                "Die Zeiten einer Nummer hat unser Dienst angegeben. Beginn und Ende sind nur minutengenau bekannt.",
-            ]));
+            document.paragraph(self.say(text::SERVICE_GAVE_TIMES_PHONE));
         }
         let has_error = |record: &AnswerRecord| record.accuracy_ms.is_some_and(|error| error > 0);
         if self.records.iter().any(has_error) {
-            document.paragraph(self.say([
-                "The value after ± is the possible error of the clock, as our service gave it.",
-                "La valeur qui suit ± est l'erreur possible de l'horloge, telle que notre service l'a indiquée.",
-                "Der Wert nach ± ist die mögliche Abweichung der Uhr, wie unser Dienst sie angegeben hat.",
-            ]));
+            document.paragraph(self.say(text::VALUE_AFTER_POSSIBLE_ERROR));
         }
     }
 
@@ -195,21 +157,13 @@ impl Annex<'_> {
 
     fn add_numbers(&self, document: &mut Document, records: &[AnswerRecord]) {
         let heads = [
-            ["Phone number", "Numéro", "Telefonnummer"],
-            ["From (UTC)", "Depuis (UTC)", "Von (UTC)"],
-            [
-                "Last confirmed (UTC)",
-                "Dernière confirmation (UTC)",
-                "Zuletzt bestätigt (UTC)",
-            ],
-            ["Until (UTC)", "Jusqu'au (UTC)", "Bis (UTC)"],
-            STORED,
+            text::PHONE_NUMBER,
+            text::FROM_UTC,
+            text::LAST_CONFIRMED_UTC,
+            text::UNTIL_UTC,
+            text::STORED,
         ];
-        let label = self.say([
-            "last confirmation:",
-            "dernière confirmation :",
-            "letzte Bestätigung:",
-        ]);
+        let label = self.say(text::LAST_CONFIRMATION);
         let rows = records.iter().map(|record| {
             let first = format_storage(record, self.language);
             let last = record
@@ -230,12 +184,12 @@ impl Annex<'_> {
 
     fn add_addresses(&self, document: &mut Document, records: &[AnswerRecord]) {
         let heads = [
-            ["IP address", "Adresse IP", "IP-Adresse"],
-            ["Time (UTC)", "Heure (UTC)", "Zeit (UTC)"],
-            ["Source port", "Port source", "Quellport"],
-            ["Protocol", "Protocole", "Protokoll"],
-            ["Event", "Événement", "Ereignis"],
-            STORED,
+            text::IP_ADDRESS,
+            text::TIME_UTC,
+            text::SOURCE_PORT,
+            text::PROTOCOL,
+            text::EVENT,
+            text::STORED,
         ];
         let unknown = self.say(UNKNOWN);
         let rows = records.iter().map(|record| {
@@ -255,23 +209,11 @@ impl Annex<'_> {
 
     fn add_certificate(&self, document: &mut Document, request: &str, files: &[ListedFile]) {
         let text = CertificateText::for_answer(self.cover, self.language);
-        let usual_title = self.say([
-            "Certificate of authenticity",
-            "Attestation d'authenticité",
-            "Echtheitsbescheinigung",
-        ]);
+        let usual_title = self.say(text::CERTIFICATE_OF_AUTHENTICITY);
         document.title(text.title.as_deref().unwrap_or(usual_title));
-        let count = [
-            "Number of records:",
-            "Nombre de données :",
-            "Anzahl der Datensätze:",
-        ];
-        let id = [
-            "Request in our log:",
-            "Demande dans notre journal :",
-            "Vorgang in unserem Protokoll:",
-        ];
-        let provider = self.say(["Provider:", "Fournisseur :", "Anbieter:"]);
+        let count = text::NUMBER_OF_RECORDS;
+        let id = text::REQUEST_IN_OUR_LOG;
+        let provider = self.say(text::PROVIDER);
         let [yours, ours, _] = self.heading.references(self.language);
         let mut facts = vec![yours, ours];
         if !self.heading.sender.is_empty() {
@@ -280,23 +222,19 @@ impl Annex<'_> {
         facts.push((self.say(id), request.to_owned()));
         facts.push((self.say(count), self.records.len().to_string()));
         document.facts(&facts);
-        document.paragraph(self.say([
-            "I certify the following:",
-            "J'atteste ce qui suit :",
-            "Ich bescheinige Folgendes:",
-        ]));
+        document.paragraph(self.say(text::I_CERTIFY_THE_FOLLOWING));
         let may_be_incomplete = self.cover.may_lack_records || !self.cover.losses.is_empty();
         let mut statements = text.statements_about(self.records, self.language);
-        statements.extend(may_be_incomplete.then(|| self.say(MAY_BE_INCOMPLETE).to_owned()));
+        statements.extend(may_be_incomplete.then(|| self.say(text::MAY_BE_INCOMPLETE).to_owned()));
         for (number, statement) in (1..).zip(&statements) {
             document.paragraph(&format!("{number}. {statement}"));
         }
-        let place = self.say(["Place and date:", "Lieu et date :", "Ort und Datum:"]);
+        let place = self.say(text::PLACE_AND_DATE);
         // The signature must be on the same page as the statements that precede it.
         document.together(|document| {
             let number = statements.len() + 1;
-            document.paragraph(&format!("{number}. {}", self.say(FILES_CERTIFIED)));
-            let heads = [self.say(["File", "Fichier", "Datei"]), "SHA-256"];
+            document.paragraph(&format!("{number}. {}", self.say(text::FILES_CERTIFIED)));
+            let heads = [self.say(text::FILE), "SHA-256"];
             let rows = files
                 .iter()
                 .map(|file| [file.name.clone(), file.sha256.clone()]);
@@ -312,13 +250,9 @@ impl Annex<'_> {
 
     fn kind_label(&self, kind: Category) -> &'static str {
         self.say(match kind {
-            Category::Ip => ["IP addresses", "Adresses IP", "IP-Adressen"],
-            Category::Phone if self.cover.is_current => [
-                "Number on record",
-                "Numéro enregistré",
-                "Hinterlegte Nummer",
-            ],
-            Category::Phone => ["Phone numbers", "Numéros de téléphone", "Telefonnummern"],
+            Category::Ip => text::KIND_LABEL_IP,
+            Category::Phone if self.cover.is_current => text::KIND_LABEL_PHONE,
+            Category::Phone => text::KIND_LABEL_PHONE_PHONE_NUMBERS,
         })
     }
 }
@@ -331,28 +265,17 @@ pub(crate) fn order_facts(
 ) -> Vec<(&'static str, String)> {
     let optional = [
         (
-            [
-                "Order issued on",
-                "Injonction émise le",
-                "Anordnung erlassen am",
-            ],
+            text::ORDER_ISSUED_ON,
             cover.issued_at.map(|at| language.date(at)),
         ),
         (
-            ["Legal basis:", "Base légale :", "Rechtsgrundlage:"],
+            text::LEGAL_BASIS,
             cover
                 .legal_basis
                 .as_deref()
                 .map(|cited| translate_citation(cited, language)),
         ),
-        (
-            [
-                "Period ordered (UTC):",
-                "Période demandée (UTC) :",
-                "Verlangter Zeitraum (UTC):",
-            ],
-            cover.ordered.map(format_period),
-        ),
+        (text::PERIOD_ORDERED_UTC, cover.ordered.map(format_period)),
     ];
     let known = optional
         .into_iter()
@@ -366,7 +289,7 @@ type Counts<'a> = BTreeMap<(&'a str, &'a str), usize>;
 
 /// Formats an account for the letter. An unknown account is described in the letter's language.
 pub(crate) fn format_account(account: &str, language: Language) -> String {
-    let unknown = language.of(["Account not known", "Compte inconnu", "Konto nicht bekannt"]);
+    let unknown = language.of(text::ACCOUNT_NOT_KNOWN);
     match AccountName::from_listed(account) {
         AccountName::Unknown(subject) => format!("{unknown} ({subject})"),
         AccountName::Known(account) => account,
@@ -375,7 +298,7 @@ pub(crate) fn format_account(account: &str, language: Language) -> String {
 
 /// Returns the heading with which a section goes on after a page break.
 pub(crate) fn continued(heading: &str, language: Language) -> String {
-    let remark = language.of(["continued", "suite", "Fortsetzung"]);
+    let remark = language.of(text::CONTINUED);
     format!("{heading} ({remark})")
 }
 

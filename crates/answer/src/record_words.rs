@@ -4,8 +4,8 @@ use crate::cover::Cover;
 use crate::language::Language;
 use crate::package::AnswerRecord;
 use crate::readable::format_instant;
-
-pub(crate) const UNKNOWN: [&str; 3] = ["unknown", "inconnu", "unbekannt"];
+use crate::texts::record as text;
+pub(crate) use crate::texts::record::UNKNOWN;
 
 /// Formats the time at which an address was seen, with the possible error of the clock.
 pub(crate) fn format_time(record: &AnswerRecord) -> String {
@@ -20,11 +20,11 @@ pub(crate) fn format_time(record: &AnswerRecord) -> String {
 /// Names the kind of event during which an address was seen.
 pub(crate) fn describe_event(record: &AnswerRecord, language: Language) -> &str {
     match record.event.as_deref() {
-        Some("login") => language.of(["login", "connexion", "Anmeldung"]),
-        Some("session") => language.of(["session", "session", "Sitzung"]),
-        Some("message") => language.of(["message", "message", "Nachricht"]),
+        Some("login") => language.of(text::EVENT_LOGIN),
+        Some("session") => language.of(text::EVENT_SESSION),
+        Some("message") => language.of(text::EVENT_MESSAGE),
         Some(other) => other,
-        None => language.of(UNKNOWN),
+        None => language.of(text::UNKNOWN),
     }
 }
 
@@ -34,17 +34,11 @@ pub(crate) fn describe_end(record: &AnswerRecord, cover: &Cover, language: Langu
     let mut end = match (&record.until, &record.at_least_until, &record.from) {
         (Some(until), ..) => format_instant(until),
         (None, Some(until), _) => {
-            let at_least = language.of(["at least", "au moins", "mindestens"]);
+            let at_least = language.of(text::AT_LEAST);
             format!("{at_least} {}", format_instant(until))
         }
-        (None, None, Some(_)) => language
-            .of([
-                "no end was reported in this jurisdiction",
-                "aucune fin n'a été signalée dans ce ressort",
-                "in diesem Rechtsraum wurde kein Ende gemeldet",
-            ])
-            .to_owned(),
-        (None, None, None) => language.of(UNKNOWN).to_owned(),
+        (None, None, Some(_)) => language.of(text::NO_END_REPORTED_JURISDICTION).to_owned(),
+        (None, None, None) => language.of(text::UNKNOWN).to_owned(),
     };
     end = record
         .doubt
@@ -52,7 +46,7 @@ pub(crate) fn describe_end(record: &AnswerRecord, cover: &Cover, language: Langu
         .map_or(end, |doubt| doubt.mark(language));
     end = record.elsewhere.end(language).unwrap_or(end);
     if record.has_uncertain_period(cover) {
-        end.push_str(language.of([" (uncertain)", " (incertain)", " (unsicher)"]));
+        end.push_str(language.of(text::UNCERTAIN));
     }
     end
 }

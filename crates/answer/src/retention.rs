@@ -6,27 +6,7 @@ use bailiwick_types::{Category, Jurisdiction, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::language::Language;
-
-const ADDRESSES: [&str; 3] = [
-    "In {place} we keep IP addresses for {days}. At the time of our search, that meant from {day}, {time} UTC.",
-    "Dans le ressort {place}, nous conservons les adresses IP pendant {days}, soit, au moment de notre recherche, depuis le {day}, {time} UTC.",
-    "Im Rechtsraum {place} bewahren wir IP-Adressen {days} auf, zur Zeit unserer Suche also ab dem {day}, {time} UTC.",
-];
-const ENDED_NUMBERS: [&str; 3] = [
-    "In {place} we keep a phone number for {days} after its end. At the time of our search, that meant ends from {day}, {time} UTC.",
-    "Dans le ressort {place}, nous conservons un numéro de téléphone pendant {days} après sa fin, soit, au moment de notre recherche, ceux encore utilisés le {day}, {time} UTC, ou depuis.",
-    "Im Rechtsraum {place} bewahren wir eine Telefonnummer nach ihrem Ende {days} auf, zur Zeit unserer Suche also bei einem Ende ab dem {day}, {time} UTC.",
-];
-const CONFIRMED_NUMBERS: [&str; 3] = [
-    "In {place} we keep a phone number for {days} after its confirmation. At the time of our search, that meant confirmations from {day}, {time} UTC.",
-    "Dans le ressort {place}, nous conservons un numéro de téléphone pendant {days} après sa confirmation, soit, au moment de notre recherche, ceux confirmés depuis le {day}, {time} UTC.",
-    "Im Rechtsraum {place} bewahren wir eine Telefonnummer nach ihrer Bestätigung {days} auf, zur Zeit unserer Suche also bei einer Bestätigung ab dem {day}, {time} UTC.",
-];
-const OLDER: [&str; 3] = [
-    "Older ones are deleted unless they have been preserved.",
-    "Les données plus anciennes sont supprimées, sauf mesure de conservation.",
-    "Ältere werden gelöscht, sofern sie nicht gesichert wurden.",
-];
+use crate::texts::retention as text;
 
 /// The time from which a jurisdiction kept one kind of record when a request was entered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -66,22 +46,25 @@ impl RetentionLimit {
     /// Returns the reservation of a result from the jurisdiction `place`.
     pub fn describe(&self, place: Jurisdiction, language: Language) -> String {
         let rule = match self.kind {
-            Category::Ip => ADDRESSES,
-            Category::Phone if self.counts_from_end => ENDED_NUMBERS,
-            Category::Phone => CONFIRMED_NUMBERS,
+            Category::Ip => text::addresses,
+            Category::Phone if self.counts_from_end => text::ended_numbers,
+            Category::Phone => text::confirmed_numbers,
         };
         let unit = match self.days {
-            1 => ["day", "jour", "Tag"],
-            _ => ["days", "jours", "Tage"],
+            1 => text::DAY,
+            _ => text::DAYS,
         };
         let instant = self.kept_from.to_string();
-        let rule = language
-            .of(rule)
-            .replace("{place}", place.as_str())
-            .replace("{days}", &format!("{} {}", self.days, language.of(unit)))
-            .replace("{day}", &language.date(self.kept_from))
-            .replace("{time}", instant.get(11..16).unwrap_or_default());
-        format!("{rule} {}", language.of(OLDER))
+        let days = format!("{} {}", self.days, language.of(unit));
+        let time = instant.get(11..16).unwrap_or_default();
+        let rule = rule(
+            language,
+            place.as_str(),
+            &days,
+            &language.date(self.kept_from),
+            time,
+        );
+        format!("{rule} {}", language.of(text::OLDER))
     }
 }
 

@@ -8,6 +8,7 @@
 use bailiwick_types::{Category, Jurisdiction};
 
 use crate::Language;
+use crate::texts::user_notice as text;
 
 /// What a user is told about an order.
 #[derive(Clone, Copy, Debug)]
@@ -29,11 +30,7 @@ pub struct NoticeLetter<'a> {
 impl NoticeLetter<'_> {
     /// Returns the subject line.
     pub fn subject(language: Language) -> &'static str {
-        language.of([
-            "An authority has asked for data about your account",
-            "Une autorité a demandé des données relatives à votre compte",
-            "Eine Behörde hat Daten zu Ihrem Konto angefordert",
-        ])
+        language.of(text::SUBJECT)
     }
 
     /// Writes the text, with an empty line between paragraphs.
@@ -42,30 +39,15 @@ impl NoticeLetter<'_> {
             [self.authority, self.reference, self.legal_basis].map(one_line);
         let forum = self.forum;
         let kinds: Vec<&str> = self.kinds.iter().map(|it| kind(*it, language)).collect();
-        let kinds = kinds.join(language.of([" and ", " et ", " und "]));
-        let text = match language {
-            Language::English => format!(
-                "We have received an order to provide data about your account. It comes from this authority: {authority} ({forum}). \
-                 Its reference is “{reference}”, and it cites this legal basis: {basis}.\n\n\
-                 We examined the order, and approved the release of the following data, as far as we held any that the order covers: {kinds}.\n\n\
-                 You may be able to challenge the order in the courts of the state that issued it. Time limits can apply, so seek legal advice soon. \
-                 You can ask the authority for its reasons, and quote the reference. You can also complain to your data protection authority."
-            ),
-            Language::French => format!(
-                "Nous avons reçu l'injonction de fournir des données relatives à votre compte. Elle émane de l'autorité suivante\u{a0}: {authority} ({forum}). \
-                 Elle porte la référence «\u{a0}{reference}\u{a0}» et cite la base juridique suivante\u{a0}: {basis}.\n\n\
-                 Après examen, nous avons approuvé la communication des données suivantes, dans la mesure où nous en détenions et où l'injonction les visait\u{a0}: {kinds}.\n\n\
-                 Un recours peut vous être ouvert devant les juridictions de l'État qui a émis l'injonction. Des délais peuvent s'appliquer\u{a0}: consultez rapidement un avocat. \
-                 Vous pouvez demander ses motifs à l'autorité en indiquant la référence. Vous pouvez aussi saisir votre autorité de protection des données."
-            ),
-            Language::German => format!(
-                "Wir haben eine Anordnung erhalten, Daten zu Ihrem Konto herauszugeben. Sie stammt von dieser Stelle: {authority} ({forum}). \
-                 Sie trägt das Aktenzeichen „{reference}“ und nennt diese Rechtsgrundlage: {basis}.\n\n\
-                 Wir haben die Anordnung geprüft und die Herausgabe folgender Daten freigegeben, soweit sie uns vorlagen und von der Anordnung erfasst waren: {kinds}.\n\n\
-                 Möglicherweise können Sie die Anordnung vor den Gerichten des Staates anfechten, der sie erlassen hat. Dafür können Fristen gelten; lassen Sie sich daher bald rechtlich beraten. \
-                 Sie können die Stelle unter Angabe des Aktenzeichens nach ihren Gründen fragen. Sie können sich auch bei Ihrer Datenschutzbehörde beschweren."
-            ),
-        };
+        let kinds = kinds.join(language.of(text::AND));
+        let text = text::body(
+            language,
+            &authority,
+            forum.as_str(),
+            &reference,
+            &basis,
+            &kinds,
+        );
         if self.sender.is_empty() {
             text
         } else {
@@ -76,8 +58,8 @@ impl NoticeLetter<'_> {
 
 fn kind(category: Category, language: Language) -> &'static str {
     language.of(match category {
-        Category::Phone => ["phone numbers", "numéros de téléphone", "Telefonnummern"],
-        Category::Ip => ["IP addresses", "adresses IP", "IP-Adressen"],
+        Category::Phone => text::KIND_PHONE,
+        Category::Ip => text::KIND_IP,
     })
 }
 

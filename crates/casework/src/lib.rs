@@ -67,6 +67,7 @@ pub mod search;
 pub mod submission;
 mod summary;
 pub mod target_line;
+mod texts;
 pub mod time_zone;
 pub mod whole_order;
 pub mod yearly_report;

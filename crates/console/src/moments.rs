@@ -6,8 +6,9 @@ use bailiwick_types::Timestamp;
 use bailiwick_types::time::MICROS_PER_MINUTE;
 
 use crate::texts::moments as text;
+use crate::words::Text;
 
-const MONTHS: [[&str; 3]; 12] = [
+const MONTHS: [Text; 12] = [
     text::MONTH_JAN,
     text::MONTH_FEB,
     text::MONTH_MAR,

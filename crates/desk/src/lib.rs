@@ -37,6 +37,7 @@ mod requests;
 mod routes;
 mod sent;
 mod signers;
+mod texts;
 mod user_notice;
 mod yearly_report;
 

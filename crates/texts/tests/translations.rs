@@ -10,10 +10,24 @@ use std::path::{Path, PathBuf};
 use fluent_syntax::ast::{Entry, Expression, InlineExpression, Pattern, PatternElement};
 
 /// The English texts that are legitimately the same in another language.
-const SAME: &[&str] = &["Signature", "Status", "in …", "minutes", "port"];
+const SAME: &[&str] = &[
+    "April",
+    "August",
+    "Date",
+    "November",
+    "September",
+    "Signature",
+    "Status",
+    "in …",
+    "message",
+    "minute",
+    "minutes",
+    "port",
+    "session",
+];
 
 /// The crates whose texts are in `locales`.
-const CRATES: &[&str] = &["console"];
+const CRATES: &[&str] = &["answer", "casework", "console", "desk"];
 
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")

@@ -15,6 +15,8 @@ use crate::heading::{BLANK, Heading, underline};
 use crate::language::Language;
 use wording::Text;
 
+use crate::texts::impossibility as text;
+
 /// The type of European order that a form responds to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Certificate {
@@ -248,7 +250,7 @@ impl Lines {
     }
 
     fn field(self, label: Text, value: &str) -> String {
-        let colon = self.0.of([":", " :", ":"]);
+        let colon = self.0.of(text::COLON);
         format!("{}{colon} {value}", self.0.of(label))
     }
 

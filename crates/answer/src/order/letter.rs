@@ -12,10 +12,12 @@ use crate::cover::{AddressSearch, Cover};
 use crate::grounds::Grounds;
 use crate::heading::{CLOSING, GREETING, Heading};
 use crate::language::Language;
+use crate::language::Text;
 use crate::letter::{COVERED, Letter};
 use crate::package::{AnswerRecord, ListedFile};
 use crate::pdf::{Cell, Document, Paragraph, PrintedPdf};
 use crate::readable::{Annex, ESCAPES, format_account, format_period, order_facts};
+use crate::texts::order_letter as text;
 
 /// The number of paragraphs that stay on one page with the signature.
 const PARAGRAPHS_WITH_SIGNATURE: usize = 3;
@@ -82,7 +84,11 @@ impl<'a> OrderLetter<'a> {
                 language: outline.language,
                 records: &enclosure.records,
             };
-            let title = self.about_part(words::ANNEX, *part);
+            let title = words::annex(
+                self.outline.language,
+                self.annex_number(*part),
+                self.place(*part),
+            );
             let request = enclosure.request.to_string();
             let request = self.package.unwrap_or(&request);
             annex.add_to(&mut document, &title, request, &enclosure.files);
@@ -90,7 +96,7 @@ impl<'a> OrderLetter<'a> {
         document.finish(&outline.heading.reference)
     }
 
-    pub(super) fn say(&self, texts: [&'static str; 3]) -> &'static str {
+    pub(super) fn say(&self, texts: Text) -> &'static str {
         self.outline.language.of(texts)
     }
 
@@ -197,7 +203,7 @@ impl<'a> OrderLetter<'a> {
             .iter()
             .zip(&self.outcomes)
             .any(|(target, said)| target.kind.is_none() && said.iter().any(is_not_held));
-        let paragraph = |sentences: &[(bool, [&'static str; 3])]| {
+        let paragraph = |sentences: &[(bool, Text)]| {
             let applicable = sentences.iter().filter(|(applies, _)| *applies);
             let texts: Vec<&str> = applicable.map(|(_, texts)| self.say(*texts)).collect();
             (!texts.is_empty()).then(|| texts.join(" "))
@@ -286,11 +292,14 @@ impl<'a> OrderLetter<'a> {
         by_account.extend(others.map(|account| (account.as_str(), &[][..])));
         for (account, records) in by_account.iter().copied() {
             let name = format_account(account, language);
-            let about = |texts| Paragraph::Plain(self.say(texts).replace("{account}", &name));
+
             if !shown.accounts.insert((*part, account)) {
-                paragraphs.push(about(words::RESULTS_ABOVE));
+                paragraphs.push(Paragraph::Plain(words::results_above(language, &name)));
             } else {
-                paragraphs.extend((by_account.len() > 1).then(|| about(words::RESULTS_FOR)));
+                paragraphs.extend(
+                    (by_account.len() > 1)
+                        .then(|| Paragraph::Plain(words::results_for(language, &name))),
+                );
                 let mut summary = Summary {
                     cover: &enclosure.cover,
                     language,
@@ -316,23 +325,24 @@ impl<'a> OrderLetter<'a> {
         paragraphs
     }
 
-    /// Fills the jurisdiction of a part and the number of its annex into a sentence.
-    fn about_part(&self, texts: [&'static str; 3], part: usize) -> String {
-        let annex = self
+    /// Returns the jurisdiction of a part.
+    fn place(&self, part: usize) -> &str {
+        self.outline.parts[part].jurisdiction.as_str()
+    }
+
+    /// Returns the number of a part's annex.
+    fn annex_number(&self, part: usize) -> usize {
+        1 + self
             .annexes
             .iter()
-            .take_while(|(it, _)| *it != part)
+            .take_while(|(other, _)| *other != part)
             .count()
-            + 1;
-        self.say(texts)
-            .replace("{place}", self.outline.parts[part].jurisdiction.as_str())
-            .replace("{annex}", &annex.to_string())
     }
 
     /// Explains an outcome. `is_further` says that the target has an earlier line.
     fn details(&self, outcome: &Outcome, is_further: bool) -> String {
         let language = self.outline.language;
-        let counted = |texts, count: &usize| self.say(texts).replace("{count}", &count.to_string());
+
         match outcome {
             Outcome::Disclosed {
                 part,
@@ -344,10 +354,8 @@ impl<'a> OrderLetter<'a> {
                     .iter()
                     .map(|account| format_account(account, language))
                     .collect();
-                // The accounts come last, because their names could look like placeholders.
-                self.about_part(words::DISCLOSED, *part)
-                    .replace("{count}", &records.to_string())
-                    .replace("{accounts}", &names.join(", "))
+                let (place, annex) = (self.place(*part), self.annex_number(*part));
+                words::disclosed(language, &names.join(", "), place, *records, annex)
             }
             Outcome::NotHeld { part } => self.not_held(*part),
             Outcome::NothingOfAccount { part } => {
@@ -360,21 +368,21 @@ impl<'a> OrderLetter<'a> {
             Outcome::NothingOfAccounts { part, matching } => {
                 format!(
                     "{} {}",
-                    counted(words::LEADS_TO_ACCOUNTS, matching),
+                    words::leads_to_accounts(language, *matching),
                     self.not_held(*part)
                 )
             }
-            Outcome::SearchIncomplete { part } => self.about_part(words::INCOMPLETE, *part),
+            Outcome::SearchIncomplete { part } => words::incomplete(language, self.place(*part)),
             Outcome::FormerHolder { part, holder } => self
                 .enclosure(*part)
                 .and_then(|enclosure| enclosure.cover.former_holders.get(*holder))
                 .map(|holder| holder.sentence(language))
                 .unwrap_or_default(),
-            Outcome::OtherPorts(count) => counted(words::OTHER_PORTS, count),
-            Outcome::Ambiguous(count) if is_further => counted(words::OTHER_MATCHES, count),
-            Outcome::Ambiguous(count) => counted(words::AMBIGUOUS, count),
-            Outcome::NoneFits(count) => counted(crate::attribution::NONE_FITS, count),
-            Outcome::SuccessiveHolders(count) => counted(words::SUCCESSIVE_HOLDERS, count),
+            Outcome::OtherPorts(count) => words::other_ports(language, *count),
+            Outcome::Ambiguous(count) if is_further => words::other_matches(language, *count),
+            Outcome::Ambiguous(count) => words::ambiguous(language, *count),
+            Outcome::NoneFits(count) => crate::texts::attribution::none_fits(language, *count),
+            Outcome::SuccessiveHolders(count) => words::successive_holders(language, *count),
             Outcome::AnsweredSeparately => self.say(words::SEPARATELY).to_owned(),
             Outcome::Open => self.say(words::OPEN).to_owned(),
             Outcome::Refused if is_further => self.say(words::REST_REFUSED).to_owned(),
@@ -385,23 +393,20 @@ impl<'a> OrderLetter<'a> {
     }
 
     fn not_held(&self, part: usize) -> String {
+        let (language, place) = (self.outline.language, self.place(part));
         match &self.outline.parts[part].status {
             Status::NoData { kinds, period } => {
                 let name = |kind: &Category| {
                     self.say(match kind {
-                        Category::Phone => {
-                            ["phone numbers", "numéros de téléphone", "Telefonnummern"]
-                        }
-                        Category::Ip => ["IP addresses", "adresses IP", "IP-Adressen"],
+                        Category::Phone => text::PHONE,
+                        Category::Ip => text::IP,
                     })
                 };
                 let kinds: Vec<&str> = kinds.iter().map(name).collect();
-                self.about_part(words::NO_DATA, part)
-                    .replace("{kinds}", &kinds.join(", "))
-                    .replace("{period}", &format_period(*period))
+                words::no_data(language, place, &kinds.join(", "), &format_period(*period))
             }
-            Status::Searched(_) => self.about_part(words::NOBODY, part),
-            _ => self.about_part(words::NONE_IN_ANNEX, part),
+            Status::Searched(_) => words::nobody(language, place),
+            _ => words::none_in_annex(language, place, self.annex_number(part)),
         }
     }
 

@@ -35,6 +35,8 @@ pub(crate) use letter::print_package;
 pub use outcome::{Outcome, outcomes};
 pub use words::{refusal_reasons, stopped_reasons};
 
+use crate::texts::order as text;
+
 /// An order, and the state of each of its requests. It has no records.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -193,7 +195,7 @@ impl Outline {
 impl Target {
     /// Names the target together with its ports.
     pub fn label(&self, language: Language) -> String {
-        let port = language.of(["port", "port", "Port"]);
+        let port = language.of(text::PORT);
         let ports = self.ports.iter().map(|number| format!(", {port} {number}"));
         format_account(&self.name, language) + &ports.collect::<String>()
     }

@@ -47,7 +47,7 @@ impl Notes {
                 Some(_) => {}
                 None => {
                     let number = (self.printed.len() + 1).to_string();
-                    let label = self.language.of(words::NOTE).replace("{number}", &number);
+                    let label = words::note(self.language, &number);
                     paragraphs.push(Paragraph::Plain(format!("{label} {text}")));
                     self.printed.push(text);
                 }
@@ -55,14 +55,15 @@ impl Notes {
         }
         let reference = match earlier.len() {
             0 => return paragraphs,
-            1 => words::NOTE_APPLIES,
-            _ => words::NOTES_APPLY,
+            1 => words::note_applies,
+            _ => words::notes_apply,
         };
         let numbers: Vec<String> = earlier.iter().map(usize::to_string).collect();
-        let reference = self.language.of(reference);
-        paragraphs.push(Paragraph::Plain(
-            reference.replace("{numbers}", &numbers.join(", ")),
-        ));
+
+        paragraphs.push(Paragraph::Plain(reference(
+            self.language,
+            &numbers.join(", "),
+        )));
         paragraphs
     }
 }

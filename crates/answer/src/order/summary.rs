@@ -9,10 +9,12 @@ use super::notes::Notes;
 use super::words;
 use crate::cover::Cover;
 use crate::language::Language;
+use crate::language::Text;
 use crate::package::AnswerRecord;
 use crate::pdf::Paragraph;
 use crate::readable::{format_briefly, format_instant};
 use crate::record_words::{describe_end, describe_event, format_time};
+use crate::texts::order_summary as text;
 use crate::{reservations, users};
 
 /// The maximum number of one user's IP addresses on the first page. The annex has all of them.
@@ -61,7 +63,7 @@ impl Summary<'_> {
         self.paragraphs.push(Paragraph::Plain(text));
     }
 
-    fn add_value(&mut self, label: [&str; 3], value: &str) {
+    fn add_value(&mut self, label: Text, value: &str) {
         let label = self.language.of(label);
         self.paragraphs
             .push(Paragraph::Bold(format!("{label} {value}")));
@@ -84,22 +86,19 @@ impl Summary<'_> {
         };
         let last = record.last_confirmed_at();
         let confirmed = if first == last {
-            words::CONFIRMED
+            words::confirmed(self.language, &format_briefly(first))
         } else {
-            words::CONFIRMED_AGAIN
+            words::confirmed_again(self.language, &format_briefly(first), &format_briefly(last))
         };
-        let confirmed = say(confirmed)
-            .replace("{first}", &format_briefly(first))
-            .replace("{last}", &format_briefly(last));
         let end = describe_end(record, self.cover, self.language);
         let is_clause = record.doubt.is_some() || record.elsewhere.confirmed_again.is_some();
         let end = match (&record.until, &record.at_least_until, &record.from) {
             _ if is_clause => end,
             (None, None, Some(_)) => end,
-            (None, None, None) => say(words::END).replace("{end}", &end),
-            _ => say(words::UNTIL).replace("{end}", &end),
+            (None, None, None) => words::end(self.language, &end),
+            _ => words::until(self.language, &end),
         };
-        let times = format!("{confirmed}{} {end}.", say([";", " ;", ";"]));
+        let times = format!("{confirmed}{} {end}.", say(text::SEMICOLON));
         self.add_value(words::NUMBER, &record.value);
         self.add(times);
         self.add_reservations(&[record]);
@@ -125,8 +124,7 @@ impl Summary<'_> {
             self.add_reservations(uses);
         }
         if !further.is_empty() {
-            let sentence = self.language.of(words::FURTHER_ADDRESSES);
-            self.add(sentence.replace("{count}", &further.len().to_string()));
+            self.add(words::further_addresses(self.language, further.len()));
             self.add_reservations(&further.concat());
         }
     }
@@ -140,7 +138,7 @@ fn describe_uses(uses: &[&AnswerRecord], language: Language) -> String {
         .collect();
     let events = Vec::from_iter(events).join(", ");
     if let [only] = uses {
-        let label = language.of(["port", "port", "Port"]);
+        let label = language.of(text::PORT);
         let port = only.port.map(|port| format!(", {label} {port}"));
         return format!(
             "{}, {events}{}.",
@@ -148,10 +146,11 @@ fn describe_uses(uses: &[&AnswerRecord], language: Language) -> String {
             port.unwrap_or_default()
         );
     }
-    language
-        .of(words::SEVERAL_USES)
-        .replace("{count}", &uses.len().to_string())
-        .replace("{first}", &format_time(uses[0]))
-        .replace("{last}", &format_time(uses[uses.len() - 1]))
-        .replace("{events}", &events)
+    words::several_uses(
+        language,
+        uses.len(),
+        &format_time(uses[0]),
+        &format_time(uses[uses.len() - 1]),
+        &events,
+    )
 }

@@ -22,6 +22,7 @@ use zeroize::Zeroizing;
 
 use super::MailKind;
 use crate::disclose::encryption::{AuthorityCertificate, is_enveloped};
+use crate::texts::parcel as text;
 
 /// The number of groups of five digits in a passphrase. The format derives its keys cheaply, so the
 /// passphrase itself must resist guessing. Thirty digits have almost 100 bits.
@@ -33,11 +34,6 @@ const RECEIPT_PREFIX: &str = "RC-";
 const RECEIPT_DIGITS: usize = 12;
 /// The maximum number of receipt codes that are read from one reply.
 const MAX_RECEIPTS: usize = 16;
-const RECEIPT_REQUEST: [&str; 3] = [
-    "Please confirm receipt by replying to our e-mail with this code:",
-    "Veuillez confirmer la réception en répondant à notre courriel avec ce code\u{a0}:",
-    "Bitte bestätigen Sie den Empfang, indem Sie auf unsere E-Mail mit diesem Code antworten:",
-];
 
 /// An encrypted answer.
 pub struct Parcel {
@@ -63,7 +59,7 @@ impl Parcel {
     ) -> Result<Self, Unspecified> {
         let digits = hex::encode_upper(bailiwick_random::bytes::<{ RECEIPT_DIGITS / 2 }>());
         let code = format!("{RECEIPT_PREFIX}{digits}");
-        let request = format!("{}\r\n\r\n{code}\r\n", language.of(RECEIPT_REQUEST));
+        let request = format!("{}\r\n\r\n{code}\r\n", language.of(text::RECEIPT_REQUEST));
         let entries: Vec<Entry<'_>> = files
             .iter()
             .map(|(name, bytes)| (name.as_str(), bytes.as_slice()))

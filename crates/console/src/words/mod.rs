@@ -21,14 +21,11 @@ pub(crate) mod reasons;
 pub(crate) mod remarks;
 pub(crate) mod rules;
 
-use bailiwick_answer::Language;
+pub(crate) use bailiwick_answer::language::Text;
 
 pub(crate) use crate::texts::{
     arrival, call_back, layout, mailed_file as mail, passkey, queue, second_look, sign_in, team,
 };
-
-/// A text in English, French and German.
-pub(crate) type Text = [&'static str; Language::ALL.len()];
 
 /// Returns `words` with its first letter in upper case.
 pub fn capitalised(words: &str) -> String {
@@ -43,6 +40,7 @@ pub fn capitalised(words: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use bailiwick_answer::Language;
     use bailiwick_policy::checklist::QUESTIONS;
 
     use super::*;

@@ -31,30 +31,12 @@ use crate::Desk;
 use crate::inbox::Arrival;
 use crate::office::Completion;
 use crate::order_case::covers;
+use crate::texts::cover as text;
+pub(super) use crate::texts::cover::LETTER;
 
 /// The maximum number of e-mails that are sent about one case.
 pub(super) const MAX_DISPATCHES: usize = 100;
 const MAX_REFERENCE_CHARS: usize = 200;
-
-const REFERENCE: [&str; 3] = ["Your reference:", "Votre référence\u{a0}:", "Ihr Zeichen:"];
-pub(super) const LETTER: [&str; 3] = [
-    "Please find our letter attached.",
-    "Veuillez trouver notre lettre en pièce jointe.",
-    "Anbei erhalten Sie unser Schreiben.",
-];
-const FOR_CERTIFICATE: [&str; 3] = [
-    "Our answer is attached. It is a ZIP archive that is encrypted to your certificate.",
-    "Notre réponse est jointe. C'est une archive ZIP chiffrée pour votre certificat.",
-    "Anbei erhalten Sie unsere Antwort. Sie ist ein ZIP-Archiv, das für Ihr Zertifikat verschlüsselt ist.",
-];
-const WITH_PASSPHRASE: [&str; 3] = [
-    "Our answer is attached as an encrypted ZIP archive, which 7-Zip can open.\n\
-     We will give you the passphrase by telephone.",
-    "Notre réponse est jointe dans une archive ZIP chiffrée, que 7-Zip peut ouvrir.\n\
-     Nous vous donnerons la phrase secrète par téléphone.",
-    "Anbei erhalten Sie unsere Antwort als verschlüsseltes ZIP-Archiv, das 7-Zip öffnen kann.\n\
-     Das Passwort nennen wir Ihnen am Telefon.",
-];
 
 /// Returns the register's entry for the authority of an arrival's order. There is none if the
 /// authority is not active, or if the arrival's requests name different ones.
@@ -217,9 +199,9 @@ pub(crate) async fn send(
         .collect();
     let language = Language::of_state(authority.forum);
     let sentence = language.of(match new.kind {
-        MailKind::AnswerForCertificate => FOR_CERTIFICATE,
-        MailKind::AnswerWithPassphrase => WITH_PASSPHRASE,
-        MailKind::Letter | MailKind::Acknowledgement => LETTER,
+        MailKind::AnswerForCertificate => text::FOR_CERTIFICATE,
+        MailKind::AnswerWithPassphrase => text::WITH_PASSPHRASE,
+        MailKind::Letter | MailKind::Acknowledgement => text::LETTER,
     });
     let sender = desk.config.letterhead.join("\n");
     let now = clock::now();
@@ -236,7 +218,7 @@ pub(crate) async fn send(
         subject: subject(language, &desk.case_number(of.jurisdiction, of.request)),
         text: format!(
             "{} {reference}\n\n{sentence}\n\n{sender}",
-            language.of(REFERENCE)
+            language.of(text::REFERENCE)
         ),
         in_reply_to: None,
         receipt: new.receipt,

@@ -13,6 +13,7 @@ use bailiwick_types::{Digest, Timestamp};
 
 use super::{Dispatch, MailRecord, Mailroom, State, lock};
 use crate::inbox::Arrival;
+use crate::texts::arrival as text;
 
 /// The maximum number of open arrivals that anybody could have sent. They can take only half of the
 /// 1,000 places for waiting arrivals.
@@ -25,15 +26,6 @@ const ACKNOWLEDGEMENTS: usize = 60;
 /// The maximum number of acknowledgements in an hour to one address that is not registered.
 pub(super) const STRANGERS_ACKNOWLEDGEMENTS: usize = 3;
 const HOUR: Duration = Duration::from_secs(3600);
-
-const ACKNOWLEDGEMENT: [&str; 3] = [
-    "We received your message at {time}.\nIts case number is {number}.\n\
-     This automatic reply confirms only the receipt.",
-    "Nous avons reçu votre message le {time}.\nSon numéro de dossier est {number}.\n\
-     Cette réponse automatique confirme uniquement la réception.",
-    "Ihre Nachricht ist am {time} bei uns eingegangen.\nUnser Zeichen lautet {number}.\n\
-     Diese automatische Antwort bestätigt nur den Eingang.",
-];
 
 /// The inbox has no room for an e-mail, for this reason.
 #[derive(Debug, PartialEq, Eq)]
@@ -220,7 +212,7 @@ fn acknowledgement(
             changed_at: now,
         },
         subject: super::outgoing::subject(language, &number),
-        text: (language.of(ACKNOWLEDGEMENT).replace("{time}", &time)).replace("{number}", &number),
+        text: text::acknowledgement(language, &time, &number),
         in_reply_to: mail.message_id.clone(),
         receipt: None,
         completes: Vec::new(),

@@ -11,6 +11,7 @@ use bailiwick_types::{Digest, Timestamp};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
 use super::{Dispatch, MailRecord, Mailroom, lock};
+use crate::texts::outgoing as text;
 
 /// How long a clerk's e-mail may wait. A request can be recalled at any time, and that is checked
 /// only when the clerk sends the answer.
@@ -21,7 +22,7 @@ pub(super) const RETRY_AFTER: Duration = Duration::from_secs(30);
 
 /// Returns the subject of every e-mail about a case.
 pub(super) fn subject(language: Language, number: &str) -> String {
-    let name = language.of(["Our case", "Notre dossier", "Unser Zeichen"]);
+    let name = language.of(text::OUR_CASE);
     format!("{name} {number}")
 }
 

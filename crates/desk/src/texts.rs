@@ -1,0 +1,5 @@
+//! The constants and functions that `build.rs` generates from `locales/*/desk.ftl`.
+
+use bailiwick_answer::Language;
+
+include!(concat!(env!("OUT_DIR"), "/texts.rs"));

@@ -1,0 +1,23 @@
+### Die E-Mails, die die Eingangsstelle versendet.
+### Die englische Datei erklärt, wo ein Text erscheint und welche Werte er enthält.
+
+## arrival: The arrival of an order.
+
+arrival-acknowledgement =
+    Ihre Nachricht ist am { $time } bei uns eingegangen.
+    Unser Zeichen lautet { $number }.
+    Diese automatische Antwort bestätigt nur den Eingang.
+
+## cover: The e-mails that accompany a letter or an answer.
+
+cover-reference = Ihr Zeichen:
+cover-letter = Anbei erhalten Sie unser Schreiben.
+cover-for-certificate = Anbei erhalten Sie unsere Antwort. Sie ist ein ZIP-Archiv, das für Ihr Zertifikat verschlüsselt ist.
+
+cover-with-passphrase =
+    Anbei erhalten Sie unsere Antwort als verschlüsseltes ZIP-Archiv, das 7-Zip öffnen kann.
+    Das Passwort nennen wir Ihnen am Telefon.
+
+## outgoing: The subject of an e-mail.
+
+outgoing-our-case = Unser Zeichen

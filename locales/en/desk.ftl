@@ -1,0 +1,24 @@
+### The e-mails that the intake desk sends.
+### CONTRIBUTING.md explains the format, under "Texts and languages".
+
+## arrival: The arrival of an order.
+
+# Values: $time, $number
+arrival-acknowledgement =
+    We received your message at { $time }.
+    Its case number is { $number }.
+    This automatic reply confirms only the receipt.
+
+## cover: The e-mails that accompany a letter or an answer.
+
+cover-reference = Your reference:
+cover-letter = Please find our letter attached.
+cover-for-certificate = Our answer is attached. It is a ZIP archive that is encrypted to your certificate.
+
+cover-with-passphrase =
+    Our answer is attached as an encrypted ZIP archive, which 7-Zip can open.
+    We will give you the passphrase by telephone.
+
+## outgoing: The subject of an e-mail.
+
+outgoing-our-case = Our case

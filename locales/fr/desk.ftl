@@ -1,0 +1,23 @@
+### Les courriels qu'envoie le bureau de réception.
+### Le fichier anglais explique où chaque texte apparaît, et quelles valeurs il contient.
+
+## arrival: The arrival of an order.
+
+arrival-acknowledgement =
+    Nous avons reçu votre message le { $time }.
+    Son numéro de dossier est { $number }.
+    Cette réponse automatique confirme uniquement la réception.
+
+## cover: The e-mails that accompany a letter or an answer.
+
+cover-reference = Votre référence :
+cover-letter = Veuillez trouver notre lettre en pièce jointe.
+cover-for-certificate = Notre réponse est jointe. C'est une archive ZIP chiffrée pour votre certificat.
+
+cover-with-passphrase =
+    Notre réponse est jointe dans une archive ZIP chiffrée, que 7-Zip peut ouvrir.
+    Nous vous donnerons la phrase secrète par téléphone.
+
+## outgoing: The subject of an e-mail.
+
+outgoing-our-case = Notre dossier
