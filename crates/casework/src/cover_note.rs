@@ -278,16 +278,17 @@ impl CoverNote {
         BoundNote { bytes, properties }
     }
 
-    /// Returns whether the request opens records that the answer must leave out. A recipient of an
-    /// earlier release then gets no shares.
+    /// Returns whether the request opens records that the answer must leave out, or rests on a link
+    /// that it must qualify. A recipient of an earlier release then gets no shares.
     fn narrows_answer(&self) -> bool {
         let mut uses = self.addresses.values().flat_map(|address| &address.uses);
         self.opens_matched_logins
-            || uses.any(|used| used.port.is_some())
             || self
                 .confirmations
                 .values()
                 .any(|account| account.hides_number)
+            || uses.any(|used| used.port.is_some() || used.is_whole_minute)
+            || self.links.has_reservation(self.issued_at)
     }
 
     /// Reads a request's note for its recipient. Returns `None` if the vaults have none: an earlier release entered the
