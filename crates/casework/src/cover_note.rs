@@ -475,7 +475,11 @@ mod tests {
     #[test]
     fn only_a_request_whose_answer_is_narrowed_is_kept_from_released_recipients() {
         let login = |port| AddressNote {
-            uses: vec![AddressUse { port, at: None }],
+            uses: vec![AddressUse {
+                port,
+                at: None,
+                is_whole_minute: false,
+            }],
             ..AddressNote::default()
         };
         for (opens_matched_logins, port, is_narrowed) in [
