@@ -283,10 +283,6 @@ impl CoverNote {
     fn narrows_answer(&self) -> bool {
         let mut uses = self.addresses.values().flat_map(|address| &address.uses);
         self.opens_matched_logins
-            || self
-                .confirmations
-                .values()
-                .any(|account| account.hides_number)
             || uses.any(|used| used.port.is_some() || used.is_whole_minute)
             || self.links.has_reservation(self.issued_at)
     }

@@ -63,8 +63,6 @@ pub struct Confirmations {
     pub(crate) here: Vec<Minute>,
     /// Whether every other jurisdiction has answered.
     pub(crate) is_complete: bool,
-    /// Whether intake expects the request to open a number that the answer must leave out.
-    pub(crate) hides_number: bool,
 }
 
 impl Confirmations {
@@ -188,9 +186,6 @@ impl<'a> ConfirmationLookup<'a> {
         let mut found = self.find(request.jurisdiction, &ids(&names)).await;
         for account in &mut found {
             account.keep_around(&period);
-            let last = account.last_here_before(period.start);
-            account.hides_number =
-                account.here.contains(&last) && account.replacement(last, period.start).is_some();
         }
         let spellings = names.iter().map(|name| one_spelling(name));
         spellings.zip(found).collect()
@@ -295,7 +290,6 @@ pub(crate) mod tests {
             elsewhere: elsewhere.iter().map(confirmation).collect(),
             here: here.iter().copied().map(Minute).collect(),
             is_complete: true,
-            hides_number: false,
         }
     }
 
