@@ -232,7 +232,7 @@ impl World {
                     apply(rows, &changes)?;
                     rows.scan(TABLES[2], ALL_KEYS, 1)?;
                     rows.get(TABLES[2], b"absent")?;
-                    Err::<(), _>(store_error("given up"))
+                    Err::<(), _>(store_error("given up").into())
                 });
                 assert!(given_up.is_err());
             }

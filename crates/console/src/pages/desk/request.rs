@@ -298,7 +298,7 @@ fn step(
         ..Step::default()
     };
     let instructions = match next.duty {
-        Duty::Task(TaskKind::Panel) => to_do(visit, detail, signer, TaskKind::Panel, ""),
+        Duty::Task(TaskKind::Panel) => to_do(visit, detail, signer, TaskKind::Panel, None),
         Duty::Decided => told(tables::panel_how(language, true)),
         _ if !next.is_yours => Step::default(),
         Duty::Decide => Step {
