@@ -47,12 +47,16 @@ impl OrderEvaluator<'_> {
         let Ok(order) = Order::parse(&String::from_utf8_lossy(&case.order)) else {
             return Ok(Vec::new());
         };
-        let found = files
+        let mut found = files
             .iter()
             .find(|file| file.number == FOUND_FILE)
             .and_then(|file| open_search_results(document, file).ok())
             .unwrap_or_default();
         let home = ShardId::home(self.trust.jurisdiction());
+        // The file is not verified here, so it must not direct calls to other jurisdictions.
+        found
+            .records
+            .retain(|(_, record)| record.header.body.shard.jurisdiction == home.jurisdiction);
         let mut declared = Vec::new();
         let shards = found
             .records

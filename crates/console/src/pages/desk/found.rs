@@ -104,8 +104,13 @@ pub(super) fn letter_commands(draft: &OrderDraft) -> impl Iterator<Item = String
     })
 }
 
-/// Describes how many people were found for each number or address.
-pub(super) fn lines(language: Language, people: &[SearchResults]) -> Vec<String> {
+/// Describes how many people were found for each number or address. A preservation covers them
+/// all, so it needs no attribution.
+pub(super) fn lines(
+    language: Language,
+    people: &[SearchResults],
+    is_preservation: bool,
+) -> Vec<String> {
     let of_place = |place: &SearchResults| -> Vec<String> {
         let jurisdiction = place.jurisdiction.as_str();
         let line = |search: &MatchedBy| {
@@ -115,7 +120,7 @@ pub(super) fn lines(language: Language, people: &[SearchResults]) -> Vec<String>
                 let others = other_users(language, search.accounts_found, search.other_ports);
                 line = format!("{line} {others}");
             }
-            if needs_choice(search) {
+            if needs_choice(search) && !is_preservation {
                 let result = not_attributed(language, &search.subject);
                 line = format!("{line} {result}");
             }

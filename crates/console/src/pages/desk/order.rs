@@ -257,7 +257,7 @@ async fn order_page(
             let targets = ask.accounts.clone();
             let lookup = Lookup::for_order(&visit, &office, id, &draft, ask).await;
             let mut lines = lookup.lines(visit.language, &targets, !people.is_empty());
-            lines.extend(found::lines(visit.language, &people));
+            lines.extend(found::lines(visit.language, &people, true));
             let pending = preservation::unsearched(&search, &people);
             if (people.is_empty() || !pending.is_empty())
                 && preservation::needs_search(&stand.filled)
@@ -290,7 +290,7 @@ async fn order_page(
             };
             let entry = entry_form(visit.language, &draft, order, &office, &entering);
             let mut lines = lookup.lines(visit.language, &order.scope.subjects, !people.is_empty());
-            lines.extend(found::lines(visit.language, &people));
+            lines.extend(found::lines(visit.language, &people, false));
             problems.extend(obstacle(&places.found));
             (lines, problems.is_empty().then_some(entry))
         }

@@ -49,7 +49,7 @@ pub(super) async fn run(visit: Visit, CasePath(of): CasePath) -> Result<Response
     visit.session.keep_order(kept.arrival, draft);
 
     let mut sheet = Sheet::below(&visit, w::RESULT, &visit.path);
-    for line in found::lines(visit.language, &people) {
+    for line in found::lines(visit.language, &people, is_preservation) {
         sheet.text(line);
     }
     if outcome.has_more {
