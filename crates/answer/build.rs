@@ -1,4 +1,4 @@
-//! Generates this crate's texts from `locales/*/answer.ftl`.
+//! Generates this crate's texts from `crates/texts/locales/*/answer.ftl`.
 
 fn main() -> std::process::ExitCode {
     bailiwick_texts::build("answer")

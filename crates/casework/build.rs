@@ -1,4 +1,4 @@
-//! Generates this crate's texts from `locales/*/casework.ftl`.
+//! Generates this crate's texts from `crates/texts/locales/*/casework.ftl`.
 
 fn main() -> std::process::ExitCode {
     bailiwick_texts::build("casework")

@@ -1,4 +1,4 @@
-//! Generates this crate's texts from `locales/*/console.ftl`.
+//! Generates this crate's texts from `crates/texts/locales/*/console.ftl`.
 
 fn main() -> std::process::ExitCode {
     bailiwick_texts::build("console")

@@ -1,4 +1,4 @@
-//! Generates this crate's texts from `locales/*/desk.ftl`.
+//! Generates this crate's texts from `crates/texts/locales/*/desk.ftl`.
 
 fn main() -> std::process::ExitCode {
     bailiwick_texts::build("desk")

@@ -1,4 +1,4 @@
-//! The constants and functions that `build.rs` generates from `locales/*/answer.ftl`.
+//! The texts that `build.rs` generates from `crates/texts/locales/*/answer.ftl`.
 
 use crate::Language;
 

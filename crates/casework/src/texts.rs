@@ -1,4 +1,4 @@
-//! The constants and functions that `build.rs` generates from `locales/*/casework.ftl`.
+//! The texts that `build.rs` generates from `crates/texts/locales/*/casework.ftl`.
 
 use bailiwick_answer::Language;
 

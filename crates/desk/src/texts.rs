@@ -1,4 +1,4 @@
-//! The constants and functions that `build.rs` generates from `locales/*/desk.ftl`.
+//! The texts that `build.rs` generates from `crates/texts/locales/*/desk.ftl`.
 
 use bailiwick_answer::Language;
 

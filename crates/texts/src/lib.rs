@@ -1,5 +1,6 @@
-//! Turns the [Fluent](https://projectfluent.org) files in `locales` into Rust code. Only build
-//! scripts use this crate, so the program contains neither the files nor a parser for them.
+//! Turns the [Fluent](https://projectfluent.org) files in this crate's `locales` into Rust code.
+//! Only build scripts use this crate, so the program contains neither the files nor a parser for
+//! them.
 //!
 //! The part of an id before its first hyphen names a module. A text without values becomes a
 //! constant with one string for each language. A text with values becomes a function, whose
@@ -66,7 +67,7 @@ pub fn build(name: &str) -> ExitCode {
     // The paths are relative to the crate that is being built, so the workspace can be moved.
     let paths: Vec<String> = LOCALES
         .iter()
-        .map(|locale| format!("../../locales/{}/{name}.ftl", locale.code))
+        .map(|locale| format!("../texts/locales/{}/{name}.ftl", locale.code))
         .collect();
     for path in &paths {
         println!("cargo::rerun-if-changed={path}");

@@ -24,7 +24,7 @@ pub(crate) fn generate(texts: &[Text]) -> String {
     });
     let modules = sections.iter().map(|(section, items)| {
         format!(
-            "\n#[deny(dead_code, reason = \"delete an unused text from the files in `locales`\")]\n\
+            "\n#[deny(dead_code, reason = \"delete an unused text from `crates/texts/locales`\")]\n\
              #[allow(clippy::all, reason = \"generated code\")]\n\
              pub(crate) mod {section} {{\n{items}}}\n"
         )

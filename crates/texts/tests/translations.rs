@@ -74,10 +74,10 @@ fn words(pattern: &Pattern<String>) -> String {
 
 #[test]
 fn every_text_is_translated() {
-    let english = root().join("locales/en");
+    let english = root().join("crates/texts/locales/en");
     let mut copies = Vec::new();
     let mut count = 0;
-    for path in files_below(&root().join("locales")) {
+    for path in files_below(&root().join("crates/texts/locales")) {
         if path.starts_with(&english) {
             continue;
         }
@@ -97,7 +97,7 @@ fn every_text_is_translated() {
 /// French puts a space before some punctuation marks. It must be a no-break space (U+00A0).
 #[test]
 fn no_line_of_a_french_page_begins_with_a_sign() {
-    let mut texts = texts(&root().join("locales/fr/console.ftl"));
+    let mut texts = texts(&root().join("crates/texts/locales/fr/console.ftl"));
     assert!(texts.len() > 1000, "the file was read");
     // These texts were released with ordinary spaces.
     let released = ["accounts-intro", "accounts-list-hint", "accounts-no-column"];

@@ -1,8 +1,8 @@
 //! All texts of the console's pages, in English, French and German. The French and German texts
 //! address the user formally. Texts are plain text, which the templates escape.
 //!
-//! The wording is in `locales/*/console.ftl`. Each module here offers one section of those files,
-//! and adds the functions that choose a text, for example for a variant of an enum.
+//! The wording is in `crates/texts/locales/*/console.ftl`. Each module here offers one section of
+//! those files, and adds the functions that choose a text, for example for a variant of an enum.
 
 pub(crate) mod case;
 pub(crate) mod cases;
