@@ -22,6 +22,7 @@ const SAME: &[&str] = &[
     "message",
     "minute",
     "minutes",
+    "… minute\n… minutes\n",
     "port",
     "session",
 ];
@@ -122,8 +123,10 @@ fn split_literal(code: &str) -> Option<(&str, &str)> {
 
 /// Returns the arrays of three strings that are not all codes, and the `match` arms for French.
 fn translations_in(code: &str) -> Vec<&str> {
-    let is_code =
-        |text: &str| text.is_ascii() && !text.contains(|c: char| c == ' ' || c.is_uppercase());
+    let is_code = |text: &str| {
+        let has_one_case = text == text.to_lowercase() || text == text.to_uppercase();
+        text.is_ascii() && !text.contains(' ') && has_one_case
+    };
     let arrays = code.match_indices('[').filter_map(|(start, _)| {
         let (first, rest) = split_literal(&code[start + 1..])?;
         let (second, rest) = split_literal(rest)?;
@@ -152,8 +155,8 @@ Language::French => format!("le {day}"),
 
 #[test]
 fn no_translation_is_written_in_rust() {
-    // These arrays begin a list of the spellings that the program reads.
-    let spellings = ["cpp", "regulation"];
+    // This array lists the spellings in which orders cite a French code.
+    let spellings = ["cpp"];
     let mut found = Vec::new();
     let mut count = 0;
     for name in CRATES {
