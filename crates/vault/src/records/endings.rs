@@ -76,6 +76,7 @@ impl Vault {
         ReadOrder { shard, request }: ReadOrder,
     ) -> Result<Vec<DoubtfulEnding>, Refusal> {
         self.versions.serve(VERSION, calls::READ_DOUBTFUL_ENDINGS)?;
+        self.check_enrolled(peer, shard).await?;
         if peer.role == PeerRole::Recipient {
             self.check_released(&peer.id, shard, request).await?;
         }
