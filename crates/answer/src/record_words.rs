@@ -4,6 +4,7 @@ use crate::cover::Cover;
 use crate::language::Language;
 use crate::package::AnswerRecord;
 use crate::readable::format_instant;
+use crate::texts::order_summary::SEMICOLON;
 use crate::texts::record as text;
 pub(crate) use crate::texts::record::UNKNOWN;
 
@@ -40,11 +41,11 @@ pub(crate) fn describe_end(record: &AnswerRecord, cover: &Cover, language: Langu
         (None, None, Some(_)) => language.of(text::NO_END_REPORTED_JURISDICTION).to_owned(),
         (None, None, None) => language.of(text::UNKNOWN).to_owned(),
     };
-    end = record
-        .doubt
-        .as_ref()
-        .map_or(end, |doubt| doubt.mark(language));
-    end = record.elsewhere.end(language).unwrap_or(end);
+    let doubtful = record.doubt.as_ref().map(|doubt| doubt.mark(language));
+    end = match (record.elsewhere.end(language), doubtful) {
+        (Some(again), Some(doubtful)) => format!("{again}{} {doubtful}", language.of(SEMICOLON)),
+        (again, doubtful) => again.or(doubtful).unwrap_or(end),
+    };
     if record.has_uncertain_period(cover) {
         end.push_str(language.of(text::UNCERTAIN));
     }
