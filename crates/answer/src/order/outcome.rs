@@ -300,10 +300,13 @@ impl TargetInOrder<'_> {
             let Some(enclosure) = self.enclosure(request) else {
                 continue;
             };
-            for (holder, facts) in enclosure.cover.former_holders.iter().enumerate() {
+            let holders = &enclosure.cover.former_holders;
+            for (holder, facts) in holders.iter().enumerate() {
                 if facts.number == self.target.name {
+                    // Two accounts of one request can have left in the same minute.
+                    let alike = holders[..holder].iter().filter(|other| *other == facts);
                     former.insert(
-                        &facts.confirmed_again,
+                        (&facts.confirmed_again, alike.count()),
                         Outcome::FormerHolder { part, holder },
                     );
                 }

@@ -22,7 +22,7 @@ use bailiwick_threshold::{Identifier, PseudonymKey, named_pseudonym};
 use bailiwick_types::account::unmarked;
 use bailiwick_types::limits::HEADER_CLOCK_SKEW;
 use bailiwick_types::{Category, Jurisdiction, Minute, Name, Timestamp};
-use futures::future::{BoxFuture, join_all};
+use futures::future::{BoxFuture, OptionFuture, join, join_all};
 use serde::{Deserialize, Serialize};
 
 use crate::cover_note::one_spelling;
@@ -58,8 +58,8 @@ impl Confirmation {
 pub struct Confirmations {
     /// The confirmations in other jurisdictions, oldest first.
     pub(crate) elsewhere: Vec<Confirmation>,
-    /// The minutes of the confirmations in the request's jurisdiction, oldest first. They are looked
-    /// up only if there are some elsewhere.
+    /// The minutes of the confirmations in the request's jurisdiction, oldest first. They are
+    /// kept only if there are some elsewhere.
     pub(crate) here: Vec<Minute>,
     /// Whether every other jurisdiction has answered.
     pub(crate) is_complete: bool,
@@ -127,17 +127,28 @@ pub struct ConfirmationLookup<'a> {
 }
 
 impl<'a> ConfirmationLookup<'a> {
+    /// Returns the jurisdictions other than `here`, or `None` if the cluster does not answer. The
+    /// trust file counts too, because one vault could leave a jurisdiction out.
+    pub(crate) async fn others(self, here: Jurisdiction) -> Option<BTreeSet<Jurisdiction>> {
+        let described = self.cluster.describe().await.ok()?.jurisdictions();
+        let trusted = self.trust.jurisdictions.iter();
+        let all = trusted.map(|trust| trust.jurisdiction).chain(described);
+        Some(all.filter(|other| *other != here).collect())
+    }
+
     /// Returns the confirmations of each account id, for a request in the jurisdiction `here`.
     pub(crate) async fn find(self, here: Jurisdiction, accounts: &[String]) -> Vec<Confirmations> {
         let unasked = vec![Confirmations::default(); accounts.len()];
-        let Ok(cluster) = self.cluster.describe().await else {
+        let Some(others) = self.others(here).await else {
             return unasked;
         };
-        let others = cluster.jurisdictions().into_iter();
         let asked = others
-            .filter(|other| *other != here)
-            .map(|other| proofs::ask(self, other, accounts));
-        let replies = join_all(asked).await;
+            .iter()
+            .map(|other| proofs::ask(self, *other, accounts));
+        // The account may have moved back, and a foreign vault may have hidden a theft. The request's
+        // own vaults are asked in any case, or the question would show them what the others replied.
+        let own = (!others.is_empty()).then(|| proofs::ask(self, here, accounts));
+        let (replies, own) = join(join_all(asked), OptionFuture::from(own)).await;
         let mut found = unasked.clone();
         for (index, account) in found.iter_mut().enumerate() {
             account.is_complete = replies.iter().all(Option::is_some);
@@ -148,8 +159,7 @@ impl<'a> ConfirmationLookup<'a> {
         if !found.iter().any(Confirmations::has_any) {
             return found;
         }
-        // The account may have moved back, and a foreign vault may have hidden a theft.
-        let Some(own) = proofs::ask(self, here, accounts).await else {
+        let Some(own) = own.flatten() else {
             return unasked;
         };
         for (account, confirmed) in found.iter_mut().zip(own.accounts) {
@@ -207,13 +217,17 @@ impl<'a> ConfirmationLookup<'a> {
             {
                 return BTreeSet::new();
             }
+            if self.others(here).await.is_none_or(|all| all.is_empty()) {
+                return BTreeSet::new();
+            }
             let found = self.find(here, &ids(asked.accounts)).await;
             let mut replaced = with_records.clone();
             replaced.retain(|index| {
                 let account = found.get(*index);
                 account.is_some_and(|account| account.is_away_during(&(line.from..line.to)))
             });
-            if !replaced.is_empty() && line.categories.contains(&Category::Ip) {
+            // This question must not depend on the other jurisdictions' replies either.
+            if line.categories.contains(&Category::Ip) {
                 let with_logins = self.with_logins(here, asked).await;
                 replaced
                     .retain(|index| with_logins.as_ref().is_some_and(|all| !all.contains(index)));

@@ -126,7 +126,8 @@ impl CheckedAccount<'_> {
         let end = end.and_then(minute);
         if let Some(next) = next.filter(|next| end.is_none_or(|end| next.minute < end)) {
             state(&mut record.elsewhere, next);
-            record.elsewhere.at_most_until = span.until.take();
+            let despite_doubt = record.doubt.as_ref().and_then(|end| end.ended_by.clone());
+            record.elsewhere.at_most_until = span.until.take().or(despite_doubt);
             span.at_least_until = None;
         }
     }

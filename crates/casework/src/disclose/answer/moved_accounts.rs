@@ -77,14 +77,6 @@ impl Answer {
         if names.is_empty() {
             return BTreeMap::new();
         }
-        let mut accounts: Vec<String> = names.iter().map(|name| (*name).clone()).collect();
-        let described = cluster.describe().await;
-        if described.is_ok_and(|cluster| cluster.jurisdictions().len() > 1) {
-            accounts.retain(|name| {
-                let person = self.person(name);
-                person.is_some_and(|(_, person)| person.account.is_some())
-            });
-        }
         let own_keys = own_keys(profile);
         let no_trust = TrustFile {
             jurisdictions: Vec::new(),
@@ -96,7 +88,15 @@ impl Answer {
             // The order's reference could show which country's court is asking.
             case: &format!("request {}", &self.request[..8]),
         };
-        let found = lookup.find(view.request.jurisdiction, &accounts).await;
+        let here = view.request.jurisdiction;
+        let is_alone = lookup.others(here).await.is_some_and(|all| all.is_empty());
+        let has_id = |name: &String| {
+            let person = self.person(name);
+            person.is_some_and(|(_, person)| person.account.is_some())
+        };
+        let mut accounts: Vec<String> = names.iter().map(|name| (*name).clone()).collect();
+        accounts.retain(|name| is_alone || has_id(name));
+        let found = lookup.find(here, &accounts).await;
         accounts.into_iter().zip(found).collect()
     }
 
