@@ -1,7 +1,8 @@
 //! Fetches what an approver needs to tell its reviewers when the records were stored that link an
 //! order's numbers and addresses to accounts. The checks are in `bailiwick-disclosure`.
 //!
-//! A vault that gives no proof, or a wrong one, can only cause a finding.
+//! A vault that gives no proof, or a wrong one, can only cause a finding. It can hide a backend's
+//! theft, which only the vaults know of.
 
 use std::collections::{BTreeMap, BTreeSet};
 
