@@ -7,7 +7,7 @@ use bailiwick_client::large_files::submit_large_file;
 use bailiwick_client::{CallFailure, Cluster, SendError, calls};
 use bailiwick_envelope::case::PendingStep;
 use bailiwick_policy::intake_note::IntakeNote;
-use bailiwick_types::Name;
+use bailiwick_types::{Jurisdiction, Name, ShardId};
 
 /// The first command version in which approvers can assess a request that has ended.
 const READING_ENDED_ORDERS: u16 = 12;
@@ -48,10 +48,14 @@ pub(crate) async fn send_note_as_file(
     submit_large_file(cluster, view.request.jurisdiction, view.id, &note.to_file()).await
 }
 
-/// Returns whether the vaults accept a request with extensions.
-pub(crate) async fn accepts_extensions(cluster: &Cluster) -> Result<bool, CallFailure> {
+/// Returns whether a jurisdiction's own vaults accept a request with extensions.
+pub(crate) async fn accepts_extensions(
+    cluster: &Cluster,
+    jurisdiction: Jurisdiction,
+) -> Result<bool, CallFailure> {
+    let home = ShardId::home(jurisdiction);
     has_version(
-        cluster.send(None, calls::READ_VERSIONS, &()).await,
+        cluster.send(home, calls::READ_VERSIONS, &()).await,
         EXTENSIONS,
     )
 }

@@ -308,10 +308,10 @@ impl CoverNote {
                 let extensions = read_extensions(cluster, request).await.or_fail(what)?;
                 Self::open(request, extensions.as_ref(), key, &file.sealed).map(Some)
             }
-            None if request.has_extensions() && view.selection.count > 0 => Err(Failure::refused(
+            None if needs_note(view) => Err(Failure::refused(
                 what,
                 "the vaults do not have it, and it says which records the answer must leave out",
-                "enter the order again",
+                "withdraw the request if it is still open, and enter the order again",
             )),
             None => Ok(None),
         }
@@ -369,10 +369,17 @@ impl BoundNote {
         cluster: &Cluster,
         request: &mut DisclosureRequest,
     ) -> Result<Option<RequestExtensions>, CallFailure> {
-        if !self.properties.is_narrowed || !accepts_extensions(cluster).await? {
+        if !self.properties.is_narrowed
+            || !accepts_extensions(cluster, request.jurisdiction).await?
+        {
             return Ok(None);
         }
         Ok(self.bind_extensions(request))
+    }
+
+    /// Returns whether the request opens records that its answer must leave out.
+    pub(crate) fn is_narrowed(&self) -> bool {
+        self.properties.is_narrowed
     }
 
     fn bind_extensions(&self, request: &mut DisclosureRequest) -> Option<RequestExtensions> {
@@ -380,13 +387,19 @@ impl BoundNote {
     }
 
     /// Encrypts the note to the recipient and stores it in the vaults with its request. Returns a
-    /// warning if that fails. The request remains valid either way.
+    /// warning if that fails.
     pub async fn submit(&self, cluster: &Cluster, view: &RequestView) -> Option<String> {
         if !view.state.is_open() {
             return None;
         }
         let warning = |why: &dyn std::fmt::Display| {
             let request = &view.id.to_string()[..8];
+            if needs_note(view) {
+                return format!(
+                    "the vaults did not keep the cover note for the answer ({why}), so no answer can \
+                     be written. Withdraw request {request}, and enter the order again"
+                );
+            }
             format!(
                 "the vaults did not keep the cover note for the answer ({why}). Give the recipient the order's file, and \
                  the file that `bailiwick request accounts {request}` writes"
@@ -419,6 +432,11 @@ impl BoundNote {
             sealed: sealed.into(),
         })
     }
+}
+
+/// Returns whether an answer without the request's cover note would disclose too much.
+pub(crate) fn needs_note(view: &RequestView) -> bool {
+    view.request.has_extensions() && view.selection.count > 0
 }
 
 /// Returns whether a request's order asks for an encrypted answer. This works even without the

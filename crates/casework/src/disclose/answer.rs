@@ -33,7 +33,7 @@ use super::thefts::{Thefts, may_have_hidden, read_declared};
 use crate::confirmations::Confirmations;
 use crate::correspondence::OrderSaid;
 use crate::correspondence::accounts::{self, People, Person, subjects, unnamed};
-use crate::cover_note::{AddressNote, CoverNote, must_encrypt};
+use crate::cover_note::{AddressNote, CoverNote, must_encrypt, needs_note};
 use crate::keys::draw;
 use crate::link_notes::LinkNotes;
 use crate::losses::Inquiry;
@@ -108,6 +108,14 @@ impl Answer {
         // rebuild an answer from its records.
         let note = match &profile.recipient_key {
             Some(_) => CoverNote::read(cluster, view, &recipient_key(profile)?).await?,
+            None if needs_note(view) => {
+                return Err(Failure::refused(
+                    "could not prepare the answer",
+                    "only the request's cover note says which records the answer must leave out, \
+                     and this profile has no `recipient_key` to open it",
+                    "use the recipient's profile",
+                ));
+            }
             None => None,
         };
         let declared = read_declared(cluster, view).await?;
