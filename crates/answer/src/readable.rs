@@ -49,7 +49,7 @@ impl Annex<'_> {
             }
             self.add_record_tables(document);
         });
-        document.space(6.0);
+        document.space(8.0);
         document.together(|document| self.add_certificate(document, request, files));
     }
 
@@ -179,7 +179,7 @@ impl Annex<'_> {
             ]
         });
         let heads = heads.map(|head| self.say(head));
-        document.table([88.0, 70.0, 102.0, 90.0, 125.0], heads, rows);
+        document.table([80.0, 64.0, 110.0, 116.0, 105.0], heads, rows);
     }
 
     fn add_addresses(&self, document: &mut Document, records: &[AnswerRecord]) {
@@ -204,7 +204,7 @@ impl Annex<'_> {
             ]
         });
         let heads = heads.map(|head| self.say(head));
-        document.table([84.0, 102.0, 55.0, 55.0, 62.0, 117.0], heads, rows);
+        document.table([78.0, 117.0, 63.0, 52.0, 60.0, 105.0], heads, rows);
     }
 
     fn add_certificate(&self, document: &mut Document, request: &str, files: &[ListedFile]) {

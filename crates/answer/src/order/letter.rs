@@ -75,7 +75,7 @@ impl<'a> OrderLetter<'a> {
 
     fn print(&self) -> PrintedPdf {
         let outline = self.outline;
-        let mut document = Document::new();
+        let mut document = Document::for_answer();
         self.add_letter(&mut document);
         for (part, enclosure) in &self.annexes {
             let annex = Annex {
@@ -168,7 +168,7 @@ impl<'a> OrderLetter<'a> {
         };
         let heads = words::COLUMNS.map(|head| self.say(head));
         let rows = self.rows().into_iter();
-        document.table_before(following, [105.0, 78.0, 292.0], heads, rows);
+        document.table_before(following, [92.0, 78.0, 305.0], heads, rows);
         if !document.escaped().is_empty() {
             remarks.push(self.say(ESCAPES).to_owned());
         }

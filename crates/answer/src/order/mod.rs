@@ -6,8 +6,6 @@
 //! ```
 //! [`outcomes`] decides what the letter says of each target, and [`print()`] lays it out.
 
-#[cfg(test)]
-mod first_page_tests;
 mod letter;
 mod notes;
 mod outcome;

@@ -92,7 +92,10 @@ impl OrderLetter<'_> {
             let records = &enclosure.records;
             let has_none = |account: &&String| records.iter().all(|own| own.account != **account);
             for account in search.accounts.iter().filter(has_none) {
-                reservations.extend(search.reservations(account, records, self.outline.language));
+                let (cover, language) = (&enclosure.cover, self.outline.language);
+                let link = (&*self.outline.targets[position].name, account.as_str());
+                reservations.extend(search.reservations(account, records, language));
+                reservations.extend(crate::links::reservations(cover, link, records, language));
             }
         }
         if self.outline.targets[position].kind == Some(Category::Phone)

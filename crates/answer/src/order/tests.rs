@@ -2,6 +2,8 @@
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
 
+mod first_page;
+
 use super::*;
 use crate::cover::{AddressSearch, AddressUse};
 use crate::pdf::text_of;

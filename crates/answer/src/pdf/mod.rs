@@ -33,6 +33,8 @@ pub(crate) use table::{Cell, Paragraph};
 const PAGE_WIDTH: f32 = 595.0;
 const PAGE_HEIGHT: f32 = 842.0;
 const MARGIN: f32 = 60.0;
+/// The margin at the top and the bottom of an answer's pages.
+const ANSWER_MARGIN: f32 = 50.0;
 /// The width between the margins.
 pub(crate) const WIDTH: f32 = PAGE_WIDTH - 2.0 * MARGIN;
 /// The space between two columns.
@@ -97,8 +99,8 @@ impl Style {
 
     const fn compact(weight: Weight, size: f32) -> Self {
         Self {
-            spacing: 1.25,
-            gap: 4.0,
+            spacing: 1.2,
+            gap: 3.0,
             ..Self::new(weight, size)
         }
     }
@@ -120,6 +122,8 @@ pub(crate) struct Document {
     /// The glyphs of each font in use. Pages refer to a font by its position here.
     glyphs: Vec<UsedGlyphs>,
     escaped: BTreeSet<char>,
+    /// The margin at the top and the bottom of each page.
+    margin: f32,
     /// The style of running text.
     body: Style,
     /// The heading with which the current section goes on after a page break.
@@ -128,10 +132,20 @@ pub(crate) struct Document {
 
 impl Document {
     pub(crate) fn new() -> Self {
+        Self::with_margin(MARGIN)
+    }
+
+    /// Starts an answer, whose pages hold more than those of other letters.
+    pub(crate) fn for_answer() -> Self {
+        Self::with_margin(ANSWER_MARGIN)
+    }
+
+    fn with_margin(margin: f32) -> Self {
         Self {
             full_pages: Vec::new(),
             page: Content::new(),
-            top: PAGE_HEIGHT - MARGIN,
+            top: PAGE_HEIGHT - margin,
+            margin,
             glyphs: Weight::ALL
                 .map(|weight| UsedGlyphs::new(weight.font()))
                 .into(),
@@ -150,15 +164,15 @@ impl Document {
     pub(crate) fn measure(&self, add: impl FnOnce(&mut Self)) -> f32 {
         let mut trial = Self {
             body: self.body,
-            ..Self::new()
+            ..Self::with_margin(self.margin)
         };
         add(&mut trial);
         let bottom = if trial.full_pages.is_empty() {
             trial.top
         } else {
-            MARGIN
+            self.margin
         };
-        PAGE_HEIGHT - MARGIN - bottom
+        PAGE_HEIGHT - self.margin - bottom
     }
 
     /// Adds content on one page, unless it is longer than that.
@@ -257,17 +271,17 @@ impl Document {
 
     /// Starts a new page unless this one has at least `height` points left.
     pub(crate) fn keep_together(&mut self, height: f32) {
-        if self.top - height < MARGIN {
+        if self.top - height < self.margin {
             self.new_page();
         }
     }
 
     /// Starts a new page unless this one is empty.
     pub(crate) fn new_page(&mut self) {
-        if self.top < PAGE_HEIGHT - MARGIN {
+        if self.top < PAGE_HEIGHT - self.margin {
             let full = std::mem::replace(&mut self.page, Content::new());
             self.full_pages.push(full);
-            self.top = PAGE_HEIGHT - MARGIN;
+            self.top = PAGE_HEIGHT - self.margin;
             if let Some(heading) = self.continuation.take() {
                 // A heading of any length must leave room for the content.
                 let mut lines = self.lines(&heading, HEADING, WIDTH);

@@ -7,12 +7,14 @@ use super::faces::Weight;
 use super::font::Line;
 use super::{Document, GUTTER, MARGIN, Style, WIDTH};
 
-const CELL: Style = Style::compact(Weight::Regular, 8.5);
-const CELL_BOLD: Style = Style::compact(Weight::Bold, 8.5);
+/// How much smaller the type of a table is than that of the text around it, in points.
+const SMALLER: f32 = 1.0;
 /// The space above and below the text of a row.
-const PADDING: f32 = 2.5;
+const PADDING: f32 = 2.0;
 /// The space between two paragraphs of a cell.
 const PARAGRAPH_GAP: f32 = 2.5;
+/// The space above a bold paragraph, which starts a new subject.
+const BOLD_GAP: f32 = 6.0;
 /// A row up to this height moves to the next page as a whole. A taller one starts where it is.
 const MAX_UNBROKEN_ROW: f32 = 160.0;
 
@@ -85,7 +87,7 @@ impl Document {
             let mut columns = self.columns(&widths, &cells);
             let after = rows.peek().map_or(following, |_| 0.0);
             let needed = row_height(&columns).min(MAX_UNBROKEN_ROW) + after;
-            if needs_head || self.top - needed < MARGIN {
+            if needs_head || self.top - needed < self.margin {
                 self.keep_together(head_height + needed);
                 self.add_head(&widths, &heads);
                 needs_head = false;
@@ -100,7 +102,7 @@ impl Document {
                 self.draw_row(&mut columns, 0.15);
             }
         }
-        self.space(9.0);
+        self.space(self.body.gap + 3.0);
     }
 
     fn add_head(&mut self, widths: &[f32], heads: &[Cell]) {
@@ -122,8 +124,10 @@ impl Document {
         let mut columns = Vec::new();
         let (mut left, mut drop) = (0.0, 0.0);
         for (width, cell) in widths.iter().zip(cells) {
-            let stands_above = columns.is_empty() && widest_word(cell) > width - GUTTER;
-            let room = if stands_above { WIDTH } else { width - GUTTER };
+            let is_last = columns.len() + 1 == widths.len();
+            let own_room = if is_last { *width } else { width - GUTTER };
+            let stands_above = columns.is_empty() && widest_word(cell, self.body) > own_room;
+            let room = if stands_above { WIDTH } else { own_room };
             let mut column = self.column(cell, left, room);
             if stands_above {
                 drop = column.height().min(MAX_UNBROKEN_ROW / 2.0);
@@ -139,8 +143,12 @@ impl Document {
     fn column(&mut self, cell: &Cell, left: f32, room: f32) -> Column {
         let mut lines = VecDeque::new();
         for paragraph in &cell.0 {
-            let (text, style) = paragraph.styled();
-            let mut gap = if lines.is_empty() { 0.0 } else { PARAGRAPH_GAP };
+            let (text, style) = paragraph.styled(self.body);
+            let mut gap = match paragraph {
+                _ if lines.is_empty() => 0.0,
+                Paragraph::Plain(_) => PARAGRAPH_GAP,
+                Paragraph::Bold(_) => BOLD_GAP,
+            };
             for line in self.lines(text, style, room) {
                 let gap = std::mem::take(&mut gap);
                 lines.push_back(CellLine { gap, line, style });
@@ -157,7 +165,7 @@ impl Document {
             let mut top = start;
             // The rule may lie in the margin, so rounding never leaves a measured row unfinished.
             while let Some(next) = column.lines.front()
-                && top - next.gap - next.style.leading() >= MARGIN
+                && top - next.gap - next.style.leading() >= self.margin
             {
                 top -= next.gap;
                 let baseline = top - next.style.size;
@@ -173,24 +181,25 @@ impl Document {
 }
 
 impl Paragraph {
-    fn styled(&self) -> (&str, Style) {
-        match self {
-            Self::Plain(text) => (text, CELL),
-            Self::Bold(text) => (text, CELL_BOLD),
-        }
+    /// Returns the text, and its style in a document whose running text has the style `body`.
+    fn styled(&self, body: Style) -> (&str, Style) {
+        let (text, weight) = match self {
+            Self::Plain(text) => (text, Weight::Regular),
+            Self::Bold(text) => (text, Weight::Bold),
+        };
+        (text.as_str(), Style::compact(weight, body.size - SMALLER))
     }
 }
 
-fn widest_word(cell: &Cell) -> f32 {
-    let widths = cell
-        .0
-        .iter()
-        .map(Paragraph::styled)
-        .flat_map(|(text, style)| {
-            text.split(' ')
-                .map(move |word| Line::new(word, style.weight).width() * style.size)
-        });
-    widths.fold(0.0, f32::max)
+fn widest_word(cell: &Cell, body: Style) -> f32 {
+    let mut widest: f32 = 0.0;
+    for paragraph in &cell.0 {
+        let (text, style) = paragraph.styled(body);
+        for word in text.split(' ') {
+            widest = widest.max(Line::new(word, style.weight).width() * style.size);
+        }
+    }
+    widest
 }
 
 #[cfg(test)]

@@ -7,7 +7,7 @@
 annex-account = Konto
 annex-data = Daten
 annex-stored = Gespeichert (UTC)
-annex-files-certified = Die folgenden Dateien enthalten dieselben Datensätze. Ihre SHA-256-Prüfsummen zeigen, ob sie verändert wurden.
+annex-files-certified = Diese Dateien enthalten dieselben Datensätze. Ihre SHA-256-Prüfsummen zeigen jede Änderung.
 annex-may-be-incomplete = Diese Datensätze können unvollständig oder überholt sein. Die Hinweise in unserem Schreiben nennen den Grund und sind Teil dieser Bescheinigung.
 annex-escapes = Zeichen, die dieses Dokument nicht darstellen kann, stehen als Unicode-Codepunkte in eckigen Klammern. Die Dateien records.csv und records.json enthalten die ursprünglichen Zeichen.
 annex-as-of-utc = Stand (UTC)
@@ -135,7 +135,7 @@ attribution-ip-address = IP-Adresse
 attribution-none-fits = Konten, die diese Adresse benutzt haben: { $count }. Unsere Daten zeigen nicht, dass eines davon sie zu der Zeit und mit dem Port benutzt hat, die Ihre Anordnung meint. Wir nennen deshalb niemanden.
 attribution-port = Port
 attribution-the-whole-minute = die ganze Minute
-attribution-search-looked-address-period = Unsere Suche galt der Adresse in einem bestimmten Zeitraum. Mehrere Personen können eine Adresse gleichzeitig benutzen. Die folgende Zahl betrifft nur die Daten, die diese Suche erfasst hat; es kann also weitere Nutzer gegeben haben.
+attribution-search-looked-address-period = Mehrere Personen können eine Adresse zugleich benutzen, auch mehr, als unsere Suche gefunden hat.
 attribution-login-with-another-port = Anmeldung mit anderem Port:
 attribution-account = Konto:
 attribution-unknown = unbekannt

@@ -9,7 +9,7 @@ annex-data = Data
 annex-stored = Stored (UTC)
 
 # The certificate's last statement, which introduces the list of files.
-annex-files-certified = The files below contain the same records. Their SHA-256 hashes show whether they have been changed.
+annex-files-certified = These files have the same records. Their SHA-256 hashes show whether they have been changed.
 
 # The certificate's statement if records may have been hidden or lost. The letter has the reason.
 annex-may-be-incomplete = These records may be incomplete or out of date. The notes in our letter say why, and are part of this certificate.
@@ -154,7 +154,7 @@ attribution-none-fits = Accounts that used this address: { $count }. Our records
 
 attribution-port = port
 attribution-the-whole-minute = the whole minute
-attribution-search-looked-address-period = Our search looked for the address in a period of time. Several people can use one address at the same time. The count below covers only the records that this search examined, so there may have been further users.
+attribution-search-looked-address-period = Several people can use one address at once, and there may be more than our search found.
 attribution-login-with-another-port = Login with another port:
 attribution-account = Account:
 attribution-unknown = unknown

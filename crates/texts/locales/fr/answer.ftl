@@ -7,7 +7,7 @@
 annex-account = Compte
 annex-data = Données
 annex-stored = Stockage (UTC)
-annex-files-certified = Les fichiers ci-dessous contiennent les mêmes données. Leur empreinte SHA-256 permet de vérifier qu'ils n'ont pas été modifiés.
+annex-files-certified = Ces fichiers contiennent les mêmes données. Leur empreinte SHA-256 révèle toute modification.
 annex-may-be-incomplete = Ces données peuvent être incomplètes ou périmées. Les remarques de notre lettre en donnent la raison et font partie de cette attestation.
 annex-escapes = Les caractères que ce document ne peut pas afficher sont remplacés par leur point de code Unicode entre crochets. Les fichiers records.csv et records.json contiennent les caractères d'origine.
 annex-as-of-utc = Situation au (UTC)
@@ -135,7 +135,7 @@ attribution-ip-address = Adresse IP
 attribution-none-fits = Comptes ayant utilisé cette adresse : { $count }. Nos données n'établissent pas que l'un d'eux l'a utilisée à l'heure et avec le port visés par votre injonction. Nous ne désignons donc personne.
 attribution-port = port
 attribution-the-whole-minute = toute la minute
-attribution-search-looked-address-period = Notre recherche a porté sur l'adresse pendant une période donnée. Plusieurs personnes peuvent utiliser une même adresse au même moment. Le nombre ci-dessous ne porte que sur les données examinées par cette recherche, et il peut donc y avoir eu d'autres utilisateurs.
+attribution-search-looked-address-period = Plusieurs personnes peuvent utiliser une adresse en même temps, et notre recherche ne les a peut-être pas toutes trouvées.
 attribution-login-with-another-port = Connexion avec un autre port :
 attribution-account = Compte :
 attribution-unknown = inconnu

@@ -1,13 +1,11 @@
 //! Tests that the first page gives the results with their reservations, and of the page breaks.
 
-#![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
-
 use bailiwick_envelope::search::GapCause;
 use bailiwick_types::{Digest, Minute};
 use serde_json::{Value, json};
 
-use super::*;
 use crate::cover::{AddressSearch, AddressUse, Lookup};
+use crate::order::*;
 use crate::package::package;
 use crate::pdf::text_of;
 
