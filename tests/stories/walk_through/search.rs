@@ -6,13 +6,16 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use bailiwick_api::edge::RecordInput;
+use bailiwick_api::evidence::ReadPartials;
 use bailiwick_api::request::RequestState;
 use bailiwick_cli::commands::request::pseudonym_key;
 use bailiwick_cli::dev::layout::{INTAKE, RECIPIENT};
+use bailiwick_client::calls;
+use bailiwick_client::named::{RequestName, find_request};
 use bailiwick_tests::pages::page;
 use bailiwick_tests::{Running, failed, ip, phone};
 use bailiwick_threshold::{Identifier, PseudonymKey, pseudonym};
-use bailiwick_types::Timestamp;
+use bailiwick_types::{ShardId, Timestamp};
 use serde_json::{Value, json};
 
 use super::arrivals::{SubjectIdentifier, certificate};
@@ -204,6 +207,7 @@ pub(crate) async fn an_address(cluster: &Running) -> anyhow::Result<()> {
 
     case.types(INTAKE, &with("order")).await?;
     case.is_approved(SEARCHED).await?;
+    an_old_recipient_gets_no_shares(cluster, "2026/108").await?;
     let open = "disclose open 2026/108 --out opened.json --package answer";
     case.types(RECIPIENT, open).await?;
     // The records name the account, and the answer shows the login that matched.
@@ -218,6 +222,27 @@ pub(crate) async fn an_address(cluster: &Running) -> anyhow::Result<()> {
         case.types(RECIPIENT, &package).await?;
         ensure!(case.answer(again)? == expected, "{records}");
     }
+    Ok(())
+}
+
+/// Asks for a narrowed request's partials with the call that recipients of earlier releases use.
+async fn an_old_recipient_gets_no_shares(cluster: &Running, case: &str) -> anyhow::Result<()> {
+    let clerk = cluster.stage.cluster(INTAKE).map_err(failed)?;
+    let name: RequestName = case.parse()?;
+    let (jurisdiction, request) =
+        find_request(&clerk, &name, Some(SEARCHED.parse()?), None).await?;
+    let shard = ShardId::home(jurisdiction);
+    let message = ReadPartials {
+        shard,
+        request,
+        known: 0,
+        wait_ms: 0,
+    };
+    let recipient = cluster.stage.cluster(RECIPIENT).map_err(failed)?;
+    let reply = recipient.send(shard, calls::READ_PARTIALS, &message).await;
+    let refusal = reply.err().context("an old recipient was served")?;
+    let said = refusal.to_string();
+    ensure!(said.contains("this recipient is too old"), "{said}");
     Ok(())
 }
 
