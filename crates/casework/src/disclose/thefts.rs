@@ -9,9 +9,10 @@ use bailiwick_answer::package::AnswerRecord;
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::{CallFailure, Cluster, SendError, calls, partitions};
 use bailiwick_envelope::ending::Doubt;
+use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::theft::{DeclaredTheft, Sender};
 use bailiwick_service::failure::{Failure, OrFail};
-use bailiwick_types::{ShardId, Timestamp};
+use bailiwick_types::{Category, ShardId, Timestamp};
 
 /// The declared thefts that concern some saved records.
 #[derive(Clone, Debug, Default)]
@@ -93,6 +94,13 @@ pub(crate) fn may_have_hidden(declared: &[DeclaredTheft], logged_at: Timestamp) 
         .any(|known| (known.theft.since..=known.declared_at).contains(&logged_at))
 }
 
+/// Returns whether a thief may have hidden a number's holder from a search that was entered at
+/// `logged_at`. A false number replaces the real one even after the declaration, and can have any
+/// date.
+fn may_have_hidden_holder(declared: &[DeclaredTheft], logged_at: Timestamp) -> bool {
+    declared.iter().any(|known| known.theft.since <= logged_at)
+}
+
 /// Returns whether a request has a result from which a thief may have hidden records.
 ///
 /// # Errors
@@ -101,10 +109,15 @@ pub async fn may_lack_records(cluster: &Cluster, view: &RequestView) -> Result<b
     if view.state != RequestState::NoData && !view.state.is_disclosed() {
         return Ok(false);
     }
-    Ok(may_have_hidden(
-        &ask_partitions(cluster, view).await?,
-        view.logged_at,
-    ))
+    let declared = ask_partitions(cluster, view).await?;
+    let mut kinds = view.request.scope.iter().flat_map(|line| &line.categories);
+    let is_number_search =
+        view.request.purpose == Purpose::Search && kinds.any(|kind| *kind == Category::Phone);
+    Ok(if is_number_search {
+        may_have_hidden_holder(&declared, view.logged_at)
+    } else {
+        may_have_hidden(&declared, view.logged_at)
+    })
 }
 
 /// Reads the thefts that are declared in the partitions of a request's subjects.
@@ -158,6 +171,8 @@ mod tests {
         let declared = [DeclaredTheft::new(theft, at(20))];
         let hidden = [9, 10, 20, 21].map(|hour| may_have_hidden(&declared, at(hour)));
         assert_eq!(hidden, [false, true, true, false]);
+        let holders = [9, 10, 21].map(|hour| may_have_hidden_holder(&declared, at(hour)));
+        assert_eq!(holders, [false, true, true], "also afterwards");
     }
 
     /// The request is logged at hour 20, and its records are opened by hour 30.

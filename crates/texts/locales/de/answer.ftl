@@ -483,6 +483,7 @@ record-uncertain = {" "}(unsicher)
 
 reservations-no-end = Dass kein Ende gemeldet wurde, beweist nicht, dass das Konto die Nummer noch hat. Eine Nummer kann ohne unser Wissen auf eine andere Person übergehen.
 reservations-may-be-forged = Dieses Ergebnis ist möglicherweise gefälscht. Die in der Anlage gekennzeichneten Datensätze können gespeichert worden sein, als Unbefugte Datensätze hinzufügen konnten.
+reservations-may-hide-number = Falls diese Nummer gefälscht ist, kann das Konto eine andere gehabt haben, die in dieser Antwort möglicherweise fehlt.
 
 ## retention: Tells an authority that its order reaches back further than records are kept.
 

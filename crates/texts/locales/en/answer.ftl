@@ -639,6 +639,7 @@ record-uncertain = {" "}(uncertain)
 
 reservations-no-end = That no end was reported does not prove that the account still has the number. A number can pass to another person without our knowledge.
 reservations-may-be-forged = This result may be forged. The records that the annex marks may have been stored while an unauthorised person was able to add records.
+reservations-may-hide-number = If this number is forged, the account may have had another one, which this answer may lack.
 
 ## retention: Tells an authority that its order reaches back further than records are kept.
 

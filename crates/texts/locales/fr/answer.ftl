@@ -487,6 +487,7 @@ record-uncertain = {" "}(incertain)
 
 reservations-no-end = L'absence de fin signalée ne prouve pas que le compte a encore ce numéro. Un numéro peut être attribué à une autre personne sans que nous le sachions.
 reservations-may-be-forged = Ce résultat est peut-être falsifié. Les données signalées dans l'annexe ont pu être stockées alors qu'une personne non autorisée était en mesure d'en ajouter.
+reservations-may-hide-number = Si ce numéro est falsifié, le compte a pu en avoir un autre, qui manque peut-être dans cette réponse.
 
 ## retention: Tells an authority that its order reaches back further than records are kept.
 
