@@ -2,6 +2,7 @@
 //! calls. It calls an edge or an intake desk as another team's service would.
 
 use std::sync::Arc;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
 use bailiwick_transport::{ExpectedPeer, TlsIdentity};
@@ -14,13 +15,16 @@ use tokio_rustls::client::TlsStream;
 
 /// The size limit for a response body.
 const ANSWER_BYTES: usize = 16 << 20;
+/// How long an idle connection is used again. The services close it after ten seconds.
+const IDLE_LIMIT: Duration = Duration::from_secs(5);
 
 /// A client of one service on the loopback interface.
 pub struct HttpsClient {
     port: u16,
     tls: Arc<TlsIdentity>,
     expected: ExpectedPeer,
-    stream: Option<TlsStream<TcpStream>>,
+    /// The open connection, and when its last request was sent.
+    stream: Option<(TlsStream<TcpStream>, Instant)>,
 }
 
 impl HttpsClient {
@@ -56,18 +60,19 @@ impl HttpsClient {
         body: &[u8],
     ) -> anyhow::Result<(u16, String)> {
         let mut stream = match self.stream.take() {
-            Some(stream) => stream,
-            None => self.connect().await?,
+            Some((stream, sent_at)) if sent_at.elapsed() < IDLE_LIMIT => stream,
+            _ => self.connect().await?,
         };
         let length = body.len();
         let head = format!(
             "{method} {target} HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n\
              Content-Length: {length}\r\n\r\n"
         );
+        let sent_at = Instant::now();
         stream.write_all(&[head.as_bytes(), body].concat()).await?;
         let (status, body, goes_on) = answer(&mut stream).await?;
         if goes_on {
-            self.stream = Some(stream);
+            self.stream = Some((stream, sent_at));
         }
         Ok((status, body))
     }
