@@ -117,12 +117,17 @@ pub(super) fn break_lines(text: &str, weight: Weight, room: f32) -> Vec<Line> {
 }
 
 /// Splits a text after each space, except after a section sign, and before the signs that French
-/// sets off with a space.
+/// sets off with a space. A count such as `: 2.` stays with its label, because it would look like
+/// the number of a list's item at the start of a line.
 fn split_words(text: &str) -> Vec<&str> {
     let mut words = Vec::new();
     let mut start = 0;
     for (at, _) in text.match_indices(' ') {
-        if !text[at + 1..].starts_with([':', ';', '?', '!', '»']) && !text[..at].ends_with('§') {
+        let (before, after) = (&text[..at], &text[at + 1..]);
+        let after_digits = after.trim_start_matches(|character: char| character.is_ascii_digit());
+        let is_count =
+            before.ends_with(':') && (after_digits == "." || after_digits.starts_with(". "));
+        if !after.starts_with([':', ';', '?', '!', '»']) && !before.ends_with('§') && !is_count {
             words.push(&text[start..=at]);
             start = at + 1;
         }

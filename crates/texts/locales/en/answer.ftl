@@ -522,7 +522,7 @@ order-refused = We do not carry out the order for this target. See the reasons b
 order-rest-refused = Beyond that, we do not carry out the order for this target. See the reasons below.
 
 # Values: $place, $annex (number)
-order-none-in-annex = We keep no such records in { $place }. See annex { $annex }.
+order-none-in-annex = We keep no such records in { $place } for the period searched. See annex { $annex }.
 
 # Values: $place, $kinds, $period
 order-no-data = We keep no such records in { $place } ({ $kinds }; { $period } UTC).
