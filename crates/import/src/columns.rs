@@ -253,7 +253,8 @@ impl Mapping {
         if !self.has_endings {
             return row.read();
         }
-        let Some(ended_at) = row.confirmed_at.take() else {
+        let is_filled = |cell: &String| !cell.trim().is_empty();
+        let Some(ended_at) = row.confirmed_at.take().filter(is_filled) else {
             let message = "missing value: give the time at which the number ended";
             return Err(FieldError::new(
                 "ended_at",
@@ -262,7 +263,7 @@ impl Mapping {
             ));
         };
         let phone = PhoneInput {
-            number: row.phone.take().unwrap_or_default(),
+            number: row.phone.take().filter(is_filled).unwrap_or_default(),
             confirmed_at: ended_at,
         };
         Ok(RecordInput {
