@@ -10,7 +10,7 @@ use super::summary::Summary;
 use super::{Enclosure, Outcome, Outline, Status, outcomes, single, words};
 use crate::cover::{AddressSearch, Cover};
 use crate::grounds::Grounds;
-use crate::heading::{CLOSING, GREETING, Heading};
+use crate::heading::{BLANK, CLOSING, GREETING, Heading};
 use crate::language::Language;
 use crate::language::Text;
 use crate::letter::{COVERED, Letter};
@@ -325,8 +325,12 @@ impl<'a> OrderLetter<'a> {
         paragraphs
     }
 
-    /// Returns the jurisdiction of a part.
+    /// Returns the jurisdiction of a part, or a blank for a package whose cover names none.
     fn place(&self, part: usize) -> &str {
+        let has_none = |enclosure: &Enclosure| enclosure.cover.custody.is_none();
+        if self.package.is_some() && self.enclosure(part).is_some_and(has_none) {
+            return BLANK;
+        }
         self.outline.parts[part].jurisdiction.as_str()
     }
 

@@ -9,8 +9,8 @@ use crate::heading::Heading;
 use crate::language::Language;
 use crate::package::{AnswerRecord, ListedFile};
 
-/// The code that stands for a jurisdiction that a cover does not name. ISO 3166 assigns it to none.
-const UNKNOWN_PLACE: &str = "ZZ";
+/// The jurisdiction of the only part if the cover names none. The letter has a blank in its place.
+const STAND_IN: &str = "AQ";
 /// The id that links the outline's only part to its enclosure. It is never printed.
 const ONLY_PART: RequestId = RequestId([0; 32]);
 
@@ -23,9 +23,9 @@ pub(super) fn describe(
     files: &[ListedFile],
 ) -> (Outline, Enclosure) {
     let targets = targets(cover, records);
-    let unknown = || UNKNOWN_PLACE.parse().expect("two capital letters");
-    let part = Part {
-        jurisdiction: cover.custody.unwrap_or_else(unknown),
+    let jurisdiction = cover.custody.or_else(|| STAND_IN.parse().ok());
+    let part = jurisdiction.map(|jurisdiction| Part {
+        jurisdiction,
         request: ONLY_PART,
         is_search: false,
         targets: (0..targets.len()).collect(),
@@ -35,7 +35,7 @@ pub(super) fn describe(
         is_compared: true,
         retention: Vec::new(),
         status: Status::Opened,
-    };
+    });
     let outline = Outline {
         heading: heading.clone(),
         language,
@@ -43,13 +43,18 @@ pub(super) fn describe(
         issued_at: cover.issued_at,
         period: cover.ordered,
         targets,
-        parts: vec![part],
+        parts: part.into_iter().collect(),
         may_lack_records: false,
         losses: Vec::new(),
     };
+    let mut cover = cover.clone();
+    if cover.custody.is_none() {
+        // A limit of retention is stated with its jurisdiction.
+        cover.retention.clear();
+    }
     let enclosure = Enclosure {
         request: ONLY_PART,
-        cover: cover.clone(),
+        cover,
         records: records.to_vec(),
         files: files.to_vec(),
     };
