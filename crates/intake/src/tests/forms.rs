@@ -90,7 +90,7 @@ fn a_certificate_is_read_line_by_line() {
     assert_eq!(received.parts[0].details, ["ip-addresses", "source-ports"]);
     assert_eq!(
         received.parts[0].identifiers[1].to_string(),
-        "address 203.0.113.7:40123 at 2026-12-21T07:03:00Z"
+        "address 203.0.113.7:40123 at 2026-12-21T07:03Z"
     );
     let doubts: Vec<_> = received
         .doubts

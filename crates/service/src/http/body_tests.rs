@@ -117,7 +117,10 @@ async fn large_calls_beyond_the_budget_are_refused_and_small_ones_go_on() {
     let packed = packed.finish().expect("in memory");
     for (coding, body) in [(None, vec![0; LONG]), (Some("gzip"), packed)] {
         let (status, headers, text) = call(&address, Version::Two, coding, body).await;
-        assert_eq!((status, error_code(&text)), (503, "overloaded".to_owned()));
+        assert_eq!(
+            (status, error_code(&text)),
+            (503, "body overloaded".to_owned())
+        );
         assert!(headers.contains_key("retry-after"));
     }
     assert_eq!(
