@@ -39,9 +39,13 @@ pub(crate) fn parse_end(text: &str) -> Result<StatedEnd> {
     if text == "no end was reported in this jurisdiction" {
         return Ok(StatedEnd::NotReported);
     }
-    let (doubt, bound) = text.split_once("; ended by ").unzip();
-    let bound = bound.map(|bound| time::parse(bound.trim_end_matches(" at the latest")));
-    let ended_by = bound.transpose()?;
+    let mut clauses = text.split("; ");
+    let (first, mut ended_by) = (clauses.next().unwrap_or(text), None);
+    // A doubtful ending after a later confirmation is checked in its note.
+    for clause in clauses.filter(|clause| !clause.starts_with("end reported for ")) {
+        let bound = clause.trim_start_matches("ended by ");
+        ended_by = Some(time::parse(bound.trim_end_matches(" at the latest"))?);
+    }
     for (before, after, cause) in [
         (
             "the account confirmed a number again on ",
@@ -51,7 +55,7 @@ pub(crate) fn parse_end(text: &str) -> Result<StatedEnd> {
         ("end reported for ", " (unconfirmed)", Doubt::Unconfirmed),
         ("end reported for ", " (may be forged)", Doubt::MayBeForged),
     ] {
-        let rest = doubt.unwrap_or(text).strip_prefix(before);
+        let rest = first.strip_prefix(before);
         if let Some(at) = rest.and_then(|rest| rest.strip_suffix(after)) {
             let at = time::parse(at)?;
             return Ok(StatedEnd::Doubtful {
