@@ -1,6 +1,6 @@
 //! Lists each period of a phone number once, with its first and its last confirmation.
 //!
-//! A phone number has a stored record for each time that it was confirmed. [`merge`] folds those
+//! A phone number has a stored record for each time that it was confirmed. `merge` folds those
 //! into one entry, and [`separate`] takes the last one out again, so that a theft which is declared
 //! later can mark it by its own time of storage.
 
