@@ -1,4 +1,4 @@
-//! Measures the cryptography on one core (docs/cryptography.md sections 5 to 9): starting a
+//! Measures the cryptography on one core (docs/explanation/cryptography.md sections 5 to 9): starting a
 //! session, sealing records, computing an approver's shares, opening records, and verifying a
 //! block's manifest.
 

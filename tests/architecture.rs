@@ -1,4 +1,4 @@
-//! Checks the drawing of the crates in docs/architecture.md against `cargo metadata`, and other rules for the sources:
+//! Checks the drawing of the crates in docs/internals/architecture.md against `cargo metadata`, and other rules for the sources:
 //! pure crates use no clock, socket or file, and openraft stays in one crate.
 #![allow(
     clippy::unwrap_used,
@@ -92,9 +92,9 @@ fn dependencies() -> Arrows {
         .collect()
 }
 
-/// Returns the section on the crates from docs/architecture.md.
+/// Returns the section on the crates from docs/internals/architecture.md.
 fn section() -> String {
-    let page = std::fs::read_to_string(root().join("docs/architecture.md")).unwrap();
+    let page = std::fs::read_to_string(root().join("docs/internals/architecture.md")).unwrap();
     page.split_once("\n## Crates\n").unwrap().1.to_owned()
 }
 
@@ -395,7 +395,7 @@ fn a_vault_proposes_in_one_place() {
 fn every_route_outside_the_gates_is_in_the_manual() {
     // The first two are behind a gate, and have their own tests. The third is for development only.
     let exempt = ["service/src/access/", "console/src/", "devcluster/src/"];
-    let page = std::fs::read_to_string(root().join("docs/access.md")).unwrap();
+    let page = std::fs::read_to_string(root().join("docs/reference/access.md")).unwrap();
     let mut found = 0;
     for file in sources(&root().join("crates")) {
         let name = file.to_str().unwrap();
@@ -416,7 +416,7 @@ fn every_route_outside_the_gates_is_in_the_manual() {
             let is_listed = ["`", " "]
                 .iter()
                 .any(|before| page.contains(&format!("{before}{path}`")));
-            assert!(is_listed, "docs/access.md lacks {path} of {name}");
+            assert!(is_listed, "docs/reference/access.md lacks {path} of {name}");
             found += 1;
         }
     }
@@ -474,7 +474,7 @@ fn test_names() -> BTreeSet<String> {
 
 #[test]
 fn the_tests_that_the_lessons_name_exist() {
-    let page = std::fs::read_to_string(root().join("docs/lessons.md")).unwrap();
+    let page = std::fs::read_to_string(root().join("docs/internals/lessons.md")).unwrap();
     let tests = test_names();
     let rows = page
         .lines()
@@ -482,7 +482,10 @@ fn the_tests_that_the_lessons_name_exist() {
     let mut named = 0;
     for row in rows {
         let test = row.rsplit('`').nth(1).unwrap();
-        assert!(tests.contains(test), "docs/lessons.md names {test}");
+        assert!(
+            tests.contains(test),
+            "docs/internals/lessons.md names {test}"
+        );
         named += 1;
     }
     assert!(named > 10, "the table was read: {named} rows");
@@ -490,7 +493,7 @@ fn the_tests_that_the_lessons_name_exist() {
 
 #[test]
 fn every_row_of_the_threat_model_names_tests_that_exist() {
-    let page = std::fs::read_to_string(root().join("docs/threat-model.md")).unwrap();
+    let page = std::fs::read_to_string(root().join("docs/explanation/threat-model.md")).unwrap();
     let tests = test_names();
     let rows: Vec<&str> = page
         .lines()

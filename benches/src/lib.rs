@@ -2,7 +2,7 @@
 //! vault processes, generated records, and the goals with which a run is compared.
 //!
 //! The measurements themselves are in `construction.rs`, `shard.rs` and `cluster.rs` next to this
-//! folder, and in `examples`. docs/benchmarks.md explains them.
+//! folder, and in `examples`. docs/explanation/benchmarks.md explains them.
 
 pub mod blocks;
 pub mod cluster;

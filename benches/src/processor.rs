@@ -2,7 +2,7 @@
 //! regardless of other load on the machine.
 //!
 //! The times of this process and its children come from Linux's `/proc`. On other systems nothing
-//! is printed. For a profile, use `perf` as described in docs/benchmarks.md.
+//! is printed. For a profile, use `perf` as described in docs/explanation/benchmarks.md.
 #![allow(clippy::print_stdout, reason = "the line is what a reading is for")]
 
 use std::collections::BTreeMap;

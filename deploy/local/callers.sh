@@ -1,4 +1,4 @@
-# Sourced by the commands of docs/operations.md: what a backend service, the disclosure workflow and the reviewers do, each with
+# Sourced by the commands of docs/start/practice-cluster.md: what a backend service, the disclosure workflow and the reviewers do, each with
 # its own profile. They call `bailiwick` on their own machines.
 
 at=$(date -u -d '10 minutes ago' +%Y-%m-%dT%H:%M:%SZ)

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Admits the cards that identities.sh has made, and lets every member join. It writes a configuration for each service and
-# a profile for each caller of the cluster in docs/operations.md. Each names its bundle and adds only this machine's settings.
+# a profile for each caller of the cluster in docs/start/practice-cluster.md. Each names its bundle and adds only this machine's settings.
 #
 # PORT is the first of 40 free ports.
 set -eu

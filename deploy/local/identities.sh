@@ -1,4 +1,4 @@
-# Sourced by the commands of docs/operations.md: creates both organisations, and the keys and cards of everybody in a cluster
+# Sourced by the commands of docs/start/practice-cluster.md: creates both organisations, and the keys and cards of everybody in a cluster
 # on one machine. In production each of these commands runs on its owner's machine (docs/install.md).
 
 card() { # ORGANISATION ROLE ID [OPTION..]

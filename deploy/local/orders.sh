@@ -1,4 +1,4 @@
-# What docs/legal-process.md explains, command by command: an order, a search and an emergency, from the authority's signature
+# What docs/reference/legal-process.md explains, command by command: an order, a search and an emergency, from the authority's signature
 # to the answer. In the checked-out repository, while `bailiwick dev` runs in a terminal of its own:
 #
 #   bash deploy/local/orders.sh

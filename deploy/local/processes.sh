@@ -1,4 +1,4 @@
-# Sourced by the commands of docs/operations.md: starts and stops a cluster's processes on one machine. In production
+# Sourced by the commands of docs/start/practice-cluster.md: starts and stops a cluster's processes on one machine. In production
 # systemd or Kubernetes does.
 
 start() { # VERB ID

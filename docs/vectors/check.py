@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A second implementation of suite 1, to check the test vectors against (docs/cryptography.md).
+"""A second implementation of suite 1, to check the test vectors against (docs/explanation/cryptography.md).
 
 It was written from the specification and shares no code with the project: Python's standard library
 only, with AES, GCM and Ed25519 written out below. From the secrets in the vectors it recomputes the

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Checks what passkeys signed, with Python's standard library.
 
-Written from docs/cryptography.md section 7 and Web Authentication Level 3; it shares no code with the project but the
+Written from docs/explanation/cryptography.md section 7 and Web Authentication Level 3; it shares no code with the project but the
 encoding and the signatures of check.py and check_log.py beside it. check_receipt.py calls it for decisions and statements.
 
     python3 docs/vectors/check_passkey.py [docs/vectors/passkey.json]

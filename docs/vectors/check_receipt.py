@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Verifies a receipt (`bailiwick receipt create`) or an opened request (`bailiwick log open`) with Python's standard library.
 
-Written from docs/cryptography.md; it shares no code with the project but the encoding and the signatures of check.py and
+Written from docs/explanation/cryptography.md; it shares no code with the project but the encoding and the signatures of check.py and
 check_log.py beside it. Each leaf must lead to its two commitments and those to the cosigned checkpoint, the request's
 excerpt to the request's id, and each signature to the key that stands beside it, or of a member that the policy knows. A
 subject's receipt has neither excerpt nor releases: they tell of the recipient.

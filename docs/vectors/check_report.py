@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Counts a quarterly report again from the leaves that it opens, with Python's standard library.
 
-Written from docs/cryptography.md section 13 and docs/transparency.md; it shares no code with the project but the encoding of
+Written from docs/explanation/cryptography.md section 13 and docs/auditors/reports.md; it shares no code with the project but the encoding of
 check.py and the signatures of check_log.py beside it. Of each log it recomputes the commitments, the tree and every number
 of `report.csv` and `short.csv`, and names the first cell that is another one.
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """A second implementation of roster updates, erasure, hold and order, to check keys_and_time.json against.
 
-Written from docs/cryptography.md sections 7, 10 and 11; the primitives are those of check.py beside it.
+Written from docs/explanation/cryptography.md sections 7, 10 and 11; the primitives are those of check.py beside it.
 Encodings, digests, contexts and capsules are recomputed from the fields and secrets, signatures are
 verified. HPKE is skipped, as in check.py: its contexts and plaintexts are checked. The session's keys
 come from suite1.json, which is of the same world.

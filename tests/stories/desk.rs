@@ -585,11 +585,23 @@ async fn long_queue(cluster: &Running) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Every call that docs/api.md mentions exists, and its JSON examples are valid records.
-/// `bailiwick openapi` lists the remaining calls.
+/// Every call that the pages on the HTTP APIs mention exists, and their JSON examples are valid
+/// records. `bailiwick openapi` lists the remaining calls.
 #[test]
 fn api_page_mentions_only_existing_calls_and_fields() -> anyhow::Result<()> {
-    let page = page("docs/api.md")?;
+    let pages = [
+        "backends/store-records",
+        "backends/log-shippers",
+        "backends/phone-numbers",
+        "backends/delete-an-account",
+        "backends/import",
+        "reference/desk-api",
+        "reference/http-errors",
+    ];
+    let page: String = pages
+        .iter()
+        .map(|name| page(&format!("docs/{name}.md")))
+        .collect::<anyhow::Result<_>>()?;
     let documents = [bailiwick_edge::openapi(), bailiwick_desk::openapi()];
     let calls: Vec<(&str, &str)> = page
         .split('`')
@@ -602,7 +614,7 @@ fn api_page_mentions_only_existing_calls_and_fields() -> anyhow::Result<()> {
         let is_it = |document: &Value| !document["paths"][path][name.as_str()].is_null();
         ensure!(
             documents.iter().any(is_it),
-            "docs/api.md: there is no {method} {path}"
+            "the manual mentions {method} {path}, which does not exist"
         );
     }
     let (_, examples) = page.split_once("```json\n").context("examples")?;

@@ -489,7 +489,13 @@ fn pages_name_metrics_that_exist() -> anyhow::Result<()> {
     let mut known = promised_names();
     known.extend(PROMETHEUS_BUILT_INS);
     let mut named = 0;
-    for page in ["docs/metrics.md", "docs/runbooks.md", "docs/operations.md"] {
+    for page in [
+        "docs/reference/metrics.md",
+        "docs/runbooks.md",
+        "docs/operators/status.md",
+        "docs/operators/replace-a-vault.md",
+        "docs/operators/wrong-clock.md",
+    ] {
         let words = words(&text(page)?);
         let unknown: Vec<_> = words
             .iter()

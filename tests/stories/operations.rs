@@ -1,18 +1,18 @@
-//! Tests that docs/operations.md is accurate. The `sh` blocks of its practice cluster are run on
-//! the loopback interface, and the story `install` runs its other commands. Every log message that it
-//! explains must exist in the code.
+//! Tests that the operators' guides are accurate. The `sh` blocks of the practice cluster are run on
+//! the loopback interface, and the story `install` runs the other commands. Every log message that
+//! they explain must exist in the code.
 
 use std::path::Path;
 
-use anyhow::{Context, ensure};
+use anyhow::ensure;
 use bailiwick_tests::pages::{page, repository};
-
-const PAGE: &str = "docs/operations.md";
 
 #[cfg(feature = "tools")]
 #[test]
 fn every_command_of_the_page_works() -> anyhow::Result<()> {
     use std::process::{Command, Stdio};
+
+    use anyhow::Context;
 
     for tool in ["openssl", "curl"] {
         Command::new(tool)
@@ -22,18 +22,16 @@ fn every_command_of_the_page_works() -> anyhow::Result<()> {
             .status()
             .with_context(|| format!("{tool} is not there: apt-get install {tool}"))?;
     }
-    bailiwick_tests::pages::run(PAGE, env!("CARGO_BIN_EXE_bailiwick-process"), &[])
+    let page = "docs/start/practice-cluster.md";
+    bailiwick_tests::pages::run(page, env!("CARGO_BIN_EXE_bailiwick-process"), &[])
 }
 
 /// Checks the first column of the table *Why a service stops*, which operators will search for in
 /// their logs.
 #[test]
 fn every_log_line_that_is_explained_exists() -> anyhow::Result<()> {
-    let page = page(PAGE)?;
+    let page = page("docs/operators/service-stops.md")?;
     let phrases: Vec<_> = page
-        .split("## Why a service stops")
-        .nth(1)
-        .context("the section")?
         .lines()
         .filter(|line| line.starts_with("| `"))
         .filter_map(|line| line.split('`').nth(1))

@@ -1,4 +1,4 @@
-//! Tests what a backend does over HTTP: the first calls of docs/api.md, the answers of
+//! Tests what a backend does over HTTP: the first calls of docs/backends/store-records.md, the answers of
 //! `POST /v1/ingest`, and a real syslog-ng with the sample configuration.
 
 mod moves;
@@ -69,7 +69,7 @@ fn run(folder: &Path, program: &str, arguments: &[&str]) -> anyhow::Result<Strin
 /// Runs the page's examples for curl and Python, and compares their answers with the page's.
 fn first_calls(cluster: &Running) -> anyhow::Result<()> {
     let port = cluster.stage.layout.ports().edge();
-    let page = page("docs/api.md")?
+    let page = page("docs/backends/store-records.md")?
         .replace("127.0.0.1:7400", &format!("127.0.0.1:{port}"))
         .replace("bailiwick-dev/", "./");
     let block = |language: &str| {

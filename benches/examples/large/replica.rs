@@ -1,5 +1,5 @@
 //! Destroys one replica of a large group together with its disk, and replaces it with a new vault
-//! while records keep arriving, following docs/operations.md. The first replacement is as fast as
+//! while records keep arriving, following docs/operators/replace-a-vault.md. The first replacement is as fast as
 //! the other vaults, and the second is ten times slower.
 //!
 //! Before that, it takes the measurements of [`crate::at_rest`].

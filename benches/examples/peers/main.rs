@@ -5,7 +5,7 @@
 //! ```
 //! The program starts all three on the loopback interface, lets them take turns at each job, prints
 //! the results as Markdown tables, and stops them again. It needs Linux, and the packages of
-//! PostgreSQL and etcd. docs/benchmarks.md describes the method.
+//! PostgreSQL and etcd. docs/explanation/benchmarks.md describes the method.
 
 mod backend;
 mod bailiwick;

@@ -1,4 +1,4 @@
-//! Prints the results as Markdown tables, in the form that docs/benchmarks.md uses.
+//! Prints the results as Markdown tables, in the form that docs/explanation/benchmarks.md uses.
 #![allow(clippy::print_stdout, reason = "a measurement prints its figures")]
 
 use std::path::Path;

@@ -1,5 +1,5 @@
 //! States that an account confirmed a phone number again, which a look-up in the other
-//! jurisdictions has shown (docs/cryptography.md section 15).
+//! jurisdictions has shown (docs/explanation/cryptography.md section 15).
 //!
 //! The look-up proves only the minute of that confirmation. The sentences therefore never say that
 //! the earlier number ended then or lasted until then, and they name no jurisdiction.

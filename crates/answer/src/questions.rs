@@ -1,5 +1,5 @@
 //! The questions to ask an authority when a rule needs information that only the authority can
-//! supply (docs/legal-process.md, "Rules").
+//! supply (docs/reference/legal-process.md, "Rules").
 //!
 //! Rules that wait for the provider's own staff, for example for a call-back, have no question.
 

@@ -1,4 +1,4 @@
-//! The look-up of the minutes in which accounts confirmed phone numbers (docs/cryptography.md
+//! The look-up of the minutes in which accounts confirmed phone numbers (docs/explanation/cryptography.md
 //! section 15).
 
 use bailiwick_types::{Minute, ShardId, SubjectPseudonym};

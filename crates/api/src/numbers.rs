@@ -1,4 +1,4 @@
-//! Messages that track which phone number an account had at which time (docs/cryptography.md
+//! Messages that track which phone number an account had at which time (docs/explanation/cryptography.md
 //! section 15). Edges and recipients send them to vaults.
 
 use bailiwick_envelope::request::DisclosureRequest;

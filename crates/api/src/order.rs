@@ -1,5 +1,5 @@
 //! Messages about the order behind a request. Approvers read and assess the order, people sign
-//! statements about it, and the rights panel decides on it (docs/legal-process.md). Vaults pass the
+//! statements about it, and the rights panel decides on it (docs/reference/legal-process.md). Vaults pass the
 //! encrypted order on, and cannot decrypt it.
 
 use bailiwick_envelope::assessment::Assessment;

@@ -1,5 +1,5 @@
 //! The message with which the recipient of a search finds the records that contain a phone number
-//! or an IP address (docs/cryptography.md section 14). The edges' messages for search are in
+//! or an IP address (docs/explanation/cryptography.md section 14). The edges' messages for search are in
 //! [`crate::session`].
 
 use bailiwick_envelope::request::DisclosureRequest;

@@ -1,4 +1,4 @@
-//! Generates a service's configuration, or a person's profile, from a bundle. docs/configuration.md
+//! Generates a service's configuration, or a person's profile, from a bundle. docs/reference/configuration.md
 //! describes the keys.
 
 use std::collections::BTreeMap;

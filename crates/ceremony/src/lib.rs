@@ -1,5 +1,5 @@
 //! The set-up of a cluster by two organisations that do not trust each other. It follows
-//! docs/cryptography.md section 18, and docs/install.md shows the commands.
+//! docs/explanation/cryptography.md section 18, and docs/install.md shows the commands.
 //!
 //! ```text
 //! card     a host's or person's public keys, signed by its owner       -> its own organisation

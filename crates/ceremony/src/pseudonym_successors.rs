@@ -1,4 +1,4 @@
-//! Gives pseudonym keys successors (docs/cryptography.md section 20). A roster lists them in order, and
+//! Gives pseudonym keys successors (docs/explanation/cryptography.md section 20). A roster lists them in order, and
 //! never drops or changes one, because records may be stored under each.
 
 use std::time::Duration;

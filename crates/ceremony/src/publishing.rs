@@ -1,4 +1,4 @@
-//! Lets a machine confirm that its bundle is its organisation's newest. docs/publishing.md describes
+//! Lets a machine confirm that its bundle is its organisation's newest. docs/operators/publishing.md describes
 //! the setting.
 //!
 //! Once an organisation has turned publishing on, the number of each of its revocation lists states

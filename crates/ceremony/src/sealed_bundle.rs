@@ -1,5 +1,5 @@
 //! A bundle in the form in which the vaults pass it on: encrypted to its organisation's members, and
-//! cut into parts. It follows docs/cryptography.md section 18.
+//! cut into parts. It follows docs/explanation/cryptography.md section 18.
 //!
 //! ```text
 //! content  = ephemeral key 32 | count 4 | count x (locator 32 | masked seed 32) | HPKE(seed, bundle)

@@ -36,7 +36,7 @@ impl OwnFiles {
 /// The settings with which a new organisation starts.
 pub const DEFAULT_SETTINGS: &str = "\
 # This organisation's own limits, which go into its trust file. The other organisation cannot change them.
-# docs/trust-files.md explains the keys. A table such as [FR.budget] replaces a key for one jurisdiction.
+# docs/reference/trust-files.md explains the keys. A table such as [FR.budget] replaces a key for one jurisdiction.
 # A table such as [backup.eu] turns on the backups of a region's vaults: see docs/backup.md.
 # docs/install.md explains the tables [metrics], [console] and [public], which a production cluster needs too.
 # After a change, run `bailiwick org renew` and copy the new bundle to your machines.

@@ -2,7 +2,7 @@
 //!
 //! The layout is the word of the home group's leader. A false one cannot misplace a record or shorten a
 //! disclosure: a group refuses another group's subjects, and approvers know the layout from the log. It can
-//! misdirect a look-up or an erasure (docs/threat-model.md, "A leader that lies").
+//! misdirect a look-up or an erasure (docs/explanation/threat-model.md, "A leader that lies").
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock, Weak};

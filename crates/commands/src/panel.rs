@@ -35,7 +35,7 @@ pub enum PanelVerb {
         /// Options of all decisions.
         #[command(flatten)]
         review: ReviewOptions,
-        /// The refusal's code, such as `political_offence`; see docs/legal-process.md.
+        /// The refusal's code, such as `political_offence`; see docs/reference/legal-process.md.
         #[arg(long)]
         code: String,
     },

@@ -69,7 +69,7 @@ pub fn check_exit<E: Into<anyhow::Error>>(
             kind,
             format!("the {what} has stopped"),
             format!("{error:#}"),
-            "read the log lines before this one; docs/operations.md lists the causes",
+            "read the log lines before this one; docs/operators/service-stops.md lists the causes",
         )
     })
 }

@@ -13,7 +13,7 @@
 //! The console holds none of the approver's keys and decides nothing. Every passkey signature is
 //! verified by the approver, by the vaults and by all other approvers. A dishonest console could
 //! display one decision and have another signed. It runs on the approver's own machine, so the
-//! threat model treats that as misbehaviour by the approver (see docs/threat-model.md).
+//! threat model treats that as misbehaviour by the approver (see docs/explanation/threat-model.md).
 //!
 //! The rules for a case are in `bailiwick-policy`, and the approver's API is in
 //! `bailiwick_api::console`.

@@ -3,7 +3,7 @@
 //! decisions that people signed on their own devices. The desk makes no decisions, and every
 //! approver checks its input independently.
 //!
-//! The `routes` module has the table of all calls, and docs/api.md describes them.
+//! The `routes` module has the table of all calls, and docs/reference/desk-api.md describes them.
 
 mod access;
 mod accounts;

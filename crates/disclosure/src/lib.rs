@@ -1,4 +1,4 @@
-//! The checks that an approver must make before it releases its shares (docs/cryptography.md
+//! The checks that an approver must make before it releases its shares (docs/explanation/cryptography.md
 //! section 8). In this crate an approver is usually called a *member* of its committee, its shares
 //! are its *values*, and a signed, encrypted message with values is a *partial*.
 //!

@@ -1,5 +1,5 @@
 //! Limits what a backend learns by sending guesses of a stored number or address
-//! (docs/threat-model.md, "A stolen backend certificate").
+//! (docs/explanation/threat-model.md, "A stolen backend certificate").
 //!
 //! `duplicate` confirms a guess, and so does a derived id that later gives `conflict`. An honest
 //! backend sends only a few values for one account and instant, however often it repeats them, and

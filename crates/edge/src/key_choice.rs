@@ -1,4 +1,4 @@
-//! Chooses the pseudonym key under which each event is stored (docs/cryptography.md section 20).
+//! Chooses the pseudonym key under which each event is stored (docs/explanation/cryptography.md section 20).
 //!
 //! An address goes under the newest key that had started when it was seen. A phone number or an ending
 //! stays with the account's earlier numbers, if it has any. Their history then remains in one piece,

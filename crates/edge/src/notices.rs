@@ -1,5 +1,5 @@
 //! Makes a new phone number end the account's old one in its other *places* within the same
-//! jurisdiction: the other letter case of a UUID, and the other pseudonym keys (docs/cryptography.md
+//! jurisdiction: the other letter case of a UUID, and the other pseudonym keys (docs/explanation/cryptography.md
 //! section 15). No other jurisdiction hears of the number.
 //!
 //! ```text

@@ -1,5 +1,5 @@
 //! The canonical binary encoding of all signed and hashed objects, written `E(a, b, ..)` in
-//! docs/cryptography.md section 3.
+//! docs/explanation/cryptography.md section 3.
 //!
 //! ```text
 //! field  := length u32 big-endian | bytes

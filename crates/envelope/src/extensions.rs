@@ -1,4 +1,4 @@
-//! The list of tagged extensions that a request or a list of signers can have (docs/cryptography.md
+//! The list of tagged extensions that a request or a list of signers can have (docs/explanation/cryptography.md
 //! section 3). A fact that a released format has no field for gets a tag here.
 //!
 //! ```text

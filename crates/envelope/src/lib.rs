@@ -2,7 +2,7 @@
 //! requests, approvals and leaves of the audit log, each with its verification.
 //!
 //! The crate also has their canonical encoding, the domain separation tags, and the forms in which
-//! vaults present these objects together ([`evidence`], [`case`]). It follows docs/cryptography.md
+//! vaults present these objects together ([`evidence`], [`case`]). It follows docs/explanation/cryptography.md
 //! sections 3 to 8, 10 and 11. In this crate an approver is often called a member, and its
 //! committee is called its role.
 //!

@@ -1,4 +1,4 @@
-//! All domain separation tags (docs/cryptography.md section 3). Hashes, signatures, MACs and HPKE
+//! All domain separation tags (docs/explanation/cryptography.md section 3). Hashes, signatures, MACs and HPKE
 //! contexts each have their own tag type, so a tag of one kind cannot be used for another.
 
 use bailiwick_types::Digest;

@@ -1,5 +1,5 @@
 //! The findings that a clerk checks before an order can be assessed. They may identify the subject,
-//! so they are encrypted to each approver together with the order (docs/cryptography.md section 7).
+//! so they are encrypted to each approver together with the order (docs/explanation/cryptography.md section 7).
 //!
 //! ```text
 //! findings = E([point], dual criminality, conflict, protected, [search], arrival, [fit])

@@ -1,4 +1,4 @@
-//! Parses a jurisdiction's policy, and checks requests against its rules (docs/legal-process.md).
+//! Parses a jurisdiction's policy, and checks requests against its rules (docs/reference/legal-process.md).
 //! All functions are pure.
 //!
 //! [`Policy::parse`] reads the TOML file for one jurisdiction and version. [`evaluate`] applies

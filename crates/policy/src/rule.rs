@@ -13,7 +13,7 @@ use crate::vocabulary::words;
 /// Declares the rules. Each rule's doc comment is also the text that `demand` returns at run time.
 macro_rules! rules {
     ($(#[doc = $demand:literal] $rule:ident = $number:literal,)+) => {
-        /// A rule of docs/legal-process.md.
+        /// A rule of docs/reference/legal-process.md.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
         #[repr(u8)]
         pub enum RuleId {
@@ -24,7 +24,7 @@ macro_rules! rules {
             /// All rules, in order.
             pub const ALL: [Self; 30] = [$(Self::$rule),+];
 
-            /// Returns the rule's id as written in docs/legal-process.md.
+            /// Returns the rule's id as written in docs/reference/legal-process.md.
             pub fn as_str(self) -> &'static str {
                 match self {
                     $(Self::$rule => stringify!($rule),)+

@@ -1,4 +1,4 @@
-//! The quarterly transparency report (docs/transparency.md), as pure functions. This crate opens a
+//! The quarterly transparency report (docs/auditors/reports.md), as pure functions. This crate opens a
 //! quarter's leaves, counts them, builds tables from the counts, and renders the published files.
 //!
 //! ```text

@@ -66,7 +66,7 @@ impl fmt::Display for Cell {
     }
 }
 
-/// A policy's rule for displaying counts (`[report]`, docs/legal-process.md).
+/// A policy's rule for displaying counts (`[report]`, docs/reference/legal-process.md).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct DisplayRule {

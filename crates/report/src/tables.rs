@@ -20,7 +20,7 @@ pub(crate) const WORDS: [&str; 3] = ["refused_by_code", "value_kind", "log_root"
 /// The suffix of the period in a report that was made before the quarter ended.
 const UNFINISHED: &str = "unfinished";
 
-/// The columns of the whole report, in order. docs/transparency.md says what each counts.
+/// The columns of the whole report, in order. docs/auditors/reports.md says what each counts.
 pub const COLUMNS: [&str; 38] = [
     "period",
     "custody",

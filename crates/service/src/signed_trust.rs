@@ -6,7 +6,7 @@
 //! ```
 //!
 //! The organisation's key signs the version and the SHA-256 digest of everything after that line
-//! (docs/cryptography.md section 17).
+//! (docs/explanation/cryptography.md section 17).
 
 use bailiwick_envelope::{Encoder, IdentityKey, Signature, SignatureTag, SigningKey, sha256};
 use bailiwick_types::digest::parse_hex;

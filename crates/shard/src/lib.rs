@@ -1,6 +1,6 @@
 //! The state machines that vaults replicate with Raft: a jurisdiction's shard, which has its
 //! records, requests and audit log, and the cluster's [`directory`]. They follow
-//! docs/cryptography.md sections 4 to 8.
+//! docs/explanation/cryptography.md sections 4 to 8.
 //!
 //! Applying a command is deterministic. It reads only the group's own store, the leader's timestamp
 //! and the command. Replicas therefore agree byte for byte, and a snapshot plus the commands after

@@ -11,7 +11,7 @@
 //! - [`backup`]: a snapshot with a readable header and an overall digest, for storing elsewhere.
 //!
 //! This crate knows nothing about Raft, keys or records, and treats payloads as bytes.
-//! docs/lessons.md describes the pitfalls that other systems ran into.
+//! docs/internals/lessons.md describes the pitfalls that other systems ran into.
 
 #[macro_use]
 mod planted;

@@ -1,5 +1,5 @@
 //! Determines who is at fault when an approver's share of a record differs from the shares that
-//! opened it: the approver or the edge (docs/cryptography.md section 9).
+//! opened it: the approver or the edge (docs/explanation/cryptography.md section 9).
 //!
 //! An approver reveals one session key to an auditor. The auditor checks it against the commitment
 //! in the session header, and recomputes the disputed share. This module has both steps. It does

@@ -1,4 +1,4 @@
-//! Seals and opens capsules (docs/cryptography.md section 11). A capsule stores an approver's
+//! Seals and opens capsules (docs/explanation/cryptography.md section 11). A capsule stores an approver's
 //! shares of one held record, encrypted under the approver's own key for the hold. The record can
 //! then still be disclosed after the keys of its period are destroyed.
 //!
@@ -151,7 +151,7 @@ fn seal(key: &HoldKey, place: CapsulePlace, values: &RecordValues) -> Capsule {
 ///
 /// # Security
 /// Only the release procedure in `bailiwick-disclosure` may call this, after all checks of
-/// docs/cryptography.md section 8 have passed for a request with its own quorum certificate.
+/// docs/explanation/cryptography.md section 8 have passed for a request with its own quorum certificate.
 pub fn open_capsule(
     hold_key: &HoldKey,
     place: &CapsulePlace,

@@ -1,4 +1,4 @@
-//! Seals and opens the files attached to an order (docs/cryptography.md section 10). Their key is
+//! Seals and opens the files attached to an order (docs/explanation/cryptography.md section 10). Their key is
 //! derived from the order's document, so the members' reviewers can read them but the vaults that
 //! store them cannot.
 

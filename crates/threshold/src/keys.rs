@@ -1,5 +1,5 @@
 //! The values derived from a session key: its commitment, its ratchet chain, the block keys and the
-//! search key (docs/cryptography.md sections 5 and 6).
+//! search key (docs/explanation/cryptography.md sections 5 and 6).
 //!
 //! ```text
 //! z   = H("ctx", kid, nonce, R, A)            R and A are 0 for kap_rho

@@ -1,5 +1,5 @@
 //! Bailiwick's threshold encryption: sessions, the key ratchet, sealing, a member's values, and
-//! opening. It follows docs/cryptography.md sections 3 to 11. The construction has been neither
+//! opening. It follows docs/explanation/cryptography.md sections 3 to 11. The construction has been neither
 //! proven nor audited.
 //!
 //! This crate is pure. It uses no clock, socket or source of randomness, and takes `now` and `rng`

@@ -1,4 +1,4 @@
-//! A member's side of the construction (docs/cryptography.md sections 5, 6 and 8): opening and
+//! A member's side of the construction (docs/explanation/cryptography.md sections 5, 6 and 8): opening and
 //! checking its part of a session, acknowledging the session, and computing its values for
 //! individual records.
 //!
@@ -158,7 +158,7 @@ pub fn open_part(
 }
 
 /// Decrypts a part that is stored outside the header, such as one that a successor assembled by
-/// re-supply and sealed to itself (docs/cryptography.md section 10). The keys are still checked
+/// re-supply and sealed to itself (docs/explanation/cryptography.md section 10). The keys are still checked
 /// against the header's commitments.
 ///
 /// # Errors

@@ -1,5 +1,5 @@
 //! The recipient's side of the construction, which combines the members' partials to open records
-//! (docs/cryptography.md section 9).
+//! (docs/explanation/cryptography.md section 9).
 //!
 //! The caller fetches the partials, and asks more members if needed.
 

@@ -1,4 +1,4 @@
-//! Seals and opens partials (docs/cryptography.md section 8). A member signs a partial and seals it
+//! Seals and opens partials (docs/explanation/cryptography.md section 8). A member signs a partial and seals it
 //! to the recipient, who decrypts and verifies it.
 //!
 //! ```text

@@ -1,4 +1,4 @@
-//! Re-supplies the keys of old sessions to the successor of a slot (docs/cryptography.md section
+//! Re-supplies the keys of old sessions to the successor of a slot (docs/explanation/cryptography.md section
 //! 10). A holder seals its keys to the successor and signs the message. The successor checks each
 //! key against the header's commitments.
 //!

@@ -1,4 +1,4 @@
-//! Seals records under a block's keys (docs/cryptography.md section 6). This is the hot path of
+//! Seals records under a block's keys (docs/explanation/cryptography.md section 6). This is the hot path of
 //! writing.
 //!
 //! ```text

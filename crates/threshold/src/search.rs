@@ -1,4 +1,4 @@
-//! Computes search tokens (docs/cryptography.md section 14). An edge stores a token with each
+//! Computes search tokens (docs/explanation/cryptography.md section 14). An edge stores a token with each
 //! record. The recipient of a search recomputes the same tokens from the committees' values, to
 //! find the subjects who used a phone number or an IP address.
 //!

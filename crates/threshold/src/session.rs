@@ -1,4 +1,4 @@
-//! An edge's side of the construction (docs/cryptography.md sections 5 and 6). It opens a session
+//! An edge's side of the construction (docs/explanation/cryptography.md sections 5 and 6). It opens a session
 //! and seals blocks of records, erasing each block's keys as it goes.
 //!
 //! The client and the node send headers and blocks, wait for acknowledgements, and open the next
@@ -123,7 +123,7 @@ struct DealtKey {
 /// Opens a session: generates its keys, encrypts each member's part, and signs the header.
 ///
 /// The session keys `kap` and the chain roots are erased before this returns, as
-/// docs/cryptography.md section 5 requires. The caller must commit the header to the shard before
+/// docs/explanation/cryptography.md section 5 requires. The caller must commit the header to the shard before
 /// it acknowledges any record of the session.
 ///
 /// # Errors
@@ -137,7 +137,7 @@ pub fn open_session(
 }
 
 /// Opens a session like [`open_session`], and also keeps the keys for search tokens. Use it if the
-/// jurisdiction allows searches by phone number or IP address (docs/cryptography.md section 14).
+/// jurisdiction allows searches by phone number or IP address (docs/explanation/cryptography.md section 14).
 ///
 /// # Errors
 /// The same as for [`open_session`].
@@ -261,7 +261,7 @@ pub(crate) fn part_info(body_hash: &Digest, role: Role, slot: Slot) -> Vec<u8> {
 }
 
 /// The key ratchet of a session. On entering block `b`, it derives the block keys and the next
-/// chain keys, and erases `ch(b)` (docs/cryptography.md section 6).
+/// chain keys, and erases `ch(b)` (docs/explanation/cryptography.md section 6).
 struct Ratchet {
     /// The keys `ch(b+1)` from which the next block's keys are derived: one for each session key in
     /// canonical order, followed by the one for blinding the commitments to plaintexts.
@@ -534,7 +534,7 @@ impl Sealer {
     }
 
     /// Advances to the next block. This erases the sealed block's keys before the block is sent
-    /// (docs/cryptography.md section 6).
+    /// (docs/explanation/cryptography.md section 6).
     fn leave_block(&mut self, manifest: &BatchManifest) {
         self.previous = manifest.hash();
         self.next_block += 1;

@@ -1,5 +1,5 @@
 //! Finds the approvers whose shares open one record, even if others sent wrong shares
-//! (docs/cryptography.md section 9).
+//! (docs/explanation/cryptography.md section 9).
 //!
 //! It tries pairs of quorums, one from each committee, among the approvers that answered. There are
 //! at most 35 x 35 pairs, and the last successful pair is tried first. For each pair it derives the

@@ -1,4 +1,4 @@
-//! The successors of a pseudonym key (docs/cryptography.md section 20).
+//! The successors of a pseudonym key (docs/explanation/cryptography.md section 20).
 //!
 //! ```text
 //! alias = AES-256(HMAC-SHA256(successor, "alias"), first pseudonym)

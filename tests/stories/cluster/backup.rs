@@ -1,4 +1,4 @@
-//! Tests backup and disaster recovery by running every command block of docs/hand-written.md against real
+//! Tests backup and disaster recovery by running every command block of docs/operators/hand-written.md against real
 //! processes whose disks are destroyed. The restore command and the approvers must both refuse
 //! unsafe restores.
 

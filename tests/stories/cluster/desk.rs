@@ -1,4 +1,4 @@
-//! Helpers for the backup tests: an operator's shell that runs the commands of docs/hand-written.md as
+//! Helpers for the backup tests: an operator's shell that runs the commands of docs/operators/hand-written.md as
 //! written, functions that destroy disks and restore vaults, and checks of the restored data.
 
 use std::collections::BTreeMap;
@@ -22,10 +22,10 @@ pub(crate) const QUORUMS: [&str; 4] = ["anna", "ben", "dora", "emil"];
 /// The timeout for a restored cluster to elect leaders, cosign and accept records again.
 pub(crate) const RETURN: Duration = Duration::from_secs(60);
 
-/// Returns the commands of the named block in docs/hand-written.md. If the page has only a block
+/// Returns the commands of the named block in docs/operators/hand-written.md. If the page has only a block
 /// `NAME-plan`, this returns it with `--yes` in place of `--dry-run`, as the page instructs.
 pub(crate) fn block(name: &str) -> anyhow::Result<String> {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/hand-written.md");
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/operators/hand-written.md");
     let text = std::fs::read_to_string(path)?;
     let find = |name: &str| {
         let (_, rest) = text.split_once(&format!("```sh {name}\n"))?;
@@ -37,7 +37,7 @@ pub(crate) fn block(name: &str) -> anyhow::Result<String> {
             let plan = find(&format!("{name}-plan"));
             plan.map(|plan| plan.replace("--dry-run", "--yes"))
         })
-        .with_context(|| format!("docs/hand-written.md has no block {name}"))
+        .with_context(|| format!("docs/operators/hand-written.md has no block {name}"))
 }
 
 /// An operator's shell environment: a working folder, `bailiwick` on the path, and variables.
@@ -84,7 +84,7 @@ impl Desk {
         self.variables.push((name, value.to_string()));
     }
 
-    /// Runs the named block of docs/hand-written.md.
+    /// Runs the named block of docs/operators/hand-written.md.
     pub(crate) fn run(&self, name: &str) -> anyhow::Result<CommandOutput> {
         self.shell(&block(name)?)
     }

@@ -203,7 +203,7 @@ class Host:
 
 
 def read_guide(page):
-    steps, headings, is_inside, indent = [], {2: "Introduction"}, False, ""
+    steps, headings, is_inside, indent = [], {}, False, ""
     for line in (REPOSITORY / "docs" / page).read_text().splitlines():
         if fence := re.match(r"( *)```", line):
             indent = fence[1]
@@ -212,8 +212,9 @@ def read_guide(page):
         if line.startswith("```"):
             is_inside, is_open = line.startswith("```console"), False
         elif not is_inside:
-            if heading := re.match(r"(##+) (.*)", line):
-                headings[len(heading[1])] = heading[2]
+            if heading := re.match(r"(#+) (.*)", line):
+                # The title names the steps that come before the first section.
+                headings[max(2, len(heading[1]))] = heading[2]
         elif prompt:
             hosts = [name for pattern in prompt[1].split(",") for name in (fnmatch.filter(NAMES, pattern) if "*" in pattern else [pattern])]
             require(hosts, f"unknown hosts: {line}")

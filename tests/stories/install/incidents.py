@@ -12,7 +12,10 @@ import tomllib
 import follow
 from follow import HAS_USERS, PEOPLE, SERVERS, SPARES, Host, address, check_owners, order_steps, read_guide, require, wait_for
 
-PAGES = ["runbooks.md", "operations.md", "backup.md", "safeguards.md"]
+# These guides need another set-up, or other tests follow them.
+OTHER_GUIDES = ["hand-written", "invitations", "mail", "publishing", "sizing", "succession"]
+GUIDES = sorted(f"operators/{page.name}" for page in (follow.REPOSITORY / "docs/operators").iterdir() if page.stem not in OTHER_GUIDES)
+PAGES = ["runbooks.md", "backup.md", "reference/signed-commands.md", *GUIDES]
 # follow.py has followed these sections.
 FOLLOWED = ["Rehearse a restore", "Restore all vaults"]
 PERSON = 1000 if HAS_USERS else 0
@@ -75,7 +78,7 @@ class Incidents:
 
 def follow_runbooks(cluster):
     """No alert fires here. Only a replica that differs can be rebuilt, so the story `replicas` runs that command."""
-    for section in [section for section in cluster.sections if section == "Introduction" or section.startswith("alert-")]:
+    for section in [section for section in cluster.sections if section == "Runbooks" or section.startswith("alert-")]:
         commands = " ".join(step.command for step in cluster.sections[section])
         cluster.follow_steps(step for step in cluster.sections.pop(section) if "replicas rebuild" not in step.command)
         if "operator freeze" in commands:
@@ -144,10 +147,9 @@ def follow_thefts(cluster):
     cluster.follow_steps(order_steps(("alice", "+33199001234"), "2027/10"))
 
     cluster.follow("Revoke an edge, an intake service or a recipient")
-    *renewal, declaration = cluster.sections.pop("A stolen certificate")
-    cluster.follow_steps(renewal)
+    cluster.follow("A stolen certificate")
     cluster.check_stores()
-    cluster.follow_steps([declaration])
+    cluster.follow("A stolen backend or edge")
     cluster.run("olga", "bailiwick status | grep 'declared stolen in FR: backend backend-1'")
     # The timer's user can still work in the folder in which root has run all these commands.
     cluster.run("provider", "systemctl start bailiwick-revocations")

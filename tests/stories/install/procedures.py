@@ -16,7 +16,7 @@ def other(organisation):
 
 class Procedures(Installation):
     def pass_time(self, seconds):
-        """Moves the clocks, and runs the daily timers (operations.md)."""
+        """Moves the clocks, and runs the daily timers (operators/keys.md)."""
         # Approvers time their delays from the moment at which they have seen a change under a cosigned checkpoint.
         self.wait_for_cosignatures()
         self.move_clock(seconds)
@@ -43,7 +43,7 @@ class Procedures(Installation):
             self.wait_for_bundles(organisation)
 
     def renew(self, organisation):
-        """operations.md, "Certificate renewal"."""
+        """operators/certificates.md, "Certificate renewal"."""
         self.run(self.admin(organisation), "bailiwick org renew")
         self.hand_out(organisation)
 
@@ -115,7 +115,7 @@ class Procedures(Installation):
         self.complete_change("provider", *self.admit_successor("provider", role, 0), "--start")
 
     def replace_reviewer(self, organisation, slot):
-        """operations.md, "A reviewer leaves"."""
+        """operators/committees.md, "A reviewer leaves"."""
         approver = self.office("approver", organisation)[slot]
         self.complete_change(organisation, *self.admit_successor(organisation, "reviewer", slot, f"--for {approver}"))
 
@@ -124,7 +124,7 @@ class Procedures(Installation):
         self.run(vault, "chown bailiwick /etc/bailiwick/backup.writer")
 
     def replace_vault(self, index, departure):
-        """operations.md, "A vault node's disk is lost"."""
+        """operators/replace-a-vault.md, "A vault node's disk is lost"."""
         if departure == "lost":
             self.destroy(self.office("vault")[index])
         old, new = self.admit_successor("provider", "vault", index, "--region eu", f"--departure {departure}")
@@ -134,7 +134,7 @@ class Procedures(Installation):
         self.repeat(new, "curl --silent --fail-with-body http://127.0.0.1:7421/readyz")
 
     def replace_approver(self, organisation, slot, departure):
-        """operations.md, "An approver is replaced". The successor gets its keys for older records when time passes."""
+        """operators/replace-an-approver.md, "An approver is replaced". The successor gets its keys for older records when time passes."""
         self.finish_handover(organisation)
         role, operator = COMMITTEES[organisation], self.holder("operator")
         if departure == "lost":
@@ -173,7 +173,7 @@ class Procedures(Installation):
             self.disclose()
 
     def replace_organisation_key(self, organisation, old_key):
-        """succession.md. The new key comes with a new certificate authority, on a new administrator's machine. The old key is
+        """operators/succession.md. The new key comes with a new certificate authority, on a new administrator's machine. The old key is
         `kept`, `lost`, or `found` again when it is too late for a veto."""
         old, peer, members = self.admin(organisation), self.admin(other(organisation)), self.members(organisation)
         new, request = self.add_host(organisation, is_admin=True), f"{organisation}.succession"
@@ -218,7 +218,7 @@ class Procedures(Installation):
         self.wait_for_operator()
 
     def pin_new_key(self, organisation, name):
-        """A person who has run no command since the approvers changed first needs the old key's last bundle (succession.md,
+        """A person who has run no command since the approvers changed first needs the old key's last bundle (operators/succession.md,
         "When a machine refuses the successor's bundle")."""
         code, output = self.attempt(name, "bailiwick node join")
         if code:
@@ -228,7 +228,7 @@ class Procedures(Installation):
                 self.run(name, "bailiwick node join")
 
     def undo_late_veto(self, organisation, old):
-        """Lets a late veto reach two approvers, and brings them back (succession.md, "When a machine refuses the successor's bundle")."""
+        """Lets a late veto reach two approvers, and brings them back (operators/succession.md, "When a machine refuses the successor's bundle")."""
         new, peer, bundle = self.admin(organisation), self.admin(other(organisation)), f"{organisation}.bundle"
         approvers = self.office("approver", organisation)[2:]
 
@@ -250,7 +250,7 @@ class Procedures(Installation):
         give(new, bundle)
 
     def replace_pseudonym_key(self):
-        """succession.md, "A new pseudonym key". It ends with a number under the new key."""
+        """operators/succession.md, "A new pseudonym key". It ends with a number under the new key."""
         def starts():
             return [row["starts"] for row in self.status()[1].get("pseudonym_keys", [])]
 
@@ -323,7 +323,7 @@ class Procedures(Installation):
         self.renew(organisation)
 
     def answer_first_order(self):
-        """Stores the oldest number, and keeps the receipt of its disclosure with that day's trust file (transparency.md)."""
+        """Stores the oldest number, and keeps the receipt of its disclosure with that day's trust file (auditors/audit.md)."""
         self.store_number()
         self.wait_until_healthy()
         operator = self.holder("operator")

@@ -1,4 +1,4 @@
-"""Checks on the guide's cluster what docs/publishing.md promises, beyond the guide's own commands."""
+"""Checks on the guide's cluster what docs/operators/publishing.md promises, beyond the guide's own commands."""
 
 import json
 

@@ -1,4 +1,4 @@
-//! Tests the instructions in docs/hand-written.md for replacing a lost approver and, later, a
+//! Tests the instructions in docs/operators/hand-written.md for replacing a lost approver and, later, a
 //! departing reviewer. Both are replaced in every jurisdiction using only the page's trust file
 //! entry and its commands in order. Old records must then open with the successor.
 
@@ -39,7 +39,7 @@ struct Instructions {
 
 impl Instructions {
     fn read() -> anyhow::Result<Self> {
-        let page = page("docs/hand-written.md")?;
+        let page = page("docs/operators/hand-written.md")?;
         let (_, section) = page
             .split_once("\n## An approver is replaced\n")
             .context("the section")?;
@@ -309,7 +309,7 @@ async fn keys_that_ran_out_are_made_again() -> anyhow::Result<()> {
         .iter()
         .find(|row| row["jurisdiction"] == "FR");
     ensure!(french.context("FR")?["keys_until"] == "no keys", "{listed}");
-    let command = page("docs/hand-written.md")?
+    let command = page("docs/operators/hand-written.md")?
         .lines()
         .find(|line| line.starts_with("bailiwick key rotate"))
         .context("a command")?

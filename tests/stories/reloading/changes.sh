@@ -1,4 +1,4 @@
-# Adds a desk, a jurisdiction and an edge to the practice cluster of docs/operations.md, removes the first edge as stolen,
+# Adds a desk, a jurisdiction and an edge to the practice cluster of docs/start/practice-cluster.md, removes the first edge as stolen,
 # and restores the provider's folder from before that.
 export SOURCE=$PWD BAILIWICK_TRUST_DOMAIN=bailiwick.example
 # Sessions end at midnight, and that of the first record must last until the theft.

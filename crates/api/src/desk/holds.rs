@@ -70,7 +70,7 @@ shapes! {
         pub id: HoldId,
         /// The custody jurisdiction.
         pub jurisdiction: Jurisdiction,
-        /// The hold's phase; see docs/legal-process.md.
+        /// The hold's phase; see docs/reference/legal-process.md.
         pub state: String,
         /// The authority that asked for the hold, or the desk if the case is the platform's own.
         pub authority: Name,

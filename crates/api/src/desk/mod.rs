@@ -1,6 +1,6 @@
 //! The JSON types of the intake desk's HTTP API. Callers use it to enter an authority's order as a
 //! request, to list the requests that wait for people, and to submit decisions that people signed
-//! on their own devices. The API uses mutual TLS, and docs/api.md lists its calls.
+//! on their own devices. The API uses mutual TLS, and docs/reference/desk-api.md lists its calls.
 //!
 //! Signed objects are sent as their canonical bytes in hexadecimal. The desk cannot alter them, so
 //! signers do not have to trust it.
@@ -201,7 +201,7 @@ shapes! {
         /// SHA-256 of each file that came with the order.
         #[serde(default)]
         pub attachments: Vec<Digest>,
-        /// The facts that the clerk has checked, as JSON text (see docs/legal-process.md). An
+        /// The facts that the clerk has checked, as JSON text (see docs/reference/legal-process.md). An
         /// omitted fact counts as not checked.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub findings: Option<String>,
@@ -315,7 +315,7 @@ shapes! {
         pub released: Vec<Seat>,
         /// The approvers that did not release their shares, each with its reason.
         pub not_released: Vec<MemberWords>,
-        /// The refusal code, if the request was refused; see docs/legal-process.md.
+        /// The refusal code, if the request was refused; see docs/reference/legal-process.md.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub refusal: Option<String>,
         /// Whether approvers refused the request because of a mistake in entering it, and not

@@ -1,4 +1,4 @@
-//! Destroys an approver's private keys when they are due (docs/cryptography.md section 11). The log
+//! Destroys an approver's private keys when they are due (docs/explanation/cryptography.md section 11). The log
 //! must say that a key period is due, and a second voter must have closed the period in the same
 //! way. The approver then logs its intent, destroys the keys, and attests that it has done so.
 //!

@@ -1,4 +1,4 @@
-//! Makes and destroys the capsules of held records (docs/cryptography.md section 11). Before a
+//! Makes and destroys the capsules of held records (docs/explanation/cryptography.md section 11). Before a
 //! closed period's keys are destroyed, the approver verifies each hold's records as it would for a
 //! release. It encrypts its shares of them under a separate key, and logs a statement that it has
 //! done so. It destroys the capsules when the log closes the period again without the hold.

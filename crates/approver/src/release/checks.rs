@@ -1,5 +1,5 @@
 //! Runs the checks that an approver makes before it logs its intent to release
-//! (docs/cryptography.md section 8, steps 1 to 8). The checks are in `bailiwick-disclosure`, and
+//! (docs/explanation/cryptography.md section 8, steps 1 to 8). The checks are in `bailiwick-disclosure`, and
 //! this module only fetches their inputs in the right order.
 
 use bailiwick_api::evidence::{Evidence, PAGE_RECORDS, ReadEvidence};
@@ -145,7 +145,7 @@ impl JurisdictionFollower {
         }
     }
 
-    /// Runs checks 1 to 7 of docs/cryptography.md section 8, and prepares the intent to release.
+    /// Runs checks 1 to 7 of docs/explanation/cryptography.md section 8, and prepares the intent to release.
     async fn check_against_basis(
         &mut self,
         link: &Link,

@@ -1,5 +1,5 @@
 //! Finds out whether an order's accounts confirmed a phone number in another jurisdiction
-//! (docs/cryptography.md section 15).
+//! (docs/explanation/cryptography.md section 15).
 //!
 //! A jurisdiction hears of a move only if the backend names it as the former custody. Otherwise the
 //! old number has no end there, so each order asks. Intake asks about the accounts that the order

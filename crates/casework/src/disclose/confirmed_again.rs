@@ -1,5 +1,5 @@
 //! Applies an account's confirmations in other jurisdictions to its opened records
-//! (docs/cryptography.md section 15).
+//! (docs/explanation/cryptography.md section 15).
 //!
 //! ```text
 //! here         A               A              the vault reports one span without an end

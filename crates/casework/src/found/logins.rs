@@ -1,5 +1,5 @@
 //! Compares the logins that a search found with the ports and times in an order, before any record
-//! is opened (docs/cryptography.md section 14).
+//! is opened (docs/explanation/cryptography.md section 14).
 //!
 //! For each use of an address, the accounts with the best [`Fit`] count. A login that was stored
 //! after the order, or may be forged, counts only if no other fits.

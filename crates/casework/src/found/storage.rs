@@ -1,5 +1,5 @@
 //! Notes when the records that a search found were stored, so that a record from after the order or
-//! from a theft never displaces another (docs/cryptography.md section 14).
+//! from a theft never displaces another (docs/explanation/cryptography.md section 14).
 
 use bailiwick_client::search::SearchResult;
 use bailiwick_envelope::search::FoundRecord;

@@ -8,7 +8,7 @@
 //! A new key counts if the other organisation and the old key have consented. If the old key is lost,
 //! a quorum of the organisation's own approvers takes its place, unless the old key has signed
 //! something newer. Each verifier takes the approvers and the other organisation's key from what it has
-//! accepted before, and never from the new file. docs/succession.md shows the commands.
+//! accepted before, and never from the new file. docs/operators/succession.md shows the commands.
 
 mod request;
 mod successor;

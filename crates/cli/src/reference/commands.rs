@@ -1,4 +1,4 @@
-//! Generates the command reference, docs/commands.md, from clap's description of the command line.
+//! Generates the command reference, docs/reference/commands.md, from clap's description of the command line.
 
 use clap::{Arg, Command};
 
@@ -7,11 +7,11 @@ use crate::help::{self, GROUPS};
 
 const INTRODUCTION: &str = "\
 # Command reference
-This page lists every command of `bailiwick`, with the same text that its `--help` prints. [The tutorial](tutorial.md) shows
+This page lists every command of `bailiwick`, with the same text that its `--help` prints. [The tutorial](../start/tutorial.md) shows
 the most common commands in use.
 ";
 
-/// Returns the text of docs/commands.md.
+/// Returns the text of docs/reference/commands.md.
 pub(super) fn page() -> String {
     let mut root = help::command();
     root.build();

@@ -21,12 +21,12 @@ use super::{cell, repository};
 const INTRODUCTION: &str = "\
 # Configuration reference
 Each service reads one TOML file, given with `--config`. The command line reads a [profile](#profile). This page lists the keys
-of these files. Other pages describe [trust files](trust-files.md) and [policies](policies.md).
+of these files. Other pages describe [trust files](trust-files.md) and [policies](../reviewers/policies.md).
 
 Unknown keys are refused, and relative paths are relative to the file. A key that is required in an optional section is needed
 only if the section is present. To check a file before you use it, run `bailiwick config check FILE`.
 
-A file that `bailiwick node join` wrote has the key `bundle`, which names the [organisation's bundle](install.md). The bundle supplies
+A file that `bailiwick node join` wrote has the key `bundle`, which names the [organisation's bundle](../install.md). The bundle supplies
 all required keys. A key that you add to such a file replaces the generated value, and the keys of `[tls]` do so one by one.
 ";
 
@@ -52,7 +52,7 @@ struct Key {
     keys: Vec<Key>,
 }
 
-/// Returns the text of docs/configuration.md.
+/// Returns the text of docs/reference/configuration.md.
 pub(super) fn page() -> String {
     let sources: String = CRATES
         .iter()
@@ -82,7 +82,7 @@ fn file<Config: DeserializeOwned + Serialize>(title: &str, sample: &str, sources
         .unwrap_or_else(|error| panic!("{sample} without its optional keys: {error}"));
     let defaults = Value::try_from(parsed).expect("a configuration can be written");
     format!(
-        "## {title}\nSample: [config/{sample}](../config/{sample})\n\n\
+        "## {title}\nSample: [config/{sample}](../../config/{sample})\n\n\
          | Key | Default | Description |\n|---|---|---|\n{}",
         rows(&keys, "", Some(&defaults))
     )

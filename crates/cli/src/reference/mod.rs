@@ -41,10 +41,10 @@ fn assert_current(page: &str, text: &str) {
 
 #[test]
 fn the_reference_of_commands_is_current() {
-    assert_current("docs/commands.md", &commands::page());
+    assert_current("docs/reference/commands.md", &commands::page());
 }
 
 #[test]
 fn the_reference_of_configuration_is_current() {
-    assert_current("docs/configuration.md", &configuration::page());
+    assert_current("docs/reference/configuration.md", &configuration::page());
 }

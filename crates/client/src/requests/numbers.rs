@@ -1,5 +1,5 @@
 //! Reads the time spans during which accounts had the phone numbers that a recipient has opened or
-//! found (docs/cryptography.md section 15).
+//! found (docs/explanation/cryptography.md section 15).
 //!
 //! The numbers and their confirmation times are proven. The start and end of a span are only the
 //! vault's claim, because they come from records that were not released.

@@ -1,4 +1,4 @@
-//! The recipient's side of a disclosure (docs/cryptography.md section 9). The recipient collects
+//! The recipient's side of a disclosure (docs/explanation/cryptography.md section 9). The recipient collects
 //! the approvers' partials, fetches the selected records' ciphertext, opens the records, compares
 //! the approvers' shares, and acknowledges the delivery.
 

@@ -1,4 +1,4 @@
-//! The recipient's side of a search (docs/cryptography.md section 14). The recipient collects the
+//! The recipient's side of a search (docs/explanation/cryptography.md section 14). The recipient collects the
 //! approvers' shares, combines them into search tokens, and asks the vaults which records have
 //! those tokens.
 //!

@@ -1,6 +1,6 @@
 //! Reads key certificates for edges, reviewers and recipients. Each certificate is verified against
 //! the caller's trust file, and must be in the log under a fresh cosigned checkpoint
-//! (docs/cryptography.md section 4).
+//! (docs/explanation/cryptography.md section 4).
 
 use std::collections::BTreeMap;
 

@@ -1,5 +1,5 @@
 //! Verifies cosigned checkpoints against the caller's trust file, and leaves against those
-//! checkpoints (docs/cryptography.md section 13).
+//! checkpoints (docs/explanation/cryptography.md section 13).
 
 use std::time::Duration;
 

@@ -1,5 +1,5 @@
 //! Creates and verifies a file that publishes one request's audit log leaves once its gag has ended
-//! (docs/transparency.md).
+//! (docs/auditors/audit.md).
 //!
 //! For a request that was not answered, the file shows only who asked and how the request ended,
 //! because the authority must not learn what was found about the subject. The file never contains

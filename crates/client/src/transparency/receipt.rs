@@ -1,4 +1,4 @@
-//! Receipts for disclosures (docs/transparency.md). A receipt is one file that proves that a
+//! Receipts for disclosures (docs/auditors/audit.md). A receipt is one file that proves that a
 //! request was logged, reviewed and released, in that order. It can be verified offline with a
 //! trust file, and names no subject.
 //!

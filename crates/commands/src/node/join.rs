@@ -99,7 +99,7 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
     });
     if !config.exists() {
         let text = format!(
-            "# The bundle supplies all keys of docs/configuration.md. A key that you add here replaces its value.\n\
+            "# The bundle supplies all keys of docs/reference/configuration.md. A key that you add here replaces its value.\n\
              bundle = \"{BUNDLE_FILE}\"\n"
         );
         write_public(&config, &text)?;

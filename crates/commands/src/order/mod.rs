@@ -125,7 +125,7 @@ pub struct EnterOptions {
     /// A file that came with the order; may be repeated. The members get its digest, encrypted.
     #[arg(long = "attachment", value_name = "FILE")]
     pub attachments: Vec<PathBuf>,
-    /// The findings of the intake (JSON; see docs/legal-process.md).
+    /// The findings of the intake (JSON; see docs/reference/legal-process.md).
     #[arg(long, value_name = "FILE")]
     pub findings: Option<PathBuf>,
     /// The maximum number of records to disclose; defaults to 100, or to the limit of the request

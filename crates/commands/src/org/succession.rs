@@ -1,5 +1,5 @@
 //! `bailiwick org succeed` and `bailiwick org consent`: a new key and a new certificate authority take
-//! over an organisation. docs/succession.md shows the steps.
+//! over an organisation. docs/operators/succession.md shows the steps.
 
 use std::path::{Path, PathBuf};
 

@@ -53,7 +53,7 @@ pub enum PolicyFileVerb {
         /// The policy file.
         #[arg(value_name = "FILE")]
         file: PathBuf,
-        /// Requests with their expected results (JSON; see docs/policies.md).
+        /// Requests with their expected results (JSON; see docs/reviewers/policies.md).
         #[arg(long, value_name = "FILE")]
         requests: PathBuf,
     },
@@ -65,7 +65,7 @@ pub enum PolicyFileVerb {
         /// The draft.
         #[arg(long, value_name = "FILE")]
         draft: PathBuf,
-        /// Past requests (JSON; see docs/policies.md).
+        /// Past requests (JSON; see docs/reviewers/policies.md).
         #[arg(long, value_name = "FILE")]
         requests: PathBuf,
     },

@@ -43,7 +43,7 @@ pub struct LetterOptions {
     #[arg(long)]
     pub language: Option<Language>,
     /// The code for why the order is not carried out, such as `overbroad`; see
-    /// docs/legal-process.md. Defaults to the code with which the request was refused.
+    /// docs/reference/legal-process.md. Defaults to the code with which the request was refused.
     #[arg(long)]
     pub code: Option<String>,
     /// A question for the authority; may be repeated. Defaults to questions about what an

@@ -39,7 +39,7 @@ pub struct SearchOptions {
     /// A file that came with the order; may be repeated.
     #[arg(long = "attachment", value_name = "FILE")]
     pub attachments: Vec<PathBuf>,
-    /// The findings of the intake (JSON; see docs/legal-process.md).
+    /// The findings of the intake (JSON; see docs/reference/legal-process.md).
     #[arg(long, value_name = "FILE")]
     pub findings: Option<PathBuf>,
     /// Only this phone number or IP address of the order; may be repeated.

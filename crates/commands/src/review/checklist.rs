@@ -1,4 +1,4 @@
-//! Asks the questions of the reviewer's checklist (see docs/reviewers.md) on the reviewer's own
+//! Asks the questions of the reviewer's checklist (see docs/reviewers/decide.md) on the reviewer's own
 //! device. Only the salted digest of the answers is signed and logged. The reviewer keeps the text.
 //!
 //! Each answer is saved as it is typed, until the decision is signed. There are sixteen questions,

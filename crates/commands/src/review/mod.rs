@@ -63,7 +63,7 @@ pub enum ReviewVerb {
         /// Options of all decisions.
         #[command(flatten)]
         review: ReviewOptions,
-        /// The code of the objection; see docs/legal-process.md.
+        /// The code of the objection; see docs/reference/legal-process.md.
         #[arg(long, default_value = "fundamental_rights")]
         code: String,
         /// The written reason for the rights panel, which is sealed to the panel's key.
@@ -89,7 +89,7 @@ pub enum ReviewVerb {
         /// Options of all decisions.
         #[command(flatten)]
         review: ReviewOptions,
-        /// The refusal's code, such as `overbroad`; see docs/legal-process.md.
+        /// The refusal's code, such as `overbroad`; see docs/reference/legal-process.md.
         #[arg(long)]
         code: String,
         /// The written reason for the rights panel, which is sealed to the panel's key.

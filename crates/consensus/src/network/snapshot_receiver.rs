@@ -225,7 +225,7 @@ async fn receive_rows(
 mod tests {
     use super::*;
 
-    /// This limit is documented in docs/operations.md.
+    /// This limit is documented in docs/operators/replace-a-vault.md.
     #[test]
     fn a_snapshot_beyond_one_tebibyte_is_refused() {
         assert_eq!(check_snapshot_length(1 << 40), Ok(()));

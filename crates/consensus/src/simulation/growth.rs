@@ -40,7 +40,7 @@ pub(super) fn is_pending(cluster: &Cluster) -> bool {
 }
 
 /// Waits until all voters of the added partition have joined it. Before that, a damaged file needs an
-/// operator (docs/reliability.md, "Simulation").
+/// operator (docs/explanation/reliability.md, "Simulation").
 pub(super) async fn wait_for_all_voters(cluster: &Cluster) {
     for group in cluster.groups.iter().filter(|group| group.is_added()) {
         let has_joined = |node: Arc<Node>| {

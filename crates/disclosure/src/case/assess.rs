@@ -1,4 +1,4 @@
-//! An approver's assessment of a request before the reviewers decide (docs/cryptography.md section
+//! An approver's assessment of a request before the reviewers decide (docs/explanation/cryptography.md section
 //! 7).
 //!
 //! The approver evaluates the policies of the jurisdiction that keeps the records and of the state

@@ -1,5 +1,5 @@
 //! Verifies which subjects used the phone numbers and IP addresses that an order names
-//! (docs/cryptography.md section 14).
+//! (docs/explanation/cryptography.md section 14).
 //!
 //! After a search, a second request asks about the people who were found. For each person it
 //! carries one record, with the record's search token and the shares (values) that produce the

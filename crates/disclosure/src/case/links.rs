@@ -1,5 +1,5 @@
 //! Compares the records that link an order's numbers and addresses to accounts with the order's date
-//! (docs/cryptography.md section 14).
+//! (docs/explanation/cryptography.md section 14).
 //!
 //! [`crate::found`] shows that an edge stored such a record. A provider that knows the order could
 //! have had it stored afterwards, to choose whose records the order opens. An import or a slow

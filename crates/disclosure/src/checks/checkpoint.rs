@@ -321,7 +321,7 @@ fn check_recomputed_root(
 }
 
 /// Returns the number of cosignatures that a checkpoint needs from a committee: at least its
-/// quorum, and more than half of its members (docs/cryptography.md section 13). It is never below
+/// quorum, and more than half of its members (docs/explanation/cryptography.md section 13). It is never below
 /// two, so an empty committee can never suffice.
 fn cosignatures_needed(trust: &JurisdictionTrust, role: Role) -> usize {
     let committee = trust.roster().committee(role);

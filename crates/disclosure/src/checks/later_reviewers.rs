@@ -1,5 +1,5 @@
 //! Decides whether a reviewer may decide on records that were stored before the reviewer joined
-//! (docs/cryptography.md section 7, docs/decisions/0029-later-reviewers.md).
+//! (docs/explanation/cryptography.md section 7, docs/decisions/0029-later-reviewers.md).
 //!
 //! The evidence is a later key certificate that names the reviewer for the same approver. An
 //! approver signs a certificate only if its own trust file lists every reviewer in it, so the

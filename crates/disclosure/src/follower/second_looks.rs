@@ -1,5 +1,5 @@
 //! Collects and verifies the logged *second looks*, in which reviewers confirm or take back a
-//! decision that they signed with a passkey (docs/cryptography.md section 7).
+//! decision that they signed with a passkey (docs/explanation/cryptography.md section 7).
 //!
 //! An approval by passkey counts after a wait, or as soon as the reviewer confirms it with a key
 //! file. A decision that was taken back no longer counts.

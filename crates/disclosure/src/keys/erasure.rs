@@ -1,4 +1,4 @@
-//! Destroys an approver's keys when their period's retention ends (docs/cryptography.md section
+//! Destroys an approver's keys when their period's retention ends (docs/explanation/cryptography.md section
 //! 11).
 //!
 //! The approver logs its intent, destroys the private key and the key that wraps it on disk, and

@@ -1,5 +1,5 @@
 //! Makes an approver's capsules of held records, before it destroys a period's keys
-//! (docs/cryptography.md section 11).
+//! (docs/explanation/cryptography.md section 11).
 //!
 //! The approver runs steps 1, 2 and 6 to 8 of a release on the held records. The hold's own, lower
 //! quorum replaces the quorum of a release, because no share leaves the approver.

@@ -1,4 +1,4 @@
-//! Gives an approver that replaces another one the keys of old sessions (docs/cryptography.md
+//! Gives an approver that replaces another one the keys of old sessions (docs/explanation/cryptography.md
 //! section 10). This is called *re-supply*: the other approvers, as *holders*, send the *successor*
 //! the keys that its predecessor was dealt. Both sides rely only on their own copy of the audit
 //! log, and on session headers that a trusted edge has signed.

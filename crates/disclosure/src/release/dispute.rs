@@ -1,5 +1,5 @@
 //! Settles a dispute between two members that signed different values for one record
-//! (docs/cryptography.md section 9). The recipient saves the [`Dispute`], one of the two members
+//! (docs/explanation/cryptography.md section 9). The recipient saves the [`Dispute`], one of the two members
 //! seals the disputed session key to an auditor in a [`Revelation`], and the auditor judges it.
 //!
 //! # Security

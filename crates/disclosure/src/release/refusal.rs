@@ -18,7 +18,7 @@ use crate::subjects::SubjectRefusal;
 use crate::trust::Seat;
 
 /// The reason that an approver does not release its shares. Each variant is the failure of one
-/// check in docs/cryptography.md section 8.
+/// check in docs/explanation/cryptography.md section 8.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[allow(
     missing_docs,

@@ -1,5 +1,5 @@
 //! Checks the release protocol by searching every run of a model with a lying leader and lying
-//! members (docs/threat-model.md, "The checked model").
+//! members (docs/explanation/threat-model.md, "The checked model").
 //!
 //! [`protocol`] has the leader's steps and the properties. [`member`] drives the real
 //! `ReleaseState`, the real checks and the real log follower of one honest member. All honest members

@@ -1,5 +1,5 @@
 //! Checks that a checkpoint of the audit log comes from one of the jurisdiction's voting vaults,
-//! and collects evidence of forks (docs/cryptography.md section 13).
+//! and collects evidence of forks (docs/explanation/cryptography.md section 13).
 //!
 //! The approver's trust file lists each voter with its own signing key. Any vault can extend a copy
 //! of a log, so an approver accepts new leaves only with a checkpoint that a voter has signed and

@@ -1,5 +1,5 @@
 //! The signature that an operator or a service puts on a command that destroys or unlocks data
-//! (docs/cryptography.md section 17). Every replica verifies it against the
+//! (docs/explanation/cryptography.md section 17). Every replica verifies it against the
 //! [`Root`](crate::signers::Root).
 //!
 //! ```text

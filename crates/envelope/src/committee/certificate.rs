@@ -1,4 +1,4 @@
-//! The key certificate (docs/cryptography.md section 4). It lists the public keys that a
+//! The key certificate (docs/explanation/cryptography.md section 4). It lists the public keys that a
 //! jurisdiction's records are sealed to in each key period, and every member of both committees
 //! signs it.
 //!

@@ -1,4 +1,4 @@
-//! An approver's list of signers with [extensions](crate::extensions) (docs/cryptography.md
+//! An approver's list of signers with [extensions](crate::extensions) (docs/explanation/cryptography.md
 //! section 17).
 //!
 //! ```text

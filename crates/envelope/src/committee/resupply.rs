@@ -1,5 +1,5 @@
 //! Re-supply messages, in which a member (the *holder*) passes its keys of an old session to the
-//! successor of another slot (docs/cryptography.md section 10).
+//! successor of another slot (docs/explanation/cryptography.md section 10).
 //!
 //! ```text
 //! message = HPKE(new ek; info = E("resupply", sid, H(update), R, m, h); E((A, kap) for all A with m, h))

@@ -1,5 +1,5 @@
 //! Rosters, which track the members of a certificate's slots as people and machines are replaced
-//! (docs/cryptography.md section 10).
+//! (docs/explanation/cryptography.md section 10).
 //!
 //! ```text
 //! update = E(certid, number, previous update's H, R, m, departure, [successor])

@@ -1,4 +1,4 @@
-//! Plans and checks the key periods of a certificate (docs/cryptography.md section 4).
+//! Plans and checks the key periods of a certificate (docs/explanation/cryptography.md section 4).
 //!
 //! A period lasts one day if the retention is at most three months, and one week otherwise. Periods
 //! must be short: a key that was used for a month would keep a record with a one-month retention
@@ -11,7 +11,7 @@
 //! earlier either, because a proposer could then make all approvers destroy records early.
 //!
 //! The exception is a *lasting* period, which seals only phone numbers that stay while they are in
-//! use (docs/cryptography.md section 16).
+//! use (docs/explanation/cryptography.md section 16).
 
 use std::ops::RangeInclusive;
 use std::time::Duration;

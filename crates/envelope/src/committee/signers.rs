@@ -1,5 +1,5 @@
 //! The *root* of a jurisdiction, which tells the vaults whose keys may sign commands and statements
-//! (docs/cryptography.md section 17).
+//! (docs/explanation/cryptography.md section 17).
 //!
 //! Each approver signs a [`SignerRoster`] with the people and services in its own organisation's
 //! trust file. The [`Root`] consists of the entries on which enough of these rosters agree, so a

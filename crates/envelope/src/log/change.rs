@@ -53,7 +53,7 @@ worded_enum! {
     #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
     #[serde(rename_all = "kebab-case")]
     #[repr(u8)]
-    #[allow(missing_docs, reason = "docs/legal-process.md explains the states")]
+    #[allow(missing_docs, reason = "docs/reference/legal-process.md explains the states")]
     pub enum PreservationPhase {
         Received = 1 => "received",
         Active = 2 => "active",

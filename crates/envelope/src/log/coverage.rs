@@ -1,5 +1,5 @@
 //! The proof that a leaf of the audit log covers a block of records, so that the block existed when
-//! that leaf was logged (docs/cryptography.md section 14).
+//! that leaf was logged (docs/explanation/cryptography.md section 14).
 //!
 //! ```text
 //! home group        leaf `stored`           has the root of a tree with H("man", manifest) of every block

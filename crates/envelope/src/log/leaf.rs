@@ -1,4 +1,4 @@
-//! The leaves of the transparency log (docs/cryptography.md section 13). In public, a leaf is only
+//! The leaves of the transparency log (docs/explanation/cryptography.md section 13). In public, a leaf is only
 //! two salted commitments. The private commitment is opened at once to the roles that take part.
 //! The report commitment is for the quarterly report.
 //!

@@ -1,5 +1,5 @@
 //! The public half of a leaf: the data that the quarterly report counts, and the commitment to that
-//! data (docs/cryptography.md section 13).
+//! data (docs/explanation/cryptography.md section 13).
 //!
 //! ```text
 //! leaf       = E(report commitment, private commitment)

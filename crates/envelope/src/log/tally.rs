@@ -1,4 +1,4 @@
-//! The events and case classes that the quarterly report counts (docs/cryptography.md section 13).
+//! The events and case classes that the quarterly report counts (docs/explanation/cryptography.md section 13).
 //!
 //! This module also defines the tally, the public record of an event in quarters that began before
 //! command version 8. A tally identifies the case and tags its users, so a reader who knows one of

@@ -1,5 +1,5 @@
 //! Signatures that people make with a passkey or security key (Web Authentication Level 3;
-//! docs/cryptography.md section 7).
+//! docs/explanation/cryptography.md section 7).
 //!
 //! ```text
 //! challenge  = H("challenge", H("sig/" + T, ..))      T and the fields: those that a key file would sign

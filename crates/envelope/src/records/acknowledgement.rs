@@ -1,4 +1,4 @@
-//! A member's answer to a session header (docs/cryptography.md section 5). It is either `ok` or a
+//! A member's answer to a session header (docs/explanation/cryptography.md section 5). It is either `ok` or a
 //! complaint, and reveals no secrets.
 
 use bailiwick_types::{Role, SessionId, Slot};

@@ -1,4 +1,4 @@
-//! A sealed block: up to 4,096 records under one signed manifest (docs/cryptography.md section 6).
+//! A sealed block: up to 4,096 records under one signed manifest (docs/explanation/cryptography.md section 6).
 //! One block is one Raft entry, one log record and one store transaction.
 //!
 //! ```text

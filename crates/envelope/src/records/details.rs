@@ -1,5 +1,5 @@
 //! The details that follow a record's search token: the port and second of a login, and the account
-//! id (docs/cryptography.md section 14).
+//! id (docs/explanation/cryptography.md section 14).
 //!
 //! ```text
 //! stored  = ct | search token 16 | login 3, only in an IP record | account 64 or 144

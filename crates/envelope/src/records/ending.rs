@@ -1,5 +1,5 @@
 //! An edge's report that an account no longer has a phone number, and the vaults' reply
-//! (docs/cryptography.md section 15).
+//! (docs/explanation/cryptography.md section 15).
 
 use bailiwick_types::{Minute, RecordId, SubjectPseudonym, Timestamp, worded_enum};
 use serde::{Deserialize, Serialize};

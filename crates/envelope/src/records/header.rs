@@ -1,4 +1,4 @@
-//! The session header (docs/cryptography.md section 5). An edge commits the header to a shard
+//! The session header (docs/explanation/cryptography.md section 5). An edge commits the header to a shard
 //! before it seals any record, and each approver decrypts its part of the session keys from it.
 //!
 //! ```text

@@ -1,5 +1,5 @@
 //! A record's label, which is its unencrypted metadata, and the hashes that bind the label to the
-//! record's content and key (docs/cryptography.md section 6).
+//! record's content and key (docs/explanation/cryptography.md section 6).
 //!
 //! ```text
 //! l     = E(sid, b, i, jurisdiction, edge id, record id, pseudonym key version, subject

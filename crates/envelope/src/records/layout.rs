@@ -1,5 +1,5 @@
 //! Says which partitions have a subject's records, also after a jurisdiction has grown
-//! (docs/cryptography.md, "Partitions").
+//! (docs/explanation/cryptography.md, "Partitions").
 //!
 //! ```text
 //! first partition    partition_of(subject, first count); it keeps the phone numbers for good

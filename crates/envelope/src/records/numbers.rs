@@ -1,4 +1,4 @@
-//! Decides which of a subject's phone numbers was in force at a given time (docs/cryptography.md
+//! Decides which of a subject's phone numbers was in force at a given time (docs/explanation/cryptography.md
 //! section 15).
 //!
 //! A number is in force from the minute in which it was confirmed until the account confirms

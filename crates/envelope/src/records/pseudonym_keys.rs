@@ -1,4 +1,4 @@
-//! The public facts about the successors of a jurisdiction's pseudonym key (docs/cryptography.md
+//! The public facts about the successors of a jurisdiction's pseudonym key (docs/explanation/cryptography.md
 //! section 20). The keys themselves are in `bailiwick-threshold`.
 //!
 //! The first key has the number 1, and its successors follow. A record's own minute decides which key

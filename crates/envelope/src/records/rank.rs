@@ -1,5 +1,5 @@
 //! Lets a vault order the events of one subject within a minute, without showing it their seconds
-//! (docs/cryptography.md section 15).
+//! (docs/explanation/cryptography.md section 15).
 //!
 //! For each subject and minute, the edges' key shuffles the 60 seconds into *slots*, and gives each
 //! pair of slots a secret bit. A rank has its slot, and one share of that bit for every other slot.

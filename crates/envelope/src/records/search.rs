@@ -1,5 +1,5 @@
 //! Search tokens, which find the records of a phone number or an IP address once both committees
-//! have approved a search for it (docs/cryptography.md section 14).
+//! have approved a search for it (docs/explanation/cryptography.md section 14).
 //!
 //! ```text
 //! q     = first 16 bytes of HMAC-SHA256(pseudonym key, 0 || kind || digits or address)

@@ -1,5 +1,5 @@
 //! The declaration that a backend or an edge has been stolen since a given time
-//! (docs/operations.md, "A stolen backend or edge").
+//! (docs/operators/theft.md, "A stolen backend or edge").
 
 use std::collections::BTreeSet;
 use std::fmt;

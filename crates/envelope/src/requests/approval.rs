@@ -1,4 +1,4 @@
-//! A reviewer's signed approval or refusal of a request (docs/cryptography.md section 7). It is
+//! A reviewer's signed approval or refusal of a request (docs/explanation/cryptography.md section 7). It is
 //! signed with a key file or a passkey: `Sig(reviewer, "approve", rd, selection, R, m, [(certid,
 //! roster)], decision, checklist, time)`.
 //!
@@ -34,13 +34,13 @@ pub struct RosterReference {
 canonical_fields!(RosterReference as "roster": certificate, roster);
 
 worded_enum! {
-    /// The reason that a request is refused. docs/legal-process.md explains each code.
+    /// The reason that a request is refused. docs/reference/legal-process.md explains each code.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
     #[serde(rename_all = "snake_case")]
     #[repr(u8)]
     #[allow(
         missing_docs,
-        reason = "the codes are the field's words; docs/legal-process.md explains each"
+        reason = "the codes are the field's words; docs/reference/legal-process.md explains each"
     )]
     pub enum RefusalCode {
         Authenticity = 1 => "authenticity",

@@ -1,5 +1,5 @@
 //! Excerpts, which prove the last fields of a disclosure request while hiding the first ones. An
-//! excerpt shows the request's policies and limits, but not its subjects (docs/cryptography.md
+//! excerpt shows the request's policies and limits, but not its subjects (docs/explanation/cryptography.md
 //! section 13).
 //!
 //! ```text

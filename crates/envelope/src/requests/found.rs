@@ -1,4 +1,4 @@
-//! The results of a search for an order's phone numbers and IP addresses (docs/cryptography.md
+//! The results of a search for an order's phone numbers and IP addresses (docs/explanation/cryptography.md
 //! section 14). The request about the people who were found carries them as an encrypted file, next
 //! to the order's attachments.
 //!

@@ -1,5 +1,5 @@
 //! An order's document and attachments, which the clerk encrypts to every approver
-//! (docs/cryptography.md sections 4 and 7). The document has the ids of the accounts that the order
+//! (docs/explanation/cryptography.md sections 4 and 7). The document has the ids of the accounts that the order
 //! names, which the vaults never see.
 //!
 //! ```text

@@ -1,4 +1,4 @@
-//! Decisions of the rights panel, which is the third quorum (docs/cryptography.md section 7). They
+//! Decisions of the rights panel, which is the third quorum (docs/explanation/cryptography.md section 7). They
 //! have their own signature tag, so a panel decision and a reviewer's decision can never be
 //! substituted for each other.
 //!

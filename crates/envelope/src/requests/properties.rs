@@ -1,5 +1,5 @@
 //! The facts about a request that its released format has no fields for, and the list of
-//! [extensions](crate::extensions) that carries them (docs/cryptography.md section 7).
+//! [extensions](crate::extensions) that carries them (docs/explanation/cryptography.md section 7).
 //!
 //! ```text
 //! request's salt = H("salt", "extensions", documents, seed, extensions), with the marks of `compat`

@@ -1,4 +1,4 @@
-//! The objects that a member produces when it releases (docs/cryptography.md section 8): the intent
+//! The objects that a member produces when it releases (docs/explanation/cryptography.md section 8): the intent
 //! that it must log first, and the *partial* that carries its values to the recipient.
 //!
 //! ```text

@@ -1,4 +1,4 @@
-//! The disclosure request (docs/cryptography.md section 7). It specifies the subjects and records,
+//! The disclosure request (docs/explanation/cryptography.md section 7). It specifies the subjects and records,
 //! the recipient, the legal basis, the expiry time and the policies that apply.
 //!
 //! ```text

@@ -1,4 +1,4 @@
-//! The second look at a decision that was signed with a passkey (docs/cryptography.md section 7).
+//! The second look at a decision that was signed with a passkey (docs/explanation/cryptography.md section 7).
 //!
 //! The page that asked for the signature may have displayed a different decision from the one
 //! signed. Members therefore wait before they count it. During the wait, the reviewer can check the

@@ -1,5 +1,5 @@
 //! A caseworker's signed statement of a fact about a case, such as a call-back to the authority
-//! (docs/cryptography.md section 7). Statements are logged unencrypted, and say nothing about the
+//! (docs/explanation/cryptography.md section 7). Statements are logged unencrypted, and say nothing about the
 //! subject.
 //!
 //! ```text

@@ -1,5 +1,5 @@
 //! An order's ticket, which has the few facts about the order that a vault may see and is signed by
-//! the sending officer (docs/cryptography.md section 7). This module also has the signature of an
+//! the sending officer (docs/explanation/cryptography.md section 7). This module also has the signature of an
 //! authority that validates an order.
 //!
 //! ```text

@@ -1,5 +1,5 @@
 //! The signed messages with which approvers announce and attest the destruction of a key period's
-//! keys, and the rules for when to destroy them (docs/cryptography.md section 11).
+//! keys, and the rules for when to destroy them (docs/explanation/cryptography.md section 11).
 //!
 //! ```text
 //! intent      = kid, R, m, erase_by, Sig(m, "erase", kid, R, m, erase_by)      logged first

@@ -1,5 +1,5 @@
 //! Holds, which protect records from deletion, with the reviewers' decisions on them and the
-//! approvers' capsules of the held records (docs/cryptography.md section 11). A hold never enables
+//! approvers' capsules of the held records (docs/explanation/cryptography.md section 11). A hold never enables
 //! decryption by itself.
 //!
 //! ```text

@@ -1,5 +1,5 @@
 //! A decision about a hold that is signed with either a key file or a passkey
-//! (docs/cryptography.md section 11).
+//! (docs/explanation/cryptography.md section 11).
 //!
 //! ```text
 //! decision = Sig(reviewer, "hold", hold id, action, until, root, R, m)

@@ -505,9 +505,12 @@ fn the_order_hides_behind_its_salt() {
     assert!(!printed.contains("2026") && !printed.contains("account-1"));
 }
 
-/// Returns the text of docs/cryptography.md, the specification for independent implementations.
+/// Returns the text of docs/explanation/cryptography.md, the specification for independent implementations.
 fn specification_text() -> String {
-    let page = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/cryptography.md");
+    let page = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../../docs/explanation/cryptography.md"
+    );
     std::fs::read_to_string(page).expect("the page")
 }
 
@@ -553,7 +556,7 @@ fn documented_leaves(page: &str) -> Vec<(u8, &str, &str)> {
     pieces
 }
 
-/// docs/cryptography.md must list every kind of leaf by code and name, for independent
+/// docs/explanation/cryptography.md must list every kind of leaf by code and name, for independent
 /// implementations.
 #[test]
 fn every_kind_of_leaf_is_documented() {
@@ -616,7 +619,7 @@ fn check_fields(description: &str, documented: &[&str], mut encoding: &[u8]) {
     );
 }
 
-/// Each kind of leaf must have the fields that docs/cryptography.md lists for it.
+/// Each kind of leaf must have the fields that docs/explanation/cryptography.md lists for it.
 #[test]
 fn leaves_have_the_fields_that_the_page_lists() {
     let page = specification_text();
@@ -635,7 +638,7 @@ fn leaves_have_the_fields_that_the_page_lists() {
     }
 }
 
-/// docs/cryptography.md must name every tag for hashes, signatures, MACs and HPKE, and no hash tag
+/// docs/explanation/cryptography.md must name every tag for hashes, signatures, MACs and HPKE, and no hash tag
 /// that does not exist.
 #[test]
 fn every_tag_is_documented() {
@@ -666,7 +669,7 @@ fn every_tag_is_documented() {
     }
 }
 
-/// Refusal codes and case events are logged as numbers, so docs/cryptography.md must list both in
+/// Refusal codes and case events are logged as numbers, so docs/explanation/cryptography.md must list both in
 /// their numeric order.
 #[test]
 fn codes_and_events_stand_in_the_order_of_the_page() {

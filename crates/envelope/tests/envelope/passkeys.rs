@@ -84,7 +84,7 @@ fn the_specifications_assertions_are_judged() {
     }
 }
 
-/// An independent script signed this decision by following docs/cryptography.md. It must decode and
+/// An independent script signed this decision by following docs/explanation/cryptography.md. It must decode and
 /// verify here.
 #[test]
 fn the_committed_decision_verifies() {

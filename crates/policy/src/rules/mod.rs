@@ -1,4 +1,4 @@
-//! The rules as pure functions (docs/legal-process.md, "Rules"). Each returns evidence of the facts
+//! The rules as pure functions (docs/reference/legal-process.md, "Rules"). Each returns evidence of the facts
 //! it examined, without naming a person or an identifier.
 //!
 //! A rule about the order reads [`CaseFacts`], and fails if the verifier has none. A rule about the

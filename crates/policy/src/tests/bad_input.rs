@@ -13,7 +13,7 @@ use crate::replay::parse_past_requests;
 use crate::vocabulary::{AuthorityStatus, IssuerKind};
 use crate::{Order, Outcome, Policy, RuleId as R};
 
-const DOCUMENT: &str = include_str!("../../../../docs/legal-process.md");
+const DOCUMENT: &str = include_str!("../../../../docs/reference/legal-process.md");
 const REFUSALS: &str = include_str!("bad_input.md");
 
 const ORDER: &str = r#"{
@@ -359,7 +359,7 @@ fn the_table_of_refusals_is_what_the_code_says() {
     );
 }
 
-/// docs/legal-process.md lists every refusal code and request state, and mentions only rules that
+/// docs/reference/legal-process.md lists every refusal code and request state, and mentions only rules that
 /// exist.
 #[test]
 fn the_document_names_every_code_and_state_and_only_known_rules() {

@@ -1,5 +1,5 @@
 //! Decides who may use the services' HTTP routes and the consoles' pages, and records who read an
-//! order or an answer. docs/access.md describes the rules for users.
+//! order or an answer. docs/reference/access.md describes the rules for users.
 //!
 //! ```text
 //! table    one table for each service: the action, the roles that may take it, and the condition

@@ -76,7 +76,7 @@ impl Rule {
 /// The rules of one service. An action without a rule is refused to every caller.
 #[derive(Clone, Copy, Debug)]
 pub struct Table {
-    /// The heading under which docs/access.md shows the table.
+    /// The heading under which docs/reference/access.md shows the table.
     pub title: &'static str,
     /// One rule for each action.
     pub rules: &'static [Rule],

@@ -1,5 +1,5 @@
 //! The tables of who may use which route and page. A route that is not listed here is refused to
-//! every caller. docs/access.md shows the same rows, and a test compares the two.
+//! every caller. docs/reference/access.md shows the same rows, and a test compares the two.
 
 use super::rule::{AccessRole, Condition, Rule, Table};
 

@@ -136,7 +136,7 @@ fn manual_row(rule: &Rule) -> String {
 
 #[test]
 fn the_manual_shows_every_table() {
-    let page = include_str!("../../../../docs/access.md");
+    let page = include_str!("../../../../docs/reference/access.md");
     for table in table::ALL {
         let (_, section) = page
             .split_once(&format!("\n### {}\n", table.title))
@@ -149,6 +149,10 @@ fn the_manual_shows_every_table() {
         let mut rows: Vec<String> = table.rules.iter().map(manual_row).collect();
         documented.sort_unstable();
         rows.sort_unstable();
-        assert_eq!(documented, rows, "docs/access.md, {}", table.title);
+        assert_eq!(
+            documented, rows,
+            "docs/reference/access.md, {}",
+            table.title
+        );
     }
 }

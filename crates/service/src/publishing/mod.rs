@@ -1,4 +1,4 @@
-//! How bundles travel through the vaults. docs/publishing.md describes it for users.
+//! How bundles travel through the vaults. docs/operators/publishing.md describes it for users.
 //!
 //! ```text
 //! shelf         a vault's copies of both organisations' sealed bundles

@@ -1,4 +1,4 @@
-//! Schedules the successors of the pseudonym key (docs/cryptography.md section 20). The vaults never
+//! Schedules the successors of the pseudonym key (docs/explanation/cryptography.md section 20). The vaults never
 //! get a key. They only decide when each one starts, and refuse scopes that lack one.
 //!
 //! The invariant is that no open hold, and no request at its entry, covers a minute in which a key

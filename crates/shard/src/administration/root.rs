@@ -1,5 +1,5 @@
 //! Stores the approvers' signed rosters, and derives the shard's root from them
-//! (docs/cryptography.md section 17).
+//! (docs/explanation/cryptography.md section 17).
 //!
 //! Only the approvers of the newest key certificate have a say. Each certificate keeps a quorum of
 //! each committee from the one before, so every root goes back to the first committees.

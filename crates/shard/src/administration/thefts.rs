@@ -1,4 +1,4 @@
-//! Lets two operators declare a backend or an edge stolen (docs/operations.md, "A stolen backend or
+//! Lets two operators declare a backend or an edge stolen (docs/operators/theft.md, "A stolen backend or
 //! edge").
 //!
 //! A declaration rewrites no record, ending or tombstone. Those name their sender and their time of

@@ -1,4 +1,4 @@
-//! Creates key certificates (docs/cryptography.md section 4). An operator calls for keys, each
+//! Creates key certificates (docs/explanation/cryptography.md section 4). An operator calls for keys, each
 //! member offers its own, the shard assembles the body, and each member signs it.
 //!
 //! The shard checks only that a certificate is consistent. Each verifier's own trust file decides

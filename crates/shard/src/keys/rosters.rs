@@ -1,5 +1,5 @@
 //! Stores roster updates, and works out which member occupies each slot of a certificate
-//! (docs/cryptography.md section 10).
+//! (docs/explanation/cryptography.md section 10).
 //!
 //! ```text
 //! ChangeRoster -> replay the certificate's updates -> Roster::admit(update, stamp) -> leaf -> ROSTERS

@@ -1,4 +1,4 @@
-//! Lets a further partition check the home group's decisions for itself (docs/cryptography.md
+//! Lets a further partition check the home group's decisions for itself (docs/explanation/cryptography.md
 //! section 17). The home group keeps the signatures behind an unfreeze and a new policy, and its
 //! leader passes them on together with the reviewers' decisions about holds.
 //!

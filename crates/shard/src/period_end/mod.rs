@@ -1,4 +1,4 @@
-//! Handles the end of a key period (docs/cryptography.md section 11). It tracks when the period's
+//! Handles the end of a key period (docs/explanation/cryptography.md section 11). It tracks when the period's
 //! keys are due, which approvers have destroyed them, and when the shard may delete the records
 //! that they opened.
 //!

@@ -1,5 +1,5 @@
 //! The Merkle tree of the blocks that a home group has stored, and the proofs that the audit log
-//! covered a block by a given time (docs/cryptography.md section 14).
+//! covered a block by a given time (docs/explanation/cryptography.md section 14).
 //!
 //! The root is logged before each selection, and otherwise ten minutes after a block has arrived.
 //! Blocks that are older than the tree are added in steps. Other partitions need no such tree,

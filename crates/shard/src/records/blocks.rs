@@ -1,4 +1,4 @@
-//! Checks and stores the blocks of sealed records that edges send (docs/cryptography.md section 6).
+//! Checks and stores the blocks of sealed records that edges send (docs/explanation/cryptography.md section 6).
 //! This is the shard's hot path.
 //!
 //! Each block costs one signature check and one pass of hashing. A record whose id is already

@@ -1,5 +1,5 @@
 //! Stores sessions' headers and the members' answers, and derives each session's state
-//! (docs/cryptography.md sections 5 and 6).
+//! (docs/explanation/cryptography.md sections 5 and 6).
 
 use std::time::Duration;
 
@@ -330,7 +330,7 @@ fn read_answers(
     Ok(masks)
 }
 
-/// Derives a session's state from the approvers that have accepted its keys (docs/cryptography.md
+/// Derives a session's state from the approvers that have accepted its keys (docs/explanation/cryptography.md
 /// section 5). It is confirmed once one more than a quorum of each committee, or the whole
 /// committee, has accepted. It is degraded with only a quorum after 10 s, and failed with fewer
 /// after 60 s.

@@ -1,4 +1,4 @@
-//! Indexes the search tokens of stored records (docs/cryptography.md section 14). One table finds
+//! Indexes the search tokens of stored records (docs/explanation/cryptography.md section 14). One table finds
 //! records by token, and another lists the sessions that have tokens. Their rows are deleted with
 //! the records.
 //!

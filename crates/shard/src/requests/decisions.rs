@@ -1,4 +1,4 @@
-//! Reviewers' decisions (docs/cryptography.md section 7). Both quorums must approve one request and
+//! Reviewers' decisions (docs/explanation/cryptography.md section 7). Both quorums must approve one request and
 //! one selection.
 
 use bailiwick_envelope::IdentityKey;

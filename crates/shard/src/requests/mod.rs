@@ -1,4 +1,4 @@
-//! The life of a request, from its entry to the recipient's acknowledgement (docs/cryptography.md
+//! The life of a request, from its entry to the recipient's acknowledgement (docs/explanation/cryptography.md
 //! section 7). Each step has its own submodule. This module has the functions through which they
 //! load and store a request's row.
 

@@ -1,4 +1,4 @@
-//! Logs members' releases and refusals (docs/cryptography.md section 8, step 9). A member's release
+//! Logs members' releases and refusals (docs/explanation/cryptography.md section 8, step 9). A member's release
 //! leaf is always logged before it computes any partial.
 
 use bailiwick_envelope::Signature;

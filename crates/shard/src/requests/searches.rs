@@ -1,5 +1,5 @@
 //! Searches, which are requests that ask which subjects used a phone number or an IP address
-//! (docs/cryptography.md section 14). A search selects sessions instead of records, and its shares
+//! (docs/explanation/cryptography.md section 14). A search selects sessions instead of records, and its shares
 //! decrypt no record.
 //!
 //! ```text

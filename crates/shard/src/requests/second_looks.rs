@@ -1,4 +1,4 @@
-//! Logs second looks at decisions that were signed with a passkey (docs/cryptography.md section 7).
+//! Logs second looks at decisions that were signed with a passkey (docs/explanation/cryptography.md section 7).
 //! A decision that is taken back no longer counts, and its slot may decide again. A confirmation
 //! tells the members that they need not wait.
 //!

@@ -1,5 +1,5 @@
 //! Delays the deletion of a phone number that a backdated record has replaced, and keeps it out of
-//! requests meanwhile (docs/cryptography.md section 16).
+//! requests meanwhile (docs/explanation/cryptography.md section 16).
 //!
 //! A new number ends the previous one at the time that its sender states, and is never refused for
 //! that. Without the delay, one faulty import could delete every number before an operator notices.

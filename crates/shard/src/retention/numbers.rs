@@ -1,4 +1,4 @@
-//! Deletes phone numbers whose retention counts from their end (docs/cryptography.md section 16).
+//! Deletes phone numbers whose retention counts from their end (docs/explanation/cryptography.md section 16).
 //!
 //! ```text
 //! a scheduled check is due -> read the account's phone records

@@ -1,4 +1,4 @@
-//! The daily limits on removing accounts' records (docs/threat-model.md, "A stolen backend
+//! The daily limits on removing accounts' records (docs/explanation/threat-model.md, "A stolen backend
 //! certificate").
 //!
 //! Each kind of removal may affect about 1% of a group's accounts a day. The group's size is taken

@@ -189,7 +189,7 @@ fn what_breaks_a_rule_is_refused() {
     );
 }
 
-/// Checks the limits that docs/operations.md states for nodes, partitions and replicas.
+/// Checks the limits that docs/reference/limits.md states for nodes, partitions and replicas.
 #[test]
 fn a_cluster_ends_at_64_nodes_and_a_jurisdiction_at_64_partitions_of_7_replicas() {
     let mut directory = Directory::started();
@@ -213,7 +213,7 @@ fn a_cluster_ends_at_64_nodes_and_a_jurisdiction_at_64_partitions_of_7_replicas(
     directory.done(create("FR", &["eu"], 7, 64));
 }
 
-/// Checks the limit in docs/operations.md. It exists because removed nodes' names stay reserved,
+/// Checks the limit in docs/reference/limits.md. It exists because removed nodes' names stay reserved,
 /// and the whole directory is one row.
 #[test]
 fn a_cluster_removes_at_most_512_nodes() {

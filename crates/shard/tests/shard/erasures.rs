@@ -353,7 +353,7 @@ fn have_capsules(world: &mut World, holds: &[HeldInPeriod]) {
     world.store.put(CAPSULES, &period, &row).unwrap();
 }
 
-/// Checks the limit in docs/operations.md: a leaf lists at most 256 holds, and approvers make no
+/// Checks the limit in docs/reference/limits.md: a leaf lists at most 256 holds, and approvers make no
 /// capsules for a hold that it omits.
 #[test]
 fn keys_stay_while_more_than_256_holds_need_them() {
@@ -681,7 +681,7 @@ fn ended_certificates_make_room_among_partitions() {
         home.certificate();
     }
     let call = CommandBody::CallForKeys(plan(home.now));
-    // The limit on live certificates is the one in docs/operations.md.
+    // The limit on live certificates is the one in docs/reference/limits.md.
     let full = Rejection::from(CertificateRejection::TooManyLive { limit: 64 });
     assert_eq!(home.by("operator", call.clone()), Outcome::Rejected(full));
     home.now = START.plus(DAY * 32);

@@ -1,4 +1,4 @@
-//! Tests the limits from docs/operations.md that a shard enforces. Exceeding one must give a
+//! Tests the limits from docs/reference/limits.md that a shard enforces. Exceeding one must give a
 //! rejection with a clear message. State that would take thousands of commands to build is written
 //! directly to the store.
 

@@ -1,6 +1,6 @@
 //! Tests the view of a person who is the subject of two cases. One case is public because its gag
 //! has ended, and the other must stay secret. The person has all published data and every leaf of
-//! the public case, and none of it may reveal the secret case (docs/threat-model.md).
+//! the public case, and none of it may reveal the secret case (docs/explanation/threat-model.md).
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! Tests the replacement of members (docs/cryptography.md section 10): who may change a roster,
+//! Tests the replacement of members (docs/explanation/cryptography.md section 10): who may change a roster,
 //! which keys a departed member still has, and how a successor gets its keys from the other
 //! members.
 #![allow(clippy::unwrap_used, reason = "a failed step is a failed test")]

@@ -1,4 +1,4 @@
-//! Generates the test vectors for docs/cryptography.md sections 10 and 11 as one JSON value. They
+//! Generates the test vectors for docs/explanation/cryptography.md sections 10 and 11 as one JSON value. They
 //! cover a roster update, a re-supplied session, erasure, a hold with a capsule, and an order's
 //! document, and include every secret. The fixture and session are the same as in `vectors`.
 

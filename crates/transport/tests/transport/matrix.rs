@@ -10,7 +10,7 @@ use crate::support::{Rig, SOON};
 
 /// Returns each operation with each role that the manual lets call it.
 fn documented() -> BTreeSet<(String, String)> {
-    let page = include_str!("../../../../docs/access.md");
+    let page = include_str!("../../../../docs/reference/access.md");
     let (_, section) = page.split_once("\n### Vaults\n").expect("a section");
     let mut allowed = BTreeSet::new();
     for row in section.lines().take_while(|line| !line.starts_with('#')) {
@@ -36,14 +36,14 @@ fn every_role_and_operation_is_as_the_manual_says() {
             assert_eq!(
                 allowed(role, *operation),
                 documented.contains(&cell),
-                "docs/access.md: {cell:?}"
+                "docs/reference/access.md: {cell:?}"
             );
             seen.insert(cell);
         }
     }
     assert!(
         documented.is_subset(&seen),
-        "docs/access.md names an operation or a role that does not exist"
+        "docs/reference/access.md names an operation or a role that does not exist"
     );
 }
 

@@ -1,4 +1,4 @@
-//! Handles the review of a request (docs/legal-process.md). Approvers fetch their encrypted copies
+//! Handles the review of a request (docs/reference/legal-process.md). Approvers fetch their encrypted copies
 //! of the order and assess it, people make statements, and reviewers and the rights panel decide.
 //! The vault never decrypts an order.
 

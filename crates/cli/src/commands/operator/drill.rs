@@ -437,7 +437,7 @@ fn check(policy: &Policy) -> Result<(), Failure> {
             policy.jurisdiction()
         ),
         format!("it has no [instruments.{DRILL}] or no authority `{DRILL}`"),
-        "add both, and add the authority to the register; see docs/operations.md, A drill, every week",
+        "add both, and add the authority to the register; see docs/operators/drill.md",
     ))
 }
 

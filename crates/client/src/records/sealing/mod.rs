@@ -1,4 +1,4 @@
-//! Seals queued records into signed blocks, and stores the blocks in a shard (docs/cryptography.md
+//! Seals queued records into signed blocks, and stores the blocks in a shard (docs/explanation/cryptography.md
 //! sections 5 and 6).
 //!
 //! ```text

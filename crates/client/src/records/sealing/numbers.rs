@@ -1,5 +1,5 @@
 //! Sends phone numbers to the lane for lasting periods, if the policy keeps them while they are in
-//! use (docs/cryptography.md section 16). All other records go to the ordinary lanes.
+//! use (docs/explanation/cryptography.md section 16). All other records go to the ordinary lanes.
 //!
 //! If a number cannot be sealed under a lasting period, it is not stored at all. Under an ordinary
 //! period it would be lost with that period's keys.

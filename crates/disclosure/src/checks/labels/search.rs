@@ -1,4 +1,4 @@
-//! Step 7 of a release, for a search (docs/cryptography.md section 14).
+//! Step 7 of a release, for a search (docs/explanation/cryptography.md section 14).
 //!
 //! A search selects sessions instead of records. Each entry is one number or address from the
 //! request's scope, to be looked for in one session. The session's header, edge and certificate are

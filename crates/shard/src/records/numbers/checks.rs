@@ -1,5 +1,5 @@
 //! The schedule on which accounts are checked for phone numbers that have ended
-//! (docs/cryptography.md section 16).
+//! (docs/explanation/cryptography.md section 16).
 //!
 //! A number ends when the next one is confirmed, or when its end is recorded. Each such event adds
 //! a row under its minute, and the retention sweep takes the row once the retention has passed

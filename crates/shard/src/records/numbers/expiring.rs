@@ -1,5 +1,5 @@
 //! Counts the phone numbers in use that will be lost with the keys of ordinary periods, because no
-//! lasting period has them (docs/cryptography.md section 16).
+//! lasting period has them (docs/explanation/cryptography.md section 16).
 //!
 //! A large period is estimated from its first subjects. Pseudonyms are evenly spread, so these are
 //! a random sample.

@@ -1,4 +1,4 @@
-//! Works out which phone number an account had at a given time (docs/cryptography.md section 15).
+//! Works out which phone number an account had at a given time (docs/explanation/cryptography.md section 15).
 //!
 //! Each key period has a table of its phone records, so that an account's numbers can be found
 //! without reading its IP records. A row has the number's tag, and its end if no later record shows

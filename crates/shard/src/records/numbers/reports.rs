@@ -1,4 +1,4 @@
-//! Stores the endings that edges report (docs/cryptography.md section 15).
+//! Stores the endings that edges report (docs/explanation/cryptography.md section 15).
 //!
 //! An ending is a row of its own, and is matched with the subject's phone records whenever those are
 //! read. It therefore has the same effect whether it arrives before or after them. A row stays until

@@ -1,5 +1,5 @@
 //! Works out the time spans that answers state for phone numbers, and which of their ends are
-//! doubtful (docs/cryptography.md section 15).
+//! doubtful (docs/explanation/cryptography.md section 15).
 //!
 //! Only reads use this module. Selections and retention see none of the doubtful endings.
 

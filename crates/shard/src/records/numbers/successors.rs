@@ -1,5 +1,5 @@
 //! Finds the event under one of an account's pseudonyms that ends a number which has arrived under
-//! another: the other letter case of a UUID, or another pseudonym key (docs/cryptography.md
+//! another: the other letter case of a UUID, or another pseudonym key (docs/explanation/cryptography.md
 //! section 15).
 //!
 //! Edges of release 1.1.0 also asked this about numbers of other jurisdictions, and the Raft logs

@@ -1,4 +1,4 @@
-//! Keeps the endings that were over the daily budget until they are confirmed (docs/cryptography.md
+//! Keeps the endings that were over the daily budget until they are confirmed (docs/explanation/cryptography.md
 //! section 15).
 //!
 //! ```text
