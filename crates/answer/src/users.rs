@@ -15,6 +15,31 @@ pub(crate) struct User<'a> {
     pub(crate) records: &'a [AnswerRecord],
 }
 
+/// Gives all records of one user the same earlier deletion. The vaults know a deletion only under the
+/// pseudonyms and in the partitions that existed when it arrived. `records` must be sorted as a package
+/// sorts them.
+pub(crate) fn share_deletions(records: &mut [AnswerRecord]) {
+    for account in records.chunk_by_mut(|a, b| a.account == b.account) {
+        let mut previous = None;
+        for user in account.chunk_by_mut(|a, b| a.account_deleted_at == b.account_deleted_at) {
+            let after = earlier_deletion(user, previous.as_deref()).map(str::to_owned);
+            previous = user[0].account_deleted_at.clone();
+            for record in user {
+                record.earlier_account_deleted_at.clone_from(&after);
+            }
+        }
+    }
+}
+
+/// Returns the last deletion before a user's records. `previous` is that of the user before.
+fn earlier_deletion<'a>(records: &'a [AnswerRecord], previous: Option<&'a str>) -> Option<&'a str> {
+    records
+        .iter()
+        .filter_map(|record| record.earlier_account_deleted_at.as_deref())
+        .chain(previous)
+        .max()
+}
+
 /// Splits the records of one account by user, the earliest first. They must be sorted as a package
 /// sorts them.
 pub(crate) fn of_account(records: &[AnswerRecord], language: Language) -> Vec<User<'_>> {
@@ -26,12 +51,7 @@ pub(crate) fn of_account(records: &[AnswerRecord], language: Language) -> Vec<Us
     let mut previous = None;
     for (number, records) in (1..).zip(groups.iter().copied()) {
         let until = records[0].account_deleted_at.as_deref();
-        let after = records
-            .iter()
-            .filter_map(|record| record.earlier_account_deleted_at.as_deref())
-            .chain(previous)
-            .max();
-
+        let after = earlier_deletion(records, previous);
         let user = match groups.len() {
             1 => word.to_owned(),
             _ => format!("{word} {number}"),

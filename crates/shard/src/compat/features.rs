@@ -271,4 +271,6 @@ features! {
     /// Endings that are over the daily budget are stored as unconfirmed, and two operators can accept
     /// them. A stated span stops at a doubtful ending.
     UnconfirmedEndings = 18,
+    /// The time of an account's deletion is kept even if a later deletion or an erasure covers it.
+    DeletionTimes = 18,
 }

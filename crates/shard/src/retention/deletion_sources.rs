@@ -1,5 +1,8 @@
 //! Remembers which backend and edge moved a subject's tombstone, so that the deletions of a stolen
 //! one can be taken back. Records that are already deleted stay deleted, but can be sent again.
+//!
+//! The same rows tell when an account id changed its user. The times of deletions that no longer
+//! move the tombstone are in a second row.
 
 use bailiwick_envelope::rank::EventTime;
 use bailiwick_envelope::theft::DeclaredTheft;
@@ -27,6 +30,20 @@ struct Deletion {
     stored_at: Timestamp,
 }
 
+/// A deletion as a backend reported it.
+#[derive(Serialize, Deserialize)]
+struct Report {
+    at: EventTime,
+    edge: Name,
+    backend: Option<Name>,
+    stored_at: Timestamp,
+}
+
+/// Returns the key of the row with the deletions that the tombstone under `key` has passed.
+fn covered_key(key: &[u8]) -> Vec<u8> {
+    [key, b"covered"].concat()
+}
+
 /// Removes the latest deletions for as long as a stolen service sent them, and returns the earliest
 /// of those.
 fn take_back(deletions: &mut Vec<Deletion>, thefts: &[DeclaredTheft]) -> Option<Deletion> {
@@ -51,19 +68,85 @@ pub(super) fn in_force(
     Ok(take_back(&mut deletions, &thefts).map_or(Some(stored), |first| first.previous))
 }
 
-/// Returns the times of the remembered deletions that led to the tombstone `in_force`, the earliest
-/// first. Those of stolen services are left out as far as they were taken back.
+/// Returns the remembered deletions up to the tombstone `in_force`, by minute. Those of stolen
+/// services are left out.
+fn reports(
+    store: &dyn ReadStore,
+    key: &[u8],
+    in_force: EventTime,
+) -> Result<Vec<Report>, StoreError> {
+    let thefts = thefts::declared(store)?;
+    let mut deletions = read(store, DELETION_SOURCES, key)?.unwrap_or_default();
+    take_back(&mut deletions, &thefts);
+    let mut reports: Vec<Report> =
+        read(store, DELETION_SOURCES, &covered_key(key))?.unwrap_or_default();
+    // Each deletion remembers the time of the one before it.
+    let mut time = Some(in_force);
+    for deletion in deletions.into_iter().rev() {
+        reports.extend(time.map(|at| Report {
+            at,
+            edge: deletion.edge,
+            backend: deletion.backend,
+            stored_at: deletion.stored_at,
+        }));
+        time = deletion.previous;
+    }
+    reports.retain(|report| {
+        !thefts::is_void(
+            &thefts,
+            &report.edge,
+            report.backend.as_ref(),
+            report.stored_at,
+        )
+    });
+    reports.sort_by_key(|report| report.at.minute);
+    reports.dedup_by_key(|report| report.at);
+    Ok(reports)
+}
+
+/// Returns the times of the remembered deletions up to the tombstone `in_force`, the earliest first.
 pub(super) fn times(
     store: &dyn ReadStore,
     key: &[u8],
     in_force: EventTime,
 ) -> Result<Vec<EventTime>, StoreError> {
-    let mut deletions = read(store, DELETION_SOURCES, key)?.unwrap_or_default();
-    take_back(&mut deletions, &thefts::declared(store)?);
-    // Each deletion remembers the time of the one before it.
-    let earlier = deletions.iter().skip(1).filter_map(|next| next.previous);
-    let last = (!deletions.is_empty()).then_some(in_force);
-    Ok(earlier.chain(last).collect())
+    let reports = reports(store, key, in_force)?;
+    Ok(reports.iter().map(|report| report.at).collect())
+}
+
+/// Notes a deletion at a time that the tombstone `in_force` already covers. A hold can have kept
+/// records from both sides of it.
+pub(super) fn note_covered(
+    machine: &mut Machine<'_>,
+    (key, in_force): (&[u8], EventTime),
+    backend: Option<&Name>,
+    at: EventTime,
+) -> Result<(), StoreError> {
+    let mut reports = reports(machine.reader(), key, in_force)?;
+    if reports.iter().any(|known| known.at == at) {
+        return Ok(());
+    }
+    reports.push(Report {
+        at,
+        edge: machine.by.clone(),
+        backend: backend.cloned(),
+        stored_at: machine.stamp,
+    });
+    keep_covered(machine, key, reports)
+}
+
+fn keep_covered(
+    machine: &mut Machine<'_>,
+    key: &[u8],
+    mut reports: Vec<Report>,
+) -> Result<(), StoreError> {
+    if reports.is_empty() || !machine.has(Feature::DeletionTimes)? {
+        return Ok(());
+    }
+    // A thief must not be able to push out the deletions that had arrived before its own.
+    reports.sort_by_key(|report| report.stored_at);
+    reports.truncate(2 * DELETIONS_PER_SUBJECT);
+    write(machine.store, DELETION_SOURCES, &covered_key(key), &reports)
 }
 
 /// Notes that the calling edge has moved the tombstone under `key` on from `previous`.
@@ -91,8 +174,17 @@ pub(super) fn note(
     write(machine.store, DELETION_SOURCES, key, &deletions)
 }
 
-/// Makes the tombstone under `key` final. Returns whether it could be taken back until now.
-pub(super) fn forget(machine: &mut Machine<'_>, key: &[u8]) -> Result<bool, StoreError> {
+/// Makes the tombstone under `key` final, and keeps the times of its deletions. Returns whether it could
+/// be taken back until now.
+pub(super) fn forget(
+    machine: &mut Machine<'_>,
+    key: &[u8],
+    in_force: Option<EventTime>,
+) -> Result<bool, StoreError> {
+    if let Some(tombstone) = in_force {
+        let reports = reports(machine.reader(), key, tombstone)?;
+        keep_covered(machine, key, reports)?;
+    }
     let is_known = machine.store.get(DELETION_SOURCES, key)?.is_some();
     if is_known {
         machine.store.delete(DELETION_SOURCES, key)?;

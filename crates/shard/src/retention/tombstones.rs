@@ -94,7 +94,8 @@ pub(super) fn extend(tombstone: Option<EventTime>, last: EventTime) -> EventTime
 }
 
 /// Marks a subject's records up to and including the time `last` as erased, and schedules their
-/// deletion after `delay`. It does nothing if the subject's tombstone already covers that time.
+/// deletion after `delay`. If the subject's tombstone already covers that time, only the time of a deletion
+/// is noted.
 pub(super) fn place(
     machine: &mut Machine<'_>,
     subject: &SubjectPseudonym,
@@ -103,9 +104,14 @@ pub(super) fn place(
     source: Source<'_>,
 ) -> Result<(), StoreError> {
     let known = read(machine.reader(), subject)?;
-    let last = extend(known, last);
+    let (at, last) = (last, extend(known, last));
+    if let Source::Edge(backend) = source
+        && known == Some(last)
+    {
+        return deletion_sources::note_covered(machine, (&key(subject), last), backend, at);
+    }
     let is_made_final =
-        matches!(source, Source::Clerk) && deletion_sources::forget(machine, &key(subject))?;
+        matches!(source, Source::Clerk) && deletion_sources::forget(machine, &key(subject), known)?;
     if known == Some(last) && !is_made_final {
         return Ok(());
     }

@@ -427,4 +427,22 @@ fn a_recipient_learns_between_which_deletions_of_an_id_a_record_lies() {
             .iter()
             .all(|(_, found)| *found == (None, None))
     );
+
+    // A clerk's erasure hides neither these deletions, nor an earlier one that arrives after it.
+    let (shard, subject, last) = (world.shard, subject(1), days_ago(1));
+    world.by("intake-1", CommandBody::EraseSubject { shard, subject });
+    world.by(
+        "edge-1",
+        CommandBody::DeleteAccount {
+            shard,
+            subject,
+            last,
+        },
+    );
+    let mut found = query::account_deletions(&world.store, &request, &places).unwrap();
+    found.sort();
+    assert_eq!(
+        found,
+        [(None, first), (first, second), (second, Some(last))]
+    );
 }

@@ -98,17 +98,22 @@ impl Vault {
         &self,
         message: ReadSearchSupport,
     ) -> Result<SearchSupport, Refusal> {
-        let store = self.leader_view(message.shard).await?;
+        let is_supported = self.turn_on(message.shard, Feature::RecordDetails).await?;
+        Ok(SearchSupport { is_supported })
+    }
+
+    /// Has a group adopt a feature's version if all vaults support it, and returns whether they do. A new
+    /// group would otherwise adopt it only after its first events.
+    pub(crate) async fn turn_on(&self, shard: ShardId, feature: Feature) -> Result<bool, Refusal> {
+        let store = self.leader_view(shard).await?;
         let adopted = read_inline(|| query::adopted_version(&store))?;
         drop(store);
-        let needed = Feature::RecordDetails.version();
+        let needed = feature.version();
         let is_supported = adopted >= needed || self.versions.all_vaults_support(needed);
-        // A new group would adopt the version only after its first records, which then name no account.
         if is_supported && adopted < needed {
-            self.propose_own(message.shard, CommandBody::Adopt(needed))
-                .await?;
+            self.propose_own(shard, CommandBody::Adopt(needed)).await?;
         }
-        Ok(SearchSupport { is_supported })
+        Ok(is_supported)
     }
 
     /// Returns the jurisdiction's retention terms, so that an edge can refuse records that are

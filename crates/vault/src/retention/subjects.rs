@@ -93,6 +93,7 @@ impl Vault {
             Feature::OrderedEvents.version(),
             calls::DELETE_ACCOUNT_AT.unsigned(),
         )?;
+        self.turn_on(message.shard, Feature::DeletionTimes).await?;
         let body = CommandBody::DeleteAccountAt {
             shard: message.shard,
             backend: message.backend,
