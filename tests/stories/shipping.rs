@@ -169,7 +169,9 @@ async fn endings_and_deletions(cluster: &Running) -> anyhow::Result<()> {
     }
     eventually("the confirmation", Duration::from_secs(60), || async {
         let shown = done_as(cluster, BINARY, OPERATOR, &show).await?;
-        Ok((shown["unconfirmed"] == "0").then_some(()))
+        let leaves = done_as(cluster, BINARY, OPERATOR, &["log", "tail", "FR"]).await?;
+        let logged = leaves.to_string().matches("accepts the endings").count();
+        Ok((shown["unconfirmed"] == "0" && logged == 2).then_some(()))
     })
     .await
 }

@@ -8,7 +8,8 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 pub use bailiwick_envelope::ending::{
-    Doubt, DoubtfulEnding, Ending, EndingKind, EndingReceipt, Successor, UnconfirmedEndings,
+    Doubt, DoubtfulEnding, Ending, EndingAcceptance, EndingKind, EndingReceipt, Successor,
+    UnconfirmedEndings,
 };
 pub use bailiwick_envelope::numbers::{
     EndingOutcome, ExpiringNumbers, NumberEnd, NumberSpan, NumberTag,

@@ -419,6 +419,8 @@ operations! {
     ReadDoubtfulEndings = 0x0364, "read-doubtful-endings", &[Intake, ApproverWorkflow, ApproverLegalReview, Reviewer, Recipient, Auditor] => Vault;
     /// Ask a partition for the doubtful endings of a request's subjects.
     ReadPartDoubts = 0x0365, "read-part-doubts", VAULTS => Vault;
+    /// Read the acceptances of endings whose hashes the audit log has.
+    ReadEndingAcceptances = 0x0366, "read-ending-acceptances", &[Intake, ApproverWorkflow, ApproverLegalReview, Reviewer, Recipient, Operator, Auditor] => Vault;
     /// Fetch the headers of the sessions in which a released selection's records were stored. A vault
     /// of an earlier release does not know this operation, and the answer then states no times of
     /// storage.

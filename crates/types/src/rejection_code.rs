@@ -231,6 +231,8 @@ crate::word_codes! {
 impl RejectionCode {
     /// The day's budget for erasing subjects is used up.
     pub const ERASURES_SPENT: &'static str = "erasures-spent";
+    /// Too many endings of phone numbers are waiting for their confirmation.
+    pub const ENDINGS_FULL: &'static str = "endings-full";
     /// The caller lacks a successor of the pseudonym key, so it would miss records.
     pub const PSEUDONYM_KEY_MISSING: &'static str = "pseudonym-key-missing";
 }

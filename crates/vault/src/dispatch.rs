@@ -192,6 +192,7 @@ impl Vault {
             answer_signed(calls::KEEP_ENDINGS, |m, p| self.keep_endings(call, m, p));
             answer_signed(calls::ACCEPT_ENDINGS, |m, p| self.accept_endings(call, m, p));
             answer(calls::COUNT_UNCONFIRMED_ENDINGS, |m| self.count_unconfirmed_endings(m));
+            answer(calls::READ_ENDING_ACCEPTANCES, |m| self.read_ending_acceptances(m));
             answer(calls::READ_DOUBTFUL_ENDINGS, |m| self.read_doubtful_endings(peer, m));
             answer(calls::READ_PART_DOUBTS, |m| self.read_part_doubts(peer, m));
             answer_signed(calls::REPORT_ENDINGS, |m, p| self.report_endings(call, m, p));

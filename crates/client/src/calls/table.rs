@@ -103,6 +103,7 @@ calls! {
     FIND_ENDABLE = FindEndable: Call<numbers::FindNumbers, Vec<bool>>;
     ACCEPT_ENDINGS = AcceptEndings: SignedCall<(ShardId, Timestamp), numbers::UnconfirmedEndings>;
     COUNT_UNCONFIRMED_ENDINGS = CountUnconfirmedEndings: Call<ShardId, numbers::UnconfirmedEndings>;
+    READ_ENDING_ACCEPTANCES = ReadEndingAcceptances: Call<ShardId, Vec<numbers::EndingAcceptance>>;
     READ_DOUBTFUL_ENDINGS = ReadDoubtfulEndings: Call<order::ReadOrder, Vec<numbers::DoubtfulEnding>>;
     READ_PART_DOUBTS = ReadPartDoubts: Call<numbers::ReadPartDoubts, Vec<numbers::DoubtfulEnding>>;
     DELETE_ACCOUNT_AT = DeleteAccountAt: SignedCall<account::DeleteAccountAt, Option<Timestamp>>;

@@ -17,6 +17,7 @@ use bailiwick_client::named::RequestName;
 use bailiwick_client::{CallFailure, SendError, TrustFile, calls};
 use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::continuation::Continuation;
+use bailiwick_envelope::ending::EndingAcceptance;
 use bailiwick_envelope::event::LoggedEvent;
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_envelope::tally::CaseEvent;
@@ -148,8 +149,8 @@ pub fn run(verb: &LogVerb, global: &GlobalOptions) -> Result<(), Failure> {
             let mut leaves = read_whole(caller, &trust, *jurisdiction).await?.leaves;
             leaves.retain(|(_, leaf)| leaf.content != LeafContent::Padding);
             let skipped = leaves.len().saturating_sub(*lines as usize);
-            let thefts = read_theft_declarations(caller, *jurisdiction).await?;
-            print(&event_lines(&leaves[skipped..], &thefts), caller.output);
+            let events = HashedEvents::read(caller, *jurisdiction).await?;
+            print(&event_lines(&leaves[skipped..], &events), caller.output);
             Ok(())
         }),
         LogVerb::Verify { code: jurisdiction } => global.with_caller(async |caller| {
@@ -266,30 +267,47 @@ pub fn recompute(log: &VerifiedLog) -> Result<(), RootMismatch> {
 
 /// Converts leaves and their indices into table rows.
 pub fn leaf_lines(leaves: &[(u64, OpenedLeaf)]) -> Vec<LeafLine> {
-    event_lines(leaves, &[])
+    event_lines(leaves, &HashedEvents::default())
 }
 
-/// Reads the declarations behind the leaves of thefts. Vaults of earlier releases keep none.
-async fn read_theft_declarations(
-    caller: &Caller,
-    jurisdiction: Jurisdiction,
-) -> Result<Vec<TheftDeclaration>, Failure> {
-    let home = ShardId::home(jurisdiction);
-    match caller
-        .cluster
-        .send(home, calls::READ_THEFT_DECLARATIONS, &home)
-        .await
-    {
-        Err(SendError::TooOld(_)) => Ok(Vec::new()),
-        reply => reply
-            .map_err(CallFailure::from)
-            .or_fail(format!("could not read the thefts of {jurisdiction}")),
+/// The events of which a leaf has only the hash.
+#[derive(Default)]
+struct HashedEvents {
+    thefts: Vec<TheftDeclaration>,
+    acceptances: Vec<EndingAcceptance>,
+}
+
+impl HashedEvents {
+    async fn read(caller: &Caller, jurisdiction: Jurisdiction) -> Result<Self, Failure> {
+        let (cluster, home) = (&caller.cluster, ShardId::home(jurisdiction));
+        let thefts = cluster
+            .send(home, calls::READ_THEFT_DECLARATIONS, &home)
+            .await;
+        let acceptances = cluster
+            .send(home, calls::READ_ENDING_ACCEPTANCES, &home)
+            .await;
+        Ok(Self {
+            thefts: none_if_too_old(thefts)
+                .or_fail(format!("could not read the thefts of {jurisdiction}"))?,
+            acceptances: none_if_too_old(acceptances).or_fail(format!(
+                "could not read the accepted endings of {jurisdiction}"
+            ))?,
+        })
     }
 }
 
-fn event_lines(leaves: &[(u64, OpenedLeaf)], thefts: &[TheftDeclaration]) -> Vec<LeafLine> {
+/// Returns an empty list for vaults of an earlier release, which keep no such events.
+fn none_if_too_old<T>(reply: Result<Vec<T>, SendError>) -> Result<Vec<T>, CallFailure> {
+    match reply {
+        Err(SendError::TooOld(_)) => Ok(Vec::new()),
+        reply => reply.map_err(CallFailure::from),
+    }
+}
+
+fn event_lines(leaves: &[(u64, OpenedLeaf)], events: &HashedEvents) -> Vec<LeafLine> {
     let line = |(index, leaf): &(u64, OpenedLeaf)| {
-        let event = LoggedEvent::of(&leaf.content, thefts);
+        let event =
+            LoggedEvent::of(&leaf.content, &events.thefts).with_acceptances(&events.acceptances);
         LeafLine {
             index: *index,
             logged_at: leaf.logged_at.to_string(),
@@ -301,6 +319,9 @@ fn event_lines(leaves: &[(u64, OpenedLeaf)], thefts: &[TheftDeclaration]) -> Vec
             says: match event {
                 LoggedEvent::Theft(declaration) => {
                     format!("{} declares stolen: {}", declaration.by, declaration.theft)
+                }
+                LoggedEvent::EndingsAccepted(EndingAcceptance { by, until, .. }) => {
+                    format!("{by} accepts the endings that had arrived by {until}")
                 }
                 _ => describe(&leaf.content),
             },

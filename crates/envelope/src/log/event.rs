@@ -1,5 +1,6 @@
 //! The events of the audit log, including those that [`LeafContent`] has no variant for.
 
+use crate::ending::EndingAcceptance;
 use crate::leaf::LeafContent;
 use crate::theft::TheftDeclaration;
 
@@ -11,6 +12,8 @@ pub enum LoggedEvent<'a> {
     Plain(&'a LeafContent),
     /// An operator declared that a backend or an edge has been stolen.
     Theft(&'a TheftDeclaration),
+    /// An operator accepted endings that were over the daily budget.
+    EndingsAccepted(&'a EndingAcceptance),
 }
 
 impl<'a> LoggedEvent<'a> {
@@ -23,11 +26,24 @@ impl<'a> LoggedEvent<'a> {
             .map_or(Self::Plain(content), Self::Theft)
     }
 
+    /// Recognises the leaf of one of these acceptances, and leaves any other event as it is.
+    #[must_use]
+    pub fn with_acceptances(self, acceptances: &'a [EndingAcceptance]) -> Self {
+        let Self::Plain(content @ LeafContent::Enrolment { .. }) = self else {
+            return self;
+        };
+        acceptances
+            .iter()
+            .find(|acceptance| acceptance.leaf() == *content)
+            .map_or(self, Self::EndingsAccepted)
+    }
+
     /// Returns the name of the event's kind, such as `theft`.
     pub fn kind(self) -> &'static str {
         match self {
             Self::Plain(content) => content.kind().as_str(),
             Self::Theft(_) => "theft",
+            Self::EndingsAccepted(_) => "endings-accepted",
         }
     }
 }

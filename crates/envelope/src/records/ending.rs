@@ -1,7 +1,7 @@
 //! An edge's report that an account no longer has a phone number, and the vaults' reply
 //! (docs/explanation/cryptography.md section 15).
 
-use bailiwick_types::{Minute, RecordId, SubjectPseudonym, Timestamp, worded_enum};
+use bailiwick_types::{Minute, Name, RecordId, SubjectPseudonym, Timestamp, worded_enum};
 use serde::{Deserialize, Serialize};
 
 use crate::encoding::Encoder;
@@ -179,4 +179,21 @@ pub struct UnconfirmedEndings {
     pub arrived: Option<(Timestamp, Timestamp)>,
     /// Two operators have accepted the endings that had arrived by this log time.
     pub accepted_until: Timestamp,
+}
+
+/// One operator's acceptance of unconfirmed endings, as the audit log records it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct EndingAcceptance {
+    /// The operator.
+    pub by: Name,
+    /// The operator accepts the endings that had arrived by this log time.
+    pub until: Timestamp,
+}
+
+impl EndingAcceptance {
+    /// Creates an acceptance.
+    pub fn new(by: Name, until: Timestamp) -> Self {
+        Self { by, until }
+    }
 }

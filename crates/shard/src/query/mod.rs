@@ -67,6 +67,7 @@ pub use crate::records::block_tree::{blocks_root, is_due as must_cover_blocks, p
 pub use crate::records::indexes::must_build as must_index;
 pub use crate::records::numbers::expiring::count as expiring_numbers;
 pub use crate::records::numbers::unconfirmed::{
+    acceptances as ending_acceptances, has_room as has_room_for_endings,
     is_due as must_confirm_endings, summary as unconfirmed_endings,
 };
 pub use crate::records::sessions::view as session;

@@ -114,9 +114,11 @@
 //! 114   -    THEFTS            "declared" or "proposed"                     a list of DeclaredTheft or Proposal
 //!                              "by" | hash of theft and operator 32         TheftDeclaration
 //! 115   -    DELETION_SOURCES  hash of subject 32                           a list of Deletion
+//!                             hash of subject 32 | "covered"               a list of Report
 //! 116   -    LOSSES            "open" or "closed"                           its start, or a list of Loss
 //! 122   -    UNCONFIRMED_REPORTS  as in NUMBER_REPORTS                      Report
 //! 123   -    UNCONFIRMED_QUEUE    arrival u64 | the key in table 122        the subject
+//! 124   -    ENDING_ACCEPTANCES   index of the leaf u64                     EndingAcceptance
 //!                              (empty)                                      QueueRow
 //! 130   -    SIGNER_ROSTERS    role u8 | slot u8                            RosterRow
 //! 141   -    ROSTER_EXTENSIONS role u8 | slot u8                            Extensions
@@ -251,6 +253,7 @@ pub(crate) const NUMBER_CHECKS: Table = Table::new(120);
 pub(crate) const NUMBER_REPORTS: Table = Table::new(121);
 pub(crate) const UNCONFIRMED_REPORTS: Table = Table::new(122);
 pub(crate) const UNCONFIRMED_QUEUE: Table = Table::new(123);
+pub(crate) const ENDING_ACCEPTANCES: Table = Table::new(124);
 
 /// The kinds of tables that grow with the number of records or blocks, and are read by scans or
 /// near their end. A store may keep such large tables in a way that forgets a deleted row, but not

@@ -2,6 +2,7 @@
 //! number that is too old to store.
 
 use bailiwick_envelope::ending::{Doubt, Ending, EndingKind};
+use bailiwick_envelope::event::LoggedEvent;
 use bailiwick_envelope::numbers::{EndingOutcome, NumberEnd};
 use bailiwick_envelope::rank::{EventTime, Rank};
 use bailiwick_envelope::request::Purpose;
@@ -170,6 +171,42 @@ fn two_operators_accept_the_endings_that_had_arrived_by_the_same_time() {
     world.by("omar", CommandBody::AcceptEndings(until));
     assert_eq!(confirm(&mut world), later);
     assert_eq!(selected(&world, 2, 1), [0; 0]);
+
+    let acceptances = query::ending_acceptances(&world.store).unwrap();
+    let leaves = query::leaves(&world.store, 0, 1024).unwrap();
+    let logged: Vec<_> = leaves
+        .iter()
+        .filter_map(
+            |leaf| match LoggedEvent::Plain(&leaf.content).with_acceptances(&acceptances) {
+                LoggedEvent::EndingsAccepted(event) => {
+                    Some((event.by.as_str(), event.until == until))
+                }
+                _ => None,
+            },
+        )
+        .collect();
+    assert_eq!(
+        logged,
+        [
+            ("olga", true),
+            ("olga", true),
+            ("omar", false),
+            ("omar", true)
+        ]
+    );
+}
+
+#[test]
+fn the_room_for_unconfirmed_endings_is_limited_and_grows_with_the_numbers() {
+    let mut world = ready();
+    let has_room = |world: &World| query::has_room_for_endings(&world.store).unwrap();
+    for subject_number in 100..200 {
+        assert!(has_room(&world));
+        keep(&mut world, others(subject_number));
+    }
+    assert!(!has_room(&world));
+    store(&mut world, Some(1), time(30, 0));
+    assert!(has_room(&world));
 }
 
 #[test]

@@ -5,20 +5,22 @@ use std::collections::BTreeSet;
 
 use bailiwick_api::Refusal;
 use bailiwick_api::numbers::{
-    DoubtfulEnding, FindNumbers, ReadPartDoubts, ReportEndings, UnconfirmedEndings,
+    DoubtfulEnding, EndingAcceptance, FindNumbers, ReadPartDoubts, ReportEndings,
+    UnconfirmedEndings,
 };
 use bailiwick_api::order::ReadOrder;
 use bailiwick_client::calls;
 use bailiwick_shard::{CommandBody, CommandVersion, Feature, Proof, query};
-use bailiwick_types::{Identity, PeerRole, ShardId, Timestamp};
+use bailiwick_types::{Identity, PeerRole, RejectionCode, ShardId, Timestamp};
 
 use crate::Vault;
-use crate::proposals::CallContext;
+use crate::proposals::{CallContext, refuse_unless};
 
 const VERSION: CommandVersion = Feature::UnconfirmedEndings.version();
 
 impl Vault {
-    /// Stores endings that were over the budget, or that refused numbers imply.
+    /// Stores endings that were over the budget, or that refused numbers imply. If too many are waiting,
+    /// it refuses a backend's own endings, but not the copies of those that it has already taken.
     pub(crate) async fn keep_endings(
         &self,
         call: &CallContext<'_>,
@@ -28,6 +30,15 @@ impl Vault {
         self.versions
             .serve(VERSION, calls::KEEP_ENDINGS.unsigned())?;
         let shard = message.shard;
+        if message.endings.iter().any(|ending| !ending.is_other_case) {
+            let has_room = self
+                .query(shard, |store| query::has_room_for_endings(store))
+                .await?;
+            refuse_unless(has_room, RejectionCode::ENDINGS_FULL.into(), || {
+                "too many endings are waiting for their confirmation: see `bailiwick operator endings`"
+                    .to_owned()
+            })?;
+        }
         let body = CommandBody::KeepEndings {
             shard,
             backend: message.backend,
@@ -65,6 +76,14 @@ impl Vault {
         shard: ShardId,
     ) -> Result<UnconfirmedEndings, Refusal> {
         self.query(shard, |store| query::unconfirmed_endings(store))
+            .await
+    }
+
+    pub(crate) async fn read_ending_acceptances(
+        &self,
+        shard: ShardId,
+    ) -> Result<Vec<EndingAcceptance>, Refusal> {
+        self.query(shard, |store| query::ending_acceptances(store))
             .await
     }
 

@@ -9,7 +9,7 @@
 
 use std::collections::BTreeMap;
 
-use bailiwick_envelope::ending::UnconfirmedEndings;
+use bailiwick_envelope::ending::{EndingAcceptance, UnconfirmedEndings};
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Minute, Name, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
@@ -22,11 +22,18 @@ use crate::daily_budget::{day_number, today};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::rejection::Rejection;
-use crate::state::rows::{self, array, corrupt, page_after, read_required, rows_after, write};
-use crate::state::tables::{UNCONFIRMED_QUEUE, UNCONFIRMED_REPORTS};
+use crate::state::rows::{
+    self, ShardState, array, corrupt, page_after, parse, read_required, rows_after, write,
+};
+use crate::state::tables::{ENDING_ACCEPTANCES, STATE, UNCONFIRMED_QUEUE, UNCONFIRMED_REPORTS};
 
 /// The most endings that one command confirms.
 const CONFIRMED_PER_STEP: usize = 1_000;
+/// The number of endings that may wait in a group without phone records.
+const WAITING_AT_LEAST: u64 = 100_000;
+/// Each phone record adds room for this many, so that a migration can end every number: one ending
+/// for each of two letter cases under each of two pseudonym keys.
+const WAITING_PER_NUMBER: u64 = 4;
 
 /// The state of the queue, which is stored under its empty key.
 #[derive(Default, Serialize, Deserialize)]
@@ -120,14 +127,22 @@ pub(super) fn remove(
     QueueRow::change(machine, |queue| queue.count = queue.count.saturating_sub(1))
 }
 
-/// Records that an operator accepts the endings that had arrived by `until`. That takes effect if
-/// another operator has named the same time.
+/// Records and logs that an operator accepts the endings that had arrived by `until`. That takes effect
+/// if another operator has named the same time.
 pub(crate) fn accept(machine: &mut Machine<'_>, until: Timestamp) -> Result<Outcome, Stop> {
     let (by, now) = (machine.by.clone(), machine.stamp);
     // Nobody can have examined endings that have not arrived yet.
     if until > now {
         return Err(Rejection::Malformed.into());
     }
+    let acceptance = EndingAcceptance::new(by.clone(), until);
+    let leaf = machine.log(acceptance.leaf())?;
+    write(
+        machine.store,
+        ENDING_ACCEPTANCES,
+        &leaf.to_be_bytes(),
+        &acceptance,
+    )?;
     QueueRow::change(machine, |queue| {
         let proposals = &mut queue.proposals;
         proposals.retain(|_, (_, at)| now < at.plus(CONFIRM_WITHIN));
@@ -184,6 +199,28 @@ pub fn summary(store: &dyn ReadStore) -> Result<UnconfirmedEndings, StoreError> 
     (summary.count, summary.accepted_until) = (queue.count, queue.accepted_until);
     summary.arrived = oldest_arrival(store)?.map(|oldest| (oldest, queue.newest));
     Ok(summary)
+}
+
+/// Returns the operators' acceptances, oldest first. The audit log has the hash of each.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn acceptances(store: &dyn ReadStore) -> Result<Vec<EndingAcceptance>, StoreError> {
+    store
+        .scan_prefix(ENDING_ACCEPTANCES, &[], usize::MAX)?
+        .iter()
+        .map(|(_, row)| parse(ENDING_ACCEPTANCES, row))
+        .collect()
+}
+
+/// Returns whether further endings may wait for their confirmation.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn has_room(store: &dyn ReadStore) -> Result<bool, StoreError> {
+    let state: Option<ShardState> = rows::read(store, STATE, &[])?;
+    let numbers = state.map_or(0, |state| state.phones);
+    Ok(QueueRow::read(store)?.count < WAITING_AT_LEAST + WAITING_PER_NUMBER * numbers)
 }
 
 /// Returns whether the oldest unconfirmed ending may be ready for its confirmation at `now`.
