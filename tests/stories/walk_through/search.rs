@@ -6,15 +6,15 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use bailiwick_api::edge::RecordInput;
-use bailiwick_api::evidence::ReadPartials;
+use bailiwick_api::evidence::Partials;
 use bailiwick_api::request::RequestState;
 use bailiwick_cli::commands::request::pseudonym_key;
 use bailiwick_cli::dev::layout::{INTAKE, RECIPIENT};
-use bailiwick_client::calls;
 use bailiwick_client::named::{RequestName, find_request};
 use bailiwick_tests::pages::page;
 use bailiwick_tests::{Running, failed, ip, phone};
 use bailiwick_threshold::{Identifier, PseudonymKey, pseudonym};
+use bailiwick_transport::Operation;
 use bailiwick_types::{ShardId, Timestamp};
 use serde_json::{Value, json};
 
@@ -225,21 +225,21 @@ pub(crate) async fn an_address(cluster: &Running) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Asks for a narrowed request's partials with the call that recipients of earlier releases use.
+/// Asks for a narrowed request's partials as the recipients of 7386823c and of release 1.1.0 do. They
+/// have no other call for them, and give up if it is refused.
 async fn an_old_recipient_gets_no_shares(cluster: &Running, case: &str) -> anyhow::Result<()> {
     let clerk = cluster.stage.cluster(INTAKE).map_err(failed)?;
     let name: RequestName = case.parse()?;
     let (jurisdiction, request) =
         find_request(&clerk, &name, Some(SEARCHED.parse()?), None).await?;
     let shard = ShardId::home(jurisdiction);
-    let message = ReadPartials {
-        shard,
-        request,
-        known: 0,
-        wait_ms: 0,
-    };
+    // The message has the number of known partials, and the milliseconds to wait for more.
+    let (operation, message) = (Operation::ReadPartials, (shard, request, 0_u32, 1_000_u32));
+    ensure!(operation.code() == 0x0703);
     let recipient = cluster.stage.cluster(RECIPIENT).map_err(failed)?;
-    let reply = recipient.send(shard, calls::READ_PARTIALS, &message).await;
+    let reply: Result<Partials, _> = recipient
+        .call_waiting(Some(shard), operation, &message, Duration::from_secs(1))
+        .await;
     let refusal = reply.err().context("an old recipient was served")?;
     let said = refusal.to_string();
     ensure!(said.contains("this recipient is too old"), "{said}");
