@@ -9,6 +9,7 @@
 //! The file identifies subjects only by pseudonym. It is not signed, because each approver checks
 //! the proofs by itself.
 
+mod choice;
 mod holders;
 mod logins;
 mod storage;
@@ -28,13 +29,12 @@ use bailiwick_threshold::{Identifier, PseudonymKey};
 use bailiwick_types::{Category, Jurisdiction, Minute, RequestId, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
+pub use choice::choice_for;
 use logins::Login;
 use storage::{Storage, has_several_subjects, records_of};
 
 /// The identifier of the file format that this version writes and reads.
 const FORMAT: &str = "bailiwick-found-1";
-/// The minimum number of pseudonym digits that a user must give to choose a subject.
-const DIGITS: usize = 8;
 
 /// The results of a search in one jurisdiction.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -68,6 +68,9 @@ pub struct Searched {
     pub kind: Category,
     /// The subjects whose records contain the number or address.
     pub people: Vec<FoundPerson>,
+    /// The number or address as the order has it, if the user is asked to choose among the people.
+    #[serde(skip)]
+    pub target: Option<String>,
     /// The subjects who used the address in an order's window, whether or not the order means them.
     #[serde(skip)]
     users: BTreeSet<SubjectPseudonym>,
@@ -150,6 +153,9 @@ pub enum FoundError {
     /// Several subjects had the number or address, and the user has not chosen among them.
     #[error("several people had the same number or address: say who is meant")]
     Choice(Box<Searched>),
+    /// The person with these digits can be chosen for each of these targets, and the choice names none.
+    #[error("a chosen person fits several numbers or addresses: add @ and the one that you mean")]
+    SeveralTargets(String, Vec<String>),
     /// Others used the order's addresses, but nobody with a port that the order names.
     #[error("the logins from the order's address have other ports than the order names")]
     OtherPorts,
@@ -381,7 +387,7 @@ impl FoundFile {
 
     /// Returns a proof for each subject behind the order's phone numbers and IP addresses, or
     /// behind only those in `asked`. If an identifier matches several subjects, `chosen` selects
-    /// among them by the first digits of their pseudonyms.
+    /// among them by the first digits of their pseudonyms, or as [`choice_for`] writes them.
     ///
     /// # Errors
     /// Returns [`FoundError`], in particular [`FoundError::Choice`] if a choice is needed and was
@@ -403,23 +409,33 @@ impl FoundFile {
             let named = Identifier::parse(subject);
             asked.as_ref().is_none_or(|asked| asked.contains(&named))
         };
-        let (_, end) = order.scope.minutes();
+        let mut results = self.people_of(order, key)?;
+        results.retain(|(subject, _)| is_asked(subject));
         let mut proofs = Vec::new();
-        for (subject, searched) in self.people_of(order, key)? {
-            if !is_asked(&subject) {
-                continue;
-            }
-            for person in searched.choose_people(chosen)? {
-                let records = if person.logins.is_empty() {
-                    let issued_at = Some(order.issued_at).filter(|_| !person.is_doubtful);
-                    vec![person.proof(end, issued_at)?]
-                } else {
-                    person.login_proofs(&self.sessions)?
-                };
+        for (subject, searched) in &results {
+            let searched = Searched {
+                target: Some(subject.clone()),
+                ..searched.clone()
+            };
+            for person in searched.choose_people(&choice::of_target(chosen, subject, &results)?)? {
+                let records = self.links_of(&person, order)?;
                 proofs.extend(records.into_iter().map(|record| (subject.clone(), record)));
             }
         }
         Ok(proofs)
+    }
+
+    /// Returns the records that prove the link to a person in a result of [`Self::people_of`].
+    pub(crate) fn links_of(
+        &self,
+        person: &FoundPerson,
+        order: &Order,
+    ) -> Result<Vec<FoundRecord>, FoundError> {
+        if !person.logins.is_empty() {
+            return person.login_proofs(&self.sessions);
+        }
+        let issued_at = Some(order.issued_at).filter(|_| !person.is_doubtful);
+        Ok(vec![person.proof(order.scope.minutes().1, issued_at)?])
     }
 
     /// Returns the subjects who had each of an order's phone numbers and IP addresses during its
@@ -558,6 +574,7 @@ impl Searched {
             identifier,
             kind,
             people,
+            target: None,
             users: BTreeSet::new(),
             other_ports: BTreeSet::new(),
             rivals: Vec::new(),
@@ -617,27 +634,6 @@ impl Searched {
             .people
             .retain(|person| person.confirmations().iter().any(counts));
         during
-    }
-
-    fn choose_people(self, chosen: &[String]) -> Result<Vec<FoundPerson>, FoundError> {
-        let is_chosen = |person: &FoundPerson| {
-            person.pseudonyms().any(|subject| {
-                let digits = subject.to_string();
-                let means =
-                    |prefix: &String| prefix.len() >= DIGITS && digits.starts_with(prefix.as_str());
-                chosen.iter().any(means)
-            })
-        };
-        let has_chosen = self.people.iter().any(is_chosen);
-        let is_open = self.needs_choice();
-        if is_open && !has_chosen && !self.rivals.iter().any(is_chosen) {
-            return Err(FoundError::Choice(Box::new(self)));
-        }
-        let people = self.people.into_iter();
-        Ok(people
-            .filter(|person| is_chosen(person) || !(is_open || has_chosen))
-            .chain(self.rivals.into_iter().filter(is_chosen))
-            .collect())
     }
 }
 
@@ -781,7 +777,7 @@ impl From<FoundError> for Problem {
             FoundError::OtherOrder => ("found", "other_order"),
             FoundError::OtherPorts => ("found", "other_ports"),
             FoundError::OtherTimes => ("found", "other_times"),
-            FoundError::Choice(_) => ("people", "choice"),
+            FoundError::Choice(_) | FoundError::SeveralTargets(..) => ("people", "choice"),
             FoundError::TooMany(_) => ("enter.subjects", "length"),
         };
         Self::input(field, code, &error.to_string())

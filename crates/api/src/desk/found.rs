@@ -91,7 +91,8 @@ shapes! {
         /// this jurisdiction.
         pub found: Vec<String>,
         /// The people that the order means, if several were found for one number or address. Give
-        /// at least the first 8 digits of each pseudonym.
+        /// at least the first 8 digits of each pseudonym. If a person can be chosen for several numbers
+        /// or addresses, add `@` and the one that you mean.
         #[serde(default)]
         pub people: Vec<String>,
     }

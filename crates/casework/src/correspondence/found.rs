@@ -7,7 +7,7 @@ use bailiwick_service::failure::{Failure, ForFile};
 use bailiwick_types::Category;
 
 use super::accounts::unnamed;
-use crate::found::{FoundError, FoundPerson, Searched};
+use crate::found::{FoundError, FoundPerson, Searched, choice_for};
 
 pub use crate::found::FoundFile;
 
@@ -51,6 +51,18 @@ pub fn not_entered(path: &Path, error: FoundError) -> Failure {
              --subject; or find out whom the authority means, and choose with --person and the \
              digits after `subject`",
         ),
+        FoundError::SeveralTargets(digits, targets) => {
+            let option = |target: &String| format!("--person {}", choice_for(&digits, target));
+            let options: Vec<String> = targets.iter().map(option).collect();
+            Failure::refused(
+                what,
+                format!("--person {digits} can be chosen for several numbers or addresses"),
+                format!(
+                    "give each of these that the order means: {}",
+                    options.join(", ")
+                ),
+            )
+        }
         FoundError::OtherTimes => Failure::refused(
             what,
             error.to_string(),
@@ -82,7 +94,8 @@ fn candidates(searched: &Searched) -> String {
         _ => in_words(searched),
     };
     let parts: Vec<String> = [fitting].into_iter().chain(rivals(searched)).collect();
-    parts.join("; ")
+    let target = searched.target.as_ref().map(|name| format!("for {name}, "));
+    target.unwrap_or_default() + &parts.join("; ")
 }
 
 /// Describes the subjects who fit only by records that are later than the order or may be forged.

@@ -141,7 +141,7 @@ pub struct EnterOptions {
     #[arg(long, value_name = "FILE")]
     pub found: Vec<PathBuf>,
     /// Which person the order means, if several used the same number or address: the first digits of that subject in the
-    /// search results; may be repeated.
+    /// search results; may be repeated. If that person fits several targets, add `@` and the one that you mean.
     #[arg(long = "person", value_name = "SUBJECT", requires = "found")]
     pub people: Vec<String>,
     /// Only this one of the accounts in the order; may be repeated.

@@ -8,7 +8,7 @@ use bailiwick_answer::Language;
 use bailiwick_api::desk::{
     AskedFound, EnterFound, EnterRequest, MatchedBy, MatchedPeople, PersonFound,
 };
-use bailiwick_casework::found::FoundFile;
+use bailiwick_casework::found::{FoundFile, choice_for};
 use bailiwick_types::Jurisdiction;
 
 use super::draft::OrderDraft;
@@ -38,16 +38,36 @@ impl SearchResults {
 
     /// Returns those of `subjects` that single nobody out, and for which `form` chooses nobody.
     pub(super) fn open_choices(&self, subjects: &[String], form: &[(String, String)]) -> Vec<&str> {
-        let is_chosen = |found: &PersonFound| {
-            form.iter()
-                .any(|(name, person)| name.starts_with(PERSON) && *person == found.person)
+        let has_choice = |search: &MatchedBy| {
+            offered(search).any(|found| {
+                let value = self.value_of(search, found);
+                form.iter()
+                    .any(|(name, chosen)| name.starts_with(PERSON) && *chosen == value)
+            })
         };
         self.searched
             .iter()
             .filter(|search| needs_choice(search) && subjects.contains(&search.subject))
-            .filter(|search| !search.people.iter().chain(&search.rivals).any(is_chosen))
+            .filter(|search| !has_choice(search))
             .map(|search| search.subject.as_str())
             .collect()
+    }
+
+    /// Returns the value by which a form chooses a person for the target of `search`. It names the
+    /// target only if it must, because a desk of an earlier release does not understand that.
+    fn value_of(&self, search: &MatchedBy, found: &PersonFound) -> String {
+        let others = self
+            .searched
+            .iter()
+            .filter(|other| other.subject != search.subject);
+        if others
+            .flat_map(offered)
+            .any(|other| other.person == found.person)
+        {
+            choice_for(&found.person, &search.subject)
+        } else {
+            found.person.clone()
+        }
     }
 
     /// Returns whether the search found somebody for one of `subjects`.
@@ -140,33 +160,48 @@ fn needs_choice(search: &MatchedBy) -> bool {
 /// Builds a selection field for each number or address that singles nobody out, and for the accounts
 /// that fit only by doubtful records.
 pub(super) fn choices(language: Language, people: &[SearchResults]) -> Vec<Field> {
-    let mut offers: Vec<(String, &[PersonFound])> = Vec::new();
-    for search in people.iter().flat_map(|place| &place.searched) {
-        if needs_choice(search) {
-            offers.push((desk::meant_hint(language, &search.subject), &search.people));
-        }
-        if !search.rivals.is_empty() {
-            let hint = rivals(language, &search.subject);
-            offers.push((hint, &search.rivals));
+    let mut fields = Vec::new();
+    for place in people {
+        for search in &place.searched {
+            let offers = [
+                (
+                    needs_choice(search),
+                    &search.people,
+                    desk::meant_hint(language, &search.subject),
+                ),
+                (
+                    !search.rivals.is_empty(),
+                    &search.rivals,
+                    rivals(language, &search.subject),
+                ),
+            ];
+            for (_, people, hint) in offers.into_iter().filter(|(applies, ..)| *applies) {
+                let name = format!("{PERSON}{}", fields.len());
+                let options = people
+                    .iter()
+                    .map(|found| choice(language, found, &place.value_of(search, found)));
+                fields.push(Field {
+                    hint,
+                    ..Field::chosen(&name, language.of(desk::MEANT), "", options, true)
+                });
+            }
         }
     }
-    let field = |(at, (hint, people)): (usize, (String, &[PersonFound]))| {
-        let name = format!("{PERSON}{at}");
-        let people = people.iter().map(|person| choice(language, person));
-        Field {
-            hint,
-            ..Field::chosen(&name, language.of(desk::MEANT), "", people, true)
-        }
-    };
-    offers.into_iter().enumerate().map(field).collect()
+    fields
+}
+
+/// Returns the people who count for a number or an address only if the clerk chooses them.
+fn offered(search: &MatchedBy) -> impl Iterator<Item = &PersonFound> {
+    let undecided = search.people.iter().filter(move |_| needs_choice(search));
+    undecided.chain(&search.rivals)
 }
 
 /// Builds the option for one person, labelled with when they used the number or address.
-fn choice(language: Language, found: &PersonFound) -> Choice {
+fn choice(language: Language, found: &PersonFound, value: &str) -> Choice {
     let [first, last] = [found.first, found.last].map(|at| moments::at(language, at.0));
     let records = desk::records_from(language, found.records, &first, &last);
     let digits = found.person.get(..DIGITS).unwrap_or(&found.person);
-    Choice::new(&found.person, format!("{records} ({digits})"), false)
+    Choice::new(value, format!("{records} ({digits})"), false)
 }
 
 /// Builds the request for one jurisdiction about the people chosen in the form. If there was no
