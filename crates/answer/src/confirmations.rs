@@ -6,6 +6,7 @@
 
 use std::collections::BTreeMap;
 
+use bailiwick_types::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use crate::package::AnswerRecord;
@@ -65,11 +66,14 @@ pub fn separate(records: Vec<AnswerRecord>) -> Vec<AnswerRecord> {
 pub(crate) fn merge(records: Vec<AnswerRecord>) -> Vec<AnswerRecord> {
     let mut merged: Vec<AnswerRecord> = Vec::new();
     let mut positions = BTreeMap::new();
-    for record in records {
+    for mut record in records {
         if record.from.is_none() {
             merged.push(record);
             continue;
         }
+        record
+            .at_least_until
+            .take_if(|_| record.elsewhere.confirmed_again.is_some());
         // Two periods have the same start if the number ended and came back within a minute. A
         // confirmation that may be forged must neither hide a genuine one nor pass for one.
         let period = (
@@ -90,6 +94,13 @@ pub(crate) fn merge(records: Vec<AnswerRecord>) -> Vec<AnswerRecord> {
                     stored_until: record.stored_until,
                 });
             }
+        }
+    }
+    // A program that knows only the two older fields would otherwise read that no end was reported.
+    for record in &mut merged {
+        if record.from.is_some() && record.elsewhere.confirmed_again.is_some() {
+            let last = Timestamp::parse_rfc3339(record.last_confirmed_at()).ok();
+            record.at_least_until = last.map(|at| at.minute().to_string());
         }
     }
     merged

@@ -21,6 +21,7 @@ pub mod impossibility;
 pub mod language;
 pub mod letter;
 pub mod limits;
+pub mod link_doubts;
 pub mod links;
 pub mod loss;
 pub mod order;

@@ -117,10 +117,10 @@ pub fn reservations(
             &time(issued_at),
         ));
     }
-    // An opened record that may be forged has its own reservation.
-    let is_stated = records
-        .iter()
-        .any(|record| record.suspect && record.account == account && record.value == target);
+    // An opened login that may be forged is among the reservations of its address.
+    let is_stated = records.iter().any(|record| {
+        record.suspect && !record.is_phone() && record.account == account && record.value == target
+    });
     if links.any(|link| link.is_suspect) && !is_stated {
         reservations.push(text::suspect(language, target, &name));
     }

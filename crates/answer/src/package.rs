@@ -25,6 +25,7 @@ use crate::elsewhere::{self, Elsewhere};
 use crate::heading::Heading;
 use crate::language::Language;
 use crate::order::print_package;
+use crate::users;
 
 /// The identifier of the package format that this version writes.
 pub const FORMAT: &str = "bailiwick-answer-1";
@@ -80,10 +81,12 @@ pub struct AnswerRecord {
     /// nor `at_least_until`, no end was reported.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub until: Option<String>,
-    /// Until when the account is known to have had the number, if its end is not known.
+    /// Until when the account is known to have had the number, if its end is not known. If the
+    /// account confirmed a number again elsewhere, this is the minute of its last confirmation here.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at_least_until: Option<String>,
-    /// A reported end that is not relied on. For a phone number, it is the time `at_least_until`.
+    /// A reported end that is not relied on. For a phone number, it is the time `at_least_until`,
+    /// unless the account had confirmed a number again before it.
     #[serde(flatten)]
     pub doubt: Option<DoubtfulEnd>,
     /// The start of the period in which the vaults stored the record, in UTC. Absent if that is
@@ -249,6 +252,7 @@ pub fn package(
             record.at.trim_end_matches('Z').to_owned(),
         )
     });
+    users::share_deletions(&mut records);
     let records = confirmations::merge(records);
     let listed: Vec<ListedRecord<'_>> = records
         .iter()

@@ -512,7 +512,10 @@ fn a_later_confirmation_is_stated_in_place_of_an_end() {
         table.contains(",confirmed_again,not_asked_elsewhere\n"),
         "{table}"
     );
-    assert!(table.ends_with(",,,2026-12-02T09:41:00Z,true\n"), "{table}");
+    assert!(
+        table.ends_with(":00Z,2026-12-02T09:41:00Z,true\n"),
+        "{table}"
+    );
     for sentence in [
         "the account confirmed a number again on 2026-12-02 09:41.",
         "It may have been the same number or another one.",

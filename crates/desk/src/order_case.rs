@@ -10,7 +10,7 @@ use bailiwick_casework::found::FoundFile;
 use bailiwick_casework::losses;
 use bailiwick_casework::reading::wait_for_reading;
 use bailiwick_casework::review::views;
-use bailiwick_casework::whole_order::{OrderRequest, SearchSummary, WholeOrder};
+use bailiwick_casework::whole_order::{DoubtfulEvents, OrderRequest, SearchSummary, WholeOrder};
 use bailiwick_client::intake::read_request;
 use bailiwick_client::search::search_gaps;
 use bailiwick_policy::{Order, Policy};
@@ -131,6 +131,7 @@ pub(super) async fn read(desk: Call<Desk>, asked: OfOrderCase) -> Result<OrderCa
             gaps: search_gaps(&desk.cluster, &view).await?,
             may_lack_records: may_lack_records(&desk.cluster, &view).await?,
             losses: losses::of_result(&desk.cluster, &view).await?,
+            events: DoubtfulEvents::read(&desk.cluster, &view).await?,
             is_closed: !desk.letters.has(entry.jurisdiction, entry.request),
             is_unread,
             view,

@@ -17,6 +17,7 @@ use crate::letter::{COVERED, Letter};
 use crate::package::{AnswerRecord, ListedFile};
 use crate::pdf::{Cell, Document, Paragraph, PrintedPdf};
 use crate::readable::{Annex, ESCAPES, format_account, format_period, order_facts};
+use crate::reservations;
 use crate::texts::order_letter as text;
 
 /// The number of paragraphs that stay on one page with the signature.
@@ -295,6 +296,12 @@ impl<'a> OrderLetter<'a> {
 
             if !shown.accounts.insert((*part, account)) {
                 paragraphs.push(Paragraph::Plain(words::results_above(language, &name)));
+                // The reservations about the target's own records affect this row too.
+                let notes = records
+                    .iter()
+                    .filter(|record| record.value == self.outline.targets[position].name)
+                    .flat_map(|record| reservations::of_record(record, &enclosure.cover, language));
+                paragraphs.extend(shown.notes.cite(notes.collect()));
             } else {
                 paragraphs.extend(
                     (by_account.len() > 1)

@@ -24,6 +24,7 @@ use serde::{Deserialize, Serialize};
 use crate::cover::{Cover, Period};
 use crate::heading::Heading;
 use crate::language::Language;
+use crate::link_doubts::LinkDoubts;
 use crate::package::{AnswerRecord, ListedFile};
 use crate::readable::format_account;
 use crate::retention::RetentionLimit;
@@ -155,6 +156,9 @@ pub struct Matches {
     /// How many of the accounts are known to have been looked up for this target, with or without a result.
     #[serde(default)]
     pub requested: usize,
+    /// What weakens the links to those accounts. It is written only if anything does.
+    #[serde(default, skip_serializing_if = "LinkDoubts::is_empty")]
+    pub doubts: LinkDoubts,
 }
 
 fn is_zero(count: &usize) -> bool {

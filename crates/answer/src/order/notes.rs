@@ -98,6 +98,9 @@ impl OrderLetter<'_> {
                 reservations.extend(crate::links::reservations(cover, link, records, language));
             }
         }
+        if reservations.is_empty() {
+            reservations.extend(self.about_unnamed(position, outcome, &sources));
+        }
         if self.outline.targets[position].kind == Some(Category::Phone)
             && matches!(
                 outcome,
@@ -123,6 +126,32 @@ impl OrderLetter<'_> {
             reservations.extend(self.about_losses());
         }
         reservations
+    }
+
+    /// Returns the reservations about the accounts that a search found, if a statement counts them but
+    /// does not name them.
+    fn about_unnamed(
+        &self,
+        position: usize,
+        outcome: &Outcome,
+        sources: &[(usize, &Part)],
+    ) -> Vec<String> {
+        let counts_accounts = matches!(
+            outcome,
+            Outcome::NothingOfAccount { .. }
+                | Outcome::NothingOfAccounts { .. }
+                | Outcome::Ambiguous(_)
+                | Outcome::SuccessiveHolders(_)
+        );
+        let (target, language) = (&self.outline.targets[position].name, self.outline.language);
+        sources
+            .iter()
+            .filter_map(|(_, part)| match &part.status {
+                Status::Searched(report) if counts_accounts => report.matches.get(&position),
+                _ => None,
+            })
+            .flat_map(|matches| matches.doubts.reservations(target, language))
+            .collect()
     }
 
     /// Returns the parts on which a statement rests, with their positions: its own, and the searches

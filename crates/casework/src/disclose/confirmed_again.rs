@@ -128,7 +128,7 @@ impl CheckedAccount<'_> {
             state(&mut record.elsewhere, next);
             let despite_doubt = record.doubt.as_ref().and_then(|end| end.ended_by.clone());
             record.elsewhere.at_most_until = span.until.take().or(despite_doubt);
-            span.at_least_until = None;
+            span.at_least_until = Some(confirmed.to_string());
         }
     }
 }
@@ -270,6 +270,13 @@ mod tests {
             let records = vec![number(OLD, 10, 10, Some(until))];
             assert_eq!(spans(&confirmed(&[10], &[120]), records), [expected]);
         }
+        let records = apply(
+            &[],
+            &confirmed(&[20], &[120]),
+            vec![number(OLD, 20, 10, None)],
+        );
+        let bound = InForce::new(Minute(10), NumberEnd::NotBefore(Minute(20)));
+        assert_eq!(records[0].in_force, Some(bound));
     }
 
     #[test]

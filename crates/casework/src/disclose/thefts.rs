@@ -133,7 +133,7 @@ pub async fn read_declared(
         .or_fail("could not find out whether a theft has been declared")
 }
 
-async fn ask_partitions(
+pub(crate) async fn ask_partitions(
     cluster: &Cluster,
     view: &RequestView,
 ) -> Result<Vec<DeclaredTheft>, CallFailure> {

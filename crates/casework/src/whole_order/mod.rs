@@ -3,6 +3,7 @@
 //! Intake writes the [`Outline`] here, because only intake can tell which targets a request covers. The recipient adds
 //! the records in [`enclosures`].
 
+mod doubts;
 pub mod enclosures;
 #[cfg(test)]
 mod tests;
@@ -11,6 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_answer::attribution::{nobody_named, none_fits};
 use bailiwick_answer::cover::Period;
+use bailiwick_answer::link_doubts::LinkDoubts;
 use bailiwick_answer::order::{
     Matches, Outline, Part, SearchReport, Status, Target, refusal_reasons, stopped_reasons,
 };
@@ -19,6 +21,7 @@ use bailiwick_answer::{Heading, Language, Reply};
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::related::was_answered;
 use bailiwick_envelope::approval::RefusalCode;
+use bailiwick_envelope::origin::RecordOrigin;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::search::SearchGap;
 use bailiwick_policy::{Order, Policy};
@@ -36,6 +39,8 @@ use crate::cover_note::one_spelling;
 use crate::found::{FoundError, FoundFile};
 use crate::letter::Draft;
 
+pub use doubts::DoubtfulEvents;
+
 /// The people whom a search found for an order, without the proofs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SearchSummary {
@@ -45,6 +50,9 @@ pub struct SearchSummary {
     is_whole: bool,
     /// For each number and address in its canonical form, the people whom the order can mean, and the counts.
     people: BTreeMap<String, (Vec<SubjectPseudonym>, Matches)>,
+    /// For each number and address, when and by which edges the links to those people were stored.
+    #[serde(default)]
+    origins: BTreeMap<String, Vec<RecordOrigin>>,
 }
 
 impl SearchSummary {
@@ -53,31 +61,45 @@ impl SearchSummary {
     /// # Errors
     /// Returns [`FoundError::OtherOrder`] if the search covered none of the order's targets.
     pub fn new(file: &FoundFile, order: &Order, key: &PseudonymKey) -> Result<Self, FoundError> {
-        let people = file
-            .people_of(order, key)?
-            .into_iter()
+        let results = file.people_of(order, key)?;
+        // A damaged proof is reported when the order is entered.
+        let origins = results
+            .iter()
             .map(|(target, searched)| {
-                let people = searched.people.iter().map(|person| person.subject);
-                let users = searched.accounts_found();
-                let fits_nobody = match searched.people.len() {
-                    0 => users > searched.other_ports(),
-                    1 => searched.needs_choice(),
-                    _ => false,
-                };
-                let matches = Matches {
-                    accounts: searched.people.len(),
-                    other_ports: searched.other_ports(),
-                    is_ambiguous: searched.needs_choice(),
-                    is_successive: searched.is_successive() && searched.needs_choice(),
-                    unfitting_users: if fits_nobody { users } else { 0 },
-                    requested: 0,
-                };
-                (target, (people.collect(), matches))
-            });
+                let links = searched
+                    .people
+                    .iter()
+                    .flat_map(|person| file.links_of(person, order).unwrap_or_default());
+                (target.clone(), links.map(|link| link.origin()).collect())
+            })
+            .collect();
+        let people = results.into_iter().map(|(target, searched)| {
+            let people = searched.people.iter().map(|person| person.subject);
+            let users = searched.accounts_found();
+            let fits_nobody = match searched.people.len() {
+                0 => users > searched.other_ports(),
+                1 => searched.needs_choice(),
+                _ => false,
+            };
+            let matches = Matches {
+                accounts: searched.people.len(),
+                other_ports: searched.other_ports(),
+                is_ambiguous: searched.needs_choice(),
+                is_successive: searched.is_successive() && searched.needs_choice(),
+                unfitting_users: if fits_nobody { users } else { 0 },
+                requested: 0,
+                doubts: LinkDoubts {
+                    rivals: u32::try_from(searched.rivals.len()).unwrap_or(u32::MAX),
+                    ..LinkDoubts::default()
+                },
+            };
+            (target, (people.collect(), matches))
+        });
         Ok(Self {
             request: file.request,
             is_whole: file.is_whole(),
             people: people.collect(),
+            origins,
         })
     }
 
@@ -110,6 +132,8 @@ pub struct OrderRequest<'a> {
     pub may_lack_records: bool,
     /// The losses that can affect its result.
     pub losses: Vec<Period>,
+    /// The thefts and endings that can put a search's links in doubt.
+    pub events: DoubtfulEvents,
     /// Whether it found no records, and the approvers have yet to [read its order](crate::reading).
     pub is_unread: bool,
 }
@@ -332,6 +356,7 @@ impl WholeOrder<'_> {
                     position,
                     Matches {
                         requested,
+                        doubts: self.link_doubts((request, summary?), target),
                         ..*matches
                     },
                 ))

@@ -6,7 +6,9 @@ use bailiwick_api::order::CaseView;
 use bailiwick_envelope::Signature;
 use bailiwick_envelope::assessment::{AssessedDisposition, Assessment};
 use bailiwick_envelope::request::ScopeLine;
+use bailiwick_envelope::theft::{DeclaredTheft, Sender, Theft};
 use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
+use bailiwick_testkit::parties::name;
 use bailiwick_testkit::views::view_about;
 use bailiwick_types::{Category, Digest, Minute, Role, Slot, Timestamp};
 
@@ -23,6 +25,7 @@ fn request(view: RequestView, key: &PseudonymKey) -> OrderRequest<'_> {
         is_closed: false,
         may_lack_records: false,
         losses: Vec::new(),
+        events: DoubtfulEvents::default(),
     }
 }
 
@@ -97,6 +100,7 @@ fn a_number_is_matched_with_its_search_however_the_order_writes_it() {
     let mut view = view_about(&holder);
     view.state = RequestState::Delivered;
     let search = SearchSummary {
+        origins: BTreeMap::new(),
         request: RequestId([1; 32]),
         is_whole: true,
         people: [("+491713920077".to_owned(), (holder, Matches::default()))].into(),
@@ -305,6 +309,7 @@ fn a_match_counts_as_requested_only_if_it_was_looked_up_for_its_target() {
         search.request.purpose = Purpose::Search;
         search.state = Delivered;
         let summary = SearchSummary {
+            origins: BTreeMap::new(),
             request: search.id,
             is_whole: true,
             people: [(number.to_owned(), (people.clone(), Matches::default()))].into(),
@@ -356,6 +361,7 @@ fn a_narrowed_request_does_not_count_if_another_asks_for_more_about_some_matches
         let mut search = about(&pseudonyms(&key, number), 60, RequestState::Delivered);
         search.view.request.purpose = Purpose::Search;
         let summary = SearchSummary {
+            origins: BTreeMap::new(),
             request: search.view.id,
             is_whole: true,
             people: [(number.to_owned(), (people.clone(), Matches::default()))].into(),
@@ -375,5 +381,40 @@ fn a_narrowed_request_does_not_count_if_another_asks_for_more_about_some_matches
             (requested, keeps_first),
             "{opened} {minutes}"
         );
+    }
+}
+
+#[test]
+fn the_outline_has_the_doubts_about_a_found_account_without_records() {
+    let (key, number) = (PseudonymKey::new(1, [1; 32]), "+491713920077");
+    let holder = pseudonyms(&key, "holder");
+    let at = Timestamp::from_seconds;
+    let order = OrderSaid {
+        targets: vec![number.to_owned()],
+        issued_at: Some(at(600)),
+        ..OrderSaid::default()
+    };
+    for (stored_at, ended, is_doubtful) in [(400, "stranger", false), (601, "holder", true)] {
+        let mut search = request(view_about(&pseudonyms(&key, number)), &key);
+        (search.view.request.purpose, search.view.state) =
+            (Purpose::Search, RequestState::Delivered);
+        let theft = Theft::new(Sender::Backend, name("backend-1"), at(590));
+        search.events.thefts = vec![DeclaredTheft::new(theft, at(700))];
+        let origin = RecordOrigin::new(name("edge-1"), at(stored_at), at(stored_at));
+        let summary = SearchSummary {
+            request: search.view.id,
+            is_whole: true,
+            people: [(number.to_owned(), (holder.clone(), Matches::default()))].into(),
+            origins: [(number.to_owned(), vec![origin])].into(),
+        };
+        let mut empty = request(view_about(&holder), &key);
+        empty.events.ended = pseudonyms(&key, ended).into_iter().collect();
+        let parts = outline(&order, &[search, empty], &[summary]).parts;
+        let Status::Searched(report) = &parts[0].status else {
+            panic!("{parts:?}");
+        };
+        let doubts = report.matches[&0].doubts;
+        let found = [doubts.is_late, doubts.is_suspect, doubts.has_doubtful_end];
+        assert_eq!(found, [is_doubtful; 3]);
     }
 }

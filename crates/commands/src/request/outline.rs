@@ -13,7 +13,7 @@ use bailiwick_casework::losses;
 use bailiwick_casework::order_file::read_order;
 use bailiwick_casework::profile::pseudonym_key;
 use bailiwick_casework::reading::wait_for_reading;
-use bailiwick_casework::whole_order::{OrderRequest, SearchSummary, WholeOrder};
+use bailiwick_casework::whole_order::{DoubtfulEvents, OrderRequest, SearchSummary, WholeOrder};
 use bailiwick_client::intake::read_request;
 use bailiwick_client::search::search_gaps;
 use bailiwick_client::{CallFailure, calls};
@@ -109,6 +109,9 @@ pub(super) async fn run(
             losses: losses::of_result(&caller.cluster, view)
                 .await
                 .or_fail("could not find out whether records have been lost")?,
+            events: DoubtfulEvents::read(&caller.cluster, view)
+                .await
+                .or_fail("could not read the thefts and the doubtful endings")?,
             is_closed: views.iter().any(|later| {
                 later.request.jurisdiction == jurisdiction
                     && later.request.purpose != Purpose::Search

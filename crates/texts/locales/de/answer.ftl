@@ -326,6 +326,9 @@ links-chosen = Konten, die gleich gut zu { $target } passen: { $count }. Unsere 
 links-contested = Konten, die zu { $target } passen können: { $count }. Auch andere haben die Adresse benutzt, und unsere Daten weisen nicht eindeutig auf dieses Konto.
 links-successive = Konten, die { $target } im Zeitraum nacheinander hatten: { $count }. Die Daten eines Kontos können aus einer Zeit stammen, in der es diese Nummer nicht hatte.
 links-rivals = Weitere Konten, die nur durch Datensätze zu { $target } passen, die nach Erlass der Anordnung gespeichert wurden oder gefälscht sein können: { $count }.
+links-unnamed-late = Ein Datensatz, der { $target } einem Konto zuordnet, wurde nach Erlass der Anordnung gespeichert.
+links-unnamed-suspect = Ein Datensatz, der { $target } einem Konto zuordnet, ist möglicherweise gefälscht. Er kann gespeichert worden sein, als Unbefugte Datensätze hinzufügen konnten.
+links-unnamed-end = Uns wurde gemeldet, dass ein Konto, zu dem { $target } geführt hat, vor dem Ende des Zeitraums eine Telefonnummer aufgegeben oder ersetzt hat. Diese Meldung ist noch nicht bestätigt oder kann gefälscht sein.
 links-after-order = Ein Datensatz, der { $target } dem Konto { $account } zuordnet, wurde am { $stored } UTC gespeichert, nach Erlass der Anordnung ({ $issued } UTC).
 links-suspect = Ein Datensatz, der { $target } dem Konto { $account } zuordnet, ist möglicherweise gefälscht. Er kann gespeichert worden sein, als Unbefugte Datensätze hinzufügen konnten.
 

@@ -424,6 +424,15 @@ links-successive = Accounts that had { $target } one after another in the period
 # Values: $target, $count (number)
 links-rivals = Further accounts that fit { $target } only by records that were stored after the order was issued, or that may be forged: { $count }.
 
+# Values: $target
+links-unnamed-late = A record that links { $target } to an account was stored after the order was issued.
+
+# Values: $target
+links-unnamed-suspect = A record that links { $target } to an account may be forged. It may have been stored while an unauthorised person was able to add records.
+
+# Values: $target
+links-unnamed-end = An account to which { $target } led is reported to have given up or replaced a phone number before the end of the period. That report is waiting for confirmation, or may be forged.
+
 # Values: $target, $account, $stored, $issued
 links-after-order = A record that links { $target } to account { $account } was stored at { $stored } UTC, after the order was issued ({ $issued } UTC).
 

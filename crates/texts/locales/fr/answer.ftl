@@ -330,6 +330,9 @@ links-chosen = Comptes correspondant aussi bien à { $target } : { $count }. Nos
 links-contested = Comptes pouvant correspondre à { $target } : { $count }. D'autres ont aussi utilisé l'adresse, et nos données ne permettent pas d'isoler celui-ci.
 links-successive = Comptes ayant eu { $target } l'un après l'autre pendant la période : { $count }. Les données d'un compte peuvent dater d'un moment où il n'avait pas ce numéro.
 links-rivals = Autres comptes ne correspondant à { $target } que par des données stockées après l'émission de l'injonction, ou peut-être falsifiées : { $count }.
+links-unnamed-late = Une donnée qui rattache { $target } à un compte a été stockée après l'émission de l'injonction.
+links-unnamed-suspect = Une donnée qui rattache { $target } à un compte est peut-être falsifiée. Elle a pu être stockée alors qu'une personne non autorisée était en mesure d'ajouter des données.
+links-unnamed-end = Selon un signalement, un compte auquel { $target } a mené a abandonné ou remplacé un numéro de téléphone avant la fin de la période. Ce signalement est en attente de confirmation, ou peut-être falsifié.
 links-after-order = Une donnée qui rattache { $target } au compte { $account } a été stockée le { $stored } UTC, après l'émission de l'injonction ({ $issued } UTC).
 links-suspect = Une donnée qui rattache { $target } au compte { $account } est peut-être falsifiée. Elle a pu être stockée alors qu'une personne non autorisée était en mesure d'ajouter des données.
 

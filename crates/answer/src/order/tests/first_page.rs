@@ -5,6 +5,7 @@ use bailiwick_types::{Digest, Minute};
 use serde_json::{Value, json};
 
 use crate::cover::{AddressSearch, AddressUse, Lookup};
+use crate::link_doubts::LinkDoubts;
 use crate::order::*;
 use crate::package::package;
 use crate::pdf::text_of;
@@ -334,6 +335,9 @@ fn an_id_that_was_deleted_and_used_again_reads_as_two_users() {
         &answer.csv,
         &[",account_deleted_at,earlier_account_deleted_at\n"],
     );
+    let login = answer.records.iter().find(|record| !record.is_phone());
+    let after = &login.unwrap().earlier_account_deleted_at;
+    assert_eq!(after.as_deref(), Some(deletion), "as in the letter");
 
     let pages = printed("reused-later", &cover, Language::English, &records[..2]).pages;
     assert_says(&pages[0], &["User of this account id, after its deletion"]);
@@ -404,4 +408,70 @@ fn a_doubtful_end_stands_beside_the_result_with_its_reason() {
         assert!(answer.csv.ends_with(&format!(",{end},{reason}\n")));
         assert_eq!(answer.records[0].doubt, records[0].doubt);
     }
+}
+
+#[test]
+fn a_number_that_was_confirmed_again_elsewhere_lasted_until_its_last_confirmation() {
+    let again = || json!({ "confirmed_again": "2026-12-02T09:41:00Z" });
+    let records = ["07-12", "09-01"].map(|day| record("ada", NUMBER, day, again()));
+    let cover = cover(&["ada"], &[Category::Phone]);
+    let answer = printed("moved", &cover, Language::English, &records);
+    let bounds = answer.records.iter().map(|it| it.at_least_until.as_deref());
+    assert_eq!(Vec::from_iter(bounds), [Some("2026-09-01T10:00:00Z")]);
+    let again = printed("moved", &cover, Language::English, &answer.records);
+    assert_eq!(again.csv, answer.csv);
+}
+
+#[test]
+fn a_number_has_its_reservations_although_an_earlier_row_has_the_account() {
+    let found_by = format!("+33199001214, {NUMBER}");
+    let forged = json!({ "found_by": found_by, "suspect": true });
+    let records = [record("ada", NUMBER, "07-12", forged)];
+    let cover = cover(&["ada"], &[Category::Phone]);
+    let pages = printed("above", &cover, Language::English, &records).pages;
+    assert_says(&pages[0], &["are given above. Notes 1, 2"]);
+}
+
+#[test]
+fn a_found_account_without_records_has_the_doubts_about_its_link() {
+    let doubts = LinkDoubts {
+        is_late: true,
+        is_suspect: true,
+        has_doubtful_end: true,
+        rivals: 2,
+    };
+    let matches = Matches {
+        accounts: 1,
+        requested: 1,
+        doubts,
+        ..Matches::default()
+    };
+    let without_records = |outline: &mut Outline| {
+        outline.targets[0].name = NUMBER.to_owned();
+        outline.targets[0].kind = Some(Category::Phone);
+        outline.parts[0].status = Status::NoData {
+            kinds: vec![Category::Ip],
+            period: period(),
+        };
+        let report = SearchReport {
+            matches: [(0, matches)].into(),
+            is_whole: true,
+            ..SearchReport::default()
+        };
+        outline.parts.push(Part {
+            request: RequestId([1; 32]),
+            is_search: true,
+            status: Status::Searched(report),
+            ..outline.parts[0].clone()
+        });
+    };
+    let cover = cover(&["ada"], &[Category::Ip]);
+    let pages = whole_order("none", (&cover, Language::English), &[], without_records);
+    let said = [
+        "to an account was stored after the order",
+        "to an account may be forged",
+        "is waiting for confirmation",
+        "or that may be forged: 2.",
+    ];
+    assert_says(&pages[0], &said);
 }

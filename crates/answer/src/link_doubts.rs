@@ -1,0 +1,43 @@
+//! States what weakens a search's links to accounts of which the answer has no records.
+//!
+//! No committee may have released anything about those accounts, so the sentences name neither an
+//! account nor a time. The `links` module has those about the accounts that an answer names.
+
+use serde::{Deserialize, Serialize};
+
+use crate::language::Language;
+use crate::texts::links as text;
+
+/// The doubts about the accounts to which one phone number or IP address has led.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct LinkDoubts {
+    /// Whether a linking record was stored after the order was issued.
+    pub is_late: bool,
+    /// Whether a thief may have sent a linking record.
+    pub is_suspect: bool,
+    /// Whether an account has an unconfirmed or possibly forged ending before the end of the period.
+    pub has_doubtful_end: bool,
+    /// The further accounts that fit only by late or suspect records.
+    pub rivals: u32,
+}
+
+impl LinkDoubts {
+    /// Returns whether nothing is in doubt.
+    pub fn is_empty(&self) -> bool {
+        *self == Self::default()
+    }
+
+    /// Returns the reservations about the links from `target`.
+    pub(crate) fn reservations(self, target: &str, language: Language) -> Vec<String> {
+        let sentences = [
+            (self.rivals > 0).then(|| text::rivals(language, target, self.rivals)),
+            self.is_late.then(|| text::unnamed_late(language, target)),
+            self.is_suspect
+                .then(|| text::unnamed_suspect(language, target)),
+            self.has_doubtful_end
+                .then(|| text::unnamed_end(language, target)),
+        ];
+        sentences.into_iter().flatten().collect()
+    }
+}
