@@ -6,6 +6,7 @@
 pub mod capsules;
 pub mod erasure;
 pub mod held;
+mod reserve;
 pub mod resupply;
 pub mod succession;
 
@@ -79,6 +80,11 @@ impl DraftKeys {
             bytes.extend_from_slice(&*key.to_bytes());
         }
         bytes
+    }
+
+    /// Returns the public key that orders' documents are sealed to.
+    pub fn documents_key(&self) -> &EncapsulationKey {
+        &self.public.0
     }
 
     /// Returns whether a certificate's entry has exactly these keys.
@@ -257,6 +263,16 @@ impl MemberKeys {
         trust: &JurisdictionTrust,
         keys: &DraftKeys,
     ) -> Result<KeyOffer, KeysError> {
+        let (role, member) = self.entry_with(trust, keys)?;
+        Ok(KeyOffer::sign(draft, role, member, &self.identity))
+    }
+
+    /// Returns the member's role, and its entry for a certificate with these keys.
+    fn entry_with(
+        &self,
+        trust: &JurisdictionTrust,
+        keys: &DraftKeys,
+    ) -> Result<(Role, Member), KeysError> {
         let (seat, own_entry) = self.own_entry(trust)?;
         let member = Member {
             slot: seat.slot,
@@ -271,7 +287,7 @@ impl MemberKeys {
             documents: keys.public.0.clone(),
             periods: keys.public.1.clone(),
         };
-        Ok(KeyOffer::sign(draft, seat.role, member, &self.identity))
+        Ok((seat.role, member))
     }
 
     /// Signs a certificate body, provided that its entry for this member has exactly the keys that
@@ -287,6 +303,16 @@ impl MemberKeys {
         body: &CertificateBody,
         trust: &JurisdictionTrust,
         keys: &DraftKeys,
+    ) -> Result<MemberSignature, KeysError> {
+        self.sign_body(body, trust, |entry| keys.matches_member(entry))
+    }
+
+    /// Signs a body whose members match the trust file, if `has_own_keys` accepts this member's entry.
+    fn sign_body(
+        &self,
+        body: &CertificateBody,
+        trust: &JurisdictionTrust,
+        has_own_keys: impl Fn(&Member) -> bool,
     ) -> Result<MemberSignature, KeysError> {
         let (seat, _) = self.own_entry(trust)?;
         let expected = trust.jurisdiction();
@@ -312,9 +338,7 @@ impl MemberKeys {
             check_usable(role, member)?;
         }
         let entry = body.committee(seat.role).member(seat.slot);
-        if !entry
-            .is_some_and(|entry| keys.matches_member(entry) && entry.identity == self.identity())
-        {
+        if !entry.is_some_and(|entry| has_own_keys(entry) && entry.identity == self.identity()) {
             return Err(KeysError::OtherEntry);
         }
         Ok(MemberSignature {

@@ -28,8 +28,8 @@ pub mod tags;
 // Earlier releases called this module `former`.
 pub use committee::departed_members as former;
 pub use committee::{
-    authorisation, certificate, departed_members, enrolment, offer, people, resupply, roster,
-    schedule, signers, trust_table,
+    authorisation, certificate, departed_members, enrolment, offer, people, reserve, resupply,
+    roster, schedule, signers, trust_table,
 };
 pub use encoding::{Canonical, DecodeError, Decoder, Encoder};
 pub use fields::Field;

@@ -16,7 +16,7 @@ use crate::compat::{Feature, has_feature};
 use crate::continuation;
 use crate::holds;
 use crate::job::Job;
-use crate::keys::{certificates, rosters};
+use crate::keys::{certificates, reserves, rosters};
 use crate::losses;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
@@ -178,7 +178,8 @@ fn dispatch(machine: &mut Machine<'_>, key: CommandKey, job: Job) -> Result<Outc
         Job::DeclareTheft(theft) => thefts::declare(machine, theft),
         Job::Adopt(version) => adopt(machine, version),
 
-        Job::CallForKeys(plan) => certificates::call_for_keys(machine, key, plan),
+        Job::CallForKeys(plan, absent) => certificates::call_for_keys(machine, key, plan, absent),
+        Job::ReserveKeys(reserve) => reserves::replace(machine, &reserve),
         Job::OfferKeys(offer) => certificates::offer_keys(machine, offer),
         Job::SignCertificate(certificate, signature) => {
             certificates::sign_certificate(machine, certificate, signature)

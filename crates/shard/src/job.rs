@@ -22,6 +22,7 @@ use bailiwick_envelope::proposal::{Change, PolicyStatement};
 use bailiwick_envelope::refusal::SignedRefusal;
 use bailiwick_envelope::release::ReleaseIntent;
 use bailiwick_envelope::request::DisclosureRequest;
+use bailiwick_envelope::reserve::{AbsentMember, KeyReserve};
 use bailiwick_envelope::roster::SignedRosterUpdate;
 use bailiwick_envelope::second_look::SecondLook;
 use bailiwick_envelope::statement::CaseStatement;
@@ -80,7 +81,8 @@ pub(crate) enum Job {
     Adopt(CommandVersion),
 
     // Keys
-    CallForKeys(CertificatePlan),
+    CallForKeys(CertificatePlan, Vec<AbsentMember>),
+    ReserveKeys(Box<KeyReserve>),
     OfferKeys(KeyOffer),
     SignCertificate(CertificateId, MemberSignature),
     ChangeRoster(Box<SignedRosterUpdate>),

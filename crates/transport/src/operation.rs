@@ -454,6 +454,12 @@ operations! {
     ReadBundlePart = 0x0292, "read-bundle-part", VAULT_CLIENTS => Vault;
     /// Read which versions of their bundles the members have reported to a vault.
     ReadBundleHolders = 0x0293, "read-bundle-holders", &[Operator, Auditor] => Vault;
+    /// Replace the keys that an approver has in reserve.
+    ReserveKeys = 0x0410, "reserve-keys", APPROVERS => Vault;
+    /// Read for which key periods each approver has keys in reserve.
+    ReadReserves = 0x0411, "read-reserves", ROSTER_READERS => Vault;
+    /// Ask the approvers for keys, and take those of the absent ones from their reserves.
+    CallWithReserves = 0x0412, "call-with-reserves", OPERATORS => Vault;
     /// Declare that a backend or an edge has been stolen.
     DeclareTheft = 0x0260, "declare-theft", OPERATORS => Vault;
     /// Read when each successor of a jurisdiction's pseudonym key starts.

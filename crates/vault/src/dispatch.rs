@@ -208,7 +208,10 @@ impl Vault {
             answer(calls::SESSION_STATUS, |m| self.read_session(m));
             answer(calls::ACKNOWLEDGE_SESSION, |m| self.acknowledge_session(call, m));
             answer(calls::CONFIRM_SESSION, |m| self.confirm_session(m));
-            answer(calls::CALL_FOR_KEYS, |m| self.call_for_keys(call, m));
+            answer(calls::CALL_FOR_KEYS, |m| self.call_for_keys(call, (m, Vec::new())));
+            answer(calls::CALL_WITH_RESERVES, |m| self.call_for_keys(call, m));
+            answer(calls::RESERVE_KEYS, |m| self.reserve_keys(peer, m));
+            answer(calls::READ_RESERVES, |m| self.read_reserves(peer, m));
             answer(calls::OFFER_KEYS, |m| self.offer_keys(call, m));
             answer(calls::SIGN_CERTIFICATE, |m| self.sign_certificate(call, m));
             answer(calls::SIGN_CONTINUATION, |m| self.sign_continuation(call, m));

@@ -158,6 +158,7 @@ impl Vault {
                 | CommandBody::AppendBlock { .. }
                 | CommandBody::AppendRecords { .. }
                 | CommandBody::CallForKeys(_)
+                | CommandBody::CallWithReserves(..)
                 | CommandBody::Enter(Entry::Order(_) | Entry::Correction(_))
                 | CommandBody::EnterWithFiles(_)
                 | CommandBody::AppendSearchable { .. }

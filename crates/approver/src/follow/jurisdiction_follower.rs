@@ -39,6 +39,7 @@ use super::voters::Voters;
 use crate::Approver;
 use crate::keys::erasures::{CONFIRM_AGAIN, ErasureProgress};
 use crate::keys::keystore::KeystoreError;
+use crate::keys::reserves::ReserveProgress;
 use crate::keys::sessions::acknowledge_session;
 use crate::release::inputs::next_inputs;
 use crate::release::ledger::LedgerFile;
@@ -159,6 +160,8 @@ pub(crate) struct JurisdictionFollower {
     pub(crate) resupply_done: Arc<Notify>,
     /// The progress of destroying the keys of due key periods.
     pub(crate) erasure_progress: ErasureProgress,
+    /// The progress of renewing the keys that this approver has in reserve.
+    pub(crate) reserve: ReserveProgress,
     /// The last attempt to send the current leader this approver's signed list of the keys that it
     /// wants in the root.
     pub(super) roster_attempt: RosterAttempt,
@@ -229,6 +232,7 @@ impl JurisdictionFollower {
             resupplied_partitions: 0,
             resupply_done: Arc::default(),
             erasure_progress: ErasureProgress::default(),
+            reserve: ReserveProgress::default(),
             roster_attempt: RosterAttempt::default(),
             unreadable_kinds: BTreeSet::new(),
         })
@@ -431,6 +435,7 @@ impl JurisdictionFollower {
                     self.advance_releases(link).await?;
                     self.advance_erasures(link).await?;
                     self.check_own_keys(link).await?;
+                    self.maintain_reserve(link).await;
                 }
                 Event::Sessions(headers) => {
                     self.waiting.extend(headers);

@@ -209,7 +209,9 @@ impl JurisdictionFollower {
             draft = keystore.find_unlinked_draft(jurisdiction, id, is_own)?;
         }
         let Some(draft) = draft else {
-            tracing::error!(shard = %self.shard, certificate = %id, "this member has no keys for a certificate");
+            if !self.adopt_reserved_keys(certificate).await? {
+                tracing::error!(shard = %self.shard, certificate = %id, "this member has no keys for a certificate");
+            }
             return Ok(());
         };
         keystore.keep_certificate(certificate.certificate(), &draft)?;

@@ -67,6 +67,8 @@ pub(crate) struct ErasureProgress {
     /// The last time that no other voter confirmed the log's list of the holds and requests that
     /// still need a due key period.
     unconfirmed: Option<Instant>,
+    /// The destroyed periods whose key another certificate still has, each with that one's period.
+    kept_by_twin: BTreeMap<KeyId, KeyId>,
     /// The log time of the next check for keys that decrypt old orders and can be destroyed.
     documents: Timestamp,
     /// The due key periods that wait for their next step, each at most once.
@@ -496,6 +498,15 @@ impl JurisdictionFollower {
         let jurisdiction = self.shard.jurisdiction;
         let kid = closed.kid;
         let approver = self.approver.clone();
+        if let Some(twin) = self.erasure_progress.kept_by_twin.get(&kid).copied()
+            && approver
+                .keys
+                .lock()
+                .await
+                .has_period_key(jurisdiction, twin)
+        {
+            return Ok(());
+        }
         let follower = self.log.follower();
         let grace = DAY * u32::from(approver.config.grace_days);
         let lifecycle = follower.key_lifecycle();
@@ -580,6 +591,15 @@ impl JurisdictionFollower {
                     // Destroy again, because an interrupted destruction may have left part of the
                     // key on disk, although it is no longer loaded.
                     approver.destroy_period_key(&mut keys, jurisdiction, kid)?;
+                    // The attestation would be false while another certificate has the same key.
+                    let twins = self.twin_periods(certificate, kid)?;
+                    if let Some(twin) = twins
+                        .into_iter()
+                        .find(|twin| keys.has_period_key(jurisdiction, *twin))
+                    {
+                        self.erasure_progress.kept_by_twin.insert(kid, twin);
+                        return Ok(());
+                    }
                     drop(keys);
                     return self
                         .post_erasure_step(link, ErasureStep::Erased(attestation))

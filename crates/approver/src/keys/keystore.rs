@@ -8,6 +8,7 @@
 //! <certid>.keys           seeds of a certificate's keys, in period order
 //! <certid>.certificate    the certificate, in its canonical encoding
 //! keys, wraps             the seeds wrapped one by one, instead of `<certid>.keys`
+//! wraps/reserve           seeds of keys that were signed in advance (`super::reserve_store`)
 //! holds                   capsules of held records (`super::hold_store`)
 //! parts                   parts of old sessions, re-supplied by others (`succession::parts`)
 //! rosters                 the time at which each roster update was first seen; rewritten whole
@@ -377,9 +378,17 @@ impl Keystore {
         certificate: &KeyCertificate,
         keys: &DraftKeys,
     ) -> Result<(), KeystoreError> {
+        self.keep_seeds(certificate, &keys.to_bytes())
+    }
+
+    /// Works like [`Self::keep_certificate`], for seeds of which some may already be erased.
+    pub(super) fn keep_seeds(
+        &self,
+        certificate: &KeyCertificate,
+        seeds: &[u8],
+    ) -> Result<(), KeystoreError> {
         let jurisdiction = certificate.body.jurisdiction;
         let id = certificate.body.id();
-        let seeds = keys.to_bytes();
         match &self.wrapping {
             None => {
                 let path = self.ensure_folder(jurisdiction)?.join(format!("{id}.keys"));
@@ -390,11 +399,11 @@ impl Keystore {
                         wipe(&left).map_err(io_error_for(&left))?;
                     }
                 }
-                replace_file(&path, &seeds)?;
+                replace_file(&path, seeds)?;
             }
             Some(wrapping) => {
                 let folder = KeyFolder::new(&self.data, jurisdiction);
-                folder.keep_all(wrapping, &id, &seeds, &mut bailiwick_random::rng())?;
+                folder.keep_all(wrapping, &id, seeds, &mut bailiwick_random::rng())?;
             }
         }
         replace_file(
@@ -403,6 +412,7 @@ impl Keystore {
                 .join(format!("{id}.certificate")),
             &certificate.to_bytes(),
         )?;
+        self.forget_reserve(&certificate.body)?;
         self.forget_draft(jurisdiction, id)
     }
 
@@ -573,8 +583,8 @@ impl Keystore {
         Ok(())
     }
 
-    /// Calls [`Self::destroy_documents`] with the log time of the previous check, once the log time
-    /// has advanced by a day since then. Clocks that jump ahead therefore destroy nothing if they
+    /// Destroys the documents keys and the unused reserve that were due at the previous check, once
+    /// the log time has advanced by a day since then. Clocks that jump ahead therefore destroy nothing if they
     /// are corrected within that day. Returns the log time of the next check.
     pub(crate) fn destroy_settled_documents(
         &self,
@@ -590,6 +600,7 @@ impl Keystore {
                 return Ok(noted_at.plus(DAY));
             }
             Some(noted_at) if noted_at <= log_time => {
+                self.destroy_due_reserve(jurisdiction, noted_at)?;
                 self.destroy_documents(jurisdiction, noted_at, forget)?
             }
             // This is the first check, or the stored time is in the future because it came from
@@ -608,29 +619,23 @@ impl Keystore {
     ) -> Result<(), KeystoreError> {
         KeyFolder::new(&self.data, jurisdiction).finish_destroying()?;
         self.wrap_hold_keys(jurisdiction)?;
+        self.wrap_reserve(jurisdiction)?;
         self.load_documents(jurisdiction, keys)?;
         for (path, certificate) in self.read_certificates(jurisdiction)? {
             let path = path.with_extension("keys");
             let id = certificate.body.id();
             if let Some(seeds) = read(&path)? {
-                let (seeds, []) = seeds.as_chunks::<SEED>() else {
+                if !seeds.len().is_multiple_of(SEED) {
                     return Err(damaged_file_error(
                         &path,
                         "it does not contain a list of seeds",
                     ));
-                };
-                for (period, seed) in (0u16..).zip(seeds.iter().skip(1)) {
-                    if !is_erased(seed) {
-                        keys.insert(
-                            jurisdiction,
-                            kid(&id, period),
-                            DecapsulationKey::from_bytes(seed),
-                        );
-                    }
                 }
+                insert_seeds(keys, &certificate, &seeds);
             } else {
                 self.load_wrapped(&certificate, keys)?;
             }
+            self.forget_reserve(&certificate.body)?;
             self.forget_draft(jurisdiction, id)?;
         }
         Ok(())
@@ -749,6 +754,24 @@ impl Keystore {
         // Write the marker last. A marker without evidence would reset the follower before an
         // operator had examined the fork.
         replace_file(&self.fork_marker_path(jurisdiction), &[])
+    }
+}
+
+/// Gives a member the keys of a certificate whose seeds are not erased.
+pub(super) fn insert_seeds(keys: &mut MemberKeys, certificate: &KeyCertificate, seeds: &[u8]) {
+    let jurisdiction = certificate.body.jurisdiction;
+    let id = certificate.body.id();
+    if let Some(seed) = documents_seed(seeds) {
+        keys.insert_documents(jurisdiction, id, DecapsulationKey::from_bytes(seed));
+    }
+    for (period, seed) in (0u16..).zip(seeds.as_chunks::<SEED>().0.iter().skip(1)) {
+        if !is_erased(seed) {
+            keys.insert(
+                jurisdiction,
+                kid(&id, period),
+                DecapsulationKey::from_bytes(seed),
+            );
+        }
     }
 }
 

@@ -4,9 +4,11 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use bailiwick_disclosure::{DraftKeys, MemberKeys, SeenUpdates};
-use bailiwick_envelope::certificate::{CertificateBody, Committee, KeyCertificate, Period, kid};
+use bailiwick_envelope::certificate::{
+    CertificateBody, Committee, KeyCertificate, Member, Period, kid,
+};
 use bailiwick_envelope::hold::{Capsule, CapsulePlace};
-use bailiwick_envelope::{SUITE, SigningKey};
+use bailiwick_envelope::{IdentityKey, SUITE, SigningKey};
 use bailiwick_service::files;
 use bailiwick_threshold::{DecapsulationKey, hpke};
 use bailiwick_types::{
@@ -468,5 +470,78 @@ fn keys_that_were_never_adopted_are_destroyed_with_their_last_period() {
                 .map(|keys| has_unencrypted_seed(folder.path(), keys)),
             kept
         );
+    }
+}
+
+/// Returns a certificate in which a member with this name has the reserved keys.
+fn with_reserved_keys(name: &str, keys: &DraftKeys) -> KeyCertificate {
+    let mut certificate = certificate();
+    certificate.body.workflow.members.push(Member {
+        slot: Slot::new(1).expect("a slot"),
+        organisation: "provider".parse().expect("a name"),
+        name: name.parse().expect("a name"),
+        identity: IdentityKey([1; 32]),
+        reviewers: Vec::new(),
+        documents: keys.documents_key().clone(),
+        periods: Vec::new(),
+    });
+    certificate
+}
+
+#[test]
+fn reserved_keys_leave_no_copy_and_a_twin_gets_only_those_that_still_exist() {
+    for is_wrapped in [false, true] {
+        let folder = tempfile::tempdir().expect("a folder");
+        let master = folder.path().join("master.key");
+        files::write_secret(&master, &[2; 32]).expect("written");
+        let source = is_wrapped.then_some(MasterSource::KeyFile(master));
+        let data = folder.path().join("data");
+        let periods = certificate().body.periods;
+        let plain = Keystore::open(&data, None).expect("opens");
+        let keys = plain.reserve_for(france(), &periods).expect("generated");
+
+        // A master key that is configured later protects the same keys.
+        let store = Keystore::open(&data, source.as_ref()).expect("opens");
+        held_periods(&store).expect("loaded");
+        assert_eq!(has_unencrypted_seed(&data, &keys), !is_wrapped);
+        let reserved = || {
+            store
+                .reserve_for(france(), &periods)
+                .expect("read")
+                .to_bytes()
+        };
+        assert_eq!(*reserved(), *keys.to_bytes());
+
+        let adopt = |name| {
+            let certificate = with_reserved_keys(name, &keys);
+            let seeds = store.reserved_seeds(&certificate.body, keys.documents_key());
+            let seeds = seeds.expect("read").expect("there");
+            store.keep_seeds(&certificate, &seeds).expect("kept");
+            (certificate.body, seeds)
+        };
+        let (first, seeds) = adopt("first");
+        assert_eq!(*seeds, *keys.to_bytes());
+        assert_ne!(*reserved(), *keys.to_bytes(), "the reserve has new keys");
+
+        store
+            .destroy_period_key(france(), kid(&first.id(), 0))
+            .expect("destroyed");
+        let (second, seeds) = adopt("second");
+        let mut remaining = keys.to_bytes();
+        remaining[32..64].fill(0);
+        assert_eq!(*seeds, *remaining);
+        let twins = store.twins(&second, keys.documents_key()).expect("read");
+        assert_eq!(twins, [first.id()]);
+
+        // Unused keys stay until their last period is due.
+        let unused = reserved();
+        store
+            .destroy_due_reserve(france(), Timestamp(2))
+            .expect("nothing is due");
+        assert_eq!(*reserved(), *unused);
+        store
+            .destroy_due_reserve(france(), Timestamp(3))
+            .expect("destroyed");
+        assert_ne!(*reserved(), *unused);
     }
 }

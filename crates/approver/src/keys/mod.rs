@@ -11,4 +11,6 @@ pub(super) mod keystore;
 pub(super) mod keystore_tests;
 #[cfg(test)]
 mod lapse_tests;
+mod reserve_store;
+pub(super) mod reserves;
 pub(super) mod sessions;

@@ -12,6 +12,7 @@ use bailiwick_api::services::Services;
 use bailiwick_api::session::{CallForKeys, CallForKeysReply, Certificates, ReadCertificates};
 use bailiwick_envelope::authorisation::Action;
 use bailiwick_envelope::proposal::PolicyStatement;
+use bailiwick_envelope::reserve::{AbsentMember, ReserveSummary};
 use bailiwick_transport::limits::DEADLINE_CEILING;
 use bailiwick_types::{ClusterId, Digest, Jurisdiction, Name, Region, ShardId, VaultNode};
 use futures::TryFutureExt;
@@ -163,6 +164,35 @@ impl Operator {
             .cluster
             .ask_shard(call.shard, calls::CALL_FOR_KEYS, &call);
         Box::pin(called.map_ok(|reply: CallForKeysReply| reply.draft))
+    }
+
+    /// Works like [`Operator::call_for_keys`], but takes the keys of the absent approvers from their
+    /// reserves. The periods must be one run of those reserves.
+    ///
+    /// # Errors
+    /// [`CallFailure`].
+    pub fn call_with_reserves(
+        &self,
+        call: CallForKeys,
+        absent: Vec<AbsentMember>,
+    ) -> BoxFuture<'_, Result<Digest, CallFailure>> {
+        let shard = call.shard;
+        let called = self
+            .cluster
+            .ask_shard(shard, calls::CALL_WITH_RESERVES, &(call, absent));
+        Box::pin(called.map_ok(|reply: CallForKeysReply| reply.draft))
+    }
+
+    /// Reads for which periods a jurisdiction's approvers have keys in reserve.
+    ///
+    /// # Errors
+    /// [`CallFailure`], also while a vault runs a release that knows no reserves.
+    pub fn reserves(
+        &self,
+        jurisdiction: Jurisdiction,
+    ) -> BoxFuture<'_, Result<Vec<ReserveSummary>, CallFailure>> {
+        let shard = ShardId::home(jurisdiction);
+        self.cluster.ask_shard(shard, calls::READ_RESERVES, &shard)
     }
 
     /// Reads a jurisdiction's newest ordinary key certificates and its drafts, without verifying them.

@@ -20,6 +20,7 @@ use bailiwick_envelope::leaf::OpenedLeaf;
 use bailiwick_envelope::loss::Loss;
 use bailiwick_envelope::proposal::RetentionTerms;
 use bailiwick_envelope::pseudonym_keys::ScheduledKey;
+use bailiwick_envelope::reserve::{AbsentMember, KeyReserve, ReserveSummary};
 use bailiwick_envelope::search::SearchGap;
 use bailiwick_envelope::theft::{DeclaredTheft, Theft, TheftDeclaration, TheftPreview};
 use bailiwick_transport::Procedure;
@@ -138,6 +139,10 @@ calls! {
     // Keys
     CALL_FOR_KEYS = CallForKeys: Call<session::CallForKeys, session::CallForKeysReply>;
     OFFER_KEYS = OfferKeys: Call<session::OfferKeys, Accepted>;
+    RESERVE_KEYS = ReserveKeys: Call<(ShardId, KeyReserve), Accepted>;
+    READ_RESERVES = ReadReserves: Call<ShardId, Vec<ReserveSummary>>;
+    CALL_WITH_RESERVES = CallWithReserves:
+        Call<(session::CallForKeys, Vec<AbsentMember>), session::CallForKeysReply>;
     SIGN_CERTIFICATE = SignCertificate: Call<session::SignCertificate, Accepted>;
     READ_CERTIFICATE = ReadCertificate: Call<session::ReadCertificates, session::Certificates>;
     READ_LASTING_CERTIFICATES = ReadLastingCertificates:

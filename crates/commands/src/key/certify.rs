@@ -378,7 +378,8 @@ pub(crate) fn watch<'a>(
                     FailureKind::Unknown,
                     format!("the certificate of {jurisdiction} is not valid yet"),
                     format!("{told}; the missing members have not answered"),
-                    "make sure that they run; `bailiwick key show` shows when all have signed",
+                    "make sure that they run, or use their reserves with `bailiwick key rotate`; \
+                     `bailiwick key show` shows when all have signed",
                 ));
             }
             tokio::time::sleep((begun.elapsed() / 8).clamp(MIN_POLL_INTERVAL, MAX_POLL_INTERVAL))
@@ -426,28 +427,37 @@ fn find_valid(certificates: &Certificates, plan: &CallForKeys) -> Option<Certifi
         .map(|logged| logged.certificate.body.id())
 }
 
-/// Describes the progress of an unfinished key certificate: how many approvers have offered keys or
-/// signed, and which are missing.
-pub(crate) fn progress(draft: &CertificateDraft) -> String {
-    let (step, answered) = match &draft.body {
-        None => ("offered", &draft.offered),
-        Some(_) => ("signed", &draft.signed),
+/// Returns the approvers whose offer or signature an unfinished key certificate waits for.
+pub(super) fn missing_members(draft: &CertificateDraft) -> Vec<(Role, &PlannedMember)> {
+    let answered = if draft.body.is_some() {
+        &draft.signed
+    } else {
+        &draft.offered
     };
     let committees = [
         (Role::Workflow, &draft.call.workflow),
         (Role::LegalReview, &draft.call.legal_review),
     ];
-    let mut all = 0;
-    let mut missing = vec![];
-    for (role, plan) in committees {
-        all += plan.members.len();
-        for member in &plan.members {
-            if !answered.contains(&(role, member.slot)) {
-                missing.push(member.name.as_str());
-            }
-        }
-    }
-    let count = format!("{} of {all} {step}", answered.len());
+    committees
+        .into_iter()
+        .flat_map(|(role, plan)| plan.members.iter().map(move |member| (role, member)))
+        .filter(|(role, member)| !answered.contains(&(*role, member.slot)))
+        .collect()
+}
+
+/// Describes the progress of an unfinished key certificate: how many approvers have offered keys or
+/// signed, and which are missing.
+pub(crate) fn progress(draft: &CertificateDraft) -> String {
+    let step = if draft.body.is_some() {
+        "signed"
+    } else {
+        "offered"
+    };
+    let all = draft.call.workflow.members.len() + draft.call.legal_review.members.len();
+    let missing: Vec<&str> = (missing_members(draft).into_iter())
+        .map(|(_, member)| member.name.as_str())
+        .collect();
+    let count = format!("{} of {all} {step}", all - missing.len());
     if missing.is_empty() {
         count
     } else {

@@ -5,7 +5,7 @@
 use std::ops::Range;
 use std::time::Duration;
 
-use bailiwick_api::session::{CallForKeys, CertificateDraft};
+use bailiwick_api::session::{CallForKeys, Certificates};
 use bailiwick_casework::profile::Profile;
 use bailiwick_client::JurisdictionTrust;
 use bailiwick_client::operator::Operator;
@@ -15,6 +15,7 @@ use bailiwick_types::{Jurisdiction, Timestamp};
 
 use super::DAY;
 use super::certify::{certify, plan, retention, watch};
+use super::reserves::find_draft;
 use super::sealing_keys::SealingKeys;
 use crate::setup::command_key;
 
@@ -35,45 +36,54 @@ pub async fn cover(
     wait: Duration,
     mut tell: impl FnMut(String),
 ) -> Result<bool, Failure> {
-    let jurisdiction = trust.jurisdiction;
     let mut from = time.start;
     let mut was_missing = false;
-    loop {
-        let certificates = operator
-            .lasting_certificates(jurisdiction)
-            .await
-            .or_fail(format!(
-                "could not read the keys for phone numbers of {jurisdiction}"
-            ))?;
-        from = SealingKeys::lasting(&certificates, Some(&trust.roster)).until(from, |_| true);
-        if from >= time.end {
-            return Ok(was_missing);
-        }
-        let period = Period::lasting(Timestamp::from_seconds(
-            from.seconds() - from.seconds() % DAY,
-        ));
-        let call = CallForKeys {
-            not_after: period.not_after,
-            periods: vec![(period.not_before, period.not_after, period.erase_by)],
-            ..plan(trust, period.not_before, 1, 1, command_key()?)?
-        };
-        tell(format!(
-            "{jurisdiction}: certifying keys for phone numbers until {}",
-            period.not_after
-        ));
+    while let Some((call, certificates)) = next_call(operator, trust, from..time.end).await? {
+        tell(announcement(&call));
         // An earlier run may have requested the same keys, and the approvers may still sign.
-        let same = |draft: &&CertificateDraft| {
-            let key = draft.call.key;
-            CallForKeys {
-                key,
-                ..call.clone()
-            } == draft.call
-        };
-        match certificates.drafts.iter().find(same) {
+        match find_draft(&certificates, &call) {
             Some(draft) => watch(operator, &call, draft.draft, wait, &mut tell).await?,
             None => certify(operator, &call, wait, &mut tell).await?,
         };
-        from = period.not_after;
+        from = call.not_after;
         was_missing = true;
     }
+    Ok(was_missing)
+}
+
+/// Returns the request for the first lasting period that `time` lacks, with the certificates that
+/// exist.
+pub(super) async fn next_call(
+    operator: &Operator,
+    trust: &JurisdictionTrust,
+    time: Range<Timestamp>,
+) -> Result<Option<(CallForKeys, Certificates)>, Failure> {
+    let jurisdiction = trust.jurisdiction;
+    let certificates = operator
+        .lasting_certificates(jurisdiction)
+        .await
+        .or_fail(format!(
+            "could not read the keys for phone numbers of {jurisdiction}"
+        ))?;
+    let from = SealingKeys::lasting(&certificates, Some(&trust.roster)).until(time.start, |_| true);
+    if from >= time.end {
+        return Ok(None);
+    }
+    let period = Period::lasting(Timestamp::from_seconds(
+        from.seconds() - from.seconds() % DAY,
+    ));
+    let call = CallForKeys {
+        not_after: period.not_after,
+        periods: vec![(period.not_before, period.not_after, period.erase_by)],
+        ..plan(trust, period.not_before, 1, 1, command_key()?)?
+    };
+    Ok(Some((call, certificates)))
+}
+
+/// Returns the line that announces a request for a lasting period.
+pub(super) fn announcement(call: &CallForKeys) -> String {
+    format!(
+        "{}: certifying keys for phone numbers until {}",
+        call.shard.jurisdiction, call.not_after
+    )
 }

@@ -9,6 +9,7 @@ pub mod certify;
 pub mod generate;
 pub mod lasting;
 mod policy_terms;
+pub(crate) mod reserves;
 pub mod rotation;
 pub(crate) mod sealing_keys;
 

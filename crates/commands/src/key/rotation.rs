@@ -4,11 +4,11 @@
 //! A timer should run `rotate` every day. It requests keys only if the current ones end within the
 //! given number of days, if their lifetime differs from the policy's retention, or if their
 //! certificate lacks a reviewer who is in the trust file. It also renews the keys for phone numbers,
-//! if those have their own.
+//! if those have their own. [`super::reserves`] lets it do without absent approvers.
 
 use std::time::Duration;
 
-use bailiwick_api::session::{CallForKeys, CertificateDraft, Certificates};
+use bailiwick_api::session::Certificates;
 use bailiwick_casework::profile::trusted;
 use bailiwick_client::TrustFile;
 use bailiwick_client::operator::Operator;
@@ -21,8 +21,9 @@ use clap::Args;
 use futures::StreamExt as _;
 use serde::Serialize;
 
-use super::certify::{certify, plan_by, progress, retention, watch};
+use super::certify::{plan_by, progress, retention};
 use super::policy_terms::ensure_terms_stated;
+use super::reserves::{Renewal, find_draft};
 use super::sealing_keys::{RetentionMismatch, SealingKeys};
 use super::{DAY, lasting};
 use crate::caller::Caller;
@@ -226,9 +227,9 @@ async fn rotate_one(
     let mut row = rotate_ordinary(caller, trust, jurisdiction, options).await;
     if !row.failed && lasting::are_needed(&caller.profile, jurisdiction) {
         match rotate_lasting(caller, trust, jurisdiction, options).await {
-            Ok(false) => {}
-            Ok(true) if options.dry_run => row.outcome += "; would get keys for phone numbers",
-            Ok(true) => "certified".clone_into(&mut row.outcome),
+            Ok(None) => {}
+            Ok(Some(_)) if options.dry_run => row.outcome += "; would get keys for phone numbers",
+            Ok(Some(outcome)) => row.outcome = outcome,
             Err(failure) => {
                 row.outcome = format!("no keys for phone numbers: {}", failure.why);
                 row.failed = true;
@@ -238,13 +239,13 @@ async fn rotate_one(
     row
 }
 
-/// Renews the keys for phone numbers if they end soon, and returns whether they did.
+/// Renews the keys for phone numbers if they end soon, and then returns the outcome.
 async fn rotate_lasting(
     caller: &Caller,
     trust: &TrustFile,
     jurisdiction: Jurisdiction,
     options: &RotateOptions,
-) -> Result<bool, Failure> {
+) -> Result<Option<String>, Failure> {
     let trust = trusted(trust, jurisdiction)?;
     let operator = caller.operator();
     let now = bailiwick_client::now();
@@ -252,13 +253,16 @@ async fn rotate_lasting(
     if options.dry_run {
         let certificates = read(&operator, jurisdiction).await?;
         let keys = SealingKeys::lasting(&certificates, Some(&trust.roster));
-        return Ok(keys.until(now, |_| true) < enough);
+        return Ok((keys.until(now, |_| true) < enough).then(String::new));
     }
     let wait = Duration::from_secs(options.wait_seconds);
-    lasting::cover(&operator, trust, now..enough, wait, |line| {
-        output::note(&line)
-    })
-    .await
+    let mut renewal = Renewal::new(&operator, trust, wait);
+    let mut from = now;
+    while let Some((call, _)) = lasting::next_call(&operator, trust, from..enough).await? {
+        output::note(&lasting::announcement(&call));
+        from = Box::pin(renewal.obtain(&call, call.not_before..enough)).await?;
+    }
+    Ok((from > now).then(|| renewal.outcome()))
 }
 
 async fn rotate_ordinary(
@@ -317,16 +321,7 @@ async fn rotate_ordinary(
         let said = format!("{}: {}", failure.why, failure.remedy);
         return row(Some(keys_until), said, true);
     }
-    // Reuse an unfinished key certificate only if it is for exactly the keys that are needed now.
-    // One for other periods, or for approvers that have since left, is of no use.
-    let same = |draft: &&CertificateDraft| {
-        let key = draft.call.key;
-        CallForKeys {
-            key,
-            ..call.clone()
-        } == draft.call
-    };
-    let mut tell = |line: String| output::note(&line);
+    let tell = |line: String| output::note(&line);
     if lacks_reviewer.is_some() {
         tell(format!(
             "{jurisdiction}: the keys from {until} on were certified without a reviewer of the trust file; they are being replaced"
@@ -336,24 +331,15 @@ async fn rotate_ordinary(
             "{jurisdiction}: from {until} on {mismatch}; they are being replaced"
         ));
     }
-    let certified = match certificates.drafts.iter().find(same) {
-        Some(draft) if options.dry_run => return row(Some(keys_until), progress(draft), false),
-        // An earlier run has already requested these keys, and the approvers may still sign.
-        Some(draft) => {
-            let call = &draft.call;
-            let name = draft.draft;
-            watch(operator, call, name, wait, &mut tell)
-                .await
-                .map(|_| call.not_after)
-        }
-        None if options.dry_run => {
-            let said = format!("would get keys until {}", call.not_after);
-            return row(Some(keys_until), said, false);
-        }
-        None => certify(operator, &call, wait, &mut tell)
-            .await
-            .map(|_| call.not_after),
-    };
+    if options.dry_run {
+        let said = find_draft(&certificates, &call).map_or_else(
+            || format!("would get keys until {}", call.not_after),
+            progress,
+        );
+        return row(Some(keys_until), said, false);
+    }
+    let mut renewal = Renewal::new(operator, trust, wait);
+    let certified = Box::pin(renewal.obtain(&call, until..enough)).await;
     if certified.is_ok() && lacks_reviewer == Some(now) {
         // Wait for the edges to switch to the new key certificate. An edge learns of it when it
         // next reports its status to the vaults, and has fetched it by the end of the following
@@ -361,7 +347,7 @@ async fn rotate_ordinary(
         tokio::time::sleep(3 * REPORT_PERIOD).await;
     }
     match certified {
-        Ok(until) => row(Some(until), "certified".to_owned(), false),
+        Ok(until) => row(Some(until), renewal.outcome(), false),
         Err(failure) => row(Some(keys_until), failure.why, true),
     }
 }

@@ -10,6 +10,7 @@ mod margins;
 mod older_records;
 mod production;
 mod pseudonym_keys;
+mod reserves;
 mod services;
 mod thefts;
 mod unreported;
@@ -37,6 +38,7 @@ use faults::{GroupFault, at_risk, ensure_no_faults, group_name, leaderless_group
 use margins::{FaultyReplica, describe_spares, spare_vaults};
 use older_records::OlderRecords;
 use production::MissingPart;
+use reserves::ReserveRow;
 use services::{JurisdictionRow, Overview};
 use thefts::TheftReport;
 use unreported::UncheckedJurisdiction;
@@ -190,6 +192,8 @@ struct Document {
     /// The successors of the jurisdictions' pseudonym keys.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pseudonym_keys: Vec<pseudonym_keys::KeyRow>,
+    /// How long each approver's reserve of keys lasts.
+    key_reserves: Vec<ReserveRow>,
     /// All problems that need an operator, one line each.
     problems: Vec<String>,
     /// The jurisdictions that lack a working group.
@@ -486,6 +490,7 @@ async fn read_status(
         thefts: TheftReport::default(),
         losses: losses::LossReport::default(),
         pseudonym_keys: Vec::new(),
+        key_reserves: Vec::new(),
         problems: Vec::new(),
         at_risk: at_risk(&description, &nodes, only),
         can_lose: spare_vaults(&nodes, &faulty_replicas),
@@ -523,12 +528,20 @@ async fn read_status(
         .filter(|shard| shard.partition == 0 && !document.stopped.contains(&shard.jurisdiction))
         .map(|shard| shard.jurisdiction)
         .collect();
-    let (pseudonym_keys, without_root, losses, thefts) = tokio::join!(
+    let reported = (document
+        .system
+        .iter()
+        .flat_map(|system| &system.jurisdictions))
+    .filter(|row| !document.stopped.contains(&row.jurisdiction))
+    .collect();
+    let (key_reserves, pseudonym_keys, without_root, losses, thefts) = tokio::join!(
+        Box::pin(ReserveRow::read(&operator, trust, reported)),
         pseudonym_keys::KeyRow::read(cluster, homes),
         jurisdictions_without_root(cluster, working),
         losses::LossReport::read(cluster, shards.clone(), &document.stopped),
         TheftReport::read(cluster, shards, &document.stopped, expected_thefts)
     );
+    document.key_reserves = key_reserves;
     document.without_root = without_root;
     document.thefts = thefts;
     document.losses = losses;
@@ -616,6 +629,9 @@ fn print(document: &Document, up: usize, output: Output) {
         .filter_map(UncheckedJurisdiction::note)
     {
         say_wrapped(output, &note);
+    }
+    for line in document.key_reserves.iter().filter_map(ReserveRow::line) {
+        say_wrapped(output, &line);
     }
     for jurisdiction in &document.without_root {
         output.say(&format!(

@@ -96,8 +96,9 @@ fn has_signers_in_office(certificate: &VerifiedCertificate, trust: &TrustRoster)
     Role::ALL.into_iter().all(|role| {
         let signers = certificate.certificate().body.committee(role);
         let in_office = signers.members.iter().filter(|signer| {
-            (trust.committee(role).member(signer.slot))
-                .is_some_and(|member| member.identity == signer.identity)
+            !certificate.was_absent(role, signer.slot)
+                && (trust.committee(role).member(signer.slot))
+                    .is_some_and(|member| member.identity == signer.identity)
         });
         in_office.count() >= usize::from(signers.threshold.needed())
     })

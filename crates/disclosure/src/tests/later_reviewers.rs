@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use bailiwick_envelope::approval::{Decision, RefusalCode};
-use bailiwick_envelope::certificate::{CertificateError, TrustedReviewer, VerifiedCertificate};
+use bailiwick_envelope::certificate::{
+    CertificateError, KeyCertificate, TrustedReviewer, VerifiedCertificate,
+};
 use bailiwick_envelope::departed_members::FormerMember;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::roster::Departure;
@@ -325,4 +327,50 @@ fn the_prediction_for_operators_follows_the_same_rule() {
         approvers[0].1.contains(&name("gus"))
     };
     assert_eq!([None, Some(&newest)].map(has_gus), [false, true]);
+}
+
+#[test]
+fn an_absent_member_accepts_no_reviewer_until_it_has_signed() {
+    let unchanged = World::new().trust;
+    let Office { mut world, .. } = Office::with_gus(World::new());
+    let mut keys: Vec<DraftKeys> = (0..world.members.len())
+        .map(|_| DraftKeys::generate(&mut world.rng, 1))
+        .collect();
+    let body = offered_body(&world.members, &keys, &world.trust, Digest([1; 32]));
+    let mut signatures: Vec<_> = (world.members.iter().zip(&keys))
+        .map(|(member, keys)| {
+            member
+                .keys
+                .sign_certificate(&body, &world.trust, keys)
+                .unwrap()
+        })
+        .collect();
+    let absent = &world.members[2].keys;
+    let reserve = absent.reserve(&unchanged, &[(body.periods.clone(), keys.remove(2))]);
+    signatures[2].signature = reserve.unwrap().runs[0].signature;
+    let mut certificate = KeyCertificate { body, signatures };
+    let verify =
+        |certificate: &KeyCertificate| certificate.clone().verify(world.trust.roster()).unwrap();
+
+    // Once another signer has left, the absent member would be the second of the quorum.
+    let mut roster = world.trust.roster().clone();
+    roster.workflow.members[1].identity = IdentityKey::of(&signing_key("successor"));
+    let counts_gus = |later: &VerifiedCertificate| {
+        let later = LaterReviewers::new(Some(later), Some(later), &roster);
+        approvers_in_office(&world.certificate, later, &roster, Role::Workflow)[0]
+            .1
+            .contains(&name("gus"))
+    };
+    let without = verify(&certificate);
+    assert!(!counts_gus(&without));
+
+    let refused = absent.sign_after_absence(&without, &unchanged);
+    assert!(matches!(refused, Err(KeysError::Certificate(_))));
+    let present = &world.members[0].keys;
+    assert_eq!(
+        present.sign_after_absence(&without, &world.trust),
+        Err(KeysError::OtherEntry)
+    );
+    certificate.signatures[2] = absent.sign_after_absence(&without, &world.trust).unwrap();
+    assert!(counts_gus(&verify(&certificate)));
 }

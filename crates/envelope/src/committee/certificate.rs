@@ -1,6 +1,6 @@
 //! The key certificate (docs/explanation/cryptography.md section 4). It lists the public keys that a
 //! jurisdiction's records are sealed to in each key period, and every member of both committees
-//! signs it.
+//! signs it. An absent member's signature of its [reserved keys](crate::reserve) can take its place.
 //!
 //! ```text
 //! body   = E(suite, jurisdiction, not_before, not_after, [period], workflow, legal-review)
@@ -20,15 +20,13 @@ use serde::{Deserialize, Serialize};
 use crate::departed_members::{FormerMember, is_trusted_now_or_formerly};
 use crate::encoding::{Canonical, DecodeError, Decoder, Encoder};
 use crate::keys::{EncapsulationKey, IdentityKey, Signature, SignatureError, SigningKey, sign};
+use crate::reserve::{signers_needed, verify_reserved};
 use crate::tags::{HashTag, SignatureTag, hash};
 use crate::{SUITE, canonical_fields, canonical_serde, nested_field};
 
 pub use crate::committee::trusted::{
     TrustRoster, TrustedCommittee, TrustedMember, TrustedReviewer,
 };
-
-/// The maximum number of reviewers for one slot.
-const REVIEWERS: usize = 64;
 
 /// A key period: the day or week during which one set of members' keys seals records.
 ///
@@ -82,9 +80,15 @@ pub struct Member {
     pub periods: Vec<EncapsulationKey>,
 }
 
+impl Member {
+    /// The maximum number of reviewers for one slot.
+    pub const REVIEWERS: usize = 64;
+}
+
 canonical_fields!(
     Member as "member":
-    slot, organisation, name, identity, reviewers[REVIEWERS], documents, periods[CERTIFICATE_PERIODS]
+    slot, organisation, name, identity, reviewers[Self::REVIEWERS], documents,
+    periods[CERTIFICATE_PERIODS]
 );
 
 nested_field!(Committee);
@@ -259,7 +263,7 @@ pub struct MemberSignature {
     pub role: Role,
     /// The member's slot.
     pub slot: Slot,
-    /// The member's signature, `Sig(m, "cert", certid)`.
+    /// The member's signature, `Sig(m, "cert", certid)`, or that of its reserved keys.
     pub signature: Signature,
 }
 
@@ -274,14 +278,36 @@ pub struct KeyCertificate {
     pub signatures: Vec<MemberSignature>,
 }
 
+/// The result of checking a certificate's signatures.
+#[derive(Clone, Debug)]
+struct CheckedSignatures {
+    id: CertificateId,
+    /// The members that have only reserved their keys.
+    absent: Vec<(Role, Slot)>,
+}
+
 impl KeyCertificate {
-    /// Checks the body, and that every member it names has signed it. This proves only that the
-    /// certificate is consistent. Use [`KeyCertificate::verify`] to check that its members are
-    /// trusted.
+    /// Checks the body, and that every member it names has signed it or has reserved its keys for
+    /// these periods. Enough members of each committee must have signed it themselves
+    /// ([`signers_needed`]). This proves only that the certificate is consistent. Use
+    /// [`KeyCertificate::verify`] to check that its members are trusted.
     ///
     /// # Errors
     /// [`CertificateError`] names the first check that fails.
     pub fn check_signed_by_its_members(&self) -> Result<CertificateId, CertificateError> {
+        Ok(self.check_signatures()?.id)
+    }
+
+    /// Makes the checks of [`KeyCertificate::check_signed_by_its_members`], and returns the members
+    /// that have only reserved their keys.
+    ///
+    /// # Errors
+    /// [`CertificateError`] names the first check that fails.
+    pub fn absent_members(&self) -> Result<Vec<(Role, Slot)>, CertificateError> {
+        Ok(self.check_signatures()?.absent)
+    }
+
+    fn check_signatures(&self) -> Result<CheckedSignatures, CertificateError> {
         self.body.check()?;
         let id = self.body.id();
         let seats = self
@@ -295,20 +321,30 @@ impl KeyCertificate {
         if !signed.eq(seats) {
             return Err(CertificateError::Signers);
         }
-        for ((role, member), signed) in self.body.members().zip(&self.signatures) {
+        let body = &self.body;
+        let mut absent: Vec<(Role, Slot)> = Vec::new();
+        for ((role, member), signed) in body.members().zip(&self.signatures) {
+            let (slot, signature) = (member.slot, &signed.signature);
             let fill = |e: &mut Encoder| {
                 e.bytes(&id.0);
             };
-            member
+            let Err(source) = member
                 .identity
-                .verify(SignatureTag::Certificate, fill, &signed.signature)
-                .map_err(|source| CertificateError::Signature {
-                    role,
-                    slot: member.slot,
-                    source,
-                })?;
+                .verify(SignatureTag::Certificate, fill, signature)
+            else {
+                continue;
+            };
+            absent.push((role, slot));
+            let threshold = body.committee(role).threshold;
+            let spare = usize::from(threshold.members() - signers_needed(threshold));
+            if absent.iter().filter(|(of, _)| *of == role).count() > spare
+                || verify_reserved(body.jurisdiction, role, &body.periods, member, signature)
+                    .is_err()
+            {
+                return Err(CertificateError::Signature { role, slot, source });
+            }
         }
-        Ok(id)
+        Ok(CheckedSignatures { id, absent })
     }
 
     /// Makes the checks of [`KeyCertificate::check_signed_by_its_members`], then checks that the
@@ -322,15 +358,15 @@ impl KeyCertificate {
     /// Never use a certificate just because the directory served it. An attacker who could
     /// substitute a certificate would be able to read every record sealed under it.
     pub fn verify(self, trust: &TrustRoster) -> Result<VerifiedCertificate, CertificateError> {
-        let id = self.check_signed_by_its_members()?;
-        self.check_against_trust(id, trust)
+        let checked = self.check_signatures()?;
+        self.check_against_trust(checked, trust)
     }
 
     /// Checks the members against a trust file. The caller must already have checked their
     /// signatures.
     fn check_against_trust(
         self,
-        id: CertificateId,
+        checked: CheckedSignatures,
         trust: &TrustRoster,
     ) -> Result<VerifiedCertificate, CertificateError> {
         for role in Role::ALL {
@@ -338,7 +374,7 @@ impl KeyCertificate {
                 .committee(role)
                 .check(role, self.body.committee(role))?;
         }
-        Ok(VerifiedCertificate::new(self, id, Vec::new(), true))
+        Ok(VerifiedCertificate::new(self, checked, Vec::new(), true))
     }
 
     /// Verifies a certificate under which records were sealed earlier. Unlike
@@ -353,18 +389,18 @@ impl KeyCertificate {
         trust: &TrustRoster,
         former: &[FormerMember],
     ) -> Result<VerifiedCertificate, CertificateError> {
-        let id = self.check_signed_by_its_members()?;
-        self.check_against_past_trust(id, trust, former)
+        let checked = self.check_signatures()?;
+        self.check_against_past_trust(checked, trust, former)
     }
 
     /// Checks the members like [`Self::check_against_trust`], but also accepts former members.
     fn check_against_past_trust(
         self,
-        id: CertificateId,
+        checked: CheckedSignatures,
         trust: &TrustRoster,
         former: &[FormerMember],
     ) -> Result<VerifiedCertificate, CertificateError> {
-        if let Ok(current) = self.clone().check_against_trust(id, trust) {
+        if let Ok(current) = self.clone().check_against_trust(checked.clone(), trust) {
             return Ok(current);
         }
         let mut successors = Vec::new();
@@ -387,7 +423,9 @@ impl KeyCertificate {
             trust.committee(role).check_size(role, committee).is_ok()
         };
         let is_current = successors.is_empty() && Role::ALL.into_iter().all(is_whole);
-        Ok(VerifiedCertificate::new(self, id, successors, is_current))
+        Ok(VerifiedCertificate::new(
+            self, checked, successors, is_current,
+        ))
     }
 }
 
@@ -412,26 +450,26 @@ pub struct VerifiedCertificate {
     /// The members that the verifier's trust file lists in slots whose original members have left.
     successors: Vec<(Role, Slot, IdentityKey)>,
     is_current: bool,
-    id: CertificateId,
+    checked: CheckedSignatures,
     kids: Vec<KeyId>,
 }
 
 impl VerifiedCertificate {
     fn new(
         certificate: KeyCertificate,
-        id: CertificateId,
+        checked: CheckedSignatures,
         successors: Vec<(Role, Slot, IdentityKey)>,
         is_current: bool,
     ) -> Self {
         Self {
             kids: (0..certificate.body.periods.len() as u16)
-                .map(|period| kid(&id, period))
+                .map(|period| kid(&checked.id, period))
                 .collect(),
             certificate,
             in_force: None,
             successors,
             is_current,
-            id,
+            checked,
         }
     }
 
@@ -449,12 +487,18 @@ impl VerifiedCertificate {
     ) -> Result<Self, CertificateError> {
         self.certificate
             .clone()
-            .check_against_past_trust(self.id, trust, former)
+            .check_against_past_trust(self.checked.clone(), trust, former)
     }
 
     /// Returns the certificate's id.
     pub fn id(&self) -> CertificateId {
-        self.id
+        self.checked.id
+    }
+
+    /// Returns whether a slot's original member has only reserved its keys, and has not signed the
+    /// certificate itself. It has then agreed neither to the other members nor to any reviewer.
+    pub fn was_absent(&self, role: Role, slot: Slot) -> bool {
+        self.checked.absent.contains(&(role, slot))
     }
 
     /// Returns the certificate's body. If this value came from

@@ -9,6 +9,7 @@ pub mod enrolment;
 pub(crate) mod extended_roster;
 pub mod offer;
 pub mod people;
+pub mod reserve;
 pub mod resupply;
 pub mod roster;
 pub(crate) mod roster_error;

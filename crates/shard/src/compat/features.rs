@@ -273,4 +273,6 @@ features! {
     UnconfirmedEndings = 18,
     /// The time of an account's deletion is kept even if a later deletion or an erasure covers it.
     DeletionTimes = 18,
+    /// Approvers keep keys in reserve, with which a quorum makes certificates while they are absent.
+    KeyReserves = 18,
 }

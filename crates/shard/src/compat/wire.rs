@@ -26,6 +26,7 @@ use bailiwick_envelope::rank::{EventTime, Rank};
 use bailiwick_envelope::refusal::SignedRefusal;
 use bailiwick_envelope::release::ReleaseIntent;
 use bailiwick_envelope::request::DisclosureRequest;
+use bailiwick_envelope::reserve::{AbsentMember, KeyReserve};
 use bailiwick_envelope::roster::SignedRosterUpdate;
 use bailiwick_envelope::second_look::SecondLook;
 use bailiwick_envelope::signers::SignerRoster;
@@ -638,6 +639,10 @@ pub enum CommandBody {
     AcceptEndings(Timestamp),
     /// Confirms the oldest unconfirmed endings, as far as they are accepted or the budget has room.
     ConfirmEndings,
+    /// An approver replaces the keys that it has in reserve.
+    ReserveKeys(Box<KeyReserve>),
+    /// Like [`CommandBody::CallForKeys`], but takes the keys of these members from their reserves.
+    CallWithReserves(CertificatePlan, Vec<AbsentMember>),
 }
 
 impl CommandBody {

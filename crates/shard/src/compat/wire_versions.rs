@@ -164,6 +164,7 @@ impl CommandBody {
                 Feature::UnconfirmedEndings
             }
             Self::DeclareTheft(_) => Feature::DeclaredThefts,
+            Self::ReserveKeys(_) | Self::CallWithReserves(..) => Feature::KeyReserves,
             Self::Grow { .. } | Self::CopyLayout(_) => Feature::Growth,
             Self::EnterExtended(_) | Self::NoteRequest(..) | Self::PublishExtendedSigners(_) => {
                 Feature::Extensions

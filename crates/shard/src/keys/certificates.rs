@@ -1,5 +1,6 @@
 //! Creates key certificates (docs/explanation/cryptography.md section 4). An operator calls for keys, each
-//! member offers its own, the shard assembles the body, and each member signs it.
+//! member offers its own, the shard assembles the body, and each member signs it. An absent
+//! member's [reserve](super::reserves) takes the place of both steps.
 //!
 //! The shard checks only that a certificate is consistent. Each verifier's own trust file decides
 //! whether to trust it. A member signs only a certificate that has its own offer in its slot, and
@@ -17,13 +18,14 @@ use bailiwick_envelope::certificate::{
 };
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::offer::KeyOffer;
+use bailiwick_envelope::reserve::AbsentMember;
 use bailiwick_envelope::roster::ROSTER_DELAY;
 use bailiwick_envelope::{Encoder, HashTag, SUITE, SignatureTag, hash};
 use bailiwick_types::limits::{LASTING_CERTIFICATES, LIVE_CERTIFICATES};
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{CertificateId, CommandKey, Digest, Jurisdiction, Role, Slot, Timestamp};
 
-use super::{live_periods, rosters, succession};
+use super::{live_periods, reserves, rosters, succession};
 use crate::compat::{Feature, has_feature, period_scans};
 use crate::log::leaf;
 use crate::machine::{Machine, Stop};
@@ -47,10 +49,11 @@ pub(crate) fn call_for_keys(
     machine: &mut Machine<'_>,
     key: CommandKey,
     plan: CertificatePlan,
+    absent: Vec<AbsentMember>,
 ) -> Result<Outcome, Stop> {
     machine.check_not_frozen()?;
     check_members(&plan)?;
-    succession::check_plan(machine, &plan)?;
+    succession::check_plan(machine, &plan, &absent)?;
     if !Period::are_consecutive(&plan.periods, plan.not_before..plan.not_after) {
         return Err(CertificateRejection::PlanPeriods.into());
     }
@@ -63,17 +66,18 @@ pub(crate) fn call_for_keys(
         let limit = DRAFTS_UNDER_WAY;
         return Err(CertificateRejection::TooManyDrafts { limit }.into());
     }
-    for (draft, row) in &stale {
-        remove_draft(machine, draft, row)?;
-    }
     let draft = draft_id(&key, &plan);
-    let row = DraftRow {
+    let mut row = DraftRow {
         plan,
         called_at: stamp,
         offers: Vec::new(),
         certificate: None,
         signatures: Vec::new(),
     };
+    reserves::fill_draft(machine, &mut row, absent)?;
+    for (draft, row) in &stale {
+        remove_draft(machine, draft, row)?;
+    }
     write(machine.store, DRAFTS, &draft.0, &row)?;
     Ok(Outcome::Drafted { draft })
 }
@@ -197,7 +201,11 @@ pub(crate) fn offer_keys(machine: &mut Machine<'_>, offer: KeyOffer) -> Result<O
     if known.is_some_and(|(_, _, member)| *member == offer.member) {
         return Ok(Outcome::Accepted);
     }
-    if row.certificate.is_some() {
+    let is_reserved = row
+        .signatures
+        .iter()
+        .any(|(r, s, _)| (*r, *s) == (role, slot));
+    if row.certificate.is_some() || is_reserved {
         return Err(CertificateRejection::OfferedBefore { role, slot }.into());
     }
     row.offers.retain(|entry| !place(entry));
@@ -278,6 +286,7 @@ pub(crate) fn sign_certificate(
         let row = by_id(machine.reader(), &id)?.ok_or(unknown)?;
         check_signature(&row.certificate.body, &id, &signed)?;
         let leaf_index = row.leaf_index;
+        add_late_signature(machine, &id, row, signed)?;
         return Ok(Outcome::CertificateValid {
             certificate: id,
             leaf_index,
@@ -308,19 +317,41 @@ pub(crate) fn sign_certificate(
     };
     let signatures = row.signatures.iter().map(signature).collect();
     let certificate = KeyCertificate { body, signatures };
-    certificate
-        .check_signed_by_its_members()
+    let absent = certificate
+        .absent_members()
         .map_err(|error| CertificateRejection::Body {
             reason: error.to_string(),
         })?;
     check_live(machine, &certificate.body.periods)?;
-    succession::check_certificate(machine, &certificate.body)?;
+    succession::check_certificate(machine, &certificate.body, &absent)?;
     remove_draft(machine, &draft, &row)?;
     let leaf_index = install(machine, id, certificate)?;
     Ok(Outcome::CertificateValid {
         certificate: id,
         leaf_index,
     })
+}
+
+/// Puts the signature of a member that has returned in place of that of its reserved keys. The
+/// certificate's id does not change, because it does not cover the signatures.
+fn add_late_signature(
+    machine: &mut Machine<'_>,
+    id: &CertificateId,
+    mut row: CertificateRow,
+    signed: MemberSignature,
+) -> Result<(), StoreError> {
+    let seat = (signed.role, signed.slot);
+    if !(row.certificate.absent_members()).is_ok_and(|absent| absent.contains(&seat)) {
+        return Ok(());
+    }
+    for signature in &mut row.certificate.signatures {
+        if (signature.role, signature.slot) == seat {
+            *signature = signed;
+        }
+    }
+    let number =
+        certificate_number(machine.reader(), id)?.ok_or_else(|| corrupt(CERTIFICATE_OF))?;
+    write(machine.store, CERTIFICATES, &number.to_be_bytes(), &row)
 }
 
 fn check_signature(

@@ -4,5 +4,6 @@
 pub(crate) mod certificate_pages;
 pub(crate) mod certificates;
 pub(crate) mod live_periods;
+pub(crate) mod reserves;
 pub mod rosters;
 pub(crate) mod succession;

@@ -205,13 +205,18 @@ pub(crate) fn install(
         .body
         .check()
         .map_err(|error| body(error.to_string()))?;
-    certificate
-        .check_signed_by_its_members()
+    let absent = certificate
+        .absent_members()
         .map_err(|error| body(error.to_string()))?;
+    if let Some((role, slot)) = absent.first()
+        && !machine.has(Feature::KeyReserves)?
+    {
+        return Err(body(format!("{role} slot {slot} did not sign this certificate")).into());
+    }
     let added_at = growth::added_at(machine)?;
     // An added partition starts with the whole history, which may be older than the rule of succession.
     if added_at.is_none() || root::root(machine.reader())?.is_some() {
-        succession::check_certificate(machine, &certificate.body)?;
+        succession::check_certificate(machine, &certificate.body, &absent)?;
     }
     // The home group has already checked the limit. Earlier builds check it here too, and have
     // no rows about a period's end.

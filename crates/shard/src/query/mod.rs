@@ -27,6 +27,7 @@ pub use crate::keys::certificate_pages::{
     certificate_page, lasting_certificates, newest_certificate_number, newest_certificates,
 };
 use crate::keys::certificates as certificate_rows;
+pub use crate::keys::reserves::summaries as reserves;
 use crate::log::{log_nodes, store_error};
 pub use crate::partitions::part_evidence::{
     frozen_part, part_ciphertexts, part_inputs, part_page, part_records, partition_root,

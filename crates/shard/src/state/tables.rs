@@ -9,6 +9,7 @@
 //!  5    -    CERTIFICATES      number u32                                   CertificateRow
 //!  6    -    CERTIFICATE_OF    certid 32                                    number u32
 //!  7    -    MEMBERS           certificate u32 | role u8 | slot u8          MemberRow
+//! 185   -    RESERVES          role u8 | slot u8                            KeyReserve
 //!  8    -    PERIODS           period u32                                   PeriodRow
 //!  9    -    PERIOD_OF         kid 32                                       period u32
 //! 10    -    STATISTICS        period u32                                   PeriodStatistics
@@ -160,6 +161,7 @@ pub(crate) const DRAFT_OF: Table = Table::new(4);
 pub(crate) const CERTIFICATES: Table = Table::new(5);
 pub(crate) const CERTIFICATE_OF: Table = Table::new(6);
 pub(crate) const MEMBERS: Table = Table::new(7);
+pub(crate) const RESERVES: Table = Table::new(185);
 pub(crate) const PERIODS: Table = Table::new(8);
 pub(crate) const PERIOD_OF: Table = Table::new(9);
 pub(crate) const STATISTICS: Table = Table::new(10);

@@ -52,6 +52,7 @@ mod relocate;
 mod replay;
 mod reports;
 mod requests;
+mod reserves;
 mod retention;
 mod rosters;
 mod sealed;

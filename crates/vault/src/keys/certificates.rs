@@ -4,16 +4,19 @@
 //! paged.
 
 use bailiwick_api::Refusal;
+use bailiwick_api::cluster::Accepted;
 use bailiwick_api::session::{
     CallForKeys, CallForKeysReply, CertificateDraft, CertificateList, Certificates,
     ListCertificates, LoggedCertificate, ReadCertificates,
 };
+use bailiwick_client::calls;
 use bailiwick_envelope::Canonical;
+use bailiwick_envelope::reserve::{AbsentMember, KeyReserve, ReserveSummary};
 use bailiwick_service::clock;
-use bailiwick_shard::{CertificatePlan, CommandBody, Outcome, query, view};
+use bailiwick_shard::{CertificatePlan, CommandBody, Feature, Outcome, query, view};
 use bailiwick_storage::StoreView;
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{CommandKey, ShardId, Timestamp};
+use bailiwick_types::{CommandKey, Identity, ShardId, Timestamp};
 
 use crate::Vault;
 use crate::proposals::{CallContext, unexpected_outcome};
@@ -31,7 +34,7 @@ impl Vault {
     pub(crate) async fn call_for_keys(
         &self,
         call: &CallContext<'_>,
-        message: CallForKeys,
+        (message, absent): (CallForKeys, Vec<AbsentMember>),
     ) -> Result<CallForKeysReply, Refusal> {
         let plan = CertificatePlan {
             periods: message.certificate_periods(),
@@ -40,13 +43,38 @@ impl Vault {
             not_before: message.not_before,
             not_after: message.not_after,
         };
-        match self
-            .propose(call, message.shard, CommandBody::CallForKeys(plan))
-            .await?
-        {
+        let body = if absent.is_empty() {
+            CommandBody::CallForKeys(plan)
+        } else {
+            CommandBody::CallWithReserves(plan, absent)
+        };
+        match self.propose(call, message.shard, body).await? {
             Outcome::Drafted { draft } => Ok(CallForKeysReply { draft }),
             outcome => Err(unexpected_outcome(&outcome)),
         }
+    }
+
+    pub(crate) async fn reserve_keys(
+        &self,
+        peer: &Identity,
+        (shard, reserve): (ShardId, KeyReserve),
+    ) -> Result<Accepted, Refusal> {
+        self.check_seat(peer, shard, reserve.role, reserve.member.slot)
+            .await?;
+        let body = CommandBody::ReserveKeys(Box::new(reserve));
+        self.propose_as(&peer.id, shard, body).await?;
+        Ok(Accepted)
+    }
+
+    pub(crate) async fn read_reserves(
+        &self,
+        peer: &Identity,
+        shard: ShardId,
+    ) -> Result<Vec<ReserveSummary>, Refusal> {
+        self.versions
+            .serve(Feature::KeyReserves.version(), calls::READ_RESERVES)?;
+        self.check_enrolled(peer, shard).await?;
+        self.query(shard, |store| query::reserves(store)).await
     }
 
     /// Returns the certificates that `choose` picks, and all drafts.

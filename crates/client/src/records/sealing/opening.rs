@@ -116,14 +116,14 @@ impl LaneState {
         self.mark_period()?;
         let period = live.certificate.body().periods.get(live.period).copied();
         // The saved start of the newest key period in use (the high-water mark) tracks only periods
-        // that are not lasting. A lasting period usually began long before that time, so it is too
-        // old only if it has also ended by then.
+        // that are not lasting. A lasting period, or a week of a reserve, may have begun before that
+        // time, so a period is too old only if it has also ended by then.
         let is_running = |mark: Timestamp| period.is_some_and(|period| mark < period.not_after);
         let high_water = self
             .identity
             .high_water
             .mark(self.shard.jurisdiction)
-            .filter(|mark| !(self.is_lasting && is_running(*mark)));
+            .filter(|mark| !is_running(*mark));
         let begin = period
             .filter(|_| !self.is_lasting)
             .map(|period| period.not_before);

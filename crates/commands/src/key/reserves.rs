@@ -1,0 +1,295 @@
+//! Gets new keys for `bailiwick key rotate`. If all approvers answer, each makes fresh keys.
+//! Otherwise the others certify the keys that the absent ones have in reserve.
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+use std::time::Duration;
+
+use bailiwick_api::services::ConnectedService;
+use bailiwick_api::session::{CallForKeys, CertificateDraft, Certificates};
+use bailiwick_client::JurisdictionTrust;
+use bailiwick_client::operator::Operator;
+use bailiwick_envelope::certificate::TrustedMember;
+use bailiwick_envelope::reserve::{AbsentMember, PeriodKind, ReserveSummary};
+use bailiwick_service::failure::{Failure, FailureKind, OrFail};
+use bailiwick_types::{Name, PeerRole, Role, Slot, Timestamp};
+use tokio::time::Instant;
+
+use super::DAY;
+use super::certify::{certify, missing_members, watch};
+use crate::output::{listed, note};
+use crate::setup::command_key;
+
+/// How long an approver may be disconnected before its reserve is used, which is enough for a restart.
+const RESTART_TIME: Duration = Duration::from_secs(5);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
+/// An approver that refuses to sign counts as absent once the keys end within this time. Until then
+/// the failure tells the operator of the disagreement.
+const URGENT: Duration = Duration::from_secs(3 * DAY);
+
+/// The renewal of one jurisdiction's keys.
+pub(super) struct Renewal<'a> {
+    operator: &'a Operator,
+    trust: &'a JurisdictionTrust,
+    wait: Duration,
+    /// The approvers whose reserves have been used.
+    without: BTreeSet<Name>,
+}
+
+impl<'a> Renewal<'a> {
+    pub(super) fn new(
+        operator: &'a Operator,
+        trust: &'a JurisdictionTrust,
+        wait: Duration,
+    ) -> Self {
+        Self {
+            operator,
+            trust,
+            wait,
+            without: BTreeSet::new(),
+        }
+    }
+
+    /// Describes a successful renewal.
+    pub(super) fn outcome(&self) -> String {
+        if self.without.is_empty() {
+            "certified".to_owned()
+        } else {
+            format!("certified without {}", listed(&self.without, ""))
+        }
+    }
+
+    /// Gets the keys of `call`, or else keys of the same kind for the time `needed`. Returns the
+    /// end of the new keys.
+    ///
+    /// # Errors
+    /// [`Failure`] if the cluster refuses, or an approver neither answers nor has a reserve.
+    pub(super) async fn obtain(
+        &mut self,
+        call: &CallForKeys,
+        needed: Range<Timestamp>,
+    ) -> Result<Timestamp, Failure> {
+        let disconnected = self.disconnected_members().await;
+        let mut obstacle = None;
+        if !disconnected.is_empty() {
+            match self.use_reserves(call, &disconnected, needed.clone()).await {
+                Ok(until) => return Ok(until),
+                Err(failure) => obstacle = Some(failure),
+            }
+        }
+        let Err(mut failure) = self.ask_everybody(call).await else {
+            return Ok(call.not_after);
+        };
+        if obstacle.is_none() {
+            let silent = self.silent_members(call, needed.start).await;
+            if !silent.is_empty() {
+                match self.use_reserves(call, &silent, needed).await {
+                    Ok(until) => return Ok(until),
+                    Err(failure) => obstacle = Some(failure),
+                }
+            }
+        }
+        if let Some(obstacle) = obstacle {
+            failure.why = format!("{}; {}", failure.why, obstacle.why);
+        }
+        Err(failure)
+    }
+
+    async fn read_certificates(&self) -> Result<Certificates, Failure> {
+        let jurisdiction = self.trust.jurisdiction;
+        (self.operator.certificates(jurisdiction).await)
+            .or_fail(format!("could not read the certificates of {jurisdiction}"))
+    }
+
+    /// Has every member sign. An earlier run may have requested the same keys already.
+    async fn ask_everybody(&self, call: &CallForKeys) -> Result<(), Failure> {
+        let mut tell = |line: String| note(&line);
+        match find_draft(&self.read_certificates().await?, call) {
+            Some(draft) => watch(self.operator, call, draft.draft, self.wait, &mut tell).await?,
+            None => certify(self.operator, call, self.wait, tell).await?,
+        };
+        Ok(())
+    }
+
+    fn members(&self) -> impl Iterator<Item = (Role, &'a TrustedMember)> {
+        let roster = &self.trust.roster;
+        Role::ALL.into_iter().flat_map(move |role| {
+            (roster.committee(role).members.iter()).map(move |member| (role, member))
+        })
+    }
+
+    /// Returns the members that stay disconnected from all vaults for a few seconds.
+    async fn disconnected_members(&self) -> Vec<(Role, Slot)> {
+        let until = Instant::now() + RESTART_TIME.min(self.wait);
+        loop {
+            let Some(services) = self.operator.services().await else {
+                return Vec::new();
+            };
+            let disconnected: Vec<(Role, Slot)> = (self.members())
+                .filter(|(role, member)| find_service(&services.connected, *role, member).is_none())
+                .map(|(role, member)| (role, member.slot))
+                .collect();
+            if disconnected.is_empty() || Instant::now() >= until {
+                return disconnected;
+            }
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+    }
+
+    /// Returns the members for which the draft of `call` still waits. It returns none if one of them
+    /// refuses to sign, and there is time left before the keys end at `end`.
+    async fn silent_members(&self, call: &CallForKeys, end: Timestamp) -> Vec<(Role, Slot)> {
+        let Ok(certificates) = self.read_certificates().await else {
+            return Vec::new();
+        };
+        let missing: Vec<(Role, Slot)> = (find_draft(&certificates, call).into_iter())
+            .flat_map(missing_members)
+            .map(|(role, member)| (role, member.slot))
+            .collect();
+        let services = self.operator.services().await.unwrap_or_default();
+        let is_refused = (self.members())
+            .filter(|(role, member)| missing.contains(&(*role, member.slot)))
+            .filter_map(|(role, member)| find_service(&services.connected, role, member))
+            .filter_map(|service| service.in_jurisdiction(self.trust.jurisdiction))
+            .any(|report| report.refused_keys.is_some());
+        if is_refused && bailiwick_client::now().plus(URGENT) < end {
+            return Vec::new();
+        }
+        missing
+    }
+
+    /// Certifies the runs of periods that cover `needed`, as far as the reserves of the absent
+    /// members reach. Returns the end of the last one.
+    async fn use_reserves(
+        &mut self,
+        call: &CallForKeys,
+        absent: &[(Role, Slot)],
+        needed: Range<Timestamp>,
+    ) -> Result<Timestamp, Failure> {
+        let jurisdiction = self.trust.jurisdiction;
+        let what = format!("no keys were requested for {jurisdiction}");
+        let refused = |why: String| {
+            Failure::new(
+                FailureKind::Unknown,
+                &what,
+                why,
+                "start the absent approvers",
+            )
+        };
+        let kind = (call.certificate_periods().first().map(PeriodKind::of))
+            .ok_or_else(|| refused("the request has no periods".to_owned()))?;
+        let reserves = self.operator.reserves(jurisdiction).await.or_fail(&what)?;
+        let certificates = self.read_certificates().await?;
+        let mut end = needed.end;
+        let mut members = Vec::new();
+        let mut names = Vec::new();
+        for (role, member) in self.members() {
+            let name = &member.name;
+            let reserve = find_reserve(&reserves, member);
+            if !absent.contains(&(role, member.slot)) {
+                // An approver of an earlier release would sign, but could not use the certificate.
+                if reserve.is_none() && is_in_newest(&certificates, member) {
+                    return Err(refused(format!(
+                        "no reserve of keys can be used until {name} is upgraded"
+                    )));
+                }
+                continue;
+            }
+            let until = reserve.map_or(needed.start, |reserve| {
+                reserve.covers_until(kind, needed.start)
+            });
+            if until == needed.start {
+                return Err(refused(format!(
+                    "{name} has no keys in reserve from {until} on that fit the policy"
+                )));
+            }
+            end = end.min(until);
+            let reviewers = member
+                .reviewers
+                .iter()
+                .map(|reviewer| reviewer.key)
+                .collect();
+            members.push(AbsentMember::new(role, member.slot, reviewers));
+            names.push(name.clone());
+        }
+        note(&format!(
+            "{jurisdiction}: using the reserve of {}",
+            listed(&names, "")
+        ));
+        let mut from = needed.start;
+        while from < end {
+            let (not_before, not_after) = kind.run_span(from);
+            let run = CallForKeys {
+                key: command_key()?,
+                not_before,
+                not_after,
+                periods: (kind.run_at(from).iter())
+                    .map(|period| (period.not_before, period.not_after, period.erase_by))
+                    .collect(),
+                ..call.clone()
+            };
+            let is_same = |draft: &&CertificateDraft| {
+                is_for(draft, &run) && absent.iter().all(|seat| draft.signed.contains(seat))
+            };
+            let draft = match certificates.drafts.iter().find(is_same) {
+                Some(draft) => draft.draft,
+                None => (self
+                    .operator
+                    .call_with_reserves(run.clone(), members.clone())
+                    .await)
+                    .or_fail(&what)?,
+            };
+            watch(
+                self.operator,
+                &run,
+                draft,
+                self.wait,
+                &mut |line: String| note(&line),
+            )
+            .await?;
+            from = not_after;
+        }
+        self.without.extend(names);
+        Ok(from)
+    }
+}
+
+/// Returns an unfinished certificate for exactly the periods and approvers of `call`.
+pub(super) fn find_draft<'a>(
+    certificates: &'a Certificates,
+    call: &CallForKeys,
+) -> Option<&'a CertificateDraft> {
+    certificates.drafts.iter().find(|draft| is_for(draft, call))
+}
+
+fn is_for(draft: &CertificateDraft, call: &CallForKeys) -> bool {
+    let key = draft.call.key;
+    draft.call
+        == CallForKeys {
+            key,
+            ..call.clone()
+        }
+}
+
+fn find_service<'a>(
+    connected: &'a [ConnectedService],
+    role: Role,
+    member: &TrustedMember,
+) -> Option<&'a ConnectedService> {
+    (connected.iter())
+        .find(|service| service.role == PeerRole::approver(role) && service.name == member.name)
+}
+
+/// Returns a member's reserve. That of an earlier member of its slot does not count.
+pub(crate) fn find_reserve<'a>(
+    reserves: &'a [ReserveSummary],
+    member: &TrustedMember,
+) -> Option<&'a ReserveSummary> {
+    (reserves.iter()).find(|reserve| reserve.member.identity == member.identity)
+}
+
+fn is_in_newest(certificates: &Certificates, member: &TrustedMember) -> bool {
+    certificates.valid.last().is_some_and(|newest| {
+        (newest.certificate.body.members()).any(|(_, entry)| entry.identity == member.identity)
+    })
+}
