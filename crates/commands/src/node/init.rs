@@ -22,7 +22,7 @@ use clap::builder::{PossibleValuesParser, TypedValueParser};
 use super::personal_folder;
 use super::system::{self, CONFIGURATION, STATE};
 use crate::org::folder::{refusal, write_public};
-use crate::output::Output;
+use crate::output::{Output, print};
 
 const WHAT: &str = "no card was written";
 
@@ -66,7 +66,7 @@ pub struct InitOptions {
     /// The folder for the keys; /etc/bailiwick for services and ~/.config/bailiwick for others.
     #[arg(long, value_name = "FOLDER")]
     pub dir: Option<PathBuf>,
-    /// The file for the card; NAME.card by default.
+    /// The file for the card, or - to print only the card; NAME.card by default.
     #[arg(long, value_name = "FILE")]
     pub out: Option<PathBuf>,
 }
@@ -143,6 +143,10 @@ pub(super) fn run(options: &InitOptions, output: Output) -> Result<(), Failure> 
     let node = toml::to_string(&node).for_file(&folder)?;
     write_public(&folder.join(NODE_FILE), &node)?;
     let out = (options.out.clone()).unwrap_or_else(|| format!("{name}.card").into());
+    if out == Path::new("-") {
+        print(text.trim_end());
+        return Ok(());
+    }
     write_public(&out, &text)?;
     output.fields(&[
         ("keys", folder.display().to_string()),

@@ -84,7 +84,10 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
             Err(error) => error.into(),
         })?;
     joined.node.organisation = Some(bundle.own.key);
-    write_public(&joined.offered, &text)?;
+    // The bundle in the folder may be mounted read-only.
+    if options.bundle.is_some() {
+        write_public(&joined.offered, &text)?;
+    }
     if bundle.certificates.contains_key(&member.card.name) {
         super::renew::delete_replaced_keys(&joined, &member.card)?;
     }
