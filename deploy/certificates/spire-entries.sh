@@ -1,5 +1,5 @@
 #!/bin/sh
-# The names of ../kubernetes as SPIRE registration entries: a path per process, a selector per workload.
+# SPIRE registration entries for a cluster in Kubernetes: a path per process, a selector per workload.
 #
 #   spire-entries.sh             prints the commands
 #   spire-entries.sh | sh        runs them, where spire-server is

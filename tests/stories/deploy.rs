@@ -28,10 +28,12 @@ const TOOLS: &str = "bash .ci/tools";
 /// Returns the path of a tool that `.ci/tools` has installed, or else its plain name for a `PATH`
 /// lookup.
 fn tool(name: &str) -> PathBuf {
-    let own = Path::new(env!("CARGO_MANIFEST_DIR"))
-        .join("../target/tools/python/bin")
-        .join(name);
-    if own.exists() { own } else { name.into() }
+    let tools = Path::new(env!("CARGO_MANIFEST_DIR")).join("../target/tools");
+    ["python/bin", "checkers/bin"]
+        .into_iter()
+        .map(|folder| tools.join(folder).join(name))
+        .find(|path| path.exists())
+        .unwrap_or_else(|| name.into())
 }
 
 /// A Python script that reads YAML documents and prints them as one JSON array. It prefers the

@@ -463,7 +463,8 @@ def destroy_and_restore(hosts, reader, bucket, backend):
     wait_for(lambda: backups_reach(hosts["olga"], lost_at), "the new vaults make no backups")
 
 
-def main(hosts):
+def create_hosts(hosts):
+    """Makes the guide's machines, and returns its bucket."""
     require(WEED, "SeaweedFS is missing: run `bash .ci/tools`")
     os.umask(0o022)
     ip("link add hub type bridge")
@@ -473,6 +474,11 @@ def main(hosts):
     hosts.update({name: Host(name, bucket.certificate) for name in NAMES})
     hosts["mila"].path("/etc/ssl/certs/ca-certificates.crt").write_text(hosts["desk-1"].path("/home/desk-1/console.pem").read_text())
     bucket.create(PATIENCE)
+    return bucket
+
+
+def main(hosts):
+    bucket = create_hosts(hosts)
     reader, backend = Reader(hosts), Backend(hosts["backend-1"])
     for step in read_guide("install.md"):
         if step.section == "Add a reviewer" and not backend.is_alive():
