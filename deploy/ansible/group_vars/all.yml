@@ -1,0 +1,24 @@
+# What the playbooks derive from an inventory. README.md lists the variables that you set.
+
+# The folder on your own machine through which the public files travel.
+exchange: "{{ inventory_dir }}/{{ bailiwick_organisation }}-exchange"
+administrator: "{{ groups.administrator | first }}"
+organisation_folder: /var/lib/bailiwick-org
+
+is_person: "{{ 'people' in group_names }}"
+member_role: >-
+  {{ bailiwick_role if is_person else 'operator' if 'routine' in group_names
+     else group_names | intersect(['vault', 'approver', 'edge', 'desk']) | first }}
+member_folder: "{{ '~/.config/bailiwick' if is_person else '/etc/bailiwick' }}"
+card_options: >-
+  {{ (['--region', bailiwick_region] if member_role == 'vault' else [])
+     + (['--address', bailiwick_address | default(ansible_host)] if member_role in ['vault', 'edge', 'desk'] else [])
+     + bailiwick_card_options | default([]) }}
+
+service_config: /etc/bailiwick/{{ member_role }}{{ '-' ~ bailiwick_committee if member_role == 'approver' else '' }}.toml
+service_unit: bailiwick-{{ member_role }}{{ '@' ~ bailiwick_committee if member_role == 'approver' else '' }}.service
+service_ports: {vault: 7421, approver: 7431, edge: 7401, desk: 7421}
+ready_url: http://{{ bailiwick_health | default('127.0.0.1:' ~ service_ports[member_role]) }}/readyz
+operator_command: bailiwick --profile /etc/bailiwick/operator.toml
+
+ansible_pipelining: true

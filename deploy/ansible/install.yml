@@ -1,0 +1,72 @@
+# Does one organisation's part of docs/install.md. Each run goes as far as the other organisation's roster allows, and says
+# what comes next. README.md explains the runs.
+
+- name: Make the keys and cards
+  hosts: all
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Install the package
+      ansible.builtin.import_tasks: tasks/package.yml
+      vars: {replaces_installed: false}
+
+    - name: Make the folders for the public files
+      ansible.builtin.file:
+        path: "{{ exchange }}/{{ item }}"
+        state: directory
+        mode: "0755"
+      loop: [cards, in, out]
+      delegate_to: localhost
+      run_once: true
+
+    - name: Make a card
+      ansible.builtin.import_tasks: tasks/card.yml
+      when: inventory_hostname != administrator
+
+- name: Sign the roster and the bundle
+  hosts: administrator
+  gather_facts: false
+  any_errors_fatal: true
+  become: true
+  tasks:
+    - name: Create the organisation, and choose its settings
+      ansible.builtin.import_tasks: tasks/organisation.yml
+
+    - name: Admit the cards and policies
+      ansible.builtin.import_tasks: tasks/admit.yml
+
+    - name: Swap the rosters
+      ansible.builtin.import_tasks: tasks/rosters.yml
+
+- name: Hand out the bundle, and join
+  hosts: vault:approver:edge:desk:people
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Join
+      ansible.builtin.include_tasks: tasks/join.yml
+      when: hostvars[administrator].has_bundle
+
+# The routine work initialises the cluster as soon as the other organisation's approvers run.
+- name: Initialise the cluster
+  hosts: routine
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Join, and start the routine work
+      ansible.builtin.include_tasks: tasks/join.yml
+      when: hostvars[administrator].has_bundle
+
+- name: Say what comes next
+  hosts: administrator
+  gather_facts: false
+  tasks:
+    - name: Next step
+      vars:
+        # The provider's first acceptance puts the pseudonym keys into its roster.
+        must_send: "{{ admission is changed or (bailiwick_committee == 'workflow' and answer is not skipped) }}"
+      ansible.builtin.debug:
+        msg: >-
+          {{ 'Send ' ~ exchange ~ '/out/' ~ bailiwick_organisation ~ '.roster to the other organisation.' if must_send else '' }}
+          {{ 'Your machines have their bundle. Give it, and the code ' ~ organisation_code ~ ', to everybody who sent you a card.'
+             if has_bundle else 'Put their next roster into ' ~ exchange ~ '/in, and run this playbook again.' }}

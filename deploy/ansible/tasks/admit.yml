@@ -1,0 +1,41 @@
+- name: Admit what is new
+  vars:
+    cards: "{{ pending.stdout_lines | select('search', '[.]card$') | list }}"
+    policies: "{{ pending.stdout_lines | select('match', 'incoming/.*[.]toml$') | list }}"
+    admit: "{{ ['bailiwick', 'org', 'admit'] + cards + ['--policy'] | product(policies) | flatten + bailiwick_admit_options | default([]) }}"
+  when: (cards + policies) | length > 0
+  block:
+    - name: List the cards' codes
+      ansible.builtin.command:
+        argv: "{{ admit + ['--dry-run'] }}"
+        chdir: "{{ organisation_folder }}"
+      register: plan
+      changed_when: false
+
+    - name: Compare the codes
+      ansible.builtin.pause:
+        prompt: |-
+          {{ plan.stderr }}
+          Anyone can make a card in any name. Does each owner have the code that is shown here? Type yes to continue
+      register: answer
+      failed_when: answer.user_input != 'yes'
+
+    - name: Run `org admit`
+      ansible.builtin.command:
+        argv: "{{ admit + ['--yes'] }}"
+        chdir: "{{ organisation_folder }}"
+      changed_when: true
+
+    - name: Remember the admitted files
+      ansible.builtin.command:
+        argv: "{{ ['cp', 'settings.toml'] + cards + policies + ['applied'] }}"
+        chdir: "{{ organisation_folder }}"
+      register: admission
+      changed_when: true
+
+- name: Sign changed settings
+  ansible.builtin.shell:
+    cmd: bailiwick org renew && cp settings.toml applied
+    chdir: "{{ organisation_folder }}"
+  changed_when: true
+  when: "'settings.toml' in pending.stdout_lines and admission is not changed"

@@ -1,0 +1,25 @@
+- name: Check the configuration with the new program
+  ansible.builtin.command: bailiwick config check {{ service_config }}
+  changed_when: false
+
+- name: Hand the vault's groups to other leaders
+  when: member_role == 'vault'
+  delegate_to: "{{ groups.routine | first }}"
+  block:
+    - name: Find the groups that it leads
+      ansible.builtin.command: "{{ operator_command }} status --output json"
+      register: status
+      changed_when: false
+
+    - name: Run `operator step-down`
+      ansible.builtin.command: >-
+        {{ operator_command }} operator step-down
+        {{ '' if item == 'directory' else '--jurisdiction ' ~ item | replace('/', ' --partition ') }}
+      loop: >-
+        {{ (status.stdout | from_json)['groups'] | selectattr('node', 'eq', inventory_hostname) | selectattr('role', 'eq', 'leader')
+           | map(attribute='group') | list }}
+      changed_when: true
+
+- name: Restart the units
+  ansible.builtin.command: systemctl restart {{ outdated.stdout_lines | join(' ') }}
+  changed_when: true

@@ -1,0 +1,173 @@
+"""Installs and upgrades the cluster of docs/install.md with deploy/ansible: playbooks.py PROGRAM FOLDER. Run it as root in new network,
+mount and process namespaces, with ansible-playbook on the PATH.
+
+The hosts are those of follow.py, on which the package is already installed. A stand-in for ssh enters them, and lets each organisation
+reach only its own.
+"""
+
+import os
+import pty
+import re
+import shutil
+import subprocess
+import threading
+import time
+
+import follow
+from follow import CODE, PROGRAM, REPOSITORY, WORK, Reader, read_guide, require
+
+PLAYBOOKS = REPOSITORY / "deploy/ansible"
+# ssh's last two arguments are the host and the command.
+SSH = """#!/bin/bash
+host=${@: -2:1}
+exec sh "$(dirname "$0")/logins/${host%%.*}" "${@: -1}"
+"""
+# This stand-in also knows the two verbs of an upgrade.
+SYSTEMCTL = """#!/bin/sh
+case $1 in
+show) cat "/run/$5.pid" 2>/dev/null || echo 0 ;;
+restart) shift; printf '%s\\n' "$@" >/run/restarts.new; mv /run/restarts.new /run/restarts; while [ -e /run/restarts ]; do sleep 0.1; done ;;
+*) """ + follow.STAND_INS["systemctl"] + """ ;;
+esac
+"""
+
+
+class Systemd(threading.Thread):
+    """Starts and restarts the units that the stand-in for systemctl has asked for."""
+
+    def __init__(self, hosts):
+        super().__init__(daemon=True)
+        self.hosts, self.restarted = hosts, []
+
+    def run(self):
+        while True:
+            time.sleep(0.2)
+            for host in self.hosts:
+                restarts = host.path("/run/restarts")
+                units = restarts.read_text().split() if restarts.exists() else []
+                for unit in units:
+                    host.stop(unit)
+                for unit in [*units, *host.take("/run/units")]:
+                    host.start(unit)
+                    if unit in host.services:
+                        host.path(f"/run/{unit}.pid").write_text(str(host.services[unit].pid))
+                if units:
+                    self.restarted.append(host.name)
+                    restarts.unlink()
+
+
+class Administrator:
+    """One organisation's administrator, on their own machine."""
+
+    def __init__(self, name, hosts):
+        self.name, self.folder, self.commands, self.digests = name, WORK / f"{name}-laptop", 0, []
+        self.exchange = self.folder / f"{name}-exchange"
+        (self.folder / "logins").mkdir(parents=True)
+        shutil.copy(PLAYBOOKS / f"inventories/{name}.yml", self.folder)
+        (self.folder / "ssh").write_text(SSH)
+        (self.folder / "ssh").chmod(0o755)
+        self.members = self.run("--list-hosts", "install.yml", is_counted=False).split()
+        for host in (host for host in hosts.values() if host.name in self.members):
+            variables = " ".join(f"{key}='{value}'" for key, value in host.environment().items())
+            (self.folder / "logins" / host.name).write_text(f'exec {" ".join(host.enter)} env -i {variables} sh -c "cd; $1"')
+
+    def run(self, *arguments, is_counted=True):
+        """Runs a playbook, answers its questions with yes, and returns its output."""
+        self.commands += is_counted
+        *options, playbook = arguments
+        settings = {
+            "SSH_EXECUTABLE": self.folder / "ssh", "SSH_ARGS": "", "SSH_TRANSFER_METHOD": "piped", "SSH_USETTY": "false", "NOCOLOR": "1",
+            "PYTHON_INTERPRETER": "/usr/bin/python3", "HOME": self.folder / ".ansible", "DISPLAY_SKIPPED_HOSTS": "false",
+        }
+        # The hosts have no sudo, and every login is root's already.
+        variables = "bailiwick_package='' ansible_become=false"
+        command = ["ansible-playbook", "--inventory", f"{self.name}.yml", "--extra-vars", variables, *options, str(PLAYBOOKS / playbook)]
+        process, terminal = pty.fork()
+        if process == 0:
+            os.chdir(self.folder)
+            os.execvpe(command[0], command, os.environ | {f"ANSIBLE_{key}": str(value) for key, value in settings.items()})
+        output, answered = "", 0
+        while text := read(terminal):
+            output += text
+            print(text, end="", flush=True)
+            if output.count("Type yes to continue") > answered:
+                # Ansible discards what was typed before it began to read.
+                time.sleep(3)
+                os.write(terminal, b"yes\r")
+                answered += 1
+        require(os.waitpid(process, 0)[1] == 0, f"{self.name}: {playbook} has failed")
+        self.digests += re.findall(f"have the digest ({CODE})", output)
+        return output
+
+    def send_roster(self, other):
+        shutil.copy(self.exchange / f"out/{self.name}.roster", other.exchange / "in")
+
+
+def read(terminal):
+    try:
+        return os.read(terminal, 65536).decode(errors="replace")
+    except OSError:
+        return ""
+
+
+def check_unchanged(output):
+    counts = re.findall(r"changed=(\d+)", output)
+    require(counts and not any(map(int, counts)), "a second run has changed something")
+
+
+def install(provider, counsel):
+    for sender, receiver in [(provider, counsel), (counsel, provider)]:
+        require("Send " in sender.run("install.yml"), f"{sender.name} is not told to send its roster")
+    provider.send_roster(counsel)
+    counsel.send_roster(provider)
+    require("Send " not in counsel.run("install.yml"), "counsel is told to send a roster that the provider does not need")
+    require("Send " in provider.run("install.yml"), "the provider is not told to send the pseudonym keys")
+    provider.send_roster(counsel)
+    counsel.run("install.yml")
+    require(len(provider.digests) == 1 and provider.digests == counsel.digests, "the digest was not compared exactly once")
+    for administrator in [provider, counsel]:
+        print(f"== {administrator.name} has typed {administrator.commands} commands")
+
+
+def replace_program(host):
+    """Replaces the program's file as a package does. The first call takes the place of follow.py's mount."""
+    subprocess.run([*host.enter, "umount", "--quiet", "/home/bin/bailiwick"])
+    host.path("/home/bin/bailiwick").unlink()
+    os.link(WORK / "program", host.path("/home/bin/bailiwick"))
+
+
+def main(hosts):
+    follow.create_hosts(hosts)
+    shutil.copy(PROGRAM, WORK / "program")
+    machines = [hosts[name] for name in follow.NAMES]
+    for host in machines:
+        replace_program(host)
+        host.path("/home/bin/systemctl").write_text(SYSTEMCTL)
+    systemd, reader = Systemd(machines), Reader(hosts)
+    systemd.start()
+    provider, counsel = (Administrator(name, hosts) for name in follow.ADMINS)
+    shutil.copy(REPOSITORY / "config/policies/minimal.toml", provider.folder / "FR.toml")
+    (provider.folder / "bucket.credentials").write_text('access_key_id = "EXAMPLEID"\nsecret_access_key = "example-secret"\n')
+    for step in read_guide("install.md"):
+        if "console.pem console.key" in step.command:
+            reader.follow(step)
+    install(provider, counsel)
+    reader.follow(follow.Step("", ["olga"], "bailiwick status --check", []))
+    for step in (step for step in read_guide("install.md") if step.section == "Check the whole path"):
+        reader.follow(step)
+    for administrator in [provider, counsel]:
+        check_unchanged(administrator.run("install.yml"))
+
+    for host in machines:
+        replace_program(host)
+    for administrator in [provider, counsel]:
+        administrator.run("upgrade.yml")
+    require(sorted(systemd.restarted) == sorted(follow.SERVERS), f"the upgrade has restarted {systemd.restarted}")
+    require(systemd.restarted[:3] == follow.VAULTS, f"the upgrade began with {systemd.restarted[:3]}")
+    check_unchanged(counsel.run("upgrade.yml"))
+    reader.follow(follow.Step("", ["olga"], "bailiwick status --check", []))
+    print("the playbooks have installed and upgraded a cluster that answers an order")
+
+
+if __name__ == "__main__":
+    follow.run_story(main)
