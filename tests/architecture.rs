@@ -254,7 +254,17 @@ fn one_package_is_built_with_the_features_of_the_workspace() {
 
 #[test]
 fn commands_do_not_import_each_other_in_a_cycle() {
-    let folder = root().join("crates/commands/src");
+    assert_no_import_cycle("commands", ["request", "caller"]);
+}
+
+#[test]
+fn the_modules_of_the_ceremony_do_not_import_each_other_in_a_cycle() {
+    assert_no_import_cycle("ceremony", ["bundle", "roster"]);
+}
+
+/// Checks the top-level modules of a crate. The first of `known` must import the second.
+fn assert_no_import_cycle(package: &str, known: [&str; 2]) {
+    let folder = root().join("crates").join(package).join("src");
     let mut code: BTreeMap<String, String> = BTreeMap::new();
     for file in sources(&folder) {
         let path = file.strip_prefix(&folder).unwrap().with_extension("");
@@ -287,10 +297,7 @@ fn commands_do_not_import_each_other_in_a_cycle() {
         used.remove(module);
         arrows.insert(module.clone(), used);
     }
-    assert!(
-        arrows["request"].contains("caller"),
-        "the imports were read"
-    );
+    assert!(arrows[known[0]].contains(known[1]), "the imports were read");
     for module in arrows.keys() {
         let is_in_cycle = reachable(&arrows, module).contains(module.as_str());
         assert!(!is_in_cycle, "{module} is part of a cycle: {arrows:#?}");

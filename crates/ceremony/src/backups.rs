@@ -8,8 +8,8 @@ use bailiwick_types::Region;
 use serde_json::{Value, json};
 
 use crate::error::{CeremonyError, invalid_input_error, require};
+use crate::own_files::OwnFiles;
 use crate::roster::Roster;
-use crate::trust::OwnFiles;
 
 /// The key of the settings, and of a vault's configuration, that describes backups.
 pub(crate) const BACKUP_KEY: &str = "backup";

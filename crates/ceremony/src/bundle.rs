@@ -22,11 +22,12 @@ use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 
 use crate::card::{Card, Kind};
+use crate::document::Document;
 use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::roster::{Member, Roster, Rosters};
 use crate::services::ServiceSettings;
 use crate::shared_keys::SharedKeys;
-use crate::signed::Document;
+use crate::succession_rule::SuccessionRule;
 
 /// Everything that an organisation's machines need, apart from their own private keys.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -98,20 +99,14 @@ impl Bundle {
     /// Checks that this bundle has the key of a trusted earlier one, or a rightful successor of it.
     ///
     /// # Errors
-    /// Fails if it has another key, or if a succession lacks a consent or was vetoed.
+    /// Fails if it has another key, or if a succession lacks a consent.
     pub fn check_succeeds(&self, trusted: &Self) -> Result<(), CeremonyError> {
-        let other = trusted.peer.key;
-        self.own
-            .check_succeeds(&trusted.own, &[other], Document::Bundle)?;
-        // A machine that is still at the old form may have missed a succession of that time, which
-        // needed only the old key.
-        if trusted.peer_file.is_some() {
-            self.own.check_agreed_since(&trusted.own, other)?;
-        }
-        Ok(())
+        SuccessionRule::for_own(&trusted.own, &trusted.peer, trusted.peer_file.as_deref())
+            .check(&self.own, Document::Bundle)
     }
 
-    /// Makes every check that compares this bundle with the one that a machine has accepted.
+    /// Makes every check that compares this bundle with the one that a machine has accepted. The machine
+    /// must then [wait](Bundle::check_waits) for any recovery.
     ///
     /// # Errors
     /// Fails as [`Bundle::check_continues`] and [`Bundle::check_follows`] do.

@@ -14,11 +14,14 @@ use serde::{Deserialize, Serialize};
 
 use crate::authority::check_request;
 use crate::code::{Code, labelled_digest};
+use crate::document::Document;
 use crate::error::{CeremonyError, invalid_input_error, require};
-use crate::signed::Document;
 
 /// The maximum length of an address in bytes, as the directory of vaults limits it.
 const ADDRESS_BYTES: usize = 256;
+
+/// The lines around a [bundle key](Card::bundle_key) that follows a signing request.
+const BUNDLE_KEY_LINES: [&str; 2] = ["-----BEGIN BUNDLE KEY-----", "-----END BUNDLE KEY-----"];
 
 worded_enum! {
     /// The role of a host or person.
@@ -84,6 +87,11 @@ impl Kind {
         self.has_pseudonym_keys() || self == Self::Recipient
     }
 
+    /// Returns whether this role can fetch published bundles. A backend may not call the vaults.
+    pub fn fetches_bundles(self) -> bool {
+        self != Self::Backend
+    }
+
     /// Returns the port on which this role listens by default, if it listens.
     pub fn port(self) -> Option<u16> {
         match self {
@@ -105,6 +113,18 @@ impl fmt::Display for Kind {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct EncryptionKey(pub EncapsulationKey);
+
+impl EncryptionKey {
+    /// Returns a signing request with this key as the member's [bundle key](Card::bundle_key).
+    pub fn append_to(self, request: &str) -> String {
+        let [begin, end] = BUNDLE_KEY_LINES;
+        format!(
+            "{}\n{begin}\n{}\n{end}\n",
+            request.trim_end(),
+            String::from(self)
+        )
+    }
+}
 
 impl TryFrom<String> for EncryptionKey {
     type Error = CeremonyError;
@@ -161,7 +181,8 @@ pub struct Card {
     /// The key to which shared keys or released records are encrypted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub encryption: Option<EncryptionKey>,
-    /// The signing request for the TLS certificate, as PEM. Only its public key is used.
+    /// The signing request for the TLS certificate, as PEM. Only its public key is used. A
+    /// [bundle key](Card::bundle_key) may follow it.
     pub request: String,
 }
 
@@ -170,6 +191,17 @@ impl Card {
     /// needs them to look up the accounts that were found, because only it learns their ids.
     pub fn has_pseudonym_keys(&self) -> bool {
         self.kind.has_pseudonym_keys() || self.searches
+    }
+
+    /// Returns the key to which published bundles are encrypted. A role without an encryption key has
+    /// it after its signing request, where earlier releases ignore it and a renewal can add it.
+    pub fn bundle_key(&self) -> Option<EncryptionKey> {
+        self.encryption.clone().or_else(|| {
+            let [begin, end] = BUNDLE_KEY_LINES;
+            let (encoded, _) = self.request.split_once(begin)?.1.split_once(end)?;
+            let key = EncryptionKey::try_from(encoded.trim().to_owned()).ok()?;
+            check_recipient(&key.0).is_ok().then_some(key)
+        })
     }
 
     /// Creates a card with none of the optional fields.

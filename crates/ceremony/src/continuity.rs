@@ -71,11 +71,14 @@ impl Bundle {
     /// # Errors
     /// Fails if it was signed later without having a higher version, or undoes a change.
     pub fn check_continues(&self, accepted: &Self) -> Result<(), CeremonyError> {
-        if !self.own.signers().contains(&accepted.own.key) {
+        let signers = self.own.signers();
+        let is_newer = self.own.is_newer_than(&accepted.own);
+        let may_outrank = is_newer && signers[0] == accepted.own.signers()[0];
+        if !signers.contains(&accepted.own.key) && !may_outrank {
             return Ok(());
         }
         let accepted_lists = accepted.own.lists();
-        if !self.own.is_newer_than(&accepted.own) {
+        if !is_newer {
             let date = |lists: &[ListContent]| lists.iter().map(|list| list.made).max();
             require!(
                 date(&self.own.lists()) <= date(&accepted_lists),
@@ -94,11 +97,9 @@ impl Bundle {
         );
         // A thief of the old key may have made the accepted changes, so they cannot bind a successor
         // to which the other organisation has consented.
+        let mut successions = self.own.successions_after(&accepted.own).iter();
         if self.own.key != accepted.own.key
-            && self
-                .own
-                .check_agreed_since(&accepted.own, accepted.peer.key)
-                .is_ok()
+            && successions.all(|succession| succession.is_agreed_by(&[accepted.peer.key]))
         {
             return Ok(());
         }

@@ -9,8 +9,9 @@ use crate::authority::{certificate_validity, latest_list_date};
 use crate::bundle::Bundle;
 use crate::error::{CeremonyError, require};
 use crate::lists::ListContent;
-use crate::organisation::{BACKDATED, Organisation};
+use crate::organisation::Organisation;
 use crate::roster::Roster;
+use crate::validity::BACKDATED;
 
 const REMEDY: &str = "either this clock or the signer's is wrong; if it is the signer's, correct it \
                       and run `bailiwick org renew` there";

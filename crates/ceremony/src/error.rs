@@ -2,7 +2,7 @@
 
 use bailiwick_types::{Name, Timestamp};
 
-use crate::signed::Document;
+use crate::document::Document;
 
 /// The reason that a step of the set-up is refused.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -50,16 +50,6 @@ pub enum CeremonyError {
         /// Whose consent is missing.
         missing: String,
     },
-    /// The old key has signed a later version than the one from which its successor starts.
-    #[error(
-        "the succession starts from version {version}, but the old key has signed version {accepted}"
-    )]
-    Vetoed {
-        /// The version from which the successor starts.
-        version: u64,
-        /// The later version.
-        accepted: u64,
-    },
     /// The file is signed with a key whose successor has already been accepted.
     #[error("the {document} is signed with a key of {organisation} that has been replaced")]
     ReplacedKey {
@@ -68,8 +58,8 @@ pub enum CeremonyError {
         /// The organisation.
         organisation: Name,
     },
-    /// A machine's delay before a consent has not ended.
-    #[error("the old key can veto until {0}")]
+    /// A machine's wait for a recovery has not ended.
+    #[error("this machine waits for the recovery of an organisation's key until {0}")]
     TooEarly(Timestamp),
     /// A certificate, a signing request or a revocation list cannot be read or made.
     #[error("certificate: {0}")]
@@ -89,14 +79,9 @@ impl CeremonyError {
                 "the successor must collect the missing consents; a machine that has missed changes \
                  of approvers first needs the old key's last bundle"
             }
-            Self::Vetoed { .. } => {
-                "ask the old key's holder whether this is a veto; if it is not, the successor starts \
-                 again from the newest bundle and roster"
-            }
             Self::ReplacedKey { .. } => {
-                "use the successor's file. If this one is a veto, tell its sender that it is too late: \
-                 handing out its bundle would split the organisation's machines between two keys, which \
-                 can stop the service"
+                "use the successor's file. If this one is an objection, ask its sender who holds the new \
+                 key; a quorum of approvers can replace an impostor with another recovery"
             }
             Self::TooEarly(_) => "run the command again after that time",
             Self::Invalid(_) | Self::Certificate(_) => {

@@ -23,14 +23,18 @@ mod consent;
 mod continuity;
 mod dates;
 mod deprecated;
+mod document;
 mod error;
 mod facts;
+mod key_chain;
 mod lists;
 mod membership;
 mod organisation;
 mod other_organisation;
+mod own_files;
 mod pseudonym_successors;
 mod publishing;
+mod recovery_wait;
 mod renewal;
 mod roster;
 mod sealed_bundle;
@@ -38,28 +42,34 @@ mod services;
 mod shared_keys;
 mod signed;
 mod succession;
+mod succession_request;
+mod succession_rule;
 #[cfg(test)]
 mod tests;
 mod trust;
+mod validity;
 
 pub use authority::Authority;
 pub use bundle::{Bundle, UnpackedFile};
 pub use card::{Card, EncryptionKey, Kind, Passkey};
 pub use code::Code;
+pub use document::Document;
 pub use error::CeremonyError;
 pub use organisation::{
-    CERTIFICATE_DAYS, COURIER_DAYS, Courier, LIST_DAYS, Organisation, OrganisationKeys, Proposal,
-    Publication, State,
+    COURIER_DAYS, Courier, Organisation, OrganisationKeys, Proposal, Publication, State,
 };
-pub use pseudonym_successors::PseudonymSuccessor;
+pub use own_files::OwnFiles;
 pub use publishing::{BundleVersion, states_a_version};
+pub use recovery_wait::{RECOVERY_DAYS, Wait};
 pub use renewal::Renewal;
-pub use roster::{DepartedMember, Member, Roster, Rosters, ServedJurisdiction};
+pub use roster::{DepartedMember, Member, PseudonymSuccessor, Roster, Rosters, ServedJurisdiction};
 pub use sealed_bundle::{BundleManifest, PART_BYTES, SealedBundle};
 pub use services::{ConsoleSettings, ConsoleTls, MetricsSettings, ServiceSettings};
-pub use signed::{DOCUMENT_BYTES, Document};
-pub use succession::{ConsentFile, RECOVERY_DAYS, Succession, SuccessionRequest, Wait};
-pub use trust::{DEFAULT_SETTINGS, OwnFiles};
+pub use signed::DOCUMENT_BYTES;
+pub use succession::Succession;
+pub use succession_request::{ConsentFile, SuccessionRequest};
+pub use trust::DEFAULT_SETTINGS;
+pub use validity::{CERTIFICATE_DAYS, LIST_DAYS};
 
 #[doc(hidden)]
 #[deprecated(note = "use `Publication`")]

@@ -3,9 +3,10 @@
 
 mod catch_up;
 mod courier;
+mod endorser;
+mod successor;
 
 use std::collections::BTreeMap;
-use std::ops::Range;
 use std::time::Duration;
 
 use bailiwick_envelope::{IdentityKey, SigningKey, sha256};
@@ -21,25 +22,21 @@ use crate::bundle::Bundle;
 use crate::card::{Card, EncryptionKey};
 use crate::code::Code;
 use crate::consent::{self, AcceptedPolicies};
+use crate::document::Document;
 use crate::error::{CeremonyError, invalid_input_error, require};
+use crate::own_files::OwnFiles;
 use crate::publishing::{first_list_number, limit_seconds, stated_version};
 use crate::renewal::Renewal;
 use crate::roster::{Roster, Rosters, ServedJurisdiction};
 use crate::services::ServiceSettings;
 use crate::shared_keys::SharedKeys;
-use crate::signed::Document;
-use crate::succession::Changeover;
-use crate::trust::{OwnFiles, trust_file};
+use crate::succession_rule::SuccessionRule;
+use crate::trust::trust_file;
+use crate::validity::{
+    AUTHORITY_DAYS, BACKDATED, CERTIFICATE_DAYS, LIST_DAYS, days, validity_for_days,
+};
 pub use courier::{COURIER_DAYS, Courier};
-
-/// The validity of a member's certificate, in days.
-pub const CERTIFICATE_DAYS: u64 = 365;
-/// The validity of a revocation list, in days.
-pub const LIST_DAYS: u64 = 30;
-/// The validity of an organisation's certificate authority, in days.
-pub(crate) const AUTHORITY_DAYS: u64 = 3650;
-/// How long before its issue a certificate is valid, for machines whose clocks are behind.
-pub(crate) const BACKDATED: Duration = Duration::from_secs(3600);
+use successor::Changeover;
 
 /// The validity of the certificate with which an organisation publishes a revocation list.
 const PUBLISHER_VALIDITY: Duration = Duration::from_secs(600);
@@ -77,7 +74,7 @@ pub struct State {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     removed_jurisdictions: Vec<ServedJurisdiction>,
     /// The change of the certificate authority that is under way.
-    pub(crate) changeover: Option<Changeover>,
+    changeover: Option<Changeover>,
     /// Whether each bundle comes with a [`Courier`].
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     is_offline: bool,
@@ -265,7 +262,9 @@ impl Organisation {
             "this is your own roster, not the other organisation's"
         );
         if let Some(accepted) = self.peer() {
-            roster.check_succeeds(accepted, &self.roster().signers(), Document::Roster)?;
+            let accepted_file = self.state.peer_file.as_deref();
+            SuccessionRule::for_peer(self.roster(), accepted, accepted_file)
+                .check(&roster, Document::Roster)?;
             if !roster.is_newer_than(accepted) && roster != *accepted {
                 return Err(CeremonyError::PlayedBack {
                     document: Document::Roster,
@@ -273,6 +272,12 @@ impl Organisation {
                     accepted: accepted.version,
                 });
             }
+            // Without the signed quorum, this organisation could not endorse a recovery.
+            require!(
+                roster.attestation(Some(text)).is_some()
+                    || accepted.attestation(accepted_file).is_none(),
+                "the roster lacks the signature on its quorum: its signer must use the current program"
+            );
             for (jurisdiction, digest) in &accepted.pseudonym_keys {
                 require!(
                     roster.pseudonym_keys.get(jurisdiction) == Some(digest),
@@ -291,7 +296,8 @@ impl Organisation {
         consent::check_policies(&roster, &policies)?;
         let mut details = consent::policy_changes(&roster, &policies);
         details.extend(consent::recipient_codes(&roster, self.peer()));
-        details.extend((self.peer().into_iter()).flat_map(|peer| roster.successions_since(peer)));
+        details
+            .extend((self.peer().into_iter()).flat_map(|peer| roster.describe_successions(peer)));
         Ok(Proposal {
             details,
             digest: rosters.digest(),
@@ -379,7 +385,7 @@ impl Organisation {
             .map(|(peer, keys)| self.build_bundle(peer, keys, own_files, rng))
             .transpose()?;
         Ok(Publication {
-            roster: Document::Roster.sign(self.roster(), &self.keys.signing)?,
+            roster: self.roster().sign(self.peer(), &self.keys.signing)?,
             bundle,
         })
     }
@@ -613,12 +619,4 @@ impl Organisation {
         self.state.sealed_keys = Some(sealed);
         Ok(())
     }
-}
-
-pub(crate) fn days(count: u64) -> Duration {
-    Duration::from_secs(count * 86_400)
-}
-
-pub(crate) fn validity_for_days(now: Timestamp, count: u64) -> Range<Timestamp> {
-    now.minus(BACKDATED)..now.plus(days(count))
 }

@@ -6,9 +6,10 @@
 //! to 1.1.0 enclose nothing, and a machine accepts those only until it has seen one that does.
 
 use crate::bundle::Bundle;
+use crate::document::Document;
 use crate::error::{CeremonyError, require};
 use crate::roster::Roster;
-use crate::signed::Document;
+use crate::succession_rule::SuccessionRule;
 use crate::trust::is_made_from;
 
 impl Bundle {
@@ -57,9 +58,8 @@ impl Bundle {
              program, and accept that roster again with `bailiwick org trust`"
         );
         self.peer.check_chain()?;
-        // The bundle's signature shows that this organisation has accepted a successor.
-        self.peer
-            .check_succeeds(&accepted.peer, &self.own.signers(), Document::Roster)
+        SuccessionRule::for_peer(&self.own, &accepted.peer, accepted.peer_file.as_deref())
+            .check(&self.peer, Document::Roster)
             .map_err(|error| {
                 CeremonyError::Invalid(format!("the bundle replaces {organisation}: {error}"))
             })

@@ -6,23 +6,10 @@ use std::time::Duration;
 use bailiwick_envelope::pseudonym_keys::{KEYS, NOTICE};
 use bailiwick_types::{Digest, Jurisdiction, Minute, Timestamp};
 use rand_core::CryptoRng;
-use serde::{Deserialize, Serialize};
 
 use crate::error::{CeremonyError, require};
 use crate::organisation::Organisation;
-use crate::roster::Roster;
-
-/// A successor of a jurisdiction's pseudonym key.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct PseudonymSuccessor {
-    /// The jurisdiction.
-    pub jurisdiction: Jurisdiction,
-    /// The key's digest.
-    pub digest: Digest,
-    /// The earliest minute whose events may be stored under it.
-    pub not_before: Minute,
-}
+use crate::roster::{PseudonymSuccessor, Roster};
 
 impl Roster {
     /// Iterates over the successors of one jurisdiction's key, oldest first.

@@ -19,9 +19,9 @@ use crate::authority::check_lists;
 use crate::bundle::Bundle;
 use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::lists::ListContent;
-use crate::organisation::{LIST_DAYS, days};
+use crate::own_files::OwnFiles;
 use crate::roster::Roster;
-use crate::trust::OwnFiles;
+use crate::validity::{LIST_DAYS, days};
 
 /// The key of the settings that turns publishing on.
 pub(crate) const PUBLISHING_KEY: &str = "publishing";
@@ -36,7 +36,7 @@ const UNITS: [(char, u64); 4] = [('d', 86_400), ('h', 3600), ('m', 60), ('s', 1)
 /// earlier one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct BundleVersion {
-    /// The number of successions that came before the signing key.
+    /// The [rank](Roster::ranked_signers) of the signing key.
     pub generation: u64,
     /// The version.
     pub version: u64,
@@ -105,7 +105,7 @@ impl Roster {
     /// Returns the place of this roster, and of its bundle, among those of the organisation.
     pub fn bundle_version(&self) -> BundleVersion {
         BundleVersion {
-            generation: self.generation() as u64,
+            generation: self.rank(),
             version: self.version,
         }
     }

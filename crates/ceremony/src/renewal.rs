@@ -9,9 +9,9 @@ use bailiwick_types::{Digest, Name};
 use serde::{Deserialize, Serialize};
 
 use crate::card::Card;
+use crate::document::Document;
 use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::roster::Roster;
-use crate::signed::Document;
 
 /// A request for a certificate with a new TLS key.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -9,20 +9,19 @@ use bailiwick_envelope::roster::Departure;
 use bailiwick_policy::Policy;
 use bailiwick_threshold::hpke::check_recipient;
 use bailiwick_types::{
-    Digest, Identity, Jurisdiction, Name, NodeId, Region, Role, Slot, Threshold, VaultNode,
+    Digest, Identity, Jurisdiction, Minute, Name, NodeId, Region, Role, Slot, Threshold, VaultNode,
 };
 use serde::{Deserialize, Serialize};
 
 use crate::authority::{certificate_subjects, check_lists};
 use crate::card::{Card, EncryptionKey, Kind, Passkey};
 use crate::code::{Code, labelled_digest};
+use crate::document::Document;
 use crate::error::{CeremonyError, invalid_input_error, require};
-use crate::pseudonym_successors::PseudonymSuccessor;
-use crate::signed::Document;
 use crate::succession::Succession;
 
 /// The maximum length of each list in a roster.
-const ENTRIES: usize = 4096;
+pub(crate) const ENTRIES: usize = 4096;
 
 /// Everything for which one organisation vouches.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -110,6 +109,18 @@ pub struct DepartedMember {
     /// acted. Other entries lack the key, so that earlier releases can read them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stolen_since: Option<bailiwick_types::Timestamp>,
+}
+
+/// A successor of a jurisdiction's pseudonym key.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct PseudonymSuccessor {
+    /// The jurisdiction.
+    pub jurisdiction: Jurisdiction,
+    /// The key's digest.
+    pub digest: Digest,
+    /// The earliest minute whose events may be stored under it.
+    pub not_before: Minute,
 }
 
 /// A jurisdiction that the cluster serves.

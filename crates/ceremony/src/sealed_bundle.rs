@@ -2,34 +2,39 @@
 //! cut into parts. It follows docs/explanation/cryptography.md section 18.
 //!
 //! ```text
-//! content  = ephemeral key 32 | count 4 | count x (locator 32 | masked seed 32) | HPKE(seed, bundle)
+//! content  = MARKER | count 4 | count x HPKE(member's key, seed) | HPKE(seed's key, bundle)
 //! parts    = the content, in pieces of PART_BYTES
 //! manifest = the version, the digests of the bundle and of each part, and the organisation's signature
 //! ```
 //!
 //! The manifest tells a vault what it may store. A member relies only on the bundle's own signature.
+//! If the count is 0, the bundle follows without encryption.
+
+mod first_format;
 
 use bailiwick_envelope::{
-    Encoder, HashTag, HpkeTag, IdentityKey, Signature, SignatureTag, SigningKey, hash, keys, sha256,
+    Encoder, HpkeTag, IdentityKey, Signature, SignatureTag, SigningKey, keys, sha256,
 };
 use bailiwick_threshold::{DecapsulationKey, hpke};
 use bailiwick_types::{Digest, Role};
-use ed25519_dalek::VerifyingKey;
 use rand_core::CryptoRng;
 use serde::{Deserialize, Serialize};
-use zeroize::Zeroizing;
 
 use crate::bundle::Bundle;
+use crate::card::{Card, Kind};
 use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::publishing::BundleVersion;
-use crate::roster::Roster;
+use crate::roster::{ENTRIES, Roster};
 use crate::signed::DOCUMENT_BYTES;
 
 /// The maximum size of a part in bytes, which is a quarter of a message.
 pub const PART_BYTES: usize = 1 << 20;
-/// The maximum number of parts. A member takes 64 bytes here and about 4 KB in the bundle, so one
-/// further part has room for all of them.
-const PARTS: usize = DOCUMENT_BYTES / PART_BYTES + 1;
+/// The start of the content. The first format has a random key in its place.
+const MARKER: &[u8] = b"bailiwick sealed bundle format 2";
+/// The size of one member's copy of the seed in bytes.
+const ENTRY_BYTES: usize = hpke::OVERHEAD + DecapsulationKey::LENGTH;
+/// The maximum number of parts.
+const PARTS: usize = (DOCUMENT_BYTES + ENTRIES * ENTRY_BYTES) / PART_BYTES + 1;
 
 /// An organisation's signed description of a sealed bundle.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -99,7 +104,8 @@ pub struct SealedBundle {
 }
 
 impl SealedBundle {
-    /// Encrypts a bundle's file to the members that it lists. `key` is the organisation's key.
+    /// Encrypts a bundle's file to the members that have a [bundle key](Card::bundle_key), unless it
+    /// [must stay plain](Roster::publishes_in_plain). `key` is the organisation's key.
     ///
     /// # Errors
     /// Fails if the text is not a bundle of that key.
@@ -109,29 +115,11 @@ impl SealedBundle {
         rng: &mut impl CryptoRng,
     ) -> Result<Self, CeremonyError> {
         let bundle = Bundle::verify(text, Some(IdentityKey::of(key)))?;
-        let (content_key, public) = DecapsulationKey::generate(rng);
-        let mut seed = Zeroizing::new([0; 32]);
-        rng.fill_bytes(seed.as_mut());
-        let ephemeral = SigningKey::from_bytes(&seed);
-        let sender = IdentityKey::of(&ephemeral);
-        let mut entries = Vec::new();
-        for member in bundle.own.members.iter().map(|member| &member.card) {
-            let secret = MemberSecret::agree(&ephemeral, member.identity, sender, member.identity)
-                .ok_or_else(|| invalid_input_error(format!("invalid key of {}", member.name)))?;
-            entries.push([secret.locator, *secret.apply_mask(&content_key.to_bytes())].concat());
-        }
-        // The order of the roster would show which entry is whose.
-        entries.sort();
-        let count = u32::try_from(entries.len()).map_err(invalid_input_error)?;
-        let ciphertext =
-            hpke::seal(rng, &public, &hpke_info(), text.as_bytes()).map_err(invalid_input_error)?;
-        let content = [
-            &sender.0[..],
-            &count.to_be_bytes()[..],
-            &entries.concat()[..],
-            &ciphertext[..],
-        ]
-        .concat();
+        let content = if bundle.own.publishes_in_plain() {
+            [MARKER, &0_u32.to_be_bytes()[..], text.as_bytes()].concat()
+        } else {
+            encrypt(text, &bundle.own, rng)?
+        };
         let parts: Vec<Vec<u8>> = content.chunks(PART_BYTES).map(<[u8]>::to_vec).collect();
         let mut manifest = BundleManifest {
             committee: bundle.own.committee,
@@ -153,82 +141,125 @@ impl SealedBundle {
                 .all(|(index, part)| self.manifest.has_part(index, part))
     }
 
-    /// Decrypts the bundle's file with a member's identity key.
+    /// Returns whether a release up to 1.1.0 has sealed this bundle, so that only [`Self::open`] reads it.
+    pub fn has_first_format(&self) -> bool {
+        !self
+            .parts
+            .first()
+            .is_some_and(|part| part.starts_with(MARKER))
+    }
+
+    /// Decrypts the bundle's file with a member's bundle key.
     ///
     /// # Errors
     /// Fails if the bundle is not encrypted to this key, or was changed.
     ///
     /// # Security
     /// Anyone can encrypt to a member, so the caller must verify the bundle.
-    pub fn open(&self, identity: &SigningKey) -> Result<String, CeremonyError> {
-        let damaged = || invalid_input_error("the encrypted bundle is damaged");
+    pub fn decrypt(&self, key: Option<&DecapsulationKey>) -> Result<String, CeremonyError> {
         let content = self.parts.concat();
-        let (sender, entries, ciphertext) = split_content(&content).ok_or_else(damaged)?;
-        let secret = MemberSecret::agree(identity, sender, sender, IdentityKey::of(identity))
-            .ok_or_else(damaged)?;
-        let masked = (entries.as_chunks::<32>().0.as_chunks::<2>().0.iter())
-            .find_map(|[locator, masked]| (*locator == secret.locator).then_some(masked))
-            .ok_or_else(|| invalid_input_error("the bundle is not encrypted to this member"))?;
-        let key = DecapsulationKey::from_bytes(&secret.apply_mask(masked));
-        let plaintext = hpke::open(&key, &hpke_info(), ciphertext).map_err(|_| damaged())?;
+        let entries = content
+            .strip_prefix(MARKER)
+            .and_then(|rest| split_entries(rest, ENTRY_BYTES));
+        let (entries, body) = entries.ok_or_else(damage)?;
+        if entries.is_empty() {
+            return self.check_text(body);
+        }
+        let seed = entries
+            .chunks(ENTRY_BYTES)
+            .find_map(|entry| hpke::open(key?, &hpke_info("bundle seed"), entry).ok())
+            .ok_or_else(|| {
+                invalid_input_error(
+                    "the bundle is not encrypted to this member; if its card is from release 1.1.0 \
+                     or earlier, run `bailiwick node renew`",
+                )
+            })?;
+        self.decrypt_body(seed.as_slice().try_into().map_err(|_| damage())?, body)
+    }
+
+    fn decrypt_body(&self, seed: &[u8; 32], body: &[u8]) -> Result<String, CeremonyError> {
+        let key = DecapsulationKey::from_bytes(seed);
+        let plaintext =
+            hpke::open(&key, &hpke_info("sealed bundle"), body).map_err(|_| damage())?;
+        self.check_text(&plaintext)
+    }
+
+    fn check_text(&self, bytes: &[u8]) -> Result<String, CeremonyError> {
         require!(
-            sha256(&plaintext) == self.manifest.digest,
+            sha256(bytes) == self.manifest.digest,
             "the encrypted bundle is not the one that its manifest names"
         );
-        String::from_utf8(plaintext.to_vec()).map_err(|_| damaged())
+        String::from_utf8(bytes.to_vec()).map_err(|_| damage())
     }
 }
 
-/// Returns the ephemeral key, the members' entries and the ciphertext.
-fn split_content(content: &[u8]) -> Option<(IdentityKey, &[u8], &[u8])> {
-    let (sender, rest) = content.split_first_chunk()?;
-    let (count, rest) = rest.split_first_chunk()?;
-    let count = usize::try_from(u32::from_be_bytes(*count)).ok()?;
-    let (entries, ciphertext) = rest.split_at_checked(count.checked_mul(64)?)?;
-    Some((IdentityKey(*sender), entries, ciphertext))
-}
-
-/// The values that the sender of one bundle shares with one member.
-struct MemberSecret {
-    locator: [u8; 32],
-    mask: Zeroizing<[u8; 32]>,
-}
-
-impl MemberSecret {
-    /// Runs X25519 on the Montgomery forms of two Ed25519 keys, because many members have no other
-    /// key. Returns `None` if `other` is not a valid key.
-    fn agree(
-        own: &SigningKey,
-        other: IdentityKey,
-        sender: IdentityKey,
-        member: IdentityKey,
-    ) -> Option<Self> {
-        let other = (VerifyingKey::from_bytes(&other.0).ok()).filter(|key| !key.is_weak())?;
-        let point = other.to_montgomery().mul_clamped(own.to_scalar_bytes());
-        let shared = Zeroizing::new(point.to_bytes());
-        let derive = |purpose: &str| {
-            let digest = hash(HashTag::Setup, |e| {
-                e.text(purpose)
-                    .bytes(&sender.0)
-                    .bytes(&member.0)
-                    .bytes(&shared[..]);
-            });
-            digest.0
-        };
-        Some(Self {
-            locator: derive("bundle locator"),
-            mask: Zeroizing::new(derive("bundle mask")),
-        })
+impl Roster {
+    /// Iterates over the members that would fetch bundles, but whose cards have no bundle key yet.
+    pub fn members_without_bundle_key(&self) -> impl Iterator<Item = &Card> {
+        self.members
+            .iter()
+            .map(|member| &member.card)
+            .filter(|card| card.kind.fetches_bundles() && card.bundle_key().is_none())
     }
 
-    fn apply_mask(&self, seed: &[u8; 32]) -> Zeroizing<[u8; 32]> {
-        Zeroizing::new(std::array::from_fn(|index| seed[index] ^ self.mask[index]))
+    /// Returns whether bundles are published without encryption, because a vault could not fetch them
+    /// otherwise. Only the provider has vaults, and they read its bundle in any case.
+    pub fn publishes_in_plain(&self) -> bool {
+        self.members_without_bundle_key()
+            .any(|card| card.kind == Kind::Vault)
     }
 }
 
-/// Shared keys have their receiver's name in this place, and a name has no space.
-fn hpke_info() -> Vec<u8> {
+fn encrypt(
+    text: &str,
+    roster: &Roster,
+    rng: &mut impl CryptoRng,
+) -> Result<Vec<u8>, CeremonyError> {
+    let (content_key, public) = DecapsulationKey::generate(rng);
+    let mut entries = Vec::new();
+    for key in roster
+        .members
+        .iter()
+        .filter_map(|member| member.card.bundle_key())
+    {
+        let entry = hpke::seal(
+            rng,
+            &key.0,
+            &hpke_info("bundle seed"),
+            &content_key.to_bytes()[..],
+        );
+        entries.push(entry.map_err(invalid_input_error)?);
+    }
+    // The order of the roster would show which entry is whose.
+    entries.sort();
+    let count = u32::try_from(entries.len()).map_err(invalid_input_error)?;
+    let body = hpke::seal(rng, &public, &hpke_info("sealed bundle"), text.as_bytes())
+        .map_err(invalid_input_error)?;
+    Ok([
+        MARKER,
+        &count.to_be_bytes()[..],
+        &entries.concat()[..],
+        &body[..],
+    ]
+    .concat())
+}
+
+/// Splits a count and that many entries of `size` bytes from the rest.
+fn split_entries(content: &[u8], size: usize) -> Option<(&[u8], &[u8])> {
+    let (count, rest) = content.split_first_chunk()?;
+    let count = usize::try_from(u32::from_be_bytes(*count))
+        .ok()
+        .filter(|count| *count <= ENTRIES)?;
+    rest.split_at_checked(count * size)
+}
+
+fn damage() -> CeremonyError {
+    invalid_input_error("the encrypted bundle is damaged")
+}
+
+/// Shared keys have their receiver's name in this place, and a name has no space, unlike `purpose`.
+fn hpke_info(purpose: &str) -> Vec<u8> {
     HpkeTag::Setup.info(|e| {
-        e.text("sealed bundle");
+        e.text(purpose);
     })
 }

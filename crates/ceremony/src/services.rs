@@ -9,8 +9,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use crate::error::{CeremonyError, invalid_input_error, require};
+use crate::own_files::OwnFiles;
 use crate::roster::Roster;
-use crate::trust::OwnFiles;
 
 /// The keys of the settings that [`ServiceSettings`] holds.
 pub(crate) const SERVICE_KEYS: [&str; 3] = ["metrics", "console", "public"];

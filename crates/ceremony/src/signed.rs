@@ -2,22 +2,20 @@
 //!
 //! ```text
 //! # Bailiwick roster, format 1. This file is public. Any change breaks its signature.
-//! # encloses <base64 of another document, only in a bundle>
+//! # encloses <base64 of a further text, which is optional>
 //! <TOML>
 //! # signature <base64 of Sig(key, "setup", "roster", all lines above)>
 //! ```
 //! The files travel by e-mail, so a byte order mark, Windows line endings and blank lines at either
 //! end are ignored. The enclosure is a comment in TOML, so releases up to 1.1.0 skip it.
 
-use std::fmt;
-
 use bailiwick_envelope::{IdentityKey, Signature, SignatureTag, SigningKey, keys};
 use bailiwick_policy::describe_toml_error;
-use bailiwick_types::worded_enum;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
+use crate::document::Document;
 use crate::error::{CeremonyError, invalid_input_error, require};
 
 /// The maximum size of a card, roster or bundle in bytes. A member takes about 4 KB, a
@@ -26,25 +24,6 @@ pub const DOCUMENT_BYTES: usize = 80 << 20;
 
 const ENCLOSURE_LINE: &str = "# encloses ";
 const SIGNATURE_LINE: &str = "# signature ";
-
-worded_enum! {
-    /// The kind of a signed file.
-    #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-    pub enum Document {
-        /// A host's or person's card.
-        Card => "card",
-        /// An organisation's roster.
-        Roster => "roster",
-        /// An organisation's bundle.
-        Bundle => "bundle",
-        /// A member's request for a certificate with a new TLS key.
-        Renewal => "renewal",
-        /// The request of a new key to succeed an organisation's key.
-        Succession => "succession request",
-        /// A consent to such a request.
-        Consent => "consent",
-    }
-}
 
 impl Document {
     fn heading(self) -> String {
@@ -67,7 +46,7 @@ impl Document {
         self.sign_enclosing(value, None, key)
     }
 
-    /// Signs a document together with the unchanged file of another one.
+    /// Signs a document together with an unchanged text, such as the file of another document.
     pub(crate) fn sign_enclosing(
         self,
         value: &impl Serialize,
@@ -94,7 +73,7 @@ impl Document {
         Ok(text)
     }
 
-    /// Returns the file that a verified document encloses.
+    /// Returns the text that a verified document encloses.
     pub(crate) fn enclosure(self, text: &str) -> Result<Option<String>, CeremonyError> {
         let mut lines = text.trim_start_matches('\u{feff}').trim_start().lines();
         let Some(encoded) = lines
@@ -111,6 +90,35 @@ impl Document {
                 reason: "its enclosure is not a text in base64".to_owned(),
             }),
         }
+    }
+
+    /// Signs a document that encloses a value as TOML.
+    pub(crate) fn sign_with(
+        self,
+        value: &impl Serialize,
+        enclosed: Option<&impl Serialize>,
+        key: &SigningKey,
+    ) -> Result<String, CeremonyError> {
+        let enclosure = enclosed.map(toml::to_string).transpose();
+        self.sign_enclosing(
+            value,
+            enclosure.map_err(invalid_input_error)?.as_deref(),
+            key,
+        )
+    }
+
+    /// Returns the value that a verified document encloses as TOML.
+    pub(crate) fn enclosed<T: DeserializeOwned>(
+        self,
+        text: &str,
+    ) -> Result<Option<T>, CeremonyError> {
+        let parse = |enclosure: String| {
+            toml::from_str(&enclosure).map_err(|error| CeremonyError::Malformed {
+                document: self,
+                reason: format!("its enclosure: {}", describe_toml_error(&enclosure, &error)),
+            })
+        };
+        self.enclosure(text)?.map(parse).transpose()
     }
 
     /// Parses a document, and verifies it with the key that `signer` finds in it. The caller must
@@ -153,11 +161,5 @@ impl Document {
             )
             .map_err(|_| CeremonyError::Signature(self))?;
         Ok(value)
-    }
-}
-
-impl fmt::Display for Document {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.write_str(self.as_str())
     }
 }

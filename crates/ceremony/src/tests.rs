@@ -41,8 +41,11 @@ fn encryption_key(id: &str) -> DecapsulationKey {
 }
 
 fn card(kind: Kind, id: &str) -> Card {
-    let request = signing_request(&new_tls_key().unwrap(), id).unwrap();
+    let mut request = signing_request(&new_tls_key().unwrap(), id).unwrap();
     let encryption = || EncryptionKey(encryption_key(id).encapsulation_key());
+    if !kind.has_encryption_key() {
+        request = encryption().append_to(&request);
+    }
     Card {
         region: (kind == Kind::Vault).then(|| name("eu")),
         address: kind.port().map(|port| format!("{id}.example.org:{port}")),
@@ -132,6 +135,21 @@ impl TestOrganisation {
         (self.organisation.remove(&name(id), departure, now())).unwrap();
     }
 
+    /// Replaces all approvers with `<prefix>-1` and so on.
+    fn replace_approvers(&mut self, prefix: &str) {
+        for (number, id) in (1..).zip(self.approvers()) {
+            self.remove(&id, Departure::Retired);
+            self.admit(vec![card(Kind::Approver, &format!("{prefix}-{number}"))]);
+        }
+    }
+
+    fn approvers(&self) -> Vec<String> {
+        let approvers = self.organisation.roster().all(Kind::Approver);
+        approvers
+            .map(|member| member.card.name.to_string())
+            .collect()
+    }
+
     fn publish(&mut self) -> Result<Publication, CeremonyError> {
         self.organisation
             .publish(&self.own_files, now(), &mut self.rng)
@@ -156,7 +174,9 @@ impl TestOrganisation {
         let mut roster = self.organisation.roster().clone();
         roster.version += 1;
         change(&mut roster);
-        (Document::Roster.sign(&roster, &self.organisation.keys().signing)).unwrap()
+        roster
+            .sign(self.organisation.peer(), &self.organisation.keys().signing)
+            .unwrap()
     }
 
     fn refusal_message(&self, roster: &str) -> String {

@@ -1,7 +1,7 @@
 //! Builds an organisation's trust file from both rosters and its own settings.
 
 use bailiwick_envelope::statement::Stated;
-use bailiwick_policy::{Policy, describe_toml_error};
+use bailiwick_policy::Policy;
 use bailiwick_types::{Jurisdiction, Name};
 use serde_json::{Map, Value, json};
 
@@ -9,29 +9,10 @@ use crate::backups::BACKUP_KEY;
 use crate::bundle::Bundle;
 use crate::card::Kind;
 use crate::error::{CeremonyError, invalid_input_error, require};
+use crate::own_files::OwnFiles;
 use crate::publishing::{LIMIT_KEY, PUBLISHING_KEY, format_limit};
 use crate::roster::{Member, Roster, Rosters, ServedJurisdiction};
 use crate::services::SERVICE_KEYS;
-
-/// The files that an organisation keeps for itself. The other organisation never sees the first two.
-#[derive(Clone, Debug, Default)]
-pub struct OwnFiles {
-    /// Its budgets and other settings, in the form of [`crate::DEFAULT_SETTINGS`].
-    pub settings: String,
-    /// Its register of authorities.
-    pub register: Option<String>,
-    /// The revocation lists of its own issuer, if it has one.
-    pub revocations: Option<String>,
-}
-
-impl OwnFiles {
-    pub(crate) fn parsed_settings(&self) -> Result<Map<String, Value>, CeremonyError> {
-        toml::from_str(&self.settings).map_err(|error| {
-            let reason = describe_toml_error(&self.settings, &error);
-            invalid_input_error(format!("settings: {reason}"))
-        })
-    }
-}
 
 /// The settings with which a new organisation starts.
 pub const DEFAULT_SETTINGS: &str = "\

@@ -5,19 +5,35 @@
 //!
 //! ```text
 //! <state>/bundle/accepted.bundle        the bundle in force
-//! <state>/bundle/former-<N>.bundle      the last accepted bundle after N successions
+//! <state>/bundle/former-<N>.bundle      the last accepted bundle of the key with rank N
 //! ```
 
-use std::path::Path;
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 
 use bailiwick_ceremony::{Bundle, CeremonyError};
 use bailiwick_envelope::IdentityKey;
 
+use crate::files;
 use crate::host::open_folder::OpenFolder;
 use crate::joined::{ACCEPTED_FILE, read_document};
 
-fn former_file(generation: usize) -> String {
-    format!("former-{generation}.bundle")
+fn former_file(rank: u64) -> String {
+    format!("former-{rank}.bundle")
+}
+
+/// Returns the names of the former keys' bundles in `folder`, oldest first.
+fn former_files(folder: &Path) -> Vec<String> {
+    let rank = |path: PathBuf| -> Option<u64> {
+        let name = path.file_name()?.to_str()?;
+        name.strip_prefix("former-")?
+            .strip_suffix(".bundle")?
+            .parse()
+            .ok()
+    };
+    let paths = files::entries(folder).unwrap_or_default();
+    let ranks: BTreeSet<u64> = paths.into_iter().filter_map(rank).collect();
+    ranks.into_iter().map(former_file).collect()
 }
 
 /// Parses a bundle, and checks that its key is `pinned` or a rightful successor of it. `folder` has the
@@ -31,9 +47,8 @@ pub fn verify(folder: &Path, pinned: IdentityKey, text: &str) -> Result<Bundle, 
         outcome => return outcome,
     };
     let bundle = Bundle::verify(text, None)?;
-    let generation = bundle.own.generation();
-    let trusted = (0..generation)
-        .map(former_file)
+    let trusted = former_files(folder)
+        .into_iter()
         .chain([ACCEPTED_FILE.to_owned()])
         .filter_map(|name| read_document(&folder.join(name)).ok())
         .fold(None, |trusted: Option<Bundle>, text| {
@@ -58,16 +73,19 @@ pub(crate) fn keep_former(
 ) -> anyhow::Result<()> {
     if accepted.own.key != next.own.key {
         let text = read_document(&folder.join(ACCEPTED_FILE))?;
-        root.replace_file(&former_file(accepted.own.generation()), text.as_bytes())?;
+        root.replace_file(
+            &former_file(accepted.own.bundle_version().generation),
+            text.as_bytes(),
+        )?;
     }
     Ok(())
 }
 
-/// Returns all keys that the organisation has had, oldest first, if `folder` has an accepted bundle
-/// whose key is `pinned` or a rightful successor of it.
-pub(crate) fn signers(folder: &Path, pinned: IdentityKey) -> Option<Vec<IdentityKey>> {
+/// Returns all keys that the organisation has had, oldest first and each with its rank, if
+/// `folder` has an accepted bundle whose key is `pinned` or a rightful successor of it.
+pub(crate) fn signers(folder: &Path, pinned: IdentityKey) -> Option<Vec<(u64, IdentityKey)>> {
     // An installation writes the trust file before the bundle, so wait until it has ended.
     let _lock = std::fs::File::open(folder).and_then(|file| file.lock_shared().map(|()| file));
     let text = read_document(&folder.join(ACCEPTED_FILE)).ok()?;
-    Some(verify(folder, pinned, &text).ok()?.own.signers())
+    Some(verify(folder, pinned, &text).ok()?.own.ranked_signers())
 }

@@ -12,6 +12,7 @@
 //! and the member can work with it. Bundles come only from this folder, unless the accepted one has
 //! turned [publishing](crate::publishing) on.
 
+pub mod recoveries;
 mod usability;
 
 use std::fs::File;
@@ -159,17 +160,45 @@ impl MemberFolder {
             .with_context(|| format!("cannot use {}", path.display()))
     }
 
-    /// Verifies a bundle and unpacks it.
+    /// Returns whether the member has joined, but its accepted bundle is gone.
+    pub fn has_lost_bundle(&self) -> bool {
+        self.node.organisation.is_some() && !self.accepted_path().exists()
+    }
+
+    /// Verifies a bundle, compares it with the accepted one, and unpacks it.
     ///
     /// # Errors
     /// Fails if the bundle was changed, is another organisation's, is older than the accepted one,
-    /// undoes one of its changes, does not list this member, or has TLS files that this member cannot
-    /// use. Nothing is changed then. Also fails if the accepted bundle cannot be read, or a file cannot
-    /// be written.
+    /// undoes one of its changes, has a recovery for which this member still waits, does not list this
+    /// member, or has TLS files that this member cannot use. The accepted bundle then stays. Also fails
+    /// if the accepted bundle is missing or damaged, or a file cannot be written.
     pub fn install(&self, text: &str) -> anyhow::Result<Bundle> {
+        self.install_after(text, true)
+    }
+
+    /// Works like [`MemberFolder::install`], but the member may lack an accepted bundle.
+    ///
+    /// # Security
+    /// Nothing then shows that the bundle is current, or that it has the right other organisation. A
+    /// person must have confirmed it.
+    ///
+    /// # Errors
+    /// Fails as [`MemberFolder::install`] does.
+    pub fn install_first(&self, text: &str) -> anyhow::Result<Bundle> {
+        self.install_after(text, false)
+    }
+
+    fn install_after(&self, text: &str, needs_accepted: bool) -> anyhow::Result<Bundle> {
         let bundle = self.verify(text)?;
         bundle.check_content()?;
         let member = bundle.member(&self.node.name, self.node.identity)?;
+        // An approver that was listed in another role could not consent to a recovery.
+        anyhow::ensure!(
+            member.card.kind == self.node.kind,
+            "the bundle lists this {} as a {}",
+            self.node.kind,
+            member.card.kind
+        );
         let paths = self.paths();
         let key = (self.node.kind.has_encryption_key())
             .then(|| files::read_secret(&paths.encryption_key))
@@ -182,12 +211,14 @@ impl MemberFolder {
             .with_context(unwritable)?;
         // The service and a command may both install a bundle at the same time.
         root.lock().with_context(unwritable)?;
-        if files::optional(self.accepted_path().symlink_metadata())?.is_some() {
+        if needs_accepted || files::optional(self.accepted_path().symlink_metadata())?.is_some() {
             let accepted = self.accepted().context(
-                "no bundle can be checked without the accepted one; delete that file, and run \
-                 `bailiwick node join` with the newest bundle",
+                "no bundle can be checked without the accepted one; delete that file if it is \
+                 damaged, and run `bailiwick node join` with the newest bundle",
             )?;
-            bundle.check_replaces(&accepted, bailiwick_client::now())?;
+            let now = bailiwick_client::now();
+            bundle.check_replaces(&accepted, now)?;
+            self.check_waits(&root, &bundle, &accepted, now)?;
             accepted_bundle::keep_former(&root, &paths.unpacked, &accepted, &bundle)
                 .with_context(unwritable)?;
         }

@@ -23,6 +23,9 @@ use crate::watcher::Watcher;
 /// because a key file was missing.
 const RETRY_PERIOD: Duration = Duration::from_secs(10);
 
+/// One of an organisation's keys, after its rank.
+type RankedSigner = (u64, IdentityKey);
+
 /// One version of a trust file, with a valid signature.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Version {
@@ -33,16 +36,16 @@ pub struct Version {
 /// The place of a version among all versions. A later key comes after all versions of an earlier one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Number {
-    /// The position of the key that signed it among the organisation's keys.
-    generation: usize,
+    /// The rank of the key that signed it.
+    generation: u64,
     version: u64,
 }
 
 impl Number {
     /// Verifies a text that any of `signers` may have signed.
-    fn of(text: &str, signers: &[IdentityKey]) -> Result<Self, SignedTrustError> {
-        for (generation, signer) in signers.iter().enumerate().rev() {
-            match verify(text, signer) {
+    fn of(text: &str, signers: &[RankedSigner]) -> Result<Self, SignedTrustError> {
+        for &(generation, signer) in signers.iter().rev() {
+            match verify(text, &signer) {
                 Err(SignedTrustError::Signature) => {}
                 outcome => {
                     return outcome.map(|version| Self {
@@ -77,7 +80,7 @@ pub struct TrustSource {
 #[derive(Debug, Default)]
 struct State {
     /// The keys that the organisation has had, oldest first. Only the last may sign the file on disk.
-    signers: Vec<IdentityKey>,
+    signers: Vec<RankedSigner>,
     /// The newest version that has been seen, whether or not the service could use it.
     newest: Option<Version>,
     /// The version that the service uses without a fault.
@@ -91,7 +94,8 @@ impl TrustSource {
     /// `signer`, only files that this key has signed are accepted, and none that is older than the
     /// copy in the data folder.
     pub fn open(path: &Path, data: &Path, signer: Option<IdentityKey>) -> Arc<Self> {
-        let signers = signers_beside(path, signer).unwrap_or_else(|| Vec::from_iter(signer));
+        let signers = signers_beside(path, signer)
+            .unwrap_or_else(|| Vec::from_iter(signer.map(|key| (0, key))));
         let newest = signer.and_then(|_| {
             let text = read(&copy_path(data)).ok()?;
             let number = Number::of(&text, &signers).ok()?;
@@ -139,13 +143,16 @@ impl TrustSource {
         }
         let present = state.signers.last().copied();
         if Number::of(&text, present.as_slice()) == Err(SignedTrustError::Signature)
-            && let Some(signers) = signers_beside(&self.path, present)
+            && let Some(signers) = signers_beside(&self.path, present.map(|(_, key)| key))
         {
             state.signers = signers;
         }
         let number = Number::of(&text, &state.signers)?;
         anyhow::ensure!(
-            number.generation + 1 == state.signers.len(),
+            state
+                .signers
+                .last()
+                .is_some_and(|(rank, _)| *rank == number.generation),
             "it is signed with a key that has been replaced"
         );
         match state.newest.as_ref().map(|newest| newest.number) {
@@ -237,7 +244,7 @@ impl TrustSource {
     /// Returns the version that the service works with, if the file is signed and has no fault.
     pub(crate) fn version_in_use(&self) -> Option<BundleVersion> {
         self.lock_state().in_use.map(|number| BundleVersion {
-            generation: number.generation as u64,
+            generation: number.generation,
             version: number.version,
         })
     }
@@ -294,7 +301,7 @@ impl TrustSource {
 }
 
 /// Returns the organisation's keys according to the accepted bundle in the trust file's folder.
-fn signers_beside(path: &Path, signer: Option<IdentityKey>) -> Option<Vec<IdentityKey>> {
+fn signers_beside(path: &Path, signer: Option<IdentityKey>) -> Option<Vec<RankedSigner>> {
     accepted_bundle::signers(path.parent()?, signer?)
 }
 

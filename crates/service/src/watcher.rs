@@ -3,7 +3,8 @@
 //! 1. installs a bundle that was copied into the member's folder;
 //! 2. reloads the TLS files, if a bundle, a signal or their issuer has changed them;
 //! 3. offers a new version of a signed trust file to the service;
-//! 4. renews the [confirmation] of the bundle that is in force.
+//! 4. renews the [confirmation] of the bundle that is in force;
+//! 5. reports the [recoveries](crate::joined::recoveries) for which the member waits.
 //!
 //! Bundles from the vaults are [fetched](crate::publishing::fetching) beside the loop, so that a slow
 //! vault cannot delay a file that was copied by hand.
@@ -134,6 +135,7 @@ impl Watcher {
         }
         if let Some(bundle) = &mut self.bundle {
             bundle.confirm(tls.as_deref(), source.as_deref());
+            bundle.report_recoveries();
         }
         Some(self)
     }
@@ -227,6 +229,13 @@ impl BundleWatch {
         self.accepted.send_replace(Some(Arc::new(bundle)));
         self.lists = None;
         true
+    }
+
+    fn report_recoveries(&self) {
+        let accepted = self.accepted.borrow().clone();
+        if let Some(accepted) = accepted {
+            self.member.report_recoveries(&accepted, clock::now());
+        }
     }
 
     /// Renews the confirmation, but only once the service works with the accepted bundle's trust file.

@@ -174,7 +174,7 @@ class Procedures(Installation):
 
     def replace_organisation_key(self, organisation, old_key):
         """operators/succession.md. The new key comes with a new certificate authority, on a new administrator's machine. The old key is
-        `kept`, `lost`, or `found` again when it is too late for a veto."""
+        `kept`, `lost`, or `found` by somebody who objects to the recovery."""
         old, peer, members = self.admin(organisation), self.admin(other(organisation)), self.members(organisation)
         new, request = self.add_host(organisation, is_admin=True), f"{organisation}.succession"
         self.copy(members[0], f"{self.folder(members[0])}/organisation.bundle", new)
@@ -192,6 +192,12 @@ class Procedures(Installation):
             machines = self.office("approver", organisation)[:3] + (self.office("edge") if organisation == "provider" else [])
             for name in machines:
                 consent(name, "node")
+            for name in members + self.members(other(organisation)):
+                if name in self.hosts and name not in machines:
+                    self.copy(new, request, name)
+                    self.run(name, f"bailiwick node consent {request} --wait-only")
+            if old_key == "found":
+                self.object_to_recovery(organisation, old)
             self.move_clock(7 * DAY + HOUR)
             self.fire(peer, "bailiwick-revocations")
             self.fire(self.office("operator")[2], "bailiwick-key-rotate")
@@ -201,8 +207,6 @@ class Procedures(Installation):
         self.state["admins"][organisation] = new
         self.run(new, "bailiwick org succeed *.consent")
         self.send_roster(organisation)
-        if old_key == "found":
-            self.undo_late_veto(organisation, old)
         self.destroy(old)
         self.hand_out_both()
         self.fire(new, "bailiwick-revocations")
@@ -227,27 +231,14 @@ class Procedures(Installation):
                 self.copy(self.admin(organisation), bundle, name, f"{self.folder(name)}/organisation.bundle")
                 self.run(name, "bailiwick node join")
 
-    def undo_late_veto(self, organisation, old):
-        """Lets a late veto reach two approvers, and brings them back (operators/succession.md, "When a machine refuses the successor's bundle")."""
-        new, peer, bundle = self.admin(organisation), self.admin(other(organisation)), f"{organisation}.bundle"
-        approvers = self.office("approver", organisation)[2:]
-
-        def give(sender, file):
-            for name in approvers:
-                self.copy(sender, file, name, "/etc/bailiwick/organisation.bundle")
-                self.wait_for_bundle(name, self.file(sender, file))
-
+    def object_to_recovery(self, organisation, old):
+        """Lets the old key's objection reach two approvers, of which one has consented (succession.md, "The old key can object")."""
+        bundle, approvers = f"{organisation}.bundle", self.office("approver", organisation)[2:]
         self.run(old, "bailiwick org renew")
-        self.copy(old, f"{organisation}.roster", peer, "veto.roster")
-        require("has been replaced" in self.attempt(peer, "bailiwick org trust veto.roster")[1], "the late veto is not refused")
-        give(old, bundle)
-        self.hand_out(organisation)
         for name in approvers:
-            is_named = lambda line: name in line and "the old key has signed" in line
-            wait_for(lambda: any(map(is_named, self.status()[1]["problems"])), f"status does not say that {name} has the veto")
-            self.run(name, f"rm {ACCEPTED}")
-        give(new, "organisation.bundle")
-        give(new, bundle)
+            self.copy(old, bundle, name, "/etc/bailiwick/organisation.bundle")
+            is_named = lambda line: name in line and "objects to the new key" in line
+            wait_for(lambda: any(map(is_named, self.status()[1]["problems"])), f"status does not say that {name} has the objection")
 
     def replace_pseudonym_key(self):
         """operators/succession.md, "A new pseudonym key". It ends with a number under the new key."""

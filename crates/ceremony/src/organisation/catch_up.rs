@@ -4,16 +4,18 @@
 use bailiwick_types::{Name, Timestamp};
 use rand_core::CryptoRng;
 
-use super::{CERTIFICATE_DAYS, COURIER_DAYS, IssuedCertificate, Organisation, days};
+use super::{COURIER_DAYS, IssuedCertificate, Organisation};
 use crate::authority::{certificate_validity, check_lists};
 use crate::backups::backup_sections;
 use crate::bundle::Bundle;
 use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::lists::{CertificateName, ListContent};
+use crate::own_files::OwnFiles;
 use crate::publishing::limit_seconds;
 use crate::roster::Roster;
 use crate::services::ServiceSettings;
-use crate::trust::{OwnFiles, trust_file};
+use crate::trust::trust_file;
+use crate::validity::{CERTIFICATE_DAYS, days};
 
 const REMEDY: &str = "use the newest bundle; if it is the newest, restore the folder again and \
                       catch up before you make any change";

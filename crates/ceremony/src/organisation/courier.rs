@@ -10,11 +10,12 @@ use rand_core::CryptoRng;
 use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 
-use super::{IssuedCertificate, Organisation, days, validity_for_days};
+use super::{IssuedCertificate, Organisation};
 use crate::authority::{new_tls_key, signing_request};
 use crate::bundle::Bundle;
 use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::sealed_bundle::SealedBundle;
+use crate::validity::{days, validity_for_days};
 
 /// The number of days for which a courier has lists. Every member's certificate lasts at least that long.
 pub const COURIER_DAYS: u64 = 180;

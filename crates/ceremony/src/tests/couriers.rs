@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::lists::{CertificateName, ListContent};
-use crate::organisation::days;
+use crate::validity::days;
 
 fn next_courier(side: &mut TestOrganisation) -> (Bundle, Option<Courier>) {
     let bundle = side.publish_bundle();
@@ -33,7 +33,7 @@ fn a_courier_has_a_fresh_and_complete_list_until_its_end() {
     let courier = Courier::from_bytes(&courier.unwrap().to_bytes().unwrap()).unwrap();
     assert_eq!(courier.bundle().unwrap().version(), bundle.version());
     let sealed = courier.sealed_bundle().unwrap();
-    assert!(sealed.open(&identity_key("gus")).is_ok());
+    assert!(sealed.decrypt(Some(&encryption_key("gus"))).is_ok());
 
     let mut last_number = 0;
     for day in 0..COURIER_DAYS - 1 {

@@ -1,7 +1,7 @@
 //! Tests how successors of the pseudonym keys reach both organisations, and that none can be lost.
 
 use super::*;
-use crate::organisation::days;
+use crate::validity::days;
 
 const FILE: &str = "keys/pseudonym-FR.key";
 

@@ -1,9 +1,11 @@
 //! Tests who can read a sealed bundle, and which revocation lists confirm a bundle.
 
+use bailiwick_envelope::{HashTag, HpkeTag, hash};
+use bailiwick_threshold::hpke;
 use rand::Rng as _;
 
 use super::*;
-use crate::organisation::days;
+use crate::validity::days;
 
 fn turn_on(side: &mut TestOrganisation, limit: &str) {
     side.own_files.settings =
@@ -30,18 +32,98 @@ fn only_present_members_can_read_a_sealed_bundle() {
     let (text, sealed) = seal(&mut provider, &bundle);
     assert!(sealed.is_whole() && sealed.parts.len() >= 3);
     for id in ["olga", "workflow-2-person", "edge-1"] {
-        assert!(sealed.open(&identity_key(id)).unwrap() == text, "{id}");
+        assert!(
+            sealed.decrypt(Some(&encryption_key(id))).unwrap() == text,
+            "{id}"
+        );
     }
     for id in ["answers", "legal-1"] {
-        assert!(sealed.open(&identity_key(id)).is_err(), "{id}");
+        assert!(sealed.decrypt(Some(&encryption_key(id))).is_err(), "{id}");
     }
 
     let bundle = counsel.publish_bundle();
     let (text, sealed) = seal(&mut counsel, &bundle);
-    assert_eq!(sealed.open(&identity_key("legal-1")).unwrap(), text);
-    assert!(sealed.open(&identity_key("vault-1")).is_err());
+    assert_eq!(
+        sealed.decrypt(Some(&encryption_key("legal-1"))).unwrap(),
+        text
+    );
+    assert!(sealed.decrypt(Some(&encryption_key("vault-1"))).is_err());
     let mut windows = sealed.parts[0].windows(6);
     assert!(!windows.any(|window| window == b"budget") && text.contains("budget"));
+}
+
+/// Gives a member the card that release 1.1.0 wrote.
+fn drop_bundle_key(side: &mut TestOrganisation, id: &str) {
+    let mut members = side.organisation.state.roster.members.iter_mut();
+    let card = &mut members
+        .find(|member| member.card.name == name(id))
+        .unwrap()
+        .card;
+    card.request = signing_request(&new_tls_key().unwrap(), id).unwrap();
+}
+
+#[test]
+fn only_a_vault_without_a_bundle_key_keeps_a_bundle_from_being_encrypted() {
+    let (mut provider, _) = set_up_both_organisations();
+    let digest = provider.publish_bundle().rosters().digest();
+    drop_bundle_key(&mut provider, "olga");
+    let bundle = provider.publish_bundle();
+    let (_, sealed) = seal(&mut provider, &bundle);
+    assert!(
+        sealed
+            .decrypt(None)
+            .unwrap_err()
+            .to_string()
+            .contains("node renew")
+    );
+    assert!(sealed.open(&identity_key("olga")).is_err());
+    assert_eq!(bundle.rosters().digest(), digest);
+
+    drop_bundle_key(&mut provider, "vault-2");
+    let bundle = provider.publish_bundle();
+    let (text, sealed) = seal(&mut provider, &bundle);
+    assert!(!sealed.has_first_format());
+    assert_eq!(sealed.decrypt(None).unwrap(), text);
+}
+
+/// The content is built as docs/explanation/cryptography.md describes the format of release 1.1.0.
+#[test]
+fn a_bundle_of_the_first_format_still_opens() {
+    let (_, mut counsel) = set_up_both_organisations();
+    let bundle = counsel.publish_bundle();
+    let (text, mut sealed) = seal(&mut counsel, &bundle);
+    let (sender, member) = (identity_key("sender"), identity_key("legal-1-person"));
+    let shared = member
+        .verifying_key()
+        .to_montgomery()
+        .mul_clamped(sender.to_scalar_bytes());
+    let [sender_key, member_key] = [&sender, &member].map(|key| IdentityKey::of(key).0);
+    let derive = |purpose: &str| {
+        let digest = hash(HashTag::Setup, |e| {
+            e.text(purpose)
+                .bytes(&sender_key)
+                .bytes(&member_key)
+                .bytes(shared.as_bytes());
+        });
+        digest.0
+    };
+    // With the mask as the seed, the masked seed is zero.
+    let key = DecapsulationKey::from_bytes(&derive("bundle mask")).encapsulation_key();
+    let info = HpkeTag::Setup.info(|e| {
+        e.text("sealed bundle");
+    });
+    let body = hpke::seal(&mut counsel.rng, &key, &info, text.as_bytes()).unwrap();
+    let head = [
+        &sender_key[..],
+        &[0, 0, 0, 1],
+        &derive("bundle locator"),
+        &[0; 32],
+    ]
+    .concat();
+    sealed.parts = vec![[head, body].concat()];
+    assert!(sealed.has_first_format());
+    assert_eq!(sealed.open(&member).unwrap(), text);
+    assert!(sealed.open(&identity_key("vault-1")).is_err());
 }
 
 #[test]
@@ -63,15 +145,20 @@ fn a_changed_part_or_manifest_is_noticed() {
         change(&mut manifest);
         assert!(!manifest.is_signed_by(&bundle.own));
     }
-    let key = identity_key("legal-1");
-    for place in (0..700).step_by(7) {
+    let key = encryption_key("legal-1");
+    for place in (0..11_000).step_by(499) {
         let mut changed = sealed.clone();
         changed.parts[0][place] ^= 1;
         assert!(!changed.is_whole());
         // A change in another member's entry does not concern this member.
-        assert!(changed.open(&key).ok().is_none_or(|opened| opened == text));
+        assert!(
+            changed
+                .decrypt(Some(&key))
+                .ok()
+                .is_none_or(|opened| opened == text)
+        );
         changed.parts[0].truncate(place);
-        assert!(changed.open(&key).is_err());
+        assert!(changed.decrypt(Some(&key)).is_err());
     }
 }
 

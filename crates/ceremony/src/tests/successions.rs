@@ -1,8 +1,8 @@
 //! Tests how a new key takes over an organisation, with and without the old key, and each refusal.
 
 use super::*;
-use crate::organisation::days;
-use crate::succession::Terms;
+use crate::succession::{Endorsement, Terms};
+use crate::validity::days;
 
 const LEGAL: [&str; 3] = ["legal-1", "legal-2", "legal-3"];
 
@@ -45,7 +45,7 @@ impl Candidate {
         )
     }
 
-    fn take_over(
+    pub(super) fn take_over(
         &mut self,
         members: &[&str],
         sides: &[&TestOrganisation],
@@ -63,12 +63,33 @@ impl Candidate {
         self.side.organisation.take_over(files, false, rng)
     }
 
+    /// Returns the other organisation's endorsement for this request.
+    pub(super) fn endorsement(&self, other: &TestOrganisation) -> Option<Endorsement> {
+        let text = other
+            .organisation
+            .consent(&self.request, &mut StdRng::seed_from_u64(0));
+        ConsentFile::verify(&text.unwrap()).unwrap().endorsement
+    }
+
     /// Signs a roster and a bundle with the consents of these keys, without any check.
     pub(super) fn forge(&self, terms: Terms, keys: &[SigningKey]) -> (String, Bundle) {
+        self.forge_endorsed(terms, keys, None)
+    }
+
+    pub(super) fn forge_endorsed(
+        &self,
+        terms: Terms,
+        keys: &[SigningKey],
+        endorsement: Option<Endorsement>,
+    ) -> (String, Bundle) {
         let consents = keys.iter().map(|key| terms.sign(key)).collect();
         let text = self.side.forge_roster(|roster| {
             let terms = self.request.terms;
-            roster.successions = vec![Succession { terms, consents }];
+            roster.successions = vec![Succession {
+                terms,
+                consents,
+                endorsement,
+            }];
         });
         let own = Roster::verify(&text).unwrap();
         (
@@ -97,7 +118,7 @@ pub(super) fn hand_over(
     candidate.side
 }
 
-fn assert_refused<T: std::fmt::Debug>(outcome: Result<T, CeremonyError>, reason: &str) {
+pub(super) fn assert_refused<T: std::fmt::Debug>(outcome: Result<T, CeremonyError>, reason: &str) {
     let message = outcome.unwrap_err().to_string();
     assert!(
         message.contains(reason),
@@ -217,7 +238,10 @@ fn a_quorum_and_the_other_organisation_replace_a_lost_key() {
     let mut candidate = Candidate::new(old.clone(), None, 3);
     assert_refused(candidate.side.publish(), "has not taken over");
     let almost = days(RECOVERY_DAYS) - Duration::from_secs(1);
-    assert_refused(candidate.ask_member("legal-1", almost), "can veto until");
+    assert_refused(
+        candidate.ask_member("legal-1", almost),
+        "waits for the recovery",
+    );
     assert_refused(
         candidate.ask_member("legal-1-person", days(8)),
         "only an approver or an edge",
@@ -300,10 +324,9 @@ fn neither_organisation_can_take_over_the_others_committee() {
         check(candidate.forge(terms, &with_provider(ids)), reason);
     }
     let own_approvers = LEGAL.map(identity_key);
-    check(
-        candidate.forge(terms, &own_approvers),
-        "the other organisation",
-    );
+    for keys in [own_approvers.to_vec(), vec![signing_key(&counsel)]] {
+        check(candidate.forge(terms, &keys), "the other organisation");
+    }
 
     // Consents count only for the key and the version that they name.
     let to = IdentityKey::of(&identity_key("another successor"));
@@ -325,7 +348,10 @@ fn neither_organisation_can_take_over_the_others_committee() {
     }
 
     // The new roster's own approvers and quorum decide nothing.
-    let (_, mut bundle) = candidate.forge(terms, &with_provider(&["legal-1", "legal-2", "eve"]));
+    let endorsed = |ids: &[&str]| {
+        candidate.forge_endorsed(terms, &with_provider(ids), candidate.endorsement(&provider))
+    };
+    let (_, mut bundle) = endorsed(&["legal-1", "legal-2", "eve"]);
     bundle.own.needed = Some(2);
     bundle.own.members[3].card.identity = IdentityKey::of(&identity_key("eve"));
     assert_refused(
@@ -334,7 +360,7 @@ fn neither_organisation_can_take_over_the_others_committee() {
     );
 
     // Valid consents serve neither another key nor another committee.
-    let (roster, mut bundle) = candidate.forge(terms, &with_provider(&LEGAL));
+    let (roster, mut bundle) = endorsed(&LEGAL);
     provider.organisation.examine(&roster).unwrap();
     bundle.check_succeeds(&candidate.base).unwrap();
     bundle.own.committee = Role::Workflow;
@@ -348,36 +374,34 @@ fn neither_organisation_can_take_over_the_others_committee() {
 }
 
 #[test]
-fn the_old_key_vetoes_a_recovery_with_any_later_version() {
+fn the_old_keys_objection_alerts_everybody_and_blocks_nothing() {
     let (mut provider, mut counsel) = set_up_both_organisations();
-    let mut candidate = Candidate::new(counsel.publish_bundle(), None, 3);
-    candidate.take_over(&LEGAL, &[&provider]).unwrap();
-    let veto = counsel.publish().unwrap();
-    let reason = "the old key has signed version";
+    let first = counsel.publish_bundle();
+    let mut candidate = Candidate::new(first.clone(), None, 3);
+    let wait = Wait::start(&candidate.request, now());
+    assert!(!wait.alert(&first, now()).unwrap().contains("objects"));
 
-    // The veto holds before a consent, and also after all consents have been given.
-    candidate.base = veto.bundle.unwrap();
-    assert_refused(candidate.ask_member("legal-4", days(8)), reason);
-    provider.accept(&veto.roster);
-    for side in [&provider, &counsel] {
-        let rng = &mut StdRng::seed_from_u64(0);
-        assert_refused(side.organisation.consent(&candidate.request, rng), reason);
+    let objection = counsel.publish().unwrap();
+    candidate.base = objection.bundle.unwrap();
+    provider.accept(&objection.roster);
+    let providers_bundle = provider.publish_bundle();
+    for accepted in [&candidate.base, &providers_bundle] {
+        assert!(wait.alert(accepted, now()).unwrap().contains("objects"));
     }
-    assert_refused(
-        provider
-            .organisation
-            .examine(&candidate.side.publish_roster()),
-        reason,
-    );
-    assert_refused(
-        candidate
-            .side
-            .publish_bundle()
-            .check_follows(&candidate.base),
-        reason,
-    );
+    assert_eq!(wait.alert(&first, now().plus(days(31))), None);
 
-    // A request cannot escape the veto by claiming a version that the old key has not signed.
+    candidate.take_over(&LEGAL, &[&provider]).unwrap();
+    let proposal = provider.accept(&candidate.side.publish_roster());
+    assert!(
+        proposal.details[1].contains("objects"),
+        "{:?}",
+        proposal.details
+    );
+    let recovered = candidate.side.publish_bundle();
+    recovered.check_replaces(&candidate.base, now()).unwrap();
+    assert_eq!(wait.alert(&recovered, now()), None);
+
+    // A request cannot hide the objection by claiming a version that the old key has not signed.
     candidate.request.terms.version = 1 << 60;
     assert_refused(
         candidate.ask_member("legal-4", days(8)),
@@ -387,6 +411,78 @@ fn the_old_key_vetoes_a_recovery_with_any_later_version() {
     assert_refused(
         candidate.ask_member("legal-4", days(8)),
         "give it the bundle",
+    );
+}
+
+#[test]
+fn the_other_organisation_and_its_machines_leave_a_thiefs_successor_for_the_quorums() {
+    let (mut provider, mut counsel) = set_up_both_organisations();
+    let last = counsel.publish_bundle();
+    let mut thief = hand_over(&mut counsel, &provider, 3);
+    provider.accept(&thief.publish_roster());
+    let deceived = provider.publish_bundle();
+
+    // The approvers have followed the thief too.
+    let mut owner = Candidate::new(last, None, 4);
+    owner.base = thief.publish_bundle();
+    owner.take_over(&LEGAL, &[&provider]).unwrap();
+    let proposal = provider.accept(&owner.side.publish_roster());
+    assert!(proposal.details[1].contains("has named another successor"));
+    assert_refused(
+        provider.organisation.examine(&thief.publish_roster()),
+        "another organisation",
+    );
+
+    let recovered = provider.publish_bundle();
+    recovered.check_replaces(&deceived, now()).unwrap();
+    let mut waits = Vec::new();
+    assert_refused(
+        recovered.check_waits(&deceived, &mut waits, now()),
+        "waits for the recovery",
+    );
+    recovered
+        .check_waits(&deceived, &mut waits, now().plus(days(RECOVERY_DAYS)))
+        .unwrap();
+
+    assert!(owner.side.organisation.awaits_endorsement());
+    owner.side.accept(&provider.publish_roster());
+    assert!(!owner.side.organisation.awaits_endorsement());
+}
+
+#[test]
+fn successions_of_release_1_1_stay_valid() {
+    let (provider, mut counsel) = set_up_both_organisations();
+    let candidate = Candidate::new(counsel.publish_bundle(), None, 3);
+    let old_form = Bundle {
+        peer_file: None,
+        ..candidate.base.clone()
+    };
+    let mut recoverers = LEGAL.map(identity_key).to_vec();
+    recoverers.push(signing_key(&provider));
+    for keys in [recoverers, vec![signing_key(&counsel)]] {
+        let (_, completed) = candidate.forge(candidate.request.terms, &keys);
+        assert_refused(
+            completed.check_succeeds(&candidate.base),
+            "the other organisation",
+        );
+        completed.check_succeeds(&old_form).unwrap();
+        let mut next = completed.clone();
+        next.own.version += 1;
+        next.check_replaces(&completed, now()).unwrap();
+        next.check_waits(&completed, &mut Vec::new(), now())
+            .unwrap();
+        assert_eq!(next.own.bundle_version().generation, 1);
+    }
+}
+
+#[test]
+fn a_roster_cannot_drop_the_signature_on_its_quorum() {
+    let (provider, mut counsel) = set_up_both_organisations();
+    counsel.publish_roster();
+    let stripped = Document::Roster.sign(counsel.organisation.roster(), &signing_key(&counsel));
+    assert_refused(
+        provider.organisation.examine(&stripped.unwrap()),
+        "lacks the signature on its quorum",
     );
 }
 

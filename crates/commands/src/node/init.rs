@@ -91,10 +91,7 @@ pub(super) fn run(options: &InitOptions, output: Output) -> Result<(), Failure> 
         system::create_folders()?;
     }
     let mut private = vec![paths.tls_key.clone(), paths.identity_key.clone()];
-    private.extend(
-        kind.has_encryption_key()
-            .then(|| paths.encryption_key.clone()),
-    );
+    private.extend(kind.fetches_bundles().then(|| paths.encryption_key.clone()));
     private.extend((*kind == Kind::Approver).then(|| paths.wrapping_key.clone()));
     create_private_folder(&folder.join("tls")).for_file(&folder)?;
     if kind.is_service() {
@@ -112,8 +109,9 @@ pub(super) fn run(options: &InitOptions, output: Output) -> Result<(), Failure> 
         system::give_to_service(&private)?;
     }
     let key = read_signing_key(&paths.identity_key).for_file(&paths.identity_key)?;
-    let seed = (kind.has_encryption_key())
-        .then(|| read_secret(&paths.encryption_key).for_file(&paths.encryption_key))
+    let encryption = kind
+        .has_encryption_key()
+        .then(|| public_encryption_key(&paths.encryption_key))
         .transpose()?;
     let card = Card {
         kind: *kind,
@@ -127,9 +125,8 @@ pub(super) fn run(options: &InitOptions, output: Output) -> Result<(), Failure> 
         calls_desk: options.calls_desk,
         store_only: options.store_only,
         identity: IdentityKey::of(&key),
-        encryption: seed
-            .map(|seed| EncryptionKey(DecapsulationKey::from_bytes(&seed).encapsulation_key())),
-        request: request(&paths.tls_key, name)?,
+        encryption,
+        request: with_bundle_key(request(&paths.tls_key, name)?, *kind, &paths.encryption_key)?,
     };
     let text = (card.sign(&key))
         .map_err(|error| Failure::usage(WHAT, error.to_string(), "correct the options"))?;
@@ -193,6 +190,26 @@ fn request(key: &Path, name: &Name) -> Result<String, Failure> {
         write_public(&path, &request)?;
     }
     std::fs::read_to_string(&path).for_file(&path)
+}
+
+fn public_encryption_key(path: &Path) -> Result<EncryptionKey, Failure> {
+    let seed = read_secret(path).for_file(path)?;
+    Ok(EncryptionKey(
+        DecapsulationKey::from_bytes(&seed).encapsulation_key(),
+    ))
+}
+
+/// Returns a card's `request`. For a role whose card has no other place for it, that includes the public
+/// key of the file `encryption_key`, to which bundles are encrypted.
+pub(super) fn with_bundle_key(
+    request: String,
+    kind: Kind,
+    encryption_key: &Path,
+) -> Result<String, Failure> {
+    if kind.has_encryption_key() || !kind.fetches_bundles() {
+        return Ok(request);
+    }
+    Ok(public_encryption_key(encryption_key)?.append_to(&request))
 }
 
 /// Adds the role's usual port to an address that has none.

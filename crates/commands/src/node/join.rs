@@ -30,6 +30,9 @@ pub struct JoinOptions {
     /// Your organisation's code, from `bailiwick org show`. You are not asked then.
     #[arg(long)]
     pub code: Option<String>,
+    /// The digest from `bailiwick org show`, for a machine that has lost its accepted bundle.
+    #[arg(long)]
+    pub digest: Option<String>,
     /// Do not ask for confirmation.
     #[arg(long)]
     pub yes: bool,
@@ -62,6 +65,11 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
         Ok(text) if options.bundle.is_none() => text,
         _ => read(&source)?,
     };
+    let has_lost_bundle = joined.has_lost_bundle();
+    if has_lost_bundle && options.code.is_some() {
+        // The code replaces the pin, which cannot lead to a successor without the earlier bundles.
+        joined.node.organisation = None;
+    }
     let bundle = match joined.node.organisation {
         Some(pinned) => accepted_bundle::verify(&joined.paths().unpacked, pinned, &text),
         None => Bundle::verify(&text, None),
@@ -74,11 +82,14 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
     if joined.node.organisation.is_none() || options.code.is_some() {
         compare(&bundle, options, &what)?;
     }
+    if has_lost_bundle || options.digest.is_some() {
+        compare_digest(&bundle, options, &what)?;
+    }
     (bundle.check_dates(None, bailiwick_client::now())).map_err(refusal(&what))?;
     // The bundle must follow the accepted one, which may be signed by the former key.
     joined.node.organisation.get_or_insert(bundle.own.key);
     joined
-        .install(&text)
+        .install_first(&text)
         .map_err(|error| match error.downcast::<CeremonyError>() {
             Ok(error) => refusal(&what)(error),
             Err(error) => error.into(),
@@ -186,6 +197,28 @@ fn compare(bundle: &Bundle, options: &JoinOptions, what: &str) -> Result<(), Fai
         }
         None => {
             let question = format!("Does your organisation, {name}, have the code {code}?");
+            ensure_yes(options.yes, &question, what, remedy)
+        }
+    }
+}
+
+/// Makes sure that the bundle has both organisations as they are now. The organisation's code does not
+/// show that, because a thief of its key has the same code.
+fn compare_digest(bundle: &Bundle, options: &JoinOptions, what: &str) -> Result<(), Failure> {
+    let digest = bundle.rosters().digest();
+    let remedy = "ask your administrator for the newest bundle, and give its digest with --digest";
+    match &options.digest {
+        Some(typed) if digest.matches(typed) => Ok(()),
+        Some(typed) => {
+            let why = format!("it has the digest {digest}, not {typed}");
+            Err(Failure::refused(what, why, remedy))
+        }
+        None => {
+            let question = format!(
+                "This machine has lost its accepted bundle, so it cannot recognise an older or a \
+                 forged one. Does your organisation have version {} and the digest {digest}?",
+                bundle.version()
+            );
             ensure_yes(options.yes, &question, what, remedy)
         }
     }

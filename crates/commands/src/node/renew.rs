@@ -1,5 +1,5 @@
 //! `bailiwick node renew`: makes a new TLS key on this machine, and asks the organisation for its
-//! certificate.
+//! certificate. It also gives a card of an earlier release the key to which bundles are encrypted.
 //!
 //! The new key is added to the key file behind the one in use. A process takes the key that fits its
 //! certificate, so it changes over by itself when the bundle with the new certificate arrives.
@@ -7,6 +7,7 @@
 use std::os::unix::fs::{MetadataExt, chown};
 use std::path::{Path, PathBuf};
 
+use bailiwick_casework::keys::draw;
 use bailiwick_ceremony::authority::{is_request_for, new_tls_key, signing_request};
 use bailiwick_ceremony::{Bundle, Card, Renewal};
 use bailiwick_service::failure::{Failure, ForFile};
@@ -15,6 +16,7 @@ use bailiwick_service::joined::{MemberFolder, MissingTlsKey, read_tls_keys};
 use clap::Args;
 use zeroize::Zeroizing;
 
+use super::init::with_bundle_key;
 use crate::org::folder::{refusal, write_public};
 use crate::org::read;
 use crate::output::Output;
@@ -66,6 +68,11 @@ pub(super) fn run(options: &RenewOptions, output: Output) -> Result<(), Failure>
     let request = signing_request(newest, name.as_str()).map_err(refusal(WHAT))?;
     // `node init` puts this request on any later card.
     write_public(&paths.tls_key.with_file_name("request.pem"), &request)?;
+    if card.kind.fetches_bundles() && card.encryption.is_none() && !paths.encryption_key.exists() {
+        let text = Zeroizing::new(hex::encode(draw()?) + "\n");
+        place_like(&paths.encryption_key, &text, &paths.tls_key).for_file(&paths.encryption_key)?;
+    }
+    let request = with_bundle_key(request, card.kind, &paths.encryption_key)?;
     let identity = read_signing_key(&paths.identity_key).for_file(&paths.identity_key)?;
     let text = Renewal::sign(card, request, &identity).map_err(refusal(WHAT))?;
     let out = options
@@ -96,21 +103,23 @@ fn needed_keys(path: &Path, card: &Card) -> Result<Vec<Zeroizing<String>>, Failu
     Ok(keys.split_off(in_use.unwrap_or(0)))
 }
 
-/// Replaces the key file if its content changes. The new file has the old one's owner before it takes
-/// its place, because a running service may read it at any moment.
+/// Replaces the key file if its content changes.
 fn write_keys(path: &Path, keys: &[Zeroizing<String>]) -> Result<(), Failure> {
     let text: Zeroizing<String> = Zeroizing::new(keys.iter().map(|key| key.as_str()).collect());
-    let replace = || {
-        if *Zeroizing::new(std::fs::read_to_string(path)?) == *text {
-            return Ok(());
-        }
-        let old = std::fs::metadata(path)?;
-        let next = path.with_added_extension("next");
-        files::place(&next, text.as_bytes())?;
-        chown(&next, Some(old.uid()), Some(old.gid()))?;
-        std::fs::set_permissions(&next, old.permissions())?;
-        std::fs::rename(&next, path)?;
-        files::sync_parent(path)
-    };
-    replace().for_file(path)
+    if *Zeroizing::new(std::fs::read_to_string(path).for_file(path)?) == *text {
+        return Ok(());
+    }
+    place_like(path, &text, path).for_file(path)
+}
+
+/// Writes a key file. It has the owner and the permissions of the file `model` before it takes its
+/// place, because a running service may read it at any moment.
+fn place_like(path: &Path, text: &str, model: &Path) -> std::io::Result<()> {
+    let model = std::fs::metadata(model)?;
+    let next = path.with_added_extension("next");
+    files::place(&next, text.as_bytes())?;
+    chown(&next, Some(model.uid()), Some(model.gid()))?;
+    std::fs::set_permissions(&next, model.permissions())?;
+    std::fs::rename(&next, path)?;
+    files::sync_parent(path)
 }

@@ -60,7 +60,7 @@ pub enum OrgVerb {
     Revocations,
     /// Take over an organisation with a new key and a new certificate authority.
     Succeed(SucceedOptions),
-    /// Consent to a new key for your organisation, or for the other one if its key is lost.
+    /// Consent to a new key for your organisation, or for the other one.
     Consent(RequestOptions),
     /// Show both rosters, your organisation's code and the digest.
     Show,
@@ -249,6 +249,13 @@ fn trust(mut folder: OrgFolder, options: &TrustOptions, output: Output) -> Resul
     }
     consequences.save()?;
     folder.write(&signed, output)?;
+    if folder.organisation.awaits_endorsement() {
+        note(
+            "warning: this roster does not confirm your present key and approvers, so former ones \
+             still count for a recovery. Accept the other organisation's roster again after it has \
+             accepted yours",
+        );
+    }
     let rosters = folder.organisation.rosters().into_iter();
     for roster in rosters.flat_map(|rosters| rosters.both()) {
         if roster.revocations.is_none() {

@@ -99,11 +99,31 @@ fn publish(
             format!("to {stored} of {} vaults", vaults.len()),
         ),
     ];
-    let backends: Vec<_> = (bundle.own.all(Kind::Backend))
+    let mut by_hand: Vec<_> = bundle
+        .own
+        .all(Kind::Backend)
         .map(|backend| &backend.card.name)
         .collect();
-    if !backends.is_empty() {
-        fields.push(("by hand", listed(backends, "")));
+    let keyless: Vec<_> = bundle
+        .own
+        .members_without_bundle_key()
+        .map(|card| &card.name)
+        .collect();
+    if !keyless.is_empty() {
+        let consequence = if bundle.own.publishes_in_plain() {
+            "the other organisation can read this bundle too"
+        } else {
+            by_hand.extend(&keyless);
+            "they cannot fetch it"
+        };
+        note(&format!(
+            "warning: {} have no key to which bundles can be encrypted, so {consequence}. Have each \
+             run `bailiwick node renew`, and answer with `bailiwick org renew`",
+            listed(keyless, "")
+        ));
+    }
+    if !by_hand.is_empty() {
+        fields.push(("by hand", listed(by_hand, "")));
     }
     output.fields(&fields);
     Ok(())

@@ -3,9 +3,8 @@
 
 use std::path::{Path, PathBuf};
 
-use bailiwick_ceremony::{Bundle, ConsentFile, Document, Organisation, SuccessionRequest};
+use bailiwick_ceremony::{Bundle, ConsentFile, Document, Organisation, Roster, SuccessionRequest};
 use bailiwick_service::failure::Failure;
-use bailiwick_types::Name;
 use clap::{ArgGroup, Args};
 
 use super::consequences::AcceptOptions;
@@ -13,7 +12,7 @@ use super::folder::{OrgFolder, refusal};
 use super::outages::Outage;
 use super::read;
 use crate::confirmation::ensure_yes;
-use crate::output::Output;
+use crate::output::{Output, note};
 
 const UNCHANGED: &str = "nothing was changed";
 pub(crate) const NO_CONSENT: &str = "no consent was given";
@@ -58,12 +57,19 @@ impl RequestOptions {
         SuccessionRequest::verify(&read(&self.request)?).map_err(refusal(NO_CONSENT))
     }
 
-    /// Makes sure that the request's code was compared with the successor of `organisation`.
+    /// Makes sure that the request's code was compared with the successor of the roster `replaced`, and
+    /// warns of any objection by the old key.
     pub(crate) fn compare(
         &self,
         request: &SuccessionRequest,
-        organisation: &Name,
+        replaced: &Roster,
     ) -> Result<(), Failure> {
+        if let Some(objection) = request.objection(replaced) {
+            note(&format!(
+                "warning: {objection}. Go on only if that key is stolen, or its holder agrees"
+            ));
+        }
+        let organisation = &replaced.organisation;
         let code = request.code();
         let remedy = "call the new administrator; a request with another code is not theirs";
         match &self.code {
@@ -165,8 +171,8 @@ fn advance(
     {
         let word = Outage::CutOff.word();
         let remedy = format!(
-            "check with `bailiwick status --check` that no service has refused that bundle, as it does \
-             after a veto of the old key; once every machine has it, add --accept {word}"
+            "check with `bailiwick status --check` that no service has refused that bundle or still \
+             waits for the recovery; once every machine has it, add --accept {word}"
         );
         return Err(Failure::refused(UNCHANGED, consequence, remedy));
     }
@@ -184,7 +190,7 @@ pub(super) fn consent(
         .map_err(refusal(NO_CONSENT))?;
     let other = organisation.peer().filter(|peer| request.replaces(peer));
     let replaced = other.unwrap_or(organisation.roster());
-    options.compare(&request, &replaced.organisation)?;
+    options.compare(&request, replaced)?;
     if other.is_none() {
         folder.hand_over(&request.code())?;
     }

@@ -121,6 +121,7 @@ pub(super) fn all_degradations(service: &dyn Health) -> Vec<String> {
     let mut lines = service.degraded();
     lines.extend(super::telemetry::log_fault());
     lines.extend(crate::joined::bundle_fault());
+    lines.extend(crate::joined::recoveries::alerts());
     lines.extend(crate::publishing::confirmation::warning());
     lines.extend(crate::publishing::fetching::fault());
     lines

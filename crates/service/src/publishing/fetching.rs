@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use anyhow::Context;
-use bailiwick_ceremony::{Bundle, BundleManifest, Kind};
+use bailiwick_ceremony::{Bundle, BundleManifest, SealedBundle};
 use bailiwick_client::Cluster;
+use bailiwick_threshold::DecapsulationKey;
 use bailiwick_transport::TlsIdentity;
 use tokio::task::spawn_blocking;
 use tokio::time::{Instant, sleep};
@@ -27,7 +27,7 @@ static FAULT: Mutex<Option<String>> = Mutex::new(None);
 
 /// Returns whether a member gets its bundles from the vaults. A backend may not call them.
 pub fn is_subscribed(member: &MemberFolder, accepted: &Bundle) -> bool {
-    accepted.confirmation_limit().is_some() && member.node.kind != Kind::Backend
+    accepted.confirmation_limit().is_some() && member.node.kind.fetches_bundles()
 }
 
 /// Fetches the bundles of one member.
@@ -61,7 +61,7 @@ impl Fetcher {
                 continue;
             }
             let version = manifest.version;
-            match self.install(&address, manifest).await {
+            match self.install(&address, manifest, accepted).await {
                 Ok(()) => {
                     self.failures.clear();
                     // A command may be the member's last contact for a long time.
@@ -84,14 +84,22 @@ impl Fetcher {
         (self.failures.values().next()).map(|(_, reason)| reason.clone())
     }
 
-    async fn install(&self, address: &str, manifest: BundleManifest) -> anyhow::Result<()> {
+    async fn install(
+        &self,
+        address: &str,
+        manifest: BundleManifest,
+        accepted: &Bundle,
+    ) -> anyhow::Result<()> {
+        // An administrator of release 1.1.0 may hand over to a key that this member cannot know yet.
+        let is_trusted = manifest.is_signed_by(&accepted.own) || accepted.peer_file.is_none();
         let sealed = download(&self.cluster, address, manifest).await?;
+        anyhow::ensure!(
+            is_trusted || !sealed.has_first_format(),
+            "it has an earlier release's format and an unknown signer, so copy it by hand"
+        );
         let member = self.member.clone();
         let installing = spawn_blocking(move || {
-            let path = member.paths().identity_key;
-            let key = files::read_signing_key(&path)
-                .with_context(|| format!("cannot read {}", path.display()))?;
-            let bundle = member.install(&sealed.open(&key)?)?;
+            let bundle = member.install(&open(&sealed, &member)?)?;
             // Otherwise a vault could offer the accepted bundle again and again.
             anyhow::ensure!(
                 bundle.own.bundle_version() == sealed.manifest.version,
@@ -123,6 +131,21 @@ impl Fetcher {
             sleep(FETCH_PERIOD).await;
         }
     }
+}
+
+/// Returns the bundle's file, which is not verified yet.
+fn open(sealed: &SealedBundle, member: &MemberFolder) -> anyhow::Result<String> {
+    let paths = member.paths();
+    if sealed.has_first_format() {
+        return Ok(sealed.open(&files::read_signing_key(&paths.identity_key)?)?);
+    }
+    let path = paths.encryption_key;
+    let seed = path
+        .exists()
+        .then(|| files::read_secret(&path))
+        .transpose()?;
+    let key = seed.map(|seed| DecapsulationKey::from_bytes(&seed));
+    Ok(sealed.decrypt(key.as_ref())?)
 }
 
 /// Returns the reason that this service does not use a newer bundle that a vault offers.

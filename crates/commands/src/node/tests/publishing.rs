@@ -4,11 +4,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_ceremony::SealedBundle;
-use bailiwick_service::files::read_signing_key;
+use bailiwick_service::files::{read_secret, read_signing_key};
 use bailiwick_service::publishing::UploadState;
 use bailiwick_service::publishing::confirmation::Confirmation;
 use bailiwick_service::publishing::fetching::is_subscribed;
 use bailiwick_service::publishing::shelf::Shelf;
+use bailiwick_threshold::DecapsulationKey;
 use tokio::sync::watch;
 
 use super::*;
@@ -112,8 +113,10 @@ fn a_machine_fetches_only_after_its_own_bundle_has_turned_publishing_on() {
 
     // The copied file stays behind when a fetched bundle is installed, which is not a fault.
     let skipped = renew(root, "c");
-    let key = read_signing_key(&member.paths().identity_key).unwrap();
-    let fetched = seal(root, "c", &renew(root, "c")).open(&key).unwrap();
+    let key = DecapsulationKey::from_bytes(&read_secret(&member.paths().encryption_key).unwrap());
+    let fetched = seal(root, "c", &renew(root, "c"))
+        .decrypt(Some(&key))
+        .unwrap();
     let newest = member.install(&fetched).unwrap();
     assert!(member.refresh().unwrap().is_none());
     command(root, "node join --dir @c1r").unwrap();

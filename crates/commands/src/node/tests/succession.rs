@@ -3,10 +3,10 @@
 
 use std::sync::Arc;
 
+use bailiwick_service::joined::recoveries::REQUEST_WAIT_FILE;
 use bailiwick_service::trust_source::TrustSource;
 
 use super::*;
-use crate::node::consent::WAIT_FILE;
 
 /// An approver that is not restarted.
 struct RunningApprover {
@@ -139,11 +139,28 @@ fn a_machine_that_cannot_read_its_accepted_bundle_takes_no_other() {
     assert_eq!(std::fs::read_to_string(&accepted).unwrap(), "damaged");
 
     std::fs::remove_file(&accepted).unwrap();
+    assert!(machine.offer(&first).unwrap_err().contains("node join"));
+    let wrong = command(root, "node join @c/c.bundle --digest AAAAA --dir @c1");
+    assert!(wrong.unwrap_err().why.contains("it has the digest"));
+    let digest = signed_bundle(root, "c").rosters().digest();
+    command(
+        root,
+        &format!("node join @c/c.bundle --digest {digest} --dir @c1"),
+    )
+    .unwrap();
     machine.offer(&newest).unwrap();
 }
 
+/// Lets the seven days pass that `node consent` has started in a member's folder.
+fn end_wait(folder: &Path) {
+    let path = folder.join(REQUEST_WAIT_FILE);
+    let mut wait: toml::Table = std::fs::read_to_string(&path).unwrap().parse().unwrap();
+    wait["since"] = 0.into();
+    std::fs::write(&path, wait.to_string()).unwrap();
+}
+
 #[test]
-fn machines_follow_the_successor_of_a_lost_key_unless_they_have_its_veto() {
+fn each_machine_follows_a_recovery_after_its_own_wait_whatever_a_thief_has_signed() {
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path();
     set_up(root);
@@ -153,17 +170,26 @@ fn machines_follow_the_successor_of_a_lost_key_unless_they_have_its_veto() {
     run("node join @c/c.bundle --yes --dir @c1r");
 
     run("org succeed @c1/organisation.bundle --dir @next");
+
+    // A thief of the old key objects, and gets the provider's consent to a successor of its own.
+    run("org renew --dir @c");
+    machines[0].offer(&root.join("c/c.bundle")).unwrap();
+    run("org succeed @c/c.bundle --dir @thief");
+    run("org consent @thief/c.succession --yes --dir @c");
+    run("org consent @thief/c.succession --yes --dir @p");
+    run("org succeed @c/c.consent @p/p.consent --dir @thief");
+    run("org trust @thief/c.roster --yes --dir @p");
+    machines[1].offer(&root.join("thief/c.bundle")).unwrap();
+    run("node join --dir @c2");
+
     let consent = |name: &str| {
         format!("node consent @next/c.succession --yes --dir @{name} --out @{name}.consent")
     };
     for name in ["c1", "c2"] {
         run(&consent(name));
-        assert!(why(&consent(name)).contains("can veto until"));
+        assert!(why(&consent(name)).contains("waits for the recovery"));
         assert!(!root.join(format!("{name}.consent")).exists());
-        let path = root.join(name).join(WAIT_FILE);
-        let mut wait: toml::Table = std::fs::read_to_string(&path).unwrap().parse().unwrap();
-        wait["since"] = 0.into();
-        std::fs::write(&path, wait.to_string()).unwrap();
+        end_wait(&root.join(name));
         run(&consent(name));
     }
     run("org consent @next/c.succession --yes --dir @p");
@@ -171,25 +197,35 @@ fn machines_follow_the_successor_of_a_lost_key_unless_they_have_its_veto() {
     run("org succeed @c1.consent @c2.consent @p/p.consent --dir @next");
     run("org trust @next/c.roster --yes --dir @p");
 
-    // The third approver has a later bundle of the old key.
-    run("org renew --dir @c");
-    let late = command(root, "org trust @c/c.roster --yes --dir @p").unwrap_err();
-    assert!(
-        late.remedy.contains("can stop the service"),
-        "{}",
-        late.remedy
-    );
-    let switch = command(root, "org succeed --switch --dir @next").unwrap_err();
-    assert!(switch.remedy.contains("veto"), "{}", switch.remedy);
-    machines[2].offer(&root.join("c/c.bundle")).unwrap();
-    assert!(why(&consent("c3")).contains("the old key has signed version"));
+    // The third approver has not seen the request, so its wait begins with the bundle.
     let bundle = root.join("next/c.bundle");
+    for _ in 0..2 {
+        assert!(
+            machines[2]
+                .offer(&bundle)
+                .unwrap_err()
+                .contains("waits for the recovery")
+        );
+    }
+    let [wait] = machines[2].joined.waits()[..] else {
+        panic!("the machine must have begun one wait");
+    };
     assert!(
-        machines[2]
-            .offer(&bundle)
-            .unwrap_err()
-            .contains("the old key has signed version")
+        wait.alert(
+            &machines[2].joined.accepted().unwrap(),
+            bailiwick_client::now()
+        )
+        .is_some()
     );
+
+    // The approver that has pinned the thief's key leaves it, also after a restart.
+    machines[1].offer(&bundle).unwrap();
+    let restarted = ApproverConfig::load(&machines[1].config).unwrap();
+    assert_eq!(
+        restarted.trust_signer,
+        Some(machines[1].joined.accepted().unwrap().own.key)
+    );
+    assert!(machines[1].offer(&root.join("thief/c.bundle")).is_err());
 
     // The others follow this bundle and later ones, though their pinned key is still the old one.
     for step in [
@@ -208,6 +244,9 @@ fn machines_follow_the_successor_of_a_lost_key_unless_they_have_its_veto() {
             .trust_signer,
         Some(key)
     );
+    run("node consent @next/c.succession --wait-only --yes --dir @c1r");
+    assert!(why("node join @next/c.bundle --dir @c1r").contains("waits for the recovery"));
+    end_wait(&root.join("c1r"));
     run("node join @next/c.bundle --dir @c1r");
     assert_eq!(
         MemberFolder::open(&root.join("c1r"))
@@ -219,6 +258,6 @@ fn machines_follow_the_successor_of_a_lost_key_unless_they_have_its_veto() {
     Profile::load(&root.join("c1r/profile.toml")).unwrap();
 
     // A bundle that is merely put in the accepted one's place proves nothing.
-    std::fs::copy(&bundle, machines[1].joined.accepted_path()).unwrap();
-    assert!(machines[1].joined.accepted().is_err());
+    std::fs::copy(&bundle, machines[2].joined.accepted_path()).unwrap();
+    assert!(machines[2].joined.accepted().is_err());
 }

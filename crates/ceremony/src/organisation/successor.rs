@@ -15,31 +15,34 @@ use bailiwick_types::{Name, Timestamp};
 use rand_core::CryptoRng;
 use serde::{Deserialize, Serialize};
 
-use super::{ConsentFile, Succession, SuccessionRequest, Terms};
+use super::Organisation;
 use crate::authority::{Authority, certificate_validity};
 use crate::bundle::Bundle;
 use crate::card::Kind;
+use crate::document::Document;
 use crate::error::{CeremonyError, invalid_input_error, require};
-use crate::organisation::{AUTHORITY_DAYS, Organisation, validity_for_days};
 use crate::roster::Roster;
 use crate::shared_keys::SharedKeys;
-use crate::signed::Document;
+use crate::succession::{Succession, Terms};
+use crate::succession_request::{ConsentFile, SuccessionRequest};
+use crate::succession_rule::SuccessionRule;
+use crate::validity::{AUTHORITY_DAYS, validity_for_days};
 
 /// What an organisation remembers while machines still trust its former certificate authority.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct Changeover {
+pub(super) struct Changeover {
     /// The certificate of the new authority, as PEM.
-    pub(crate) authority: String,
+    pub(super) authority: String,
     /// The last revocation lists of the former authorities, as PEM.
-    pub(crate) former_lists: String,
+    pub(super) former_lists: String,
     /// The former authority's certificates that members still get in their bundles.
-    pub(crate) certificates: BTreeMap<Name, String>,
+    pub(super) certificates: BTreeMap<Name, String>,
 }
 
 impl Changeover {
     /// Forgets the certificates that have expired, so that their members get new ones.
-    pub(crate) fn drop_expired(&mut self, now: Timestamp) {
+    pub(super) fn drop_expired(&mut self, now: Timestamp) {
         self.certificates.retain(|_, certificate| {
             certificate_validity(certificate).is_ok_and(|validity| now < validity.end)
         });
@@ -93,6 +96,7 @@ impl Organisation {
         state.roster.successions.push(Succession {
             terms,
             consents: Vec::new(),
+            endorsement: None,
         });
         // An organisation with an issuer of its own has no certificates in its bundle, and keeps that issuer.
         if !bundle.certificates.is_empty() {
@@ -111,8 +115,7 @@ impl Organisation {
     ) -> Result<(), CeremonyError> {
         let roster = &mut self.state.roster;
         // TLS finds an authority's revocation list by its name, so each authority needs its own.
-        let number = roster.generation() + 1;
-        let title = format!("Bailiwick {} authority {number}", roster.committee);
+        let title = format!("Bailiwick {} authority {}", roster.committee, roster.code());
         let authority = Authority::create(&title, validity_for_days(now, AUTHORITY_DAYS))?;
         let mut changeover = Changeover {
             authority: authority.certificate().to_owned(),
@@ -147,6 +150,7 @@ impl Organisation {
         let own = self.roster();
         let mut keys = SharedKeys::default();
         let mut consents = Vec::new();
+        let mut endorsement = None;
         for file in files {
             require!(file.terms == terms, "a consent is for another request");
             let name = &own.organisation;
@@ -156,11 +160,13 @@ impl Organisation {
                 &self.keys.encryption,
             )?);
             consents.push(file.consent);
+            endorsement = file.endorsement.or(endorsement);
         }
-        let succession = Succession { terms, consents };
-        let others = Vec::from_iter(self.peer().map(|peer| peer.key));
-        succession.check(own, &others)?;
-        succession.check_agreed(own, &others)?;
+        let succession = self.check_succession(Succession {
+            terms,
+            consents,
+            endorsement,
+        })?;
         let provider = rosters.provider;
         for served in &provider.jurisdictions {
             let digest = provider.pseudonym_keys.get(&served.code);
@@ -195,6 +201,30 @@ impl Organisation {
         let (name, to) = (&roster.organisation, &roster.encryption);
         self.state.sealed_keys = Some(keys.seal(&keys.digests(), name, to, rng)?);
         Ok(())
+    }
+
+    /// Checks the awaited succession as the organisation's machines will. It is a recovery only if the
+    /// old key has not consented, or if a quorum has too.
+    fn check_succession(&self, mut succession: Succession) -> Result<Succession, CeremonyError> {
+        let has_quorum = succession.endorsement.as_ref().is_some_and(|endorsement| {
+            succession.consents_among(&endorsement.quorum) >= usize::from(endorsement.quorum.needed)
+        });
+        if succession.is_planned() && !has_quorum {
+            succession.endorsement = None;
+        }
+        let peer = self
+            .peer()
+            .ok_or_else(|| invalid_input_error("this folder waits for no consents"))?;
+        let mut old = self.roster().clone();
+        old.successions.pop();
+        let mut new = old.clone();
+        new.successions.push(succession.clone());
+        old.key = succession.terms.from;
+        // This comes first, because only the other organisation can say which approvers count.
+        succession.check_agreed(&old.organisation, &[peer.key])?;
+        SuccessionRule::for_own(&old, peer, self.state.peer_file.as_deref())
+            .check(&new, Document::Roster)?;
+        Ok(succession)
     }
 
     /// Gives all members the new authority's certificates in the next bundle.

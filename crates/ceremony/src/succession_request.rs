@@ -1,5 +1,9 @@
-//! A successor's request, and the consents to it: of the old key, of the other organisation, and of
-//! the organisation's own approvers and edges.
+//! A successor's request, and the files in which the consents to it travel.
+//!
+//! ```text
+//! request   the successor's new keys, signed with the new key      -> those who must consent
+//! consent   a signature on the terms, and the signer's shared keys -> the successor
+//! ```
 //!
 //! A consent also has the shared keys that its signer holds, sealed to the successor. No private key of
 //! an organisation ever travels.
@@ -7,23 +11,19 @@
 use bailiwick_envelope::{IdentityKey, SigningKey};
 use bailiwick_threshold::DecapsulationKey;
 use bailiwick_threshold::hpke::check_recipient;
-use bailiwick_types::{Digest, Name, Timestamp};
+use bailiwick_types::{Name, Timestamp};
 use rand_core::CryptoRng;
 use serde::{Deserialize, Serialize};
 
-use super::{Consent, Succession, Terms};
 use crate::bundle::Bundle;
 use crate::card::{EncryptionKey, Kind};
 use crate::code::Code;
+use crate::document::Document;
 use crate::error::{CeremonyError, invalid_input_error, require};
-use crate::organisation::{Organisation, days};
+use crate::recovery_wait::Wait;
 use crate::roster::{Roster, organisation_code};
 use crate::shared_keys::SharedKeys;
-use crate::signed::Document;
-
-/// How many days a machine waits before it consents, so that the old key can veto. It leaves three
-/// weeks of the lost authority's last [revocation list](crate::LIST_DAYS) for the other steps.
-pub const RECOVERY_DAYS: u64 = 7;
+use crate::succession::{Consent, Endorsement, Terms};
 
 /// The request of a new key to succeed an organisation's key. The new key signs it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -35,21 +35,16 @@ pub struct SuccessionRequest {
     pub(crate) terms: Terms,
 }
 
-/// A machine's own record of when its operator first consented to a request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Wait {
-    since: Timestamp,
-    terms: Terms,
-}
-
 /// A consent on its way to the successor.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ConsentFile {
-    pub(super) sealed_keys: String,
-    pub(super) terms: Terms,
-    pub(super) consent: Consent,
+    pub(crate) sealed_keys: String,
+    pub(crate) terms: Terms,
+    pub(crate) consent: Consent,
+    /// The other organisation's endorsement. It travels as an enclosure, which earlier releases skip.
+    #[serde(skip)]
+    pub(crate) endorsement: Option<Endorsement>,
 }
 
 impl SuccessionRequest {
@@ -68,29 +63,15 @@ impl SuccessionRequest {
         organisation_code(self.terms.to)
     }
 
-    /// Returns whether the request is to replace this roster's key.
+    /// Returns whether the request is to replace this roster's key, or a former key that a recovery can
+    /// still start from.
     pub fn replaces(&self, roster: &Roster) -> bool {
-        self.terms.from == roster.key
+        roster.signers()[roster.final_successions()..].contains(&self.terms.from)
     }
 
-    /// Signs the consent of `key`, with the shared keys `digests` for the successor `organisation`.
-    fn answer(
-        &self,
-        organisation: &Name,
-        (keys, digests): (&SharedKeys, &[Digest]),
-        handovers: Vec<Succession>,
-        key: &SigningKey,
-        rng: &mut impl CryptoRng,
-    ) -> Result<String, CeremonyError> {
-        let file = ConsentFile {
-            sealed_keys: keys.seal(digests, organisation, &self.encryption, rng)?,
-            terms: self.terms,
-            consent: Consent {
-                handovers,
-                ..self.terms.sign(key)
-            },
-        };
-        Document::Consent.sign(&file, key)
+    /// Describes how the old key objects to the request, if this roster shows that it does.
+    pub fn objection(&self, roster: &Roster) -> Option<String> {
+        roster.objection_to(&self.terms)
     }
 }
 
@@ -103,15 +84,9 @@ impl Wait {
         }
     }
 
-    /// Returns whether this record counts for `request`. A record from the future does not, because a
-    /// fast clock would otherwise block the recovery.
+    /// Returns whether this record counts for `request`. A record from the future does not.
     pub fn is_for(&self, request: &SuccessionRequest, now: Timestamp) -> bool {
-        self.terms == request.terms && self.since <= now
-    }
-
-    /// Returns the time from which the machine may consent.
-    pub fn ends(&self) -> Timestamp {
-        self.since.plus(days(RECOVERY_DAYS))
+        self.counts_for(&request.terms, now)
     }
 }
 
@@ -121,7 +96,13 @@ impl ConsentFile {
     /// # Errors
     /// Fails if the file is not a consent, or was changed.
     pub fn verify(text: &str) -> Result<Self, CeremonyError> {
-        Document::Consent.verify(text, |file: &Self| file.consent.signer)
+        let mut file: Self = Document::Consent.verify(text, |file: &Self| file.consent.signer)?;
+        file.endorsement = Document::Consent.enclosed(text)?;
+        Ok(file)
+    }
+
+    pub(crate) fn sign(&self, key: &SigningKey) -> Result<String, CeremonyError> {
+        Document::Consent.sign_with(self, self.endorsement.as_ref(), key)
     }
 }
 
@@ -129,8 +110,8 @@ impl Bundle {
     /// Checks that the member `name`, whose accepted bundle this is, could consent to a request.
     ///
     /// # Errors
-    /// Fails if the member is neither an approver nor an edge, if the request is for another key or
-    /// starts from a version that the member cannot confirm, or if the old key has vetoed it.
+    /// Fails if the member is neither an approver nor an edge, or if the request is for another key
+    /// or starts from a version that the member cannot confirm.
     pub fn check_request(
         &self,
         request: &SuccessionRequest,
@@ -147,14 +128,14 @@ impl Bundle {
             "the request is not for the present key of {}",
             self.own.organisation
         );
-        request.terms.check_veto(&self.own)?;
-        // A request that could claim any version would put itself beyond the old key's veto.
+        // A request that could claim any version would hide the old key's objection.
         let last = request.last_roster.as_deref().map(Roster::verify);
         let last = last.transpose()?;
         let version = request.terms.version;
         require!(
-            (last.iter().chain([&self.own]))
-                .any(|roster| request.replaces(roster) && roster.version == version),
+            request.terms.from != self.own.key
+                || version <= self.version()
+                || last.is_some_and(|last| last.key == self.own.key && last.version == version),
             "the request starts from version {version}, but {name} has version {}; give it the \
              bundle from which the request was made",
             self.version()
@@ -187,41 +168,13 @@ impl Bundle {
             .map(|sealed| SharedKeys::open(sealed, name, encryption))
             .transpose()?
             .unwrap_or_default();
-        let held = (&keys, &keys.digests()[..]);
-        request.answer(&self.own.organisation, held, Vec::new(), signing, rng)
-    }
-}
-
-impl Organisation {
-    /// Returns this organisation's consent to a new key for itself, or for the other organisation.
-    ///
-    /// # Security
-    /// Call this only after the request's code has been compared with the successor. The consent gives
-    /// the successor the pseudonym keys.
-    ///
-    /// # Errors
-    /// Fails if the request is for neither key, or starts from an outdated version.
-    pub fn consent(
-        &self,
-        request: &SuccessionRequest,
-        rng: &mut impl CryptoRng,
-    ) -> Result<String, CeremonyError> {
-        self.check_in_office()?;
-        let own = self.roster();
-        let replaced = (std::iter::once(own).chain(self.peer()))
-            .find(|roster| request.replaces(roster))
-            .ok_or_else(|| {
-                invalid_input_error("the request is not for the present key of either organisation")
-            })?;
-        request.terms.check_veto(replaced)?;
-        let keys = self.open_shared_keys()?.unwrap_or_default();
-        let mut digests = keys.digests();
-        let mut handovers = Vec::new();
-        if !request.replaces(own) {
-            digests.retain(|digest| own.record_key != Some(*digest));
-            handovers.extend(own.successions.iter().filter_map(Succession::handover));
-        }
-        let (name, key) = (&replaced.organisation, &self.keys().signing);
-        request.answer(name, (&keys, &digests), handovers, key, rng)
+        let organisation = &self.own.organisation;
+        let file = ConsentFile {
+            sealed_keys: keys.seal(&keys.digests(), organisation, &request.encryption, rng)?,
+            terms: request.terms,
+            consent: request.terms.sign(signing),
+            endorsement: None,
+        };
+        file.sign(signing)
     }
 }
