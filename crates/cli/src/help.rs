@@ -1,4 +1,5 @@
-//! The layout of `--help`: the top-level commands in groups by user, and examples for the commands that people use most.
+//! The layout of `--help`: long lists of commands in groups, and examples for the commands that
+//! people use most.
 
 use clap::{Command, CommandFactory};
 
@@ -37,6 +38,43 @@ pub(crate) const GROUPS: [(&str, &[&str]); 8] = [
             "vault", "approver", "edge", "desk", "mail", "console", "witness",
         ],
     ),
+];
+
+/// The commands of `bailiwick operator`, grouped by task.
+const OPERATOR_GROUPS: [(&str, &[&str]); 6] = [
+    (
+        "Set up",
+        &[
+            "bootstrap",
+            "init",
+            "jurisdiction",
+            "policy",
+            "enrol",
+            "revoke",
+            "signers",
+        ],
+    ),
+    (
+        "Add, remove and replace vaults",
+        &["members", "join", "update", "drain", "remove", "replace"],
+    ),
+    (
+        "Leaders and replicas",
+        &[
+            "step-down",
+            "transfer",
+            "raft",
+            "autopilot",
+            "placement",
+            "replicas",
+        ],
+    ),
+    ("Backups and recovery", &["snapshot", "recover"]),
+    (
+        "Attacks and thefts",
+        &["freeze", "unfreeze", "stolen", "endings"],
+    ),
+    ("Checks", &["diagnose", "drill", "debug"]),
 ];
 
 /// The examples shown in `--help`: each command's path, and typical arguments for it.
@@ -119,9 +157,10 @@ const EXAMPLES: &[(&str, &str)] = &[
 /// Builds the program's command line with its grouped help and its examples.
 pub(crate) fn command() -> Command {
     static VERSION: std::sync::LazyLock<String> = std::sync::LazyLock::new(version);
-    let command = Arguments::command().long_version(VERSION.as_str());
-    let template = template(&command);
-    with_examples(command.help_template(template), "")
+    let command = Arguments::command()
+        .long_version(VERSION.as_str())
+        .mut_subcommand("operator", |verb| with_groups(verb, &OPERATOR_GROUPS));
+    with_examples(with_groups(command, &GROUPS), "")
 }
 
 /// Builds the text of `--version`. It includes the age of the built-in phone numbering plans, which
@@ -139,14 +178,16 @@ fn version() -> String {
     )
 }
 
-/// Builds the template of the top-level help, because clap cannot group subcommands itself.
+/// Makes the help list the subcommands in groups, which clap cannot do itself.
 ///
 /// The groups stay below the one heading `Commands:`, and only commands are indented by two spaces, so that scripts
 /// which read the list of commands keep working.
-fn template(command: &Command) -> String {
+fn with_groups(command: Command, groups: &[(&str, &[&str])]) -> Command {
+    let names = command.get_subcommands().map(Command::get_name);
+    let width = names.map(str::len).max().unwrap_or_default();
     let header = command.get_styles().get_header();
     let literal = command.get_styles().get_literal();
-    let groups: Vec<String> = GROUPS
+    let groups: Vec<String> = groups
         .iter()
         .map(|(title, names)| {
             let rows: String = names
@@ -155,18 +196,19 @@ fn template(command: &Command) -> String {
                 .map(|verb| {
                     let name = verb.get_name();
                     let about = verb.get_about().cloned().unwrap_or_default();
-                    format!("  {literal}{name:<11}{literal:#}  {about}\n")
+                    format!("  {literal}{name:<width$}{literal:#}  {about}\n")
                 })
                 .collect();
             format!(" {title}\n{rows}")
         })
         .collect();
-    format!(
+    let template = format!(
         "{{about-with-newline}}\n{{usage-heading}} {{usage}}\n\n{header}Commands:{header:#}\n{}\n\
-         Run `bailiwick help COMMAND` to see a command's options.\n\n\
+         Add --help to a command to see its options.\n\n\
          {header}Options:{header:#}\n{{options}}{{after-help}}",
         groups.join("\n")
-    )
+    );
+    command.help_template(template)
 }
 
 /// Adds the examples to the subcommands of the command at `path`.
@@ -187,7 +229,15 @@ mod tests {
 
     #[test]
     fn help_lists_every_visible_command_once() {
-        let mut command = command();
+        let mut root = command();
+        check_list(&mut root.clone(), "dev");
+        check_list(
+            root.find_subcommand_mut("operator").expect("the command"),
+            "bootstrap",
+        );
+    }
+
+    fn check_list(command: &mut Command, first: &str) {
         let mut visible: Vec<String> = command
             .get_subcommands()
             .filter(|verb| !verb.is_hide_set())
@@ -200,10 +250,10 @@ mod tests {
             .take_while(|line| line.is_empty() || line.starts_with(' '))
             .filter_map(|line| line.strip_prefix("  ")?.split(' ').next())
             .collect();
-        assert_eq!(listed[..2], ["dev", "demo"]);
+        assert_eq!(listed[0], first);
         listed.sort_unstable();
         visible.sort_unstable();
-        assert_eq!(listed, visible, "every command needs a place in GROUPS");
+        assert_eq!(listed, visible, "every command needs a group");
     }
 
     #[test]

@@ -122,7 +122,7 @@ pub enum Verb {
     /// Make this host's or person's keys, and join an organisation.
     #[command(subcommand)]
     Node(NodeVerb),
-    /// Set up and change a cluster.
+    /// Set up and change a cluster, and restore its backups.
     #[command(subcommand)]
     Operator(OperatorVerb),
     /// Certify, show, verify and generate keys.

@@ -76,7 +76,7 @@ pub enum OperatorVerb {
         /// The jurisdiction.
         code: Jurisdiction,
     },
-    /// Save, verify and restore snapshots.
+    /// Verify and restore backups, and save snapshots.
     #[command(subcommand)]
     Snapshot(SnapshotVerb),
     /// Make a stopped survivor the only voter of groups that have lost their quorum, offline.
