@@ -400,9 +400,9 @@ groups:
 
   - name: bailiwick-certificates
     rules:
-      # With certificates of hours or days (SPIFFE), set both bounds to a half and a fifth of their life.
+      # With certificates of less than three months, as with SPIFFE, set both bounds to a half and a fifth of their life.
       - alert: BailiwickTlsCertificateExpires
-        expr: bailiwick:tls_certificate_days_left < 7
+        expr: bailiwick:tls_certificate_days_left < 30
         for: 1h
         labels: {severity: ticket}
         annotations:

@@ -1405,7 +1405,7 @@ tests:
     interval: 1m
     input_series:
       - series: 'bailiwick_tls_certificate_expiry_timestamp_seconds{instance="vault-1:7461",job="bailiwick-vault"}'
-        values: '439200x200'
+        values: '2512800x200'
     alert_rule_test:
       - alertname: BailiwickTlsCertificateExpires
         eval_time: 2h
@@ -1415,13 +1415,13 @@ tests:
               job: 'bailiwick-vault'
               severity: 'ticket'
             exp_annotations:
-              summary: 'the TLS certificate of vault-1:7461 expires in 5 days'
+              summary: 'the TLS certificate of vault-1:7461 expires in 29 days'
               runbook_url: docs/runbooks.md#alert-BailiwickTlsCertificateExpires
   - name: TlsCertificateExpires is quiet
     interval: 1m
     input_series:
       - series: 'bailiwick_tls_certificate_expiry_timestamp_seconds{instance="vault-1:7461",job="bailiwick-vault"}'
-        values: '8640000x200'
+        values: '2685600x200'
     alert_rule_test:
       - alertname: BailiwickTlsCertificateExpires
         eval_time: 2h

@@ -376,6 +376,7 @@ impl Health for Edge {
             .into_iter()
             .chain(awaited)
             .chain(without_numbers)
+            .chain(self.cluster.tls().expiring_backends())
             .chain(self.trust_comparison.faults())
             .chain(self.obstacles().iter().map(Obstacle::to_string))
             .collect()

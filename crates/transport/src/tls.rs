@@ -7,6 +7,7 @@
 //! everything and swaps it in at once. Servers fetch the current configuration for each new
 //! connection, and check their open connections against it.
 
+mod backends;
 mod lists;
 
 use std::collections::BTreeMap;
@@ -179,6 +180,7 @@ pub struct TlsIdentity {
     /// Locked while `current` is replaced, so that a reload cannot undo the adoption of a list.
     changing: Mutex<()>,
     generation: watch::Sender<u64>,
+    backends: Mutex<backends::ExpiringBackends>,
 }
 
 bailiwick_types::debug_as!(TlsIdentity as tls: "TlsIdentity({})", tls.identity());
@@ -218,6 +220,7 @@ impl TlsIdentity {
             trust_domain,
             kept_file,
             changing: Mutex::default(),
+            backends: Mutex::default(),
             current: ArcSwap::from_pointee(loaded),
             generation: watch::Sender::new(0),
         }))

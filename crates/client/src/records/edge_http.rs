@@ -260,11 +260,23 @@ impl EdgeClient {
     ) -> Result<(StatusCode, Bytes), EdgeFailure> {
         let body = serde_json::to_vec(body).map_err(|_| EdgeFailure::Malformed(0))?;
         let call = self.exchange(path, body.into());
-        timeout(self.deadline, call).await.unwrap_or_else(|_| {
+        let answer = timeout(self.deadline, call).await.unwrap_or_else(|_| {
             Err(EdgeFailure::Unknown(
                 "timed out waiting for the answer".to_owned(),
             ))
-        })
+        });
+        answer.map_err(|failure| self.blame_expiry(failure))
+    }
+
+    /// Names an expired certificate as the reason. In TLS 1.3 the edge refuses it only after the
+    /// caller's handshake has ended, so the caller sees no more than a closed connection.
+    fn blame_expiry(&self, mut failure: EdgeFailure) -> EdgeFailure {
+        if let EdgeFailure::Unreachable { reason, .. } | EdgeFailure::Unknown(reason) = &mut failure
+            && let Some(expiry) = self.tls.describe_expiry()
+        {
+            *reason = expiry;
+        }
+        failure
     }
 
     async fn exchange(&self, path: &str, body: Bytes) -> Result<(StatusCode, Bytes), EdgeFailure> {

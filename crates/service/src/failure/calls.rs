@@ -31,7 +31,7 @@ pub fn edge_failure(error: &EdgeFailure) -> Failure {
             FailureKind::Unreachable,
             what,
             chain(error),
-            "check `edge` in the profile, and that the edge is running",
+            "check `edge` in the profile, that the edge is running, and that your certificate is valid",
         ),
         EdgeFailure::Unknown(_) | EdgeFailure::Malformed(_) => Failure::new(
             FailureKind::Unknown,

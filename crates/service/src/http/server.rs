@@ -124,6 +124,7 @@ async fn serve_connection(
             return;
         }
     };
+    tls.note_caller(&peer, certificates);
     let peer_copy = peer.clone();
     let service = hyper::service::service_fn(move |mut request: hyper::Request<Incoming>| {
         request
