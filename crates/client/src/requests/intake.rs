@@ -19,6 +19,7 @@ use bailiwick_envelope::order::{
 use bailiwick_envelope::request::{DisclosureRequest, ScopeLine};
 use bailiwick_envelope::ticket::OrderTicket;
 use bailiwick_threshold::{hpke, seal_file};
+use bailiwick_transport::Operation;
 use bailiwick_types::{
     Category, CommandKey, Digest, Jurisdiction, Minute, RequestId, Role, ShardId, Slot,
     SubjectPseudonym, Timestamp,
@@ -458,7 +459,18 @@ pub fn read_request(
         unless: None,
         wait_ms: 0,
     };
-    cluster.ask_shard(shard, calls::READ_REQUEST, &message)
+    let reply = cluster.ask_shard(shard, calls::READ_REQUEST, &message);
+    Box::pin(async move { check_is_request(reply.await?, request) })
+}
+
+/// Refuses a view of another request. The id is the hash of the request, so a vault cannot change
+/// anything in it.
+fn check_is_request(view: RequestView, request: RequestId) -> Result<RequestView, CallFailure> {
+    if view.id == request && view.request.id() == request {
+        return Ok(view);
+    }
+    tracing::error!(%request, "alarm: a vault has returned another request");
+    Err(CallFailure::Malformed(Operation::ReadRequest))
 }
 
 /// Reads one request like [`read_request`], but returns `None` if the request does not exist.
@@ -502,7 +514,7 @@ pub fn watch_request(
         let (_, view) = cluster
             .ask_with_name(shard, calls::READ_REQUEST, &message, WAIT)
             .await?;
-        Ok(view)
+        check_is_request(view, request)
     })
 }
 

@@ -14,7 +14,8 @@ use crate::cluster::{CallFailure, Cluster};
 use crate::compat;
 use crate::intake::Intake;
 
-/// Reads the successors that a jurisdiction's vaults have scheduled.
+/// Reads the successors that a jurisdiction's vaults have scheduled. None starts before its earliest
+/// minute, which the rosters fix, because orders about earlier times do not cover that key.
 ///
 /// # Errors
 /// [`CallFailure`].
@@ -22,7 +23,14 @@ pub fn read_schedule(
     cluster: &Cluster,
     jurisdiction: Jurisdiction,
 ) -> BoxFuture<'_, Result<Vec<ScheduledKey>, CallFailure>> {
-    Box::pin(compat::read_pseudonym_keys(cluster, jurisdiction))
+    Box::pin(async move {
+        let schedule = compat::read_pseudonym_keys(cluster, jurisdiction).await?;
+        Ok(schedule.into_iter().map(without_early_start).collect())
+    })
+}
+
+fn without_early_start(entry: ScheduledKey) -> ScheduledKey {
+    ScheduledKey::new(entry.key, entry.starts.max(entry.key.not_before))
 }
 
 /// Checks that `key` includes every successor under which records may have been stored.
@@ -72,5 +80,23 @@ impl Intake {
             let found = self.accounts_with_records(jurisdiction, &all, case).await?;
             Ok(found.iter().map(|at| at / usize::from(keys)).collect())
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_envelope::pseudonym_keys::{KeySuccessor, key_at};
+    use bailiwick_types::Minute;
+
+    use super::*;
+
+    #[test]
+    fn a_vault_can_delay_a_key_but_cannot_start_it_early() {
+        let key = KeySuccessor::new(2, Minute(100), [7; 16]);
+        for (claimed, start) in [(0, 100), (130, 130)] {
+            let schedule = [without_early_start(ScheduledKey::new(key, Minute(claimed)))];
+            let keys = [start - 1, start].map(|minute| key_at(&schedule, Minute(minute)));
+            assert_eq!(keys, [1, 2]);
+        }
     }
 }

@@ -10,7 +10,7 @@ use bailiwick_api::evidence::Partials;
 use bailiwick_api::log::ReadLog;
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::calls::unknown_operation;
-use bailiwick_client::intake::{is_replaced, scope_line};
+use bailiwick_client::intake::{is_replaced, read_request, scope_line};
 use bailiwick_client::recipient::{
     DiscloseError, Disclosure, Recipient, ReleaseError, acknowledge_later,
 };
@@ -358,5 +358,25 @@ async fn a_delivery_is_acknowledged_later() {
             .expect("it is heard");
         let acknowledged = vault.asked(Operation::AcknowledgeDelivery);
         assert_eq!(acknowledged.len(), times, "{state}");
+    }
+}
+
+#[tokio::test]
+async fn a_vault_cannot_show_another_request_under_an_id() {
+    for is_changed in [false, true] {
+        let listener = TcpListener::bind("127.0.0.1:0").await.expect("binds");
+        let own = listener.local_addr().expect("bound").to_string();
+        let mut shown = view();
+        let id = shown.id;
+        if is_changed {
+            shown.request.reference = "another case".to_owned();
+        }
+        let vault = Vault::on(listener, move |operation, _| match operation {
+            Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
+            _ => answer(&shown),
+        });
+        let cluster = cluster(&[&vault], "recipient", SOON);
+        let read = read_request(&cluster, france(), id).await;
+        assert_eq!(read.is_err(), is_changed);
     }
 }
