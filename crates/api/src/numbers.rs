@@ -12,7 +12,7 @@ pub use bailiwick_envelope::ending::{
     UnconfirmedEndings,
 };
 pub use bailiwick_envelope::numbers::{
-    EndingOutcome, ExpiringNumbers, NumberEnd, NumberSpan, NumberTag,
+    EndingOutcome, ExpiringNumbers, NumberEnd, NumberSpan, NumberTag, StoredEnd,
 };
 pub use bailiwick_envelope::rank::{EventTime, Rank};
 
@@ -108,7 +108,8 @@ pub struct EndNumbers {
 
 /// The arguments of `Operation::ReadNumberSpans`, which asks during which time each account had a
 /// phone number. It takes up to 1,024 records that were released or found by a search. The reply
-/// has one optional [`NumberSpan`] for each record.
+/// has one optional [`NumberSpan`] for each record. `Procedure::ReadNumberEnds` takes the same
+/// arguments, and replies with a list of [`StoredEnd`] for each record.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ReadNumberSpans {
     /// The shard that has the records.

@@ -3,6 +3,7 @@
 //! approver.
 
 use bailiwick_envelope::certificate::KeyCertificate;
+use bailiwick_envelope::extensions::RequestExtensions;
 use bailiwick_envelope::partition::{HomeState, KeptScope, PartitionRoot};
 use bailiwick_envelope::proposal::PolicyStatement;
 use bailiwick_envelope::request::DisclosureRequest;
@@ -22,6 +23,23 @@ pub struct FreezePart {
     pub request: DisclosureRequest,
     /// The size of the partition's log as last recorded in the home group's log.
     pub known: u64,
+}
+
+/// The arguments that `Procedure::FreezeExtendedPart` takes in addition to [`FreezePart`].
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct PartRules {
+    /// The key periods to leave out, as in [`Mirror::Freeze`].
+    pub spent: Vec<KeyId>,
+    /// The request's extensions, which have its carry rules.
+    pub extensions: RequestExtensions,
+}
+
+impl PartRules {
+    /// Creates the arguments.
+    pub fn new(spent: Vec<KeyId>, extensions: RequestExtensions) -> Self {
+        Self { spent, extensions }
+    }
 }
 
 /// The records that one partition contributes to a request's selection.

@@ -25,12 +25,13 @@ use std::collections::VecDeque;
 
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
+use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_tlog::{
     Checkpoint, Hash, NoteSignature, SignError, SignedCheckpoint, cosign, empty_root, leaf_hash,
     node_hash,
 };
 use bailiwick_types::limits::STAMP_LEAD;
-use bailiwick_types::{Name, RequestId, Timestamp};
+use bailiwick_types::{Digest, Name, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::checks::CommitteesCheckpoint;
@@ -90,6 +91,9 @@ pub struct LogFollower {
     /// Persisted separately: see [`LogFollower::with_ended`].
     #[serde(skip)]
     ended: EndedRequests,
+    /// Persisted separately: see [`LogFollower::with_theft_notices`].
+    #[serde(skip)]
+    theft_notices: Vec<Digest>,
     /// Whether this member has followed the log that this one continues, and has yet to fold the
     /// continuation. It is not persisted, but derived from the old log's follower at each start.
     #[serde(skip)]
@@ -222,6 +226,7 @@ impl LogFollower {
             indexes: LoggedIndexes::default(),
             second_looks: SecondLooks::default(),
             ended: EndedRequests::default(),
+            theft_notices: Vec::new(),
             leaves_old_log: false,
         }
     }
@@ -318,6 +323,24 @@ impl LogFollower {
         self.ended = ended;
         self.forget_requests(self.time);
         self
+    }
+
+    /// Restores the logged notices of thefts after loading.
+    #[must_use]
+    pub fn with_theft_notices(mut self, notices: Vec<Digest>) -> Self {
+        self.theft_notices = notices;
+        self
+    }
+
+    /// Returns the notices of the thefts that the log has announced.
+    pub fn theft_notices(&self) -> &[Digest] {
+        &self.theft_notices
+    }
+
+    /// Returns whether the log has announced a theft that is not among those which a vault has `shown`.
+    pub fn has_hidden_theft(&self, shown: &[DeclaredTheft]) -> bool {
+        let is_shown = |notice: &Digest| shown.iter().any(|theft| theft.notice() == *notice);
+        !self.theft_notices.iter().all(is_shown)
     }
 
     /// Sets the member's identity key, by which the follower recognises the member's own erasure
@@ -507,6 +530,7 @@ impl LogFollower {
             _ => self.key_lifecycle.fold(leaf),
         }
         self.indexes.fold_leaf(index, leaf);
+        self.theft_notices.extend(content.theft_notice());
         Ok(())
     }
 

@@ -13,6 +13,7 @@ use crate::canonical_serde;
 use crate::encoding::{Canonical, DecodeError, Decoder, Encoder};
 
 pub use crate::committee::extended_roster::ExtendedRoster;
+pub use crate::requests::carry_rules::CarryRules;
 pub use crate::requests::properties::{RequestExtensions, RequestProperties};
 
 /// The maximum size of an encoded list, in bytes.
@@ -36,6 +37,10 @@ impl ExtensionTag {
     pub const NARROWED: Self = Self::new(3);
     /// See [`ExtendedRoster::key_successors`].
     pub const KEY_SUCCESSORS: Self = Self::new(4);
+    /// See [`CarryRules`].
+    pub const CARRY_RULES: Self = Self::new(5);
+    /// See [`RequestProperties::has_findings`]. The value is empty.
+    pub const FINDINGS: Self = Self::new(6);
 
     /// Returns the tag with this number.
     pub const fn new(number: u16) -> Self {

@@ -275,7 +275,11 @@ fn dispatch(machine: &mut Machine<'_>, key: CommandKey, job: Job) -> Result<Outc
         Job::InstallCertificate(certificate) => partitions::install(machine, *certificate),
         Job::CopyRosterUpdate(update) => rosters::copy(machine, *update),
         Job::ProveHome(proof) => partitions::proofs::accept(machine, proof),
-        Job::FreezePart { request, spent } => parts::freeze(machine, &request, &spent),
+        Job::FreezePart {
+            request,
+            spent,
+            extensions,
+        } => parts::freeze(machine, &request, &spent, extensions.as_ref()),
         Job::RecordRoots(roots) => partitions::record_roots(machine, roots),
         Job::KeepRecords(shard, scopes) => partitioned::keep(machine, shard, scopes),
         Job::AllowDeletion {

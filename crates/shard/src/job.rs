@@ -197,6 +197,7 @@ pub(crate) enum Job {
     FreezePart {
         request: Box<DisclosureRequest>,
         spent: Vec<KeyId>,
+        extensions: Option<RequestExtensions>,
     },
     RecordRoots(Vec<PartitionRoot>),
     KeepRecords(ShardId, Vec<KeptScope>),

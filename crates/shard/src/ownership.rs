@@ -55,7 +55,9 @@ pub fn owner_of_command(bytes: &[u8]) -> CommandOwner {
             Ok(block) => CommandOwner::Block(block.manifest.sid),
             Err(_) => CommandOwner::Malformed,
         },
-        CommandBody::FreezePart { request } | CommandBody::FreezeLivePart { request, .. } => {
+        CommandBody::FreezePart { request }
+        | CommandBody::FreezeLivePart { request, .. }
+        | CommandBody::FreezeExtendedPart { request, .. } => {
             CommandOwner::Jurisdiction(request.jurisdiction)
         }
         CommandBody::Enter(entry) => CommandOwner::Jurisdiction(entry.jurisdiction()),

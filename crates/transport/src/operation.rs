@@ -421,6 +421,10 @@ operations! {
     ReadPartDoubts = 0x0365, "read-part-doubts", VAULTS => Vault;
     /// Read the acceptances of endings whose hashes the audit log has.
     ReadEndingAcceptances = 0x0366, "read-ending-acceptances", &[Intake, ApproverWorkflow, ApproverLegalReview, Reviewer, Recipient, Operator, Auditor] => Vault;
+    /// Between vaults: fix one partition's part of the selection of a request that has carry rules.
+    FreezeExtendedPart = 0x0367, "freeze-extended-part", VAULTS => Vault;
+    /// Read when the ends of the phone numbers that a search has found were stored.
+    ReadNumberEnds = 0x0368, "read-number-ends", &[Recipient] => Vault;
     /// Fetch the headers of the sessions in which a released selection's records were stored. A vault
     /// of an earlier release does not know this operation, and the answer then states no times of
     /// storage.

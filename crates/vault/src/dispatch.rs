@@ -292,10 +292,12 @@ impl Vault {
             answer(calls::READ_PART_GAPS, |m| self.read_part_gaps(peer, m));
             answer(calls::READ_SEARCH_GAPS, |m| self.read_search_gaps(m));
             answer(calls::READ_NUMBER_SPANS, |m| self.read_number_spans(name, m));
+            answer(calls::READ_NUMBER_ENDS, |m| self.read_number_ends(name, m));
             answer(calls::FIND_RECORDS, |m| self.find_records(name, m));
             answer(calls::FIND_RECORD_PAGE, |m| self.find_record_page(name, m));
             answer(calls::READ_WHOLE_RECORDS, |m| self.read_whole_records(name, m));
-            answer(calls::FREEZE_PART, |m| self.freeze_part(peer, m));
+            answer(calls::FREEZE_PART, |m| self.freeze_part(peer, m, None));
+            answer(calls::FREEZE_EXTENDED_PART, |(m, rules)| self.freeze_part(peer, m, Some(rules)));
             answer(calls::READ_PART_INPUTS, |m| self.read_part_inputs(peer, m));
             answer_signed(calls::GROW, |m, p| self.grow(call, m, p));
             answer(calls::READ_LAYOUT, |m| self.read_layout(m));

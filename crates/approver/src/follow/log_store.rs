@@ -8,6 +8,7 @@
 //!                                  "bailiwick log 3\n" | the same, always with indexes and second looks | ended requests;
 //!                                  once there are any of those
 //!                                  "bailiwick log 4\n" | growths, one of the above; once partitions were added
+//!                                  "bailiwick log 5\n" | notices of thefts, one of the above; once the log has any
 //! <data>/<jurisdiction>/log.steps  step ..
 //! step = complement of the length u32 | length u32 | (signed note, opened leaves, agreed) | first 8 bytes of its SHA-256
 //! agreed = the tree that both committees had cosigned last
@@ -36,7 +37,7 @@ use bailiwick_envelope::leaf::OpenedLeaf;
 use bailiwick_envelope::sha256;
 use bailiwick_service::{clock, files};
 use bailiwick_tlog::SignedCheckpoint;
-use bailiwick_types::{Jurisdiction, codec};
+use bailiwick_types::{Digest, Jurisdiction, codec};
 
 use crate::keys::keystore::{Keystore, KeystoreError, replace_file};
 use crate::wrapping::{damaged_file_error, io_error_for, read};
@@ -56,6 +57,8 @@ const FORM: &[u8] = b"bailiwick log 2\n";
 const FORM_WITH_ENDED: &[u8] = b"bailiwick log 3\n";
 /// The prefix of the saved state of a jurisdiction that has grown, which earlier builds refuse.
 const FORM_WITH_GROWTHS: &[u8] = b"bailiwick log 4\n";
+/// The prefix of the saved state of a log that has announced a theft, which earlier builds refuse.
+const FORM_WITH_THEFTS: &[u8] = b"bailiwick log 5\n";
 /// The size that the file of appended checkpoints and leaves may reach before the follower's
 /// complete state is saved again. If that state is larger, its size is the limit instead.
 const STEPS_BYTES: u64 = 1 << 20;
@@ -252,6 +255,14 @@ type State = (
 );
 
 fn encode(follower: &LogFollower) -> Result<Vec<u8>, codec::CodecError> {
+    let state = encode_without_thefts(follower)?;
+    match follower.theft_notices() {
+        [] => Ok(state),
+        notices => Ok([FORM_WITH_THEFTS, &codec::encode_file(&(notices, state))?].concat()),
+    }
+}
+
+fn encode_without_thefts(follower: &LogFollower) -> Result<Vec<u8>, codec::CodecError> {
     let state = encode_without_growths(follower)?;
     match follower.partitions().growths() {
         [] => Ok(state),
@@ -289,6 +300,14 @@ fn encode_without_growths(follower: &LogFollower) -> Result<Vec<u8>, codec::Code
 /// Decodes a follower's saved state. Returns `None` if the bytes match no format that any build has
 /// written.
 fn decode(bytes: &[u8]) -> Option<LogFollower> {
+    let Some(bytes) = bytes.strip_prefix(FORM_WITH_THEFTS) else {
+        return decode_without_thefts(bytes);
+    };
+    let (notices, state): (Vec<Digest>, Vec<u8>) = codec::decode_file(bytes).ok()?;
+    Some(decode_without_thefts(&state)?.with_theft_notices(notices))
+}
+
+fn decode_without_thefts(bytes: &[u8]) -> Option<LogFollower> {
     let Some(bytes) = bytes.strip_prefix(FORM_WITH_GROWTHS) else {
         return decode_without_growths(bytes);
     };

@@ -15,6 +15,7 @@ use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::closing::{HeldInPeriod, PeriodClosed};
 use bailiwick_envelope::erasure::ErasureStep;
 use bailiwick_envelope::hold::{CapsuleStatement, HoldQuorum};
+use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_service::clock;
 use bailiwick_types::{Digest, KeyId, Timestamp};
 
@@ -92,8 +93,13 @@ impl JurisdictionFollower {
             let Some(pages) = self.held_evidence(link, kid, held).await? else {
                 continue;
             };
+            let thefts = match link.call(calls::READ_THEFTS, &self.shard).await {
+                // A vault of an earlier release knows no thefts, and lists no numbers because of one.
+                Err(LinkError::Refused(_) | LinkError::NotServed) => Vec::new(),
+                thefts => thefts?,
+            };
             let result = self
-                .make_and_store_capsules(&checkpoint, certificate, kid, *held, &pages)
+                .make_and_store_capsules(&checkpoint, certificate, kid, *held, &pages, &thefts)
                 .await;
             match result {
                 Ok(statement) => {
@@ -199,6 +205,7 @@ impl JurisdictionFollower {
         kid: KeyId,
         held: HeldInPeriod,
         pages: &[EvidencePage],
+        thefts: &[DeclaredTheft],
     ) -> Result<CapsuleStatement, CapsulesError> {
         let shard = self.shard;
         let now = clock::now();
@@ -215,7 +222,14 @@ impl JurisdictionFollower {
         let decided = (held.hold, Digest::default());
         let logged = LoggedHold::verify(checkpoint, lifecycle, trust, quorum, decided, now)?;
         let certificates = std::slice::from_ref(certificate);
-        let records = HeldRecords::verify(&logged, trust, certificates, (kid, &held), pages)?;
+        let records = HeldRecords::verify_after_thefts(
+            &logged,
+            trust,
+            certificates,
+            (kid, &held),
+            pages,
+            thefts,
+        )?;
         let approver = self.approver.clone();
         let trust = self.trust.clone();
         tokio::task::spawn_blocking(move || {

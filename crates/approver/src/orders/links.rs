@@ -1,8 +1,8 @@
 //! Fetches what an approver needs to tell its reviewers when the records were stored that link an
 //! order's numbers and addresses to accounts. The checks are in `bailiwick-disclosure`.
 //!
-//! A vault that gives no proof, or a wrong one, can only cause a finding. It can hide a backend's
-//! theft, which only the vaults know of.
+//! A vault that gives no proof, or a wrong one, can only cause a finding. So can one that hides a
+//! theft, because the approver's own copy of the log has its notice.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -69,6 +69,7 @@ impl OrderEvaluator<'_> {
                 reply => declared.extend(reply.context("cannot read the declared thefts")?),
             }
         }
+        let has_hidden_theft = self.follower.has_hidden_theft(&declared);
         let covered = self.covered_records(&found, order.issued_at).await;
         let is_covered = |record: &FoundRecord| covered.contains(&record);
         let checks = check_links(&order, &found, self.trust, &declared, is_covered);
@@ -81,7 +82,7 @@ impl OrderEvaluator<'_> {
                 stored_at: check.map(|check| check.stored_at.into()),
                 is_after_order: check.is_some_and(|check| check.is_after_order),
                 is_uncovered: check.is_none_or(|check| check.is_uncovered),
-                is_suspect: check.is_some_and(|check| check.is_suspect),
+                is_suspect: has_hidden_theft || check.is_some_and(|check| check.is_suspect),
                 is_other_time: check.is_some_and(|check| check.is_other_time),
                 chosen_among: fit.map_or(0, |fit| fit.chosen_among),
                 successive_holders: fit.map_or(0, |fit| fit.successive_holders),

@@ -6,9 +6,9 @@ use bailiwick_api::evidence::{Evidence, PAGE_RECORDS, ReadEvidence};
 use bailiwick_api::partition::{PartPage, ReadPart};
 use bailiwick_client::calls;
 use bailiwick_disclosure::checks::{
-    CheckpointRefusal, CommitteesCheckpoint, CosignedCheckpoint, LabelVerifier, LoggedRequest,
-    NotFrozen, OwnReviewerApproved, PolicyPassed, QuorumCertificate, TouchedPartitions,
-    VerifiedLabels, VerifiedSelection,
+    CheckpointRefusal, CommitteesCheckpoint, CosignedCheckpoint, DoubtfulRecords, LabelRefusal,
+    LabelVerifier, LoggedRequest, NotFrozen, OwnReviewerApproved, PolicyPassed, QuorumCertificate,
+    TouchedPartitions, VerifiedLabels, VerifiedSelection,
 };
 use bailiwick_disclosure::{
     Checks, ForkEvidence, LogSizes, ReleaseEvent, ReleaseRefusal, VouchedCheckpoint,
@@ -16,8 +16,9 @@ use bailiwick_disclosure::{
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::approval::RosterReference;
 use bailiwick_envelope::certificate::VerifiedCertificate;
-use bailiwick_envelope::extensions::RequestProperties;
+use bailiwick_envelope::extensions::{RequestExtensions, RequestProperties};
 use bailiwick_envelope::request::DisclosureRequest;
+use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_service::clock;
 use bailiwick_tlog::SignedCheckpoint;
 use bailiwick_types::RequestId;
@@ -158,7 +159,8 @@ impl JurisdictionFollower {
         if inputs.order.request.id() != request {
             return Err(LinkError::Malformed.into());
         }
-        self.ensure_extensions_are_known(link, &inputs.order.request)
+        let extensions = self
+            .read_known_extensions(link, &inputs.order.request)
             .await?;
         let is_loaded =
             |roster: &RosterReference| self.certificates.contains_key(&roster.certificate);
@@ -215,10 +217,27 @@ impl JurisdictionFollower {
         due.note_room();
         let touched =
             TouchedPartitions::verify(&checkpoint, follower, &logged).map_err(refusal_error)?;
+        let mut doubtful =
+            DoubtfulRecords::verify(&subjects, logged.request(), extensions.as_ref())
+                .map_err(refusal_error)?;
         self.ensure_thefts_are_declared(link, &touched).await?;
-        let labels = self
-            .fetch_verified_labels(link, &logged, &quorum, &touched, &inputs.evidence)
-            .await?;
+        let first = &inputs.evidence;
+        let mut labels = self
+            .fetch_verified_labels(link, &logged, &quorum, &touched, first, doubtful.clone())
+            .await;
+        // Thefts are rare, so they are read only for a selection that needs them.
+        if let Err(StepError::Refused(ReleaseRefusal::Labels(LabelRefusal::OutOfScope {
+            ..
+        }))) = labels
+        {
+            for partition in touched.partitions() {
+                doubtful.add_thefts(self.read_thefts(link, partition).await?);
+            }
+            labels = self
+                .fetch_verified_labels(link, &logged, &quorum, &touched, first, doubtful)
+                .await;
+        }
+        let labels = labels?;
         let confirmed = self
             .confirm_selection(link, &inputs.voter_answers, &logged, &labels, due)
             .await?;
@@ -298,15 +317,15 @@ impl JurisdictionFollower {
         }
     }
 
-    /// Postpones a release while the leader withholds the request's extensions, or while this
-    /// release of the approver does not know a critical one.
-    async fn ensure_extensions_are_known(
+    /// Reads a request's extensions. The release is postponed while the leader withholds them, or
+    /// while this release of the approver does not know a critical one.
+    async fn read_known_extensions(
         &mut self,
         link: &Link,
         request: &DisclosureRequest,
-    ) -> Result<(), StepError> {
+    ) -> Result<Option<RequestExtensions>, StepError> {
         if !request.has_extensions() {
-            return Ok(());
+            return Ok(None);
         }
         let (shard, id) = (self.shard, request.id());
         let shown = link.call(calls::READ_EXTENSIONS, &(shard, id)).await?;
@@ -314,37 +333,58 @@ impl JurisdictionFollower {
             tracing::warn!(%shard, request = %id, %error, "a release waits");
             return Err(StepError::Behind);
         }
-        Ok(())
+        Ok(shown)
     }
 
-    /// Postpones a release until each of its partitions has declared the thefts of edges that the trust
-    /// file lists.
+    /// Postpones a release until the leader shows the thefts that the log has announced, and each of the
+    /// request's partitions has declared the thefts of edges that the trust file lists.
     async fn ensure_thefts_are_declared(
         &mut self,
         link: &Link,
         touched: &TouchedPartitions,
     ) -> Result<(), StepError> {
+        if !self.log.follower().theft_notices().is_empty() {
+            let shown = self.read_thefts(link, 0).await?;
+            if self.log.follower().has_hidden_theft(&shown) {
+                tracing::error!(shard = %self.shard, "alarm: the leader does not show a theft that is in the log, so releases wait");
+                return Err(StepError::Behind);
+            }
+        }
         if self.trust.undeclared_theft(&[]).is_none() {
             return Ok(());
         }
-        let approver = self.approver.clone();
         for partition in touched.partitions() {
-            let shard = self.partition_shard(partition);
-            let call = calls::READ_THEFTS;
-            let declared = match partition {
-                0 => link.call(call, &shard).await,
-                _ => self.partitions.read(&approver, shard, call, &shard).await,
-            }
-            .map_err(|error| {
-                tracing::warn!(%shard, %error, "cannot read the declared thefts yet");
-                StepError::Behind
-            })?;
+            let declared = self.read_thefts(link, partition).await?;
             if let Some(theft) = self.trust.undeclared_theft(&declared) {
+                let shard = self.partition_shard(partition);
                 tracing::debug!(%shard, %theft, "a release waits until two operators have declared this theft");
                 return Err(StepError::Behind);
             }
         }
         Ok(())
+    }
+
+    /// Asks a partition's leader for the declared thefts. A vault of an earlier release has none.
+    async fn read_thefts(
+        &mut self,
+        link: &Link,
+        partition: u16,
+    ) -> Result<Vec<DeclaredTheft>, StepError> {
+        let approver = self.approver.clone();
+        let shard = self.partition_shard(partition);
+        let call = calls::READ_THEFTS;
+        let reply = match partition {
+            0 => link.call(call, &shard).await,
+            _ => self.partitions.read(&approver, shard, call, &shard).await,
+        };
+        match reply {
+            Ok(thefts) => Ok(thefts),
+            Err(LinkError::Refused(refusal)) if call.is_too_old(&refusal) => Ok(Vec::new()),
+            Err(error) => {
+                tracing::warn!(%shard, %error, "cannot read the declared thefts yet");
+                Err(StepError::Behind)
+            }
+        }
     }
 
     /// Fetches and verifies every label of the selection, page by page in each partition.
@@ -355,13 +395,15 @@ impl JurisdictionFollower {
         quorum: &QuorumCertificate,
         touched: &TouchedPartitions,
         first: &Evidence,
+        doubtful: DoubtfulRecords,
     ) -> Result<VerifiedLabels, StepError> {
         let trust = self.trust.clone();
         let now = clock::now();
         let dated = (now, self.log.follower().key_lifecycle().kept_periods(now));
         let mut verifier = LabelVerifier::new(request, quorum, touched, &trust, dated)
             .map_err(refusal_error)?
-            .for_seat(self.seat);
+            .for_seat(self.seat)
+            .with_doubtful(doubtful);
         for partition in touched.partitions() {
             while !verifier.is_complete(partition) {
                 let from = verifier.next_index(partition);

@@ -212,11 +212,14 @@ calls! {
     READ_SEARCH_GAPS = ReadSearchGaps: Call<order::ReadOrder, Vec<SearchGap>>;
     READ_NUMBER_SPANS = ReadNumberSpans:
         Call<numbers::ReadNumberSpans, Vec<Option<numbers::NumberSpan>>>;
+    READ_NUMBER_ENDS = ReadNumberEnds: Call<numbers::ReadNumberSpans, Vec<Vec<numbers::StoredEnd>>>;
     ACKNOWLEDGE_DELIVERY = AcknowledgeDelivery: Call<request::AcknowledgeDelivery, Accepted>;
     LOG_ANSWER = LogAnswer: Call<request::LogAnswer, Accepted>;
 
     // Partitions
     FREEZE_PART = FreezePart: Call<partition::FreezePart, partition::FrozenPart>;
+    FREEZE_EXTENDED_PART = FreezeExtendedPart:
+        Call<(partition::FreezePart, partition::PartRules), partition::FrozenPart>;
     READ_PART_INPUTS = ReadPartInputs: Call<partition::ReadPartInputs, partition::PartInputs>;
     MIRROR_HOME = MirrorHome: Call<partition::MirrorHome, partition::Mirrored>;
     CHECK_RELEASE = CheckRelease: Call<partition::CheckRelease, Accepted>;

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use bailiwick_api::evidence::{Ciphertexts, ReadCiphertext, ReadEvidence};
-use bailiwick_api::numbers::{DoubtfulEnding, NumberSpan, ReadNumberSpans};
+use bailiwick_api::numbers::{DoubtfulEnding, NumberSpan, ReadNumberSpans, StoredEnd};
 use bailiwick_api::order::ReadOrder;
 use bailiwick_api::request::ReadRequest;
 use bailiwick_api::search::{FindRecordPage, FoundRecords};
@@ -95,6 +95,15 @@ pub(crate) async fn read_number_spans(
             .send(message.shard, calls::READ_NUMBER_SPANS, message)
             .await,
     )
+}
+
+/// Reads when the ends of phone numbers were stored. A vault of an earlier release does not say.
+pub(crate) async fn read_number_ends(
+    cluster: &Cluster,
+    message: &ReadNumberSpans,
+) -> Result<Vec<Vec<StoredEnd>>, CallFailure> {
+    let call = calls::READ_NUMBER_ENDS;
+    empty_if_too_old(cluster.send(message.shard, call, message).await)
 }
 
 /// Reads a request's doubtful endings. None are known until all vaults support them.

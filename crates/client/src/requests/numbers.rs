@@ -9,42 +9,51 @@ use std::collections::BTreeMap;
 use bailiwick_api::numbers::ReadNumberSpans;
 use bailiwick_api::order::ReadOrder;
 use bailiwick_envelope::label::Label;
-use bailiwick_envelope::request::DisclosureRequest;
+use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_types::{
     Category, Jurisdiction, Minute, RecordId, RequestId, ShardId, SubjectPseudonym,
 };
 use futures::future::BoxFuture;
 
 use crate::cluster::{CallFailure, Cluster};
-use crate::compat::{read_doubtful_endings, read_number_spans};
+use crate::compat::{read_doubtful_endings, read_number_ends, read_number_spans};
 use crate::partitions::layout;
 use crate::recipient::Recipient;
 
 pub use bailiwick_envelope::ending::{Doubt, DoubtfulEnding};
-pub use bailiwick_envelope::numbers::{NumberEnd, NumberSpan};
+pub use bailiwick_envelope::numbers::{NumberEnd, NumberSpan, StoredEnd};
 
 /// The maximum number of records in one call.
 const PAGE: usize = 1024;
 
 /// For each phone record, the time span during which the account had the number.
 #[derive(Clone, Debug, Default)]
-pub struct NumberSpans(BTreeMap<(SubjectPseudonym, Minute, RecordId), NumberSpan>);
+pub struct NumberSpans(BTreeMap<RecordKey, (NumberSpan, Vec<StoredEnd>)>);
+
+type RecordKey = (SubjectPseudonym, Minute, RecordId);
+
+fn record_key(label: &Label) -> RecordKey {
+    (label.subject, label.minute, label.record)
+}
 
 impl NumberSpans {
     /// Returns the time span during which the account had the phone number in this record. Returns
     /// `None` for an IP address record, and if the vaults run an earlier version.
     pub fn of(&self, label: &Label) -> Option<NumberSpan> {
-        self.0
-            .get(&(label.subject, label.minute, label.record))
-            .copied()
+        self.0.get(&record_key(label)).map(|(span, _)| *span)
+    }
+
+    /// Returns the reports that made the end of a found record's number earlier, in the order of their
+    /// arrival. There are none except for a search, and none if the vaults run an earlier version.
+    pub fn ends_of(&self, label: &Label) -> &[StoredEnd] {
+        self.0.get(&record_key(label)).map_or(&[], |(_, ends)| ends)
     }
 
     /// Records the time span during which the account had this record's phone number. The span is
     /// ignored if the number was confirmed outside it.
     pub fn insert(&mut self, label: &Label, span: NumberSpan) {
         if span.from <= label.minute && span.end.minute().is_none_or(|end| label.minute <= end) {
-            self.0
-                .insert((label.subject, label.minute, label.record), span);
+            self.0.insert(record_key(label), (span, Vec::new()));
         }
     }
 }
@@ -89,12 +98,8 @@ impl Recipient {
             }
             for (partition, labels) in by_partition {
                 for page in labels.chunks(PAGE) {
-                    let found = self.read_spans(request, partition, page).await?;
-                    for (label, span) in page.iter().zip(found) {
-                        if let Some(span) = span {
-                            spans.insert(label, span);
-                        }
-                    }
+                    self.read_spans(request, partition, page, &mut spans)
+                        .await?;
                 }
             }
             Ok(spans)
@@ -106,7 +111,8 @@ impl Recipient {
         request: &DisclosureRequest,
         partition: u16,
         labels: &[&Label],
-    ) -> Result<Vec<Option<NumberSpan>>, CallFailure> {
+        spans: &mut NumberSpans,
+    ) -> Result<(), CallFailure> {
         let shard = ShardId {
             jurisdiction: request.jurisdiction,
             partition,
@@ -119,6 +125,23 @@ impl Recipient {
                 .map(|label| (label.position(partition), label.record))
                 .collect(),
         };
-        read_number_spans(&self.cluster, &message).await
+        for (label, span) in labels
+            .iter()
+            .zip(read_number_spans(&self.cluster, &message).await?)
+        {
+            if let Some(span) = span {
+                spans.insert(label, span);
+            }
+        }
+        if request.purpose == Purpose::Search {
+            let ends = read_number_ends(&self.cluster, &message).await?;
+            for (label, ends) in labels.iter().zip(ends) {
+                spans
+                    .0
+                    .entry(record_key(label))
+                    .and_modify(|known| known.1 = ends);
+            }
+        }
+        Ok(())
     }
 }

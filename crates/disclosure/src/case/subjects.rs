@@ -49,6 +49,8 @@ pub struct SubjectsConfirmed {
     people: u32,
     /// The subject and minute of each verified login by which a subject was found.
     logins: BTreeSet<(SubjectPseudonym, Minute)>,
+    /// When the last of the records by which subjects were found was stored.
+    linked_at: Option<Timestamp>,
 }
 
 /// The reason that an approver cannot match a request's subjects to the accounts in its order. No
@@ -124,6 +126,15 @@ pub enum SubjectRefusal {
     /// The scope does not ask for the same records under each pseudonym key.
     #[error("the request does not ask for the same records under each pseudonym key")]
     Aliases,
+    /// The request's carry rules have another date than the order.
+    #[error("the request's extensions have another date than the order")]
+    OrderDate,
+    /// A record or an end was stored after the order, and the request does not say that it has findings.
+    #[error(
+        "the request rests on a record that was stored after the order, but does not make reviewers \
+         answer for that: enter the order again with a current desk or command"
+    )]
+    FindingsNotStated,
 }
 
 impl SubjectRefusal {
@@ -135,6 +146,7 @@ impl SubjectRefusal {
             | Self::Digest { .. }
             | Self::Reference
             | Self::Aliases
+            | Self::OrderDate
             | Self::SearchedAccount
             | Self::Kind { .. } => RefusalCode::Authenticity,
             Self::Jurisdiction | Self::Malformed(_) => RefusalCode::ManifestErrors,
@@ -143,6 +155,7 @@ impl SubjectRefusal {
             | Self::Sealed(_)
             | Self::Version { .. }
             | Self::Keys { .. }
+            | Self::FindingsNotStated
             | Self::NotFound => RefusalCode::InsufficientInformation,
             Self::Found(refusal) => refusal.code(),
         }
@@ -260,6 +273,7 @@ impl<'a> OpenedOrder<'a> {
             document: self.document,
             people: 0,
             logins: BTreeSet::new(),
+            linked_at: None,
         })
     }
 
@@ -364,6 +378,11 @@ impl SubjectsConfirmed {
         let search_results = keys.by_first_pseudonyms(search_results);
         Ok(Self {
             people: most_people(&opened, &search_results)?,
+            linked_at: search_results
+                .records
+                .iter()
+                .map(|(_, record)| record.manifest.edge_time)
+                .max(),
             logins: search_results
                 .records
                 .iter()
@@ -416,6 +435,22 @@ impl SubjectsConfirmed {
         line.categories == [Category::Ip]
             && is_proven(line.from)
             && is_proven(Minute(line.to.0.saturating_sub(1)))
+    }
+
+    /// Returns the order's date, if there is an order.
+    pub(crate) fn issued_at(&self) -> Option<Timestamp> {
+        let text = std::str::from_utf8(&self.document.case.as_ref()?.order).ok()?;
+        Some(Order::parse(text).ok()?.issued_at)
+    }
+
+    /// Returns whether a subject was found by a record that was stored when the provider could have
+    /// seen the order.
+    pub(crate) fn has_late_link(&self) -> bool {
+        let (Some(case), Some(linked_at)) = (&self.document.case, self.linked_at) else {
+            return false;
+        };
+        self.issued_at()
+            .is_some_and(|date| linked_at.seconds() > case.ticket.known_from(date).seconds())
     }
 
     /// Returns the largest number of people found for any one number or address of the order, or 0

@@ -26,6 +26,7 @@ use bailiwick_types::{
     Timestamp,
 };
 
+use crate::checks::doubtful::DoubtfulRecords;
 use crate::checks::partitions::TouchedPartitions;
 use crate::checks::quorum::QuorumCertificate;
 use crate::checks::request::LoggedRequest;
@@ -206,7 +207,8 @@ pub enum LabelRefusal {
         block: u16,
     },
     /// A label lies outside the request's scope, or names a different edge than its session. Phone
-    /// numbers confirmed before a window are in scope only if they are all from the same minute.
+    /// numbers confirmed before a window are in scope only if they are all from the same minute,
+    /// apart from later ones that are doubtful.
     #[error("the label of record {index} lies outside the request")]
     OutOfScope {
         /// The record's index in the selection.
@@ -284,6 +286,7 @@ pub struct LabelVerifier<'a> {
     /// For a search, the cached entries of the most recent session.
     searched: Option<(SessionId, Vec<SearchEntry>)>,
     carried: CarriedNumbers,
+    doubtful: DoubtfulRecords,
     records: Vec<VerifiedRecord>,
 }
 
@@ -321,6 +324,7 @@ impl<'a> LabelVerifier<'a> {
             proofs: InclusionVerifier::default(),
             searched: None,
             carried: CarriedNumbers::default(),
+            doubtful: DoubtfulRecords::default(),
             records: Vec::new(),
         })
     }
@@ -330,6 +334,13 @@ impl<'a> LabelVerifier<'a> {
     #[must_use]
     pub fn for_seat(mut self, seat: Seat) -> Self {
         self.seat = Some(seat);
+        self
+    }
+
+    /// Also accepts a carried number that only these records have replaced.
+    #[must_use]
+    pub fn with_doubtful(mut self, doubtful: DoubtfulRecords) -> Self {
+        self.doubtful = doubtful;
         self
     }
 
@@ -649,8 +660,13 @@ impl<'a> LabelVerifier<'a> {
             .get(&(sid, block))
             .ok_or(LabelRefusal::NoBlock { sid, block })?;
         let request = self.request.request();
+        let is_doubtful = self
+            .doubtful
+            .includes(&label.subject, session.header.body(), manifest);
         let inside = label.jurisdiction == request.jurisdiction
-            && self.carried.admits(&request.scope, label);
+            && self
+                .carried
+                .admits_with_doubt(&request.scope, label, is_doubtful);
         if !inside || label.edge != session.header.body().edge {
             return Err(LabelRefusal::OutOfScope { index });
         }

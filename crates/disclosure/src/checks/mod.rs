@@ -5,6 +5,7 @@
 mod checkpoint;
 mod closing;
 mod confirmed;
+mod doubtful;
 mod freeze;
 mod in_office;
 mod indexed;
@@ -25,6 +26,7 @@ pub use checkpoint::{
 };
 pub use closing::{ClosingAnswer, ClosingRefusal, ConfirmedClosing};
 pub use confirmed::{ConfirmationRefusal, ConfirmedSelection, VoterAnswer};
+pub use doubtful::DoubtfulRecords;
 pub use freeze::{FrozenRefusal, NotFrozen};
 pub use in_office::approvers_in_office;
 pub use indexed::{IndexRefusal, IndexVerifier, IndexedSelection};

@@ -25,6 +25,7 @@ use bailiwick_envelope::keys::SignatureError;
 use bailiwick_envelope::label::Label;
 use bailiwick_envelope::numbers::CarriedNumbers;
 use bailiwick_envelope::selection::RecordPosition;
+use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_envelope::{IdentityKey, Signature};
 use bailiwick_threshold::{CapsuleError, HoldKey, seal_capsules};
 use bailiwick_tlog::{Hash, MerkleTree, VerifyError};
@@ -206,6 +207,7 @@ struct HeldRecordsVerifier<'a> {
     sessions: BTreeMap<SessionId, HeldSession>,
     blocks: BTreeMap<(SessionId, u16), BatchManifest>,
     carried: CarriedNumbers,
+    thefts: &'a [DeclaredTheft],
     inputs: Vec<Hash>,
     last: Option<RecordPosition>,
 }
@@ -222,8 +224,24 @@ impl HeldRecords {
         logged: &LoggedHold,
         trust: &JurisdictionTrust,
         certificates: &[VerifiedCertificate],
+        held: (KeyId, &HeldInPeriod),
+        pages: &[EvidencePage],
+    ) -> Result<Self, HeldRefusal> {
+        Self::verify_after_thefts(logged, trust, certificates, held, pages, &[])
+    }
+
+    /// Works like [`Self::verify`], and also accepts a number that only records from one of `thefts`
+    /// have replaced.
+    ///
+    /// # Errors
+    /// [`HeldRefusal`] names the first check that fails.
+    pub fn verify_after_thefts(
+        logged: &LoggedHold,
+        trust: &JurisdictionTrust,
+        certificates: &[VerifiedCertificate],
         (kid, summary): (KeyId, &HeldInPeriod),
         pages: &[EvidencePage],
+        thefts: &[DeclaredTheft],
     ) -> Result<Self, HeldRefusal> {
         let mut verifier = HeldRecordsVerifier {
             hold: logged.hold(),
@@ -233,6 +251,7 @@ impl HeldRecords {
             sessions: BTreeMap::new(),
             blocks: BTreeMap::new(),
             carried: CarriedNumbers::default(),
+            thefts,
             inputs: Vec::new(),
             last: None,
         };
@@ -359,7 +378,11 @@ impl HeldRecordsVerifier<'_> {
         let manifest = self.blocks.get(&(label.sid, label.block)).ok_or(missing)?;
         let body = session.header.body();
         let order = self.hold.order();
-        let is_held = order.may_keep(label) && self.carried.admits(&order.scope, label);
+        let is_suspect = self.thefts.iter().any(|theft| theft.may_mark_session(body));
+        let is_held = order.may_keep(label)
+            && self
+                .carried
+                .admits_with_doubt(&order.scope, label, is_suspect);
         if !is_held || label.edge != body.edge {
             return Err(HeldRefusal::OutOfHold(index));
         }

@@ -14,12 +14,17 @@ pub enum LoggedEvent<'a> {
     Theft(&'a TheftDeclaration),
     /// An operator accepted endings that were over the daily budget.
     EndingsAccepted(&'a EndingAcceptance),
+    /// A theft that two operators have declared is in effect.
+    TheftNotice,
 }
 
 impl<'a> LoggedEvent<'a> {
     /// Reads a leaf. A vault has supplied `declarations`, but one counts only if the leaf has its
     /// hash.
     pub fn of(content: &'a LeafContent, declarations: &'a [TheftDeclaration]) -> Self {
+        if content.theft_notice().is_some() {
+            return Self::TheftNotice;
+        }
         declarations
             .iter()
             .find(|declaration| declaration.leaf() == *content)
@@ -42,8 +47,8 @@ impl<'a> LoggedEvent<'a> {
     pub fn kind(self) -> &'static str {
         match self {
             Self::Plain(content) => content.kind().as_str(),
-            Self::Theft(_) => "theft",
             Self::EndingsAccepted(_) => "endings-accepted",
+            Self::Theft(_) | Self::TheftNotice => "theft",
         }
     }
 }

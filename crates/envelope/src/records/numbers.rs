@@ -47,22 +47,33 @@ impl ScopeLine {
 }
 
 /// Checks, label by label, that the phone numbers which a selection carries into a window from
-/// before it are all from one minute.
+/// before it are all from one minute. Doubtful records, which end no number, may follow that minute.
 ///
 /// The labels alone cannot show that this is the last such minute before the window. For that, an
 /// approver compares [`CarriedNumbers::lines`] with other vaults' lists and with the logged
 /// indexes.
 #[derive(Clone, Debug, Default)]
 pub struct CarriedNumbers {
-    /// For each subject and start of a window, the minute in which the number then in force was
-    /// confirmed.
-    in_force: BTreeMap<(SubjectPseudonym, Minute), Minute>,
+    /// For each subject and start of a window, the minute of the earliest carried record, and that
+    /// of the latest one that is not doubtful.
+    in_force: BTreeMap<(SubjectPseudonym, Minute), (Minute, Option<Minute>)>,
 }
 
 impl CarriedNumbers {
     /// Returns whether a selection may contain this record, given the records that were checked
     /// before it.
     pub fn admits(&mut self, scope: &[ScopeLine], label: &Label) -> bool {
+        self.admits_with_doubt(scope, label, false)
+    }
+
+    /// Works like [`Self::admits`]. `is_doubtful` says that the record may be forged, or was stored
+    /// too late to end a number.
+    pub fn admits_with_doubt(
+        &mut self,
+        scope: &[ScopeLine],
+        label: &Label,
+        is_doubtful: bool,
+    ) -> bool {
         let is_inside = scope
             .iter()
             .any(|line| line.covers(&label.subject, label.category, label.minute));
@@ -79,8 +90,13 @@ impl CarriedNumbers {
             // A number that was confirmed in the window's first minute does not exclude a carried
             // one, which may have been in force for the first seconds.
             Some(from) if !is_inside => {
-                let in_force = self.in_force.entry((label.subject, from));
-                *in_force.or_insert(label.minute) == label.minute
+                let (earliest, last_sound) = self
+                    .in_force
+                    .entry((label.subject, from))
+                    .or_insert((label.minute, None));
+                *earliest = label.minute.min(*earliest);
+                *last_sound = (!is_doubtful).then_some(label.minute).max(*last_sound);
+                *last_sound <= Some(*earliest)
             }
             _ => is_inside,
         }
@@ -92,7 +108,7 @@ impl CarriedNumbers {
     pub fn lines(&self) -> Vec<ScopeLine> {
         self.in_force
             .iter()
-            .map(|((subject, window), confirmed)| ScopeLine {
+            .map(|((subject, window), (confirmed, _))| ScopeLine {
                 subject: *subject,
                 categories: vec![Category::Phone],
                 from: *confirmed,
@@ -166,6 +182,24 @@ impl NumberEnd {
             Self::Open => None,
             Self::At(minute) | Self::NotBefore(minute) => Some(minute),
         }
+    }
+}
+
+/// An end of a phone number, with the time at which the vaults learnt of it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct StoredEnd {
+    /// The end, rounded up to a minute.
+    pub minute: Minute,
+    /// The log time at which the ending arrived, or the edge's time when it sealed the next number.
+    /// It is 0 if the vaults do not know it.
+    pub stored_at: Timestamp,
+}
+
+impl StoredEnd {
+    /// Creates an end.
+    pub fn new(minute: Minute, stored_at: Timestamp) -> Self {
+        Self { minute, stored_at }
     }
 }
 
@@ -261,6 +295,25 @@ mod tests {
             carried.admits(&scope, &phone_label(5)) && carried.admits(&scope, &phone_label(30))
         );
         assert_eq!(carried.lines(), [line(&[Category::Phone], 5, 10)]);
+    }
+
+    #[test]
+    fn only_doubtful_records_may_follow_the_carried_minute() {
+        let scope = [line(&Category::ALL, 10, 20)];
+        for (records, is_admitted) in [
+            (&[(3, false), (5, true), (7, true)][..], true),
+            (&[(7, true), (5, true), (3, false)], true),
+            (&[(3, true), (5, true)], true),
+            (&[(3, true), (5, false)], false),
+            (&[(5, false), (7, true), (3, false)], false),
+        ] {
+            let mut carried = CarriedNumbers::default();
+            let admits = |(minute, is_doubtful): &(u32, bool)| {
+                carried.admits_with_doubt(&scope, &phone_label(*minute), *is_doubtful)
+            };
+            assert_eq!(records.iter().all(admits), is_admitted, "{records:?}");
+            assert_eq!(carried.lines(), [line(&[Category::Phone], 3, 10)]);
+        }
     }
 
     #[test]

@@ -5,11 +5,13 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::time::Duration;
 
+use bailiwick_types::limits::{HEADER_CLOCK_SKEW, SESSION_GRACE};
 use bailiwick_types::{Name, ShardId, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::authorisation::{Action, Authorisation};
 use crate::encoding::Encoder;
+use crate::header::HeaderBody;
 use crate::people::TrustedOperator;
 
 /// How long after a declaration an edge may still accept a stolen backend's records.
@@ -111,6 +113,13 @@ impl DeclaredTheft {
                 Sender::Backend => from <= self.declared_at.plus(EDGES_LEARN_WITHIN),
                 Sender::Edge => self.theft.name == *edge,
             }
+    }
+
+    /// Returns whether the vaults may count this session as one in which the thief stored records.
+    /// They know the log time of its opening, which the header gives only roughly.
+    pub fn may_mark_session(&self, session: &HeaderBody) -> bool {
+        let from = session.opened_at.minus(HEADER_CLOCK_SKEW);
+        self.may_have_stored(&session.edge, from, session.expires_at.plus(SESSION_GRACE))
     }
 }
 

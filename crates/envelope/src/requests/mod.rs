@@ -2,6 +2,7 @@
 
 pub mod approval;
 pub mod assessment;
+pub(crate) mod carry_rules;
 pub mod case;
 mod decision_signature;
 pub mod evidence;

@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::compat::salt_marks::SaltMarks;
 use crate::encoding::Canonical;
-use crate::extensions::{ExtensionError, ExtensionTag, Extensions};
+use crate::extensions::{CarryRules, ExtensionError, ExtensionTag, Extensions};
 use crate::request::DisclosureRequest;
 use crate::tags::{HashTag, hash};
 
@@ -22,6 +22,8 @@ const KNOWN: &[ExtensionTag] = &[
     ExtensionTag::MUST_ENCRYPT,
     ExtensionTag::PSEUDONYM_KEYS,
     ExtensionTag::NARROWED,
+    ExtensionTag::CARRY_RULES,
+    ExtensionTag::FINDINGS,
 ];
 
 /// The facts that intake states about a request. The vaults can read them.
@@ -35,6 +37,8 @@ pub struct RequestProperties {
     /// Whether the request opens records that the answer must leave out, such as the other logins
     /// of a matching minute. The cover note says which.
     pub is_narrowed: bool,
+    /// Whether the request follows a search, and reviewers must answer findings about its result.
+    pub has_findings: bool,
 }
 
 impl RequestProperties {
@@ -44,6 +48,7 @@ impl RequestProperties {
             must_encrypt: false,
             pseudonym_keys,
             is_narrowed: false,
+            has_findings: false,
         }
     }
 
@@ -54,12 +59,25 @@ impl RequestProperties {
         request: &mut DisclosureRequest,
         seed: [u8; 32],
     ) -> Option<RequestExtensions> {
+        self.bind_with_rules(request, seed, &CarryRules::default())
+    }
+
+    /// Works like [`Self::bind`], and also binds the request to `rules`.
+    pub fn bind_with_rules(
+        &self,
+        request: &mut DisclosureRequest,
+        seed: [u8; 32],
+        rules: &CarryRules,
+    ) -> Option<RequestExtensions> {
         let marks = SaltMarks::without_list(self);
-        if marks.properties() == *self {
+        if marks.properties() == *self && rules.is_empty() {
             request.salt = marks.write(seed);
             return None;
         }
-        let list = self.to_extensions();
+        let mut list = self.to_extensions();
+        if !rules.is_empty() {
+            list.set_critical(ExtensionTag::CARRY_RULES, rules.to_bytes());
+        }
         let extensions = RequestExtensions { seed, list };
         request.salt = extensions.salt(request, self);
         Some(extensions)
@@ -88,6 +106,7 @@ impl RequestProperties {
             return Err(ExtensionError::Changed);
         }
         extensions.list.check_critical(KNOWN)?;
+        extensions.decode_carry_rules()?;
         Ok(properties)
     }
 
@@ -102,6 +121,9 @@ impl RequestProperties {
         }
         if self.is_narrowed {
             list.set_critical(ExtensionTag::NARROWED, Vec::new());
+        }
+        if self.has_findings {
+            list.set_optional(ExtensionTag::FINDINGS, Vec::new());
         }
         list
     }
@@ -121,6 +143,7 @@ impl RequestProperties {
             must_encrypt: is_set(ExtensionTag::MUST_ENCRYPT)?,
             pseudonym_keys,
             is_narrowed: is_set(ExtensionTag::NARROWED)?,
+            has_findings: is_set(ExtensionTag::FINDINGS)?,
         })
     }
 }
@@ -133,6 +156,19 @@ pub struct RequestExtensions {
 }
 
 impl RequestExtensions {
+    /// Returns the carry rules of a list that [`RequestProperties::verify`] has accepted.
+    pub fn carry_rules(&self) -> CarryRules {
+        self.decode_carry_rules().unwrap_or_default()
+    }
+
+    fn decode_carry_rules(&self) -> Result<CarryRules, ExtensionError> {
+        let tag = ExtensionTag::CARRY_RULES;
+        self.list
+            .value(tag)
+            .map_or_else(|| Ok(CarryRules::default()), CarryRules::from_bytes)
+            .map_err(|_| ExtensionError::Value(tag.number))
+    }
+
     fn salt(&self, request: &DisclosureRequest, properties: &RequestProperties) -> [u8; 32] {
         let digest = hash(HashTag::Salt, |e| {
             e.text("extensions")

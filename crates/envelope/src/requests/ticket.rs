@@ -108,6 +108,13 @@ impl OrderTicket {
         self
     }
 
+    /// Returns the earliest time at which the provider can have seen this order, which has the date
+    /// `issued_at`. An officer may have signed it later.
+    pub fn known_from(&self, issued_at: Timestamp) -> Timestamp {
+        let signed = self.signature.as_ref();
+        signed.map_or(issued_at, |signed| signed.signed_at.max(issued_at))
+    }
+
     /// Verifies the ticket's signature against the key that it names, and returns the signature.
     ///
     /// # Errors

@@ -24,6 +24,8 @@ use crate::state::tables::{THEFTS, sessions};
 
 const DECLARED: &[u8] = b"declared";
 const PROPOSED: &[u8] = b"proposed";
+/// The key of the number of declared thefts whose notices are in the log.
+const ANNOUNCED: &[u8] = b"announced";
 /// The key prefix of the operators' declarations.
 const DECLARATIONS: &[u8] = b"by";
 /// The number of one operator's declarations that may wait for a second operator.
@@ -59,6 +61,7 @@ pub(crate) fn declare(machine: &mut Machine<'_>, theft: Theft) -> Result<Outcome
     if thefts.iter().any(|known| known.theft == theft)
         || own().any(|proposal| proposal.theft == theft)
     {
+        log_notices(machine)?;
         return Ok(Outcome::Accepted);
     }
     let first = proposals.iter().position(|first| first.theft == theft);
@@ -77,7 +80,23 @@ pub(crate) fn declare(machine: &mut Machine<'_>, theft: Theft) -> Result<Outcome
         proposals.push(Proposal { theft, by, at });
     }
     write(machine.store, THEFTS, PROPOSED, &proposals)?;
+    log_notices(machine)?;
     Ok(Outcome::Accepted)
+}
+
+/// Logs the notices that the home group's log lacks, by which approvers learn of thefts. That includes
+/// the thefts that were declared under an earlier release.
+fn log_notices(machine: &mut Machine<'_>) -> Result<(), StoreError> {
+    if machine.state.shard.partition != 0 || !machine.has(Feature::DoubtfulRecords)? {
+        return Ok(());
+    }
+    let thefts = declared(machine.reader())?;
+    let announced: u64 = read(machine.reader(), THEFTS, ANNOUNCED)?.unwrap_or_default();
+    for (theft, count) in thefts.iter().zip(1_u64..).skip(announced as usize) {
+        machine.log(theft.leaf())?;
+        write(machine.store, THEFTS, ANNOUNCED, &count)?;
+    }
+    Ok(())
 }
 
 fn callers_declaration(machine: &Machine<'_>, theft: Theft) -> TheftDeclaration {

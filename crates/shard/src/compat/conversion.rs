@@ -233,8 +233,22 @@ pub(crate) fn into_job(machine: &Machine<'_>, body: CommandBody) -> Result<Job, 
         Wire::FreezePart { request } => Job::FreezePart {
             request,
             spent: Vec::new(),
+            extensions: None,
         },
-        Wire::FreezeLivePart { request, spent } => Job::FreezePart { request, spent },
+        Wire::FreezeLivePart { request, spent } => Job::FreezePart {
+            request,
+            spent,
+            extensions: None,
+        },
+        Wire::FreezeExtendedPart {
+            request,
+            spent,
+            extensions,
+        } => Job::FreezePart {
+            request,
+            spent,
+            extensions: Some(extensions),
+        },
 
         // Each of these has a job of its own.
         Wire::Genesis {

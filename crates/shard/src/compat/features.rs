@@ -275,4 +275,7 @@ features! {
     DeletionTimes = 18,
     /// Approvers keep keys in reserve, with which a quorum makes certificates while they are absent.
     KeyReserves = 18,
+    /// A record that may be forged ends no number in a selection, a hold or a search. A request can
+    /// state carry rules, and the home group logs a notice of each declared theft.
+    DoubtfulRecords = 18,
 }

@@ -643,6 +643,15 @@ pub enum CommandBody {
     ReserveKeys(Box<KeyReserve>),
     /// Like [`CommandBody::CallForKeys`], but takes the keys of these members from their reserves.
     CallWithReserves(CertificatePlan, Vec<AbsentMember>),
+    /// Like [`CommandBody::FreezeLivePart`], for a request whose extensions have carry rules.
+    FreezeExtendedPart {
+        /// The request whose records are selected.
+        request: Box<DisclosureRequest>,
+        /// The key periods that are spent and have not yet been deleted in every group.
+        spent: Vec<KeyId>,
+        /// The request's list of extensions.
+        extensions: RequestExtensions,
+    },
 }
 
 impl CommandBody {

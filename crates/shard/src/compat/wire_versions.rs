@@ -163,6 +163,7 @@ impl CommandBody {
             Self::KeepEndings { .. } | Self::AcceptEndings(_) | Self::ConfirmEndings => {
                 Feature::UnconfirmedEndings
             }
+            Self::FreezeExtendedPart { .. } => Feature::DoubtfulRecords,
             Self::DeclareTheft(_) => Feature::DeclaredThefts,
             Self::ReserveKeys(_) | Self::CallWithReserves(..) => Feature::KeyReserves,
             Self::Grow { .. } | Self::CopyLayout(_) => Feature::Growth,

@@ -16,7 +16,8 @@ use bailiwick_types::{Digest, HoldId, RequestId, SubjectPseudonym, Timestamp};
 
 use crate::clock_jump::deletion_time;
 use crate::machine::Machine;
-use crate::records::numbers::with_preserved;
+use crate::records::numbers::{with_carried_under, with_preserved};
+use crate::requests::extensions::request_extensions;
 use crate::retention::partitioned;
 use crate::state::SHORT_PAGE;
 use crate::state::rows::{
@@ -210,12 +211,23 @@ impl<'a> Guard<'a> {
         &mut self,
         subject: &SubjectPseudonym,
     ) -> Result<Vec<ScopeLine>, StoreError> {
+        let store = self.store;
         let mut lines = Vec::new();
         for place in self.index_entries(subject)? {
-            let about = self.active_scope(place)?.iter();
-            lines.extend(about.filter(|line| line.subject == *subject).cloned());
+            let scope = self.active_scope(place)?.iter();
+            let about: Vec<_> = scope
+                .filter(|line| line.subject == *subject)
+                .cloned()
+                .collect();
+            lines.extend(with_preserved(store, &about)?);
+            // A request can also select a number that was replaced only after its order.
+            if place.0 == BY_REQUEST
+                && let Some(list) = request_extensions(store, RequestId(place.1))?
+            {
+                lines.extend(with_carried_under(store, &about, &list.carry_rules())?);
+            }
         }
-        with_preserved(self.store, &lines)
+        Ok(lines)
     }
 
     /// Returns the entries that the `HELD` index has for a subject.

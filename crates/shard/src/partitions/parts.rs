@@ -4,6 +4,7 @@
 
 use std::collections::BTreeSet;
 
+use bailiwick_envelope::extensions::{CarryRules, RequestExtensions};
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_envelope::selection::Selection;
@@ -20,6 +21,7 @@ use crate::outcome::Outcome;
 use crate::payloads::{FrozenParts, PartClaim};
 use crate::period_end;
 use crate::rejection::{PartitionRejection, RequestRejection};
+use crate::requests::extensions;
 use crate::requests::search_gaps::skipped_periods;
 use crate::requests::selection::{SelectedRecords, find_records};
 use crate::retention::ended_cases;
@@ -46,11 +48,12 @@ pub(crate) fn load_part(
 
 /// Fixes and logs the list of this partition's records in a request's scope. Repeating the command
 /// returns the same part. A partition other than the home group leaves out the key periods that the
-/// home group lists as `spent`.
+/// home group lists as `spent`. The request comes with its `list` only if that has carry rules.
 pub(crate) fn freeze(
     machine: &mut Machine<'_>,
     request: &DisclosureRequest,
     spent: &[KeyId],
+    list: Option<&RequestExtensions>,
 ) -> Result<Outcome, Stop> {
     let rd = request.id();
     if let Some(row) = load_part(machine.reader(), &rd)? {
@@ -58,11 +61,15 @@ pub(crate) fn freeze(
     }
     machine.check_not_frozen()?;
     check_part_request(machine, request)?;
+    let rules = match list {
+        Some(_) => extensions::check(machine, request, list)?,
+        None => CarryRules::default(),
+    };
     let spent = match machine.state.shard.partition {
         0 => period_end::find_spent_periods(machine, &request.scope)?,
         _ => period_end::spent_by_home(machine, spent)?,
     };
-    let mut found = find_records(machine, &rd, request, &spent)?;
+    let mut found = find_records(machine, &rd, request, &rules, &spent)?;
     if request.purpose == Purpose::Search && machine.has(Feature::PartitionedSearches)? {
         // A search's entries have no labels, so they can be read only together with its scope.
         write(machine.store, PART_SEARCHES, &rd.0, request)?;

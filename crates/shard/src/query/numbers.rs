@@ -2,13 +2,13 @@
 //! found by a search, and tells an edge what it needs to know to end numbers.
 
 use bailiwick_envelope::ending::DoubtfulEnding;
-use bailiwick_envelope::numbers::{NumberEnd, NumberSpan};
+use bailiwick_envelope::numbers::{NumberEnd, NumberSpan, StoredEnd};
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_envelope::selection::RecordPosition;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Minute, RecordId, SubjectPseudonym};
 
-use crate::records::numbers::spans::{SpanUse, doubts, spans};
+use crate::records::numbers::spans::{SpanUse, doubts, ends, spans};
 use crate::records::numbers::{has_numbers, is_confirmed_and_kept, number_periods};
 use crate::retention::tombstones;
 use crate::state::PAGE;
@@ -47,6 +47,23 @@ pub fn number_spans(
         }
     }
     Ok(found)
+}
+
+/// Returns, for each of up to 1,024 phone records that a search has found, the reports that made the
+/// end of its number earlier, in the order of their arrival. Other requests get none.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn number_ends(
+    store: &dyn ReadStore,
+    request: &DisclosureRequest,
+    records: &[(RecordPosition, RecordId)],
+) -> Result<Vec<Vec<StoredEnd>>, StoreError> {
+    if request.purpose != Purpose::Search {
+        return Ok(Vec::new());
+    }
+    let asked = &records[..records.len().min(PAGE)];
+    ends(store, asked, request.not_after.minute())
 }
 
 /// Returns the doubtful endings of the numbers that a request's subjects may have had in its period.

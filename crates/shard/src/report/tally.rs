@@ -10,6 +10,7 @@ use std::collections::BTreeSet;
 
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::assessment::AssessedDisposition;
+use bailiwick_envelope::extensions::CarryRules;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
@@ -31,7 +32,7 @@ use crate::holds::HoldRow;
 use crate::keys::certificates::first_period;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
-use crate::records::numbers::with_carried;
+use crate::records::numbers::with_carried_under;
 use crate::requests::{intake_notes, triage_row};
 use crate::state::rows::{RequestRow, corrupt, parse, read, rows_between, write};
 use crate::state::tables::{
@@ -195,6 +196,7 @@ pub(crate) fn receive(
     machine: &mut Machine<'_>,
     row: &RequestRow,
     ticket: Option<&OrderTicket>,
+    rules: &CarryRules,
     empty: &BTreeSet<u16>,
 ) -> Result<(), StoreError> {
     if quarter(machine.reader())?.is_none() {
@@ -208,7 +210,7 @@ pub(crate) fn receive(
         category: Some(asked_category(request)),
         priority: ticket.map(|ticket| ticket.priority),
     };
-    let users = subjects_with_records(machine.reader(), row, empty)?;
+    let users = subjects_with_records(machine.reader(), row, rules, empty)?;
     let case = match load(machine.reader(), &id)? {
         // A correction keeps the original's class, because the report lists the case as pending in
         // that class.
@@ -272,12 +274,13 @@ fn asked_category(request: &DisclosureRequest) -> AskedCategory {
 fn subjects_with_records(
     store: &dyn ReadStore,
     row: &RequestRow,
+    rules: &CarryRules,
     empty: &BTreeSet<u16>,
 ) -> Result<Vec<SubjectPseudonym>, StoreError> {
     let layout = crate::partitions::layout(store)?;
     let is_whole = layout.count() == 1;
     let mut users = BTreeSet::new();
-    for line in &with_carried(store, &row.request.scope)? {
+    for line in &with_carried_under(store, &row.request.scope, rules)? {
         // The lines of a search name numbers and addresses, not people.
         if row.selection.count == 0
             || row.request.purpose == Purpose::Search

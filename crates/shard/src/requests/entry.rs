@@ -63,8 +63,8 @@ pub(crate) fn enter_order(
         return Err(RequestRejection::Lifetime { latest }.into());
     }
     submission::check_files(files, file_limit)?;
-    extensions::check(machine, request, list)?;
-    let outcome = submission::take_order(machine, order)?;
+    let rules = extensions::check(machine, request, list)?;
+    let outcome = submission::take_order(machine, order, &rules)?;
     extensions::keep(machine, &id, list)?;
     submission::keep_files(machine, &id, files)?;
     log_person(machine, id.0, person)?;

@@ -1,7 +1,7 @@
 //! Checks and stores the [extensions](bailiwick_envelope::extensions) of requests. They are kept
 //! with the order's files, and are deleted with them.
 
-use bailiwick_envelope::extensions::{RequestExtensions, RequestProperties};
+use bailiwick_envelope::extensions::{CarryRules, RequestExtensions, RequestProperties};
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_types::RequestId;
 use bailiwick_types::store::{ReadStore, StoreError};
@@ -32,15 +32,18 @@ pub fn request_extensions(
 }
 
 /// Rejects a request that comes without its own list, or has an unknown critical extension.
-pub(super) fn check(
+/// Returns its carry rules.
+pub(crate) fn check(
     machine: &Machine<'_>,
     request: &DisclosureRequest,
     extensions: Option<&RequestExtensions>,
-) -> Result<(), Stop> {
+) -> Result<CarryRules, Stop> {
     if extensions.is_some() || machine.has(Feature::Extensions)? {
         RequestProperties::verify(request, extensions).map_err(|_| Rejection::Malformed)?;
     }
-    Ok(())
+    Ok(extensions
+        .map(RequestExtensions::carry_rules)
+        .unwrap_or_default())
 }
 
 /// Stores the list of a request that has been entered.

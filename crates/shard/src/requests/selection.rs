@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
 
+use bailiwick_envelope::extensions::CarryRules;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
 use bailiwick_envelope::selection::{RecordPosition, Selection};
 use bailiwick_tlog::MerkleTree;
@@ -14,7 +15,7 @@ use bailiwick_types::{Category, Digest, RequestId, ShardId, Timestamp};
 use super::searches;
 use crate::machine::{Machine, Stop};
 use crate::period_end::SpentPeriods;
-use crate::records::numbers::{with_carried, with_preserved};
+use crate::records::numbers::{with_carried_under, with_preserved};
 use crate::records::reader::RecordReader;
 use crate::rejection::RequestRejection;
 use crate::retention::backdated;
@@ -113,6 +114,7 @@ pub(crate) fn find_records(
     machine: &Machine<'_>,
     rd: &RequestId,
     request: &DisclosureRequest,
+    rules: &CarryRules,
     spent: &SpentPeriods,
 ) -> Result<SelectedRecords, Stop> {
     if request.purpose == Purpose::Search {
@@ -120,7 +122,7 @@ pub(crate) fn find_records(
     }
     let store = machine.reader();
     let shard = machine.state.shard;
-    let positions = find_positions(store, shard, request, spent, machine.stamp)?;
+    let positions = find_positions(store, shard, request, rules, spent, machine.stamp)?;
     check_cap(request, positions.len())?;
     let entries = read_entries(store, shard, positions.into_values())?;
     Ok(SelectedRecords::from_entries(*rd, entries))
@@ -196,17 +198,19 @@ fn find_positions(
     store: &dyn ReadStore,
     shard: ShardId,
     request: &DisclosureRequest,
+    rules: &CarryRules,
     spent: &SpentPeriods,
     stamp: Timestamp,
 ) -> Result<Positions, StoreError> {
     let mut search = Search::new(store, shard);
     for line in &request.scope {
-        if line.categories.contains(&Category::Phone) {
+        // An end that was stored after the order must not hide a number by its date either.
+        if line.categories.contains(&Category::Phone) && rules.cutoff(&line.subject).is_none() {
             let withheld = backdated::withheld_numbers(store, &line.subject, stamp)?;
             search.withheld.extend(withheld);
         }
     }
-    let scope = with_carried(store, &request.scope)?;
+    let scope = with_carried_under(store, &request.scope, rules)?;
     for (period, statistics) in statistics(store)? {
         for line in spent.get(&period).unwrap_or(&scope) {
             if search.is_full() {

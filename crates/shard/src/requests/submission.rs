@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::case::RecallReason;
 use bailiwick_envelope::change::LoggedOrder;
+use bailiwick_envelope::extensions::CarryRules;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::order::{FILES_BYTES, SealedDocument, SealedFile};
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
@@ -53,6 +54,7 @@ pub(super) const CASE_REQUESTS: usize = 4096;
 pub(crate) fn take_order(
     machine: &mut Machine<'_>,
     order: SubmittedOrder,
+    rules: &CarryRules,
 ) -> Result<Outcome, Stop> {
     let SubmittedOrder {
         request,
@@ -89,13 +91,13 @@ pub(crate) fn take_order(
         }
         _ => {
             let spent = period_end::find_spent_periods(machine, &request.scope)?;
-            let found = find_records(machine, &rd, &request, &spent)?;
+            let found = find_records(machine, &rd, &request, rules, &spent)?;
             store_entries(machine, &rd, &found)?;
             found
         }
     };
     supersede(machine, &request)?;
-    let row = store_request(machine, *request, found, case, documents)?;
+    let row = store_request(machine, *request, rules, found, case, documents)?;
     Ok(request_outcome(rd, &row))
 }
 
@@ -294,6 +296,7 @@ pub(crate) fn order_digest(request: &DisclosureRequest) -> [u8; 32] {
 fn store_request(
     machine: &mut Machine<'_>,
     request: DisclosureRequest,
+    rules: &CarryRules,
     found: SelectedRecords,
     case: CaseRow,
     copies: Vec<SealedDocument>,
@@ -351,7 +354,7 @@ fn store_request(
         .put(REQUEST_NUMBERS, &number.to_be_bytes(), &rd.0)?;
     let order = [&order[..], &number.to_be_bytes()].concat();
     machine.store.put(ORDERS, &order, &rd.0)?;
-    tally::receive(machine, &row, case.ticket.as_ref(), &found.empty)?;
+    tally::receive(machine, &row, case.ticket.as_ref(), rules, &found.empty)?;
     for copy in copies {
         let key = copy_key(&rd, copy.role, copy.slot);
         machine.store.put(DOCUMENTS, &key, &copy.to_bytes())?;

@@ -7,7 +7,9 @@ use std::ops::Range;
 
 use bailiwick_api::confirmations::LookUpConfirmations;
 use bailiwick_api::evidence::Evidence;
-use bailiwick_api::numbers::{DoubtfulEnding, NumberSpan, ReadNumberSpans, ReadPartDoubts};
+use bailiwick_api::numbers::{
+    DoubtfulEnding, NumberSpan, ReadNumberSpans, ReadPartDoubts, StoredEnd,
+};
 use bailiwick_api::request::{LabelList, ListLabels};
 use bailiwick_api::search::{FindRecordPage, FoundRecords, ReadPartGaps};
 use bailiwick_envelope::leaf::OpenedLeaf;
@@ -80,6 +82,7 @@ readings![
     ReadPartGaps,
     LookUpConfirmations,
     ReadPartDoubts,
+    NumberEnds,
 ];
 
 /// Reads some leaves of the audit log, and the root hash of the log that ends with them. The result
@@ -203,6 +206,18 @@ impl Reading for ReadPartDoubts {
 
     fn read(&self, store: &dyn ReadStore) -> Result<Self::Output, StoreError> {
         query::doubtful_endings(store, &self.request)
+    }
+}
+
+/// Reads when the ends of the numbers that a search has found were stored.
+#[derive(Clone, Serialize, Deserialize)]
+pub(crate) struct NumberEnds(pub(crate) ReadNumberSpans);
+
+impl Reading for NumberEnds {
+    type Output = Vec<Vec<StoredEnd>>;
+
+    fn read(&self, store: &dyn ReadStore) -> Result<Self::Output, StoreError> {
+        query::number_ends(store, &self.0.request, &self.0.records)
     }
 }
 

@@ -5,10 +5,12 @@ use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::evidence::{Ciphertexts, ReadCiphertext};
 use bailiwick_api::partition::{
-    CheckRelease, FreezePart, FrozenPart, Mirror, PartInputs, PartPage, ReadPart, ReadPartInputs,
+    CheckRelease, FreezePart, FrozenPart, Mirror, PartInputs, PartPage, PartRules, ReadPart,
+    ReadPartInputs,
 };
 use bailiwick_api::request::{RequestView, SubmitRequest};
 use bailiwick_client::calls;
+use bailiwick_envelope::extensions::RequestExtensions;
 use bailiwick_envelope::layout::Layout;
 use bailiwick_envelope::partition::KeptScope;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
@@ -53,7 +55,14 @@ impl Vault {
                 return self.entered_request(shard, id).await;
             }
             attempts += 1;
-            let parts = self.collect_parts(shard, &message.request, layout).await?;
+            let parts = self
+                .collect_parts(
+                    shard,
+                    &message.request,
+                    enclosures.extensions.as_ref(),
+                    layout,
+                )
+                .await?;
 
             let entered = self.enter_order(
                 &call.peer.id,
@@ -78,6 +87,7 @@ impl Vault {
         &self,
         home: ShardId,
         request: &DisclosureRequest,
+        extensions: Option<&RequestExtensions>,
         layout: Layout,
     ) -> Result<FrozenParts, Refusal> {
         let now = clock::now();
@@ -87,6 +97,9 @@ impl Vault {
                 Ok((query::partition_sizes(store)?, spent))
             })
             .await?;
+        let rules = extensions
+            .filter(|list| !list.carry_rules().is_empty())
+            .map(|list| PartRules::new(spent.clone(), list.clone()));
         let mut parts = Vec::new();
         let mut roots = Vec::new();
         let mut inputs = Vec::new();
@@ -98,10 +111,12 @@ impl Vault {
                 self.mirror_to(shard, known).await?;
             }
             // A search leaves out every period whose keys are due, so it needs no list of them.
-            if partition > 0 && request.purpose != Purpose::Search {
+            if partition > 0 && request.purpose != Purpose::Search && rules.is_none() {
                 self.freeze_readable_part(shard, request, &spent).await?;
             }
-            let frozen = self.freeze_partition(shard, request, known).await?;
+            let frozen = self
+                .freeze_partition(shard, request, known, rules.clone())
+                .await?;
             if partition > 0 {
                 roots.extend(frozen.root);
             }
@@ -130,15 +145,20 @@ impl Vault {
         shard: ShardId,
         request: &DisclosureRequest,
         known: u64,
+        rules: Option<PartRules>,
     ) -> Result<FrozenPart, Refusal> {
         let message = FreezePart {
             shard,
             request: request.clone(),
             known,
         };
-        match shard.partition {
-            0 => self.freeze_own_part(message).await,
-            _ => self.call_group(shard, calls::FREEZE_PART, &message).await,
+        match (shard.partition, rules) {
+            (0, rules) => self.freeze_own_part(message, rules).await,
+            (_, None) => self.call_group(shard, calls::FREEZE_PART, &message).await,
+            (_, Some(rules)) => {
+                self.call_group(shard, calls::FREEZE_EXTENDED_PART, &(message, rules))
+                    .await
+            }
         }
     }
 
@@ -183,9 +203,10 @@ impl Vault {
         &self,
         peer: &Identity,
         message: FreezePart,
+        rules: Option<PartRules>,
     ) -> Result<FrozenPart, Refusal> {
         self.check_region(peer, message.shard.jurisdiction)?;
-        self.freeze_own_part(message).await
+        self.freeze_own_part(message, rules).await
     }
 
     /// Makes a partition fix its portion of a request's selection without the `spent` key periods.
@@ -214,7 +235,15 @@ impl Vault {
 
     /// Fixes this group's part of a selection. It first protects the records from deletion, because
     /// nothing else does so until the home group has the request.
-    async fn freeze_own_part(&self, message: FreezePart) -> Result<FrozenPart, Refusal> {
+    async fn freeze_own_part(
+        &self,
+        message: FreezePart,
+        rules: Option<PartRules>,
+    ) -> Result<FrozenPart, Refusal> {
+        if rules.is_some() {
+            let version = Feature::DoubtfulRecords.version();
+            self.versions.serve(version, calls::FREEZE_EXTENDED_PART)?;
+        }
         let shard = message.shard;
         let known = message.known;
         let id = message.request.id();
@@ -232,7 +261,16 @@ impl Vault {
             self.propose_own(shard, body).await?;
         }
         let request = Box::new(message.request);
-        let body = CommandBody::FreezePart { request };
+        let body = match rules {
+            None => CommandBody::FreezePart { request },
+            Some(PartRules {
+                spent, extensions, ..
+            }) => CommandBody::FreezeExtendedPart {
+                request,
+                spent,
+                extensions,
+            },
+        };
         self.propose_own(shard, body).await?;
         let (part, root) = self
             .query(shard, move |store| {

@@ -5,7 +5,7 @@ use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::numbers::{
     AppendNumbers, AppendRanked, CountExpiringNumbers, EndNumbers, EndingOutcome, EndingReceipt,
-    ExpiringNumbers, FindNumbers, NumberSpan, ReadNumberSpans, ReportEndings,
+    ExpiringNumbers, FindNumbers, NumberSpan, ReadNumberSpans, ReportEndings, StoredEnd,
 };
 use bailiwick_api::partition::CheckRelease;
 use bailiwick_api::session::RecordsStored;
@@ -14,6 +14,7 @@ use bailiwick_shard::{CommandBody, Feature, Outcome, Proof, query};
 use bailiwick_types::{Name, RequestId, ShardId};
 
 use crate::Vault;
+use crate::confirmation::readings::NumberEnds;
 use crate::proposals::{CallContext, unexpected_outcome};
 
 impl Vault {
@@ -142,6 +143,20 @@ impl Vault {
         self.check_released(recipient, message.shard, message.request.id())
             .await?;
         self.confirmed_query(message.shard, message).await
+    }
+
+    /// Returns when the ends of the numbers in these records were stored, to the recipient of a search.
+    pub(crate) async fn read_number_ends(
+        &self,
+        recipient: &Name,
+        message: ReadNumberSpans,
+    ) -> Result<Vec<Vec<StoredEnd>>, Refusal> {
+        self.versions
+            .serve(Feature::DoubtfulRecords.version(), calls::READ_NUMBER_ENDS)?;
+        self.check_released(recipient, message.shard, message.request.id())
+            .await?;
+        self.confirmed_query(message.shard, NumberEnds(message))
+            .await
     }
 
     /// Refuses unless a request is being released to this recipient. Only the home group knows that.

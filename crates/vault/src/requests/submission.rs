@@ -26,7 +26,7 @@ use crate::proposals::{CallContext, shard_rejection};
 #[derive(Clone, Default)]
 pub(crate) struct Enclosures {
     files: Vec<SealedFile>,
-    extensions: Option<RequestExtensions>,
+    pub(crate) extensions: Option<RequestExtensions>,
 }
 
 impl Vault {

@@ -152,6 +152,37 @@ impl History {
         last: Minute,
         arrived: Timestamp,
     ) -> Result<Self, StoreError> {
+        let records = Self::read_records(store, periods, subject, last)?;
+        if records.is_empty() {
+            return Ok(Self(records));
+        }
+        let mut reports = reports::read(store, subject, last)?;
+        reports.retain(|report| report.stored_at <= arrived);
+        Self::of(store, records, &reports)
+    }
+
+    /// Builds the history in which there are only these records and endings. The records must come
+    /// from one call of [`Self::read_records`].
+    pub(super) fn of(
+        store: &dyn ReadStore,
+        mut records: Vec<Confirmation>,
+        reports: &[Report],
+    ) -> Result<Self, StoreError> {
+        records.sort_by_key(|record| (record.minute, record.step, record.place()));
+        let mut history = Self(records);
+        for report in reports {
+            history.apply(store, report)?;
+        }
+        Ok(history)
+    }
+
+    /// Reads a subject's phone records up to and including the minute `last`, oldest first.
+    pub(super) fn read_records(
+        store: &dyn ReadStore,
+        periods: &[NumberPeriod],
+        subject: &SubjectPseudonym,
+        last: Minute,
+    ) -> Result<Vec<Confirmation>, StoreError> {
         let end = subject_bound(subject, Minute(last.0.saturating_add(1)));
         let mut confirmations = Vec::new();
         for period in periods.iter().filter(|period| period.first_minute <= last) {
@@ -198,15 +229,7 @@ impl History {
         for minute in confirmations.chunk_by_mut(|a, b| a.minute == b.minute) {
             sort_by_rank(minute);
         }
-        let mut history = Self(confirmations);
-        if !history.0.is_empty() {
-            for report in reports::read(store, subject, last)? {
-                if report.stored_at <= arrived {
-                    history.apply(store, &report)?;
-                }
-            }
-        }
-        Ok(history)
+        Ok(confirmations)
     }
 
     /// Applies an ending to the records that were confirmed last before it. Returns whether that

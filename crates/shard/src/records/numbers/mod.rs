@@ -7,6 +7,7 @@
 //! is read instead.
 
 pub(crate) mod checks;
+mod doubtful_records;
 pub(crate) mod endings;
 pub(crate) mod expiring;
 mod history;
@@ -16,6 +17,7 @@ mod successors;
 pub(crate) mod unconfirmed;
 
 use bailiwick_envelope::block::BorrowedBlock;
+use bailiwick_envelope::extensions::CarryRules;
 use bailiwick_envelope::numbers::{NumberEnd, NumberTag};
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_types::store::{ReadStore, StoreError};
@@ -29,6 +31,7 @@ use crate::retention::{PlacedRecord, tombstones};
 use crate::state::rows::{PeriodStatistics, read, statistics, write};
 use crate::state::tables::{Position, numbers, subject_key};
 
+use doubtful_records::{CarryRule, SortedRecords};
 use history::History;
 pub(crate) use history::{EndedBy, NumberRecord};
 
@@ -237,7 +240,16 @@ pub(crate) fn with_carried(
     store: &dyn ReadStore,
     scope: &[ScopeLine],
 ) -> Result<Vec<ScopeLine>, StoreError> {
-    add_numbers_in_force(store, scope, History::carried)
+    with_carried_under(store, scope, &CarryRules::default())
+}
+
+/// Works like [`with_carried`], with the exceptions that a request states.
+pub(crate) fn with_carried_under(
+    store: &dyn ReadStore,
+    scope: &[ScopeLine],
+    rules: &CarryRules,
+) -> Result<Vec<ScopeLine>, StoreError> {
+    add_numbers_in_force(store, scope, rules, History::carried)
 }
 
 /// Like [`with_carried`], extends a scope to the phone numbers in use at the start of its windows,
@@ -248,18 +260,21 @@ pub(crate) fn with_preserved(
     store: &dyn ReadStore,
     scope: &[ScopeLine],
 ) -> Result<Vec<ScopeLine>, StoreError> {
-    add_numbers_in_force(store, scope, History::carried_despite_endings)
+    let rules = CarryRules::default();
+    add_numbers_in_force(store, scope, &rules, History::carried_despite_endings)
 }
 
 fn add_numbers_in_force(
     store: &dyn ReadStore,
     scope: &[ScopeLine],
-    carried: fn(&History, Minute) -> Option<Minute>,
+    rules: &CarryRules,
+    rule: CarryRule,
 ) -> Result<Vec<ScopeLine>, StoreError> {
     let mut lines = scope.to_vec();
     let asking = scope
         .iter()
-        .filter(|line| line.categories.contains(&Category::Phone) && line.from > Minute(0));
+        .filter(|line| line.categories.contains(&Category::Phone) && line.from > Minute(0))
+        .filter(|line| !rules.replaced.contains(&line.subject));
     let Some(last) = asking.clone().map(|line| line.from).max() else {
         return Ok(lines);
     };
@@ -268,8 +283,10 @@ fn add_numbers_in_force(
     }
     let periods = periods_until(store, last)?;
     for line in asking {
-        let history = History::read(store, &periods, &line.subject, line.from)?;
-        lines.extend(carried(&history, line.from).map(|confirmed| line.carried_from(confirmed)));
+        let cutoff = rules.cutoff(&line.subject);
+        let records = SortedRecords::read(store, &periods, &line.subject, line.from, cutoff)?;
+        let carried = records.carried(rule, line.from)?;
+        lines.extend(carried.map(|confirmed| line.carried_from(confirmed)));
     }
     Ok(lines)
 }

@@ -7,13 +7,14 @@ use std::collections::btree_map::{BTreeMap, Entry};
 
 use bailiwick_envelope::block::SealedRecord;
 use bailiwick_envelope::ending::{Doubt, DoubtfulEnding};
-use bailiwick_envelope::numbers::{NumberEnd, NumberSpan};
+use bailiwick_envelope::numbers::{NumberEnd, NumberSpan, StoredEnd};
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_envelope::selection::RecordPosition;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, Minute, RecordId, SubjectPseudonym};
 
 use super::checks::Place;
+use super::doubtful_records::SortedRecords;
 use super::history::{EndedBy, History, NumberRecord};
 use super::{NumberPeriod, number_periods, reports, unconfirmed};
 use crate::administration::thefts;
@@ -29,7 +30,8 @@ pub(crate) enum SpanUse {
     /// An answer prints the span. Its end is rounded down, and it stops at a doubtful ending.
     Answer,
     /// A search decides who had a number during a window. The end is rounded up, and unconfirmed
-    /// endings and those of thieves are ignored, because they must not hide anybody.
+    /// endings and everything that a thief may have sent are ignored, because they must not hide
+    /// anybody.
     Search,
 }
 
@@ -60,20 +62,48 @@ pub(crate) fn spans(
         };
         let of_subject = match known.entry(record.subject) {
             Entry::Occupied(entry) => entry.into_mut(),
-            Entry::Vacant(entry) => {
-                let history = History::read(store, &periods, &record.subject, last)?;
-                entry.insert(stated_spans(
-                    store,
-                    history,
-                    &record.subject,
-                    last,
-                    span_use,
-                )?)
-            }
+            Entry::Vacant(entry) => entry.insert(stated_spans(
+                store,
+                &periods,
+                &record.subject,
+                last,
+                span_use,
+            )?),
         };
         spans.push(of_subject.get(&(period, position)).map(|(span, _)| *span));
     }
     Ok(spans)
+}
+
+/// Returns, for each phone record in `asked`, when its number's end up to the minute `last` became
+/// known. An entry is empty unless a phone record with that id is at that position.
+pub(crate) fn ends(
+    store: &dyn ReadStore,
+    asked: &[(RecordPosition, RecordId)],
+    last: Minute,
+) -> Result<Vec<Vec<StoredEnd>>, StoreError> {
+    let periods = number_periods(store)?;
+    let mut known = BTreeMap::new();
+    let mut ends = Vec::with_capacity(asked.len());
+    for (place, id) in asked {
+        let found = phone_record(store, place)?.filter(|(_, (_, record))| record.record == *id);
+        let Some((period, (position, record))) = found else {
+            ends.push(Vec::new());
+            continue;
+        };
+        let records = match known.entry(record.subject) {
+            Entry::Occupied(entry) => entry.into_mut(),
+            Entry::Vacant(entry) => entry.insert(SortedRecords::read(
+                store,
+                &periods,
+                &record.subject,
+                last,
+                None,
+            )?),
+        };
+        ends.push(records.ends((period, position))?);
+    }
+    Ok(ends)
 }
 
 /// Returns the doubtful endings, up to the minute `last`, of the numbers that a scope line's subject
@@ -84,20 +114,22 @@ pub(crate) fn doubts(
     line: &ScopeLine,
     last: Minute,
 ) -> Result<Vec<DoubtfulEnding>, StoreError> {
-    let history = History::read(store, periods, &line.subject, last)?;
-    let first = history.carried(line.from).unwrap_or(line.from);
-    let phones = history.number_records();
-    let stated = stated_spans(store, history, &line.subject, last, SpanUse::Answer)?;
+    let records = SortedRecords::read(store, periods, &line.subject, last, None)?;
+    let carried = records.carried(History::carried, line.from)?;
+    let concerned = carried.unwrap_or(line.from)..line.to;
+    let stated = stated_spans(store, periods, &line.subject, last, SpanUse::Answer)?;
     let mut found = Vec::new();
-    for phone in phones {
-        if (first..line.to).contains(&phone.minute)
-            && let Some((span, Some(doubt))) = stated.get(&(phone.period, phone.position))
+    for phone in History::read_records(store, periods, &line.subject, last)? {
+        if concerned.contains(&phone.minute)
+            && let Some((span, Some(doubt))) = stated.get(&phone.place())
             && let Some(end) = span.end.minute()
         {
             let mut ending = DoubtfulEnding::new(line.subject, end, *doubt);
-            if let NumberEnd::At(certain) = phone.span.end
-                && !may_be_replaced_by_thief(store, &phone)?
-            {
+            let sound = records.history_for(phone.place())?.number_records();
+            let own = sound
+                .iter()
+                .find(|own| (own.period, own.position) == phone.place());
+            if let Some(NumberEnd::At(certain)) = own.map(|own| own.span.end) {
                 ending.ended_by = Some(certain);
             }
             found.push(ending);
@@ -106,14 +138,15 @@ pub(crate) fn doubts(
     Ok(found)
 }
 
-/// Returns the spans of a history. A doubtful end is only a lower bound.
+/// Returns the spans of a subject's records. A doubtful end is only a lower bound.
 fn stated_spans(
     store: &dyn ReadStore,
-    mut history: History,
+    periods: &[NumberPeriod],
     subject: &SubjectPseudonym,
     last: Minute,
     span_use: SpanUse,
 ) -> Result<BTreeMap<Place, StatedSpan>, StoreError> {
+    let mut history = History::read(store, periods, subject, last)?;
     if span_use == SpanUse::Answer && has_feature(store, Feature::UnconfirmedEndings)? {
         let declared = thefts::declared(store)?;
         for report in reports::read_all(store, subject, last)? {
@@ -131,12 +164,29 @@ fn stated_spans(
         }
     }
     let mut spans = history.stated_spans(span_use == SpanUse::Search);
+    let mut replaced = Vec::new();
     for phone in history.number_records() {
-        if let NumberEnd::At(end) = phone.span.end
-            && may_be_replaced_by_thief(store, &phone)?
-            && let Some((span, doubt @ None)) = spans.get_mut(&(phone.period, phone.position))
-        {
-            (span.end, *doubt) = (NumberEnd::NotBefore(end), Some(Doubt::Theft));
+        if may_be_replaced_by_thief(store, &phone)? {
+            replaced.push(((phone.period, phone.position), phone.span.end));
+        }
+    }
+    if span_use == SpanUse::Search
+        && !replaced.is_empty()
+        && has_feature(store, Feature::DoubtfulRecords)?
+    {
+        let records = SortedRecords::read(store, periods, subject, last, None)?;
+        for (place, _) in replaced {
+            let sound = records.history_for(place)?.stated_spans(true);
+            spans.extend(sound.get(&place).map(|stated| (place, *stated)));
+        }
+        return Ok(spans);
+    }
+    for (place, end) in replaced {
+        if let Some((span, doubt @ None)) = spans.get_mut(&place) {
+            if let NumberEnd::At(minute) = end {
+                span.end = NumberEnd::NotBefore(minute);
+            }
+            *doubt = Some(Doubt::Theft);
         }
     }
     Ok(spans)
