@@ -7,9 +7,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_policy::Order;
-use bailiwick_types::Minute;
+use bailiwick_types::{Category, Minute};
 
-use super::{Confirmation, Searched};
+use super::{Confirmation, FoundPerson, Searched};
 
 impl Searched {
     /// Keeps only the holders that the order can mean. `most_people` is the policy's limit.
@@ -48,6 +48,31 @@ impl Searched {
         holders
     }
 
+    /// Keeps only the subjects who had the number during a window. A subject has a number until
+    /// they give it up or another account confirms it. A confirmation in the window's first minute
+    /// may follow its first second, so the previous holder counts too. The search for an address has already been limited
+    /// to the window.
+    pub(super) fn within_window(&self, Minute(start): Minute, Minute(end): Minute) -> Self {
+        let last_before = self
+            .people
+            .iter()
+            .flat_map(FoundPerson::confirmations)
+            .map(|confirmation| confirmation.at)
+            .filter(|at| *at < start)
+            .max();
+        let counts = |confirmation: &Confirmation| {
+            let is_carried = Some(confirmation.at) == last_before
+                && confirmation.until.is_none_or(|until| start < until);
+            confirmation.at < end
+                && (self.kind == Category::Ip || start <= confirmation.at || is_carried)
+        };
+        let mut during = self.clone();
+        during
+            .people
+            .retain(|person| person.confirmations().iter().any(counts));
+        during
+    }
+
     /// Returns whether two accounts confirmed the number in one minute that matters for the window.
     /// Nothing then says which of them had it afterwards.
     fn shares_a_minute(&self, Minute(start): Minute, Minute(end): Minute) -> bool {
@@ -72,11 +97,8 @@ impl Searched {
 
 #[cfg(test)]
 mod tests {
-    use bailiwick_types::Category;
-
     use super::*;
     use crate::entry::tests::ORDER;
-    use crate::found::FoundPerson;
     use crate::found::storage::Storage;
     use crate::found::tests::searched;
 

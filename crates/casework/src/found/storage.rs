@@ -1,13 +1,14 @@
 //! Notes when the records that a search found were stored, so that a record from after the order or
 //! from a theft never displaces another (docs/explanation/cryptography.md section 14).
 
+use bailiwick_client::numbers::NumberSpans;
 use bailiwick_client::search::SearchResult;
 use bailiwick_envelope::search::FoundRecord;
 use bailiwick_envelope::theft::DeclaredTheft;
-use bailiwick_types::{SubjectPseudonym, Timestamp};
+use bailiwick_types::{Category, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use super::FoundFile;
+use super::{Confirmation, FoundFile};
 
 /// How a record came to be stored. The default stands for a record about which nothing is noted.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -41,6 +42,39 @@ impl Storage {
 }
 
 impl FoundFile {
+    /// Adds when each person had the number, so that an order finds the holder during its window.
+    #[must_use]
+    pub fn with_spans(mut self, result: &SearchResult, spans: &NumberSpans) -> Self {
+        let is_reused = has_several_subjects(result);
+        for searched in self
+            .searched
+            .iter_mut()
+            .filter(|entry| entry.kind == Category::Phone)
+        {
+            for person in &mut searched.people {
+                let confirmations: Vec<Confirmation> =
+                    records_of(result, searched.identifier, person.subject)
+                        .into_iter()
+                        .map(|record| Confirmation {
+                            at: record.label.minute.0,
+                            until: spans
+                                .of(&record.label)
+                                .and_then(|span| Some(span.end.minute()?.0)),
+                            stored: Storage::default(),
+                        })
+                        .collect();
+                if is_reused
+                    || confirmations
+                        .iter()
+                        .any(|confirmation| confirmation.until.is_some())
+                {
+                    person.confirmations = confirmations;
+                }
+            }
+        }
+        self
+    }
+
     /// Adds when each record was stored, and whether one of `thefts` concerns it. Call this after
     /// [`Self::with_spans`]. A search that found one subject needs neither, and its file stays
     /// readable for earlier releases.
@@ -66,7 +100,7 @@ impl FoundFile {
 }
 
 /// Returns whether a search found records of more than one subject.
-pub(super) fn has_several_subjects(result: &SearchResult) -> bool {
+fn has_several_subjects(result: &SearchResult) -> bool {
     result
         .findings
         .windows(2)
@@ -74,7 +108,7 @@ pub(super) fn has_several_subjects(result: &SearchResult) -> bool {
 }
 
 /// Returns one subject's records of one number or address, in the sequence of the result.
-pub(super) fn records_of(
+fn records_of(
     result: &SearchResult,
     identifier: SubjectPseudonym,
     subject: SubjectPseudonym,

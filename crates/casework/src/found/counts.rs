@@ -1,0 +1,123 @@
+//! Sums up what an order's searches have found, for its request and for the reviewers.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::IpAddr;
+
+use bailiwick_envelope::found::{FOUND_RECORDS, FoundAccounts};
+use bailiwick_envelope::search::FoundRecord;
+use bailiwick_policy::Order;
+use bailiwick_policy::findings::TargetFit;
+use bailiwick_threshold::PseudonymKey;
+use bailiwick_types::SubjectPseudonym;
+
+use super::{FoundError, FoundFile, Searched};
+
+/// Collects the proofs for all of an order's subjects into the `FoundAccounts` that the approvers
+/// check.
+///
+/// # Errors
+/// Returns [`FoundError::TooMany`] if there are more proofs than one request may have.
+pub fn accounts_of(records: Vec<(String, FoundRecord)>) -> Result<FoundAccounts, FoundError> {
+    if records.len() <= FOUND_RECORDS {
+        Ok(FoundAccounts { records })
+    } else {
+        Err(FoundError::TooMany(records.len()))
+    }
+}
+
+/// What the searches found for each IP address of an order.
+pub type AccountCounts = BTreeMap<IpAddr, AccountCount>;
+
+/// How many accounts used one IP address.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct AccountCount {
+    /// The accounts that were found, whether or not the request is about them.
+    pub found: usize,
+    /// Those of them that used only other ports than the order names.
+    pub other_ports: usize,
+    /// Whether the order means none of them, although some did not use other ports.
+    pub is_only_other_times: bool,
+    /// Whether the results list every login, so that the proofs enclose all that can have matched.
+    pub has_all_logins: bool,
+}
+
+impl AccountCount {
+    /// Returns whether the address was used, but only with other ports than the order names.
+    pub fn is_only_other_ports(&self) -> bool {
+        self.found > 0 && self.other_ports == self.found
+    }
+}
+
+/// Counts the accounts that these searches found for each IP address of an order, whether or not
+/// the clerk chooses them.
+pub fn count_accounts(searches: &[FoundFile], order: &Order, key: &PseudonymKey) -> AccountCounts {
+    let count = |address: IpAddr| {
+        let results: Vec<Searched> = searches
+            .iter()
+            .filter_map(|search| search.meant_by(order, &address.to_string(), key))
+            .collect();
+        let users: BTreeSet<_> = results.iter().flat_map(|result| &result.users).collect();
+        let has_other_ports = |user: &SubjectPseudonym| {
+            results
+                .iter()
+                .all(|result| result.other_ports.contains(user) || !result.users.contains(user))
+        };
+        let mut people = results.iter().flat_map(|result| &result.people);
+        let other_ports = users.iter().filter(|user| has_other_ports(user)).count();
+        let count = AccountCount {
+            found: users.len(),
+            other_ports,
+            is_only_other_times: other_ports < users.len() && people.clone().next().is_none(),
+            has_all_logins: searches.iter().all(FoundFile::is_whole)
+                && people.all(|person| !person.logins.is_empty()),
+        };
+        (!results.is_empty()).then_some((address, count))
+    };
+    order.scope.addresses().filter_map(count).collect()
+}
+
+/// Lists the numbers and addresses of an order for which these searches did not find just one
+/// fitting account.
+pub fn count_fits(searches: &[FoundFile], order: &Order, key: &PseudonymKey) -> Vec<TargetFit> {
+    let number = |count: usize, applies: bool| {
+        u32::try_from(if applies { count } else { 0 }).unwrap_or(u32::MAX)
+    };
+    let count = |target: &String| {
+        searches
+            .iter()
+            .filter_map(|search| search.meant_by(order, target, key))
+            .map(|result| {
+                let fitting = result.people.len();
+                let is_chosen = result.needs_choice() && !result.is_successive;
+                TargetFit {
+                    target: target.clone(),
+                    chosen_among: number(fitting, is_chosen),
+                    successive_holders: number(fitting, result.is_successive),
+                    rivals: number(result.rivals.len(), true),
+                }
+            })
+            .filter(|fit| (fit.chosen_among, fit.successive_holders, fit.rivals) != (0, 0, 0))
+            .max_by_key(|fit| (fit.chosen_among, fit.successive_holders, fit.rivals))
+    };
+    order.scope.subjects.iter().filter_map(count).collect()
+}
+
+/// Checks that a request would be about somebody, unless the searches found nobody at all.
+///
+/// # Errors
+/// Returns [`FoundError::OtherTimes`] or [`FoundError::OtherPorts`] if the times and ports have ruled
+/// out everybody who was found.
+pub fn check_somebody_is_meant(
+    found: &FoundAccounts,
+    counts: &AccountCounts,
+) -> Result<(), FoundError> {
+    if !found.records.is_empty() {
+        Ok(())
+    } else if counts.values().any(|count| count.is_only_other_times) {
+        Err(FoundError::OtherTimes)
+    } else if counts.values().any(|count| count.other_ports > 0) {
+        Err(FoundError::OtherPorts)
+    } else {
+        Ok(())
+    }
+}
