@@ -22,6 +22,9 @@ pub struct Elsewhere {
     /// Whether a backend or an edge that has been declared stolen may have sent that confirmation.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub confirmed_again_suspect: bool,
+    /// Whether that confirmation would rule the account out, but was stored after the order.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub confirmed_again_late: bool,
     /// The end that the record's own jurisdiction knows, if it is later than that confirmation.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub at_most_until: Option<String>,
@@ -97,7 +100,14 @@ pub fn reservations(record: &AnswerRecord, language: Language) -> Vec<String> {
     let not_asked = elsewhere
         .not_asked_elsewhere
         .then(|| language.of(text::NOT_ASKED).to_owned());
-    confirmation.into_iter().chain(not_asked).collect()
+    let late = elsewhere
+        .confirmed_again_late
+        .then(|| language.of(text::STORED_LATE).to_owned());
+    confirmation
+        .into_iter()
+        .chain(late)
+        .chain(not_asked)
+        .collect()
 }
 
 /// A column of `records.csv`: its name, and a function that returns a record's cell.
@@ -105,7 +115,7 @@ type Column = (&'static str, fn(&Elsewhere) -> String);
 
 /// Returns the columns that at least one of the records needs.
 pub(crate) fn columns(records: &[AnswerRecord]) -> Vec<Column> {
-    let all: [Column; 4] = [
+    let all: [Column; 5] = [
         ("confirmed_again", |facts| {
             facts.confirmed_again.clone().unwrap_or_default()
         }),
@@ -117,6 +127,9 @@ pub(crate) fn columns(records: &[AnswerRecord]) -> Vec<Column> {
         }),
         ("not_asked_elsewhere", |facts| {
             facts.not_asked_elsewhere.to_string()
+        }),
+        ("confirmed_again_late", |facts| {
+            facts.confirmed_again_late.to_string()
         }),
     ];
     let is_needed = |(_, cell): &Column| {

@@ -18,6 +18,8 @@ pub struct LinkDoubts {
     pub is_suspect: bool,
     /// Whether an account has an unconfirmed or possibly forged ending before the end of the period.
     pub has_doubtful_end: bool,
+    /// Whether an account is not ruled out only because the end of its number was stored after the order.
+    pub has_late_end: bool,
     /// The further accounts that fit only by late or suspect records.
     pub rivals: u32,
 }
@@ -37,6 +39,8 @@ impl LinkDoubts {
                 .then(|| text::unnamed_suspect(language, target)),
             self.has_doubtful_end
                 .then(|| text::unnamed_end(language, target)),
+            self.has_late_end
+                .then(|| text::unnamed_ignored_end(language, target)),
         ];
         sentences.into_iter().flatten().collect()
     }

@@ -25,6 +25,23 @@ pub struct Links {
     pub records: Vec<LinkingRecord>,
     /// The counts for each number or address that did not lead to just one account.
     pub fits: BTreeMap<String, FitCounts>,
+    /// The ends that would have ruled out an account, had they been stored before the order.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub ignored_ends: Vec<IgnoredEnd>,
+}
+
+/// A report that an account no longer had an order's number when the period began, which was stored
+/// after the order was issued.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct IgnoredEnd {
+    /// The number.
+    pub target: String,
+    /// The account, exactly as its records name it.
+    pub account: String,
+    /// When the report was stored.
+    pub stored_at: Timestamp,
+    /// The order's date.
+    pub issued_at: Timestamp,
 }
 
 /// A record that links a phone number or an IP address to an account.
@@ -100,6 +117,13 @@ pub fn reservations(
         .iter()
         .filter(|link| link.target == target && link.account == account);
     let name = format_account(account, language);
+    let time = |at: Timestamp| format_instant(&Timestamp::from_seconds(at.seconds()).to_string());
+    for end in &cover.links.ignored_ends {
+        if end.target == target && end.account == account {
+            let (stored, issued) = (time(end.stored_at), time(end.issued_at));
+            reservations.push(text::ignored_end(language, target, &name, &stored, &issued));
+        }
+    }
     let last = links
         .clone()
         .map(|link| &link.origin)
@@ -107,8 +131,6 @@ pub fn reservations(
     if let Some((origin, issued_at)) = last.zip(cover.issued_at)
         && origin.is_after(issued_at)
     {
-        let time =
-            |at: Timestamp| format_instant(&Timestamp::from_seconds(at.seconds()).to_string());
         reservations.push(text::after_order(
             language,
             target,

@@ -19,7 +19,6 @@ pub(crate) fn of_record(record: &AnswerRecord, cover: &Cover, language: Language
     });
     let fixed = [
         (record.suspect && !is_link, text::MAY_BE_FORGED),
-        (record.suspect && record.is_phone(), text::MAY_HIDE_NUMBER),
         (has_no_end, text::NO_END),
         (record.may_be_shared() && !is_link, SHARED_ADDRESS),
     ];

@@ -20,10 +20,11 @@ use bailiwick_api::request::RequestView;
 use bailiwick_client::extensions::read_extensions;
 use bailiwick_client::large_files::{read_large_file, submit_large_file};
 use bailiwick_client::{CallFailure, Cluster};
-use bailiwick_envelope::extensions::{RequestExtensions, RequestProperties};
+use bailiwick_envelope::extensions::{CarryRules, RequestExtensions, RequestProperties};
 use bailiwick_envelope::letter_case::other_cases;
 use bailiwick_envelope::order::{COVER_NOTE_FILE, OrderDocument, SealedFile};
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
+use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_envelope::{Canonical, HashTag, HpkeTag, hash};
 use bailiwick_intake::Mail;
 use bailiwick_policy::order::OrderScope;
@@ -118,12 +119,13 @@ bailiwick_types::debug_as!(CoverNote as note: "CoverNote({} people, redacted)", 
 pub struct BoundNote {
     bytes: Vec<u8>,
     properties: RequestProperties,
+    rules: CarryRules,
 }
 
 impl CoverNote {
     /// Writes the note for a request that has not been submitted yet, and binds the request to it,
-    /// which changes the request's id. `files` are the files that came with the order, and
-    /// `received_at` is the time of its arrival. Returns
+    /// which changes the request's id. `files` are the files that came with the order,
+    /// `received_at` is the time of its arrival, and `thefts` are the declared ones. Returns
     /// `None` for a search, which has no answer.
     pub fn attach(
         entered: &mut Entered,
@@ -131,6 +133,7 @@ impl CoverNote {
         files: &[Vec<u8>],
         received_at: Option<Timestamp>,
         confirmations: BTreeMap<String, Confirmations>,
+        thefts: &[DeclaredTheft],
     ) -> Option<BoundNote> {
         if entered.request.purpose == Purpose::Search {
             return None;
@@ -163,7 +166,39 @@ impl CoverNote {
                 None => note.read_file(file),
             }
         }
-        Some(note.bind(&mut entered.request))
+        let signed = entered.ticket.as_ref().zip(note.issued_at);
+        let known_from = signed.map(|(ticket, issued_at)| ticket.known_from(issued_at));
+        let has_findings = note.links.has_findings(known_from, thefts);
+        let mut bound = note.bind(&mut entered.request);
+        bound.properties.has_findings = has_findings;
+        Some(bound)
+    }
+
+    /// Returns the exceptions with which the vaults select the numbers from before the request's windows.
+    fn carry_rules(&self, request: &DisclosureRequest) -> CarryRules {
+        let mut rules = CarryRules::default();
+        for line in &request.scope {
+            let first = self.aliases.get(&line.subject).unwrap_or(&line.subject);
+            let is_replaced = self
+                .people
+                .get(first)
+                .filter(|person| person.found_by.is_none())
+                .and_then(|person| self.confirmations.get(person.account.as_ref()?))
+                .is_some_and(|account| account.is_replaced_before(line.from));
+            if let Some(late) = self
+                .links
+                .late_ends
+                .iter()
+                .find(|late| late.subject == *first)
+            {
+                rules.ended_late.push(line.subject);
+                rules.issued_at = late.issued_at;
+            } else if is_replaced && line.asks_for_numbers_of(&line.subject) {
+                rules.replaced.push(line.subject);
+            }
+        }
+        rules.ended_late.dedup();
+        rules
     }
 
     /// Notes each IP address that led to a subject, or only to users of other ports.
@@ -274,8 +309,13 @@ impl CoverNote {
         properties.must_encrypt = self.certificates.is_some();
         // These properties need no list of extensions, so every release can take the request.
         properties.bind(request, seed_of(&bytes));
-        properties.is_narrowed = self.narrows_answer();
-        BoundNote { bytes, properties }
+        let rules = self.carry_rules(request);
+        properties.is_narrowed = self.narrows_answer() || !rules.is_empty();
+        BoundNote {
+            bytes,
+            properties,
+            rules,
+        }
     }
 
     /// Returns whether the request opens records that the answer must leave out, or rests on a link
@@ -369,7 +409,7 @@ impl BoundNote {
         cluster: &Cluster,
         request: &mut DisclosureRequest,
     ) -> Result<Option<RequestExtensions>, CallFailure> {
-        if !self.properties.is_narrowed
+        if !(self.properties.is_narrowed || self.properties.has_findings)
             || !accepts_extensions(cluster, request.jurisdiction).await?
         {
             return Ok(None);
@@ -383,7 +423,8 @@ impl BoundNote {
     }
 
     fn bind_extensions(&self, request: &mut DisclosureRequest) -> Option<RequestExtensions> {
-        self.properties.bind(request, seed_of(&self.bytes))
+        self.properties
+            .bind_with_rules(request, seed_of(&self.bytes), &self.rules)
     }
 
     /// Encrypts the note to the recipient and stores it in the vaults with its request. Returns a
@@ -514,6 +555,37 @@ mod tests {
             let open = |shown| CoverNote::open(&request, shown, &recipient(), &sealed);
             assert!(open(extensions.as_ref()).is_ok());
             assert_eq!(open(None).is_err(), is_narrowed);
+        }
+    }
+
+    #[test]
+    fn the_vaults_are_told_to_leave_out_a_number_that_was_replaced_elsewhere() {
+        let key = PseudonymKey::new(1, [1; 32]);
+        let subject = named_pseudonym(&key, "ada");
+        for (here, elsewhere, is_left_out) in [
+            (&[10][..], &[50][..], true),
+            (&[10, 150], &[50], true),
+            (&[10, 60], &[50], false),
+            (&[10], &[100], false),
+            (&[150], &[50], false),
+        ] {
+            let mut request = view_about(&[]).request;
+            request.scope = vec![bailiwick_envelope::request::ScopeLine {
+                subject,
+                categories: vec![bailiwick_types::Category::Phone],
+                from: bailiwick_types::Minute(100),
+                to: bailiwick_types::Minute(200),
+            }];
+            let mut note = CoverNote::of_document(&document(&["ada"]), &key);
+            let found = crate::confirmations::tests::confirmed(here, elsewhere);
+            note.confirmations.insert("ada".to_owned(), found);
+            let extensions = note.bind(&mut request).bind_extensions(&mut request);
+            let replaced = extensions.map(|list| list.carry_rules().replaced);
+            assert_eq!(
+                replaced,
+                is_left_out.then(|| vec![subject]),
+                "{here:?} {elsewhere:?}"
+            );
         }
     }
 

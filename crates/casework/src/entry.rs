@@ -29,7 +29,7 @@ use bailiwick_types::limits::REQUEST_LIFETIME;
 use bailiwick_types::{Category, Digest, Name, SubjectPseudonym, Timestamp};
 
 use super::answer_limits::AnswerLimits;
-use super::found::AccountCounts;
+use super::found::{AccountCounts, LateEnd};
 use super::search;
 
 /// The default limit on the number of records that a request may disclose.
@@ -72,6 +72,8 @@ pub struct Entered {
     pub found: Option<FoundAccounts>,
     /// How many accounts the search found for each IP address. See [`Entered::with_counts`].
     pub account_counts: AccountCounts,
+    /// The ends of numbers that the request does not rely on. See [`Entered::with_totals`].
+    pub late_ends: Vec<LateEnd>,
     /// What the order asks for, if the request has an order.
     pub ordered: Option<bailiwick_policy::order::OrderScope>,
     /// What the answer cannot cover.
@@ -351,6 +353,7 @@ impl Entry<'_> {
             ticket,
             found: asked.found,
             account_counts: AccountCounts::new(),
+            late_ends: Vec::new(),
             ordered: Some(order.scope),
         })
     }

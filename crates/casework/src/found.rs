@@ -22,6 +22,7 @@ mod tests;
 
 use std::collections::BTreeSet;
 
+use bailiwick_client::numbers::StoredEnd;
 use bailiwick_client::search::SearchResult;
 use bailiwick_policy::Policy;
 use bailiwick_types::{Category, Jurisdiction, RequestId, SubjectPseudonym};
@@ -29,7 +30,8 @@ use serde::{Deserialize, Serialize};
 
 pub use choice::choice_for;
 pub use counts::{
-    AccountCount, AccountCounts, accounts_of, check_somebody_is_meant, count_accounts, count_fits,
+    AccountCount, AccountCounts, LateEnd, SearchTotals, accounts_of, check_somebody_is_meant,
+    count_accounts, count_fits,
 };
 pub use error::FoundError;
 use logins::Login;
@@ -110,6 +112,9 @@ pub struct FoundPerson {
     /// Whether the person has the number only by records that are later than an order, or suspect.
     #[serde(skip)]
     is_doubtful: bool,
+    /// The end of the person's number before an order's window, if it was stored after that order.
+    #[serde(skip)]
+    pub late_end: Option<StoredEnd>,
     /// How many records of the person have the number or address.
     pub records: usize,
     /// The minute of the earliest matching record.
@@ -129,7 +134,7 @@ pub struct FoundPerson {
 }
 
 /// One occasion on which an account confirmed a phone number. Times are in minutes since 1970.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Confirmation {
     at: u32,
@@ -137,6 +142,9 @@ struct Confirmation {
     /// gave this one up. The vaults round it up to a minute.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     until: Option<u32>,
+    /// The reports that have led to `until`, each with the time at which it was stored.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    ends: Vec<StoredEnd>,
     #[serde(default, skip_serializing_if = "Storage::is_unknown")]
     stored: Storage,
 }

@@ -1,10 +1,12 @@
 //! The part of a cover note that says how an order's numbers and addresses led to its subjects.
 
 use std::collections::BTreeMap;
+use std::net::IpAddr;
 
-use bailiwick_answer::links::{FitCounts, LinkingRecord, Links};
+use bailiwick_answer::links::{FitCounts, IgnoredEnd, LinkingRecord, Links};
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::origin::RecordOrigin;
+use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_policy::IntakeFindings;
 use bailiwick_policy::findings::TargetFit;
 use bailiwick_threshold::PseudonymKey;
@@ -12,6 +14,7 @@ use bailiwick_types::{SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::entry::Entered;
+use crate::found::LateEnd;
 
 /// The linking records of a request that follows a search, and how many accounts fitted.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -20,6 +23,8 @@ pub struct LinkNotes {
     /// The number or address, the subject's first pseudonym, and the origin of each proof.
     records: Vec<(String, SubjectPseudonym, RecordOrigin)>,
     fits: BTreeMap<String, FitCounts>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) late_ends: Vec<LateEnd>,
 }
 
 impl LinkNotes {
@@ -48,6 +53,7 @@ impl LinkNotes {
                 .flat_map(|findings| findings.fits)
                 .map(counts)
                 .collect(),
+            late_ends: entered.late_ends.clone(),
         }
     }
 
@@ -59,7 +65,36 @@ impl LinkNotes {
     /// Returns whether the answer to an order with this date must state a reservation about a link.
     pub fn has_reservation(&self, issued_at: Option<Timestamp>) -> bool {
         let is_late = |origin: &RecordOrigin| issued_at.is_some_and(|at| origin.is_after(at));
-        !self.fits.is_empty() || self.records.iter().any(|(.., origin)| is_late(origin))
+        !self.fits.is_empty()
+            || !self.late_ends.is_empty()
+            || self.records.iter().any(|(.., origin)| is_late(origin))
+    }
+
+    /// Returns whether reviewers must answer for a link. The provider can have seen the order from
+    /// `known_from` on.
+    pub(crate) fn has_findings(
+        &self,
+        known_from: Option<Timestamp>,
+        thefts: &[DeclaredTheft],
+    ) -> bool {
+        self.has_reservation(known_from)
+            || self
+                .records
+                .iter()
+                .any(|(.., origin)| origin.is_suspect(thefts))
+    }
+
+    /// Iterates over the subjects to which a record from before the order links one of its numbers.
+    pub(crate) fn early_holders(
+        &self,
+        issued_at: Timestamp,
+    ) -> impl Iterator<Item = &SubjectPseudonym> {
+        self.records
+            .iter()
+            .filter(move |(target, _, origin)| {
+                target.parse::<IpAddr>().is_err() && !origin.is_after(issued_at)
+            })
+            .map(|(_, subject, _)| subject)
     }
 
     /// Returns the links for an answer that calls each subject by `account`.
@@ -73,7 +108,14 @@ impl LinkNotes {
                 origin: origin.clone(),
                 is_suspect: false,
             });
+        let ignored_ends = self.late_ends.iter().map(|late| IgnoredEnd {
+            target: late.target.clone(),
+            account: account(&late.subject),
+            stored_at: late.end.stored_at,
+            issued_at: late.issued_at,
+        });
         Links {
+            ignored_ends: ignored_ends.collect(),
             records: records.collect(),
             fits: self.fits.clone(),
         }

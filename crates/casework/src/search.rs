@@ -24,7 +24,7 @@ use bailiwick_types::{Category, Jurisdiction, Minute, Name, SubjectPseudonym, Ti
 use super::entry::{
     CAP, Entered, Entry, RequestOptions, accounts, refuse, reversed_window, window,
 };
-use super::found::AccountCounts;
+use super::found::{AccountCounts, SearchTotals};
 
 /// The maximum lifetime of a search request, in days: ten for the enforcing authority, and four for
 /// the review. A longer lifetime would exclude more records, because their keys must outlast the
@@ -145,6 +145,19 @@ fn matched_logins(found: &FoundAccounts) -> Vec<ScopeLine> {
 }
 
 impl Entered {
+    /// Notes what the searches have found about the request's subjects. This changes the request's id.
+    #[must_use]
+    pub fn with_totals(mut self, totals: SearchTotals) -> Self {
+        let mut late_ends = totals.late_ends;
+        late_ends.retain(|late| {
+            let mut lines = self.request.scope.iter();
+            self.document.accounts.contains(&late.target)
+                && lines.any(|line| line.subject == late.subject)
+        });
+        self.late_ends = late_ends;
+        self.with_counts(totals.counts).with_fits(totals.fits)
+    }
+
     /// Notes how many accounts the searches found, for the reviewers and for the answer. This
     /// changes the request's id.
     #[must_use]

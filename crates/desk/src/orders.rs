@@ -13,8 +13,7 @@ use bailiwick_api::desk::{
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::entry::{Entered, Entry, read_package};
 use bailiwick_casework::found::{
-    FoundError, FoundFile, FoundPerson, accounts_of, check_somebody_is_meant, count_accounts,
-    count_fits,
+    FoundError, FoundFile, FoundPerson, SearchTotals, accounts_of, check_somebody_is_meant,
 };
 use bailiwick_casework::losses::Inquiry;
 use bailiwick_casework::order_summary;
@@ -190,15 +189,13 @@ pub(super) async fn enter_found(
         proofs.extend(file.proofs(&order, subjects, key, &ask.people)?);
     }
     let found = accounts_of(proofs)?;
-    let counts = count_accounts(&searches, &order, key);
-    check_somebody_is_meant(&found, &counts)?;
+    let totals = SearchTotals::new(&searches, &order, key);
+    check_somebody_is_meant(&found, &totals.counts)?;
     desk.check_officer(&desk.caller, &enter.package).await?;
     let entered = desk.prepare(asked, &desk.caller, enter, &ask, |entry| {
         entry.prepare_found(enter, found)
     })?;
-    let mut entered = entered
-        .with_counts(counts)
-        .with_fits(count_fits(&searches, &order, key));
+    let mut entered = entered.with_totals(totals);
     for search in &searches {
         entered.limits.add_search(search);
     }

@@ -35,6 +35,9 @@ pub(crate) struct Confirmation {
     pub(crate) minute: Minute,
     /// Whether a stolen backend or edge may have sent the record.
     pub(crate) is_suspect: bool,
+    /// Whether it would displace an order's match, but was stored after that order.
+    #[serde(skip)]
+    pub(crate) is_late: bool,
     pub(crate) edge: Name,
     /// The time at which the edge sealed the record, by its own clock.
     pub(crate) sealed_at: Timestamp,
@@ -71,7 +74,7 @@ impl Confirmations {
     pub(crate) fn replacement(&self, confirmed: Minute, start: Minute) -> Option<Minute> {
         self.elsewhere
             .iter()
-            .filter(|later| !later.is_suspect)
+            .filter(|later| !later.is_suspect && !later.is_late)
             .map(|later| later.minute)
             .find(|minute| confirmed < *minute && *minute < start)
     }
@@ -88,6 +91,20 @@ impl Confirmations {
         let last = self.last_here_before(period.start);
         self.replacement(last, period.start).is_some()
             && !self.here.iter().any(|minute| period.contains(minute))
+    }
+
+    /// Returns whether the account confirmed a number here before `start`, and has certainly replaced
+    /// the last one elsewhere before then.
+    pub(crate) fn is_replaced_before(&self, start: Minute) -> bool {
+        let last = self.here.iter().rfind(|minute| **minute < start);
+        last.is_some_and(|last| self.replacement(*last, start).is_some())
+    }
+
+    /// Makes the confirmations that were stored after an order replace nothing before its period.
+    pub(crate) fn ignore_late(&mut self, issued_at: Timestamp, start: Minute) {
+        for other in &mut self.elsewhere {
+            other.is_late = other.minute < start && other.sealed_at.seconds() > issued_at.seconds();
+        }
     }
 
     /// Returns whether an answer depends on this result.
@@ -297,6 +314,7 @@ pub(crate) mod tests {
         let confirmation = |minute: &u32| Confirmation {
             minute: Minute(*minute),
             is_suspect: false,
+            is_late: false,
             edge: name("edge-1"),
             sealed_at: Timestamp::from_seconds(10_000),
         };

@@ -156,6 +156,7 @@ fn verify(
     Ok(Confirmation {
         minute: label.minute,
         is_suspect: edge.stolen_since.is_some(),
+        is_late: false,
         edge: label.edge.clone(),
         sealed_at: manifest.edge_time,
     })

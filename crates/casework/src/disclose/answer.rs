@@ -25,7 +25,8 @@ use bailiwick_envelope::request::ScopeLine;
 use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_envelope::{HashTag, hash};
 use bailiwick_service::failure::{Failure, ForFile, OrFail};
-use bailiwick_types::{Category, Digest, RequestId, Timestamp};
+use bailiwick_threshold::Identifier;
+use bailiwick_types::{Category, Digest, RequestId, SubjectPseudonym, Timestamp};
 
 use super::encryption::AuthorityCertificate;
 use super::other_ports;
@@ -335,6 +336,18 @@ impl Answer {
             .and_then(|(_, person)| person.found_by.as_deref());
         let is_number = |target: &str| target.parse::<IpAddr>().is_err();
         found_by.is_some_and(|targets| targets.split(", ").any(is_number))
+    }
+
+    /// Returns whether a subject was found by this phone number, although its end was reported after
+    /// the order.
+    pub fn has_late_end(&self, subject: &SubjectPseudonym, digits: &str) -> bool {
+        let number = Identifier::Phone(digits.to_owned());
+        let person = self.person(&unnamed(subject));
+        self.links.late_ends.iter().any(|late| {
+            let target = Identifier::parse(&late.target);
+            person.is_some_and(|(name, _)| *name == unnamed(&late.subject))
+                && target.is_some_and(|target| target.forms().any(|form| form == number))
+        })
     }
 
     /// Finds the subject whose display name or account is `called`. An empty name matches if the

@@ -136,6 +136,7 @@ impl CheckedAccount<'_> {
 fn state(elsewhere: &mut Elsewhere, confirmation: &Confirmation) {
     elsewhere.confirmed_again = Some(confirmation.minute.to_string());
     elsewhere.confirmed_again_suspect = confirmation.is_suspect;
+    elsewhere.confirmed_again_late = confirmation.is_late;
 }
 
 /// Returns the minute of a phone record, or `None` for an IP record.
@@ -315,6 +316,19 @@ mod tests {
         // The account had its first number here only after the one elsewhere.
         let arrived = apply(&[OLD], &confirmed(&[150], &[50]), vec![login(160)]);
         assert_eq!(arrived[0].elsewhere, Elsewhere::default());
+    }
+
+    #[test]
+    fn a_confirmation_that_was_stored_after_the_order_makes_no_former_holder() {
+        for (issued_at, is_late) in [(9_999, true), (10_000, false)] {
+            let mut moved = confirmed(&[10], &[50]);
+            moved.ignore_late(Timestamp::from_seconds(issued_at), Minute(100));
+            for record in [number(OLD, 10, 10, None), login(110)] {
+                let facts = apply(&[OLD], &moved, vec![record]).remove(0).elsewhere;
+                assert_eq!(facts.former_holder.is_empty(), is_late);
+                assert_eq!(facts.confirmed_again_late, is_late);
+            }
+        }
     }
 
     #[test]

@@ -63,13 +63,20 @@ type Number<'a> = (&'a OpenedRecord, &'a PhoneRecord);
 /// that were replaced or ended before the request's window.
 ///
 /// Such a number can be among the opened records if the account confirmed its next number in the
-/// same minute, because labels do not show seconds.
+/// same minute, because labels do not show seconds. A number stays if only a record that may be forged
+/// has replaced it, or if `has_late_end` is true for its subject and digits.
 pub fn add_spans(
     records: &mut Vec<DisclosedRecord>,
     (request, opened): (&DisclosureRequest, &[OpenedRecord]),
     spans: &NumberSpans,
+    has_late_end: impl Fn(&SubjectPseudonym, &str) -> bool,
 ) {
     let carried_into = |record: &OpenedRecord| {
+        if let Plaintext::Phone(phone) = &record.plaintext
+            && has_late_end(&record.label.subject, &phone.digits)
+        {
+            return None;
+        }
         let lines = request
             .scope
             .iter()
@@ -123,14 +130,17 @@ fn in_force(
         });
         let mut shown = Vec::new();
         for minute in numbers.chunk_by(|(a, _), (b, _)| a.label.minute == b.label.minute) {
-            let (_, last) = minute[minute.len() - 1];
+            let last_sound = minute
+                .iter()
+                .rfind(|(record, _)| !suspects.contains(&record.index));
             shown.extend(minute.iter().copied().filter(|(record, phone)| {
                 let Some(window) = carried_into(record) else {
                     return true;
                 };
                 let end = spans.of(&record.label).map(|span| span.end);
-                let is_last =
-                    phone.digits == last.digits || phone.confirmed_at == last.confirmed_at;
+                let is_last = last_sound.is_none_or(|(_, last)| {
+                    phone.digits == last.digits || phone.confirmed_at >= last.confirmed_at
+                });
                 is_last && !matches!(end, Some(NumberEnd::At(end)) if end < window)
             }));
         }
@@ -293,6 +303,11 @@ mod tests {
             ("1", 310, 2, NumberEnd::Open),
         ];
         assert_eq!(shown(&records), [(0, span(5, NumberEnd::Open))]);
+        let after_theft = shown_with_suspects(&records, &BTreeSet::from([0]));
+        assert_eq!(
+            after_theft[1],
+            (1, span(2, NumberEnd::NotBefore(Minute(5))))
+        );
     }
 
     #[test]

@@ -9,10 +9,9 @@ use bailiwick_answer::package::AnswerRecord;
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::{CallFailure, Cluster, SendError, calls, partitions};
 use bailiwick_envelope::ending::Doubt;
-use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::theft::{DeclaredTheft, Sender};
 use bailiwick_service::failure::{Failure, OrFail};
-use bailiwick_types::{Category, ShardId, Timestamp};
+use bailiwick_types::{ShardId, Timestamp};
 
 /// The declared thefts that concern some saved records.
 #[derive(Clone, Debug, Default)]
@@ -94,13 +93,6 @@ pub(crate) fn may_have_hidden(declared: &[DeclaredTheft], logged_at: Timestamp) 
         .any(|known| (known.theft.since..=known.declared_at).contains(&logged_at))
 }
 
-/// Returns whether a thief may have hidden a number's holder from a search that was entered at
-/// `logged_at`. A false number replaces the real one even after the declaration, and can have any
-/// date.
-fn may_have_hidden_holder(declared: &[DeclaredTheft], logged_at: Timestamp) -> bool {
-    declared.iter().any(|known| known.theft.since <= logged_at)
-}
-
 /// Returns whether a request has a result from which a thief may have hidden records.
 ///
 /// # Errors
@@ -110,14 +102,7 @@ pub async fn may_lack_records(cluster: &Cluster, view: &RequestView) -> Result<b
         return Ok(false);
     }
     let declared = ask_partitions(cluster, view).await?;
-    let mut kinds = view.request.scope.iter().flat_map(|line| &line.categories);
-    let is_number_search =
-        view.request.purpose == Purpose::Search && kinds.any(|kind| *kind == Category::Phone);
-    Ok(if is_number_search {
-        may_have_hidden_holder(&declared, view.logged_at)
-    } else {
-        may_have_hidden(&declared, view.logged_at)
-    })
+    Ok(may_have_hidden(&declared, view.logged_at))
 }
 
 /// Reads the thefts that are declared in the partitions of a request's subjects.
@@ -145,13 +130,21 @@ pub(crate) async fn ask_partitions(
             jurisdiction,
             partition,
         };
-        match cluster.send(shard, calls::READ_THEFTS, &shard).await {
-            // No theft can be declared while a vault runs an earlier release.
-            Err(SendError::TooOld(_)) => {}
-            reply => declared.extend(reply?),
-        }
+        declared.extend(ask_partition(cluster, shard).await?);
     }
     Ok(declared)
+}
+
+/// Reads the thefts that are declared in one partition.
+pub(crate) async fn ask_partition(
+    cluster: &Cluster,
+    shard: ShardId,
+) -> Result<Vec<DeclaredTheft>, CallFailure> {
+    match cluster.send(shard, calls::READ_THEFTS, &shard).await {
+        // No theft can be declared while a vault runs an earlier release.
+        Err(SendError::TooOld(_)) => Ok(Vec::new()),
+        reply => Ok(reply?),
+    }
 }
 
 #[cfg(test)]
@@ -171,8 +164,6 @@ mod tests {
         let declared = [DeclaredTheft::new(theft, at(20))];
         let hidden = [9, 10, 20, 21].map(|hour| may_have_hidden(&declared, at(hour)));
         assert_eq!(hidden, [false, true, true, false]);
-        let holders = [9, 10, 21].map(|hour| may_have_hidden_holder(&declared, at(hour)));
-        assert_eq!(holders, [false, true, true], "also afterwards");
     }
 
     /// The request is logged at hour 20, and its records are opened by hour 30.

@@ -3,14 +3,65 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
+use bailiwick_client::numbers::StoredEnd;
 use bailiwick_envelope::found::{FOUND_RECORDS, FoundAccounts};
 use bailiwick_envelope::search::FoundRecord;
 use bailiwick_policy::Order;
 use bailiwick_policy::findings::TargetFit;
 use bailiwick_threshold::PseudonymKey;
-use bailiwick_types::SubjectPseudonym;
+use bailiwick_types::{SubjectPseudonym, Timestamp};
+use serde::{Deserialize, Serialize};
 
 use super::{FoundError, FoundFile, Searched};
+
+/// What a request states about the results of its order's searches.
+pub struct SearchTotals {
+    /// See [`count_accounts`].
+    pub counts: AccountCounts,
+    /// See [`count_fits`].
+    pub fits: Vec<TargetFit>,
+    /// The ends that have not ruled anybody out, because they came after the order.
+    pub late_ends: Vec<LateEnd>,
+}
+
+impl SearchTotals {
+    /// Sums up these searches for an order.
+    pub fn new(searches: &[FoundFile], order: &Order, key: &PseudonymKey) -> Self {
+        let mut late_ends = Vec::new();
+        for target in &order.scope.subjects {
+            let people = searches
+                .iter()
+                .filter_map(|search| search.meant_by(order, target, key))
+                .flat_map(|result| result.people);
+            for person in people {
+                late_ends.extend(person.late_end.map(|end| LateEnd {
+                    target: target.clone(),
+                    subject: person.subject,
+                    end,
+                    issued_at: order.issued_at,
+                }));
+            }
+        }
+        Self {
+            counts: count_accounts(searches, order, key),
+            fits: count_fits(searches, order, key),
+            late_ends,
+        }
+    }
+}
+
+/// The end of a holder's number before an order's period, which was stored after the order.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LateEnd {
+    /// The number, as the order has it.
+    pub target: String,
+    /// The holder's first pseudonym.
+    pub subject: SubjectPseudonym,
+    /// The end, and when it was stored.
+    pub end: StoredEnd,
+    /// The order's date.
+    pub issued_at: Timestamp,
+}
 
 /// Collects the proofs for all of an order's subjects into the `FoundAccounts` that the approvers
 /// check.

@@ -2,14 +2,59 @@
 //!
 //! An order about a period means everybody who had the number in it, so holders who followed one
 //! another need no choice. A confirmation that was stored after the order, or may be forged, counts
-//! only if no other confirmation gives the number a holder.
+//! only if no other confirmation gives the number a holder. An end that was stored after the order
+//! does not end an earlier confirmation.
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use bailiwick_client::numbers::StoredEnd;
 use bailiwick_policy::Order;
-use bailiwick_types::{Category, Minute};
+use bailiwick_types::{Category, Minute, Timestamp};
 
 use super::{Confirmation, FoundPerson, Searched};
+
+impl Confirmation {
+    /// Forgets the ends that were stored after `issued_at`. An end that none of the reports explains
+    /// is older than the vaults' times of storage, and stays.
+    fn ignore_late_ends(&mut self, issued_at: Timestamp) {
+        if let Some(until) = self.until
+            && self.ends.iter().any(|end| end.minute.0 <= until)
+        {
+            let early = self.ends.iter().filter(|end| !is_late(end, issued_at));
+            self.until = early.map(|end| end.minute.0.max(until)).min();
+        }
+    }
+
+    /// Returns whether the account had the number at some time between these minutes.
+    fn lasts_into(&self, Minute(start): Minute, Minute(end): Minute) -> bool {
+        self.at < end && (start <= self.at || self.until.is_none_or(|until| start < until))
+    }
+}
+
+fn is_late(end: &StoredEnd, issued_at: Timestamp) -> bool {
+    end.stored_at.seconds() > issued_at.seconds()
+}
+
+impl FoundPerson {
+    /// Returns the first report, among those stored after the order, by which the person's last
+    /// confirmation ended before the order's window. Returns `None` if no end rules the person out.
+    fn find_late_end(&self, order: &Order) -> Option<StoredEnd> {
+        let (start, end) = order.scope.minutes();
+        let mut confirmations = self.confirmations.iter();
+        if confirmations.any(|confirmation| confirmation.lasts_into(start, end)) {
+            return None;
+        }
+        self.confirmations
+            .iter()
+            .filter(|confirmation| confirmation.at < start.0)
+            .filter(|confirmation| !confirmation.stored.is_doubtful(order.issued_at))
+            .max_by_key(|confirmation| confirmation.at)?
+            .ends
+            .iter()
+            .find(|end| is_late(end, order.issued_at) && end.minute <= start)
+            .copied()
+    }
+}
 
 impl Searched {
     /// Keeps only the holders that the order can mean. `most_people` is the policy's limit.
@@ -20,7 +65,11 @@ impl Searched {
         let mut sound = self.clone();
         sound.people.retain_mut(|person| {
             let is_listed = !person.confirmations.is_empty();
+            person.late_end = person.find_late_end(order);
             person.confirmations.retain(is_sound);
+            for confirmation in &mut person.confirmations {
+                confirmation.ignore_late_ends(order.issued_at);
+            }
             !is_listed || !person.confirmations.is_empty()
         });
         let mut holders = sound.within_window(start, end);
@@ -123,6 +172,7 @@ mod tests {
                 person.confirmations = vec![Confirmation {
                     at: start.saturating_add_signed(minute),
                     until: None,
+                    ends: Vec::new(),
                     stored: Storage {
                         at: order.issued_at.seconds() + u64::from(is_late),
                         suspect: false,
@@ -142,6 +192,53 @@ mod tests {
                 (meant, rivals, needs_choice),
                 "{confirmed:?}"
             );
+        }
+    }
+
+    #[test]
+    fn an_end_that_was_stored_after_the_order_displaces_no_earlier_holder() {
+        let order = Order::parse(ORDER).expect("an order");
+        let (Minute(start), _) = order.scope.minutes();
+        let stored = |is_late: bool| order.issued_at.seconds() + u64::from(is_late);
+        let minute = |offset: i32| start.saturating_add_signed(offset);
+        // The first account confirmed at -90, and has these ends. The second is planted at -10.
+        for (is_holder_late, ends, meant, late_end) in [
+            (false, vec![(-20, false)], 2, None),
+            (false, vec![(-20, true)], 1, Some(-20)),
+            (false, vec![(30, false), (-20, true)], 1, Some(-20)),
+            (false, vec![(-15, false), (-20, true)], 2, None),
+            (false, vec![(30, true)], 1, None),
+            (true, vec![(-20, true)], 2, None),
+        ] {
+            let confirmation = |offset, is_late| Confirmation {
+                at: minute(offset),
+                stored: Storage {
+                    at: stored(is_late),
+                    suspect: false,
+                },
+                ..Confirmation::default()
+            };
+            let report = |(offset, is_late): &(i32, bool)| {
+                StoredEnd::new(
+                    Minute(minute(*offset)),
+                    Timestamp::from_seconds(stored(*is_late)),
+                )
+            };
+            let mut number = searched(&[1, 2]);
+            number.kind = Category::Phone;
+            number.people[0].confirmations = vec![Confirmation {
+                until: ends.last().map(|(offset, _)| minute(*offset)),
+                ends: ends.iter().map(report).collect(),
+                ..confirmation(-90, is_holder_late)
+            }];
+            number.people[1].confirmations = vec![confirmation(-10, true)];
+            let holders = number.match_holders(&order, 1);
+            let [person] = &holders.people[..] else {
+                panic!("{ends:?} gives {:?}", holders.people);
+            };
+            let found = (person.subject.0[0], person.late_end.map(|end| end.minute.0));
+            assert_eq!(found, (meant, late_end.map(minute)), "{ends:?}");
+            assert_eq!(holders.rivals.len(), usize::from(meant == 1));
         }
     }
 }

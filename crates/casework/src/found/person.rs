@@ -8,7 +8,6 @@ use bailiwick_threshold::PseudonymKey;
 use bailiwick_types::{Category, Minute, SubjectPseudonym, Timestamp};
 
 use super::logins::Login;
-use super::storage::Storage;
 use super::{Confirmation, FoundError, FoundPerson};
 
 impl FoundPerson {
@@ -27,6 +26,7 @@ impl FoundPerson {
             key: Some(first.label.pseudonym_version).filter(|version| *version > 1),
             aliases: Vec::new(),
             is_doubtful: false,
+            late_end: None,
             records: records.len(),
             first: first.label.minute.to_string(),
             last: last.label.minute.to_string(),
@@ -83,8 +83,7 @@ impl FoundPerson {
             .filter_map(|text| Timestamp::parse_rfc3339(text).ok())
             .map(|at| Confirmation {
                 at: at.minute().0,
-                until: None,
-                stored: Storage::default(),
+                ..Confirmation::default()
             })
             .collect()
     }

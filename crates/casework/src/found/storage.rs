@@ -60,6 +60,7 @@ impl FoundFile {
                             until: spans
                                 .of(&record.label)
                                 .and_then(|span| Some(span.end.minute()?.0)),
+                            ends: spans.ends_of(&record.label).to_vec(),
                             stored: Storage::default(),
                         })
                         .collect();
@@ -76,11 +77,17 @@ impl FoundFile {
     }
 
     /// Adds when each record was stored, and whether one of `thefts` concerns it. Call this after
-    /// [`Self::with_spans`]. A search that found one subject needs neither, and its file stays
-    /// readable for earlier releases.
+    /// [`Self::with_spans`]. A search that found one subject and no end needs neither, and its file
+    /// stays readable for earlier releases.
     #[must_use]
     pub fn with_storage(mut self, result: &SearchResult, thefts: &[DeclaredTheft]) -> Self {
-        if !has_several_subjects(result) {
+        let has_ends = self
+            .searched
+            .iter()
+            .flat_map(|searched| &searched.people)
+            .flat_map(|person| &person.confirmations)
+            .any(|confirmation| !confirmation.ends.is_empty());
+        if !has_ends && !has_several_subjects(result) {
             return self;
         }
         for searched in &mut self.searched {

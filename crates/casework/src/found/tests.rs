@@ -18,6 +18,7 @@ pub(super) fn searched(people: &[u8]) -> Searched {
         key: None,
         aliases: Vec::new(),
         is_doubtful: false,
+        late_end: None,
         records: 1,
         first: "2026-12-01T08:00:00Z".to_owned(),
         last: "2026-12-01T08:00:00Z".to_owned(),
@@ -253,7 +254,7 @@ fn a_reused_number_leads_to_its_holder_during_the_window() {
     let confirmed = |at, until| Confirmation {
         at,
         until,
-        stored: Storage::default(),
+        ..Confirmation::default()
     };
     // The first account's backend never said that it had lost the number.
     number.people[0].confirmations = vec![confirmed(10, None), confirmed(70, None)];
@@ -328,7 +329,7 @@ fn brief_keeps_the_holder_who_ended_a_claim_under_another_form() {
         form.people[0].confirmations = vec![Confirmation {
             at,
             until,
-            stored: Storage::default(),
+            ..Confirmation::default()
         }];
         form
     };

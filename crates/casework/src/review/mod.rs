@@ -2,6 +2,7 @@
 
 pub mod cases;
 pub mod doubts;
+pub mod findings;
 pub mod history;
 pub mod links;
 pub mod objection;

@@ -29,12 +29,13 @@ use bailiwick_policy::Policy;
 use bailiwick_policy::intake_note::IntakeNote;
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_types::limits::SCOPE_LINES;
-use bailiwick_types::{Jurisdiction, RequestId, Timestamp};
+use bailiwick_types::{Jurisdiction, RequestId, ShardId, Timestamp};
 use futures::future::BoxFuture;
 
 use crate::confirmations::ConfirmationLookup;
 use crate::cover_note::{BoundNote, CoverNote};
 use crate::custody::check_marks;
+use crate::disclose::thefts::ask_partition;
 use crate::entered_before::{EnteredBefore, complete, withdraw_unsigned};
 use crate::entry::Entered;
 use crate::intake_notes::send_note;
@@ -131,12 +132,18 @@ pub fn submit<'a>(
             case: &case,
         };
         let confirmations = lookup.for_request(&entered).await;
+        let mut thefts = Vec::new();
+        if entered.found.is_some() {
+            let declared = ask_partition(cluster, ShardId::home(jurisdiction)).await;
+            thefts = declared.map_err(SubmissionError::Lookup)?;
+        }
         let note = CoverNote::attach(
             &mut entered,
             options.pseudonyms,
             files,
             options.received_at,
             confirmations,
+            &thefts,
         );
         let extensions = match &note {
             Some(note) => note.extend(cluster, &mut entered.request).await,

@@ -75,7 +75,7 @@ impl WholeOrder<'_> {
                 .any(|origin| self.order.issued_at.is_some_and(|at| origin.is_after(at))),
             is_suspect: origins().any(|origin| origin.is_suspect(&search.events.thefts)),
             has_doubtful_end: target.kind == Some(Category::Phone) && pseudonyms.any(has_ended),
-            rivals: matches.doubts.rivals,
+            ..matches.doubts
         }
     }
 }

@@ -240,7 +240,12 @@ async fn open(
             )
             .await
             .or_fail("could not read when the accounts had their phone numbers")?;
-        add_spans(&mut records, (&view.request, opened), &spans);
+        add_spans(
+            &mut records,
+            (&view.request, opened),
+            &spans,
+            |subject, digits| answer.has_late_end(subject, digits),
+        );
         add_doubts(&mut records, &view.request.scope, &doubts, |subject| {
             answer.is_found_by_number(subject)
         });

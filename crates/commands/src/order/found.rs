@@ -8,9 +8,7 @@ use std::path::Path;
 
 use bailiwick_casework::correspondence::found::{load as load_found, not_entered};
 use bailiwick_casework::entry::accounts_without_search;
-use bailiwick_casework::found::{
-    AccountCounts, FoundFile, accounts_of, count_accounts, count_fits,
-};
+use bailiwick_casework::found::{FoundFile, SearchTotals, accounts_of};
 use bailiwick_casework::order_file::{order_failure, read_order};
 use bailiwick_casework::profile::{Profile, policies, pseudonym_key};
 use bailiwick_casework::search::needs_search;
@@ -18,7 +16,6 @@ use bailiwick_casework::{connections, custody, files};
 use bailiwick_client::JurisdictionTrust;
 use bailiwick_client::holdings::{AskedAccounts, Holdings};
 use bailiwick_envelope::found::FoundAccounts;
-use bailiwick_policy::findings::TargetFit;
 use bailiwick_policy::{IntakeFindings, Policy};
 use bailiwick_service::failure::{Failure, ForFile};
 use bailiwick_threshold::Identifier;
@@ -163,7 +160,7 @@ pub(super) fn found_accounts(
     profile: &Profile,
     jurisdiction: Jurisdiction,
     options: &EnterOptions,
-) -> Result<(FoundAccounts, AccountCounts, Vec<TargetFit>, Vec<FoundFile>), Failure> {
+) -> Result<(FoundAccounts, SearchTotals, Vec<FoundFile>), Failure> {
     let mut order = read_order(&options.file)?;
     let findings = options.findings.as_deref();
     let findings = findings
@@ -189,9 +186,11 @@ pub(super) fn found_accounts(
         }
     }
     let accounts = accounts_of(records).map_err(|error| not_entered(&options.file, error))?;
-    let counts = count_accounts(&searches, &order, &key);
-    let fits = count_fits(&searches, &order, &key);
-    Ok((accounts, counts, fits, searches))
+    Ok((
+        accounts,
+        SearchTotals::new(&searches, &order, &key),
+        searches,
+    ))
 }
 
 /// Where an order's searches and the lookup of its accounts have found something.

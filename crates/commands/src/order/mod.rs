@@ -353,21 +353,22 @@ pub(super) fn prepare(
     let mut searches = Vec::new();
     if !options.found.is_empty() {
         let file = &options.file;
-        let (people, counts, fits, files) = found::found_accounts(profile, jurisdiction, options)?;
+        let (people, totals, files) = found::found_accounts(profile, jurisdiction, options)?;
         let accounts =
             accounts_without_search(&ask).map_err(|error| order_failure(file, &error))?;
         if people.records.is_empty() && !accounts.is_empty() {
             ask.subjects = Some(accounts);
         } else {
-            check_somebody_is_meant(&people, &counts).map_err(|error| not_entered(file, error))?;
-            for fit in fits.iter().filter(|fit| fit.rivals > 0) {
+            check_somebody_is_meant(&people, &totals.counts)
+                .map_err(|error| not_entered(file, error))?;
+            for fit in totals.fits.iter().filter(|fit| fit.rivals > 0) {
                 let finding = bailiwick_casework::review::links::LinkFinding::Rivals(fit.rivals);
                 crate::output::note(&format!(
                     "{}: {finding}. They are left out unless --person names them",
                     fit.target
                 ));
             }
-            found = Some((people, counts, fits));
+            found = Some((people, totals));
             searches = files;
         }
     }
@@ -379,9 +380,9 @@ pub(super) fn prepare(
         recipient,
         |entry| match found {
             None => entry.prepare(&ask),
-            Some((found, account_counts, fits)) => entry
+            Some((found, totals)) => entry
                 .prepare_found(&ask, found)
-                .map(|entered| entered.with_counts(account_counts).with_fits(fits)),
+                .map(|entered| entered.with_totals(totals)),
         },
     )?;
     for search in &searches {

@@ -218,6 +218,7 @@ async fn make_and_submit(
         ticket: None,
         found: None,
         account_counts: AccountCounts::new(),
+        late_ends: Vec::new(),
         ordered: None,
         limits: AnswerLimits::default(),
     };

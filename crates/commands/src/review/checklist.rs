@@ -150,6 +150,18 @@ pub fn answers(
     Ok(text)
 }
 
+/// Refuses the approval of a request with findings unless the checklist answers the questions about them.
+pub(super) fn check_findings_answered(text: &str) -> Result<(), Failure> {
+    unanswered_about_links(text).map_or(Ok(()), |question| {
+        Err(Failure::refused(
+            "nothing was signed",
+            format!("the request has findings, and the checklist has no answer to: {question}"),
+            "read the findings with `bailiwick order read`, and answer the last two questions of \
+             config/checklist.txt",
+        ))
+    })
+}
+
 fn can_ask(yes: bool) -> bool {
     !yes && std::io::stdin().is_terminal()
 }

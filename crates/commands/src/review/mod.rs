@@ -18,13 +18,14 @@ use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::letter::refusal_code;
 use bailiwick_casework::profile::ReviewerSection;
 use bailiwick_casework::review::doubts::Doubts;
+use bailiwick_casework::review::findings::has_findings;
 use bailiwick_client::JurisdictionTrust;
 use bailiwick_client::named::RequestName;
 use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::second_look::LookAction;
-use bailiwick_service::failure::Failure;
 use bailiwick_service::failure::calls::review_failure;
+use bailiwick_service::failure::{Failure, OrFail};
 use bailiwick_types::Jurisdiction;
 use clap::{Args, Subcommand};
 
@@ -35,7 +36,7 @@ use crate::display::{approvals, details, objections, summary};
 use crate::lookup::read_named;
 use crate::options::GlobalOptions;
 use crate::output::{note, note_fields};
-use checklist::{KeptAnswers, answers, with_reason};
+use checklist::{KeptAnswers, answers, check_findings_answered, with_reason};
 use enrol::EnrolOptions;
 use look::PageOptions;
 use objection::{check_undecided, consequences, send_reason};
@@ -180,10 +181,20 @@ pub fn run(verb: &ReviewVerb, global: &GlobalOptions) -> Result<(), Failure> {
         }
         let trust = caller.profile.trust_of(view.request.jurisdiction).ok();
         note_fields(&Doubts::read(&caller.cluster, &view).await.fields());
+        let must_explain = decision == Decision::Approve
+            && Box::pin(has_findings(&caller.cluster, &view))
+                .await
+                .or_fail("could not find out whether the request has findings")?;
+        if must_explain {
+            note("There are findings about how the person was found. Read them with `bailiwick order read`.");
+        }
         confirm_decision(&view, trust.as_ref(), section, decision, options.yes)?;
         let kept = KeptAnswers::of(global.profile.as_deref(), view.id);
         let file = options.checklist.as_deref();
         let mut checklist = answers(file, options.yes, decision, &kept)?;
+        if must_explain {
+            check_findings_answered(&checklist)?;
+        }
         let objects = decision != Decision::Approve && has_panel(view.case.as_ref());
         if objects || reason.is_some() {
             checklist = with_reason(&checklist, reason, options.yes)?;

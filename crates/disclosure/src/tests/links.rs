@@ -95,3 +95,22 @@ fn a_late_uncovered_or_suspect_link_is_a_finding() {
         assert_eq!(check(&order, &[], true).is_other_time, target == ADDRESS);
     }
 }
+
+/// Attack: a vault leaves a theft out of its reply, or gives it a later start.
+#[test]
+fn a_vault_cannot_hide_a_theft_that_the_log_has_announced() {
+    let mut world = world();
+    let declared =
+        |since| DeclaredTheft::new(Theft::new(Sender::Backend, name("backend-1"), since), NOON);
+    let theft = declared(NOON.minus(60 * SECOND));
+    world.log_leaf(LeafContent::Enrolment {
+        digest: Digest([1; 32]),
+    });
+    world.sync();
+    assert!(!world.follower.has_hidden_theft(&[]));
+    world.log_leaf(theft.leaf());
+    world.sync();
+    assert!(world.follower.has_hidden_theft(&[]));
+    assert!(world.follower.has_hidden_theft(&[declared(NOON)]));
+    assert!(!world.follower.has_hidden_theft(&[declared(NOON), theft]));
+}

@@ -3,16 +3,21 @@
 
 use std::time::Duration;
 
+use bailiwick_envelope::extensions::{CarryRules, RequestProperties};
 use bailiwick_envelope::index::{
     BucketEntry, IndexedRecord, PeriodIndex, ShownRecord, ShownSubject, bucket_leaf,
 };
 use bailiwick_envelope::label::Label;
 use bailiwick_envelope::leaf::LeafContent;
+use bailiwick_envelope::theft::{DeclaredTheft, Sender, Theft};
 use bailiwick_types::{Category, Digest, Minute, Role};
 
 use super::world::{Case, NOON, SecondVoter, World, name, seat, subject};
-use crate::checks::{ConfirmationRefusal, IndexRefusal, LabelRefusal, ListComparison};
+use crate::checks::{
+    ConfirmationRefusal, DoubtfulRecords, IndexRefusal, LabelRefusal, ListComparison,
+};
 use crate::refusal::ReleaseRefusal;
+use crate::subjects::SubjectRefusal;
 
 /// The time of one of subject 1's records, in minutes before noon, as are the next three constants.
 /// The request's window is the last 120 minutes.
@@ -73,6 +78,46 @@ fn the_number_in_force_is_released_but_no_other_record_from_before_the_window() 
         let case = approved_case(&mut world, minutes);
         let expected = outside.map(|index| LabelRefusal::OutOfScope { index }.into());
         assert_eq!(release_refusal(&mut world, &case), expected, "{minutes:?}");
+    }
+}
+
+#[test]
+fn a_number_is_released_if_only_a_thief_may_have_replaced_it() {
+    for (stolen, is_released) in [(Sender::Backend, true), (Sender::Edge, false)] {
+        let mut world = world();
+        let theft = Theft::new(stolen, name("stolen-1"), NOON);
+        world
+            .doubtful
+            .add_thefts(vec![DeclaredTheft::new(theft, world.now)]);
+        let case = approved_case(&mut world, &[OLD_NUMBER, NUMBER_IN_FORCE, NEW_NUMBER]);
+        assert_eq!(release_refusal(&mut world, &case).is_none(), is_released);
+    }
+}
+
+#[test]
+fn a_number_is_released_if_it_was_replaced_only_after_the_order() {
+    let mut world = world();
+    let case = approved_case(&mut world, &[NUMBER_IN_FORCE]);
+    let (subjects, _) = world.assemble_case(&case, seat(Role::Workflow, 1)).unwrap();
+    let stated = |issued_at, has_findings| {
+        let mut rules = CarryRules::default();
+        (rules.ended_late, rules.issued_at) = (vec![subject(1)], issued_at);
+        let mut properties = RequestProperties::under_keys(1);
+        properties.has_findings = has_findings;
+        let mut request = case.request.clone();
+        let list = properties.bind_with_rules(&mut request, [1; 32], &rules);
+        DoubtfulRecords::verify(&subjects, &request, list.as_ref())
+    };
+    assert_eq!(
+        stated(NOON, false).err(),
+        Some(SubjectRefusal::FindingsNotStated)
+    );
+    // The records were sealed at noon.
+    for (issued_at, is_released) in [(NOON.minus(Duration::from_secs(1)), true), (NOON, false)] {
+        let mut world = self::world();
+        world.doubtful = stated(issued_at, true).unwrap();
+        let case = approved_case(&mut world, &[OLD_NUMBER, NUMBER_IN_FORCE, NEW_NUMBER]);
+        assert_eq!(release_refusal(&mut world, &case).is_none(), is_released);
     }
 }
 

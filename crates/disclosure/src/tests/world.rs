@@ -34,7 +34,7 @@ use rand::SeedableRng as _;
 use rand::rngs::StdRng;
 
 use crate::case::{CaseSources, KnownCase};
-use crate::checks::{CosignedCheckpoint, FoldedCheckpoint};
+use crate::checks::{CosignedCheckpoint, DoubtfulRecords, FoldedCheckpoint};
 use crate::earlier_requests::EarlierRequests;
 use crate::evidence::{EvidenceBlock, EvidencePage, EvidenceRecord, ProvenLeaf};
 use crate::follower::{LogFollower, PersistedFollower};
@@ -125,6 +125,8 @@ pub(crate) struct World {
     pub(crate) second_vault_page: Option<EvidencePage>,
     /// The leader's answers about the logged indexes.
     pub(crate) indexed: Vec<ShownSubject>,
+    /// The grounds on which the approver finds records doubtful.
+    pub(crate) doubtful: DoubtfulRecords,
 }
 
 /// The answer that the second vault, which is not the leader, gives about a selection.
@@ -237,6 +239,7 @@ impl World {
             second_voter: SecondVoter::Agrees,
             second_vault_page: None,
             indexed: Vec::new(),
+            doubtful: DoubtfulRecords::default(),
         };
         let origin = ORIGIN.to_owned();
         world.log_leaf(LeafContent::Genesis { origin });

@@ -10,6 +10,7 @@ use bailiwick_envelope::approval::{Approval, Decision, RefusalCode};
 use bailiwick_envelope::assessment::AssessedDisposition as Says;
 use bailiwick_envelope::ending::EndingKind;
 use bailiwick_envelope::erasure::{EraseIntent, ErasureStep};
+use bailiwick_envelope::extensions::{CarryRules, RequestProperties};
 use bailiwick_envelope::hold::HoldAction;
 use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_envelope::order::{FilePart, SealedFile};
@@ -248,6 +249,19 @@ fn partitions() -> Vec<World> {
     let request = Box::new(late);
     let spent = vec![kid];
     further.by("vault-1", CommandBody::FreezeLivePart { request, spent });
+    further.adopt();
+    let mut ruled = home.request(subject_in(1), 10);
+    ruled.not_after = START.plus(DAY * 90);
+    let mut rules = CarryRules::default();
+    rules.replaced.push(ruled.scope[0].subject);
+    let list = RequestProperties::under_keys(1).bind_with_rules(&mut ruled, [1; 32], &rules);
+    let body = CommandBody::FreezeExtendedPart {
+        request: Box::new(ruled),
+        spent: Vec::new(),
+        extensions: list.unwrap(),
+    };
+    let outcome = further.by("vault-1", body);
+    assert!(matches!(outcome, Outcome::PartFrozen { .. }), "{outcome:?}");
     trio.groups.into()
 }
 

@@ -23,7 +23,11 @@ fn narrowed(world: &World, seed: u8) -> (DisclosureRequest, RequestExtensions) {
     (request, list)
 }
 
-fn entering(world: &World, request: &DisclosureRequest, list: RequestExtensions) -> CommandBody {
+pub fn entering(
+    world: &World,
+    request: &DisclosureRequest,
+    list: RequestExtensions,
+) -> CommandBody {
     let order = world.order_of(request.clone(), None);
     let files = Vec::new();
     CommandBody::EnterExtended(Box::new((OrderWithFiles { order, files }, list)))

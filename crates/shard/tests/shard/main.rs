@@ -18,6 +18,7 @@ mod crashes;
 mod decisions;
 mod deletions;
 mod directory;
+mod doubtful_records;
 mod entries;
 mod erasures;
 mod extensions;

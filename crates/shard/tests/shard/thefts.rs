@@ -71,7 +71,14 @@ fn two_operators_take_back_the_endings_since_a_theft() {
         declare(&mut world, &["omar"], stolen, START);
         assert_eq!(selected(&world, 6, 5), [0; 0]);
         declare(&mut world, &["omar"], stolen, since);
-        assert_eq!(query::log_size(&world.store).unwrap(), leaves + 3);
+        // Three declarations are logged, and then the theft's notice.
+        let logged = query::leaves(&world.store, leaves, 10).unwrap();
+        let notices: Vec<_> = logged
+            .iter()
+            .map(|leaf| leaf.content.theft_notice())
+            .collect();
+        let notice = query::thefts(&world.store).unwrap()[0].notice();
+        assert_eq!(notices, [None, None, None, Some(notice)]);
         assert_eq!(selected(&world, 6, 5), [20], "{stolen:?}");
         assert_eq!(selected(&world, 1, 0), [0; 0], "the earlier ending stays");
 

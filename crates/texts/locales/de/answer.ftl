@@ -197,6 +197,7 @@ elsewhere-may-be-forged = { $minute } (möglicherweise gefälscht)
 elsewhere-ended-at-the-latest = { $confirmation }; Ende spätestens am { $minute }
 elsewhere-proves-only-the-minute = Eine spätere Bestätigung zeigt nur, dass das Konto in dieser Minute eine Nummer bestätigt hat. Es kann dieselbe oder eine andere Nummer gewesen sein.
 elsewhere-may-have-lost-number = Das Konto hat am { $minute } erneut eine Nummer bestätigt. Möglicherweise hatte es die Nummer aus Ihrer Anordnung danach nicht mehr.
+elsewhere-stored-late = Die spätere Bestätigung ist auf einen Zeitpunkt vor dem Zeitraum datiert, wurde aber nach Erlass der Anordnung gespeichert. Wir haben das Konto deshalb nicht ausgeschlossen.
 elsewhere-not-asked = Wir konnten nicht in jedem anderen Rechtsraum nachfragen, ob das Konto erneut eine Nummer bestätigt hat.
 elsewhere-holder-not-checked = Dass unsere Suche zu einem Konto geführt hat, beweist nicht, dass es diese Nummer im Zeitraum hatte, denn wir konnten nicht prüfen, ob es in einem anderen Rechtsraum eine Nummer bestätigt hatte.
 elsewhere-former-holder = Ein Konto hatte { $number } bestätigt, hat aber am { $minute }, vor dem Zeitraum Ihrer Anordnung, erneut eine Nummer bestätigt. Wir können deshalb nicht sagen, dass es diese Nummer in dem Zeitraum hatte, und nennen es nicht.
@@ -330,6 +331,8 @@ links-unnamed-late = Ein Datensatz, der { $target } einem Konto zuordnet, wurde 
 links-unnamed-suspect = Ein Datensatz, der { $target } einem Konto zuordnet, ist möglicherweise gefälscht. Er kann gespeichert worden sein, als Unbefugte Datensätze hinzufügen konnten.
 links-unnamed-end = Uns wurde gemeldet, dass ein Konto, zu dem { $target } geführt hat, vor dem Ende des Zeitraums eine Telefonnummer aufgegeben oder ersetzt hat. Diese Meldung ist noch nicht bestätigt oder kann gefälscht sein.
 links-after-order = Ein Datensatz, der { $target } dem Konto { $account } zuordnet, wurde am { $stored } UTC gespeichert, nach Erlass der Anordnung ({ $issued } UTC).
+links-ignored-end = Eine Meldung, dass das Konto { $account } die Nummer { $target } vor dem Zeitraum aufgegeben oder ersetzt hat, wurde am { $stored } UTC gespeichert, nach Erlass der Anordnung ({ $issued } UTC). Wir haben das Konto deshalb nicht ausgeschlossen.
+links-unnamed-ignored-end = Eine Meldung, dass ein Konto die Nummer { $target } vor dem Zeitraum aufgegeben oder ersetzt hat, wurde nach Erlass der Anordnung gespeichert. Wir haben das Konto deshalb nicht ausgeschlossen.
 links-suspect = Ein Datensatz, der { $target } dem Konto { $account } zuordnet, ist möglicherweise gefälscht. Er kann gespeichert worden sein, als Unbefugte Datensätze hinzufügen konnten.
 
 ## loss: Tells an authority that a restore or a recovery may have lost data that concern its order.
@@ -486,7 +489,6 @@ record-uncertain = {" "}(unsicher)
 
 reservations-no-end = Dass kein Ende gemeldet wurde, beweist nicht, dass das Konto die Nummer noch hat. Eine Nummer kann ohne unser Wissen auf eine andere Person übergehen.
 reservations-may-be-forged = Dieses Ergebnis ist möglicherweise gefälscht. Die in der Anlage gekennzeichneten Datensätze können gespeichert worden sein, als Unbefugte Datensätze hinzufügen konnten.
-reservations-may-hide-number = Falls diese Nummer gefälscht ist, kann das Konto eine andere gehabt haben, die in dieser Antwort möglicherweise fehlt.
 
 ## retention: Tells an authority that its order reaches back further than records are kept.
 

@@ -240,6 +240,8 @@ elsewhere-proves-only-the-minute = A later confirmation shows only that the acco
 # Values: $minute
 elsewhere-may-have-lost-number = The account confirmed a number again on { $minute }. It may not have had the number in your order after that.
 
+elsewhere-stored-late = The later confirmation is dated before the period, but was stored after the order was issued. We therefore did not rule the account out.
+
 elsewhere-not-asked = We could not ask every other jurisdiction whether the account confirmed a number again.
 
 # The reservation about an account that a number led to, and whose id no opened record shows.
@@ -435,6 +437,12 @@ links-unnamed-end = An account to which { $target } led is reported to have give
 
 # Values: $target, $account, $stored, $issued
 links-after-order = A record that links { $target } to account { $account } was stored at { $stored } UTC, after the order was issued ({ $issued } UTC).
+
+# Values: $target, $account, $stored, $issued
+links-ignored-end = A report that account { $account } gave up or replaced { $target } before the period was stored at { $stored } UTC, after the order was issued ({ $issued } UTC). We therefore did not rule the account out.
+
+# Values: $target
+links-unnamed-ignored-end = A report that an account gave up or replaced { $target } before the period was stored after the order was issued. We therefore did not rule the account out.
 
 # Values: $target, $account
 links-suspect = A record that links { $target } to account { $account } may be forged. It may have been stored while an unauthorised person was able to add records.
@@ -648,7 +656,6 @@ record-uncertain = {" "}(uncertain)
 
 reservations-no-end = That no end was reported does not prove that the account still has the number. A number can pass to another person without our knowledge.
 reservations-may-be-forged = This result may be forged. The records that the annex marks may have been stored while an unauthorised person was able to add records.
-reservations-may-hide-number = If this number is forged, the account may have had another one, which this answer may lack.
 
 ## retention: Tells an authority that its order reaches back further than records are kept.
 

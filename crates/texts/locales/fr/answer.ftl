@@ -201,6 +201,7 @@ elsewhere-may-be-forged = { $minute } (peut-être falsifié)
 elsewhere-ended-at-the-latest = { $confirmation } ; fin au plus tard le { $minute }
 elsewhere-proves-only-the-minute = Une confirmation ultérieure montre seulement que le compte a confirmé un numéro à cette minute. Il peut s'agir du même numéro ou d'un autre.
 elsewhere-may-have-lost-number = Le compte a de nouveau confirmé un numéro le { $minute }. Il se peut qu'il n'ait plus eu ensuite le numéro indiqué dans votre injonction.
+elsewhere-stored-late = La confirmation ultérieure est datée d'avant la période, mais a été stockée après l'émission de l'injonction. Nous n'avons donc pas écarté ce compte.
 elsewhere-not-asked = Nous n'avons pas pu demander dans tous les autres ressorts si le compte a de nouveau confirmé un numéro.
 elsewhere-holder-not-checked = Que notre recherche ait mené à un compte ne prouve pas qu'il avait ce numéro pendant la période, car nous n'avons pas pu vérifier s'il avait confirmé un numéro dans une autre juridiction.
 elsewhere-former-holder = Un compte avait confirmé le { $number }, mais il a de nouveau confirmé un numéro le { $minute }, avant la période visée par votre injonction. Nous ne pouvons donc pas affirmer qu'il avait ce numéro pendant cette période, et ne le désignons pas.
@@ -334,6 +335,8 @@ links-unnamed-late = Une donnée qui rattache { $target } à un compte a été s
 links-unnamed-suspect = Une donnée qui rattache { $target } à un compte est peut-être falsifiée. Elle a pu être stockée alors qu'une personne non autorisée était en mesure d'ajouter des données.
 links-unnamed-end = Selon un signalement, un compte auquel { $target } a mené a abandonné ou remplacé un numéro de téléphone avant la fin de la période. Ce signalement est en attente de confirmation, ou peut-être falsifié.
 links-after-order = Une donnée qui rattache { $target } au compte { $account } a été stockée le { $stored } UTC, après l'émission de l'injonction ({ $issued } UTC).
+links-ignored-end = Un signalement selon lequel le compte { $account } a abandonné ou remplacé le { $target } avant la période a été stocké le { $stored } UTC, après l'émission de l'injonction ({ $issued } UTC). Nous n'avons donc pas écarté ce compte.
+links-unnamed-ignored-end = Un signalement selon lequel un compte a abandonné ou remplacé le { $target } avant la période a été stocké après l'émission de l'injonction. Nous n'avons donc pas écarté ce compte.
 links-suspect = Une donnée qui rattache { $target } au compte { $account } est peut-être falsifiée. Elle a pu être stockée alors qu'une personne non autorisée était en mesure d'ajouter des données.
 
 ## loss: Tells an authority that a restore or a recovery may have lost data that concern its order.
@@ -490,7 +493,6 @@ record-uncertain = {" "}(incertain)
 
 reservations-no-end = L'absence de fin signalée ne prouve pas que le compte a encore ce numéro. Un numéro peut être attribué à une autre personne sans que nous le sachions.
 reservations-may-be-forged = Ce résultat est peut-être falsifié. Les données signalées dans l'annexe ont pu être stockées alors qu'une personne non autorisée était en mesure d'en ajouter.
-reservations-may-hide-number = Si ce numéro est falsifié, le compte a pu en avoir un autre, qui manque peut-être dans cette réponse.
 
 ## retention: Tells an authority that its order reaches back further than records are kept.
 

@@ -438,6 +438,7 @@ fn a_found_account_without_records_has_the_doubts_about_its_link() {
         is_late: true,
         is_suspect: true,
         has_doubtful_end: true,
+        has_late_end: false,
         rivals: 2,
     };
     let matches = Matches {

@@ -13,6 +13,7 @@ use bailiwick_types::{Category, Minute};
 
 use super::{Answer, Kept};
 use crate::confirmations::{ConfirmationLookup, Confirmations, period};
+use crate::correspondence::accounts::unnamed;
 use crate::custody::own_keys;
 use crate::disclose::confirmed_again::{CheckedAccount, minute};
 use crate::disclose::opened::DisclosedRecord;
@@ -54,12 +55,21 @@ impl Answer {
             for other in &mut confirmations.elsewhere {
                 other.mark(&self.thefts.earlier);
             }
+            let period = period(&view.request, ordered);
+            if let Some(issued_at) = self.cover.issued_at
+                && self
+                    .links
+                    .early_holders(issued_at)
+                    .any(|holder| self.account(&unnamed(holder)) == *name)
+            {
+                confirmations.ignore_late(issued_at, period.start);
+            }
             let account = CheckedAccount {
                 name,
                 found_by: self.numbers_leading_to(name),
                 confirmations: &confirmations,
                 start: start.unwrap_or(Minute(0)),
-                period: period(&view.request, ordered),
+                period,
             };
             account.apply(records);
         }

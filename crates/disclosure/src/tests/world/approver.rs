@@ -68,7 +68,8 @@ impl World {
         let now = self.now;
         let touched = TouchedPartitions::verify(checkpoint, follower, request)?;
         let dated = (now, follower.key_lifecycle().kept_periods(now));
-        let mut verifier = LabelVerifier::new(request, quorum, &touched, trust, dated)?;
+        let mut verifier = LabelVerifier::new(request, quorum, &touched, trust, dated)?
+            .with_doubtful(self.doubtful.clone());
         for page in &case.pages {
             match &case.part {
                 Some((partition, part)) => verifier.part_page(*partition, part, page)?,

@@ -1,0 +1,134 @@
+//! Tests that a record which may be forged, or was stored after an order, ends no phone number.
+
+use bailiwick_envelope::ending::{Doubt, Ending, EndingKind};
+use bailiwick_envelope::extensions::{CarryRules, RequestProperties};
+use bailiwick_envelope::numbers::{NumberEnd, StoredEnd};
+use bailiwick_envelope::rank::{EventTime, Rank};
+use bailiwick_envelope::request::{DisclosureRequest, Purpose};
+use bailiwick_envelope::theft::Sender;
+use bailiwick_shard::{Outcome, query};
+use bailiwick_types::Timestamp;
+
+use crate::extensions::entering;
+use crate::number_order::{report_all, store};
+use crate::numbers::{ago, enter_scope, ready, selected, spans, window};
+use crate::thefts::declare;
+use crate::world::*;
+
+fn confirm(world: &mut World, number: u8, days: u32) {
+    store(world, Some(number), ago(days).start());
+}
+
+fn end(world: &mut World, days: u32) {
+    let at = EventTime::new(ago(days), Rank::NONE);
+    report_all(
+        world,
+        vec![Ending::new(subject(1), at, EndingKind::AnyNumber)],
+    );
+}
+
+/// Returns what a search is told about the subject's oldest number.
+fn searched(world: &World) -> (NumberEnd, Vec<StoredEnd>) {
+    let (mut request, labels) = enter_scope(world, window(21, 15));
+    request.purpose = Purpose::Search;
+    let asked = [(labels[0].position(0), labels[0].record)];
+    let spans = query::number_spans(&world.store, &request, &asked).unwrap();
+    let mut ends = query::number_ends(&world.store, &request, &asked).unwrap();
+    (spans[0].unwrap().end, ends.remove(0))
+}
+
+/// Returns a world with a sound number of 20 days ago, and a thief's of 10 and 8 days ago.
+fn after_theft() -> World {
+    let mut world = ready();
+    confirm(&mut world, 1, 20);
+    world.wait(2 * 3600);
+    let since = world.now;
+    confirm(&mut world, 2, 10);
+    confirm(&mut world, 3, 8);
+    assert_eq!(selected(&world, 6, 5), [8]);
+    declare(
+        &mut world,
+        &["olga", "omar"],
+        (Sender::Backend, "backend-1"),
+        since,
+    );
+    world.wait(120);
+    world
+}
+
+#[test]
+fn a_thiefs_number_hides_no_earlier_one() {
+    let world = after_theft();
+    assert_eq!(selected(&world, 6, 5), [20, 10, 8]);
+    assert_eq!(
+        spans(&world, 6, 5)[0],
+        (ago(20), NumberEnd::NotBefore(ago(10)))
+    );
+    assert_eq!(searched(&world), (NumberEnd::Open, Vec::new()));
+
+    // A sound number or ending still ends everything before it.
+    let mut replaced = world.clone();
+    confirm(&mut replaced, 4, 9);
+    assert_eq!(selected(&replaced, 6, 5), [9, 8]);
+    let mut ended = world.clone();
+    end(&mut ended, 9);
+    assert_eq!(selected(&ended, 6, 5), [8]);
+    assert_eq!(searched(&ended).0, NumberEnd::At(ago(9)));
+
+    let mut ended_later = world;
+    end(&mut ended_later, 3);
+    let (request, _) = enter_scope(&ended_later, window(6, 5));
+    let first = query::doubtful_endings(&ended_later.store, &request).unwrap()[0];
+    assert_eq!(
+        (first.minute, first.doubt, first.ended_by),
+        (ago(10), Doubt::Theft, Some(ago(3)))
+    );
+}
+
+/// Returns how many records a request for the time from 6 to 5 days ago selects under these rules.
+fn count_under(world: &World, rules: &CarryRules) -> u32 {
+    let mut world = world.clone();
+    let mut request: DisclosureRequest = enter_scope(&world, window(6, 5)).0;
+    let list = RequestProperties::under_keys(1).bind_with_rules(&mut request, [1; 32], rules);
+    match world.by("intake-1", entering(&world, &request, list.unwrap())) {
+        Outcome::RequestLogged { count, .. } => count,
+        other => panic!("{other:?}"),
+    }
+}
+
+#[test]
+fn a_request_can_ignore_what_was_stored_after_its_order() {
+    let mut world = ready();
+    confirm(&mut world, 1, 20);
+    end(&mut world, 2);
+    let issued_at = world.now;
+    let rules = |issued_at: Timestamp| {
+        let mut rules = CarryRules::default();
+        (rules.ended_late, rules.issued_at) = (vec![subject(1)], issued_at);
+        rules
+    };
+    world.wait(1);
+    let mut replaced = world.clone();
+    confirm(&mut replaced, 2, 10);
+    end(&mut world, 10);
+    for (world, usual) in [(world, 0), (replaced, 1)] {
+        assert_eq!(count_under(&world, &rules(world.now)), usual);
+        assert_eq!(count_under(&world, &rules(issued_at)), usual + 1);
+        let ends = [
+            StoredEnd::new(ago(2), issued_at),
+            StoredEnd::new(ago(10), world.now),
+        ];
+        assert_eq!(searched(&world).1, ends);
+    }
+}
+
+#[test]
+fn a_number_that_was_replaced_elsewhere_is_not_selected() {
+    let mut world = ready();
+    confirm(&mut world, 1, 20);
+    for (named, count) in [(1, 0), (2, 1)] {
+        let mut rules = CarryRules::default();
+        rules.replaced.push(subject(named));
+        assert_eq!(count_under(&world, &rules), count);
+    }
+}
