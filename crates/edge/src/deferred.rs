@@ -26,7 +26,7 @@ const WARNING_PAUSE: Duration = Duration::from_secs(60);
 const NOTICES: &str = "numbers-";
 /// The start of the name of a queue in which release 1.1.0 kept endings that were over the budget.
 const OLD_ENDINGS: &str = "endings-";
-/// The largest size of a queue, which is enough for about 4 million numbers.
+/// The largest size of a queue, which is enough for about 3.5 million numbers.
 const QUEUE_BYTES: u64 = 1 << 30;
 
 /// The progress in one queue.

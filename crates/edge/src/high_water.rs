@@ -23,11 +23,11 @@ impl HighWaterFile {
     /// Loads the newest key period used in each jurisdiction from the file. A missing file counts
     /// as empty.
     pub(super) fn open(path: &Path) -> anyhow::Result<Self> {
-        let text = files::optional(std::fs::read_to_string(path))
+        let bytes = files::optional(files::read_checked(path))
             .with_context(|| format!("cannot read {}", path.display()))?
             .unwrap_or_default();
         let mut marks = BTreeMap::new();
-        for line in text.lines() {
+        for line in String::from_utf8_lossy(&bytes).lines() {
             let damaged = || format!("{} is damaged", path.display());
             let (jurisdiction, micros) = line.split_once(' ').with_context(damaged)?;
             let jurisdiction: Jurisdiction = jurisdiction.parse().with_context(damaged)?;
@@ -64,7 +64,7 @@ impl HighWater for HighWaterFile {
             .map(|(jurisdiction, mark)| format!("{jurisdiction} {}\n", mark.0))
             .collect::<Vec<String>>()
             .concat();
-        files::replace(&self.path, lines.as_bytes())?;
+        files::replace_checked(&self.path, lines.as_bytes())?;
         *marks = raised;
         Ok(())
     }
@@ -84,7 +84,9 @@ mod tests {
         marks.raise(france, Timestamp(10)).expect("raised");
         let again = HighWaterFile::open(&path).expect("opens");
         assert_eq!(again.mark(france), Some(Timestamp(20)));
-        std::fs::write(&path, "FR\n").expect("written");
+        std::fs::write(&path, "FR 60\n").expect("written");
+        assert!(HighWaterFile::open(&path).is_err(), "one bit has changed");
+        files::replace(&path, b"FR\n").expect("written");
         assert!(HighWaterFile::open(&path).is_err());
     }
 }

@@ -5,8 +5,8 @@
 //! new file. It is deleted once all its entries are delivered. After a restart it is read from its
 //! beginning again, so an entry must be safe to deliver twice.
 //!
-//! Each write begins with the line `{"outbox_format":2}`, which applies to the lines after it. Release
-//! 1.1.0 wrote no such line.
+//! Each write begins with the line `{"outbox_format":2}`, which applies to the lines after it. Each
+//! entry follows a line with its checksum. Release 1.1.0 wrote neither.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File, OpenOptions};
@@ -14,6 +14,7 @@ use std::io::{self, BufRead, BufReader, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use bailiwick_envelope::sha256;
 use bailiwick_service::files;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -23,11 +24,19 @@ const SENDING: &str = "sending";
 /// The version of the entries that this build writes. It reads the unmarked version 1 too.
 const FORMAT: u32 = 2;
 
-/// The line that states the version of the entries after it.
+/// A line that describes what comes after it.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-enum VersionMark {
+enum Mark {
+    /// The version of the following entries.
     OutboxFormat(u32),
+    /// The checksum of the next entry.
+    Checksum(u32),
+}
+
+fn checksum(line: &[u8]) -> u32 {
+    let [a, b, c, d, ..] = sha256(line.trim_ascii_end()).0;
+    u32::from_be_bytes([a, b, c, d])
 }
 
 /// A folder of queues. All methods block.
@@ -56,10 +65,13 @@ impl Outbox {
     ) -> io::Result<()> {
         // Each entry starts a new line, so that a write that a crash cut short spoils no later one.
         let mut lines = vec![b'\n'];
-        serde_json::to_writer(&mut lines, &VersionMark::OutboxFormat(FORMAT))?;
+        serde_json::to_writer(&mut lines, &Mark::OutboxFormat(FORMAT))?;
         for entry in entries {
+            let line = serde_json::to_vec(entry)?;
             lines.push(b'\n');
-            serde_json::to_writer(&mut lines, entry)?;
+            serde_json::to_writer(&mut lines, &Mark::Checksum(checksum(&line)))?;
+            lines.push(b'\n');
+            lines.extend(line);
         }
         let writing = self.lock();
         if self.bytes(queue) >= limit {
@@ -114,12 +126,16 @@ impl Outbox {
             let mut reader = BufReader::new(file);
             reader.seek(SeekFrom::Start(offset))?;
             let mut entries = Vec::new();
-            let mut line = Vec::new();
+            let (mut line, mut next_checksum) = (Vec::new(), None);
             while entries.len() < count && reader.read_until(b'\n', &mut line)? > 0 {
-                match serde_json::from_slice::<VersionMark>(&line) {
-                    Ok(VersionMark::OutboxFormat(format)) if format <= FORMAT => {}
+                let is_intact = next_checksum
+                    .take()
+                    .is_none_or(|sum| sum == checksum(&line));
+                match serde_json::from_slice::<Mark>(&line) {
+                    Ok(Mark::Checksum(sum)) => next_checksum = Some(sum),
+                    Ok(Mark::OutboxFormat(format)) if format <= FORMAT => {}
                     Ok(_) if !entries.is_empty() => break,
-                    Ok(VersionMark::OutboxFormat(format)) => {
+                    Ok(Mark::OutboxFormat(format)) => {
                         return Err(io::Error::other(format!(
                             "{} has entries of format {format}, and this program reads up \
                              to format {FORMAT}: run the release that wrote them",
@@ -127,9 +143,11 @@ impl Outbox {
                         )));
                     }
                     Err(_) => match serde_json::from_slice(&line) {
-                        Ok(entry) => entries.push(entry),
+                        Ok(entry) if is_intact => entries.push(entry),
                         Err(_) if line == b"\n" => {}
-                        Err(_) => tracing::warn!(queue, "skipping a damaged entry of the outbox"),
+                        _ => {
+                            tracing::error!(file = %sending.display(), "skipping a damaged entry of the outbox")
+                        }
                     },
                 }
                 offset += line.len() as u64;
@@ -160,14 +178,14 @@ mod tests {
         let folder = tempfile::tempdir()?;
         let path = folder.path().join("outbox");
         let outbox = Outbox::open(&path)?;
-        outbox.push("q", &[[1], [2]], 100)?;
+        outbox.push("q", &[[1], [2]], 1000)?;
         OpenOptions::new()
             .append(true)
             .open(path.join("q"))?
             .write_all(b"\n[9")?;
-        outbox.push("q", &[[3]], 100)?;
+        outbox.push("q", &[[3]], 1000)?;
         assert_eq!(outbox.read::<[u8; 1]>("q", 0, 2)?.0, [[1], [2]]);
-        outbox.push("q", &[[4]], 100)?;
+        outbox.push("q", &[[4]], 1000)?;
         assert!(outbox.push("q", &[[5]], 10).is_err(), "the queue is full");
 
         let outbox = Outbox::open(&path)?;
@@ -187,9 +205,14 @@ mod tests {
         let outbox = Outbox::open(folder.path())?;
         let file = folder.path().join("q");
         fs::write(&file, "\n[1]")?;
-        outbox.push("q", &[[2]], 100)?;
+        outbox.push("q", &[[2]], 1000)?;
         let written = fs::read_to_string(&file)?;
-        assert_eq!(written, "\n[1]\n{\"outbox_format\":2}\n[2]");
+        assert!(
+            written.starts_with("\n[1]\n{\"outbox_format\":2}\n") && written.ends_with("\n[2]")
+        );
+        // An entry with a changed bit is still JSON, but must not be delivered.
+        outbox.push("q", &[[4]], 1000)?;
+        let written = fs::read_to_string(&file)?.replace("[4]", "[5]");
         fs::write(&file, written + "\n{\"outbox_format\":3}\n[3]")?;
 
         let (entries, offset) = outbox.read::<[u8; 1]>("q", 0, 10)?;

@@ -39,7 +39,7 @@ use bailiwick_service::{clock, files};
 use bailiwick_tlog::SignedCheckpoint;
 use bailiwick_types::{Digest, Jurisdiction, codec};
 
-use crate::keys::keystore::{Keystore, KeystoreError, replace_file};
+use crate::keys::keystore::{Keystore, KeystoreError, replace_checked_file, replace_file};
 use crate::wrapping::{damaged_file_error, io_error_for, read};
 
 /// The name of the file, in a jurisdiction's folder, with the complete saved state of the
@@ -156,7 +156,7 @@ impl Keystore {
         let state_path = folder.join(WHOLE);
         let steps = folder.join(STEPS);
         let state = encode(follower).map_err(|_| damaged_file_error(&state_path, "too long"))?;
-        replace_file(&state_path, &state)?;
+        replace_checked_file(&state_path, &state)?;
         // Replace the file instead of truncating it, so that a concurrent reader can still read the
         // old steps to their end.
         replace_file(&steps, &[])?;

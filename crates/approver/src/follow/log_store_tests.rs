@@ -142,7 +142,9 @@ fn read(path: &Path) -> Vec<u8> {
     std::fs::read(path).expect("read")
 }
 
+/// Writes a new file, which has no checksum, as an earlier release does.
 fn write(path: &Path, bytes: &[u8]) {
+    bailiwick_service::files::optional(std::fs::remove_file(path)).expect("removed");
     std::fs::write(path, bytes).expect("written");
 }
 
@@ -235,6 +237,17 @@ fn a_flipped_bit_is_damage() {
         rotten[offset] ^= 1 << (offset % 8);
         write(&member.steps_path(), &rotten);
         assert!(member.is_damaged(), "byte {offset}");
+    }
+    write(&member.steps_path(), &[]);
+    let state = read(&member.state_path());
+    for offset in 0..state.len() {
+        let mut rotten = state.clone();
+        rotten[offset] ^= 1 << (offset % 8);
+        std::fs::write(member.state_path(), &rotten).expect("written");
+        assert!(
+            member.load_follower().is_err(),
+            "byte {offset} of the state"
+        );
     }
 }
 

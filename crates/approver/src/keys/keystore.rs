@@ -235,7 +235,7 @@ impl Keystore {
         let path = self
             .ensure_folder(jurisdiction)?
             .join(format!("{certificate}.draft"));
-        replace_file(&path, draft.to_string().as_bytes())
+        replace_checked_file(&path, draft.to_string().as_bytes())
     }
 
     /// Records which certificate a draft's keys are signed for. Returns `false` if they were signed
@@ -406,7 +406,7 @@ impl Keystore {
                 folder.keep_all(wrapping, &id, seeds, &mut bailiwick_random::rng())?;
             }
         }
-        replace_file(
+        replace_checked_file(
             &self
                 .ensure_folder(jurisdiction)?
                 .join(format!("{id}.certificate")),
@@ -594,7 +594,7 @@ impl Keystore {
     ) -> Result<Timestamp, KeystoreError> {
         let path = self.ensure_folder(jurisdiction)?.join("orders.time");
         // A damaged file is simply rewritten, which only delays the destruction by a day.
-        let noted_at = read(&path)?.and_then(|bytes| codec::decode_file::<Timestamp>(&bytes).ok());
+        let noted_at = read_encoded::<Timestamp>(&path, "no time").ok().flatten();
         match noted_at {
             Some(noted_at) if noted_at <= log_time && log_time < noted_at.plus(DAY) => {
                 return Ok(noted_at.plus(DAY));
@@ -819,13 +819,18 @@ pub(crate) fn replace_file(path: &Path, bytes: &[u8]) -> Result<(), KeystoreErro
     files::replace(path, bytes).map_err(io_error_for(path))
 }
 
+/// Replaces a file that is never read after a change in place, and gives it a checksum.
+pub(crate) fn replace_checked_file(path: &Path, bytes: &[u8]) -> Result<(), KeystoreError> {
+    files::replace_checked(path, bytes).map_err(io_error_for(path))
+}
+
 /// Encodes a value, and replaces the file with the result.
 pub(super) fn replace_encoded<T: Serialize + ?Sized>(
     path: &Path,
     value: &T,
 ) -> Result<(), KeystoreError> {
     let bytes = codec::encode_file(value).map_err(|_| damaged_file_error(path, "too long"))?;
-    replace_file(path, &bytes)
+    replace_checked_file(path, &bytes)
 }
 
 /// Reads and decodes a file, if it exists. `reason` is the error text for a damaged file.

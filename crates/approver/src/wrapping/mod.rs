@@ -384,7 +384,7 @@ fn unseal(key: &[u8; 32], name: &str, file: &[u8]) -> Option<Zeroizing<Vec<u8>>>
 
 /// Reads a file into memory that is zeroed on drop. Returns `None` if the file does not exist.
 pub(crate) fn read(path: &Path) -> Result<Option<Zeroizing<Vec<u8>>>, KeystoreError> {
-    let bytes = files::optional(std::fs::read(path)).map_err(io_error_for(path))?;
+    let bytes = files::optional(files::read_checked(path)).map_err(io_error_for(path))?;
     Ok(bytes.map(Zeroizing::new))
 }
 

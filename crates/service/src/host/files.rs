@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 
 use rustix::fs::OFlags;
 
+pub use super::checksums::{keep_checked, read_checked, replace_checked};
 pub use super::key_files::{
     CardError, KeyFileError, PSEUDONYM_VERSION, PseudonymSecrets, read_pseudonym_key,
     read_pseudonym_secrets, read_recipient, read_secret, read_signing_key, write_secret,
@@ -82,6 +83,15 @@ pub fn replace(path: &Path, content: &[u8]) -> io::Result<()> {
 /// # Errors
 /// Returns the I/O error of the step that failed.
 pub fn place(path: &Path, content: &[u8]) -> io::Result<()> {
+    place_with(path, content, |_| {})
+}
+
+/// Works like [`place`], and calls `finish` with the new file before that is synced and renamed.
+pub(super) fn place_with(
+    path: &Path,
+    content: &[u8],
+    finish: impl FnOnce(&File),
+) -> io::Result<()> {
     let temporary = path.with_added_extension("new");
     let mut file = OpenOptions::new()
         .write(true)
@@ -92,6 +102,7 @@ pub fn place(path: &Path, content: &[u8]) -> io::Result<()> {
         .custom_flags(OFlags::NOFOLLOW.bits().cast_signed())
         .open(&temporary)?;
     file.write_all(content)?;
+    finish(&file);
     file.sync_all()?;
     std::fs::rename(&temporary, path)
 }

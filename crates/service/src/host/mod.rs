@@ -1,6 +1,7 @@
 //! Access to the machine that a service runs on: its clock, the data folder and its files, disk
 //! space, and the protection of process memory.
 
+mod checksums;
 pub mod clock;
 pub mod data_lock;
 pub mod disk_space;
