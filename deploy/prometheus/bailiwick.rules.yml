@@ -261,6 +261,21 @@ groups:
         annotations:
           summary: "the backup of {{ $labels.jurisdiction }} (group {{ $labels.group }}) is missing, or more than five minutes behind"
           runbook_url: docs/runbooks.md#alert-BailiwickBackupBehind
+      - alert: BailiwickBackupDamaged
+        # The leader replaces the objects by itself, so the alert lasts for a day to be seen.
+        expr: time() - max by (group, jurisdiction, partition) (bailiwick_backup_damage_timestamp_seconds != 0) < 86400
+        labels: {severity: ticket}
+        annotations:
+          summary: "an object of the backup of {{ $labels.jurisdiction }} (group {{ $labels.group }}) was missing or changed"
+          runbook_url: docs/runbooks.md#alert-BailiwickBackupDamaged
+      - alert: BailiwickRehearsalMissing
+        # A vault reports 0 until a rehearsal has been recorded, which `bailiwick status` says.
+        expr: time() - max by (group, jurisdiction, partition) (bailiwick_backup_rehearsal_timestamp_seconds != 0) > 8 * 86400
+        for: 1h
+        labels: {severity: ticket}
+        annotations:
+          summary: "no rehearsal has restored {{ $labels.jurisdiction }} (group {{ $labels.group }}) for more than eight days"
+          runbook_url: docs/runbooks.md#alert-BailiwickRehearsalMissing
       - alert: BailiwickSnapshotsMissing
         # A vault reports 0 for a group of which it has no snapshot. A group with a backup needs none.
         expr: (max by (group, jurisdiction, partition) (bailiwick_snapshot_last_success_timestamp_seconds) == 0 or time() - max by (group, jurisdiction, partition) (bailiwick_snapshot_last_success_timestamp_seconds) > 172800) unless max by (group, jurisdiction, partition) (bailiwick_backup_configured) == 1

@@ -868,6 +868,62 @@ tests:
       - alertname: BailiwickUnconfirmedEndings
         eval_time: 10m
         exp_alerts: []
+  - name: BackupDamaged fires
+    interval: 5m
+    input_series:
+      - series: 'bailiwick_backup_damage_timestamp_seconds{group="3",instance="vault-1:7461",job="bailiwick-vault",jurisdiction="FR",partition="0"}'
+        values: '60x30'
+    alert_rule_test:
+      - alertname: BailiwickBackupDamaged
+        eval_time: 2h
+        exp_alerts:
+          - exp_labels:
+              group: '3'
+              jurisdiction: 'FR'
+              partition: '0'
+              severity: 'ticket'
+            exp_annotations:
+              summary: 'an object of the backup of FR (group 3) was missing or changed'
+              runbook_url: docs/runbooks.md#alert-BailiwickBackupDamaged
+  - name: BackupDamaged is quiet
+    interval: 5m
+    input_series:
+      - series: 'bailiwick_backup_damage_timestamp_seconds{group="3",instance="vault-1:7461",job="bailiwick-vault",jurisdiction="FR",partition="0"}'
+        values: '-86400x30'
+      - series: 'bailiwick_backup_damage_timestamp_seconds{group="4",instance="vault-1:7461",job="bailiwick-vault",jurisdiction="DE",partition="0"}'
+        values: '0x30'
+    alert_rule_test:
+      - alertname: BailiwickBackupDamaged
+        eval_time: 2h
+        exp_alerts: []
+  - name: RehearsalMissing fires
+    interval: 5m
+    input_series:
+      - series: 'bailiwick_backup_rehearsal_timestamp_seconds{group="3",instance="vault-1:7461",job="bailiwick-vault",jurisdiction="FR",partition="0"}'
+        values: '-770400x30'
+    alert_rule_test:
+      - alertname: BailiwickRehearsalMissing
+        eval_time: 2h
+        exp_alerts:
+          - exp_labels:
+              group: '3'
+              jurisdiction: 'FR'
+              partition: '0'
+              severity: 'ticket'
+            exp_annotations:
+              summary: 'no rehearsal has restored FR (group 3) for more than eight days'
+              runbook_url: docs/runbooks.md#alert-BailiwickRehearsalMissing
+  - name: RehearsalMissing is quiet
+    interval: 5m
+    input_series:
+      - series: 'bailiwick_backup_rehearsal_timestamp_seconds{group="3",instance="vault-1:7461",job="bailiwick-vault",jurisdiction="FR",partition="0"}'
+        values: '-86400x30'
+      - series: 'bailiwick_backup_rehearsal_timestamp_seconds{group="4",instance="vault-1:7461",job="bailiwick-vault",jurisdiction="DE",partition="0"}'
+        values: '0x30'
+    alert_rule_test:
+      - alertname: BailiwickRehearsalMissing
+        eval_time: 2h
+        exp_alerts: []
   - name: BackupBehind fires for a backup that has stopped, and for one that never began
     interval: 1m
     input_series:

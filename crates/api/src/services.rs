@@ -134,6 +134,22 @@ pub struct BackupStatus {
     pub error: Option<String>,
 }
 
+/// What a group's leader knows about the soundness of the group's backup.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct BackupChecks {
+    /// The group's shard, or `None` for the directory.
+    pub shard: Option<ShardId>,
+    /// When the leader last found all the objects that a restore needs.
+    pub checked_at: Option<Timestamp>,
+    /// When the leader last found an object missing or changed, since it was started.
+    pub damaged_at: Option<Timestamp>,
+    /// When a recorded rehearsal last restored the group from the leader's target.
+    pub rehearsed_at: Option<Timestamp>,
+    /// Whether the leader's key belongs to no region, although the cluster has several.
+    pub is_key_shared: bool,
+}
+
 /// A service that is connected to a vault.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]

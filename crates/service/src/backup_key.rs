@@ -6,13 +6,15 @@
 //! tag(x)   = SHA-256(E("bailiwick/v1/backup/tag", secret, x))
 //! info     = E("backup", object name, part number, whether it is the last part)
 //! part     = HPKE(public key, info, tag(info) | data)
-//! writer   = hex(secret | public key)
+//! writer   = hex(secret | public key), and for a region's key a space and the region
+//! seed of a region's key = SHA-256(E("bailiwick/v1/backup/region", seed, region))
 //! ```
 //!
 //! # Security
 //! Anyone with the public key can encrypt, so each part starts with a tag that needs the secret. The
-//! tag is encrypted, and therefore cannot be copied to other data. All vaults share the secret: it
-//! keeps out those who can only write to the target, but not a vault that has been taken over.
+//! tag is encrypted, and therefore cannot be copied to other data. A region's vaults share the secret:
+//! it keeps out other regions and those who can only write to the target, but not a vault of that
+//! region that has been taken over.
 
 use std::fs::OpenOptions;
 use std::io::Write;
@@ -22,7 +24,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, ensure};
 use bailiwick_envelope::{EncapsulationKey, Encoder, sha256};
 use bailiwick_threshold::{DecapsulationKey, hpke};
-use bailiwick_types::Digest;
+use bailiwick_types::{Digest, Region};
 use zeroize::Zeroizing;
 
 use crate::files;
@@ -57,6 +59,7 @@ impl PartPlace<'_> {
 pub struct WriterKey {
     secret: Zeroizing<[u8; 32]>,
     public: EncapsulationKey,
+    region: Option<Region>,
 }
 
 bailiwick_types::debug_as!(WriterKey: "WriterKey(redacted)");
@@ -71,12 +74,20 @@ impl WriterKey {
             .map(Zeroizing::new)
             .with_context(|| format!("cannot read {}", path.display()))?;
         let parse = || {
-            let bytes = Zeroizing::new(hex::decode(text.trim()).ok()?);
+            let (digits, region) = match text.trim().split_once(' ') {
+                Some((digits, region)) => (digits, Some(region.parse().ok()?)),
+                None => (text.trim(), None),
+            };
+            let bytes = Zeroizing::new(hex::decode(digits).ok()?);
             let (secret, public) = bytes.split_first_chunk::<32>()?;
             let public = EncapsulationKey::new(public).ok()?;
             hpke::check_recipient(&public).ok()?;
             let secret = Zeroizing::new(*secret);
-            Some(Self { secret, public })
+            Some(Self {
+                secret,
+                public,
+                region,
+            })
         };
         parse().with_context(|| {
             format!(
@@ -84,6 +95,11 @@ impl WriterKey {
                 path.display()
             )
         })
+    }
+
+    /// Returns the region for which the key was made, or `None` if any region may use it.
+    pub fn region(&self) -> Option<&Region> {
+        self.region.as_ref()
     }
 
     /// Returns a value that depends on `message`, and that nobody can compute without this key.
@@ -104,11 +120,13 @@ impl WriterKey {
 }
 
 /// The private key that reads backups.
-#[derive(Debug)]
 pub struct BackupKey {
+    seed: Zeroizing<[u8; 32]>,
     private: DecapsulationKey,
     writer: WriterKey,
 }
+
+bailiwick_types::debug_as!(BackupKey: "BackupKey(redacted)");
 
 impl BackupKey {
     /// Derives both keys from the 32 bytes in the private key's file.
@@ -117,8 +135,24 @@ impl BackupKey {
         let writer = WriterKey {
             secret: Zeroizing::new(hash_with_secret("bailiwick/v1/backup/secret", seed, &[]).0),
             public: private.encapsulation_key(),
+            region: None,
         };
-        Self { private, writer }
+        Self {
+            seed: Zeroizing::new(*seed),
+            private,
+            writer,
+        }
+    }
+
+    /// Derives the keys of one region, from which no other region's keys can be computed.
+    #[must_use]
+    pub fn for_region(&self, region: &Region) -> Self {
+        let name = region.as_str().as_bytes();
+        let seed =
+            Zeroizing::new(hash_with_secret("bailiwick/v1/backup/region", &self.seed, name).0);
+        let mut key = Self::from_seed(&seed);
+        key.writer.region = Some(region.clone());
+        key
     }
 
     /// Reads the private key's file.
@@ -150,23 +184,52 @@ impl BackupKey {
     }
 }
 
-/// Generates a private key in the new file `private`, and writes its writer key beside it. Returns
-/// the path of the writer key.
+/// Generates a private key in the new file `private`, and writes a writer key for any region beside
+/// it. Returns the path of the writer key.
 ///
 /// # Errors
 /// Fails if either file exists or cannot be written.
 pub fn generate(private: &Path) -> anyhow::Result<PathBuf> {
+    let key = random_key();
+    write_files(private, &key, &key.writer)
+}
+
+/// Works like [`generate`], but the writer key is that of one region.
+///
+/// # Errors
+/// Fails if either file exists or cannot be written.
+pub fn generate_for_region(private: &Path, region: &Region) -> anyhow::Result<PathBuf> {
+    let key = random_key();
+    write_files(private, &key, &key.for_region(region).writer)
+}
+
+/// Derives a region's private key into the new file `private`, and writes its writer key beside it.
+/// Returns the path of the writer key.
+///
+/// # Errors
+/// Fails if either file exists or cannot be written.
+pub fn derive(main: &BackupKey, region: &Region, private: &Path) -> anyhow::Result<PathBuf> {
+    let key = main.for_region(region);
+    write_files(private, &key, &key.writer)
+}
+
+fn random_key() -> BackupKey {
+    let mut seed = Zeroizing::new([0; 32]);
+    bailiwick_random::fill(seed.as_mut_slice());
+    BackupKey::from_seed(&seed)
+}
+
+fn write_files(private: &Path, key: &BackupKey, writer: &WriterKey) -> anyhow::Result<PathBuf> {
     let path = private.with_extension(WRITER_EXTENSION);
     ensure!(
         path != private,
         "the private key's name must not end in .{WRITER_EXTENSION}"
     );
     ensure!(!path.exists(), "{} exists already", path.display());
-    let mut seed = Zeroizing::new([0; 32]);
-    bailiwick_random::fill(seed.as_mut_slice());
-    files::write_secret(private, &seed)?;
-    let WriterKey { secret, public } = BackupKey::from_seed(&seed).writer;
-    let secret = Zeroizing::new(hex::encode(secret.as_slice()));
+    files::write_secret(private, &key.seed)?;
+    let secret = Zeroizing::new(hex::encode(writer.secret.as_slice()));
+    let public = hex::encode(writer.public.as_bytes());
+    let region = writer.region().map(|region| format!(" {region}"));
     let write = || {
         let mut options = OpenOptions::new();
         let mut file = options
@@ -174,7 +237,12 @@ pub fn generate(private: &Path) -> anyhow::Result<PathBuf> {
             .create_new(true)
             .mode(0o600)
             .open(&path)?;
-        writeln!(file, "{}{}", *secret, hex::encode(public.as_bytes()))?;
+        writeln!(
+            file,
+            "{}{public}{}",
+            *secret,
+            region.as_deref().unwrap_or("")
+        )?;
         file.sync_all()?;
         files::sync_parent(&path)
     };
@@ -223,8 +291,37 @@ mod tests {
         let only_public = WriterKey {
             secret: Zeroizing::new([0; 32]),
             public: writer.public,
+            region: None,
         };
         let forged = only_public.seal(PLACE, b"rows").expect("sealed");
         assert_eq!(key.open(PLACE, &forged), None);
+    }
+
+    #[test]
+    fn a_regions_keys_neither_write_nor_read_for_another_region() -> anyhow::Result<()> {
+        let folder = tempfile::tempdir()?;
+        let [main_path, us_path] = ["backup.key", "us.key"].map(|name| folder.path().join(name));
+        let (eu, us): (Region, Region) = ("eu".parse()?, "us".parse()?);
+        let eu_writer = WriterKey::read(&generate_for_region(&main_path, &eu)?)?;
+        let main = BackupKey::read(&main_path)?;
+        let us_writer = WriterKey::read(&derive(&main, &us, &us_path)?)?;
+        assert_eq!(
+            (eu_writer.region(), us_writer.region()),
+            (Some(&eu), Some(&us))
+        );
+        let sealed = [
+            eu_writer.seal(PLACE, b"rows")?,
+            us_writer.seal(PLACE, b"rows")?,
+        ];
+        let opens = |key: &BackupKey| {
+            sealed
+                .each_ref()
+                .map(|part| key.open(PLACE, part).is_some())
+        };
+        assert_eq!(opens(&main.for_region(&eu)), [true, false]);
+        assert_eq!(opens(&main.for_region(&us)), [false, true]);
+        assert_eq!(opens(&BackupKey::read(&us_path)?), [false, true]);
+        assert_eq!(opens(&main), [false, false]);
+        Ok(())
     }
 }

@@ -437,6 +437,8 @@ operations! {
     ReadReplicaStatus = 0x023f, "read-replica-status", &[Operator, Auditor, Vault] => Vault;
     /// Read how far behind the backups of the groups that a vault leads are.
     ReadBackups = 0x0280, "read-backups", &[Operator, Auditor] => Vault;
+    /// Read when the backups of the groups that a vault leads were checked and rehearsed.
+    ReadBackupChecks = 0x0281, "read-backup-checks", &[Operator, Auditor] => Vault;
     /// Ask whether records may have details. A vault of an earlier release does not know this
     /// operation, and the edge then seals none.
     DetailSupport = 0x0340, "detail-support", EDGES => Vault;

@@ -178,6 +178,7 @@ impl Vault {
             reply(READ_REPLICAS, || ready(Ok(self.read_replicas())));
             reply(calls::READ_REPLICA_FAULTS, || ready(Ok(self.read_replica_faults())));
             reply(calls::READ_BACKUPS, || ready(Ok(self.read_backups())));
+            reply(calls::READ_BACKUP_CHECKS, || ready(Ok(self.read_backup_checks())));
             answer(calls::COMPARE_REPLICAS, |m| self.compare_replicas(m));
             answer(calls::MEND_REPLICA, |m| self.mend_replica(m));
             answer(REPEAT_READING, |m| self.repeat_reading(peer, m));
@@ -468,7 +469,10 @@ impl Handler for Vault {
             let served = match operation {
                 Operation::Attend => self.attend(&peer, &header, sender, receiver).await,
                 Operation::Relay => self.relay(&peer, &header, sender, receiver).await,
-                Operation::SaveSnapshot => self.save_snapshot(&header, sender).await,
+                Operation::SaveSnapshot => match decode_message(&header) {
+                    Ok(asked) => self.save_snapshot(asked, sender).await,
+                    Err(refusal) => Err(refusal),
+                },
                 _ => Err(Refusal::NotFound(format!(
                     "stream {operation} on this node"
                 ))),

@@ -37,6 +37,7 @@ mod cosigning;
 mod cross_checks;
 pub mod data_folder;
 mod dispatch;
+mod group_labels;
 mod keys;
 mod metrics;
 mod partitions;
@@ -60,11 +61,11 @@ use bailiwick_consensus::Host;
 use bailiwick_envelope::SigningKey;
 use bailiwick_service::config::VaultConfig;
 use bailiwick_service::publishing::shelf::Shelf;
-use bailiwick_shard::directory::DiskId;
 use bailiwick_types::{GroupId, Jurisdiction, Name, Region, ShardId, Timestamp, VaultNode};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
+use cluster::disk_file::DiskFile;
 use cluster::relay::Relays;
 use cluster::services::ServiceBoard;
 use cluster::versions::Versions;
@@ -77,8 +78,8 @@ use requests::spool::Spool;
 use snapshots::Snapshots;
 
 pub use bailiwick_service::config::vault::NOTE_KEY;
-pub(crate) use cluster::joining::DISK_FILE;
-pub(crate) use publication::published::PUBLISHED;
+pub(crate) use cluster::disk_file::DISK_FILE;
+pub(crate) use publication::published::{DAMAGED_PUBLISHED, PUBLISHED};
 pub use start::{VaultOptions, run};
 
 /// The regions that each jurisdiction allows, according to this vault's replica of the directory.
@@ -109,7 +110,7 @@ pub struct Vault {
     /// The groups whose replicas this vault is about to delete. Other vaults must not count on them.
     leaving: ArcSwap<Vec<GroupId>>,
     /// The id by which the directory knows this node's disk.
-    disk: DiskId,
+    disk: DiskFile,
     versions: Arc<Versions>,
     services: ServiceBoard,
     backends: access::thefts::KnownBackends,
@@ -121,9 +122,18 @@ pub struct Vault {
     witnesses: Vec<OutsideWitness>,
     started_at: Timestamp,
     stop: CancellationToken,
+    /// The reason why this vault has stopped itself.
+    failure: Mutex<Option<anyhow::Error>>,
 }
 
 impl Vault {
+    /// Stops this vault, so that it ends with `error`.
+    fn fail(&self, error: anyhow::Error) {
+        tracing::error!(error = format!("{error:#}"), "stopping this node");
+        lock(&self.failure).get_or_insert(error);
+        self.stop.cancel();
+    }
+
     /// Returns the in-memory cosigning state of a shard, creating it on first use.
     fn cosigning(&self, shard: ShardId) -> Arc<Cosigning> {
         lock(&self.cosigning).entry(shard).or_default().clone()

@@ -22,7 +22,7 @@ use futures::future::BoxFuture;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
-use super::cluster::joining::disk_id;
+use super::cluster::disk_file::DiskFile;
 use super::cluster::relay::Relays;
 use super::cluster::services::ServiceBoard;
 use super::cluster::versions::Versions;
@@ -65,7 +65,8 @@ impl Default for VaultOptions {
 /// Runs a vault until `stop` is cancelled.
 ///
 /// # Errors
-/// Fails if the vault cannot start because of its configuration, the disk or a socket.
+/// Fails if the vault cannot start because of its configuration, the disk or a socket, or if the
+/// cluster refuses its disk or its release.
 pub fn run(
     config: VaultConfig,
     options: VaultOptions,
@@ -83,7 +84,8 @@ pub fn run(
             config.data.display()
         );
         let log_was_there = config.data.join("wal").exists();
-        let disk = disk_id(&config.data, log_was_there).context("cannot check this node's disk")?;
+        let disk =
+            DiskFile::open(&config.data, log_was_there).context("cannot check this node's disk")?;
         let allowed = AllowedRegions::default();
         let versions = Arc::new(Versions::new(options.commands));
         let mut host = host_options(&config, options, &tls, &allowed);
@@ -134,6 +136,7 @@ pub fn run(
             versions,
             config,
             stop: stop.clone(),
+            failure: Mutex::default(),
         });
         vault.set_peers(vault.seeds());
         let others = vault
@@ -178,6 +181,9 @@ pub fn run(
         }
         server.shutdown();
         vault.host.shutdown().await;
+        if let Some(failure) = crate::lock(&vault.failure).take() {
+            return Err(failure);
+        }
         match entered {
             // It is not an error if the vault was told to stop while it was waiting to join.
             Err(_) if stop.is_cancelled() => Ok(()),
@@ -235,6 +241,7 @@ fn note_key(data: &Path) -> anyhow::Result<SigningKey> {
         files::write_secret(&path, &secret)?;
     }
     let key = files::read_signing_key(&path)?;
+    files::keep_checked(&path).with_context(|| format!("cannot use {}", path.display()))?;
     tracing::info!(key = %IdentityKey::of(&key), "this key signs checkpoints: approvers' trust files must list it");
     Ok(key)
 }

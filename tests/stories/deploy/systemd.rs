@@ -163,8 +163,8 @@ fn every_timer_has_a_unit_and_a_time() -> anyhow::Result<()> {
         ensure!(text.contains("Persistent=yes"), "{}", path.display());
     }
     ensure!(
-        timers == 4,
-        "keys, revocation lists, the drill and e-mails have timers"
+        timers == 5,
+        "keys, revocation lists, the drill, the rehearsal and e-mails have timers"
     );
     Ok(())
 }

@@ -415,6 +415,8 @@ def destroy_and_restore(hosts, reader, bucket, backend):
     check_new_leader(hosts["olga"], bucket)
     [rehearsal] = (step for step in steps if step.section == "Rehearse a restore")
     reader.follow(rehearsal)
+    for step in (step for step in steps if step.section == "Rehearse every week"):
+        reader.follow(step)
     check_replayed_object(hosts["provider"], bucket, rehearsal.command)
 
     # The bucket is cut off first, so that the backup is sure to lack some records, and the leaves of one order.
@@ -461,6 +463,7 @@ def destroy_and_restore(hosts, reader, bucket, backend):
         put = f"bailiwick record put --account later --residence {code} --phone +33199009999 --at $(date -u +%FT%TZ)"
         wait_for(lambda: hosts["backend-1"].run(put)[0] == 0, f"{code} stores no record after the restore")
     wait_for(lambda: backups_reach(hosts["olga"], lost_at), "the new vaults make no backups")
+    wait_for(lambda: "the last rehearsal passed at" in hosts["olga"].run("bailiwick status")[1], "status does not show the rehearsal")
 
 
 def create_hosts(hosts):

@@ -17,7 +17,7 @@ OTHER_GUIDES = ["hand-written", "invitations", "mail", "publishing", "sizing", "
 GUIDES = sorted(f"operators/{page.name}" for page in (follow.REPOSITORY / "docs/operators").iterdir() if page.stem not in OTHER_GUIDES)
 PAGES = ["runbooks.md", "backup.md", "reference/signed-commands.md", *GUIDES]
 # follow.py has followed these sections.
-FOLLOWED = ["Rehearse a restore", "Restore all vaults"]
+FOLLOWED = ["Rehearse a restore", "Rehearse every week", "Restore all vaults"]
 PERSON = 1000 if HAS_USERS else 0
 # The pages' time of a theft, which stands for a recent one.
 EXAMPLE_TIME = "2026-12-01T08:00:00Z"

@@ -56,6 +56,7 @@ calls! {
     READ_FOLLOWERS = ReadFollowers: Call<(), Vec<approver::Unfollowed>>;
     READ_REPLICA_FAULTS = ReadReplicaFaults: Call<(), Vec<(bailiwick_types::GroupId, String)>>;
     READ_BACKUPS = ReadBackups: Call<(), Vec<services::BackupStatus>>;
+    READ_BACKUP_CHECKS = ReadBackupChecks: Call<(), Vec<services::BackupChecks>>;
     READ_CLOCK = ReadClock: Call<(), Timestamp>;
     COMPARE_REPLICAS = CompareReplicas: Call<Option<ShardId>, u64>;
     MEND_REPLICA = MendReplica: Call<placement::MendReplica, Accepted>;

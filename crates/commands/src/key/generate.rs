@@ -6,9 +6,9 @@ use bailiwick_casework::keys::{
     RecipientCard, generate_panel_key, generate_recipient_key, generate_signing_key,
 };
 use bailiwick_envelope::sha256;
-use bailiwick_service::backup_key;
+use bailiwick_service::backup_key::{self, BackupKey};
 use bailiwick_service::failure::{Failure, ForFile};
-use bailiwick_types::{Digest, Name};
+use bailiwick_types::{Digest, Name, Region};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use clap::{Args, ValueEnum};
 
@@ -28,6 +28,13 @@ pub struct GenerateOptions {
     /// The PEM certificate that vouches for a recipient's key.
     #[arg(long, value_name = "FILE")]
     pub certificate: Option<PathBuf>,
+    /// The region whose vaults get the backup key's .writer file. Without it, that file works in
+    /// every region, so that each region could forge the others' backups.
+    #[arg(long)]
+    pub region: Option<Region>,
+    /// Derive a further region's backup keys from this private key, which also reads their backups.
+    #[arg(long, value_name = "FILE", requires = "region")]
+    pub from: Option<PathBuf>,
 }
 
 /// The kind of a key pair.
@@ -52,12 +59,23 @@ pub enum KeyKind {
 pub(super) fn run(options: &GenerateOptions, output: Output) -> Result<(), Failure> {
     let out = options.out.as_path();
     if options.kind == KeyKind::Backup {
-        let writer = backup_key::generate(out)?;
+        let writer = match (&options.region, &options.from) {
+            (Some(region), Some(main)) => backup_key::derive(&BackupKey::read(main)?, region, out)?,
+            (Some(region), None) => backup_key::generate_for_region(out, region)?,
+            (None, _) => backup_key::generate(out)?,
+        };
         output.fields(&[
             ("private", out.display().to_string()),
             ("writer", writer.display().to_string()),
         ]);
         return Ok(());
+    }
+    if options.region.is_some() {
+        return Err(Failure::usage(
+            "no key was generated",
+            "only a backup key belongs to a region",
+            "leave out --region and --from",
+        ));
     }
     if options.kind != KeyKind::Recipient {
         let key = if options.kind == KeyKind::Panel {

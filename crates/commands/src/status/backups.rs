@@ -1,8 +1,8 @@
-//! Shows how far each group's backup is behind. A missing backup is stated, but is no problem for
-//! `--check`; a vault itself reports a configured backup that needs an operator.
+//! Shows how far each group's backup is behind, and when it was rehearsed. A missing backup or
+//! rehearsal is stated, but is no problem for `--check`; a vault itself reports a configured backup that needs an operator.
 
 use bailiwick_client::{Cluster, calls};
-use bailiwick_types::{Jurisdiction, ShardId};
+use bailiwick_types::{Jurisdiction, ShardId, Timestamp};
 use serde::Serialize;
 
 use super::faults::group_name;
@@ -14,6 +14,10 @@ pub(super) struct BackupRow {
     pub(super) configured: bool,
     pub(super) behind_seconds: Option<u64>,
     pub(super) error: Option<String>,
+    pub(super) checked_at: Option<String>,
+    pub(super) damaged_at: Option<String>,
+    pub(super) rehearsed_at: Option<String>,
+    pub(super) shared_key: bool,
 }
 
 impl BackupRow {
@@ -28,14 +32,27 @@ impl BackupRow {
             only.is_none_or(|code| shard.is_some_and(|shard| shard.jurisdiction == code))
         };
         let statuses = asked.await.unwrap_or_default();
+        let asked = cluster.send_to_node(address, calls::READ_BACKUP_CHECKS, &());
+        let all_checks = asked.await.unwrap_or_default();
+        let text = |time: Option<Timestamp>| time.map(|time| time.to_string());
         statuses
             .into_iter()
             .filter(|status| is_shown(status.shard))
-            .map(|status| Self {
-                group: group_name(status.shard),
-                configured: status.is_configured,
-                behind_seconds: status.behind_seconds,
-                error: status.error,
+            .map(|status| {
+                let checks = all_checks
+                    .iter()
+                    .find(|checks| checks.shard == status.shard);
+                let checks = checks.cloned().unwrap_or_default();
+                Self {
+                    group: group_name(status.shard),
+                    configured: status.is_configured,
+                    behind_seconds: status.behind_seconds,
+                    error: status.error,
+                    checked_at: text(checks.checked_at),
+                    damaged_at: text(checks.damaged_at),
+                    rehearsed_at: text(checks.rehearsed_at),
+                    shared_key: checks.is_key_shared,
+                }
             })
             .collect()
     }
@@ -46,14 +63,33 @@ impl BackupRow {
             (true, None) => "none yet".to_owned(),
             (true, Some(seconds)) => format!("{seconds} s behind"),
         };
-        match &self.error {
-            Some(error) => format!("backup of {}: {state}; it fails: {error}", self.group),
-            None => format!("backup of {}: {state}", self.group),
+        let line = format!("backup of {}: {state}", self.group);
+        match (&self.error, &self.damaged_at) {
+            (Some(error), _) => format!("{line}; it fails: {error}"),
+            (None, Some(time)) => format!("{line}; damage was last found at {time}"),
+            (None, None) => line,
         }
     }
 }
 
-/// Returns a line for each group, or a single line if no group has a backup configured.
+/// Says since when all backups have passed a rehearsal, or names those that have not.
+fn describe_rehearsals(rows: &[BackupRow]) -> Option<String> {
+    let configured = rows.iter().filter(|row| row.configured);
+    if let Some(time) = configured.clone().map(|row| &row.rehearsed_at).min()? {
+        return Some(format!("backups: the last rehearsal passed at {time}"));
+    }
+    let mut groups: Vec<_> = configured
+        .filter(|row| row.rehearsed_at.is_none())
+        .map(|row| row.group.as_str())
+        .collect();
+    groups.sort_unstable();
+    Some(format!(
+        "backups: no rehearsal is recorded for {}; docs/backup.md explains how to put it on a timer",
+        groups.join(", ")
+    ))
+}
+
+/// Returns a line for each group and those about all groups, or a single line if no group has a backup configured.
 pub(super) fn describe_backups(rows: &[BackupRow]) -> Vec<String> {
     if !rows.is_empty() && rows.iter().all(|row| !row.configured) {
         let line = "backups: none; docs/backup.md explains how to turn them on";
@@ -61,6 +97,11 @@ pub(super) fn describe_backups(rows: &[BackupRow]) -> Vec<String> {
     }
     let mut lines: Vec<_> = rows.iter().map(BackupRow::describe).collect();
     lines.sort();
+    lines.extend(describe_rehearsals(rows));
+    if rows.iter().any(|row| row.shared_key) {
+        let line = "backups: a key is not tied to one region; docs/backup.md explains how to give each region its own";
+        lines.push(line.to_owned());
+    }
     lines
 }
 
@@ -74,13 +115,25 @@ mod tests {
             group: group.to_owned(),
             configured,
             behind_seconds,
-            error: None,
+            ..BackupRow::default()
         };
         assert!(describe_backups(&[]).is_empty());
         let lines = describe_backups(&[row("FR/0", false, None), row("DE/0", false, None)]);
         assert!(lines.len() == 1 && lines[0].starts_with("backups: none"));
         let lines = describe_backups(&[row("FR/0", true, Some(12)), row("DE/0", false, None)]);
         let without = "backup of DE/0: none; its leader has no [backup] section";
-        assert_eq!(lines, [without, "backup of FR/0: 12 s behind"]);
+        assert_eq!(lines[..2], [without, "backup of FR/0: 12 s behind"]);
+        assert!(lines[2].starts_with("backups: no rehearsal is recorded for FR/0;"));
+    }
+
+    #[test]
+    fn the_oldest_rehearsal_stands_for_all_groups() {
+        let rows = ["2027-01-08T03:00:00Z", "2027-01-01T03:00:00Z"].map(|time| BackupRow {
+            configured: true,
+            rehearsed_at: Some(time.to_owned()),
+            ..BackupRow::default()
+        });
+        let line = "backups: the last rehearsal passed at 2027-01-01T03:00:00Z";
+        assert_eq!(describe_rehearsals(&rows).as_deref(), Some(line));
     }
 }

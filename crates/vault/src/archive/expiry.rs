@@ -7,10 +7,9 @@ use bailiwick_service::clock;
 use bailiwick_shard::directory::ClusterView;
 use bailiwick_types::{Region, ShardId};
 
-use super::DAY_SECONDS;
 use super::name::{ObjectName, StoredFile};
 use super::objects::Uploader;
-use super::writer::TICK;
+use super::{DAY_SECONDS, TICK};
 use crate::Vault;
 
 /// The time between two searches for expired files.

@@ -8,28 +8,48 @@
 //! ```text
 //! target      the folder or bucket
 //! name        the names of bases and increments, and the choice of those that reach furthest
+//! receipt     what a vault records about each object, so that it can check it later
 //! objects     encrypts a base or an increment in parts, and decrypts it
 //! increment   the content of an increment
+//! chain       the end of the chain to which a leader adds
+//! inspection  compares the objects that a restore would use with their receipts
+//! progress    the state of each group's backup, for the metrics and `bailiwick status`
 //! writer      writes increments and bases while this vault leads
-//! progress    the state of each group's backup, for the writer, the metrics and `bailiwick status`
+//! checker     inspects the backups while this vault leads
 //! expiry      deletes old objects from a folder
+//! catalog     the objects that a restore may use, and their regions
 //! retrieval   turns a backup into snapshot files
 //! ```
 
+mod catalog;
+#[cfg(test)]
+mod catalog_tests;
+mod chain;
+mod checker;
 mod expiry;
 mod increment;
+mod inspection;
+#[cfg(test)]
+mod inspection_tests;
 mod name;
 mod objects;
 mod progress;
+mod receipt;
 mod retrieval;
 pub mod target;
 #[cfg(test)]
 mod tests;
 mod writer;
 
-pub(crate) use progress::Progress;
-pub use retrieval::{Retrieval, Scope, Source, WORK_FOLDER};
+use std::time::Duration;
 
+pub(crate) use progress::Progress;
+pub use retrieval::{Retrieval, Scope, Source};
+
+/// The folder in which a restore works, inside the vault's data folder.
+pub const WORK_FOLDER: &str = "restore.work";
+/// The time between two checks for due work.
+const TICK: Duration = Duration::from_secs(1);
 /// The time by which a backup may be behind before it needs an operator.
 const MAX_BEHIND_SECONDS: u64 = 5 * 60;
 /// The time by which an object's date may be ahead of a correct clock.

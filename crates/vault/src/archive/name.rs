@@ -4,11 +4,13 @@
 //! ```text
 //! <cluster>/<subject>/<time>-<chain>-<group>-<node>-<after>-<term>-<index>-<tag>.<base|increment>
 //! <cluster>/parts/<subject>/<the same file name>.<number>
+//! <cluster>/<subject>/rehearsal-<time>-<time at which it passed>-<tag>
 //! ```
 //! The tag authenticates the rest of the name, so that names from strangers and from other keys are
 //! ignored.
 
 use std::collections::BTreeMap;
+use std::fmt::Display;
 
 use bailiwick_service::backup_key::WriterKey;
 use bailiwick_types::{ClusterId, GroupId, NodeId, ShardId};
@@ -16,6 +18,10 @@ use bailiwick_types::{ClusterId, GroupId, NodeId, ShardId};
 use crate::backup::SnapshotHeader;
 use crate::snapshots::folder::parse_shard;
 use crate::snapshots::schedule::subject;
+
+/// The start of a rehearsal's file name. It sorts after all times, so that every listing of a group's
+/// latest objects has it.
+const REHEARSAL: &str = "rehearsal-";
 
 /// The name of a base or an increment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -72,8 +78,13 @@ impl ObjectName {
         let after = self.after.unwrap_or(0);
         let stem = format!("{folder}{time}-{chain}-{group}-{node}-{after}-{term}-{index}");
         let kind = self.after.map_or("base", |_| "increment");
-        let tag = key.tag(format!("{stem}.{kind}").as_bytes());
-        format!("{stem}-{}.{kind}", hex::encode(&tag.0[..16]))
+        let tag = short_tag(key, &format!("{stem}.{kind}"));
+        format!("{stem}-{tag}.{kind}")
+    }
+
+    /// Returns whether a header belongs to the group that the name says.
+    pub(super) fn is_of_group(&self, header: &SnapshotHeader) -> bool {
+        (self.cluster, self.group, self.shard) == (header.cluster, header.group, header.shard())
     }
 
     /// Parses a name. Returns `None` unless a holder of `key` has made it.
@@ -96,22 +107,56 @@ impl ObjectName {
     }
 }
 
+/// The name of an empty file, which records that a rehearsal has restored a group.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Rehearsal {
+    /// The Unix time at which the rehearsal passed.
+    pub(super) passed: u64,
+    /// The Unix time at which the file was stored, by which it expires.
+    pub(super) stored: u64,
+    pub(super) cluster: ClusterId,
+    pub(super) shard: Option<ShardId>,
+}
+
+impl Rehearsal {
+    /// Returns the name in the target.
+    pub(super) fn text(&self, key: &WriterKey) -> String {
+        let folder = folder_of(self.cluster, self.shard);
+        let stem = format!("{folder}{REHEARSAL}{}-{}", self.stored, self.passed);
+        format!("{stem}-{}", short_tag(key, &stem))
+    }
+
+    /// Parses a name. Returns `None` unless a holder of `key` has made it.
+    pub(super) fn parse(text: &str, key: &WriterKey) -> Option<Self> {
+        let file = StoredFile::parse(text).filter(|file| file.name.starts_with(REHEARSAL))?;
+        let rehearsal = Self {
+            passed: file.name.split('-').nth(2)?.parse().ok()?,
+            stored: file.time,
+            cluster: file.cluster,
+            shard: file.shard,
+        };
+        (rehearsal.text(key) == text).then_some(rehearsal)
+    }
+}
+
+/// Returns the first 16 bytes of a text's tag, in hexadecimal.
+pub(super) fn short_tag(key: &WriterKey, text: &str) -> String {
+    hex::encode(&key.tag(text.as_bytes()).0[..16])
+}
+
 /// Returns the prefix of the names of a group's bases and increments.
 pub(super) fn folder_of(cluster: ClusterId, shard: Option<ShardId>) -> String {
     format!("{cluster}/{}/", subject(shard))
 }
 
 /// Returns the name of a part, other than the last, of the object with the name `object`.
-pub(super) fn part_name(object: &str, number: u32) -> String {
-    format!("{}.{number}", object.replacen('/', "/parts/", 1))
+pub(super) fn part_name(object: &str, number: impl Display) -> String {
+    format!("{}.{number}", parts_path(object))
 }
 
-/// For the name of a part, returns a name that sorts directly after all parts of its cluster.
-pub(super) fn name_after_parts(name: &str) -> Option<String> {
-    let (cluster, rest) = name.split_once('/')?;
-    // The digit 0 is the character after the slash.
-    rest.starts_with("parts/")
-        .then(|| format!("{cluster}/parts0"))
+/// Returns the path among the parts that corresponds to a group's folder or object.
+pub(super) fn parts_path(path: &str) -> String {
+    path.replacen('/', "/parts/", 1)
 }
 
 /// Any file of a backup, including parts and unfinished files. Its name is not authenticated.
@@ -134,7 +179,12 @@ impl<'a> StoredFile<'a> {
                 "directory" => None,
                 _ => Some(parse_shard(subject)?),
             },
-            time: name.split_once('-')?.0.parse().ok()?,
+            time: name
+                .trim_start_matches(REHEARSAL)
+                .split_once('-')?
+                .0
+                .parse()
+                .ok()?,
             name,
         })
     }

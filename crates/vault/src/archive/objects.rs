@@ -1,6 +1,6 @@
 //! Stores a base or an increment as encrypted parts, and reads it back.
 //!
-//! The last part is stored under the object's own name, and only after all others. An object that
+//! The last part is stored under the object's own name, after all others and the receipt. An object that
 //! is listed is therefore complete, and a target needs no streaming and no multipart upload.
 //!
 //! ```text
@@ -12,9 +12,11 @@ use std::sync::Arc;
 
 use bailiwick_service::backup_key::{BackupKey, PartPlace, WriterKey};
 use bailiwick_service::config::BackupSection;
+use bailiwick_types::Region;
 use bytes::Bytes;
 
 use super::name::{ObjectName, part_name};
+use super::receipt::{RECEIPT_CONTENT, Receipt, digest};
 use super::target::Target;
 
 /// A part ends once it has this many bytes. The last piece adds at most one command of 8 MiB, so a
@@ -38,6 +40,17 @@ impl Uploader {
         })
     }
 
+    /// Checks that the key is not another region's, with which no restore would accept the backup.
+    pub(super) fn check_key(&self, region: &Region) -> anyhow::Result<()> {
+        match self.key.region() {
+            Some(other) if other != region => anyhow::bail!(
+                "{} is the key of the region {other}, but this vault's backups are in {region}",
+                self.section.key.display()
+            ),
+            _ => Ok(()),
+        }
+    }
+
     /// Stores an object of about `bytes` bytes. If that fails, a folder keeps none of its parts.
     pub(super) async fn upload(
         &self,
@@ -46,12 +59,12 @@ impl Uploader {
         pieces: impl Iterator<Item = io::Result<Bytes>> + Send + 'static,
     ) -> anyhow::Result<()> {
         let object = name.text(&self.key);
-        let mut stored = 0;
+        let mut stored = Vec::new();
         let result = self.put_parts(&object, bytes, pieces, &mut stored).await;
         if result.is_err() && self.section.folder.is_some() {
-            for number in 0..stored {
+            for part in &stored {
                 // A part that stays here expires with the other files.
-                let _ = self.target.delete(&part_name(&object, number)).await;
+                let _ = self.target.delete(part).await;
             }
         }
         result
@@ -62,22 +75,32 @@ impl Uploader {
         object: &str,
         mut bytes: u64,
         mut pieces: impl Iterator<Item = io::Result<Bytes>> + Send + 'static,
-        stored: &mut u32,
+        stored: &mut Vec<String>,
     ) -> anyhow::Result<()> {
+        let (mut sizes, mut digests) = (Vec::new(), Vec::new());
         loop {
             self.target.check_room(bytes).await?;
-            let (key, name, number) = (self.key.clone(), object.to_owned(), *stored);
+            let (key, name, number) = (self.key.clone(), object.to_owned(), sizes.len() as u32);
             let sealing = tokio::task::spawn_blocking(move || {
-                anyhow::Ok((seal_next(&key, &name, number, &mut pieces)?, pieces))
+                let (part, is_last) = seal_next(&key, &name, number, &mut pieces)?;
+                anyhow::Ok((digest(&part), part, is_last, pieces))
             });
-            let (part, is_last);
-            ((part, is_last), pieces) = sealing.await??;
+            let (part_digest, part, is_last);
+            (part_digest, part, is_last, pieces) = sealing.await??;
+            sizes.push(part.len() as u64);
+            digests.push(part_digest);
             if is_last {
+                let receipt = Receipt::new(&self.key, object, &sizes, &digests).name(object);
+                self.target
+                    .put(&receipt, Bytes::from_static(RECEIPT_CONTENT))
+                    .await?;
+                stored.push(receipt);
                 return self.target.put(object, part).await;
             }
             bytes = bytes.saturating_sub(part.len() as u64);
-            self.target.put(&part_name(object, number), part).await?;
-            *stored += 1;
+            let name = part_name(object, number);
+            self.target.put(&name, part).await?;
+            stored.push(name);
         }
     }
 }

@@ -4,69 +4,87 @@
 use std::collections::BTreeMap;
 use std::fmt::Error;
 use std::sync::Mutex;
+use std::sync::atomic::{AtomicBool, Ordering};
 
-use bailiwick_api::services::BackupStatus;
-use bailiwick_consensus::{GroupKind, GroupStatus, OtherReplica};
+use bailiwick_api::services::{BackupChecks, BackupStatus};
+use bailiwick_consensus::{GroupKind, GroupStatus};
 use bailiwick_service::clock;
 use bailiwick_service::exposition::Exposition;
-use bailiwick_types::{GroupId, ShardId};
+use bailiwick_types::{GroupId, ShardId, Timestamp};
 use prometheus_client::registry::Unit;
 
 use super::MAX_BEHIND_SECONDS;
-use crate::metrics::groups::GroupLabels;
+use super::chain::Chain;
+use crate::group_labels::GroupLabels;
 use crate::{Vault, lock};
 
-/// The number of failed bases in a row from which an operator is needed.
+/// The number of failed bases or checks in a row from which an operator is needed.
 const LASTING_FAILURES: u32 = 3;
 
-/// The end of the chain to which this vault adds. Times are Unix times.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Chain {
-    pub(super) id: u64,
-    /// The term in which this vault leads. After another term, the target must be listed again.
-    pub(super) term: u64,
-    pub(super) index: u64,
-    pub(super) time: u64,
-    /// The time of the chain's newest base, or `None` if it has none yet.
-    pub(super) base_time: Option<u64>,
-    /// Whether an earlier leader wrote a part of the chain.
-    pub(super) is_inherited: bool,
-}
-
-impl Chain {
-    /// Returns whether the chain may have come from a replica that has turned out to be wrong. Its
-    /// leader wrote the objects before the replicas were compared.
-    pub(super) fn is_suspect(&self, others: &[OtherReplica]) -> bool {
-        let differs =
-            |other: &OtherReplica| other.differs_at.is_some() || !other.agreement.serves();
-        self.is_inherited && others.iter().any(differs)
-    }
-}
-
-/// The latest attempts to write one kind of object.
+/// The latest attempts at one kind of work.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Attempts {
-    /// When the last attempt began, by this vault's clock.
+    /// When the last attempt to write began, by this vault's clock.
     pub(super) last_time: u64,
     pub(super) failures_in_a_row: u32,
     pub(super) error: Option<String>,
 }
 
+impl Attempts {
+    /// Records the outcome of an attempt.
+    pub(super) fn note(&mut self, error: Option<String>) {
+        let failures = self.failures_in_a_row.saturating_add(1);
+        self.failures_in_a_row = if error.is_some() { failures } else { 0 };
+        self.error = error;
+    }
+
+    fn keep_failing(&self) -> bool {
+        self.failures_in_a_row >= LASTING_FAILURES
+    }
+}
+
+/// The state of one group's backup. Times are Unix times, and 0 stands for none.
 #[derive(Clone, Debug, Default)]
 pub(super) struct GroupBackup {
     pub(super) chain: Option<Chain>,
-    /// The last moment that a restore could reach, or 0 if no backup is known.
+    /// The last moment that a restore is known to reach.
     pub(super) reach: u64,
     /// When this vault began to lead the group, or `None` if it does not lead.
     pub(super) leading_since: Option<u64>,
     pub(super) increments: Attempts,
     pub(super) bases: Attempts,
+    pub(super) listings: Attempts,
+    pub(super) readings: Attempts,
     pub(super) failures: u64,
+    /// The damage that no new base has replaced yet.
+    pub(super) damage: Option<String>,
+    /// Whether a base is due early, because the chain has objects that cannot be checked.
+    pub(super) wants_base: bool,
+    /// Whether the objects must be read, because the target lists no digests.
+    pub(super) needs_reading: bool,
+    /// The last chain that has passed a check.
+    pub(super) verified: Option<Chain>,
+    pub(super) checked_at: u64,
+    pub(super) damaged_at: u64,
+    pub(super) rehearsed_at: u64,
 }
 
 impl GroupBackup {
     fn error(&self) -> Option<&String> {
-        self.increments.error.as_ref().or(self.bases.error.as_ref())
+        [
+            &self.increments,
+            &self.bases,
+            &self.listings,
+            &self.readings,
+        ]
+        .into_iter()
+        .find_map(|attempts| attempts.error.as_ref())
+        .or(self.damage.as_ref())
+    }
+
+    /// Returns whether the checks work. Without them, new increments are not known to be of use.
+    pub(super) fn can_be_checked(&self) -> bool {
+        !self.listings.keep_failing() && !self.readings.keep_failing()
     }
 
     /// Describes what is wrong with a backup that needs an operator.
@@ -74,11 +92,10 @@ impl GroupBackup {
         let since = Some(self.reach).filter(|reach| *reach > 0);
         let behind = now.saturating_sub(since.unwrap_or(self.leading_since?));
         let state = match (behind > MAX_BEHIND_SECONDS, since) {
+            _ if self.damage.is_some() => "its backup waits for a new base".to_owned(),
             (true, Some(_)) => format!("its backup is {} minutes behind", behind / 60),
             (true, None) => "it has no backup".to_owned(),
-            _ if self.bases.failures_in_a_row >= LASTING_FAILURES => {
-                "its full backups fail".to_owned()
-            }
+            _ if self.bases.keep_failing() => "its full backups fail".to_owned(),
             _ => return None,
         };
         Some(match self.error() {
@@ -90,15 +107,19 @@ impl GroupBackup {
 
 /// The state of each group's backup.
 #[derive(Default)]
-pub(crate) struct Progress(Mutex<BTreeMap<GroupId, GroupBackup>>);
+pub(crate) struct Progress {
+    groups: Mutex<BTreeMap<GroupId, GroupBackup>>,
+    /// Whether this vault writes with a key that belongs to no region.
+    pub(super) has_common_key: AtomicBool,
+}
 
 impl Progress {
     pub(super) fn update(&self, group: GroupId, change: impl FnOnce(&mut GroupBackup)) {
-        change(lock(&self.0).entry(group).or_default());
+        change(lock(&self.groups).entry(group).or_default());
     }
 
     pub(super) fn of(&self, group: GroupId) -> GroupBackup {
-        lock(&self.0).get(&group).cloned().unwrap_or_default()
+        lock(&self.groups).get(&group).cloned().unwrap_or_default()
     }
 }
 
@@ -127,6 +148,28 @@ impl Vault {
             status.behind_seconds = (backup.reach > 0).then(|| now.saturating_sub(backup.reach));
             status.error = backup.error().cloned();
             status
+        };
+        self.led_groups().iter().map(describe).collect()
+    }
+
+    /// Returns when the backup of each group that this vault leads was checked and rehearsed.
+    pub(crate) fn read_backup_checks(&self) -> Vec<BackupChecks> {
+        let is_key_shared = self.backups.has_common_key.load(Ordering::Relaxed)
+            && self.local_directory().is_some_and(|view| {
+                view.nodes
+                    .iter()
+                    .any(|node| node.region != self.config.region)
+            });
+        let time = |seconds: u64| (seconds > 0).then(|| Timestamp::from_seconds(seconds));
+        let describe = |group: &GroupStatus| {
+            let backup = self.backups.of(group.id);
+            let mut checks = BackupChecks::default();
+            checks.shard = shard_of(group);
+            checks.checked_at = time(backup.checked_at);
+            checks.damaged_at = time(backup.damaged_at);
+            checks.rehearsed_at = time(backup.rehearsed_at);
+            checks.is_key_shared = is_key_shared;
+            checks
         };
         self.led_groups().iter().map(describe).collect()
     }
@@ -166,6 +209,18 @@ impl Vault {
             Some(Unit::Seconds),
             "The last moment that the group's backup is known to cover (Unix time), or 0",
             samples(|backup| backup.reach),
+        )?;
+        metrics.gauge(
+            "bailiwick_backup_damage_timestamp",
+            Some(Unit::Seconds),
+            "When this node last found an object of the group's backup missing or changed (Unix time), or 0",
+            samples(|backup| backup.damaged_at),
+        )?;
+        metrics.gauge(
+            "bailiwick_backup_rehearsal_timestamp",
+            Some(Unit::Seconds),
+            "When a recorded rehearsal last restored the group's backup (Unix time), or 0",
+            samples(|backup| backup.rehearsed_at),
         )?;
         metrics.counter(
             "bailiwick_backup_failures",

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context, bail, ensure};
+use anyhow::{Context, ensure};
 use bailiwick_consensus::{GroupKind, OfflineNode, Replay, SnapshotPosition};
 use bailiwick_service::backup_key::BackupKey;
 use bailiwick_service::config::{BackupSection, VaultConfig};
@@ -16,26 +16,20 @@ use bailiwick_shard::directory::{self, ClusterView, GroupEntry, relocate};
 use bailiwick_shard::query;
 use bailiwick_storage::BackupFile;
 use bailiwick_types::{ClusterId, GroupId, NodeId, Region, ShardId, Timestamp, VaultNode};
+use bytes::Bytes;
 use futures::future::LocalBoxFuture;
 
-use super::increment::Increment;
-use super::name::{ObjectName, Route, StoredFile};
-use super::objects::download;
-use super::target::Target;
-use super::{DAY_SECONDS, MAX_BEHIND_SECONDS, MAX_LEAD_SECONDS};
+use super::catalog::{Catalog, Copies, Location};
+use super::name::{ObjectName, Rehearsal, Route};
+use super::{MAX_BEHIND_SECONDS, MAX_LEAD_SECONDS};
 use crate::backup::{SnapshotHeader, verify};
 use crate::snapshots::capture::read_facts;
 use crate::snapshots::schedule::{subject, write_file};
 
-/// The folder in which a restore works, inside the vault's data folder.
-pub const WORK_FOLDER: &str = "restore.work";
-/// The time that a bucket's lifecycle rule may take to delete an expired object.
-const LIFECYCLE_DELAY_DAYS: u64 = 2;
-
 /// Where to read a backup.
 #[derive(Debug)]
 pub struct Source {
-    /// The targets, whose objects are used together.
+    /// The targets. The first is that of the region which is restored.
     pub sections: Vec<BackupSection>,
     /// The private key.
     pub key: BackupKey,
@@ -65,6 +59,8 @@ pub struct Retrieval {
     pub faults: Vec<String>,
     /// Other things that the operator should know, one line each.
     pub notes: Vec<String>,
+    /// The last object that was used for each group.
+    ends: Vec<(ObjectName, Location)>,
 }
 
 impl Source {
@@ -80,25 +76,54 @@ impl Source {
         work: &'a Path,
     ) -> LocalBoxFuture<'a, anyhow::Result<Retrieval>> {
         Box::pin(async move {
-            let mut reader = Reader::list(self, work).await?;
+            let mut reader = Reader::open(self, work).await?;
             for path in given {
                 let header: SnapshotHeader = serde_json::from_slice(&BackupFile::header_of(path)?)
                     .with_context(|| format!("{}: malformed header", path.display()))?;
                 reader.found.insert(header.group, (path.clone(), header));
             }
-            let (cluster, mut groups) = reader.choose_groups(self.cluster, scope).await?;
+            let mut view = reader.choose_groups(self.cluster, scope).await?;
             // A home group comes after its partitions, because it must not be ahead of them.
-            groups.sort_by_key(|group| std::cmp::Reverse(group.shard.partition));
-            for group in groups {
+            view.groups
+                .sort_by_key(|group| std::cmp::Reverse(group.shard.partition));
+            for group in &view.groups {
                 let mut partitions = reader.partition_sizes(group.shard);
                 // The partitions of a living cluster may be running, and ahead of their backups.
                 partitions.retain(|_, _| !matches!(scope, Scope::StoppedVault(_)));
-                let shard = Some(group.shard);
-                reader
-                    .retrieve(cluster, group.id, shard, &partitions)
-                    .await?;
+                if !reader.found.contains_key(&group.id) {
+                    let copies = reader.allowed_copies(&view, group).await?;
+                    reader
+                        .retrieve(Some(group.shard), &copies, &partitions)
+                        .await?;
+                }
             }
-            Ok(reader.result)
+            Ok(reader.finish())
+        })
+    }
+
+    /// Records in the targets that the groups of `retrieval` were restored, so that their leaders can
+    /// report it.
+    ///
+    /// # Errors
+    /// Fails if a target refuses the record.
+    pub fn record_rehearsal<'a>(
+        &'a self,
+        retrieval: &'a Retrieval,
+    ) -> LocalBoxFuture<'a, anyhow::Result<()>> {
+        Box::pin(async move {
+            let catalog = Catalog::open(&self.sections, &self.key, self.until)?;
+            let now = clock::now().seconds();
+            for (end, location) in &retrieval.ends {
+                let rehearsal = Rehearsal {
+                    passed: now,
+                    stored: now,
+                    cluster: end.cluster,
+                    shard: end.shard,
+                };
+                let name = rehearsal.text(catalog.key(*location).writer());
+                catalog.target(*location).put(&name, Bytes::new()).await?;
+            }
+            Ok(())
         })
     }
 }
@@ -114,97 +139,53 @@ enum Obstacle {
 }
 
 struct Reader<'a> {
-    key: &'a BackupKey,
+    catalog: Catalog<'a>,
     work: &'a Path,
-    targets: Vec<Target>,
     /// The latest time at which a route may end.
     latest: u64,
-    /// The listed objects, each with the numbers of the targets that have it.
-    objects: BTreeMap<ObjectName, Vec<usize>>,
+    /// The time of the newest object that may be used.
+    newest: u64,
+    /// Whether another region may have written the directory.
+    has_foreign_directory: bool,
     /// The groups that have a snapshot file.
     found: BTreeMap<GroupId, (PathBuf, SnapshotHeader)>,
     result: Retrieval,
 }
 
 impl<'a> Reader<'a> {
-    async fn list(source: &'a Source, work: &'a Path) -> anyhow::Result<Self> {
+    async fn open(source: &'a Source, work: &'a Path) -> anyhow::Result<Self> {
         let now = clock::now().seconds();
-        let until = source.until.map(Timestamp::seconds);
-        let mut reader = Self {
-            key: &source.key,
+        let mut catalog = Catalog::open(&source.sections, &source.key, source.until)?;
+        let faults = catalog.survey(now).await?;
+        Ok(Self {
+            catalog,
             work,
-            latest: until.unwrap_or(now + MAX_LEAD_SECONDS),
-            targets: Vec::new(),
-            objects: BTreeMap::new(),
+            latest: source
+                .until
+                .map_or(now + MAX_LEAD_SECONDS, Timestamp::seconds),
+            newest: 0,
+            has_foreign_directory: false,
             found: BTreeMap::new(),
-            result: Retrieval::default(),
-        };
-        let mut files = 0;
-        for (number, section) in source.sections.iter().enumerate() {
-            let target = Target::open(section)?;
-            let listed = target.list_for_restore().await?;
-            reader.targets.push(target);
-            let parse = |text: &String| ObjectName::parse(text, source.key.writer());
-            for name in listed.iter().filter_map(parse) {
-                reader.objects.entry(name).or_default().push(number);
-            }
-            let days = u64::from(section.keep_days) + LIFECYCLE_DELAY_DAYS;
-            let oldest = now.saturating_sub(days * DAY_SECONDS);
-            let stored = listed.iter().filter_map(|text| StoredFile::parse(text));
-            files += stored.clone().count();
-            let is_ahead = |file: &StoredFile<'_>| file.time > now + MAX_LEAD_SECONDS;
-            let ahead = stored.clone().filter(is_ahead).count();
-            if ahead > 0 && section.folder.is_some() {
-                reader.result.faults.push(format!(
-                    "{ahead} files are dated in the future, and so expire too late; delete them \
-                     once the vaults have written a new base"
-                ));
-            }
-            let outlived = stored.filter(|file| file.time < oldest).count();
-            if outlived > 0 {
-                reader.result.faults.push(format!(
-                    "{outlived} objects have outlived keep_days; delete them, and check a \
-                     bucket's lifecycle rule"
-                ));
-            }
-        }
-        ensure!(files > 0, "the target has no backup");
-        ensure!(
-            !reader.objects.is_empty(),
-            "the target's backups were made with another key"
-        );
-        if let Some(until) = source.until {
-            reader
-                .objects
-                .retain(|name, _| name.time <= until.seconds());
-            ensure!(
-                !reader.objects.is_empty(),
-                "the backup begins after {until}"
-            );
-        }
-        Ok(reader)
+            result: Retrieval {
+                faults,
+                ..Retrieval::default()
+            },
+        })
     }
 
-    fn only_cluster(&self) -> anyhow::Result<ClusterId> {
-        let clusters: BTreeSet<_> = self.objects.keys().map(|name| name.cluster).collect();
-        let names: Vec<_> = clusters.iter().map(ToString::to_string).collect();
-        match clusters.first() {
-            Some(cluster) if clusters.len() == 1 => Ok(*cluster),
-            _ => bail!(
-                "the target has backups of several clusters; give --cluster with one of {}",
-                names.join(", ")
-            ),
-        }
-    }
-
-    /// Returns the cluster and its groups in `scope`. Retrieves the directory if that is in scope.
+    /// Returns the directory with only the groups in `scope`, and lists their objects. Retrieves the
+    /// directory if that is in scope.
     async fn choose_groups(
         &mut self,
         cluster: Option<ClusterId>,
         scope: Scope<'_>,
-    ) -> anyhow::Result<(ClusterId, Vec<GroupEntry>)> {
-        let view = match scope {
-            Scope::StoppedVault(config) => lacking_groups(config)?,
+    ) -> anyhow::Result<ClusterView> {
+        let mut view = match scope {
+            Scope::StoppedVault(config) => {
+                let view = lacking_groups(config)?;
+                self.list_directory(view.cluster).await?;
+                view
+            }
             Scope::NewVault(node, nodes) => {
                 let mut rows = verify(&self.directory(cluster).await?)?.directory_rows()?;
                 let mut view = relocate(&mut rows, nodes.to_vec())?;
@@ -219,25 +200,55 @@ impl<'a> Reader<'a> {
             Scope::Region(region) => {
                 let snapshot = verify(&self.directory(cluster).await?)?;
                 let mut view = snapshot.directory.context("the directory is empty")?;
-                let is_here = |node: &NodeId| view.node(*node).is_some_and(|n| n.region == *region);
-                let belongs = |group: &&GroupEntry| {
-                    view.may_hold(group.shard.jurisdiction, region)
-                        && (group.voters.iter().any(is_here)
-                            || self.objects.keys().any(|name| name.group == group.id))
-                };
-                view.groups = view.groups.iter().filter(belongs).cloned().collect();
+                let may_be_here =
+                    |group: &&GroupEntry| view.may_hold(group.shard.jurisdiction, region);
+                view.groups = view.groups.iter().filter(may_be_here).cloned().collect();
                 view
             }
         };
-        Ok((view.cluster, view.groups))
+        for group in &view.groups {
+            self.catalog.list(view.cluster, Some(group.shard)).await?;
+        }
+        self.catalog.check_key_and_time()?;
+        if let Scope::Region(region) = scope {
+            let is_here = |node: &NodeId| view.node(*node).is_some_and(|n| n.region == *region);
+            let belongs = |group: &&GroupEntry| {
+                group.voters.iter().any(is_here)
+                    || !self
+                        .catalog
+                        .select(|name, _| name.group == group.id)
+                        .is_empty()
+            };
+            view.groups = view.groups.iter().filter(belongs).cloned().collect();
+        }
+        Ok(view)
+    }
+
+    async fn list_directory(&mut self, cluster: ClusterId) -> anyhow::Result<Copies> {
+        self.catalog.list(cluster, None).await?;
+        let copies = self.catalog.select(|name, _| {
+            (name.cluster, name.group, name.shard) == (cluster, GroupId::DIRECTORY, None)
+        });
+        self.newest = self.newest.max(newest_time(&copies));
+        Ok(copies)
     }
 
     async fn directory(&mut self, cluster: Option<ClusterId>) -> anyhow::Result<PathBuf> {
         let group = GroupId::DIRECTORY;
         let given = self.found.get(&group).map(|(_, header)| header.cluster);
-        let cluster = cluster.or(given).map_or_else(|| self.only_cluster(), Ok)?;
-        self.retrieve(cluster, group, None, &BTreeMap::new())
-            .await?;
+        let cluster = match cluster.or(given) {
+            Some(cluster) => cluster,
+            None => self.catalog.only_cluster().await?,
+        };
+        let copies = self.list_directory(cluster).await?;
+        if given.is_none() {
+            self.catalog.check_key_and_time()?;
+            self.has_foreign_directory = copies
+                .values()
+                .flatten()
+                .any(|at| !self.catalog.is_own(*at));
+            self.retrieve(None, &copies, &BTreeMap::new()).await?;
+        }
         let (path, _) = self.found.get(&group).with_context(|| {
             format!(
                 "{}; if its leader was in another region, add that region's target with \
@@ -246,6 +257,64 @@ impl<'a> Reader<'a> {
             )
         })?;
         Ok(path.clone())
+    }
+
+    /// Returns a group's objects in the regions that may hold it.
+    async fn allowed_copies(
+        &mut self,
+        view: &ClusterView,
+        group: &GroupEntry,
+    ) -> anyhow::Result<Copies> {
+        let (jurisdiction, shard) = (group.shard.jurisdiction, Some(group.shard));
+        let regions = self
+            .catalog
+            .regions_of(view, jurisdiction, !self.has_foreign_directory)
+            .await?;
+        let [allowed, forbidden] = [true, false].map(|is_allowed| {
+            self.catalog.select(|name, region| {
+                (name.cluster, name.group, name.shard) == (view.cluster, group.id, shard)
+                    && regions.contains(region) == is_allowed
+            })
+        });
+        // Older objects are left over from before the jurisdiction moved.
+        if newest_time(&forbidden) > newest_time(&allowed)
+            && let Some(location) = forbidden.values().flatten().next_back()
+        {
+            self.result.faults.push(format!(
+                "{}: a newer backup from the region {} is ignored, because that region may not hold {jurisdiction}",
+                subject(shard),
+                self.catalog.region(*location)
+            ));
+        }
+        self.newest = self.newest.max(newest_time(&allowed));
+        Ok(allowed)
+    }
+
+    /// Returns the result, with a line for each group that ends early or comes from another region.
+    fn finish(mut self) -> Retrieval {
+        let Retrieval {
+            faults,
+            notes,
+            ends,
+            ..
+        } = &mut self.result;
+        for (end, location) in ends.iter() {
+            let subject = subject(end.shard);
+            if self.newest.saturating_sub(end.time) > MAX_BEHIND_SECONDS {
+                faults.push(format!(
+                    "{subject}: its backup ends at {}, but others reach {}",
+                    Timestamp::from_seconds(end.time),
+                    Timestamp::from_seconds(self.newest)
+                ));
+            }
+            if end.shard.is_some() && !self.catalog.is_own(*location) {
+                let region = self.catalog.region(*location);
+                notes.push(format!(
+                    "{subject}: its backup comes from the region {region}"
+                ));
+            }
+        }
+        self.result
     }
 
     /// Returns the log sizes of the other partitions that have a file, if `home` is a home group.
@@ -259,21 +328,17 @@ impl<'a> Reader<'a> {
             .collect()
     }
 
-    /// Writes the newest state of a group that its sound objects give, unless it has a file.
+    /// Writes the newest state of a group that its sound objects give.
     async fn retrieve(
         &mut self,
-        cluster: ClusterId,
-        group: GroupId,
         shard: Option<ShardId>,
+        copies: &Copies,
         partitions: &BTreeMap<u16, u64>,
     ) -> anyhow::Result<()> {
-        if self.found.contains_key(&group) {
-            return Ok(());
-        }
         let subject = subject(shard);
-        let of_cluster = self.objects.keys().filter(|name| name.cluster == cluster);
-        let newest = of_cluster.clone().map(|name| name.time).max().unwrap_or(0);
-        let mut objects: Vec<_> = of_cluster.filter(|n| n.group == group).copied().collect();
+        let mut objects: Vec<_> = copies.keys().copied().collect();
+        // A route has only names from `copies`, each of which has a location.
+        let location = |name: ObjectName| copies[&name][0];
         let mut limits = BTreeMap::new();
         let scratch = self
             .work
@@ -287,30 +352,25 @@ impl<'a> Reader<'a> {
                 Timestamp::from_seconds(route.end().time)
             );
             files::create_private_folder(&scratch)?;
-            let outcome = self.follow(&route, &scratch, partitions).await;
+            let outcome = self.follow(&route, copies, &scratch, partitions).await;
             std::fs::remove_dir_all(&scratch)?;
+            let text = |name: ObjectName| name.text(self.catalog.key(location(name)).writer());
             let Retrieval { faults, notes, .. } = &mut self.result;
             match outcome.with_context(|| subject.clone())? {
                 Ok((path, header)) => {
-                    if newest.saturating_sub(route.end().time) > MAX_BEHIND_SECONDS {
-                        faults.push(format!(
-                            "{subject}: its backup ends at {}, but others reach {}",
-                            header.taken_at,
-                            Timestamp::from_seconds(newest)
-                        ));
-                    }
+                    self.result.ends.push((route.end(), location(route.end())));
                     self.result.files.push(path.clone());
-                    self.found.insert(group, (path, header));
+                    self.found.insert(route.base.group, (path, header));
                     return Ok(());
                 }
                 Err(Obstacle::Damaged(name)) => {
-                    faults.push(format!("{} is damaged", name.text(self.key.writer())));
+                    faults.push(format!("{} is damaged", text(name)));
                     objects.retain(|object| *object != name);
                 }
                 Err(Obstacle::Differs(index)) => {
                     faults.push(format!(
                         "{subject}: the replay of {} differs from the leader's state",
-                        route.base.text(self.key.writer())
+                        text(route.base)
                     ));
                     limits.insert(route.base, index);
                 }
@@ -333,35 +393,27 @@ impl<'a> Reader<'a> {
         Ok(())
     }
 
-    /// Decrypts an object from the first target that has a sound copy, into an output from `create`.
-    async fn fetch<W: std::io::Write>(
-        &self,
-        name: ObjectName,
-        create: impl Fn() -> std::io::Result<W>,
-    ) -> anyhow::Result<Option<W>> {
-        for number in self.objects.get(&name).into_iter().flatten() {
-            let mut output = create()?;
-            if download(&self.targets[*number], self.key, name, &mut output).await? {
-                return Ok(Some(output));
-            }
-        }
-        Ok(None)
-    }
-
     /// Replays a route in the folder `scratch`, and writes the result to a verified snapshot file.
     async fn follow(
         &self,
         route: &Route,
+        copies: &Copies,
         scratch: &Path,
         partitions: &BTreeMap<u16, u64>,
     ) -> anyhow::Result<Result<(PathBuf, SnapshotHeader), Obstacle>> {
         let path = scratch.join("base");
-        let fetched = self.fetch(route.base, || File::create(&path)).await?;
+        let fetched = self
+            .catalog
+            .fetch(route.base, copies, || File::create(&path))
+            .await?;
         if fetched.is_none() {
             return Ok(Err(Obstacle::Damaged(route.base)));
         }
         // The vault has verified these very bytes, so a failure here is one of this machine.
         let base = verify(&path)?;
+        if !route.base.is_of_group(&base.header) {
+            return Ok(Err(Obstacle::Damaged(route.base)));
+        }
         let kind = route
             .base
             .shard
@@ -371,8 +423,7 @@ impl<'a> Reader<'a> {
         std::fs::remove_file(&path)?;
         let mut header = base.header;
         for name in &route.increments {
-            let bytes = self.fetch(*name, || Ok(Vec::new())).await?;
-            let Some(increment) = bytes.and_then(|bytes| Increment::decode(bytes.into())) else {
+            let Some(increment) = self.catalog.fetch_increment(*name, copies).await? else {
                 return Ok(Err(Obstacle::Damaged(*name)));
             };
             replay.apply(&increment.entries)?;
@@ -398,6 +449,10 @@ impl<'a> Reader<'a> {
         let (path, _) = write_file(self.work, saved, &header)?;
         Ok(Ok((path, header)))
     }
+}
+
+fn newest_time(copies: &Copies) -> u64 {
+    copies.keys().next_back().map_or(0, |name| name.time)
 }
 
 /// Returns a stopped vault's directory, with only the groups in which it votes and that it lacks.

@@ -11,18 +11,19 @@ use bailiwick_service::config::BackupSection;
 use bailiwick_types::{ClusterId, GroupId, NodeId, ShardId, Timestamp};
 use bytes::Bytes;
 
+use super::chain::{Chain, continuable};
 use super::expiry::expired;
 use super::name::{ObjectName, Route, part_name};
 use super::objects::{PART_BYTES, Uploader, download};
-use super::progress::{Chain, GroupBackup};
-use super::writer::{continuable, is_base_due, is_whole};
+use super::progress::GroupBackup;
+use super::writer::is_base_due;
 use super::{DAY_SECONDS, Scope, Source};
 
-fn shard(code: &str) -> Option<ShardId> {
+pub(super) fn shard(code: &str) -> Option<ShardId> {
     Some(ShardId::home(code.parse().expect("a code")))
 }
 
-fn base(chain: u64, time: u64, index: u64) -> ObjectName {
+pub(super) fn base(chain: u64, time: u64, index: u64) -> ObjectName {
     ObjectName {
         time,
         index,
@@ -36,7 +37,7 @@ fn base(chain: u64, time: u64, index: u64) -> ObjectName {
     }
 }
 
-fn increment(chain: u64, time: u64, after: u64, index: u64) -> ObjectName {
+pub(super) fn increment(chain: u64, time: u64, after: u64, index: u64) -> ObjectName {
     ObjectName {
         after: Some(after),
         ..base(chain, time, index)
@@ -104,24 +105,6 @@ fn the_histories_before_and_after_a_restore_are_never_mixed() {
 }
 
 #[test]
-fn a_chain_is_not_whole_once_its_base_or_an_increment_is_gone() {
-    let objects = [
-        base(1, 100, 10),
-        increment(1, 101, 10, 20),
-        increment(1, 102, 20, 30),
-    ];
-    let route = |objects: &[ObjectName]| Route::furthest(objects, &BTreeMap::new());
-    let written = route(&objects).expect("a route");
-    let chain = continuable(&written, &[NodeId(1)], |_| true, 3).expect("a chain");
-    assert!(is_whole(Some(&written), chain));
-    for lost in objects {
-        let mut rest = objects.to_vec();
-        rest.retain(|object| *object != lost);
-        assert!(!is_whole(route(&rest).as_ref(), chain), "{lost:?}");
-    }
-}
-
-#[test]
 fn an_earlier_leaders_chain_ends_once_a_replica_differs() {
     let route = Route::furthest(&[base(1, 100, 10)], &BTreeMap::new()).expect("a route");
     let inherited = continuable(&route, &[NodeId(1)], |_| true, 3).expect("a chain");
@@ -167,7 +150,7 @@ fn a_name_counts_only_with_the_tag_of_its_key() {
     }
 }
 
-fn uploader_in(folder: &Path) -> (Uploader, BackupKey) {
+pub(super) fn uploader_in(folder: &Path) -> (Uploader, BackupKey) {
     let private = folder.join("backup.key");
     backup_key::generate(&private).expect("generated");
     let path = folder.join("backup.toml");

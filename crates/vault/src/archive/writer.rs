@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
@@ -17,27 +18,25 @@ use bailiwick_service::{clock, files};
 use bailiwick_types::{GroupId, NodeId, Region};
 use tokio::task::{AbortHandle, JoinSet};
 
+use super::chain::{Chain, continuable};
 use super::increment::Increment;
+use super::inspection::Depth;
 use super::name::{ObjectName, Route, folder_of};
 use super::objects::{PART_BYTES, Uploader};
-use super::progress::{Attempts, Chain, GroupBackup, shard_of};
-use super::{DAY_SECONDS, MAX_LEAD_SECONDS, WORK_FOLDER};
+use super::progress::{Attempts, GroupBackup, shard_of};
+use super::{DAY_SECONDS, MAX_LEAD_SECONDS, TICK, WORK_FOLDER};
 use crate::Vault;
 use crate::backup::SnapshotHeader;
 use crate::backup::verify::verify_rows;
 use crate::queries::read_refusal;
 use crate::snapshots::file::{FilePieces, PIECE_BYTES};
 
-/// The time between two checks for due work.
-pub(super) const TICK: Duration = Duration::from_secs(1);
 /// The pause after a failure. For bases it doubles with each failure, up to about 20 minutes.
 const RETRY_SECONDS: u64 = 10;
 const MAX_DOUBLINGS: u32 = 7;
 /// The time until a change of the directory is written. It is short, because a restore ignores the
 /// backup of a group that the directory does not list.
 const DIRECTORY_SECONDS: u64 = 3;
-/// The number of increments after which a leader lists its chain again, at least every two minutes.
-const LISTING_INCREMENTS: u64 = 2;
 /// How long a follower keeps an entry. A leader writes its entries after at most two minutes.
 const FOLLOWER_AGE: Duration = Duration::from_secs(5 * 60);
 /// How long a leader keeps an entry while its target fails.
@@ -58,23 +57,30 @@ impl Vault {
         };
         let running = async {
             let uploader = Arc::new(self.open_uploader(section).await);
+            let is_common = uploader.key.region().is_none();
+            self.backups
+                .has_common_key
+                .store(is_common, Ordering::Relaxed);
             tokio::join!(
                 self.write_increments(&uploader),
                 self.write_bases(&uploader),
+                self.check_backups(&uploader, Depth::Listing),
+                self.check_backups(&uploader, Depth::Reading),
                 self.expire_backups(&uploader)
             );
         };
         self.stop.run_until_cancelled(Box::pin(running)).await;
     }
 
-    /// Waits until the key can be read. A missing key is reported, but does not stop the vault.
+    /// Waits until the region's key can be read. A wrong key is reported, but does not stop the vault.
     async fn open_uploader(&self, section: &BackupSection) -> Uploader {
         loop {
-            let section = section.clone();
+            let (region, section) = (self.backup_region(section), section.clone());
             let opened = tokio::task::spawn_blocking(move || Uploader::open(section)).await;
             let error = match opened
                 .map_err(anyhow::Error::from)
                 .and_then(|opened| opened)
+                .and_then(|uploader| uploader.check_key(region).map(|()| uploader))
             {
                 Ok(uploader) => return uploader,
                 Err(error) => Err(error),
@@ -122,10 +128,7 @@ impl Vault {
                 return;
             }
             backup.failures += u64::from(error.is_some());
-            let attempts = kind(backup);
-            let failures = attempts.failures_in_a_row.saturating_add(1);
-            attempts.failures_in_a_row = if error.is_some() { failures } else { 0 };
-            attempts.error = error;
+            kind(backup).note(error);
         });
     }
 
@@ -197,9 +200,11 @@ impl Vault {
         let (_, header) = self.describe_group(&asked).await?;
         self.check_backup_region(&uploader.section, &header)?;
         let own = self.backups.of(group.id).chain;
-        let known = match own.filter(|chain| chain.term == header.term) {
-            Some(chain) => self.check_chain(uploader, group, &header, chain).await?,
-            None => self.find_chain(uploader, group, &header).await?,
+        // Objects from a time when the clocks were ahead would make the backup look current.
+        let latest = ObjectName::new(&header, 0, None)?.time + MAX_LEAD_SECONDS;
+        let known = match own.filter(|chain| chain.term == header.term && chain.time <= latest) {
+            Some(chain) => Some(chain),
+            None => self.find_chain(uploader, group, &header, latest).await?,
         };
         let comparison = self.host.replica_comparison(group.id);
         let others = comparison.map(|found| found.others).unwrap_or_default();
@@ -228,12 +233,13 @@ impl Vault {
         self.host.release_entries(group.id, name.index);
         let lifetime = u64::from(uploader.section.keep_days) * DAY_SECONDS;
         self.backups.update(group.id, |backup| {
-            // A base may have been finished during the upload.
-            let before = backup.chain.filter(|before| before.id == chain.id);
-            chain.base_time = chain.base_time.max(before.and_then(|own| own.base_time));
+            // A base may have been finished, or found damaged, during the upload.
+            if let Some(before) = backup.chain.filter(|before| before.is_same(&chain)) {
+                chain.base_time = before.base_time;
+            }
             (chain.index, chain.time) = (name.index, name.time);
             let has_base = |time: u64| name.time.saturating_sub(time) < lifetime;
-            if chain.base_time.is_some_and(has_base) {
+            if chain.base_time.is_some_and(has_base) && backup.can_be_checked() {
                 backup.reach = name.time;
             }
             backup.chain = Some(chain);
@@ -263,70 +269,38 @@ impl Vault {
         Ok(())
     }
 
-    /// Lists a group's backup, and records how far a restore would get. Returns that route, and the
-    /// one within `chain`.
-    async fn list_routes(
-        &self,
-        uploader: &Uploader,
-        group: &GroupStatus,
-        header: &SnapshotHeader,
-        chain: Option<u64>,
-    ) -> anyhow::Result<(Option<Route>, Option<Route>)> {
-        let folder = folder_of(header.cluster, header.shard());
-        let listed = uploader.target.list(&folder).await?;
-        let (key, id) = (uploader.key.clone(), group.id);
-        // Objects from a time when the clocks were ahead would make the backup look current.
-        let latest = ObjectName::new(header, 0, None)?.time + MAX_LEAD_SECONDS;
-        let finding = tokio::task::spawn_blocking(move || {
-            let mut objects: Vec<_> = listed
-                .iter()
-                .filter_map(|text| ObjectName::parse(text, &key))
-                .filter(|object| object.group == id && object.time <= latest)
-                .collect();
-            let furthest = Route::furthest(&objects, &BTreeMap::new());
-            objects.retain(|object| Some(object.chain) == chain);
-            (furthest, Route::furthest(&objects, &BTreeMap::new()))
-        });
-        let (furthest, own) = finding.await?;
-        let reach = furthest.as_ref().map_or(0, |route| route.end().time);
-        self.backups.update(id, |backup| backup.reach = reach);
-        Ok((furthest, own))
-    }
-
+    /// Lists a group's backup up to the time `latest`, and records how far a restore would get.
     /// Returns the chain in the target, if this vault can continue it.
     async fn find_chain(
         &self,
         uploader: &Uploader,
         group: &GroupStatus,
         header: &SnapshotHeader,
+        latest: u64,
     ) -> anyhow::Result<Option<Chain>> {
-        let (route, _) = self.list_routes(uploader, group, header, None).await?;
+        let folder = folder_of(header.cluster, header.shard());
+        let listed = uploader.target.list(&folder).await?;
+        let (key, id) = (uploader.key.clone(), group.id);
+        let finding = tokio::task::spawn_blocking(move || {
+            let objects: Vec<_> = listed
+                .iter()
+                .filter_map(|text| ObjectName::parse(text, &key))
+                .filter(|object| object.group == id && object.time <= latest)
+                .collect();
+            Route::furthest(&objects, &BTreeMap::new())
+        });
+        let route = finding.await?;
         let members: Vec<NodeId> = group.members.iter().map(|member| member.node).collect();
-        let has_applied =
-            |end: ObjectName| self.host.keeps_entries_after(group.id, end.term, end.index);
-        Ok(route.and_then(|route| continuable(&route, &members, has_applied, header.term)))
-    }
-
-    /// Returns this vault's own chain, unless the target has lost a part of it. A folder can be moved
-    /// or unmounted, and increments are useless without all that comes before them.
-    async fn check_chain(
-        &self,
-        uploader: &Uploader,
-        group: &GroupStatus,
-        header: &SnapshotHeader,
-        chain: Chain,
-    ) -> anyhow::Result<Option<Chain>> {
-        let period = LISTING_INCREMENTS * uploader.section.every_seconds.min(60);
-        let now = ObjectName::new(header, 0, None)?.time;
-        if chain.base_time.is_none() || chain.time / period == now / period {
-            return Ok(Some(chain));
-        }
-        let listing = self.list_routes(uploader, group, header, Some(chain.id));
-        let is_whole = is_whole(listing.await?.1.as_ref(), chain);
-        if !is_whole {
-            tracing::warn!(group = %group.kind, "files of the backup are missing; it starts again with a base");
-        }
-        Ok(is_whole.then_some(chain))
+        let has_applied = |end: ObjectName| self.host.keeps_entries_after(id, end.term, end.index);
+        let chain = route
+            .as_ref()
+            .and_then(|route| continuable(route, &members, has_applied, header.term));
+        self.backups.update(id, |backup| {
+            backup.reach = route.map_or(0, |route| route.end().time);
+            // Another leader may have replaced the damaged objects. If not, they are found again.
+            (backup.chain, backup.damage, backup.wants_base) = (None, None, false);
+        });
+        Ok(chain)
     }
 
     async fn write_bases(&self, uploader: &Uploader) {
@@ -379,37 +353,12 @@ impl Vault {
             backup.reach = backup.reach.max(name.time);
             if let Some(own) = backup.chain.as_mut().filter(|own| own.id == chain) {
                 own.base_time = Some(name.time);
+                (backup.damage, backup.wants_base) = (None, false);
                 backup.reach = name.time.max(own.time);
             }
         });
         Ok(())
     }
-}
-
-/// Returns the chain that a new leader in `term` may continue after `route`.
-///
-/// A restored or recovered group uses terms and indexes again for other entries. The route's end
-/// must therefore come from a vault that is still a member, and this process must have applied it.
-pub(super) fn continuable(
-    route: &Route,
-    members: &[NodeId],
-    has_applied: impl FnOnce(ObjectName) -> bool,
-    term: u64,
-) -> Option<Chain> {
-    let end = route.end();
-    (members.contains(&end.node) && has_applied(end)).then_some(Chain {
-        id: end.chain,
-        term,
-        index: end.index,
-        time: end.time,
-        base_time: Some(route.base.time),
-        is_inherited: true,
-    })
-}
-
-/// Returns whether the `listed` route of a chain has all the entries that were written to it.
-pub(super) fn is_whole(listed: Option<&Route>, chain: Chain) -> bool {
-    listed.is_some_and(|route| route.end().index >= chain.index)
 }
 
 /// Returns whether to write a base now. A base is expensive, so it waits while increments show that
@@ -421,7 +370,8 @@ pub(super) fn is_base_due(backup: &GroupBackup, chain: Chain, period: u64, now: 
     };
     backup.increments.error.is_none()
         && now.abs_diff(backup.bases.last_time) >= pause
-        && chain
-            .base_time
-            .is_none_or(|time| chain.time.abs_diff(time) >= period)
+        && (backup.wants_base
+            || chain
+                .base_time
+                .is_none_or(|time| chain.time.abs_diff(time) >= period))
 }

@@ -22,17 +22,18 @@ pub(crate) const ABANDONED: &str = "severed.json";
 /// Fails if the file cannot be read, or is not a list of numbers. The vault must not start in that
 /// case.
 pub fn abandoned_nodes(data: &Path) -> io::Result<BTreeSet<NodeId>> {
-    match files::optional(std::fs::read(data.join(ABANDONED)))? {
-        Some(bytes) => Ok(serde_json::from_slice(&bytes)?),
-        None => Ok(BTreeSet::new()),
-    }
+    let path = data.join(ABANDONED);
+    let read = files::read_checked(&path).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?));
+    files::optional(read)
+        .map(Option::unwrap_or_default)
+        .map_err(|error| io::Error::new(error.kind(), format!("{}: {error}", path.display())))
 }
 
 /// Durably adds nodes to the list of abandoned nodes.
 pub(super) fn abandon(data: &Path, lost: &[NodeId]) -> io::Result<()> {
     let mut all = abandoned_nodes(data)?;
     all.extend(lost);
-    files::replace(&data.join(ABANDONED), &serde_json::to_vec(&all)?)
+    files::replace_checked(&data.join(ABANDONED), &serde_json::to_vec(&all)?)
 }
 
 #[cfg(test)]
@@ -48,7 +49,10 @@ mod tests {
         abandon(data, &[NodeId(2), NodeId(1)]).expect("noted");
         abandon(data, &[NodeId(2), NodeId(4)]).expect("noted");
         assert_eq!(now(), [1, 2, 4].map(NodeId).into());
-        std::fs::write(data.join(ABANDONED), "[1, 2").expect("written");
+        std::fs::write(data.join(ABANDONED), "[1,3,4]").expect("written");
+        let error = abandoned_nodes(data).expect_err("one bit has changed");
+        assert!(error.to_string().contains(ABANDONED), "{error}");
+        files::replace(&data.join(ABANDONED), b"[1, 2").expect("written");
         abandoned_nodes(data).expect_err("half a list is not taken for none");
     }
 }

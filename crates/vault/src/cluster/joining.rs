@@ -6,7 +6,6 @@
 //! counts as a new disk, and is refused under the old node number. In a cluster that is not
 //! initialised yet, there are no votes to forget.
 
-use std::path::Path;
 use std::time::Duration;
 
 use anyhow::bail;
@@ -14,16 +13,13 @@ use bailiwick_api::Refusal;
 use bailiwick_api::cluster::{Accepted, VersionsInForce};
 use bailiwick_api::placement::BeginNode;
 use bailiwick_client::calls;
-use bailiwick_service::files;
 use bailiwick_shard::CommandVersion;
 use bailiwick_shard::directory::{DirectoryCommandBody, DiskId};
-use bailiwick_types::{Digest, GroupId, Identity, NodeId, RejectionCode};
+use bailiwick_types::{GroupId, Identity, NodeId, RejectionCode};
 
 use crate::Vault;
 use crate::proposals::{CallContext, refuse_unless};
 
-/// The name of the file that holds a vault's disk id.
-pub(crate) const DISK_FILE: &str = "disk.id";
 /// The delay before asking all the other vaults again.
 const ASK_PERIOD: Duration = Duration::from_millis(200);
 /// How often a vault that is waiting to join logs the reason.
@@ -85,9 +81,10 @@ impl Vault {
     }
 
     async fn ask_to_join(&self, other: NodeId) -> JoinAnswer {
-        let message = BeginNode {
-            node: self.config.node,
-            disk: self.disk,
+        let node = self.config.node;
+        let message = match self.disk.id() {
+            Ok(disk) => BeginNode { node, disk },
+            Err(error) => return JoinAnswer::Refused(error),
         };
         let mut asked = other;
         let mut answer = self.ask_node(asked, calls::BEGIN_NODE, &message).await;
@@ -106,7 +103,7 @@ impl Vault {
             Err(Refusal::Rejected {
                 code: RejectionCode::OtherDisk,
                 ..
-            }) => JoinAnswer::Refused(disk_replaced(self.config.node)),
+            }) => JoinAnswer::Refused(self.disk.other_disk_error()),
             Err(Refusal::Rejected { code, .. })
                 if code == RejectionCode::NoCluster && asked == other =>
             {
@@ -146,17 +143,15 @@ impl Vault {
     /// Registers this vault's disk in the directory, once the directory has a leader. Stops the
     /// process if a different disk is registered.
     pub(crate) async fn register_disk(&self, known: Option<DiskId>) {
-        if known.is_some_and(|known| known != self.disk) {
-            let refusal = disk_replaced(self.config.node);
-            tracing::error!(%refusal, "stopping this node");
-            self.stop.cancel();
-            return;
-        }
+        let confirmed = known.map_or(Ok(()), |known| self.disk.confirm(known));
+        let disk = match confirmed.and_then(|()| self.disk.id()) {
+            Ok(disk) => disk,
+            Err(error) => return self.fail(error),
+        };
         let (None, Some(leader)) = (known, self.host.leader(GroupId::DIRECTORY)) else {
             return;
         };
         let node = self.config.node;
-        let disk = self.disk;
         let noted: Result<Accepted, Refusal> = if leader.id == node {
             let body = DirectoryCommandBody::BeginNode { node, disk };
             self.propose_own_to_directory(body).await
@@ -202,34 +197,4 @@ impl Vault {
             peer.id
         )))
     }
-}
-
-/// Returns the disk id that is stored in the data folder, creating one if the folder is new.
-///
-/// # Errors
-/// Fails if the file cannot be read or written, or if it exists but the write-ahead log has been
-/// deleted.
-pub(crate) fn disk_id(data: &Path, log_was_there: bool) -> anyhow::Result<DiskId> {
-    let path = data.join(DISK_FILE);
-    if !path.exists() {
-        let id: [u8; 32] = bailiwick_random::bytes();
-        files::write_secret(&path, &id)?;
-    } else if !log_was_there {
-        bail!(
-            "{} exists, but the write-ahead log beside it is missing, and with it this node's \
-             votes: empty the data folder and have the node join under a new id with `bailiwick \
-             operator replace`",
-            path.display()
-        );
-    }
-    Ok(Digest(*files::read_secret(&path)?))
-}
-
-fn disk_replaced(node: NodeId) -> anyhow::Error {
-    anyhow::anyhow!(
-        "the directory knows node {node} with another disk: a node whose disk was wiped has lost \
-         its votes and must not return under its old id; replace it with `bailiwick operator \
-         replace`"
-    )
-    .context("this node cannot join the cluster")
 }

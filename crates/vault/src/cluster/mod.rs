@@ -3,7 +3,8 @@
 
 mod differing_replicas;
 mod directory;
-pub(super) mod joining;
+pub(crate) mod disk_file;
+mod joining;
 mod peers;
 mod readiness;
 pub(super) mod relay;

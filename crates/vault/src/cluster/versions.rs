@@ -243,10 +243,7 @@ impl Vault {
             Err(Refusal::Rejected {
                 code: RejectionCode::TooOld,
                 message,
-            }) => {
-                tracing::error!(message, "stopping this node");
-                self.stop.cancel();
-            }
+            }) => self.fail(anyhow::Error::msg(message)),
             Err(refusal) => {
                 tracing::debug!(%refusal, "this build is not registered in the directory yet")
             }

@@ -40,13 +40,14 @@ const CACHE_BYTES: usize = 8 << 20;
 /// deletes it.
 const UNFINISHED_STORE: &str = "records.redb.new";
 /// The files that a vault keeps at the top of its data folder.
-const OWN_FILES: [&str; 7] = [
+const OWN_FILES: &[&str] = &[
     "note.key",
     "lock",
     "wal.end",
     super::backup::abandoned_nodes::ABANDONED,
     crate::DISK_FILE,
     crate::PUBLISHED,
+    crate::DAMAGED_PUBLISHED,
     bailiwick_service::revocations::KEPT_LISTS,
 ];
 

@@ -3,38 +3,14 @@
 
 use std::fmt::Error;
 
-use bailiwick_consensus::{
-    GroupKind, GroupMeasures, GroupStatus, Host, LATENCY_BOUNDS_US, Latencies,
-};
+use bailiwick_consensus::{GroupMeasures, GroupStatus, Host, LATENCY_BOUNDS_US, Latencies};
 use bailiwick_service::clock;
-use bailiwick_service::exposition::{Distribution, Exposition, JurisdictionLabel, Unlabelled};
+use bailiwick_service::exposition::{Distribution, Exposition, Unlabelled};
 use bailiwick_storage::{SYNC_LATENCY_BOUNDS_US, WalStatistics};
-use prometheus_client::encoding::EncodeLabelSet;
 use prometheus_client::registry::Unit;
 
 use super::flag;
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, EncodeLabelSet)]
-pub(crate) struct GroupLabels {
-    group: u32,
-    jurisdiction: JurisdictionLabel,
-    partition: u16,
-}
-
-impl GroupLabels {
-    /// Returns the metric labels of a group.
-    pub(crate) fn of(group: u32, kind: GroupKind) -> Self {
-        let (jurisdiction, partition) = match kind {
-            GroupKind::Directory => (None, 0),
-            GroupKind::Shard(shard) => (Some(shard.jurisdiction), shard.partition),
-        };
-        Self {
-            group,
-            jurisdiction: JurisdictionLabel(jurisdiction),
-            partition,
-        }
-    }
-}
+use crate::group_labels::GroupLabels;
 
 /// Writes the gauges of each group's Raft state.
 pub(super) fn encode_groups(

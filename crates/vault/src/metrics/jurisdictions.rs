@@ -13,9 +13,9 @@ use bailiwick_shard::view::{RequestState, ShardInfo};
 use bailiwick_types::{Jurisdiction, ShardId};
 use prometheus_client::registry::Unit;
 
-use super::groups::GroupLabels;
 use super::retention;
 use super::{Scrape, flag};
+use crate::group_labels::GroupLabels;
 
 /// The data read from one jurisdiction's home group for a scrape.
 struct HomeGroup {

@@ -3,7 +3,7 @@
 //! vault no longer appears.
 
 pub(super) mod counters;
-pub(super) mod groups;
+mod groups;
 mod jurisdictions;
 mod retention;
 

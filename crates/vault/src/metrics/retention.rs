@@ -12,7 +12,7 @@ use bailiwick_types::ShardId;
 use bailiwick_types::store::StoreError;
 use prometheus_client::registry::Unit;
 
-use super::groups::GroupLabels;
+use crate::group_labels::GroupLabels;
 
 /// How long before its end a hold counts as expiring. This leaves two people enough time to extend
 /// it.

@@ -6,6 +6,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 
+use anyhow::Context;
 use arc_swap::ArcSwap;
 use bailiwick_envelope::SigningKey;
 use bailiwick_service::files;
@@ -18,6 +19,8 @@ use crate::lock;
 
 /// The name of the file in the data folder that has the latest published checkpoints.
 pub(crate) const PUBLISHED: &str = "published.json";
+/// The name under which a damaged file with the published checkpoints is kept.
+pub(crate) const DAMAGED_PUBLISHED: &str = "published.json.damaged";
 /// The maximum number of concurrent store reads for the public, so that outside readers cannot use
 /// up the vault's threads.
 const MAX_CONCURRENT_READS: usize = 8;
@@ -31,11 +34,19 @@ pub(crate) struct PublishedLogs {
 }
 
 impl PublishedLogs {
-    /// Loads the published checkpoints from a data folder.
-    pub(crate) fn open(data: &Path) -> io::Result<Self> {
-        let logs = match files::optional(std::fs::read(data.join(PUBLISHED)))? {
-            Some(bytes) => serde_json::from_slice(&bytes)?,
-            None => BTreeMap::new(),
+    /// Loads the published checkpoints from a data folder. A damaged file is set aside, because the
+    /// next publication replaces it, and is checked against this vault's own log.
+    pub(crate) fn open(data: &Path) -> anyhow::Result<Self> {
+        let path = data.join(PUBLISHED);
+        let read = files::read_checked(&path).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?));
+        let logs: BTreeMap<Jurisdiction, Arc<SignedCheckpoint>> = match files::optional(read) {
+            Ok(logs) => logs.unwrap_or_default(),
+            Err(error) => {
+                tracing::warn!(path = %path.display(), %error, "the file is damaged, and is set aside");
+                std::fs::rename(&path, data.join(DAMAGED_PUBLISHED))
+                    .with_context(|| format!("cannot set {} aside", path.display()))?;
+                BTreeMap::new()
+            }
         };
         Ok(Self {
             data: data.to_owned(),
@@ -59,7 +70,7 @@ impl PublishedLogs {
         let _writing = lock(&self.writing);
         let mut logs = BTreeMap::clone(&self.logs.load());
         logs.insert(jurisdiction, Arc::new(note));
-        files::replace(&self.data.join(PUBLISHED), &serde_json::to_vec(&logs)?)?;
+        files::replace_checked(&self.data.join(PUBLISHED), &serde_json::to_vec(&logs)?)?;
         self.logs.store(Arc::new(logs));
         Ok(())
     }
@@ -194,10 +205,19 @@ mod tests {
         published.put(france, note(&[5])).expect("kept");
         let again = PublishedLogs::open(folder.path()).expect("opens");
         assert_eq!(again.checkpoint(france).as_deref(), Some(&note(&[5])));
-        std::fs::write(folder.path().join(PUBLISHED), "{").expect("written");
-        assert!(
-            PublishedLogs::open(folder.path()).is_err(),
-            "damage is said"
-        );
+        let path = folder.path().join(PUBLISHED);
+        let changed = std::fs::read_to_string(&path)
+            .expect("read")
+            .replacen("FR", "FS", 1);
+        for damaged in [changed.as_str(), "{"] {
+            std::fs::write(&path, damaged).expect("written");
+            assert!(
+                PublishedLogs::open(folder.path())
+                    .expect("opens")
+                    .all()
+                    .is_empty()
+            );
+            assert!(!path.exists() && folder.path().join(DAMAGED_PUBLISHED).exists());
+        }
     }
 }

@@ -20,7 +20,6 @@ use super::space;
 use super::temporary::Temporary;
 use crate::Vault;
 use crate::backup::SnapshotHeader;
-use crate::dispatch::decode_message;
 use crate::proposals::refuse_unless;
 use crate::queries::{read_blocking, read_refusal};
 
@@ -35,10 +34,9 @@ impl Vault {
     /// Streams a snapshot to an operator.
     pub(crate) async fn save_snapshot(
         &self,
-        header: &[u8],
+        asked: SaveSnapshot,
         mut sender: StreamSender,
     ) -> Result<(), Refusal> {
-        let asked: SaveSnapshot = decode_message(header)?;
         let Ok(_permit) = self.snapshots.permits.try_acquire() else {
             return Err(Refusal::Overloaded);
         };

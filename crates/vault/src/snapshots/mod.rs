@@ -23,7 +23,7 @@ use prometheus_client::metrics::gauge::Gauge;
 use prometheus_client::registry::{Registry, Unit};
 use tokio::sync::Semaphore;
 
-use super::metrics::groups::GroupLabels;
+use crate::group_labels::GroupLabels;
 use progress::Progress;
 
 /// The maximum number of snapshots written or streamed at once. Each uses the disk's bandwidth, and

@@ -13,7 +13,7 @@ use prometheus_client::registry::Unit;
 
 use super::folder::file_age;
 use super::schedule::subject;
-use crate::metrics::groups::GroupLabels;
+use crate::group_labels::GroupLabels;
 use crate::{Vault, lock};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

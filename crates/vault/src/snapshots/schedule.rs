@@ -19,7 +19,7 @@ use super::space::{check_room, free_bytes};
 use super::temporary::Temporary;
 use crate::Vault;
 use crate::backup::{SnapshotHeader, verify};
-use crate::metrics::groups::GroupLabels;
+use crate::group_labels::GroupLabels;
 
 /// How often to check for due snapshots. If the configured period is shorter, that is used instead.
 const SCHEDULE_PERIOD: Duration = Duration::from_secs(10);

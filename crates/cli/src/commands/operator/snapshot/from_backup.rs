@@ -51,6 +51,10 @@ pub struct VerifyOptions {
     /// temporary folder.
     #[arg(long, value_name = "DIR", requires = "backup_key")]
     pub out: Option<PathBuf>,
+    /// If the rehearsal passes, store an empty file for each group in the backup, so that `status`
+    /// shows when it passed.
+    #[arg(long, requires = "backup_key", conflicts_with = "until")]
+    pub record: bool,
 }
 
 /// A folder with decrypted snapshots, which is deleted when this is dropped.
@@ -165,6 +169,16 @@ pub(super) fn verify(options: &VerifyOptions, output: Output) -> Result<(), Fail
     let files = [options.files.as_slice(), &retrieval.files].concat();
     print(&verify_files(&files)?, output);
     match retrieval.faults.first() {
+        None if options.record => block_on(async {
+            source.record_rehearsal(&retrieval).await.map_err(|error| {
+                let remedy = "check that this machine may write to the backup's folder or bucket";
+                Failure::refused(
+                    "the rehearsal passed, but was not recorded",
+                    format!("{error:#}"),
+                    remedy,
+                )
+            })
+        }),
         None => Ok(()),
         Some(fault) => Err(Failure::refused(
             what,

@@ -20,13 +20,13 @@ use rusty_s3::{Credentials, S3Action, UrlStyle};
 use serde::Deserialize;
 use zeroize::Zeroizing;
 
-use super::{OBJECT_BYTES, retry};
+use super::request::{Entry, LastingFault, OBJECT_BYTES, retry};
 
 /// How long a signed request is valid, which is also how far the vault's clock may be behind.
 const SIGNATURE_VALIDITY: Duration = Duration::from_secs(900);
 /// The largest answer that is not an object. A page lists 1,000 names of at most 3 KiB each.
 const PAGE_BYTES: usize = 4 << 20;
-/// The most pages of one listing. They hold a month's increments of a hundred groups.
+/// The most pages of one listing. They hold two months of a group that writes every second.
 const MAX_PAGES: usize = 5000;
 /// The most characters of a server's error that are shown.
 const MESSAGE_CHARACTERS: usize = 200;
@@ -34,11 +34,6 @@ const MESSAGE_CHARACTERS: usize = 200;
 /// Returns the name after which a listing that has reached this name should go on, if it may leave
 /// out those between them.
 pub(super) type Skip = fn(&str) -> Option<String>;
-
-/// A failure that sending the request again would not change.
-#[derive(Debug, thiserror::Error)]
-#[error("{0}")]
-pub(super) struct LastingFault(String);
 
 /// A bucket of objects.
 pub(super) struct Bucket {
@@ -124,19 +119,36 @@ impl Bucket {
         }
     }
 
-    pub(super) async fn list(&self, prefix: &str, skip: Skip) -> anyhow::Result<Vec<String>> {
-        let mut names = Vec::new();
-        let (mut start, mut token) = (None, None);
+    /// Lists the objects after `start`. A server that ignores the start lists the earlier ones too.
+    pub(super) async fn list(
+        &self,
+        prefix: &str,
+        mut start: Option<String>,
+        skip: Skip,
+    ) -> anyhow::Result<Vec<Entry>> {
+        let mut entries: Vec<Entry> = Vec::new();
+        let (mut token, mut can_skip) = (None, true);
         for _ in 0..MAX_PAGES {
             let page = retry(|| self.list_page(prefix, start.as_deref(), token.as_deref())).await?;
-            names.extend(page.contents.into_iter().map(|object| object.key));
+            can_skip &= page
+                .contents
+                .first()
+                .is_none_or(|first| Some(&first.key) > start.as_ref());
+            entries.extend(page.contents.into_iter().map(|object| {
+                Entry {
+                    name: object.key,
+                    bytes: object.size,
+                    etag: object
+                        .etag
+                        .map(|etag| etag.trim_matches('"').to_ascii_lowercase()),
+                }
+            }));
             token = page.next_continuation_token;
             if token.is_none() {
-                return Ok(names);
+                return Ok(entries);
             }
-            // A server that ignores the start lists everything again, so each is tried only once.
-            let next_start = names.last().and_then(|name| skip(name));
-            if next_start > start {
+            let next_start = entries.last().and_then(|entry| skip(&entry.name));
+            if can_skip && next_start > start {
                 (start, token) = (next_start, None);
             }
         }

@@ -12,7 +12,7 @@ use bailiwick_service::files;
 use bytes::Bytes;
 use tokio::sync::{Semaphore, oneshot};
 
-use super::OBJECT_BYTES;
+use super::request::{Entry, OBJECT_BYTES};
 use crate::snapshots::space;
 
 /// The time limit of one call.
@@ -75,7 +75,12 @@ impl Folder {
         .await
     }
 
-    pub(super) async fn list(&self, prefix: &str) -> anyhow::Result<Vec<String>> {
+    /// Lists the files below `prefix`, in the subfolders that `is_wanted` accepts.
+    pub(super) async fn list(
+        &self,
+        prefix: &str,
+        is_wanted: fn(&str) -> bool,
+    ) -> anyhow::Result<Vec<String>> {
         let mut prefixes = vec![prefix.to_owned()];
         self.run(move |root| {
             let mut names = Vec::new();
@@ -86,13 +91,40 @@ impl Folder {
                     let name = format!("{prefix}{}", entry.file_name().display());
                     if !entry.file_type()?.is_dir() {
                         names.push(name);
-                    } else if name != "lost+found" {
-                        // Only root may read that folder of a file system.
+                    } else if name != "lost+found" && is_wanted(&name) {
+                        // Only root may read a file system's lost+found.
                         prefixes.push(name + "/");
                     }
                 }
             }
             Ok(names)
+        })
+        .await
+    }
+
+    /// Lists the files directly in `prefix` whose names sort after `start`.
+    pub(super) async fn list_after(&self, prefix: &str, start: &str) -> anyhow::Result<Vec<Entry>> {
+        let (prefix, start) = (prefix.to_owned(), start.to_owned());
+        self.run(move |root| {
+            let mut entries = Vec::new();
+            for file in files::optional(std::fs::read_dir(root.join(&prefix)))?
+                .into_iter()
+                .flatten()
+            {
+                let file = file?;
+                let name = format!("{prefix}{}", file.file_name().display());
+                // An unfinished file may have been renamed since it was listed.
+                if name > start
+                    && let Some(metadata) = files::optional(file.metadata())?
+                {
+                    entries.push(Entry {
+                        name,
+                        bytes: Some(metadata.len()),
+                        etag: None,
+                    });
+                }
+            }
+            Ok(entries)
         })
         .await
     }

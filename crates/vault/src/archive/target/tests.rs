@@ -14,7 +14,7 @@ use md5::{Digest as _, Md5};
 
 use super::*;
 
-type Objects = Arc<Mutex<BTreeMap<String, Bytes>>>;
+pub(crate) type Objects = Arc<Mutex<BTreeMap<String, Bytes>>>;
 
 fn open(lines: &str) -> Target {
     let section = toml::from_str(&format!("key = 'unused'\n{lines}")).expect("a section");
@@ -25,6 +25,8 @@ fn open(lines: &str) -> Target {
 const BUSY: &str = "busy";
 /// Storing an object with this name makes the server refuse conditional writes.
 const UNCONDITIONAL: &str = "unconditional";
+/// Storing an object with this name makes the server list entity tags that are no MD5 digests.
+pub(crate) const OPAQUE_ETAGS: &str = "opaque";
 
 /// Answers for the bucket `eu`, with one name on each page of a listing, and an unlisted object
 /// that is too large. It demands checksums, and lists in Google's XML namespace.
@@ -80,9 +82,12 @@ async fn answer(
     let after = after.cloned().unwrap_or_default();
     let page = (objects.range((Bound::Excluded(after), Bound::Unbounded)))
         .find(|(name, _)| name.starts_with(&query["prefix"]))
-        .map(|(name, _)| {
+        .map(|(name, bytes)| {
+            let is_opaque = objects.contains_key(OPAQUE_ETAGS);
+            let etag = hex::encode(Md5::digest(if is_opaque { name.as_bytes() } else { &bytes[..] }));
+            let size = bytes.len();
             format!(
-                "<Contents><Key>{name}</Key></Contents>\
+                "<Contents><Key>{name}</Key><ETag>&quot;{etag}&quot;</ETag><Size>{size}</Size></Contents>\
                  <NextContinuationToken>{name}</NextContinuationToken>"
             )
         });
@@ -93,18 +98,24 @@ async fn answer(
     (StatusCode::OK, listing.into())
 }
 
-/// Starts a server, and returns its bucket `name` as a target.
 async fn bucket(name: &str, credentials: &Path) -> Target {
+    start_bucket(name, credentials).await.0
+}
+
+/// Starts a server, and returns its bucket `name` as a target, with the server's objects.
+pub(crate) async fn start_bucket(name: &str, credentials: &Path) -> (Target, Objects) {
+    let objects = Objects::default();
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await;
     let listener = listener.expect("a port");
     let address = listener.local_addr().expect("an address");
     let router = axum::Router::new().fallback(answer);
-    tokio::spawn(axum::serve(listener, router.with_state(Objects::default())).into_future());
+    tokio::spawn(axum::serve(listener, router.with_state(objects.clone())).into_future());
     let text = "access_key_id = 'vault'\nsecret_access_key = 'hush'";
     std::fs::write(credentials, text).expect("written");
-    open(&format!(
+    let target = open(&format!(
         "[bucket]\nendpoint = 'http://{address}'\nname = '{name}'\ncredentials = {credentials:?}"
-    ))
+    ));
+    (target, objects)
 }
 
 #[tokio::test]
@@ -148,7 +159,7 @@ async fn every_kind_of_request_outlasts_a_busy_or_simple_server() -> anyhow::Res
 }
 
 #[tokio::test]
-async fn a_restore_skips_the_parts_of_each_cluster() -> anyhow::Result<()> {
+async fn a_survey_skips_the_rest_of_each_group_and_of_the_parts() -> anyhow::Result<()> {
     let folder = tempfile::tempdir()?;
     let target = bucket("eu", &folder.path().join("credentials")).await;
     let listed = [
@@ -159,11 +170,11 @@ async fn a_restore_skips_the_parts_of_each_cluster() -> anyhow::Result<()> {
     ];
     for name in listed
         .into_iter()
-        .chain(["a/parts/FR/1.1", "b/parts/US/1.0"])
+        .chain(["a/FR/2", "a/parts/FR/1.1", "b/parts/US/1.0"])
     {
         target.put(name, Bytes::new()).await?;
     }
-    assert_eq!(target.list_for_restore().await?, listed);
+    assert_eq!(target.survey().await?, listed);
     Ok(())
 }
 

@@ -1,31 +1,21 @@
 //! The place where backups are kept: a folder, or an S3-compatible bucket. It stores whole objects
 //! by name, and knows nothing of their content.
 
-#[path = "target_bucket.rs"]
 mod bucket;
-#[path = "target_folder.rs"]
 mod folder;
-
-use std::time::Duration;
+mod request;
+#[cfg(test)]
+pub(super) mod tests;
 
 use anyhow::{Context, bail, ensure};
 use bailiwick_service::config::BackupSection;
 use bytes::Bytes;
 
-use super::name::name_after_parts;
 use crate::snapshots::space;
-use bucket::{Bucket, LastingFault};
+use bucket::Bucket;
 use folder::Folder;
-
-/// The size of the largest object: 16 MiB of content, and room for its header. It bounds the memory
-/// of every call.
-const OBJECT_BYTES: usize = 17 << 20;
-/// The pauses before a request is sent again.
-const RETRY_PAUSES: [Duration; 3] = [
-    Duration::from_millis(250),
-    Duration::from_secs(1),
-    Duration::from_secs(5),
-];
+pub(super) use request::{Entry, LastingFault};
+use request::{OBJECT_BYTES, retry};
 
 /// A folder or bucket. Every call has a deadline, and none blocks the runtime.
 pub struct Target(Storage);
@@ -98,24 +88,41 @@ impl Target {
     /// # Errors
     /// Fails if the target refuses or does not answer.
     pub async fn list(&self, prefix: &str) -> anyhow::Result<Vec<String>> {
-        self.list_except(prefix, |_| None).await
+        check_prefix(prefix)?;
+        let names = match &self.0 {
+            Storage::Folder(folder) => retry(|| folder.list(prefix, |_| true)).await,
+            Storage::Bucket(bucket) => bucket.list(prefix, None, |_| None).await.map(names_of),
+        };
+        self.sort(names)
     }
 
-    /// Returns the sorted names of all bases and increments, and perhaps of other objects. A bucket
-    /// leaves out nearly all parts, of which a large backup has millions.
-    pub(super) async fn list_for_restore(&self) -> anyhow::Result<Vec<String>> {
-        self.list_except("", name_after_parts).await
-    }
-
-    async fn list_except(&self, prefix: &str, skip: bucket::Skip) -> anyhow::Result<Vec<String>> {
-        if !prefix.is_empty() {
-            check_name(prefix.strip_suffix('/').unwrap_or_default())?;
-        }
-        let mut names = match &self.0 {
-            Storage::Folder(folder) => retry(|| folder.list(prefix)).await,
-            Storage::Bucket(bucket) => bucket.list(prefix, skip).await,
+    /// Returns the objects in the folder `prefix` whose own names sort after `start`.
+    pub(super) async fn list_since(&self, prefix: &str, start: &str) -> anyhow::Result<Vec<Entry>> {
+        check_prefix(prefix)?;
+        let start = format!("{prefix}{start}");
+        let mut entries = match &self.0 {
+            Storage::Folder(folder) => retry(|| folder.list_after(prefix, &start)).await,
+            Storage::Bucket(bucket) => bucket.list(prefix, Some(start.clone()), |_| None).await,
         }
         .with_context(|| format!("cannot list {self}"))?;
+        entries.retain(|entry| entry.name > start);
+        Ok(entries)
+    }
+
+    /// Returns the first names, at least, of each group of each cluster. It leaves out nearly all
+    /// parts, of which a large backup has millions.
+    pub(super) async fn survey(&self) -> anyhow::Result<Vec<String>> {
+        let names = match &self.0 {
+            Storage::Folder(folder) => {
+                retry(|| folder.list("", |path| !path.ends_with("/parts"))).await
+            }
+            Storage::Bucket(bucket) => bucket.list("", None, name_after_folder).await.map(names_of),
+        };
+        self.sort(names)
+    }
+
+    fn sort(&self, listing: anyhow::Result<Vec<String>>) -> anyhow::Result<Vec<String>> {
+        let mut names = listing.with_context(|| format!("cannot list {self}"))?;
         names.sort_unstable();
         names.dedup();
         Ok(names)
@@ -143,20 +150,23 @@ impl std::fmt::Display for Target {
     }
 }
 
-/// Repeats a request that has failed for a cause that may pass. One lost request must end neither a
-/// base of many parts nor a restore.
-async fn retry<T, Request>(request: impl Fn() -> Request) -> anyhow::Result<T>
-where
-    Request: Future<Output = anyhow::Result<T>>,
-{
-    for pause in RETRY_PAUSES {
-        match request().await {
-            Err(error) if !error.is::<LastingFault>() => {}
-            outcome => return outcome,
-        }
-        tokio::time::sleep(pause).await;
+fn names_of(entries: Vec<Entry>) -> Vec<String> {
+    entries.into_iter().map(|entry| entry.name).collect()
+}
+
+/// Returns a name that sorts directly after all names that share this one's first two folders.
+fn name_after_folder(name: &str) -> Option<String> {
+    let (cluster, rest) = name.split_once('/')?;
+    let (folder, _) = rest.split_once('/')?;
+    // The digit 0 is the character after the slash.
+    Some(format!("{cluster}/{folder}0"))
+}
+
+fn check_prefix(prefix: &str) -> anyhow::Result<()> {
+    if prefix.is_empty() {
+        return Ok(());
     }
-    request().await
+    check_name(prefix.strip_suffix('/').unwrap_or_default())
 }
 
 /// Checks that a name cannot lead out of the folder or bucket.
@@ -165,7 +175,3 @@ fn check_name(name: &str) -> anyhow::Result<()> {
     ensure!(is_inside, "invalid object name {name:?}");
     Ok(())
 }
-
-#[cfg(test)]
-#[path = "target_tests.rs"]
-mod tests;

@@ -1,0 +1,44 @@
+//! What the requests to a folder and to a bucket share: their limits, their results and the one loop
+//! that repeats them.
+
+use std::time::Duration;
+
+/// The size of the largest object: 16 MiB of content, and room for its header. It bounds the memory
+/// of every call.
+pub(super) const OBJECT_BYTES: usize = 17 << 20;
+/// The pauses before a request is sent again.
+const RETRY_PAUSES: [Duration; 3] = [
+    Duration::from_millis(250),
+    Duration::from_secs(1),
+    Duration::from_secs(5),
+];
+
+/// What a listing says about one object.
+#[derive(Clone, Debug)]
+pub(crate) struct Entry {
+    pub(crate) name: String,
+    pub(crate) bytes: Option<u64>,
+    /// A bucket's entity tag, without quotes. Most services use the content's MD5 digest.
+    pub(crate) etag: Option<String>,
+}
+
+/// A failure that sending the request again would not change.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+pub(crate) struct LastingFault(pub(super) String);
+
+/// Repeats a request that has failed for a cause that may pass. One lost request must end neither a
+/// base of many parts nor a restore.
+pub(super) async fn retry<T, Request>(request: impl Fn() -> Request) -> anyhow::Result<T>
+where
+    Request: Future<Output = anyhow::Result<T>>,
+{
+    for pause in RETRY_PAUSES {
+        match request().await {
+            Err(error) if !error.is::<LastingFault>() => {}
+            outcome => return outcome,
+        }
+        tokio::time::sleep(pause).await;
+    }
+    request().await
+}
