@@ -59,9 +59,17 @@ pub(crate) fn call_for_keys(
     }
     check_live(machine, &plan.periods)?;
     let stamp = machine.stamp;
+    // A draft that waits for an absent member would otherwise come back to life when it returns.
+    let is_replaced = |row: &DraftRow| {
+        let has_signed = |member: &AbsentMember| {
+            (row.signatures.iter())
+                .any(|(role, slot, _)| (*role, *slot) == (member.role, member.slot))
+        };
+        !absent.iter().all(has_signed)
+    };
     let (stale, fresh): (Vec<_>, Vec<_>) = drafts(machine.reader())?
         .into_iter()
-        .partition(|(_, row)| stamp.since(row.called_at) > DRAFT_LIFETIME);
+        .partition(|(_, row)| stamp.since(row.called_at) > DRAFT_LIFETIME || is_replaced(row));
     if fresh.len() >= DRAFTS_UNDER_WAY {
         let limit = DRAFTS_UNDER_WAY;
         return Err(CertificateRejection::TooManyDrafts { limit }.into());

@@ -163,10 +163,15 @@ pub fn history() -> World {
 fn a_quorum_certifies_the_reserves_and_the_absent_members_sign_later() {
     let mut world = with_reserves();
     let mut further = World::further(&world, 1);
+    world.by("operator", CommandBody::CallForKeys(plan(START)));
     let certificate = certify(&mut world, &[legal(1), workflow(3)], None).unwrap();
     assert_eq!(
         certificate.absent_members(),
         Ok(vec![workflow(3), legal(1)])
+    );
+    assert!(
+        query::drafts(&world.store).unwrap().is_empty(),
+        "the first draft is replaced"
     );
     world.open("edge-1", 1);
 
