@@ -25,7 +25,10 @@ SHORT = [
     ("replace_service", "edge"),
     ("replace_pseudonym_key",),
     ("pass_year",),
+    # The first certificates end meanwhile.
+    ("pass_time", 7 * DAY),
 ]
+ABSENCE = [("outlast_absence",)]
 
 
 def full_story():
@@ -130,7 +133,7 @@ def run_sequences(cluster, options):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("form", choices=["short", "full", "random"])
+    parser.add_argument("form", choices=["short", "full", "absence", "random"])
     parser.add_argument("--seed", type=int, default=1, help="the seed of the first random sequence")
     parser.add_argument("--steps", type=int, default=6, choices=range(1, 13), help="the length of a random sequence")
     parser.add_argument("--minutes", type=int, default=20, help="start no random sequence after this time")
@@ -148,7 +151,7 @@ def main():
         if options.form == "random":
             run_sequences(cluster, options)
         else:
-            tell_story(cluster, SHORT if options.form == "short" else full_story(), options.resume)
+            tell_story(cluster, {"short": SHORT, "full": full_story(), "absence": ABSENCE}[options.form], options.resume)
     except BaseException:
         cluster.describe_failure()
         raise

@@ -32,7 +32,7 @@ WEED = shutil.which("weed", path=f"{REPOSITORY}/target/tools/seaweedfs/bin:{os.e
 
 ADMINS = ["provider", "counsel"]
 SERVERS = [f"{kind}-{n}" for kind, count in [("vault", 3), ("legal", 4), ("workflow", 4)] for n in range(1, count + 1)]
-SERVERS += ["edge-1", "desk-1", "ops-1"]
+SERVERS += ["edge-1", "edge-2", "desk-1", "ops-1"]
 PEOPLE = "anna ben chloe dan dora emil fay finn gus olga omar mila answers backend-1".split()
 NAMES = ADMINS + SERVERS + PEOPLE
 VAULTS = SERVERS[:3]

@@ -108,7 +108,17 @@ def follow_outages(cluster):
     cluster.check_works()
 
     cluster.replace_machine("legal-4", "legal-5")
-    cluster.follow("An approver is replaced")
+    # The change needs no more than a quorum of the other committee.
+    workflow_unit = APPROVER_UNIT.replace("legal-review", "workflow")
+    cluster.hosts["workflow-4"].stop(workflow_unit)
+    steps = cluster.sections.pop("An approver is replaced")
+    joined = next(index for index, step in enumerate(steps) if "status --check" in step.command)
+    cluster.follow_steps(steps[:joined])
+    cluster.run("ops-1", "journalctl --unit bailiwick-operator --output cat --grep 'certified without workflow-4'")
+    cluster.check_stores()
+    cluster.run("olga", "bailiwick status | grep 'FR: the keys that workflow-4 has in reserve run out on'")
+    cluster.hosts["workflow-4"].start(workflow_unit)
+    cluster.follow_steps(steps[joined:])
     cluster.check_works()
 
     for code in ["FR", "BE"]:
@@ -131,7 +141,7 @@ def follow_outages(cluster):
 def follow_thefts(cluster):
     provider = cluster.hosts["provider"]
     cluster.run("provider", "cp -a . /run/older")
-    cluster.replace_machine("edge-1", "edge-2")
+    cluster.replace_machine("edge-1", "edge-3")
     cluster.follow("An edge is stolen")
     cluster.check_works()
 
@@ -140,7 +150,7 @@ def follow_thefts(cluster):
     wait_for(lambda: accepted.read_text() == newest, "vault-1 does not accept the newest bundle")
     cluster.run("provider", "cp -a /run/older/. .")
     cluster.follow("An organisation's folder is restored")
-    require("edge-2" in provider.run("bailiwick org show")[1], "the restored folder has not caught up")
+    require("edge-3" in provider.run("bailiwick org show")[1], "the restored folder has not caught up")
 
     # The first record opens after all these changes.
     cluster.hosts["answers"].path("/home/answers/restored.ndjson").unlink()

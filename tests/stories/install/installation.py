@@ -115,7 +115,7 @@ class Installation:
             "offices": {
                 "provider": {
                     "vault": list(follow.VAULTS), "approver": [f"workflow-{n}" for n in range(1, 5)],
-                    "reviewer": ["anna", "ben", "chloe", "dan"], "operator": ["olga", "omar", "ops-1"], "edge": ["edge-1"],
+                    "reviewer": ["anna", "ben", "chloe", "dan"], "operator": ["olga", "omar", "ops-1"], "edge": ["edge-1", "edge-2"],
                     "desk": ["desk-1"], "clerk": ["mila"], "recipient": ["answers"], "backend": ["backend-1"],
                 },
                 "counsel": {"approver": [f"legal-{n}" for n in range(1, 5)], "reviewer": ["dora", "emil", "fay", "finn"]},
@@ -123,7 +123,7 @@ class Installation:
         }
 
     def install(self):
-        """Follows the guide, with a policy that keeps numbers in use, a folder for the backups, and no consoles."""
+        """Follows the guide, with a policy that keeps numbers in use, a folder for the backups, publishing, and no consoles."""
         self.move_clock(0)
         BACKUPS.mkdir(parents=True)
         os.chown(BACKUPS, follow.USERS["bailiwick"], follow.USERS["bailiwick"])
@@ -132,6 +132,7 @@ class Installation:
         changes = {
             "minimal.toml": "FR.toml", r" --console \S+": "", r"(?m)^bucket = .*": f'folder = "{BACKUPS}"\nevery_seconds = 2',
         }
+        changes[r"(?m)^\[metrics\]"] = '[publishing]\nconfirm_within = "3d"\n[metrics]'
         for step in (step for step in read_guide("install.md") if step.section == "Set up"):
             command = step.command
             for pattern, replacement in changes.items():
@@ -247,6 +248,12 @@ class Installation:
             if name in self.hosts:
                 self.copy(self.admin(organisation), f"{organisation}.bundle", name, f"{self.folder(name)}/organisation.bundle")
 
+    def publish(self, organisation):
+        """operators/publishing.md, "Publish". Only the backend gets the bundle by hand."""
+        self.repeat(self.admin(organisation), "bailiwick org publish")
+        if organisation == "provider":
+            self.hand_out(organisation, self.office("backend"))
+
     def status(self):
         """Returns the exit code of `status --check`, and its report."""
         code, output = self.hosts[self.holder("operator")].run("bailiwick status --check --output json")
@@ -304,8 +311,8 @@ class Installation:
         slots = zip(self.office("approver", organisation), self.office("reviewer", organisation))
         waiting = self.state["handovers"].get(organisation, {}).get("successor")
         approvals = 0
-        for _, reviewer in sorted(slots, key=lambda slot: (slot[0] == waiting, -max(map(follow.NAMES.index, slot)))):
-            if approvals < QUORUM:
+        for approver, reviewer in sorted(slots, key=lambda slot: (slot[0] == waiting, -max(map(follow.NAMES.index, slot)))):
+            if approvals < QUORUM and self.hosts[approver].services:
                 approvals += self.attempt(reviewer, f"set -o pipefail; bailiwick review approve {reference} 2>&1 | tail -n 4")[0] == 0
         require(approvals == QUORUM, f"only {approvals} reviewers of {organisation} can approve")
 

@@ -1,6 +1,7 @@
 """The manual's procedures for replacing a person, a key or a machine. Each method names the page that it follows."""
 
 import re
+import subprocess
 
 from installation import BACKUPS, COMMITTEES, DAY, HOUR, Installation, require, wait_for
 
@@ -37,15 +38,59 @@ class Procedures(Installation):
             self.finish_handover(organisation)
         self.state["renewed_at"] += YEAR
         self.pass_time(self.state["renewed_at"] - self.now())
-        for organisation in COMMITTEES:
-            self.renew(organisation)
-        for organisation in COMMITTEES:
-            self.wait_for_bundles(organisation)
+        self.renew_certificates()
 
-    def renew(self, organisation):
-        """operators/certificates.md, "Certificate renewal"."""
-        self.run(self.admin(organisation), "bailiwick org renew")
-        self.hand_out(organisation)
+    def renew_certificates(self):
+        """operators/certificates.md, "Certificate renewal", five days before the backend's certificate ends."""
+        def names_backend():
+            require(self.put("caller", "+33199004999"), "the backend can store no record")
+            return any("the certificate of the backend backend-1 expires" in line for line in self.status()[1]["problems"])
+
+        self.store_number()
+        for organisation in COMMITTEES:
+            self.run(self.admin(organisation), "bailiwick org renew")
+            self.repeat(self.admin(organisation), "bailiwick org publish")
+            self.wait_for_bundles(organisation)
+            # People fetch their certificates with their next command.
+            for name in self.members(organisation):
+                if not self.hosts[name].services and name not in self.office("backend"):
+                    self.hosts[name].run("bailiwick request list")
+        if self.is_backend_due():
+            wait_for(names_backend, "status does not name the backend")
+        self.hand_out("provider", self.office("backend"))
+        wait_for(lambda: not names_backend(), "status still names the backend")
+
+    def is_backend_due(self):
+        """Returns whether the backend's certificate ends within 30 days. A new certificate authority may have renewed it."""
+        certificate = self.file(self.holder("backend"), ".config/bailiwick/bundle/tls/certificate.pem")
+        seconds = str(self.state["ahead"] + 30 * DAY)
+        return subprocess.run(["openssl", "x509", "-in", certificate, "-noout", "-checkend", seconds], capture_output=True).returncode == 1
+
+    def outlast_absence(self):
+        """operators/approver-down.md. One approver of each committee is off for 60 days, and afterwards another."""
+        def stop_slot(slot):
+            return {name: self.stop(name) for name in (self.office("approver", side)[slot] for side in COMMITTEES)}
+
+        def start(stopped):
+            for name, units in stopped.items():
+                for unit in units:
+                    self.hosts[name].start(unit)
+            self.wait_until_healthy()
+
+        stopped = stop_slot(3)
+        for day in range(5, 61, 5):
+            self.pass_time(5 * DAY)
+            if day == 30:
+                # A reviewer's departure takes new keys, also for the phone numbers.
+                self.replace_reviewer("counsel", 1)
+            if day == 45:
+                self.store_number()
+        absent = [row for row in self.status()[1]["key_reserves"] if not row["is_ready"]]
+        require({row["approver"] for row in absent if 58 <= row["days_left"] < 90} == set(stopped), f"status says {absent}")
+        start(stopped)
+        stopped = stop_slot(0)
+        self.disclose()
+        start(stopped)
 
     def wait_for_bundles(self, organisation):
         """Waits until all running services of an organisation have accepted its newest bundle."""
@@ -97,7 +142,10 @@ class Procedures(Installation):
     def complete_change(self, organisation, old, new, join_options=""):
         self.send_roster(organisation)
         self.join(organisation, new, join_options)
-        self.hand_out_both()
+        for side in COMMITTEES:
+            self.publish(side)
+        for side in COMMITTEES:
+            self.wait_for_bundles(side)
         if old in self.hosts:
             self.destroy(old)
         self.wait_for_operator()
@@ -311,7 +359,8 @@ class Procedures(Installation):
         lines = "".join(re.findall(r"^(?:origin|continues) =.*\n", plan, re.M))
         text = re.sub(r"(?m)^(origin|continues|indexes_from) =.*\n", "", settings.read_text())
         settings.write_text(text.replace("[FR]\n", f"[FR]\n{lines}") if "[FR]\n" in text else f"{text}\n[FR]\n{lines}")
-        self.renew(organisation)
+        self.run(self.admin(organisation), "bailiwick org renew")
+        self.hand_out(organisation)
 
     def answer_first_order(self):
         """Stores the oldest number, and keeps the receipt of its disclosure with that day's trust file (auditors/audit.md)."""
