@@ -179,7 +179,7 @@ impl Annex<'_> {
             ]
         });
         let heads = heads.map(|head| self.say(head));
-        document.table([92.0, 64.0, 98.0, 116.0, 105.0], heads, rows);
+        document.table([98.0, 64.0, 98.0, 110.0, 105.0], heads, rows);
     }
 
     fn add_addresses(&self, document: &mut Document, records: &[AnswerRecord]) {
