@@ -71,22 +71,20 @@
 //! construction in `bailiwick-threshold`.
 
 mod administration;
-pub mod calls;
-pub mod cluster;
 pub mod compat;
 pub mod partitions;
 mod records;
 mod requests;
 mod transparency;
-pub mod trust;
 
-pub use administration::{erasure, holds, operator, register, rosters, signing, snapshot};
+pub use administration::{erasure, holds, operator, register, rosters, snapshot};
+pub use bailiwick_calls::{calls, cluster, holdings, now, pseudonym_keys, signing, trust};
 pub use calls::VaultRefusal;
 pub use cluster::{CallFailure, Cluster, ClusterOptions, SendError};
 pub use records::{edge_http, leaders, normalise, retention, sealing};
 pub use requests::{
-    case, extensions, holdings, intake, large_files, named, numbers, office_queue, pseudonym_keys,
-    queue, recipient, related, reviewer, search, storage_times,
+    case, extensions, intake, large_files, named, numbers, office_queue, queue, recipient, related,
+    reviewer, search, storage_times,
 };
 pub use transparency::history::Forked;
 pub use transparency::{auditor, certificates, checkpoint, mirror, opened, receipt, web};
@@ -102,17 +100,6 @@ pub mod keeping {
 }
 
 use std::sync::{Mutex, MutexGuard};
-use std::time::{SystemTime, UNIX_EPOCH};
-
-use bailiwick_types::Timestamp;
-
-/// Returns the current time by this machine's clock.
-pub fn now() -> Timestamp {
-    let since = SystemTime::now()
-        .duration_since(UNIX_EPOCH)
-        .unwrap_or_default();
-    Timestamp(u64::try_from(since.as_micros()).unwrap_or(u64::MAX))
-}
 
 /// Locks a mutex, and panics if it is poisoned.
 pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {

@@ -6,7 +6,6 @@ pub mod holds;
 pub mod operator;
 pub mod register;
 pub mod rosters;
-pub mod signing;
 pub mod snapshot;
 
 /// Generates a random idempotency key. Retries of a command must reuse its key.

@@ -8,7 +8,6 @@ use bailiwick_api::order::ReadOrder;
 use bailiwick_api::request::ReadRequest;
 use bailiwick_api::search::{FindRecordPage, FoundRecords};
 use bailiwick_envelope::header::SessionHeader;
-use bailiwick_envelope::pseudonym_keys::ScheduledKey;
 use bailiwick_envelope::search::SearchGap;
 use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_types::{Digest, Jurisdiction, RequestId, ShardId};
@@ -122,15 +121,6 @@ pub(crate) async fn read_session_headers(
 ) -> Result<Vec<SessionHeader>, CallFailure> {
     let call = calls::READ_SESSION_HEADERS;
     empty_if_too_old(cluster.send(message.shard, call, message).await)
-}
-
-/// Reads the successors of a pseudonym key. A vault of an earlier release knows of none.
-pub(crate) async fn read_pseudonym_keys(
-    cluster: &Cluster,
-    jurisdiction: Jurisdiction,
-) -> Result<Vec<ScheduledKey>, CallFailure> {
-    let home = ShardId::home(jurisdiction);
-    empty_if_too_old(cluster.send(home, calls::READ_PSEUDONYM_KEYS, &home).await)
 }
 
 /// Reads the declared thefts. A group with a vault of an earlier release has none.

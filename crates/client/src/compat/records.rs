@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use bailiwick_api::numbers::{AppendNumbers, AppendRanked, NumberTag, Rank};
 use bailiwick_api::session::{AppendBlock, AppendRecords, ReadRetention, RecordsStored};
-use bailiwick_envelope::layout::LayoutHistory;
 use bailiwick_envelope::proposal::RetentionTerms;
 use bailiwick_types::{Name, RejectionCode, ShardId};
 use bytes::Bytes;
@@ -112,18 +111,5 @@ pub(crate) async fn read_retention(
     {
         Err(SendError::TooOld(_)) => Ok(last_known),
         terms => Ok(terms?),
-    }
-}
-
-/// Reads a jurisdiction's layout from one of its groups. If a vault is too old to say, the jurisdiction
-/// cannot have grown, and has as many partitions as the directory lists `groups`.
-pub(crate) async fn read_layout(
-    cluster: &Cluster,
-    shard: ShardId,
-    groups: u16,
-) -> Result<LayoutHistory, CallFailure> {
-    match cluster.send(shard, calls::READ_LAYOUT, &shard).await {
-        Err(SendError::TooOld(_)) => Ok(LayoutHistory::new(groups, Vec::new())),
-        history => Ok(history?),
     }
 }

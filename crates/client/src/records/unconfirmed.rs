@@ -358,7 +358,8 @@ impl UnconfirmedBlocks {
         let Ok(payload) = call.encode_request(&question.message) else {
             return VoterAnswer::Nothing;
         };
-        let Ok(connection) = self.cluster.connect(&address, VOTER_TIMEOUT).await else {
+        let connecting = bailiwick_calls::connect(&self.cluster, &address, VOTER_TIMEOUT);
+        let Some(connection) = connecting.await else {
             return VoterAnswer::Nothing;
         };
         let vault = &connection.peer().id;

@@ -4,9 +4,11 @@
 use std::time::Duration;
 
 use bailiwick_api::request::{
-    FindRequests, LabelList, ListLabels, ListRequests, LookUp, ReadRequest, RecallRequest,
-    RequestList, RequestState, RequestSummary, RequestView, SubmitRequest, SubmitWithFiles,
+    FindRequests, LabelList, ListRequests, ReadRequest, RecallRequest, RequestList, RequestState,
+    RequestSummary, RequestView, SubmitRequest, SubmitWithFiles,
 };
+use bailiwick_calls::lookups;
+use bailiwick_calls::orders::check_is_request;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::authorisation::Action;
 use bailiwick_envelope::case::RecallReason;
@@ -19,7 +21,6 @@ use bailiwick_envelope::order::{
 use bailiwick_envelope::request::{DisclosureRequest, ScopeLine};
 use bailiwick_envelope::ticket::OrderTicket;
 use bailiwick_threshold::{hpke, seal_file};
-use bailiwick_transport::Operation;
 use bailiwick_types::{
     Category, CommandKey, Digest, Jurisdiction, Minute, RequestId, Role, ShardId, Slot,
     SubjectPseudonym, Timestamp,
@@ -31,8 +32,9 @@ use crate::calls;
 use crate::certificates::{CertificatesError, live_certificate};
 use crate::cluster::{CallFailure, Cluster};
 use crate::compat;
-use crate::partitions::layout;
 use crate::trust::TrustFile;
+
+pub use bailiwick_calls::orders::{find_request, read_request};
 
 /// The longest time that one call waits for a request's state to change.
 const WAIT: Duration = Duration::from_secs(20);
@@ -371,66 +373,15 @@ impl Intake {
         limit: u32,
         case: Option<&'a str>,
     ) -> BoxFuture<'a, Result<LabelList, CallFailure>> {
-        Box::pin(async move {
-            let layout = layout(&self.cluster, jurisdiction).await?;
-            let (from, to) = window;
-            let list_in = |partition| ListLabels {
-                shard: ShardId {
-                    jurisdiction,
-                    partition,
-                },
-                subject,
-                from,
-                to,
-                limit,
-            };
-            if layout.has_grown() {
-                let mut pages = Vec::new();
-                for partition in layout.of_subject(&subject) {
-                    let message = LookUp {
-                        list: list_in(partition),
-                        case: case.unwrap_or_default().to_owned(),
-                    };
-                    pages.push(
-                        self.cluster
-                            .ask_shard(message.list.shard, calls::LOOK_UP_PART, &message)
-                            .await?,
-                    );
-                }
-                return Ok(merge_pages(pages));
-            }
-            let list = list_in(layout.of_numbers(&subject));
-            let shard = list.shard;
-            let Some(case) = case else {
-                return self
-                    .cluster
-                    .ask_shard(shard, calls::LIST_LABELS, &list)
-                    .await;
-            };
-            let case = case.to_owned();
-            let message = LookUp { list, case };
-            self.cluster
-                .ask_shard(shard, calls::LOOK_UP, &message)
-                .await
-        })
+        Box::pin(lookups::list_labels(
+            &self.cluster,
+            jurisdiction,
+            subject,
+            window,
+            limit,
+            case,
+        ))
     }
-}
-
-/// Joins the pages of a subject's partitions, up to the last day that all of them cover.
-fn merge_pages(pages: Vec<LabelList>) -> LabelList {
-    let last_day = pages
-        .iter()
-        .filter(|page| page.more)
-        .filter_map(|page| page.labels.last().map(|(_, day, _)| *day))
-        .min();
-    let more = pages.iter().any(|page| page.more);
-    let mut labels: Vec<_> = pages
-        .into_iter()
-        .flat_map(|page| page.labels)
-        .filter(|(_, day, _)| last_day.is_none_or(|last| *day <= last))
-        .collect();
-    labels.sort_by_key(|(_, day, id)| (*day, *id));
-    LabelList { labels, more }
 }
 
 /// Returns whether `earlier` is being released although `later`, a newer generation of the same
@@ -441,55 +392,6 @@ pub fn is_replaced(earlier: &RequestView, later: &DisclosureRequest) -> bool {
         && known.generation < later.generation
         && (known.forum, &known.authority, &known.reference)
             == (later.forum, &later.authority, &later.reference)
-}
-
-/// Reads one request. Every role that takes part in requests may call this.
-///
-/// # Errors
-/// [`CallFailure`].
-pub fn read_request(
-    cluster: &Cluster,
-    jurisdiction: Jurisdiction,
-    request: RequestId,
-) -> BoxFuture<'_, Result<RequestView, CallFailure>> {
-    let shard = ShardId::home(jurisdiction);
-    let message = ReadRequest {
-        shard,
-        request,
-        unless: None,
-        wait_ms: 0,
-    };
-    let reply = cluster.ask_shard(shard, calls::READ_REQUEST, &message);
-    Box::pin(async move { check_is_request(reply.await?, request) })
-}
-
-/// Refuses a view of another request. The id is the hash of the request, so a vault cannot change
-/// anything in it.
-fn check_is_request(view: RequestView, request: RequestId) -> Result<RequestView, CallFailure> {
-    if view.id == request && view.request.id() == request {
-        return Ok(view);
-    }
-    tracing::error!(%request, "alarm: a vault has returned another request");
-    Err(CallFailure::Malformed(Operation::ReadRequest))
-}
-
-/// Reads one request like [`read_request`], but returns `None` if the request does not exist.
-///
-/// # Errors
-/// [`CallFailure`].
-pub fn find_request(
-    cluster: &Cluster,
-    jurisdiction: Jurisdiction,
-    request: RequestId,
-) -> BoxFuture<'_, Result<Option<RequestView>, CallFailure>> {
-    Box::pin(async move {
-        match read_request(cluster, jurisdiction, request).await {
-            Err(CallFailure::Refused(refusal)) if calls::READ_REQUEST.is_missing_item(&refusal) => {
-                Ok(None)
-            }
-            view => view.map(Some),
-        }
-    })
 }
 
 /// Waits until a request has left `state`, or for at most 20 s.
@@ -557,29 +459,4 @@ pub fn list_requests(
         open_only,
     };
     cluster.ask_shard(shard, calls::LIST_REQUESTS, &message)
-}
-
-#[cfg(test)]
-mod tests {
-    use bailiwick_types::{Category, RecordId};
-
-    use super::*;
-
-    #[test]
-    fn a_merged_page_ends_where_a_partitions_page_was_cut() {
-        let page = |days: &[u32], more| LabelList {
-            labels: days
-                .iter()
-                .map(|day| (Category::Ip, Minute(day * 1440), RecordId([0; 16])))
-                .collect(),
-            more,
-        };
-        for (is_cut, days) in [(true, &[1, 2, 3, 3][..]), (false, &[1, 2, 3, 3, 9])] {
-            let merged = merge_pages(vec![page(&[1, 3, 9], false), page(&[2, 3], is_cut)]);
-            assert_eq!(
-                (merged.labels, merged.more),
-                (page(days, is_cut).labels, is_cut)
-            );
-        }
-    }
 }

@@ -4,14 +4,13 @@
 mod account_deletions;
 pub mod case;
 pub mod extensions;
-pub mod holdings;
 pub mod intake;
 pub mod large_files;
+mod lookups;
 pub mod named;
 pub mod numbers;
 pub mod office_queue;
 mod own_data;
-pub mod pseudonym_keys;
 pub mod queue;
 pub(crate) mod received_partials;
 pub mod recipient;

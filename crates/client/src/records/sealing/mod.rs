@@ -50,7 +50,7 @@ use lane::Lane;
 use numbers::Batch;
 use opening::FailedOpening;
 use queue::Queue;
-pub(crate) use rounds::Rounds;
+use rounds::Rounds;
 
 pub use crate::records::high_water::{HighWater, MemoryHighWater};
 
@@ -170,7 +170,7 @@ fn start_lanes(shared: &Arc<LaneState>, lanes: usize) -> mpsc::Sender<Job> {
     let (jobs, queue) = mpsc::channel(QUEUED_RECORDS);
     let queue = Arc::new(tokio::sync::Mutex::new(Queue::new(
         queue,
-        shared.cluster.rounds(),
+        shared.cluster.attachment::<Rounds>(),
     )));
     for _ in 0..lanes {
         tokio::spawn(Lane::new(shared.clone(), queue.clone()).run());

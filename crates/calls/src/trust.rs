@@ -287,7 +287,8 @@ impl TrustFile {
     }
 
     /// Returns the entry for a jurisdiction, or the error that `error` builds if there is none.
-    pub(crate) fn trusted<Error>(
+    #[doc(hidden)]
+    pub fn trusted<Error>(
         &self,
         jurisdiction: Jurisdiction,
         error: impl FnOnce(Jurisdiction) -> Error,

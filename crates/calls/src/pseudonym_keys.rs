@@ -1,18 +1,15 @@
 //! Reads when the successors of a pseudonym key start, and checks that the caller has them. The vaults
 //! check that for requests and holds, but a lookup or an erasure does not show it.
 
-use std::collections::BTreeSet;
-
 use bailiwick_api::Refusal;
 use bailiwick_envelope::pseudonym_keys::ScheduledKey;
-use bailiwick_envelope::request::ScopeLine;
 use bailiwick_threshold::PseudonymKey;
-use bailiwick_types::{Jurisdiction, RejectionCode};
+use bailiwick_types::{Jurisdiction, RejectionCode, ShardId};
 use futures::future::BoxFuture;
 
+use crate::calls;
 use crate::cluster::{CallFailure, Cluster};
-use crate::compat;
-use crate::intake::Intake;
+use crate::compat::empty_if_too_old;
 
 /// Reads the successors that a jurisdiction's vaults have scheduled. None starts before its earliest
 /// minute, which the rosters fix, because orders about earlier times do not cover that key.
@@ -24,7 +21,10 @@ pub fn read_schedule(
     jurisdiction: Jurisdiction,
 ) -> BoxFuture<'_, Result<Vec<ScheduledKey>, CallFailure>> {
     Box::pin(async move {
-        let schedule = compat::read_pseudonym_keys(cluster, jurisdiction).await?;
+        // A vault of an earlier release knows of none.
+        let home = ShardId::home(jurisdiction);
+        let reply = cluster.send(home, calls::READ_PSEUDONYM_KEYS, &home).await;
+        let schedule = empty_if_too_old(reply)?;
         Ok(schedule.into_iter().map(without_early_start).collect())
     })
 }
@@ -57,30 +57,6 @@ pub fn check_current<'a>(
             })),
         }
     })
-}
-
-impl Intake {
-    /// Works like [`Self::accounts_with_records`], but also looks under the successors of `key`. The
-    /// `lines` name first pseudonyms.
-    ///
-    /// # Errors
-    /// [`CallFailure`], also if `key` lacks a successor.
-    pub fn accounts_with_records_under<'a>(
-        &'a self,
-        (jurisdiction, key): (Jurisdiction, &'a PseudonymKey),
-        lines: &'a [ScopeLine],
-        case: &'a str,
-    ) -> BoxFuture<'a, Result<BTreeSet<usize>, CallFailure>> {
-        Box::pin(async move {
-            check_current(&self.cluster, jurisdiction, key).await?;
-            let keys = key.needed_for(lines);
-            let all: Vec<ScopeLine> = (lines.chunks(1))
-                .flat_map(|line| key.lines_under(keys, line))
-                .collect();
-            let found = self.accounts_with_records(jurisdiction, &all, case).await?;
-            Ok(found.iter().map(|at| at / usize::from(keys)).collect())
-        })
-    }
 }
 
 #[cfg(test)]

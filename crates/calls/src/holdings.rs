@@ -17,8 +17,7 @@ use bailiwick_types::Jurisdiction;
 use futures::future::{BoxFuture, join_all};
 
 use crate::cluster::{CallFailure, Cluster};
-use crate::compat;
-use crate::intake::Intake;
+use crate::lookups::accounts_with_records_under;
 
 /// How long to wait for each jurisdiction's answer.
 const LOOKUP_TIMEOUT: Duration = Duration::from_secs(10);
@@ -93,11 +92,10 @@ pub fn look_for_records<'a>(
     asked: AskedAccounts<'a>,
 ) -> BoxFuture<'a, Result<Holdings, CallFailure>> {
     Box::pin(async move {
-        let intake = &Intake::new(cluster.clone());
         let jurisdictions = cluster.describe().await?.jurisdictions();
         let looks = jurisdictions.into_iter().map(|jurisdiction| async move {
             let found = match keys.get(&jurisdiction) {
-                Some(key) => look_up_in_jurisdiction(intake, jurisdiction, key, asked).await,
+                Some(key) => look_up_in_jurisdiction(cluster, jurisdiction, key, asked).await,
                 None => Err("this profile does not have its pseudonym key".to_owned()),
             };
             (jurisdiction, found)
@@ -118,7 +116,7 @@ pub fn look_for_records<'a>(
 }
 
 async fn look_up_in_jurisdiction(
-    intake: &Intake,
+    cluster: &Cluster,
     jurisdiction: Jurisdiction,
     key: &PseudonymKey,
     asked: AskedAccounts<'_>,
@@ -133,7 +131,7 @@ async fn look_up_in_jurisdiction(
             });
         }
     }
-    let looked = intake.accounts_with_records_under((jurisdiction, key), &lines, asked.case);
+    let looked = accounts_with_records_under(cluster, (jurisdiction, key), &lines, asked.case);
     match tokio::time::timeout(LOOKUP_TIMEOUT, looked).await {
         Ok(Ok(with_records)) => Ok(with_records
             .into_iter()
@@ -142,28 +140,6 @@ async fn look_up_in_jurisdiction(
         Ok(Err(CallFailure::Refused(refusal))) => Err(refusal.to_string()),
         Ok(Err(failure)) => Err(failure.to_string()),
         Err(_) => Err("it did not answer".to_owned()),
-    }
-}
-
-impl Intake {
-    /// Returns the indices of those accounts in `lines` that have records of the requested kinds on
-    /// the requested days. The lookup is logged once, but each account counts towards the daily
-    /// limit on lookups.
-    ///
-    /// # Errors
-    /// [`CallFailure`].
-    pub fn accounts_with_records<'a>(
-        &'a self,
-        jurisdiction: Jurisdiction,
-        lines: &'a [ScopeLine],
-        case: &'a str,
-    ) -> BoxFuture<'a, Result<BTreeSet<usize>, CallFailure>> {
-        Box::pin(compat::accounts_with_records(
-            self,
-            jurisdiction,
-            lines,
-            case,
-        ))
     }
 }
 

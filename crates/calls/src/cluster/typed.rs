@@ -1,7 +1,7 @@
 //! Sends the typed calls of [`crate::calls`].
 //!
-//! The public methods return a [`SendError`]. The others are for this crate's functions, which
-//! return a [`CallFailure`] to their own callers.
+//! The public methods return a [`SendError`]. The hidden ones are for the client library's
+//! functions, which return a [`CallFailure`] to their own callers.
 
 use std::time::Duration;
 
@@ -34,7 +34,8 @@ pub enum SendError {
 
 impl SendError {
     /// Sorts a failure of `call` by what it means for that call.
-    pub(crate) fn new<Request, Reply>(call: Call<Request, Reply>, failure: CallFailure) -> Self {
+    #[doc(hidden)]
+    pub fn new<Request, Reply>(call: Call<Request, Reply>, failure: CallFailure) -> Self {
         let CallFailure::Refused(refusal) = &failure else {
             return Self::Failed(failure);
         };
@@ -117,7 +118,8 @@ impl Cluster {
     }
 
     /// Works like [`Cluster::send`], but returns a [`CallFailure`].
-    pub(crate) fn ask_shard<'a, Request: Serialize, Reply: DeserializeOwned + 'a>(
+    #[doc(hidden)]
+    pub fn ask_shard<'a, Request: Serialize, Reply: DeserializeOwned + 'a>(
         &'a self,
         shard: impl Into<Option<ShardId>>,
         call: Call<Request, Reply>,
@@ -135,7 +137,8 @@ impl Cluster {
     }
 
     /// Works like [`Cluster::ask_shard`], for a command whose reply has no data.
-    pub(crate) fn change_shard<'a, Request: Serialize>(
+    #[doc(hidden)]
+    pub fn change_shard<'a, Request: Serialize>(
         &'a self,
         shard: impl Into<Option<ShardId>>,
         call: Call<Request, Accepted>,
@@ -147,7 +150,8 @@ impl Cluster {
     /// Works like [`Cluster::ask_shard`], but allows extra time for a request that asks the vault
     /// to wait up to `wait`. It also returns the name in that vault's certificate, which callers
     /// need to check the answer against a different vault.
-    pub(crate) async fn ask_with_name<Request: Serialize, Reply: DeserializeOwned>(
+    #[doc(hidden)]
+    pub async fn ask_with_name<Request: Serialize, Reply: DeserializeOwned>(
         &self,
         shard: impl Into<Option<ShardId>>,
         call: Call<Request, Reply>,

@@ -2,7 +2,7 @@
 //! vault use the same constants, so a mismatch does not compile.
 //!
 //! ```no_run
-//! # use bailiwick_client::{Cluster, SendError, calls};
+//! # use bailiwick_calls::{Cluster, SendError, calls};
 //! # async fn example(cluster: &Cluster, shard: bailiwick_types::ShardId) -> Result<(), SendError> {
 //! let is_frozen: bool = cluster.send(shard, calls::READ_FREEZE, &shard).await?;
 //! # Ok(())
@@ -10,7 +10,7 @@
 //! ```
 //!
 //! ```compile_fail
-//! # use bailiwick_client::{Cluster, SendError, calls};
+//! # use bailiwick_calls::{Cluster, SendError, calls};
 //! # async fn example(cluster: &Cluster, shard: bailiwick_types::ShardId) -> Result<(), SendError> {
 //! let is_frozen: u8 = cluster.send(shard, calls::READ_FREEZE, &shard).await?;
 //! # Ok(())

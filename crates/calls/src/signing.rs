@@ -10,13 +10,12 @@ use bailiwick_api::cluster::Accepted;
 use bailiwick_api::root::RootStatus;
 use bailiwick_envelope::authorisation::{Action, Authorisation};
 use bailiwick_transport::Operation;
-use bailiwick_types::{RejectionCode, ShardId};
+use bailiwick_types::{CommandKey, RejectionCode, ShardId};
 use futures::TryFutureExt;
 use futures::future::BoxFuture;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use super::fresh_key;
 use crate::calls::{self, SignedCall};
 use crate::cluster::{CallFailure, Cluster, SendError};
 
@@ -44,7 +43,7 @@ pub fn consent_to_deletion(
     cluster: &Cluster,
     shard: ShardId,
 ) -> BoxFuture<'_, Result<(), CallFailure>> {
-    let message = (fresh_key(), shard);
+    let message = (CommandKey(bailiwick_random::bytes()), shard);
     cluster.change_signed(
         shard,
         calls::CONSENT_TO_DELETION,
@@ -94,7 +93,8 @@ impl Cluster {
     }
 
     /// Works like [`Cluster::send_signed`], but returns a [`CallFailure`].
-    pub(crate) fn ask_signed<'a, Request, Reply>(
+    #[doc(hidden)]
+    pub fn ask_signed<'a, Request, Reply>(
         &'a self,
         shard: ShardId,
         call: SignedCall<Request, Reply>,
@@ -118,7 +118,8 @@ impl Cluster {
     }
 
     /// Works like [`Cluster::ask_signed`], for a command whose reply has no data.
-    pub(crate) fn change_signed<'a, Request: Serialize + Send + 'a>(
+    #[doc(hidden)]
+    pub fn change_signed<'a, Request: Serialize + Send + 'a>(
         &'a self,
         shard: ShardId,
         call: SignedCall<Request, Accepted>,

@@ -6,8 +6,9 @@
 mod detours;
 mod typed;
 
+use std::any::Any;
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 
 use bailiwick_api::Refusal;
@@ -27,7 +28,7 @@ use serde::de::DeserializeOwned;
 use tokio::time::Instant;
 
 use crate::calls::Call;
-use crate::sealing::Rounds;
+use crate::proxy::{self, Proxy};
 use crate::{calls, lock};
 use detours::Detours;
 pub use typed::SendError;
@@ -87,7 +88,7 @@ pub enum CallFailure {
 
 impl CallFailure {
     /// Returns [`Self::NotAuthorised`], or a refusal if the procedure has no [`Operation`].
-    fn not_authorised(procedure: Procedure) -> Self {
+    pub(crate) fn not_authorised(procedure: Procedure) -> Self {
         match procedure.operation() {
             Some(operation) => Self::NotAuthorised(operation),
             None => Self::Refused(Refusal::Rejected {
@@ -98,7 +99,7 @@ impl CallFailure {
     }
 
     /// Returns [`Self::Malformed`], or a refusal if the procedure has no [`Operation`].
-    fn malformed(procedure: Procedure) -> Self {
+    pub(crate) fn malformed(procedure: Procedure) -> Self {
         match procedure.operation() {
             Some(operation) => Self::Malformed(operation),
             None => Self::Refused(Refusal::Malformed(procedure.to_string())),
@@ -132,13 +133,18 @@ impl CallFailure {
     }
 }
 
+/// The way in which a client reaches the vaults.
+enum Route {
+    Direct(Arc<TlsIdentity>, Box<Pool>),
+    Proxy(Proxy),
+}
+
 struct Inner {
-    rounds: Rounds,
-    options: ClusterOptions,
-    /// The vaults to contact first. They are those of `options` until [`Cluster::set_seeds`] is
-    /// called.
+    route: Route,
+    deadline: Duration,
+    attachment: OnceLock<Box<dyn Any + Send + Sync>>,
+    /// The vaults to contact first.
     seeds: Mutex<Vec<String>>,
-    pool: Pool,
     /// The latest description of the cluster. It is cleared when a failure suggests that it is out
     /// of date.
     description: Mutex<Option<ClusterDescription>>,
@@ -175,16 +181,25 @@ impl Cluster {
             ..PoolOptions::default()
         };
         let pool = Pool::new(options.tls.clone(), pool);
+        let route = Route::Direct(options.tls, Box::new(pool));
+        Self::with_route(route, options.seeds, options.deadline)
+    }
+
+    pub(crate) fn with_proxy(proxy: Proxy, deadline: Duration) -> Self {
+        Self::with_route(Route::Proxy(proxy), Vec::new(), deadline)
+    }
+
+    fn with_route(route: Route, seeds: Vec<String>, deadline: Duration) -> Self {
         let (description, known, leaders, unreachable, doubted) = Default::default();
         Self {
             inner: Arc::new(Inner {
-                seeds: Mutex::new(options.seeds.clone()),
-                options,
-                pool,
+                route,
+                deadline,
+                attachment: OnceLock::new(),
+                seeds: Mutex::new(seeds),
                 description,
                 known,
                 detours: Mutex::default(),
-                rounds: Rounds::default(),
                 leaders,
                 unreachable,
                 doubted,
@@ -193,9 +208,19 @@ impl Cluster {
         }
     }
 
-    /// Returns the pace at which this client sends blocks of records.
-    pub(crate) fn rounds(&self) -> Rounds {
-        self.inner.rounds.clone()
+    /// Returns the one value that the client library keeps with this client and its clones.
+    #[doc(hidden)]
+    pub fn attachment<T: Clone + Default + Send + Sync + 'static>(&self) -> T {
+        let attachment = self.inner.attachment.get_or_init(|| Box::new(T::default()));
+        attachment.downcast_ref::<T>().cloned().unwrap_or_default()
+    }
+
+    /// Returns the client's connections, unless a proxy makes its calls.
+    fn pool(&self) -> Option<&Pool> {
+        match &self.inner.route {
+            Route::Direct(_, pool) => Some(pool),
+            Route::Proxy(_) => None,
+        }
     }
 
     /// Sets the key with which this client signs commands that destroy or unlock data, if their
@@ -212,7 +237,10 @@ impl Cluster {
 
     /// Returns the caller's own TLS identity.
     pub fn tls(&self) -> &Arc<TlsIdentity> {
-        &self.inner.options.tls
+        match &self.inner.route {
+            Route::Direct(tls, _) => tls,
+            Route::Proxy(_) => unreachable!("a proxy's caller neither signs nor connects"),
+        }
     }
 
     /// Returns the addresses of the vaults that this client contacts first.
@@ -232,14 +260,20 @@ impl Cluster {
     /// [`CallFailure::Deadline`] when no seed answers.
     pub fn describe(&self) -> BoxFuture<'_, Result<ClusterDescription, CallFailure>> {
         Box::pin(async move {
-            let until = Instant::now() + self.inner.options.deadline;
+            if let Route::Proxy(proxy) = &self.inner.route {
+                let procedure = Procedure::Directory;
+                let (_, reply) = proxy::call(proxy, None, procedure, Bytes::new()).await?;
+                return decode_reply(procedure, &reply);
+            }
+            let until = Instant::now() + self.inner.deadline;
             self.describe_until(until).await
         })
     }
 
     /// Returns the cached description of the cluster, unless a failure has invalidated it. Use it
     /// only for facts that never change, or to choose which node to ask first.
-    pub(crate) fn cached_description(&self) -> Option<ClusterDescription> {
+    #[doc(hidden)]
+    pub fn cached_description(&self) -> Option<ClusterDescription> {
         lock(&self.inner.description).clone()
     }
 
@@ -332,7 +366,8 @@ impl Cluster {
 
     /// Returns the addresses of the seeds and of every node in the latest description. The latter
     /// keep the cluster reachable after its seeds are gone.
-    pub(crate) fn addresses(&self) -> Vec<String> {
+    #[doc(hidden)]
+    pub fn addresses(&self) -> Vec<String> {
         let mut addresses = self.seeds();
         if let Some(known) = &*lock(&self.inner.known) {
             addresses.extend(known.nodes.iter().map(|node| node.address.clone()));
@@ -381,7 +416,7 @@ impl Cluster {
 
     /// Makes a call with an encoded payload, and retries it until the deadline. The function is not
     /// generic, so that it is compiled once and not for each operation.
-    fn call_bytes(
+    pub(crate) fn call_bytes(
         &self,
         shard: Option<ShardId>,
         procedure: Procedure,
@@ -389,7 +424,10 @@ impl Cluster {
         wait: Duration,
     ) -> BoxFuture<'_, Result<(Name, Bytes), CallFailure>> {
         Box::pin(async move {
-            let until = Instant::now() + self.inner.options.deadline + wait;
+            if let Route::Proxy(proxy) = &self.inner.route {
+                return proxy::call(proxy, shard, procedure, payload).await;
+            }
+            let until = Instant::now() + self.inner.deadline + wait;
             let mut backoff = BACKOFF;
             let mut outcome_unknown = false;
             loop {
@@ -648,14 +686,16 @@ impl Cluster {
     }
 
     /// Returns the total time that a call may take, including retries.
-    pub(crate) fn deadline(&self) -> Duration {
-        self.inner.options.deadline
+    #[doc(hidden)]
+    pub fn deadline(&self) -> Duration {
+        self.inner.deadline
     }
 
     /// Returns the addresses of the vaults that may have a replica of `shard`: its last known
     /// voters, and the vaults in the client's configuration. Including the latter stops a lying
     /// vault from hiding the other voters. Recently unreachable addresses come last.
-    pub(crate) fn replica_addresses(&self, shard: ShardId) -> Vec<String> {
+    #[doc(hidden)]
+    pub fn replica_addresses(&self, shard: ShardId) -> Vec<String> {
         let described = self.cached_description();
         let mut places = described
             .as_ref()
@@ -672,9 +712,10 @@ impl Cluster {
     }
 
     /// Marks a vault that acknowledged data that no other voter has. It is treated as unreachable
-    /// for [`DISTRUSTED_FOR`]. The cached leaders are cleared too, because that vault may have
+    /// for 30 seconds. The cached leaders are cleared too, because that vault may have
     /// named itself as the leader.
-    pub(crate) fn distrust(&self, vault: &Name) {
+    #[doc(hidden)]
+    pub fn distrust(&self, vault: &Name) {
         lock(&self.inner.doubted).insert(vault.clone(), Instant::now());
         lock(&self.inner.leaders).clear();
         *lock(&self.inner.description) = None;
@@ -693,12 +734,14 @@ impl Cluster {
         address: &str,
         deadline: Duration,
     ) -> Result<Connection, AskError> {
+        let Some(pool) = self.pool() else {
+            return Err(AskError::Connect("a proxy calls only leaders".to_owned()));
+        };
         let expect = ExpectedPeer::vault();
         let connecting = async {
             if let Some(detour) = self.detour(address) {
                 return Ok(detour);
             }
-            let pool = &self.inner.pool;
             let connected = pool
                 .connection(address, &expect, Purpose::Interactive)
                 .await;

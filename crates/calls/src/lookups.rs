@@ -1,0 +1,208 @@
+//! Looks up whether accounts have records in one jurisdiction. A lookup opens no record, and the
+//! audit log has an entry for it.
+
+use std::collections::BTreeSet;
+
+use bailiwick_api::request::{LabelList, ListLabels, LookUp, LookUpAccounts};
+use bailiwick_envelope::request::ScopeLine;
+use bailiwick_threshold::PseudonymKey;
+use bailiwick_types::{Category, Jurisdiction, Minute, ShardId, SubjectPseudonym};
+use futures::future::{join_all, try_join_all};
+
+use crate::calls;
+use crate::cluster::{CallFailure, Cluster, SendError};
+use crate::partitions::layout;
+use crate::pseudonym_keys::check_current;
+
+/// The number of accounts to look up concurrently on vaults of earlier releases.
+const CONCURRENT_LOOKUPS: usize = 16;
+/// The number of an account's records to list on vaults of earlier releases, if the order asks for
+/// only one kind.
+const LABELS: u32 = 1000;
+
+/// Returns the indices of those accounts in `lines` that have records. Asks each partition once, or
+/// once for each account if a vault is too old for that.
+pub async fn accounts_with_records(
+    cluster: &Cluster,
+    jurisdiction: Jurisdiction,
+    lines: &[ScopeLine],
+    case: &str,
+) -> Result<BTreeSet<usize>, CallFailure> {
+    let layout = layout(cluster, jurisdiction).await?;
+    let call = if layout.has_grown() {
+        calls::LOOK_UP_ACCOUNTS_PART
+    } else {
+        calls::LOOK_UP_ACCOUNTS
+    };
+    let partitions: BTreeSet<u16> = lines
+        .iter()
+        .flat_map(|line| layout.of_kinds(&line.subject, &line.categories))
+        .collect();
+    let lookups = partitions.into_iter().map(|partition| {
+        let shard = ShardId {
+            jurisdiction,
+            partition,
+        };
+        let message = LookUpAccounts {
+            shard,
+            lines: lines.to_vec(),
+            case: case.to_owned(),
+        };
+        cluster.send(shard, call, &message)
+    });
+    let replies = match try_join_all(lookups).await {
+        Err(SendError::TooOld(_)) => return look_up_each(cluster, jurisdiction, lines, case).await,
+        replies => replies?,
+    };
+    Ok(replies
+        .into_iter()
+        .flat_map(|reply| reply.lines)
+        .map(|index| index as usize)
+        .filter(|index| *index < lines.len())
+        .collect())
+}
+
+/// Looks up each account separately. The vaults log one leaf for each account.
+async fn look_up_each(
+    cluster: &Cluster,
+    jurisdiction: Jurisdiction,
+    lines: &[ScopeLine],
+    case: &str,
+) -> Result<BTreeSet<usize>, CallFailure> {
+    let mut with_records = BTreeSet::new();
+    for (first, chunk) in (0..)
+        .step_by(CONCURRENT_LOOKUPS)
+        .zip(lines.chunks(CONCURRENT_LOOKUPS))
+    {
+        let lookups = chunk.iter().map(|line| {
+            let limit = if line.categories.len() == Category::ALL.len() {
+                1
+            } else {
+                LABELS
+            };
+            let window = (line.from, line.to);
+            list_labels(
+                cluster,
+                jurisdiction,
+                line.subject,
+                window,
+                limit,
+                Some(case),
+            )
+        });
+        for (index, list) in (first..).zip(join_all(lookups).await) {
+            let list = list?;
+            let kinds = &lines[index].categories;
+            // If the list is truncated, the remaining records may be of the requested kind.
+            let has_kind = list.labels.iter().any(|(kind, _, _)| kinds.contains(kind));
+            if has_kind || list.more {
+                with_records.insert(index);
+            }
+        }
+    }
+    Ok(with_records)
+}
+
+/// Works like [`accounts_with_records`], but also looks under the successors of `key`.
+pub async fn accounts_with_records_under(
+    cluster: &Cluster,
+    (jurisdiction, key): (Jurisdiction, &PseudonymKey),
+    lines: &[ScopeLine],
+    case: &str,
+) -> Result<BTreeSet<usize>, CallFailure> {
+    check_current(cluster, jurisdiction, key).await?;
+    let keys = key.needed_for(lines);
+    let all: Vec<ScopeLine> = (lines.chunks(1))
+        .flat_map(|line| key.lines_under(keys, line))
+        .collect();
+    let found = accounts_with_records(cluster, jurisdiction, &all, case).await?;
+    Ok(found.iter().map(|at| at / usize::from(keys)).collect())
+}
+
+/// Lists the labels of a subject's records within `window`.
+pub async fn list_labels(
+    cluster: &Cluster,
+    jurisdiction: Jurisdiction,
+    subject: SubjectPseudonym,
+    window: (Minute, Minute),
+    limit: u32,
+    case: Option<&str>,
+) -> Result<LabelList, CallFailure> {
+    let layout = layout(cluster, jurisdiction).await?;
+    let (from, to) = window;
+    let list_in = |partition| ListLabels {
+        shard: ShardId {
+            jurisdiction,
+            partition,
+        },
+        subject,
+        from,
+        to,
+        limit,
+    };
+    if layout.has_grown() {
+        let mut pages = Vec::new();
+        for partition in layout.of_subject(&subject) {
+            let message = LookUp {
+                list: list_in(partition),
+                case: case.unwrap_or_default().to_owned(),
+            };
+            pages.push(
+                cluster
+                    .ask_shard(message.list.shard, calls::LOOK_UP_PART, &message)
+                    .await?,
+            );
+        }
+        return Ok(merge_pages(pages));
+    }
+    let list = list_in(layout.of_numbers(&subject));
+    let shard = list.shard;
+    let Some(case) = case else {
+        return cluster.ask_shard(shard, calls::LIST_LABELS, &list).await;
+    };
+    let case = case.to_owned();
+    let message = LookUp { list, case };
+    cluster.ask_shard(shard, calls::LOOK_UP, &message).await
+}
+
+/// Joins the pages of a subject's partitions, up to the last day that all of them cover.
+fn merge_pages(pages: Vec<LabelList>) -> LabelList {
+    let last_day = pages
+        .iter()
+        .filter(|page| page.more)
+        .filter_map(|page| page.labels.last().map(|(_, day, _)| *day))
+        .min();
+    let more = pages.iter().any(|page| page.more);
+    let mut labels: Vec<_> = pages
+        .into_iter()
+        .flat_map(|page| page.labels)
+        .filter(|(_, day, _)| last_day.is_none_or(|last| *day <= last))
+        .collect();
+    labels.sort_by_key(|(_, day, id)| (*day, *id));
+    LabelList { labels, more }
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_types::RecordId;
+
+    use super::*;
+
+    #[test]
+    fn a_merged_page_ends_where_a_partitions_page_was_cut() {
+        let page = |days: &[u32], more| LabelList {
+            labels: days
+                .iter()
+                .map(|day| (Category::Ip, Minute(day * 1440), RecordId([0; 16])))
+                .collect(),
+            more,
+        };
+        for (is_cut, days) in [(true, &[1, 2, 3, 3][..]), (false, &[1, 2, 3, 3, 9])] {
+            let merged = merge_pages(vec![page(&[1, 3, 9], false), page(&[2, 3], is_cut)]);
+            assert_eq!(
+                (merged.labels, merged.more),
+                (page(days, is_cut).labels, is_cut)
+            );
+        }
+    }
+}

@@ -1,0 +1,53 @@
+//! An intake service's lookups of several accounts at once.
+
+use std::collections::BTreeSet;
+
+use bailiwick_calls::lookups;
+use bailiwick_envelope::request::ScopeLine;
+use bailiwick_threshold::PseudonymKey;
+use bailiwick_types::Jurisdiction;
+use futures::future::BoxFuture;
+
+use crate::cluster::CallFailure;
+use crate::intake::Intake;
+
+impl Intake {
+    /// Returns the indices of those accounts in `lines` that have records of the requested kinds on
+    /// the requested days. The lookup is logged once, but each account counts towards the daily
+    /// limit on lookups.
+    ///
+    /// # Errors
+    /// [`CallFailure`].
+    pub fn accounts_with_records<'a>(
+        &'a self,
+        jurisdiction: Jurisdiction,
+        lines: &'a [ScopeLine],
+        case: &'a str,
+    ) -> BoxFuture<'a, Result<BTreeSet<usize>, CallFailure>> {
+        Box::pin(lookups::accounts_with_records(
+            &self.cluster,
+            jurisdiction,
+            lines,
+            case,
+        ))
+    }
+
+    /// Works like [`Self::accounts_with_records`], but also looks under the successors of `key`. The
+    /// `lines` name first pseudonyms.
+    ///
+    /// # Errors
+    /// [`CallFailure`], also if `key` lacks a successor.
+    pub fn accounts_with_records_under<'a>(
+        &'a self,
+        (jurisdiction, key): (Jurisdiction, &'a PseudonymKey),
+        lines: &'a [ScopeLine],
+        case: &'a str,
+    ) -> BoxFuture<'a, Result<BTreeSet<usize>, CallFailure>> {
+        Box::pin(lookups::accounts_with_records_under(
+            &self.cluster,
+            (jurisdiction, key),
+            lines,
+            case,
+        ))
+    }
+}
