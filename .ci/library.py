@@ -27,7 +27,12 @@ OFFERED = ["api", "client", "envelope", "report", "tlog", "types"]
 BELOW = ["calls", "threshold", "transport"]
 # New types that need not be `#[non_exhaustive]`, because they can never grow or were released in another crate. Give the
 # reason for each. Once a type is recorded, it can leave this list.
-EXHAUSTIVE = set()
+EXHAUSTIVE = {
+    # These were released in the crate `signature`.
+    "types::seal::Revocation",
+    "types::seal::SealFailure",
+    "types::seal::VerifiedSignature",
+}
 # The compiler implements these traits, and callers do not rely on them.
 IGNORED_TRAITS = {"Freeze", "RefUnwindSafe", "StructuralPartialEq", "TrivialClone", "Unpin", "UnsafeUnpin", "UnwindSafe"}
 

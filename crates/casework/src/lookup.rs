@@ -1,22 +1,20 @@
 //! The result of looking up an order's accounts for clerks and reviewers, as services report it and the console reads it.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use bailiwick_api::console::CaseFile;
 use bailiwick_api::desk::RecordPlaces;
-use bailiwick_api::schema::{Described, Object, Schemas};
-use bailiwick_client::Cluster;
-use bailiwick_client::holdings::{AskedAccounts, Holdings, look_for_records};
+use bailiwick_api::schema::{Described, Schemas};
 use bailiwick_envelope::letter_case::other_cases;
-use bailiwick_envelope::request::DisclosureRequest;
-use bailiwick_threshold::PseudonymKey;
 use bailiwick_types::Jurisdiction;
-use bailiwick_types::account::{AccountError, named, number_or_address};
+use bailiwick_types::account::{AccountError, named};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::review::doubts::Doubts;
 use crate::review::links::LinkReport;
+
+pub use bailiwick_service::review::account_records::AccountRecords;
 
 /// Says whether a jurisdiction has records of some accounts, and of which. It has no `Debug`, because it names them.
 #[derive(Clone, Serialize, Deserialize)]
@@ -156,90 +154,6 @@ impl Spellings {
     }
 }
 
-/// Where one account of a request has records, for its reviewers. It has no `Debug`, because it names the account.
-#[derive(Clone, Serialize, Deserialize)]
-pub struct AccountRecords {
-    /// The account, as the order names it.
-    pub account: String,
-    /// The jurisdictions that have records of it, of the requested kinds and days.
-    pub found: Vec<Jurisdiction>,
-    /// The jurisdictions that could not be checked.
-    pub unknown: Vec<Jurisdiction>,
-}
-
-impl AccountRecords {
-    /// Looks up the accounts among a request's `targets` in each jurisdiction of `keys`. The lookup is logged under `case`.
-    pub async fn look_up(
-        cluster: &Cluster,
-        keys: &BTreeMap<Jurisdiction, &PseudonymKey>,
-        request: &DisclosureRequest,
-        targets: &[String],
-        case: &str,
-    ) -> Vec<Self> {
-        let mut accounts = targets.to_vec();
-        accounts.retain(|target| number_or_address(target).is_none());
-        let Some(line) = request.scope.first().filter(|_| !accounts.is_empty()) else {
-            return Vec::new();
-        };
-        let asked = AskedAccounts {
-            accounts: &accounts,
-            line,
-            case,
-        };
-        let holdings = look_for_records(cluster, keys, asked)
-            .await
-            .unwrap_or_else(|error| Holdings {
-                unknown: keys
-                    .keys()
-                    .map(|place| (*place, error.to_string()))
-                    .collect(),
-                ..Holdings::default()
-            });
-        Self::from_holdings(accounts, &holdings)
-    }
-
-    fn from_holdings(accounts: Vec<String>, holdings: &Holdings) -> Vec<Self> {
-        let describe = |(index, account): (usize, String)| Self {
-            account,
-            found: holdings
-                .looked
-                .iter()
-                .filter(|(_, with_records)| with_records.contains(&index))
-                .map(|(place, _)| *place)
-                .collect(),
-            unknown: holdings.unknown.keys().copied().collect(),
-        };
-        accounts.into_iter().enumerate().map(describe).collect()
-    }
-}
-
-impl Described for AccountRecords {
-    const NAME: Option<&'static str> = Some("AccountRecords");
-
-    fn schema(schemas: &mut Schemas) -> Value {
-        Object::new("Where one account of a request has records.")
-            .field::<String>(
-                schemas,
-                "account",
-                "The account, as the order names it.",
-                false,
-            )
-            .field::<Vec<Jurisdiction>>(
-                schemas,
-                "found",
-                "The jurisdictions that have records of it.",
-                false,
-            )
-            .field::<Vec<Jurisdiction>>(
-                schemas,
-                "unknown",
-                "The jurisdictions that could not be checked.",
-                false,
-            )
-            .finish(false)
-    }
-}
-
 /// An approver's reply about a case.
 #[derive(Serialize, Deserialize)]
 pub struct CaseReply {
@@ -317,21 +231,6 @@ mod tests {
             assert_eq!(reply.places.found.contains(&germany()), is_left);
             assert_eq!(reply.places.empty.contains(&germany()), !is_left);
         }
-    }
-
-    #[test]
-    fn reviewers_are_told_of_each_account_separately() {
-        let holdings = Holdings {
-            looked: [(germany(), [1].into())].into(),
-            ..Holdings::default()
-        };
-        let records =
-            AccountRecords::from_holdings(vec!["misspelt".to_owned(), "ada".to_owned()], &holdings);
-        assert!(records[0].found.is_empty());
-        assert_eq!(
-            (records[1].account.as_str(), &records[1].found[..]),
-            ("ada", &[germany()][..])
-        );
     }
 
     #[test]

@@ -21,7 +21,6 @@ pub mod caller;
 mod compat;
 pub mod confirmation;
 pub mod connect;
-pub mod data_folder;
 pub mod disclose;
 pub mod display;
 pub mod dispute;
@@ -48,8 +47,9 @@ pub mod report;
 pub mod request;
 pub mod review;
 pub mod roster;
-pub mod runtime;
 pub mod serving;
 pub mod setup;
 pub mod status;
 pub mod trust_check;
+
+pub use bailiwick_service::{data_folder, runtime};

@@ -192,6 +192,19 @@ pub fn run(
     config: ConsoleConfig,
     stop: CancellationToken,
 ) -> BoxFuture<'static, anyhow::Result<()>> {
+    run_with(config, None, stop)
+}
+
+/// Works like [`run`]. If the service behind the socket is a key holder, the console answers its own
+/// calls with `own_routes`.
+///
+/// # Errors
+/// As [`run`].
+pub fn run_with(
+    config: ConsoleConfig,
+    own_routes: Option<Router>,
+    stop: CancellationToken,
+) -> BoxFuture<'static, anyhow::Result<()>> {
     Box::pin(async move {
         service::begin(&config.log)?;
         let name = config.name.clone();
@@ -202,6 +215,9 @@ pub fn run(
             .map(server::Certificate::load)
             .transpose()?;
         let console = Console::open(config, None)?;
+        if let Some(routes) = own_routes {
+            console.upstream.set_own_routes(routes);
+        }
         let listener = TcpListener::bind(&listen)
             .await
             .with_context(|| format!("listen on {listen}"))?;

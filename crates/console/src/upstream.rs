@@ -1,11 +1,15 @@
 //! The client for the console's upstream service, an approver or an intake desk. It sends JSON over
 //! HTTP/1.1 on the service's Unix socket, on behalf of the signed-in user. A desk's console has a
 //! second such client, for `bailiwick disclose serve`.
+//!
+//! A key holder has no routes, and says so with status 421. The console then runs the route itself.
 
 use std::path::PathBuf;
+use std::sync::OnceLock;
 use std::time::Duration;
 
 use anyhow::anyhow;
+use axum::Router;
 use axum::body::{Body, Bytes};
 use axum::http::header::{CONTENT_TYPE, HOST};
 use axum::http::{Method, Request, Response, StatusCode};
@@ -14,11 +18,13 @@ use bailiwick_service::http::ApiErrorBody;
 use bailiwick_service::local;
 use bailiwick_transport::http::{HttpConnection, read_body};
 use bailiwick_types::Name;
+use futures::future::BoxFuture;
 use http_body_util::BodyExt;
 use hyper::body::Incoming;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::net::UnixStream;
+use tower::ServiceExt;
 
 use crate::page_error::PageError;
 
@@ -29,11 +35,21 @@ const CALL_TIMEOUT: Duration = Duration::from_secs(60);
 /// A client for a service on the console's machine.
 pub(crate) struct Upstream {
     socket: PathBuf,
+    /// The routes that this process runs for a key holder.
+    own_routes: OnceLock<Router>,
 }
 
 impl Upstream {
     pub(crate) fn new(socket: PathBuf) -> Self {
-        Self { socket }
+        Self {
+            socket,
+            own_routes: OnceLock::new(),
+        }
+    }
+
+    /// Sets the routes to run if the service turns out to be a key holder.
+    pub(crate) fn set_own_routes(&self, routes: Router) {
+        self.own_routes.get_or_init(|| routes);
     }
 
     /// Sends a `GET` request on behalf of `person`, and parses the JSON response.
@@ -70,7 +86,10 @@ impl Upstream {
     /// # Errors
     /// As [`Upstream::get`].
     pub(crate) async fn download(&self, person: &Name, path: &str) -> Result<Body, PageError> {
-        let begun = self.begin(Method::GET, person, path, Vec::new());
+        let begun = async {
+            let call = build_call(Method::GET, person, path, Bytes::new())?;
+            self.begin(call).await
+        };
         let (sender, response) = tokio::time::timeout(CALL_TIMEOUT, begun)
             .await
             .unwrap_or_else(|_| Err(anyhow!("it took too long")))
@@ -100,9 +119,15 @@ impl Upstream {
         body: Vec<u8>,
     ) -> Result<Bytes, PageError> {
         let exchanged = async {
-            let (_sender, response) = self.begin(method, person, path, body).await?;
+            let body = Bytes::from(body);
+            let call = build_call(method.clone(), person, path, body.clone())?;
+            let (_sender, response) = self.begin(call).await?;
             let status = response.status();
-            anyhow::Ok((status, read_whole_body(response.into_body()).await?))
+            let is_key_holder = status == StatusCode::MISDIRECTED_REQUEST;
+            let Some(routes) = self.own_routes.get().filter(|_| is_key_holder) else {
+                return anyhow::Ok((status, read_whole_body(response.into_body()).await?));
+            };
+            run_route(routes.clone(), build_call(method, person, path, body)?).await
         };
         let answered = tokio::time::timeout(CALL_TIMEOUT, exchanged).await;
         match answered.unwrap_or_else(|_| Err(anyhow!("it took too long"))) {
@@ -114,24 +139,41 @@ impl Upstream {
 
     async fn begin(
         &self,
-        method: Method,
-        person: &Name,
-        path: &str,
-        body: Vec<u8>,
+        call: Request<Bytes>,
     ) -> anyhow::Result<(HttpConnection, Response<Incoming>)> {
         let address = local::address(&self.socket)?;
         let stream = UnixStream::connect(address.path()).await?;
         let mut sender = HttpConnection::over(stream).await?;
-        let call = Request::builder()
-            .method(method)
-            .uri(path)
-            .header(HOST, "console")
-            .header(CONTENT_TYPE, "application/json")
-            .header("bailiwick-person", person.as_str())
-            .body(body.into())?;
         let response = sender.send(call).await?;
         Ok((sender, response))
     }
+}
+
+fn build_call(
+    method: Method,
+    person: &Name,
+    path: &str,
+    body: Bytes,
+) -> anyhow::Result<Request<Bytes>> {
+    Ok(Request::builder()
+        .method(method)
+        .uri(path)
+        .header(HOST, "console")
+        .header(CONTENT_TYPE, "application/json")
+        .header(local::PERSON, person.as_str())
+        .body(body)?)
+}
+
+fn run_route(
+    routes: Router,
+    call: Request<Bytes>,
+) -> BoxFuture<'static, anyhow::Result<(StatusCode, Bytes)>> {
+    Box::pin(async move {
+        let response = routes.oneshot(call.map(Body::from)).await?;
+        let status = response.status();
+        let body = axum::body::to_bytes(response.into_body(), ARRIVAL_BODY_BYTES).await?;
+        Ok((status, body))
+    })
 }
 
 async fn read_whole_body(body: Incoming) -> anyhow::Result<Bytes> {

@@ -39,7 +39,7 @@ use bailiwick_policy::vocabulary::{AuthorityStatus, DataCategory, Party, Priorit
 use bailiwick_policy::{
     AuthorityEntry, Deadlines, IntakeFindings, Law, OfficerEntry, Order, OrderRefusal, Register,
 };
-use bailiwick_signature::{Revocation, SealFailure};
+use bailiwick_types::seal::{Revocation, SealFailure};
 use bailiwick_types::{Category, Name, RequestId, SelectionId, Timestamp};
 
 use crate::case::received_files::ReceivedFiles;

@@ -13,6 +13,7 @@ use std::io::{self, Read, Write};
 use std::os::fd::{AsFd, AsRawFd};
 use std::process::exit;
 
+use bailiwick_sandbox_client::parent::{FILTERED, UNAVAILABLE, UNFILTERED};
 use rustix::process::{
     DumpableBehavior, Resource, Rlimit, getrlimit, set_dumpable_behavior, setrlimit,
 };
@@ -21,12 +22,6 @@ use seccompiler::{
     SeccompRule, TargetArch,
 };
 
-/// The child is ready, and the kernel filters its system calls.
-pub(crate) const FILTERED: u8 = b'+';
-/// The child is ready, but has only its resource limits.
-pub(crate) const UNFILTERED: u8 = b'-';
-/// The exit code for a fault of the machine or the socket, and not of the files.
-pub(crate) const UNAVAILABLE: i32 = 75;
 /// The child's memory. The largest file has 40 MiB, and is copied a few times while it is unpacked.
 pub(crate) const MEMORY_BYTES: usize = 256 << 20;
 

@@ -1,8 +1,8 @@
 //! Reads strangers' signed files, e-mails and faxes in a child process, so that a fault in a parser
 //! cannot reach the keys of an approver or a console, or stop the service.
 //!
-//! The child is a fresh start of the same program. `child` confines it, `parent` starts it and
-//! judges how it ended, and `verdicts` lets callers go on with other work in the meantime.
+//! The child is a fresh start of the same program, or of the small program `bailiwick-sandbox` for
+//! a key holder. `child` confines it, and `bailiwick-sandbox-client` starts it.
 //!
 //! # Security
 //! A file that takes over the child can make it report a seal or a page that is not there. It
@@ -10,37 +10,23 @@
 //! does not call [`serve_if_asked`] cannot start a child, and parses the files itself.
 
 mod child;
-mod parent;
 #[cfg(test)]
 mod tests;
-mod verdicts;
 
 use std::collections::BTreeSet;
-use std::os::unix::process::CommandExt;
-use std::process::Command;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use bailiwick_intake::{Attachment, Fax, Mail};
+use bailiwick_sandbox_client::{ARGUMENT, FIND_SEAL, Reader, SealAnswer, SealQuestion, set_reader};
 use bailiwick_signature::{Revocation, TrustedCertificates, VerifiedSignature, find_signed};
 use bailiwick_types::{Digest, Timestamp, codec};
 use bytes::Bytes;
 
+pub use bailiwick_sandbox_client::UNCONFINED_VARIABLE;
 pub use bailiwick_signature::SealFailure;
-use parent::Limits;
-use verdicts::Verdicts;
 
-/// The environment variable that lets a child work although it cannot filter its system calls, if it
-/// is `allow`.
-pub const UNCONFINED_VARIABLE: &str = "BAILIWICK_UNCONFINED_SANDBOX";
-/// The argument that makes the program act as the child.
-const ARGUMENT: &str = "--read-signed-files";
 /// The processor time of a child. An ordinary seal takes a few milliseconds.
 const PROCESSOR_SECONDS: u64 = 10;
-/// The time after which a child that the machine has not let finish is stopped.
-const DEADLINE: Duration = Duration::from_secs(120);
-/// The first byte of a question about a seal. A [`SealQuestion`] follows.
-const FIND_SEAL: u8 = 1;
 /// The first byte of a question about the document in a `.p7m` file. The file follows.
 const UNPACK: u8 = 2;
 /// The first byte of a question about a fax. A byte with the maximum number of pages follows, and
@@ -49,21 +35,8 @@ const DRAW_FAX: u8 = 3;
 /// The first byte of a question about the files within an e-mail or an order. The file follows.
 const OPEN_MESSAGE: u8 = 4;
 
-/// The files, the hashes of the trusted certificates, and the time of arrival.
-type SealQuestion = (Vec<Vec<u8>>, BTreeSet<Digest>, Timestamp);
-/// The signed file's index, and the fields of its [`VerifiedSignature`].
-type SealAnswer = Option<(
-    usize,
-    (String, Option<String>, Digest),
-    (Option<Timestamp>, Timestamp, Timestamp),
-    bool,
-)>;
-
 /// An e-mail without its attachments, and the name and contents of each file within a message.
 type MessageAnswer = (Option<Mail>, Vec<(String, Bytes)>);
-
-static CAN_START_CHILD: AtomicBool = AtomicBool::new(false);
-static VERDICTS: Verdicts = Verdicts::new();
 
 /// Answers one question and exits, if this process was started as the child. Call it first in
 /// `main`.
@@ -74,54 +47,27 @@ pub fn serve_if_asked() {
     {
         child::serve(PROCESSOR_SECONDS, answer);
     }
-    CAN_START_CHILD.store(true, Ordering::Relaxed);
+    set_reader(Reader::ThisProgram);
 }
 
-/// Finds the first of `files` that is signed with one of the certificates whose hashes are in
-/// `signers`, as [`find_signed`] does. Blocks for at most `patience`.
+/// Parses files in this process from now on, unless `main` has called [`serve_if_asked`].
+pub fn read_here_by_default() {
+    set_reader(Reader::ThisProcess(answer));
+}
+
+/// Works like [`bailiwick_sandbox_client::find_seal`], also in a program that cannot start a child.
 ///
 /// # Errors
-/// Returns [`SealFailure::Pending`] if there is no result yet. The verification goes on, and a
-/// later call with the same arguments gets its result. The other failures are caused by the files.
+/// [`SealFailure`].
 pub fn find_seal(
     files: &[&[u8]],
     signers: &BTreeSet<Digest>,
     received_at: Timestamp,
     patience: Duration,
 ) -> Result<Option<(usize, VerifiedSignature)>, SealFailure> {
-    if files.is_empty() || signers.is_empty() {
-        return Ok(None);
-    }
-    let question = codec::encode_file(&(FIND_SEAL, files, signers, received_at))
-        .map_err(|_| SealFailure::Crashed)?;
-    let key = bailiwick_envelope::sha256(&question);
-    let reply = VERDICTS.wait_for(key, patience, move || ask(&question, SEAL_ANSWER_BYTES))?;
-    let seal: SealAnswer = codec::decode(&reply).map_err(|_| SealFailure::Crashed)?;
-    let Some((place, (signer, organization, certificate), times, is_not_revoked)) = seal else {
-        return Ok(None);
-    };
-    if place >= files.len() || !signers.contains(&certificate) {
-        return Err(SealFailure::Crashed);
-    }
-    let (signed_at, valid_from, valid_until) = times;
-    let signature = VerifiedSignature {
-        signer,
-        organization,
-        certificate,
-        signed_at,
-        valid_from,
-        valid_until,
-        revocation: if is_not_revoked {
-            Revocation::NotRevoked
-        } else {
-            Revocation::Unknown
-        },
-    };
-    Ok(Some((place, signature)))
+    read_here_by_default();
+    bailiwick_sandbox_client::find_seal(files, signers, received_at, patience)
 }
-
-/// The maximum size of an encoded [`SealAnswer`], which has two names and a few numbers.
-const SEAL_ANSWER_BYTES: usize = 16 << 10;
 
 /// Returns the document inside a `.p7m` file, as [`bailiwick_signature::unpack`] does. Returns
 /// `None` also if the child fails, which is logged. Blocks until the child has ended.
@@ -173,19 +119,8 @@ pub fn draw_fax(file: &[u8], max_pages: u8) -> Option<Fax> {
 
 /// Has a new child answer a question, with at most `answer_bytes` bytes.
 fn ask(question: &[u8], answer_bytes: usize) -> Result<Vec<u8>, SealFailure> {
-    if !CAN_START_CHILD.load(Ordering::Relaxed) {
-        tracing::warn!("this program cannot start a sandbox, so it reads signed files itself");
-        return answer(question).ok_or(SealFailure::Crashed);
-    }
-    // This path names the running program even after an upgrade has replaced its file.
-    let mut command = Command::new("/proc/self/exe");
-    command.arg0("bailiwick").arg(ARGUMENT);
-    let limits = Limits {
-        answer_bytes,
-        deadline: DEADLINE,
-        needs_filter: std::env::var_os(UNCONFINED_VARIABLE).is_none_or(|value| value != "allow"),
-    };
-    parent::ask(command, question, limits)
+    read_here_by_default();
+    bailiwick_sandbox_client::ask(question, answer_bytes)
 }
 
 /// Parses the files in a question. Returns `None` if the question itself is malformed.

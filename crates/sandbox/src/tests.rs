@@ -2,7 +2,10 @@
 //! child.
 
 use std::hint::black_box;
-use std::sync::mpsc;
+use std::process::Command;
+
+use bailiwick_sandbox_client::parent::{self, Limits, UNFILTERED};
+use bailiwick_sandbox_client::{DEADLINE, SEAL_ANSWER_BYTES};
 
 use super::*;
 
@@ -38,7 +41,7 @@ fn limits(deadline: Duration, needs_filter: bool) -> Limits {
 fn a_child_without_a_filter_gets_no_file_unless_that_is_allowed() {
     let ask_unfiltered = |needs_filter| {
         let mut echo = Command::new("/bin/sh");
-        let ready = char::from(child::UNFILTERED);
+        let ready = char::from(UNFILTERED);
         echo.arg("-c").arg(format!(
             "printf %s {ready} >&0; read -r question; printf %s \"$question\" >&0"
         ));
@@ -128,26 +131,4 @@ fn a_file_is_blamed_for_a_crash_or_a_stall_but_not_for_a_busy_machine() {
     let ended = in_child(misbehave, b"no processor", Duration::from_millis(500));
     assert_eq!(ended, Err(SealFailure::Pending));
     assert_eq!(in_child(misbehave, b"next", DEADLINE), Ok(b"next".to_vec()));
-}
-
-#[test]
-fn a_slow_order_delays_no_other_and_only_a_fault_of_the_machine_is_retried() {
-    static VERDICTS: Verdicts = Verdicts::new();
-    let [slow, quick, unlucky] = [1, 2, 3].map(|number| Digest([number; 32]));
-    let (finish, finished) = mpsc::channel::<()>();
-    let stall = move || {
-        finished.recv().expect("the test goes on");
-        Err(SealFailure::TooSlow)
-    };
-    let good = || Ok(vec![1]);
-    let pending = Err(SealFailure::Pending);
-    assert_eq!(VERDICTS.wait_for(slow, Duration::ZERO, stall), pending);
-    assert_eq!(VERDICTS.wait_for(quick, DEADLINE, good), good());
-    let busy = || Err(SealFailure::Pending);
-    assert_eq!(VERDICTS.wait_for(unlucky, DEADLINE, busy), pending);
-    finish.send(()).expect("still running");
-    std::thread::sleep(Duration::from_secs(2));
-    assert_eq!(VERDICTS.wait_for(unlucky, DEADLINE, good), good());
-    let remembered = VERDICTS.wait_for(slow, DEADLINE, good);
-    assert_eq!(remembered, Err(SealFailure::TooSlow));
 }

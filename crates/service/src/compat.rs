@@ -4,7 +4,6 @@ use bailiwick_api::Refusal;
 use bailiwick_client::VaultRefusal;
 use bailiwick_types::{Jurisdiction, RejectionCode};
 
-use crate::health::HealthReport;
 use crate::http::ApiError;
 
 impl ApiError {
@@ -23,14 +22,6 @@ impl ApiError {
     }
 }
 
-impl HealthReport {
-    /// Returns whether the service is a vault with a damaged replica.
-    pub fn has_damage(&self) -> bool {
-        self.damaged
-            .unwrap_or_else(|| self.missing.iter().any(|line| line.contains(" damaged")))
-    }
-}
-
 /// Returns the jurisdiction that a line of a service's report is about, or `None` if it is about
 /// all. Such a line begins with the jurisdiction's code or the name of one of its groups.
 pub fn jurisdiction_of(line: &str) -> Option<Jurisdiction> {
@@ -45,7 +36,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::health::HealthState;
+    use crate::health::{HealthReport, HealthState};
     use crate::http::{ApiErrorBody, Problem};
 
     #[tokio::test]

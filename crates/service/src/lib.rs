@@ -1,54 +1,22 @@
-//! The infrastructure that all services and commands share. It depends on none of them.
+//! The infrastructure that all services and commands share. It depends on none of them. It
+//! re-exports all of `bailiwick-daemon`, and adds the parts that the key holder does without:
 //!
 //! ```text
-//! access         who may use which route and page, and the log of who read what
+//! access         who may use which route and page
 //! backup_key     the keys that write and read backups
 //! calls          the calls to a vault whose replies the client library does not offer
-//! config         the parts that all configurations share, and the vault's configuration
-//! joined         a machine's folder, and the bundle from which its configuration is generated
-//! publishing     how bundles travel through the vaults, and are confirmed as current
-//! watcher        the loop that notices a new bundle, certificate or trust file
-//! service        how a service starts and listens
-//! lifecycle      how its process reacts to a panic and to SIGHUP
-//! http           the HTTPS server with its routes and errors; the local socket of a console
-//! trust_in_use   the trust file that a service uses, also while the file on disk is damaged
-//! trust_source   the new versions of that file, which `signed_trust` verifies
-//! current        a service's state, which is replaced when its trust file changes
-//! register_file  the register of authorities on disk, which is parsed again when it changes
-//! revocations    how revocation lists spread from one process to all
-//! host           the machine's clock, files, disk space, memory and terminal
-//! observability  health, metrics, log lines, and reports to the vaults
-//! failure        how a command fails: what happened, why, and what to do
+//! config         the vault's configuration
+//! http           the HTTPS server with its routes and errors
+//! failure        the remedies for the client library's errors
 //! ```
-//!
-//! Vaults and approvers also share [`packed_evidence`], a faster encoding of a selection's records.
 
-pub mod accepted_bundle;
 pub mod access;
 pub mod backup_key;
 pub mod calls;
 pub mod compat;
 pub mod config;
-pub mod current;
-mod deprecated;
 pub mod failure;
-mod host;
 pub mod http;
-pub mod joined;
-pub mod lifecycle;
-mod observability;
-pub mod packed_evidence;
-pub mod publishing;
-pub mod register_file;
-pub mod revocations;
-pub mod service;
-pub mod signed_trust;
-pub mod trust_in_use;
-pub mod trust_source;
-pub mod watcher;
 
-pub use host::hardening::hide_memory;
-pub use host::{clock, data_lock, disk_space, files, hardening, terminal};
+pub use bailiwick_daemon::*;
 pub use http::local;
-pub use observability::{exposition, health, probe, process, reporting, telemetry};
-pub use tokio_util::sync::CancellationToken;

@@ -17,7 +17,6 @@ mod algorithm;
 mod ber;
 mod container;
 mod deprecated;
-mod failure;
 mod message;
 mod path;
 mod pdf;
@@ -30,11 +29,8 @@ mod fuzz_tests;
 #[cfg(all(test, feature = "tools"))]
 mod tests;
 
+pub use bailiwick_types::seal::{Revocation, SealFailure, VerifiedSignature};
 pub use container::unpack;
-pub use failure::SealFailure;
 pub use pdf::Addition;
-pub use revocation::Revocation;
 pub use trusted::{TrustedCertificates, TrustedError};
-pub use verify::{
-    EarlierRevision, SignatureRefusal, VerifiedSignature, earlier_revisions, find_signed, verify,
-};
+pub use verify::{EarlierRevision, SignatureRefusal, earlier_revisions, find_signed, verify};

@@ -11,6 +11,7 @@
 //! ```
 
 use bailiwick_types::Timestamp;
+use bailiwick_types::seal::Revocation;
 use x509_parser::prelude::FromDer;
 use x509_parser::time::ASN1Time;
 
@@ -33,16 +34,6 @@ const DISTRIBUTION_POINTS: &[u8] = b"\x55\x1d\x1f";
 /// The BER tags of the fields that limit a revocation list to issuers' certificates, to some
 /// revocation reasons, or to attribute certificates.
 const LIMITS: [u8; 3] = [0x82, 0x83, 0x85];
-
-/// The revocation status of a signer's certificate that is not known to be revoked.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Revocation {
-    /// The certificate is not on its issuer's revocation list, which was current when the document
-    /// arrived.
-    NotRevoked,
-    /// No current revocation list from the certificate's issuer was available.
-    Unknown,
-}
 
 /// Checks a certificate chain, which starts with the signer's certificate, against the operator's
 /// revocation lists and those that came with a document that arrived at time `at`.

@@ -4,13 +4,14 @@
 use std::collections::BTreeSet;
 
 use aws_lc_rs::digest::{self, SHA256};
+use bailiwick_types::seal::Revocation;
 use bailiwick_types::{Digest, Timestamp};
 use x509_parser::pem::Pem;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
 use crate::ber::Elements;
 use crate::path::{Certificate, DistrustReason, PathSearch};
-use crate::revocation::{self, Revocation, RevocationList};
+use crate::revocation::{self, RevocationList};
 
 /// The maximum number of trusted certificates, about twice the number of qualified issuers in
 /// Europe.

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use bailiwick_types::seal::{Revocation, VerifiedSignature};
 use bailiwick_types::{Digest, Timestamp};
 use x509_parser::extensions::ParsedExtension;
 use x509_parser::prelude::{FromDer, X509Certificate};
@@ -15,7 +16,6 @@ use crate::container::{self, LAYERS, contains, without_armour};
 use crate::message::{self, MESSAGE_DIGEST, Message, SIGNING_CERTIFICATE, SIGNING_TIME, Signer};
 use crate::path::{Certificate, DistrustReason};
 use crate::pdf::{self, Addition, Additions, ValidationData};
-use crate::revocation::Revocation;
 use crate::trusted::{TrustedCertificates, fingerprint};
 
 /// The maximum number of certificates that are tried for one signature. Normally only one has the
@@ -25,25 +25,6 @@ const TRIED: usize = 4;
 const ADDED: usize = 64;
 /// The namespace of XML signatures.
 const XML_SIGNATURES: &[u8] = b"http://www.w3.org/2000/09/xmldsig#";
-
-/// A signature that was verified successfully.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct VerifiedSignature {
-    /// The certificate's subject name.
-    pub signer: String,
-    /// The organisation in the subject name. For a seal, this is its owner.
-    pub organization: Option<String>,
-    /// SHA-256 of the certificate.
-    pub certificate: Digest,
-    /// The signing time that the signer claims. It is not verified.
-    pub signed_at: Option<Timestamp>,
-    /// The first instant at which the certificate is valid.
-    pub valid_from: Timestamp,
-    /// The first instant at which the certificate is no longer valid.
-    pub valid_until: Timestamp,
-    /// The certificate's revocation status, according to the available lists.
-    pub revocation: Revocation,
-}
 
 /// A valid signature on an earlier revision of a PDF. The file as a whole does not count as signed
 /// by it, because something was added later.

@@ -20,6 +20,7 @@ pub mod number_forms;
 pub mod quarter;
 pub mod rejection_code;
 pub mod request_state;
+pub mod seal;
 pub mod store;
 pub mod time;
 mod words;

@@ -2,34 +2,34 @@
 //! sign, and forwards the signed decision to the vaults.
 
 use axum::http::StatusCode;
-use bailiwick_api::console::{Prepared, ToPrepare};
-use bailiwick_api::desk::{OfRequest, RequestDetail, SignedObject};
+use bailiwick_api::console::{Possible, Prepared, ToPrepare};
+use bailiwick_api::desk::{Nothing, OfRequest, RequestDetail, SignedObject};
+use bailiwick_api::objection::WrittenObjection;
 use bailiwick_api::request::{Decide, RequestView};
 use bailiwick_casework::review::views;
 use bailiwick_client::calls;
 use bailiwick_client::intake::read_request;
 use bailiwick_client::reviewer::statement_of;
-use bailiwick_disclosure::{JurisdictionTrust, Seat};
+use bailiwick_disclosure::Seat;
+use bailiwick_envelope::Canonical;
 use bailiwick_envelope::approval::{Approval, Decision};
-use bailiwick_envelope::{Canonical, IdentityKey};
+use bailiwick_keyholder::reviewers::check_author;
+use bailiwick_keyholder::reviewers::protocol::{Json, Place, Question};
 use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem, check_signature, signed};
-use bailiwick_types::{Name, Role, ShardId, Slot};
+use bailiwick_types::{Name, ShardId};
 
 use super::Console;
-use super::second_look::second_look_effect;
 
 pub(super) async fn prepare_decision(
     console: Call<Console>,
     params: OfRequest,
     body: ToPrepare,
 ) -> Result<Prepared, Problem> {
-    let (trust, _) = console.trust_and_custody(params.jurisdiction)?;
     let decision = parse_decision(&body.decision)?;
     let view = read_request(&console.cluster, params.jurisdiction, params.request).await?;
-    let log = console.followed_log(params.jurisdiction);
-    let reconsidered = second_look_effect(log.as_deref(), trust, params.request);
-    let now = console.possible_decisions(trust, &view, &console.caller.id, &reconsidered);
+    let question = Question::Possible(params.jurisdiction, params.request);
+    let Json(now): Json<Possible> = console.ask(question).await?;
     let is_possible = match decision {
         Decision::Approve => now.approve,
         Decision::Refuse(_) => now.refuse,
@@ -72,14 +72,24 @@ pub(super) async fn submit_decision(
     params: OfRequest,
     body: SignedObject,
 ) -> Result<RequestDetail, Problem> {
-    let (trust, _) = console.trust_and_custody(params.jurisdiction)?;
+    let place = console.place(params.jurisdiction)?;
     let approval: Approval = signed(&body)?;
     let view = read_request(&console.cluster, params.jurisdiction, params.request).await?;
-    check(&approval, &view, trust, console.seat(), &console.caller.id)?;
+    check(&approval, &view, place, console.seat(), &console.caller.id)?;
     let shard = ShardId::home(params.jurisdiction);
     let message = Decide { shard, approval };
     let decided = console.cluster.send(shard, calls::DECIDE, &message).await?;
     Ok(views::detail(&decided))
+}
+
+pub(super) async fn submit_objection(
+    console: Call<Console>,
+    params: OfRequest,
+    body: WrittenObjection,
+) -> Result<Nothing, Problem> {
+    let question = Question::Objection(params.jurisdiction, params.request, body.answers);
+    console.ask::<()>(question).await?;
+    Ok(Nothing {})
 }
 
 /// Checks that the signed-in reviewer signed this decision, for this approver and this request, and
@@ -87,38 +97,17 @@ pub(super) async fn submit_decision(
 pub(super) fn check(
     approval: &Approval,
     view: &RequestView,
-    trust: &JurisdictionTrust,
+    place: &Place,
     seat: Seat,
     person: &Name,
 ) -> Result<(), Problem> {
     let statement = &approval.statement;
     let member_seat = (statement.role, statement.slot);
-    check_author(member_seat, &approval.reviewer, trust, seat, person)?;
+    check_author(member_seat, &approval.reviewer, &place.roster, seat, person)?;
     if view.request.entered_by == *person {
         let reason = "who entered a request does not decide on it";
         return Err(Problem::input("signed.reviewer", "own_request", reason));
     }
-    let verified = approval.verify_in(trust.origin());
+    let verified = approval.verify_in(&place.origin);
     check_signature(statement.request == view.id, "signed.request", verified)
-}
-
-/// Checks that a statement is for this approver's committee and slot, and that its key belongs to
-/// the signed-in reviewer.
-pub(super) fn check_author(
-    member_seat: (Role, Slot),
-    key: &IdentityKey,
-    trust: &JurisdictionTrust,
-    seat: Seat,
-    person: &Name,
-) -> Result<(), Problem> {
-    if member_seat != (seat.role, seat.slot) {
-        let reason = "another member decides on this";
-        return Err(Problem::input("signed.slot", "other_seat", reason));
-    }
-    if trust.roster().reviewer(seat.role, seat.slot, key) != Some(person) {
-        let reason =
-            "this member's trust file does not have the key for the person who has signed in";
-        return Err(Problem::input("signed.reviewer", "other_key", reason));
-    }
-    Ok(())
 }

@@ -16,7 +16,7 @@ pub(super) async fn search_cases(
     params: CaseSearch,
 ) -> Result<CaseList, Problem> {
     let search = Search::new(&params)?;
-    let places = console.reviewer_jurisdictions(&console.caller.id)?;
+    let places = console.jurisdictions();
     let cluster = console.cluster.clone();
     let titles: BTreeMap<_, _> = routes::authority_titles(console, Nothing {})
         .await?
@@ -31,8 +31,8 @@ pub(super) async fn read_history(
     console: Call<Console>,
     request_params: OfRequest,
 ) -> Result<CaseHistory, Problem> {
-    let (trust, _) = console.trust_and_custody(request_params.jurisdiction)?;
-    let signers = Signers::new(trust.roster(), trust.panel());
+    let place = console.place(request_params.jurisdiction)?;
+    let signers = Signers::new(&place.roster, &[]).with(&place.panel);
     let events = history::events(&console.cluster, request_params, &signers).await?;
     let mut history = CaseHistory::default();
     history.events = events;

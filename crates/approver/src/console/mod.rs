@@ -1,184 +1,148 @@
-//! The API that an approver serves to its own reviewers' console, on a local socket. It shows the
-//! same data as `bailiwick order read` on this machine, and accepts decisions that reviewers have
-//! signed in their browsers. This module signs nothing, releases nothing, and takes no part in the
-//! checks before a release.
-//!
-//! The console is trusted to say which person is reading, and the trust file says whether that
-//! person may. The author of a decision is established only by the decision's signature.
+//! The routes that a console calls for an approver's reviewers. They run in the console's own
+//! process, or in `bailiwick approver`, and have no key and no certificate. The key holder opens the
+//! orders, decides who may read them, and passes the calls to the vaults on.
 
 mod case;
 mod decisions;
 mod finding;
 mod holds;
-mod objection;
-mod original;
-mod possible;
+mod key_holder;
 mod routes;
 mod second_look;
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::convert::Infallible;
+use std::sync::Arc;
 
-use anyhow::Context;
 use axum::Router;
+use axum::extract::Request;
 use axum::http::StatusCode;
+use axum::response::{IntoResponse, Response};
 use bailiwick_api::desk::DESK_BODY_BYTES;
-use bailiwick_client::{Cluster, ClusterOptions};
-use bailiwick_disclosure::{EarlierRequests, JurisdictionTrust, LogFollower, PolicyCopies, Seat};
-use bailiwick_envelope::IdentityKey;
-use bailiwick_service::access::{
-    ACCESS_LOG, AccessLog, AccessRole, Post, Table, TrustedPeople, forbidden, table,
-};
-use bailiwick_service::http::local::{LocalCaller, serve_local};
-use bailiwick_service::http::{self, Problem, Service, Switch};
-use bailiwick_types::{CertificateId, Identity, Jurisdiction, Name, PeerRole};
-use tokio_util::sync::CancellationToken;
+use bailiwick_client::Cluster;
+use bailiwick_disclosure::Seat;
+use bailiwick_keyholder::reviewers::OWN_ACTIONS;
+use bailiwick_keyholder::reviewers::protocol::{Json, Place, Question, SeatFacts};
+use bailiwick_service::access::{Access, AccessRole, Table, forbidden, table};
+use bailiwick_service::http::local::person_from_headers;
+use bailiwick_service::http::{self, Problem, Service};
+use bailiwick_types::{Identity, Jurisdiction, Name, PeerRole};
+use futures::future::BoxFuture;
+use serde::de::DeserializeOwned;
+use tower::ServiceExt;
 
-use super::orders::own_copy::DEADLINE;
-use super::{Approver, policy_copies};
+pub use key_holder::KeyHolder;
 
-/// The state shared by the handlers of the console's calls.
-struct Console {
-    approver: Arc<Approver>,
-    cluster: Cluster,
-    custodies: BTreeMap<Jurisdiction, CustodyData>,
-    people: TrustedPeople,
-    access_log: AccessLog,
-    /// A cache of the reviewer keys that each key certificate lists for this approver's slot.
-    certified: Mutex<BTreeMap<CertificateId, Vec<IdentityKey>>>,
+/// Builds the routes. Each call names its person in the header `bailiwick-person`.
+pub fn router(key_holder: KeyHolder) -> Router {
+    Router::new().fallback_service(tower::service_fn(move |call: Request| {
+        let answer: BoxFuture<'static, Response> = Box::pin(dispatch(key_holder.clone(), call));
+        async move { Ok::<Response, Infallible>(answer.await) }
+    }))
 }
 
-/// The data against which the orders of one custody jurisdiction are checked.
-struct CustodyData {
-    policies: PolicyCopies,
-    /// A cache of the earlier requests that were read to build previous pages.
-    earlier: Mutex<EarlierRequests>,
-}
-
-/// Starts serving the console, if the configuration names a socket. If that fails, the error is
-/// reported and the rest of the approver keeps running. Returns the switch for later routes.
-pub(super) fn start(approver: &Arc<Approver>, stop: CancellationToken) -> Option<Switch> {
-    let section = approver.config.console.as_ref()?;
-    let caller = LocalCaller {
-        role: PeerRole::Reviewer,
-        trust_domain: approver.config.trust_domain.clone(),
+/// Asks the key holder about the caller before each call, so that nothing here outlives a change of
+/// the trust file.
+async fn dispatch(key_holder: KeyHolder, mut call: Request) -> Response {
+    let person = person_from_headers(call.headers());
+    let console = match Console::open(key_holder, person).await {
+        Ok(console) => console,
+        Err(problem) => {
+            // A caller that is still sending would not see the refusal.
+            let _ = axum::body::to_bytes(call.into_body(), DESK_BODY_BYTES).await;
+            return problem.into_response();
+        }
     };
-    let served = router(approver.clone())
-        .map(Switch::new)
-        .and_then(|switch| {
-            serve_local(section, caller, switch.router(), stop)
-                .with_context(|| format!("cannot listen on {}", section.socket.display()))?;
-            Ok(switch)
-        });
-    if let Err(error) = &served {
-        let fault = format!("cannot answer its reviewers' console: {error:#}");
-        tracing::error!("{fault}");
-        // This is the only place that sets the fault, so `set` cannot fail.
-        let _ = approver.console_fault.set(fault);
-    }
-    served.ok()
+    call.extensions_mut().insert(Arc::new(Identity {
+        trust_domain: console.facts.trust_domain.clone(),
+        role: PeerRole::Reviewer,
+        region: None,
+        id: console.person.clone(),
+    }));
+    let router = http::router(routes::routes(), DESK_BODY_BYTES, Arc::new(console));
+    router.oneshot(call).await.into_response()
 }
 
-/// Builds the console's routes for one version of the trust file.
-pub(super) fn router(approver: Arc<Approver>) -> anyhow::Result<Router> {
-    let console = Arc::new(Console::open(approver)?);
-    Ok(http::router(routes::routes(), DESK_BODY_BYTES, console))
+/// The state of one call.
+struct Console {
+    key_holder: KeyHolder,
+    person: Name,
+    facts: SeatFacts,
+    cluster: Cluster,
 }
 
 impl Service for Console {
     const ACCESS: &'static Table = &table::APPROVER;
 
-    fn roles(
-        &self,
-        caller: &Identity,
-        place: Option<Jurisdiction>,
-    ) -> Result<Vec<AccessRole>, Problem> {
-        let places = self.reviewer_jurisdictions(&caller.id)?;
-        if places.is_empty() && self.approver.source.is_signed() {
-            return Err(forbidden("the trust file does not list this reviewer"));
-        }
+    fn roles(&self, _: &Identity, place: Option<Jurisdiction>) -> Result<Vec<AccessRole>, Problem> {
         let mut roles = vec![AccessRole::SignedIn];
-        if place.map_or(!places.is_empty(), |jurisdiction| {
-            places.contains(&jurisdiction)
-        }) {
+        let mut places = self.facts.places.iter();
+        if places.any(|own| place.is_none_or(|place| place == own.jurisdiction)) {
             roles.push(AccessRole::Reviewer);
         }
         Ok(roles)
     }
 
-    fn access_log(&self) -> Option<&AccessLog> {
-        Some(&self.access_log)
+    fn record_access(&self, access: Access) -> BoxFuture<'_, Result<(), Problem>> {
+        Box::pin(async move {
+            if OWN_ACTIONS.contains(&access.action.as_str()) {
+                return Ok(());
+            }
+            self.ask::<()>(Question::Record(access.action, access.object))
+                .await
+        })
     }
 }
 
 impl Console {
-    /// Returns the served jurisdictions in which the trust file on disk lists a person as one of
-    /// this approver's reviewers.
-    fn reviewer_jurisdictions(&self, person: &Name) -> Result<Vec<Jurisdiction>, Problem> {
-        let Seat { role, slot } = self.seat();
-        Ok(self
-            .people
-            .now()?
-            .places(person, Post::Reviewer(role, slot))
-            .into_iter()
-            .filter(|jurisdiction| self.custodies.contains_key(jurisdiction))
-            .collect())
-    }
-
-    fn open(approver: Arc<Approver>) -> anyhow::Result<Self> {
-        let config = &approver.config;
-        let cluster = Cluster::new(ClusterOptions {
-            seeds: config.seeds.clone(),
-            tls: approver.tls.clone(),
-            deadline: DEADLINE,
-        });
-        let mut custodies = BTreeMap::new();
-        for jurisdiction in &config.jurisdictions {
-            let custody = CustodyData {
-                policies: policy_copies(config, approver.jurisdiction_trust(*jurisdiction)?)?,
-                earlier: Mutex::default(),
-            };
-            custodies.insert(*jurisdiction, custody);
-        }
+    async fn open(key_holder: KeyHolder, person: Option<Name>) -> Result<Self, Problem> {
+        let person = person.ok_or_else(|| forbidden("the call names no person"))?;
+        let Json(facts): Json<SeatFacts> = key_holder.ask(&person, Question::Seat).await?;
         Ok(Self {
-            cluster,
-            custodies,
-            people: TrustedPeople::from_source(approver.source.clone()),
-            access_log: AccessLog::new(config.data.join(ACCESS_LOG)),
-            certified: Mutex::default(),
-            approver,
+            cluster: key_holder.cluster_for(person.clone()),
+            key_holder,
+            person,
+            facts,
         })
     }
 
-    /// Returns a jurisdiction's section of the trust file, and the data against which its orders
-    /// are checked.
-    fn trust_and_custody(
-        &self,
-        jurisdiction: Jurisdiction,
-    ) -> Result<(&JurisdictionTrust, &CustodyData), Problem> {
-        self.approver
-            .jurisdiction_trust(jurisdiction)
-            .ok()
-            .zip(self.custodies.get(&jurisdiction))
-            .ok_or_else(|| {
-                let status = StatusCode::NOT_FOUND;
-                let reason = "this member does not serve it";
-                Problem::new(status, "jurisdiction", "not_served", reason)
-            })
+    async fn ask<Answer: DeserializeOwned>(&self, question: Question) -> Result<Answer, Problem> {
+        self.key_holder.ask(&self.person, question).await
+    }
+
+    /// Returns the jurisdictions in which the caller is one of this approver's reviewers.
+    fn jurisdictions(&self) -> Vec<Jurisdiction> {
+        self.facts
+            .places
+            .iter()
+            .map(|place| place.jurisdiction)
+            .collect()
+    }
+
+    /// Returns what the trust file says about one of the caller's jurisdictions.
+    fn place(&self, jurisdiction: Jurisdiction) -> Result<&Place, Problem> {
+        if !self.facts.detail.jurisdictions.contains(&jurisdiction) {
+            let reason = "this member does not serve it";
+            return Err(Problem::new(
+                StatusCode::NOT_FOUND,
+                "jurisdiction",
+                "not_served",
+                reason,
+            ));
+        }
+        self.facts
+            .places
+            .iter()
+            .find(|place| place.jurisdiction == jurisdiction)
+            .ok_or_else(|| forbidden("the trust file does not list this reviewer there"))
     }
 
     /// Returns this approver's committee and slot.
     fn seat(&self) -> Seat {
         Seat {
-            role: self.approver.config.role,
-            slot: self.approver.config.slot,
+            role: self.facts.detail.role,
+            slot: self.facts.detail.slot,
         }
-    }
-
-    /// Returns the latest state of a jurisdiction's audit log that this approver has folded.
-    fn followed_log(&self, jurisdiction: Jurisdiction) -> Option<Arc<LogFollower>> {
-        self.approver.followed.get(&jurisdiction)?.load_full()
     }
 }

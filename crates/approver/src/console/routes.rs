@@ -1,18 +1,16 @@
 //! The table of the HTTP calls that an approver serves to its console. The router is built from it.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use bailiwick_api::console::{AuthorityTitles, SeatDetail, SeatReviewer};
-use bailiwick_api::desk::{Nothing, QueuePart, QueueReply};
-use bailiwick_casework::review::queue::{categorise, queue_page};
-use bailiwick_casework::review::views;
-use bailiwick_service::access::forbidden;
+use bailiwick_api::console::{AuthorityTitles, SeatDetail};
+use bailiwick_api::desk::{AuthorityTitle, Nothing, QueuePart, QueueReply};
+use bailiwick_api::queue::LegalCategory;
+use bailiwick_casework::review::queue::queue_page;
+use bailiwick_keyholder::reviewers::protocol::Question;
 use bailiwick_service::http::{Call, Problem, Route, get, post};
-use bailiwick_types::Digest;
+use bailiwick_types::Name;
 
-use super::{Console, case, decisions, finding, holds, objection, original, second_look};
-use crate::read_register;
+use super::{Console, case, decisions, finding, holds, second_look};
 
 /// Returns all routes.
 pub(super) fn routes() -> Vec<Route<Arc<Console>>> {
@@ -81,7 +79,7 @@ pub(super) fn routes() -> Vec<Route<Arc<Console>>> {
             "/v1/cases/{jurisdiction}/{request}/files/{file}",
             "readOrderFile",
             "Read a file that came with the order, as this member opened it.",
-            original::read,
+            case::read_file,
         ),
         post(
             "/v1/cases/{jurisdiction}/{request}/prepared",
@@ -99,7 +97,7 @@ pub(super) fn routes() -> Vec<Route<Arc<Console>>> {
             "/v1/cases/{jurisdiction}/{request}/objection",
             "handInObjection",
             "Seal the written reason for a logged objection to the rights panel.",
-            objection::submit_objection,
+            decisions::submit_objection,
         ),
         get(
             "/v1/cases/{jurisdiction}/{request}/second-look",
@@ -117,73 +115,34 @@ pub(super) fn routes() -> Vec<Route<Arc<Console>>> {
 }
 
 async fn seat_detail(console: Call<Console>, _asked: Nothing) -> Result<SeatDetail, Problem> {
-    let config = &console.approver.config;
-    let seat = console.seat();
-    let mut reviewers = Vec::new();
-    for jurisdiction in &config.jurisdictions {
-        let (trust, _) = console.trust_and_custody(*jurisdiction)?;
-        let own_member = trust.roster().committee(seat.role).member(seat.slot);
-        for reviewer in own_member
-            .into_iter()
-            .flat_map(|own_member| &own_member.reviewers)
-        {
-            reviewers.push(SeatReviewer {
-                jurisdiction: *jurisdiction,
-                person: reviewer.person.clone(),
-                key: Digest(reviewer.key.0),
-            });
-        }
-    }
-    Ok(SeatDetail {
-        name: config.name.clone(),
-        organisation: config.organisation.clone(),
-        role: seat.role,
-        slot: seat.slot,
-        jurisdictions: config.jurisdictions.clone(),
-        reviewers,
-    })
+    Ok(console.facts.detail.clone())
 }
 
 pub(super) async fn authority_titles(
     console: Call<Console>,
     _asked: Nothing,
 ) -> Result<AuthorityTitles, Problem> {
-    let config = &console.approver.config;
-    let mut authorities = Vec::new();
-    let mut files = BTreeSet::new();
-    for jurisdiction in &config.jurisdictions {
-        let (trust, _) = console.trust_and_custody(*jurisdiction)?;
-        if !files.insert(trust.register()) {
-            continue;
-        }
-        // If the register cannot be read, the pages show authorities by their ids.
-        let register = read_register(config, trust).unwrap_or_default();
-        authorities.extend(views::titles(&register));
-    }
+    let titles: Vec<(Name, String)> = console.ask(Question::Authorities).await?;
+    let authorities = titles
+        .into_iter()
+        .map(|(authority, title)| AuthorityTitle { authority, title })
+        .collect();
     Ok(AuthorityTitles { authorities })
 }
 
 async fn review_queue(console: Call<Console>, part: QueuePart) -> Result<QueueReply, Problem> {
     if let Some(jurisdiction) = part.jurisdiction {
-        console.trust_and_custody(jurisdiction)?;
+        console.place(jurisdiction)?;
     }
-    let own_jurisdictions = console.reviewer_jurisdictions(&console.caller.id)?;
-    if own_jurisdictions.is_empty()
-        || part
-            .jurisdiction
-            .is_some_and(|jurisdiction| !own_jurisdictions.contains(&jurisdiction))
-    {
-        return Err(forbidden(
-            "the trust file does not list this reviewer there",
-        ));
-    }
+    let own_jurisdictions = console.jurisdictions();
     let mut queue = queue_page(&console.cluster, part, &own_jurisdictions).await?;
     for entry in &mut queue.requests {
-        let forum = console
-            .custodies
-            .get(&entry.jurisdiction)
-            .and_then(|custody| custody.policies.get(entry.forum));
-        categorise(entry, forum);
+        let longest = console
+            .place(entry.jurisdiction)
+            .ok()
+            .and_then(|place| place.identify_minutes.get(&entry.forum).copied())
+            .unwrap_or(u32::MAX);
+        entry.category = LegalCategory::of(entry.purpose, entry.ip_minutes, longest);
     }
     Ok(queue)
 }

@@ -1,20 +1,17 @@
-//! Tests which actions the console offers to reviewers, and which decisions it forwards.
-
-use std::time::Duration;
+//! Tests the table of the routes, and which decisions they forward.
 
 use bailiwick_api::order::Awaited;
-use bailiwick_api::request::{RequestState, RequestView};
-use bailiwick_disclosure::{JurisdictionTrust, Seat, SecondLookEffect, TrustFile};
+use bailiwick_api::request::RequestView;
+use bailiwick_disclosure::{Seat, TrustFile};
 use bailiwick_envelope::approval::{Approval, ApprovalStatement, Decision, RefusalCode};
-use bailiwick_envelope::passkey::{Assertion, Credential, PasskeyKey};
-use bailiwick_envelope::{IdentityKey, Signature, SigningKey};
-use bailiwick_service::clock;
+use bailiwick_envelope::{IdentityKey, SigningKey};
+use bailiwick_keyholder::reviewers::protocol::Place;
+use bailiwick_keyholder::reviewers::{OWN_ACTIONS, REPORTED_ACTIONS};
+use bailiwick_service::access::table::APPROVER;
 use bailiwick_testkit::requests::{in_review, request};
 use bailiwick_types::{Digest, Name, Role, Slot, Timestamp};
 
 use super::decisions::check;
-use super::possible::{PasskeyStatus, possible_decisions};
-use super::second_look::own_decision;
 
 /// The key of `anna`, the reviewer for workflow slot 1 in `config/trust.toml`.
 const ANNA: &str = "c76a5db075d32f1306622ff93d5e2377e14d1e83801af79a396c75e3ae17fd6c";
@@ -23,30 +20,20 @@ fn key() -> SigningKey {
     SigningKey::from_bytes(&[1; 32])
 }
 
-/// Returns the passkey of the reviewer `anna`.
-fn passkey() -> Credential {
-    let key = IdentityKey::of(&SigningKey::from_bytes(&[2; 32]));
-    let origin = "https://decide.example.org";
-    Credential::new("decide.example.org", origin, PasskeyKey::EdDsa(key.0)).expect("a passkey")
-}
-
-/// Returns the sample trust file, changed so that `anna` has [`key`] and [`passkey`].
-fn trust() -> JurisdictionTrust {
-    let text = include_str!("../../../../config/trust.toml");
-    let passkey = toml::to_string(&passkey()).expect("a table");
-    let entries = format!(
-        "{}\" }}, {{ person = \"anna\", passkey = {{ {} }}",
-        IdentityKey::of(&key()),
-        passkey.trim().replace('\n', ", ")
-    );
-    let text = text
-        .replacen(&format!("{ANNA}\""), &entries, 1)
+/// Returns France in the sample trust file, changed so that `anna` has [`key`].
+fn place() -> Place {
+    let text = include_str!("../../../../config/trust.toml")
         .replace(ANNA, &IdentityKey::of(&key()).to_string());
-    let trust = TrustFile::parse(&text).expect("a trust file");
-    trust
-        .jurisdiction("FR".parse().expect("a state"))
-        .expect("it has France")
-        .clone()
+    let file = TrustFile::parse(&text).expect("a trust file");
+    let jurisdiction = "FR".parse().expect("a state");
+    let trust = file.jurisdiction(jurisdiction).expect("it has France");
+    Place {
+        jurisdiction,
+        origin: trust.origin().to_owned(),
+        roster: trust.roster().clone(),
+        panel: Vec::new(),
+        identify_minutes: Default::default(),
+    }
 }
 
 fn seat(slot: u8) -> Seat {
@@ -89,17 +76,21 @@ fn every_route_of_the_approver_has_a_rule() {
     let routed = super::routes::routes()
         .into_iter()
         .map(|route| route.action());
-    let differences = bailiwick_service::access::table::APPROVER.differences(routed);
+    let differences = APPROVER.differences(routed);
     assert!(differences.is_empty(), "{differences:#?}");
+    for action in APPROVER.rules.iter().filter_map(|rule| rule.logged) {
+        let is_known = OWN_ACTIONS.contains(&action) || REPORTED_ACTIONS.contains(&action);
+        assert!(is_known, "the key holder would not log {action}");
+    }
 }
 
 #[test]
 fn only_decisions_of_own_reviewers_are_forwarded() {
-    let trust = trust();
+    let place = place();
     let request_view = view(Vec::new());
     let anna = name("anna");
     let passes = |approval: &Approval, view: &RequestView, person: &Name| {
-        check(approval, view, &trust, seat(1), person)
+        check(approval, view, &place, seat(1), person)
     };
     let own_approval = signed_decision(1, Decision::Approve, &key());
     assert!(passes(&own_approval, &request_view, &anna).is_ok());
@@ -125,76 +116,4 @@ fn only_decisions_of_own_reviewers_are_forwarded() {
     let mut changed = own_approval;
     changed.statement.decision = Decision::Refuse(RefusalCode::Overbroad);
     refused(&changed, &request_view, &anna, "authenticity");
-}
-
-#[test]
-fn page_offers_only_possible_decisions() {
-    let trust = trust();
-    let anna = name("anna");
-    let looks = SecondLookEffect::default();
-    let now = |view: &RequestView, passkey| {
-        possible_decisions(view, &trust, seat(1), &anna, passkey, &looks)
-    };
-    let mut view = view(Vec::new());
-    let open = now(&view, PasskeyStatus::Enrolled);
-    assert!(open.approve && open.refuse && !open.panel);
-    assert_eq!((open.needed, open.left, open.obstacle), (2, 2, None));
-
-    let obstacle = |view: &RequestView, passkey, expected: &str| {
-        let possible = now(view, passkey);
-        assert!(!possible.approve && !possible.refuse, "{expected}");
-        assert_eq!(possible.obstacle.as_deref(), Some(expected));
-    };
-    obstacle(&view, PasskeyStatus::Missing, "no-key");
-    obstacle(&view, PasskeyStatus::TooNew, "key-too-new");
-    view.request.entered_by = anna.clone();
-    obstacle(&view, PasskeyStatus::Enrolled, "own-request");
-    view.request.entered_by = name("clerk-1");
-    view.state = RequestState::Refused;
-    obstacle(&view, PasskeyStatus::Enrolled, "not-in-review");
-
-    // A quorum has approved, but this approver releases only once its own reviewer has approved
-    // too.
-    view.state = RequestState::Approved;
-    let late = now(&view, PasskeyStatus::Enrolled);
-    assert!(late.approve && !late.refuse);
-
-    let ben = signed_decision(2, Decision::Refuse(RefusalCode::Overbroad), &key());
-    view.state = RequestState::InReview;
-    view.decisions = vec![ben];
-    assert_eq!(now(&view, PasskeyStatus::Enrolled).left, 1);
-    view.decisions
-        .push(signed_decision(1, Decision::Approve, &key()));
-    obstacle(&view, PasskeyStatus::Enrolled, "decided");
-}
-
-/// The case page shows when an approval starts to count, and offers to take it back while the
-/// request is open.
-#[test]
-fn passkey_decision_can_be_taken_back() {
-    let trust = trust();
-    let now = clock::now();
-    let read = signed_decision(1, Decision::Approve, &key());
-    let mut statement = read.statement.clone();
-    statement.decided_at = now;
-    let assertion =
-        Assertion::new(passkey(), vec![0; 37], Vec::new(), Signature([0; 64])).expect("its parts");
-    let approval = Approval::by_passkey(statement, assertion);
-    let mut view = view(vec![approval]);
-    let own_decision_of =
-        |view: &RequestView, person: &str| own_decision(view, &trust, seat(1), &name(person), None);
-    let decision = own_decision_of(&view, "anna").expect("it is hers");
-    let until = now.plus(Duration::from_secs(600));
-    assert_eq!(decision.decision, "approve");
-    assert_eq!(decision.counts_from, Some(until.into()));
-    assert_eq!(own_decision_of(&view, "ben"), None);
-    view.state = RequestState::Disclosed;
-    assert_eq!(own_decision_of(&view, "anna"), None);
-    view.state = RequestState::InReview;
-    view.decisions = vec![read];
-    assert_eq!(
-        own_decision_of(&view, "anna"),
-        None,
-        "a key file's is final"
-    );
 }

@@ -32,6 +32,13 @@ impl Signers {
         Self(reviewers.chain(panel).collect())
     }
 
+    /// Adds further people with their keys.
+    #[must_use]
+    pub fn with(mut self, people: &[(IdentityKey, Name)]) -> Self {
+        self.0.extend_from_slice(people);
+        self
+    }
+
     fn name(&self, key: &IdentityKey) -> Option<Name> {
         let (_, name) = self.0.iter().find(|(known, _)| known == key)?;
         Some(name.clone())

@@ -4,7 +4,7 @@ pub mod cases;
 pub mod doubts;
 pub mod findings;
 pub mod history;
-pub mod links;
-pub mod objection;
 pub mod queue;
 pub mod views;
+
+pub use bailiwick_service::review::{links, objection};

@@ -3,6 +3,7 @@
 
 use std::path::PathBuf;
 
+use bailiwick_approver::console::{KeyHolder, router};
 use bailiwick_commands::data_folder::keeping_owner;
 use bailiwick_commands::options::GlobalOptions;
 use bailiwick_commands::output::Output;
@@ -79,7 +80,8 @@ pub(super) fn run(options: &ConsoleOptions, global: &GlobalOptions) -> Result<()
         Some(ConsoleVerb::Remove { person }) => remove(&config, person, global.output()),
         None => keeping_owner(&config.data.clone(), || {
             serving::run("console", &service, |stop| {
-                bailiwick_console::run(config, stop)
+                let routes = router(KeyHolder::Socket(config.socket.clone()));
+                bailiwick_console::run_with(config, Some(routes), stop)
             })
         }),
     }

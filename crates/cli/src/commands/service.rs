@@ -1,7 +1,5 @@
 //! `bailiwick vault|approver|edge|desk|witness`: runs a service until it is told to stop.
 
-use bailiwick_approver::ApproverOptions;
-use bailiwick_approver::config::ApproverConfig;
 use bailiwick_commands::data_folder::keeping_owner;
 use bailiwick_commands::serving::{load, run};
 use bailiwick_desk::DeskConfig;
@@ -40,23 +38,8 @@ pub fn vault_with(options: &ServiceOptions, build: VaultOptions) -> Result<(), F
 /// # Errors
 /// [`Failure`] when its configuration or the approver itself fails, or `--role` contradicts it.
 pub fn approver(options: &ServiceOptions, role: Option<Role>) -> Result<(), Failure> {
-    let config = load(options, ApproverConfig::load)?;
-    if let Some(role) = role.filter(|role| *role != config.role) {
-        return Err(Failure::usage(
-            format!("this is not a {role} approver"),
-            format!(
-                "{} is the configuration of a {} approver",
-                options.config.display(),
-                config.role
-            ),
-            "give the other file, or leave --role out",
-        ));
-    }
-    keeping_owner(&config.data.clone(), || {
-        run("approver", options, |stop| {
-            bailiwick_approver::run(config, ApproverOptions::default(), stop)
-        })
-    })
+    let stop = options.exit_with_parent;
+    bailiwick_approver::program::serve(&options.config, role, stop, bailiwick_approver::run)
 }
 
 /// Runs an edge.

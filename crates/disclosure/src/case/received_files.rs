@@ -6,8 +6,8 @@ use std::collections::BTreeSet;
 
 use bailiwick_envelope::order::{ATTACHMENTS, OrderDocument, SealedFile};
 use bailiwick_policy::AuthorityEntry;
-use bailiwick_signature::{SealFailure, VerifiedSignature};
 use bailiwick_threshold::open_file;
+use bailiwick_types::seal::{SealFailure, VerifiedSignature};
 use bailiwick_types::{Digest, Timestamp};
 
 /// Finds the first file that is signed with one of the certificates that have these hashes, and

@@ -10,9 +10,10 @@ use axum::response::Response;
 use axum::routing::get;
 use axum::{Json, Router};
 use bailiwick_types::{Identity, Jurisdiction};
+use futures::future::BoxFuture;
 
-use super::log::{Access, AccessLog};
 use super::rule::{AccessRole, Condition, Rule, Table};
+use super::{Access, AccessLog};
 use crate::http::Problem;
 
 /// The path at which a console asks for the roles of the person who has signed in.
@@ -36,6 +37,16 @@ pub trait Service: Send + Sync + 'static {
     /// Returns the access log. Without one, every action that must be recorded is refused.
     fn access_log(&self) -> Option<&AccessLog> {
         None
+    }
+
+    /// Writes an entry to the access log.
+    fn record_access(&self, access: Access) -> BoxFuture<'_, Result<(), Problem>> {
+        Box::pin(async move {
+            let log = self
+                .access_log()
+                .ok_or_else(|| forbidden("this service keeps no access log"))?;
+            Ok(log.record_call(access).await?)
+        })
     }
 }
 
@@ -77,9 +88,6 @@ async fn admit<S: Service>(
     let Some(action) = rule.logged else {
         return Ok(next.run(call).await);
     };
-    let log = service
-        .access_log()
-        .ok_or_else(|| forbidden("this service keeps no access log"))?;
     let access = Access::new(
         caller.id.as_str(),
         role.as_str(),
@@ -89,13 +97,13 @@ async fn admit<S: Service>(
     if call.method() == Method::POST {
         // Write the access log before a call that changes something, because the call takes effect
         // even if the caller hangs up.
-        log.record_call(access).await?;
+        service.record_access(access).await?;
         return Ok(next.run(call).await);
     }
     // Write a read to the access log only if it succeeded, but before the caller gets the data.
     let response = next.run(call).await;
     if response.status().is_success() {
-        log.record_call(access).await?;
+        service.record_access(access).await?;
     }
     Ok(response)
 }

@@ -4,21 +4,16 @@
 //! ```text
 //! table    one table for each service: the action, the roles that may take it, and the condition
 //! gate     checks every call against its service's table, and refuses an action that is not in it
-//! people   the people of a trust file, as the file is on disk at the time of the call
-//! log      the access log, in which each entry is chained to the one before it
 //! ```
 //!
 //! The operations that processes call on vaults have their table in `bailiwick_transport`.
 
 mod gate;
-mod log;
-mod people;
 mod rule;
 pub mod table;
 #[cfg(test)]
 mod tests;
 
+pub use bailiwick_daemon::access::*;
 pub use gate::{ROLES_PATH, Service, forbidden, guard};
-pub use log::{ACCESS_LOG, Access, AccessEntry, AccessLog, ChainReport};
-pub use people::{People, Post, TrustedPeople};
 pub use rule::{AccessRole, Condition, Rule, Table};

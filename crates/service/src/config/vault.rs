@@ -267,10 +267,7 @@ pub fn default_cache_mib() -> u16 {
     64
 }
 
-/// The name of the file in a vault's data folder that has the key with which it signs checkpoints.
-/// Approvers' trust files must list the public key before the vault can lead, so the key may be
-/// generated in advance.
-pub const NOTE_KEY: &str = "note.key";
+pub use crate::config::NOTE_KEY;
 
 #[cfg(test)]
 mod tests {

@@ -5,11 +5,11 @@
 use std::net::{SocketAddr, SocketAddrV4};
 
 use axum::Router;
+use bailiwick_daemon::http::{accept_connections, wait_for_max_age_or_stop};
 use tokio::net::{TcpListener, TcpStream};
 use tokio_util::sync::CancellationToken;
 
-use super::admission::accept_connections;
-use super::server::{serve_router, wait_for_max_age_or_stop};
+use super::server::serve_router;
 
 /// The maximum number of concurrent connections. A browser opens about six.
 const CONNECTIONS: usize = 32;

@@ -4,7 +4,6 @@
 //! A service answers its console from the same kind of table, on a Unix socket. Pages for the local
 //! user are served on a loopback port.
 
-mod admission;
 mod api_error;
 mod body;
 mod body_budget;
@@ -17,11 +16,10 @@ mod route;
 mod server;
 mod signed_objects;
 mod switch;
-mod woken;
 
 pub use crate::access::Service;
-pub use admission::{Listener, accept_connections};
 pub use api_error::{ApiError, ApiErrorBody};
+pub use bailiwick_daemon::http::{Denial, Listener, accept_connections};
 pub use loopback::serve_own_user;
 pub use problem::{Problem, refuse};
 pub use route::{Call, Route, document, get, post, router};

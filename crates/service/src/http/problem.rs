@@ -8,6 +8,7 @@ use axum::response::{IntoResponse, Response};
 use bailiwick_api::Refusal;
 use bailiwick_api::edge::FieldError;
 use bailiwick_client::{CallFailure, SendError, VaultRefusal};
+use bailiwick_daemon::http::Denial;
 use bailiwick_policy::{ErrorCause, OrderRefusal};
 use bailiwick_types::RejectionCode;
 
@@ -82,6 +83,12 @@ impl IntoResponse for Problem {
 /// Builds an error response directly.
 pub fn refuse(status: StatusCode, field: &str, code: &str, reason: &str) -> Response {
     Problem::new(status, field, code, reason).into_response()
+}
+
+impl From<Denial> for Problem {
+    fn from(denial: Denial) -> Self {
+        Self::new(denial.status(), &denial.field, &denial.code, &denial.reason)
+    }
 }
 
 impl From<SendError> for Problem {

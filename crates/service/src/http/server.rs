@@ -2,39 +2,32 @@
 //! that are authorised for the service's operation are admitted. Other roles get status 403. Public
 //! data can also be served over plain HTTP.
 
-use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Router;
+use bailiwick_daemon::http::{
+    CONNECTIONS, CloseMode, LAST_ANSWERS, MAX_CONNECTION_AGE, accept_connections, protocol,
+    serve_http, wait_for_max_age_or_stop,
+};
 use bailiwick_transport::{
     Operation, PendingHandshake, TlsIdentity, Validity, allowed, list_exchange, peer_identity,
 };
 use bailiwick_types::Identity;
 use hyper::body::Incoming;
-use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
+use hyper_util::rt::{TokioExecutor, TokioTimer};
 use hyper_util::server::conn::auto;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::{TcpListener, TcpStream};
 use tokio_util::sync::CancellationToken;
 use tower::ServiceExt;
 
-use super::admission::{ConnectionSlot, accept_connections};
 use super::route::forbidding_router;
-use super::woken::poll_only_when_woken;
 
-/// The maximum number of concurrent connections. `admission` describes what happens beyond it.
-const CONNECTIONS: usize = 512;
 /// The timeout for the TLS handshake.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
-/// The timeout for receiving a request's headers.
-const HEADER_TIMEOUT: Duration = Duration::from_secs(10);
 /// An HTTP/2 peer that has been silent for this long is pinged, and has as long again to answer.
 const PING: Duration = Duration::from_secs(20);
-/// How long responses in progress may take when a connection is closed gracefully.
-const LAST_ANSWERS: Duration = Duration::from_secs(10);
-/// The age at which a connection is closed, so that every peer must authenticate again.
-const MAX_CONNECTION_AGE: Duration = Duration::from_secs(60 * 60);
 
 /// Serves HTTPS until `stop`, for peers whose role may call the operation `gate`.
 pub async fn serve(
@@ -67,11 +60,6 @@ pub async fn serve_plain(listener: TcpListener, router: Router, stop: Cancellati
     accept_connections(listener, CONNECTIONS, &stop, accept).await;
 }
 
-/// Resolves when a connection reaches its maximum age, or when `stop` is cancelled.
-pub(super) async fn wait_for_max_age_or_stop(stop: CancellationToken) {
-    let _ = tokio::time::timeout(MAX_CONNECTION_AGE, stop.cancelled()).await;
-}
-
 /// Serves a connection until the peer closes it or `ends` resolves.
 pub async fn serve_router<Stream>(stream: Stream, router: Router, ends: impl Future<Output = ()>)
 where
@@ -84,15 +72,7 @@ where
         ends.await;
         CloseMode::Graceful
     };
-    serve_http(stream, service, ends).await;
-}
-
-/// The way in which the server closes a connection.
-enum CloseMode {
-    /// Finish the responses in progress first.
-    Graceful,
-    /// Close at once, because the peer is no longer accepted.
-    Immediate,
+    serve_http(both_protocols(), stream, service, ends).await;
 }
 
 async fn serve_connection(
@@ -140,53 +120,19 @@ async fn serve_connection(
             () = stop.cancelled() => CloseMode::Graceful,
         }
     };
-    serve_http(stream, service, ends).await;
+    serve_http(both_protocols(), stream, service, ends).await;
 }
 
-/// Runs the HTTP protocol on a connection until the peer closes it or `ends` resolves.
-async fn serve_http<Stream, Service>(
-    stream: Stream,
-    service: Service,
-    ends: impl Future<Output = CloseMode>,
-) where
-    Stream: AsyncRead + AsyncWrite + Unpin + 'static,
-    Service: hyper::service::Service<
-            hyper::Request<Incoming>,
-            Response = axum::response::Response,
-            Error = Infallible,
-        >,
-    Service::Future: Send + 'static,
-{
-    let mut builder = auto::Builder::new(TokioExecutor::new());
-    builder
-        .http1()
-        .timer(TokioTimer::new())
-        .header_read_timeout(HEADER_TIMEOUT);
+/// Returns the settings of HTTP/1.1 and HTTP/2.
+fn both_protocols() -> auto::Builder<TokioExecutor> {
+    let mut builder = protocol();
     builder
         .http2()
         .timer(TokioTimer::new())
         .keep_alive_interval(PING)
         .keep_alive_timeout(PING)
         .max_concurrent_streams(64);
-    let place = ConnectionSlot::current();
-    let service = hyper::service::service_fn(move |request: hyper::Request<Incoming>| {
-        let under_way = place.as_ref().map(ConnectionSlot::begin_request);
-        let answer = service.call(request);
-        async move {
-            let _under_way = under_way;
-            answer.await
-        }
-    });
-    let served = builder.serve_connection(TokioIo::new(stream), service);
-    tokio::pin!(served);
-    let ending = tokio::select! {
-        _ = &mut served => return,
-        ending = poll_only_when_woken(ends) => ending,
-    };
-    if matches!(ending, CloseMode::Graceful) {
-        served.as_mut().graceful_shutdown();
-        let _ = tokio::time::timeout(LAST_ANSWERS, served).await;
-    }
+    builder
 }
 
 /// Resolves when a certificate of the connection has expired, or its peer is no longer accepted.

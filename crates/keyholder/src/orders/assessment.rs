@@ -1,0 +1,408 @@
+//! Assesses the order behind each request. The approver decrypts its own copy, reads the earlier
+//! requests, and logs its findings before any reviewer decides. It repeats the checks before a
+//! release. The checks themselves are in `bailiwick-disclosure`, and this module only fetches their
+//! inputs at the right time.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use bailiwick_api::Refusal;
+use bailiwick_api::order::{Assess, OrderForMember, ReadFiles, ReadOrder, SealedFile};
+use bailiwick_api::request::{ReadRequest, RequestView};
+use bailiwick_client::calls;
+use bailiwick_disclosure::case::SealFinder;
+use bailiwick_disclosure::checks::PolicyRefusal;
+use bailiwick_disclosure::{
+    CaseRefusal, CaseSources, Judgement, KnownCase, OpenedOrder, ReleaseRefusal, SubjectRefusal,
+    SubjectsConfirmed,
+};
+use bailiwick_envelope::approval::RefusalCode;
+use bailiwick_envelope::assessment::AssessedDisposition;
+use bailiwick_envelope::request::DisclosureRequest;
+use bailiwick_policy::Register;
+use bailiwick_sandbox_client::SealFailure;
+use bailiwick_service::clock;
+use bailiwick_types::{RejectionCode, RequestId, SelectionId, Timestamp};
+
+use crate::follow::connections::{Link, LinkError};
+use crate::follow::jurisdiction_follower::{
+    FollowerError, JurisdictionFollower, run_blocking_in_place, tolerate_refusal,
+};
+use crate::read_register;
+use crate::release::checks::{StepError, refusal_error};
+
+/// The maximum number of requests that can wait for this approver's assessment. The busiest day has
+/// a few hundred.
+const PENDING_ORDERS: usize = 16_384;
+
+impl JurisdictionFollower {
+    /// Queues requests whose orders, according to the leader, need this approver's assessment. The
+    /// queue is bounded, because the leader is not trusted.
+    pub(crate) fn note_orders(&mut self, requests: Vec<RequestId>) {
+        for request in requests {
+            if self.orders.len() < PENDING_ORDERS {
+                self.orders.insert(request);
+            }
+        }
+    }
+
+    /// Assesses every queued request whose leaves have been folded.
+    pub(crate) async fn assess_orders(&mut self, link: &Link) -> Result<(), FollowerError> {
+        if self.unverified_keys.is_some() {
+            return Ok(());
+        }
+        for request in self.orders.clone() {
+            match self.assess_order(link, request).await {
+                Ok(true) => {
+                    self.orders.remove(&request);
+                }
+                Ok(false) => {}
+                Err(FollowerError::Link(LinkError::Refused(refusal)))
+                    if !refusal.is_transient() =>
+                {
+                    tracing::warn!(shard = %self.shard, %request, %refusal, "cannot read or assess an order");
+                    self.orders.remove(&request);
+                }
+                Err(error) => return Err(error),
+            }
+        }
+        Ok(())
+    }
+
+    /// Assesses one order, and logs the result. Returns `false` if the leaves that it needs have
+    /// not been folded yet.
+    async fn assess_order(
+        &mut self,
+        link: &Link,
+        request: RequestId,
+    ) -> Result<bool, FollowerError> {
+        let read = ReadOrder {
+            shard: self.shard,
+            request,
+        };
+        let order_copy: OrderForMember = link.call(calls::READ_ORDER, &read).await?;
+        if order_copy.request.id() != request {
+            return Err(LinkError::Malformed.into());
+        }
+        if !self.has_folded_statements(link, request).await? {
+            return Ok(false);
+        }
+        let frozen = self
+            .log
+            .follower()
+            .facts()
+            .request(request)
+            .and_then(|history| history.selections().first());
+        let Some((selection, _)) = frozen else {
+            return Ok(false);
+        };
+        let selection = selection.id();
+        let judgement = match self.known_case(link, &order_copy, selection).await {
+            Ok((_, case)) => self.judge_case(&order_copy.request, &case),
+            Err(StepError::Refused(ReleaseRefusal::Case(CaseRefusal::NotLogged))) => None,
+            Err(StepError::Refused(ReleaseRefusal::Subjects(refusal))) => {
+                Some(Judgement::from_subject_refusal(request, &refusal))
+            }
+            Err(StepError::Refused(ReleaseRefusal::Case(refusal))) => {
+                Some(Judgement::from_case_refusal(request, &refusal))
+            }
+            Err(StepError::Follower(error)) => return Err(error),
+            Err(StepError::Refused(_) | StepError::Behind) => None,
+        };
+        let Some(judgement) = judgement else {
+            return Ok(false);
+        };
+        let disposition = judgement.disposition().as_str();
+        tracing::info!(shard = %self.shard, %request, disposition, "assessed an order");
+        self.approver.metrics.count_assessment(disposition);
+        self.post_assessment(link, judgement, &order_copy).await?;
+        Ok(true)
+    }
+
+    /// Signs and logs an assessment that says why this approver refuses a request, whether or not
+    /// the request came with an order.
+    pub(crate) async fn refuse_order(
+        &self,
+        link: &Link,
+        request: RequestId,
+        code: RefusalCode,
+    ) -> Result<(), FollowerError> {
+        let read = ReadOrder {
+            shard: self.shard,
+            request,
+        };
+        let order_copy: Result<OrderForMember, LinkError> =
+            link.call(calls::READ_ORDER, &read).await;
+        match order_copy {
+            Ok(order_copy) => {
+                let judgement = Judgement::refused(request, code);
+                self.post_assessment(link, judgement, &order_copy).await
+            }
+            Err(failure) => tolerate_refusal(self.shard, "a refused order", Err(failure)),
+        }
+    }
+
+    /// Signs and logs an assessment. While some vaults run an earlier build, the notice details
+    /// that they cannot read are left out, so that the request need not wait for the upgrade.
+    async fn post_assessment(
+        &self,
+        link: &Link,
+        judgement: Judgement,
+        order_copy: &OrderForMember,
+    ) -> Result<(), FollowerError> {
+        let judgement = match judgement.disposition() {
+            // The order was refused before any rule was evaluated. The assessment must still say
+            // how long the order has to be kept secret from its subject.
+            AssessedDisposition::Refuse { rule: 0, .. } => {
+                judgement.with_secrecy(self.secret_until(order_copy).await)
+            }
+            _ => judgement,
+        };
+        let mut posted = self.sign_and_post(link, &judgement, order_copy.turn).await;
+        if let Err(LinkError::Refused(Refusal::Rejected { code, .. })) = &posted
+            && *code == RejectionCode::UpgradeFirst
+        {
+            let readable = judgement.without_notice();
+            posted = self.sign_and_post(link, &readable, order_copy.turn).await;
+        }
+        tolerate_refusal(self.shard, "an assessment", posted)
+    }
+
+    /// Returns the time until which an order is secret, if this approver can decrypt it.
+    async fn secret_until(&self, order_copy: &OrderForMember) -> Option<Timestamp> {
+        let pseudonyms = self.approver.pseudonyms.get(&self.shard.jurisdiction)?;
+        let keys = self.approver.keys.lock().await;
+        let request = &order_copy.request;
+        let sealed = &order_copy.sealed;
+        let opened = OpenedOrder::open(&keys, &self.trust, pseudonyms, request, sealed);
+        opened.ok()?.secret_until()
+    }
+
+    async fn sign_and_post(
+        &self,
+        link: &Link,
+        judgement: &Judgement,
+        turn: u32,
+    ) -> Result<(), LinkError> {
+        let keys = self.approver.keys.lock().await;
+        let assessment = keys.assess(judgement, self.seat, clock::now());
+        drop(keys);
+        let message = Assess {
+            shard: self.shard,
+            assessment,
+            turn,
+        };
+        let _: RequestView = link.call(calls::ASSESS, &message).await?;
+        Ok(())
+    }
+
+    /// Returns whether all of the leader's statements and panel decisions on a request have been
+    /// folded. The latest of them is what triggered this assessment. If the approver answered
+    /// without it, the leader would not ask again.
+    async fn has_folded_statements(
+        &self,
+        link: &Link,
+        request: RequestId,
+    ) -> Result<bool, FollowerError> {
+        let view = self.read_request(link, request).await?;
+        let order_history = self.log.follower().order_history();
+        let Some((case_view, folded)) = view.case.zip(order_history.case(request)) else {
+            return Ok(false);
+        };
+        Ok(case_view.statements.len() <= folded.statements().len()
+            && case_view.panel.len() <= folded.panel().len())
+    }
+
+    async fn read_request(
+        &self,
+        link: &Link,
+        request: RequestId,
+    ) -> Result<RequestView, LinkError> {
+        let read = ReadRequest {
+            shard: self.shard,
+            request,
+            unless: None,
+            wait_ms: 0,
+        };
+        link.call(calls::READ_REQUEST, &read).await
+    }
+
+    fn judge_case(&self, request: &DisclosureRequest, case: &KnownCase) -> Option<Judgement> {
+        let register = self.register();
+        match Judgement::evaluate(case, request, &self.case_sources(&register), clock::now()) {
+            Ok(judgement) => Some(judgement),
+            Err(PolicyRefusal::NoCopy(jurisdiction)) => {
+                tracing::warn!(shard = %self.shard, of = %jurisdiction, "this member has no copy of the policy");
+                Some(Judgement::without_policy(request.id()))
+            }
+            Err(_) => None,
+        }
+    }
+
+    /// Decrypts this approver's copy of the order, checks that it names the request's subjects, and
+    /// assembles the case for the rules.
+    pub(crate) async fn known_case(
+        &mut self,
+        link: &Link,
+        order_copy: &OrderForMember,
+        selection: SelectionId,
+    ) -> Result<(SubjectsConfirmed, KnownCase), StepError> {
+        let request = &order_copy.request;
+        let jurisdiction = self.shard.jurisdiction;
+        let approver = self.approver.clone();
+        let Some(pseudonyms) = approver.pseudonyms.get(&jurisdiction) else {
+            // A missing pseudonym key is already refused at startup. No subject can be confirmed
+            // without it.
+            return Err(StepError::Behind);
+        };
+        // The order is sealed under the newest certificate, which may not have been fetched if all
+        // the records are under older ones.
+        if !self
+            .certificates
+            .contains_key(&order_copy.sealed.certificate)
+        {
+            self.fetch_certificates(link).await?;
+        }
+        let keys = approver.keys.lock().await;
+        let opened =
+            SubjectsConfirmed::verify(&keys, &self.trust, pseudonyms, request, &order_copy.sealed);
+        drop(keys);
+        let opened = match opened {
+            Err(SubjectRefusal::NotFound) => {
+                let files = self.read_files(link, request.id()).await?;
+                let follower = self.log.follower();
+                let own_sources = (&self.trust, pseudonyms, &self.policies, follower);
+                run_blocking_in_place(|| {
+                    approver.confirm_search_results(order_copy, &files, own_sources)
+                })?
+                .map_err(FollowerError::from)?
+            }
+            opened => opened,
+        };
+        let subjects = opened.map_err(refusal_error)?;
+        let unread = if subjects.has_order() {
+            self.unread_earlier_requests(request.id())
+        } else {
+            let follower = self.log.follower();
+            let earlier = &self.earlier;
+            let seat = self.seat;
+            earlier.unread_releases(follower, seat, request.id())
+        };
+        self.read_earlier(link, unread).await?;
+        // Cache this request, so that it counts towards today's budget without being fetched again.
+        self.earlier.add(request);
+        // People edit the register while the approver runs, so it is read afresh for each order. A
+        // request without an order does not need it.
+        let register = if subjects.has_order() {
+            self.register()
+        } else {
+            Arc::default()
+        };
+        let files = self.fetch_attachments(link, &subjects).await?;
+        let sources = self.case_sources(&register);
+        // Do not wait for the verifier, because the log must be cosigned in the meantime.
+        let find_seal: SealFinder = |files, signers, at| {
+            bailiwick_sandbox_client::find_seal(files, signers, at, Duration::ZERO)
+        };
+        let assemble =
+            || KnownCase::assemble(&subjects, request, selection, &files, find_seal, &sources);
+        let case = match files.is_empty() {
+            true => assemble(),
+            // Decrypting large files is slow.
+            false => run_blocking_in_place(assemble)?,
+        };
+        if matches!(case, Err(CaseRefusal::Seal(SealFailure::Pending))) {
+            self.is_waiting_for_peers = true;
+            return Err(StepError::Behind);
+        }
+        Ok((subjects, case.map_err(refusal_error)?))
+    }
+
+    /// Fetches the attachments of an order that no officer signed, because one of them may carry
+    /// the authority's seal. If the vaults have no files, that proves nothing either way.
+    async fn fetch_attachments(
+        &self,
+        link: &Link,
+        subjects: &SubjectsConfirmed,
+    ) -> Result<Vec<SealedFile>, LinkError> {
+        if subjects.has_unsigned_order() {
+            self.read_files(link, subjects.request()).await
+        } else {
+            Ok(Vec::new())
+        }
+    }
+
+    /// Fetches an order's attachments from the vaults, together with the file that shows which
+    /// subjects a search found.
+    async fn read_files(
+        &self,
+        link: &Link,
+        request: RequestId,
+    ) -> Result<Vec<SealedFile>, LinkError> {
+        let shard = self.shard;
+        let read = ReadFiles { shard, request };
+        match link.call(calls::READ_FILES, &read).await {
+            // Vaults of earlier releases store no files.
+            Err(LinkError::NotServed) => Ok(Vec::new()),
+            files => files,
+        }
+    }
+
+    fn case_sources<'a>(&'a self, register: &'a Register) -> CaseSources<'a> {
+        CaseSources {
+            trust: &self.trust,
+            register,
+            policies: &self.policies,
+            follower: self.log.follower(),
+            earlier: &self.earlier,
+        }
+    }
+
+    /// Returns the requests that were logged before `request` and have not been fetched yet.
+    fn unread_earlier_requests(&self, request: RequestId) -> Vec<RequestId> {
+        let follower = self.log.follower();
+        follower
+            .facts()
+            .request(request)
+            .and_then(|history| history.logged())
+            .map_or_else(Vec::new, |place| self.earlier.unread(follower, place))
+    }
+
+    /// Fetches earlier requests. A request that the leader withholds or substitutes stays unread,
+    /// and no rule treats an unread request as a pass. A request that ended so long ago that the
+    /// vaults have forgotten it blocks nothing.
+    async fn read_earlier(
+        &mut self,
+        link: &Link,
+        unread: Vec<RequestId>,
+    ) -> Result<(), FollowerError> {
+        for earlier in unread {
+            match self.read_request(link, earlier).await {
+                Ok(view) => {
+                    if let Err(error) = self.earlier.add_fetched(earlier, &view.request) {
+                        tracing::error!(shard = %self.shard, %error, "alarm: the vaults withhold an earlier request");
+                    }
+                }
+                Err(LinkError::Refused(refusal)) if !refusal.is_transient() => {
+                    let follower = self.log.follower();
+                    let is_missing = calls::READ_REQUEST.is_missing_item(&refusal);
+                    if !is_missing || !self.earlier.note_missing(follower, earlier) {
+                        tracing::error!(shard = %self.shard, request = %earlier, %refusal, "cannot read an earlier request");
+                    }
+                }
+                Err(error) => return Err(error.into()),
+            }
+        }
+        Ok(())
+    }
+
+    /// Reads this approver's register of authorities. If the file cannot be read, returns an empty
+    /// register.
+    fn register(&self) -> Arc<Register> {
+        read_register(&self.approver.config, &self.trust).unwrap_or_else(|error| {
+            let error = format!("{error:#}");
+            tracing::error!(shard = %self.shard, error, "cannot use the register of authorities, so no authority is known");
+            Arc::default()
+        })
+    }
+}
