@@ -3,11 +3,13 @@
 
 A backend stores records all the while. The upgrade is undone halfway and then completed, and a request is answered in
 each mixed state. At the end, every acknowledged record must open with the content that was sent, open requests must go
-on, holds must stand, and erased accounts must be empty. A failure keeps the cluster's folder, with its logs.
+on, holds must stand, and erased accounts must be empty. A second, smaller cluster is then upgraded while both
+organisations publish their bundles. A failure keeps the cluster's folder, with its logs.
 """
 
 import argparse
 import concurrent.futures
+import contextlib
 import os
 import pathlib
 import shutil
@@ -20,6 +22,7 @@ import time
 
 sys.dont_write_bytecode = True
 
+import published
 from cluster import APPROVERS, SERVICES, VAULTS, Cluster, Failure, require
 from users import AUTHORITIES, HOUR, MAX_RECORDS_PER_REQUEST, REVIEWERS, Backend, Office, timestamp
 
@@ -194,6 +197,7 @@ def parse_arguments():
     parser.add_argument("--new", type=pathlib.Path, default=ROOT / "target/debug/bailiwick",
                         help="the new program (default: target/debug/bailiwick)")
     parser.add_argument("--records", type=int, default=30_000, help="how many records to store first (default: %(default)s)")
+    parser.add_argument("--only", choices=["records", "bundles"], help="upgrade only the filled cluster, or only the one that publishes")
     parser.add_argument("--port", type=int, default=12_000, help="the first of 60 ports on 127.0.0.1 (default: %(default)s)")
     parser.add_argument("--samples", type=pathlib.Path,
                         help="the previous release's folder `config` (default: that of the commit, or else of this tree)")
@@ -203,6 +207,19 @@ def parse_arguments():
     return arguments
 
 
+@contextlib.contextmanager
+def temporary(cluster_type, first_port):
+    """Provides a cluster in a new folder, and stops it afterwards. A failure keeps the folder."""
+    cluster = cluster_type(pathlib.Path(tempfile.mkdtemp(prefix="bailiwick-upgrade-")), first_port)
+    try:
+        yield cluster
+    except (Failure, subprocess.TimeoutExpired) as failure:
+        sys.exit(f"The upgrade failed: {failure}\nThe cluster and its logs are in {cluster.folder}.")
+    finally:
+        cluster.stop(*cluster.processes)
+    shutil.rmtree(cluster.folder)
+
+
 def main():
     arguments = parse_arguments()
     previous_program, source = pathlib.Path(arguments.previous), ROOT
@@ -210,15 +227,14 @@ def main():
         source = build_commit(arguments.previous)
         previous_program = source / "target/debug/bailiwick"
     samples = (arguments.samples or source / "config").resolve()
-    cluster = Cluster(pathlib.Path(tempfile.mkdtemp(prefix="bailiwick-upgrade-")), arguments.port)
+    programs = previous_program.resolve(), arguments.new.resolve()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("The upgrade was stopped."))
-    try:
-        Upgrade(cluster, previous_program.resolve(), arguments.new.resolve(), samples).run(arguments.records)
-    except (Failure, subprocess.TimeoutExpired) as failure:
-        sys.exit(f"The upgrade failed: {failure}\nThe cluster and its logs are in {cluster.folder}.")
-    finally:
-        cluster.stop(*cluster.processes)
-    shutil.rmtree(cluster.folder)
+    if arguments.only != "bundles":
+        with temporary(Cluster, arguments.port) as cluster:
+            Upgrade(cluster, *programs, samples).run(arguments.records)
+    if arguments.only != "records":
+        with temporary(published.PublishingCluster, arguments.port) as cluster:
+            published.upgrade(cluster, *programs, samples, report)
 
 
 if __name__ == "__main__":
