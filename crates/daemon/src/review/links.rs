@@ -21,6 +21,9 @@ pub struct LinkReport {
     pub is_suspect: bool,
     /// Whether one account's logins were all long after the order's time.
     pub is_other_time: bool,
+    /// Whether the request ignores an end of the number, because that was stored after the order.
+    #[serde(default)]
+    pub has_late_end: bool,
     /// How many accounts the clerk chose from, as intake states it. It is 0 without a choice.
     pub chosen_among: u32,
     /// How many accounts had the number one after another, as intake states it. It is 0 for one.
@@ -40,6 +43,8 @@ pub enum LinkFinding {
     Suspect,
     /// An account's logins were all long after the order's time.
     OtherTime,
+    /// An account is not ruled out only because the end of its number was stored after the order.
+    LateEnd,
     /// The order singles nobody out, and the clerk chose among this many fitting accounts.
     Chosen(u32),
     /// This many accounts had the number one after another.
@@ -58,6 +63,7 @@ impl LinkReport {
             (self.is_uncovered && late.is_none()).then_some(LinkFinding::Uncovered),
             self.is_suspect.then_some(LinkFinding::Suspect),
             self.is_other_time.then_some(LinkFinding::OtherTime),
+            self.has_late_end.then_some(LinkFinding::LateEnd),
             count(self.chosen_among).map(LinkFinding::Chosen),
             count(self.successive_holders).map(LinkFinding::Successive),
             count(self.rivals).map(LinkFinding::Rivals),
@@ -85,6 +91,10 @@ impl std::fmt::Display for LinkFinding {
             Self::OtherTime => {
                 formatter.write_str("an account logged in only long after the order's time")
             }
+            Self::LateEnd => formatter.write_str(
+                "an account is reported to have given it up before the period, but that was stored \
+                 after the order was issued",
+            ),
             Self::Chosen(count) => write!(
                 formatter,
                 "the order singles nobody out, and the clerk chose; accounts that fit: {count}"
@@ -120,6 +130,10 @@ impl Described for LinkReport {
             (
                 "is_other_time",
                 "Whether an account logged in only long after the order's time.",
+            ),
+            (
+                "has_late_end",
+                "Whether an end of the number is ignored because it was stored after the order.",
             ),
         ] {
             object = object.field::<bool>(schemas, name, description, false);

@@ -12,6 +12,7 @@ use bailiwick_api::order::SealedFile;
 use bailiwick_client::{SendError, calls};
 use bailiwick_disclosure::links::{EarlierBlocks, check_links};
 use bailiwick_envelope::Canonical;
+use bailiwick_envelope::extensions::{CarryRules, RequestProperties};
 use bailiwick_envelope::found::{FOUND_FILE, FoundAccounts};
 use bailiwick_envelope::order::OrderDocument;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
@@ -28,7 +29,7 @@ impl OrderEvaluator<'_> {
     /// Returns a report for each number and address of a request that follows a search.
     ///
     /// # Errors
-    /// Fails if the declared thefts cannot be read.
+    /// Fails if the declared thefts or the request's extensions cannot be read.
     pub(super) async fn link_reports(
         &self,
         document: &OrderDocument,
@@ -74,6 +75,7 @@ impl OrderEvaluator<'_> {
         let is_covered = |record: &FoundRecord| covered.contains(&record);
         let checks = check_links(&order, &found, self.trust, &declared, is_covered);
         let fits = IntakeFindings::from_bytes(&case.findings).map_or(Vec::new(), |all| all.fits);
+        let ended_late = self.carry_rules(request).await?.ended_late;
         let report = |target: &String| {
             let check = checks.get(target);
             let fit = fits.iter().find(|fit| fit.target == *target);
@@ -84,12 +86,29 @@ impl OrderEvaluator<'_> {
                 is_uncovered: check.is_none_or(|check| check.is_uncovered),
                 is_suspect: has_hidden_theft || check.is_some_and(|check| check.is_suspect),
                 is_other_time: check.is_some_and(|check| check.is_other_time),
+                has_late_end: found.records.iter().any(|(linked, record)| {
+                    linked == target && ended_late.contains(&record.label.subject)
+                }),
                 chosen_among: fit.map_or(0, |fit| fit.chosen_among),
                 successive_holders: fit.map_or(0, |fit| fit.successive_holders),
                 rivals: fit.map_or(0, |fit| fit.rivals),
             }
         };
         Ok(targets.into_iter().map(report).collect())
+    }
+
+    async fn carry_rules(&self, request: &DisclosureRequest) -> anyhow::Result<CarryRules> {
+        if !request.has_extensions() {
+            return Ok(CarryRules::default());
+        }
+        let home = ShardId::home(self.trust.jurisdiction());
+        let shown = self
+            .cluster
+            .send(home, calls::READ_EXTENSIONS, &(home, request.id()))
+            .await
+            .context("cannot read the request's extensions")?;
+        RequestProperties::verify(request, shown.as_ref())?;
+        Ok(shown.map(|list| list.carry_rules()).unwrap_or_default())
     }
 
     /// Returns the records whose blocks the audit log is proven to have covered by `until`.

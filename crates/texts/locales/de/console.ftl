@@ -282,6 +282,7 @@ case_links-suspect = Befund: Ein Datensatz, der { $target } einem Konto zuordnet
 case_links-other-time = Befund: Ein Konto hat { $target } erst lange nach der Zeit in der Anordnung benutzt.
 case_links-chosen = Befund: { $target } weist auf niemanden eindeutig, und die Sachbearbeitung hat ausgewählt. Passende Konten: { $count }.
 case_links-successive = Befund: { $count } Konten hatten { $target } im Zeitraum der Anordnung nacheinander.
+case_links-late-end = Befund: Ein Konto soll { $target } vor dem Zeitraum aufgegeben haben, doch diese Meldung wurde nach Erlass der Anordnung gespeichert. Das Ersuchen betrifft dieses Konto trotzdem.
 case_links-rivals = Befund: Weitere Konten passen zu { $target } nur durch Datensätze, die nach der Anordnung gespeichert wurden oder gefälscht sein können: { $count }.
 case_links-question-1 = Trägt das Original das Datum, das für die Anordnung eingetragen wurde?
 case_links-question-2 = Ist jeder Befund dazu, wie die Person gefunden wurde, erklärt?

@@ -370,6 +370,9 @@ case_links-chosen = Finding: { $target } singles nobody out, and the clerk chose
 # Values: $target, $count (number)
 case_links-successive = Finding: { $count } accounts had { $target } one after another in the order's period.
 
+# Values: $target
+case_links-late-end = Finding: an account is reported to have given up { $target } before the period, but that report was stored after the order was issued. The request is about that account all the same.
+
 # Values: $target, $count (number)
 case_links-rivals = Finding: further accounts fit { $target } only by records that were stored after the order or may be forged: { $count }.
 

@@ -278,6 +278,7 @@ case_links-suspect = Constat : une donnée qui rattache { $target } à un compt
 case_links-other-time = Constat : un compte n'a utilisé { $target } que longtemps après l'heure indiquée dans l'injonction.
 case_links-chosen = Constat : { $target } ne désigne personne avec certitude, et le greffe a choisi. Comptes correspondants : { $count }.
 case_links-successive = Constat : { $count } comptes ont eu { $target } l'un après l'autre pendant la période de l'injonction.
+case_links-late-end = Constat : un compte aurait abandonné le { $target } avant la période, mais ce signalement a été stocké après l'émission de l'injonction. La demande vise néanmoins ce compte.
 case_links-rivals = Constat : d'autres comptes ne correspondent à { $target } que par des données stockées après l'injonction ou peut-être falsifiées : { $count }.
 case_links-question-1 = L'original porte-t-il la date saisie pour l'injonction ?
 case_links-question-2 = Chaque constat sur la manière dont la personne a été trouvée est-il expliqué ?
