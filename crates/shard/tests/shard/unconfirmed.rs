@@ -304,3 +304,15 @@ fn a_number_under_another_pseudonym_ends_one_that_a_hold_keeps_after_an_erasure(
         assert_eq!(spans(&world, 290, 280), Vec::from_iter(expected));
     }
 }
+
+#[test]
+fn an_unconfirmed_ending_is_shown_although_a_lower_bound_has_its_minute() {
+    let mut world = ready();
+    store(&mut world, Some(1), time(30, 0));
+    end_over_budget(&mut world, 20);
+    store(&mut world, None, time(20, 5));
+    assert_eq!(
+        doubts(&world, 25, 24),
+        [(ago(20), Doubt::Unconfirmed, None)]
+    );
+}

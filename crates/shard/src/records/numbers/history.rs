@@ -84,9 +84,12 @@ impl Confirmation {
         is_better || is_earlier
     }
 
-    /// Notes a doubtful ending unless an earlier one is known. Returns whether it did.
+    /// Notes a doubtful ending unless an earlier one is known. Within a minute, one with a reason comes
+    /// first. Returns whether it did.
     fn note_doubt(&mut self, minute: Minute, doubt: Option<Doubt>) -> bool {
-        let is_new = self.doubted_at.is_none_or(|known| minute < known);
+        let is_new = self
+            .doubted_at
+            .is_none_or(|known| (minute, doubt.is_none()) < (known, self.doubt.is_none()));
         if is_new {
             (self.doubted_at, self.doubt) = (Some(minute), doubt);
         }
@@ -501,7 +504,11 @@ impl History {
                 let (end, doubt) = part
                     .last()
                     .and_then(|last| Some((last.doubted_at?, last.doubt)))
-                    .filter(|(minute, _)| span.end.minute().is_none_or(|end| *minute < end))
+                    .filter(|(minute, _)| {
+                        // A lower bound does not say that an end was reported for its minute.
+                        span.end == NumberEnd::NotBefore(*minute)
+                            || span.end.minute().is_none_or(|end| *minute < end)
+                    })
                     .map_or((span.end, None), |(minute, doubt)| {
                         (NumberEnd::NotBefore(minute), doubt)
                     });
