@@ -80,7 +80,11 @@ pub(crate) fn merge(records: Vec<AnswerRecord>) -> Vec<AnswerRecord> {
             [&record.account, &record.value].map(String::clone),
             [&record.from, &record.until, &record.at_least_until].map(Option::clone),
             (record.account_deleted_at.clone(), record.suspect),
-            record.elsewhere.confirmed_again.clone(),
+            [
+                &record.elsewhere.confirmed_again,
+                &record.elsewhere.unbroken_from,
+            ]
+            .map(Option::clone),
         );
         let position = *positions.entry(period).or_insert(merged.len());
         match merged.get_mut(position) {

@@ -28,6 +28,10 @@ pub struct Elsewhere {
     /// The end that the record's own jurisdiction knows, if it is later than that confirmation.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub at_most_until: Option<String>,
+    /// The minute from which the account is known to have had the number without a break, if a
+    /// confirmation elsewhere may or may not have interrupted it before.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unbroken_from: Option<String>,
     /// Whether some jurisdiction could not be asked.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub not_asked_elsewhere: bool,
@@ -103,8 +107,11 @@ pub fn reservations(record: &AnswerRecord, language: Language) -> Vec<String> {
     let late = elsewhere
         .confirmed_again_late
         .then(|| language.of(text::STORED_LATE).to_owned());
-    confirmation
+    let unbroken_from = elsewhere.unbroken_from.as_deref().map(format_minute);
+    unbroken_from
+        .map(|minute| text::may_be_interrupted(language, &minute))
         .into_iter()
+        .chain(confirmation)
         .chain(late)
         .chain(not_asked)
         .collect()
@@ -115,7 +122,7 @@ type Column = (&'static str, fn(&Elsewhere) -> String);
 
 /// Returns the columns that at least one of the records needs.
 pub(crate) fn columns(records: &[AnswerRecord]) -> Vec<Column> {
-    let all: [Column; 5] = [
+    let all: [Column; 6] = [
         ("confirmed_again", |facts| {
             facts.confirmed_again.clone().unwrap_or_default()
         }),
@@ -130,6 +137,9 @@ pub(crate) fn columns(records: &[AnswerRecord]) -> Vec<Column> {
         }),
         ("confirmed_again_late", |facts| {
             facts.confirmed_again_late.to_string()
+        }),
+        ("unbroken_from", |facts| {
+            facts.unbroken_from.clone().unwrap_or_default()
         }),
     ];
     let is_needed = |(_, cell): &Column| {

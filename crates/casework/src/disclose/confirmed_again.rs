@@ -103,7 +103,7 @@ impl CheckedAccount<'_> {
         elsewhere.find(|other| confirmed <= other.minute)
     }
 
-    /// Shortens a number's span so that it contains no confirmation elsewhere.
+    /// Shortens a number's span so that it contains no certain absence, and marks a possible one.
     fn limit_span(&self, record: &mut DisclosedRecord, confirmed: Minute) {
         let next = self.next_after(confirmed);
         let Some(span) = &mut record.in_force else {
@@ -112,16 +112,24 @@ impl CheckedAccount<'_> {
             }
             return;
         };
-        let mut elsewhere = self.confirmations.elsewhere.iter();
-        if let Some(away) = elsewhere.rfind(|other| other.minute < confirmed)
-            && minute(&span.from).is_some_and(|from| from <= away.minute)
-        {
-            let here = self.confirmations.here.iter().copied();
-            let back = here
-                .filter(|at| away.minute < *at)
-                .fold(confirmed, Minute::min);
-            span.from = back.to_string();
+        let Confirmations {
+            here, elsewhere, ..
+        } = self.confirmations;
+        let start = minute(&span.from).unwrap_or(confirmed);
+        let return_after = |away: &Confirmation| {
+            let later = here.iter().copied().filter(|at| away.minute < *at);
+            later.fold(confirmed, Minute::min).to_string()
+        };
+        let mut absences = elsewhere
+            .iter()
+            .filter(|other| (start..confirmed).contains(&other.minute));
+        // Events of the same minute have no known order, so the account may have been back at once.
+        let is_certain = |away: &&Confirmation| !away.is_suspect && !here.contains(&away.minute);
+        if let Some(away) = absences.clone().rfind(is_certain) {
+            span.from = return_after(away);
         }
+        let unbroken_from = absences.next_back().map(return_after);
+        record.elsewhere.unbroken_from = unbroken_from.filter(|back| *back != span.from);
         let end = span.until.as_deref().or(span.at_least_until.as_deref());
         let end = end.and_then(minute);
         if let Some(next) = next.filter(|next| end.is_none_or(|end| next.minute < end)) {
@@ -291,6 +299,20 @@ mod tests {
             spans(&confirmed(&[10, 40, 60], &[20]), records),
             [[40, 0, 0, 0]]
         );
+    }
+
+    #[test]
+    fn a_confirmation_that_may_not_have_interrupted_a_number_does_not_move_its_start() {
+        let mut forged = confirmed(&[10, 60], &[20]);
+        forged.elsewhere[0].is_suspect = true;
+        for account in [confirmed(&[10, 60], &[10]), forged] {
+            let record = apply(&[], &account, vec![number(OLD, 60, 10, None)]).remove(0);
+            assert_eq!(
+                record.in_force,
+                Some(InForce::new(Minute(10), NumberEnd::Open))
+            );
+            assert_eq!(record.elsewhere.unbroken_from, Some(Minute(60).to_string()));
+        }
     }
 
     #[test]

@@ -200,6 +200,7 @@ elsewhere-may-have-lost-number = Das Konto hat am { $minute } erneut eine Nummer
 elsewhere-stored-late = Die spätere Bestätigung ist auf einen Zeitpunkt vor dem Zeitraum datiert, wurde aber nach Erlass der Anordnung gespeichert. Wir haben das Konto deshalb nicht ausgeschlossen.
 elsewhere-not-asked = Wir konnten nicht in jedem anderen Rechtsraum nachfragen, ob das Konto erneut eine Nummer bestätigt hat.
 elsewhere-holder-not-checked = Dass unsere Suche zu einem Konto geführt hat, beweist nicht, dass es diese Nummer im Zeitraum hatte, denn wir konnten nicht prüfen, ob es in einem anderen Rechtsraum eine Nummer bestätigt hatte.
+elsewhere-may-be-interrupted = Vor dem { $minute } hatte das Konto diese Nummer möglicherweise nicht ohne Unterbrechung, denn unsere Daten zeigen dazwischen eine weitere Bestätigung.
 elsewhere-former-holder = Ein Konto hatte { $number } bestätigt, hat aber am { $minute }, vor dem Zeitraum Ihrer Anordnung, erneut eine Nummer bestätigt. Wir können deshalb nicht sagen, dass es diese Nummer in dem Zeitraum hatte, und nennen es nicht.
 
 ## failed_rule: Explanations and remedies that several rules share.

@@ -247,6 +247,9 @@ elsewhere-not-asked = We could not ask every other jurisdiction whether the acco
 # The reservation about an account that a number led to, and whose id no opened record shows.
 elsewhere-holder-not-checked = That our search led to an account does not prove that it had this number during the period, because we could not check whether it had confirmed a number in another jurisdiction.
 
+# Values: $minute
+elsewhere-may-be-interrupted = Before { $minute }, the account may not have had this number without a break, because our records show another confirmation in between.
+
 # Values: $number, $minute
 elsewhere-former-holder = An account had confirmed { $number }, but it confirmed a number again on { $minute }, before the period of your order. We therefore cannot say that it had this number during the period, and do not name it.
 

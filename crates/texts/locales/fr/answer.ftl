@@ -204,6 +204,7 @@ elsewhere-may-have-lost-number = Le compte a de nouveau confirmé un numéro le 
 elsewhere-stored-late = La confirmation ultérieure est datée d'avant la période, mais a été stockée après l'émission de l'injonction. Nous n'avons donc pas écarté ce compte.
 elsewhere-not-asked = Nous n'avons pas pu demander dans tous les autres ressorts si le compte a de nouveau confirmé un numéro.
 elsewhere-holder-not-checked = Que notre recherche ait mené à un compte ne prouve pas qu'il avait ce numéro pendant la période, car nous n'avons pas pu vérifier s'il avait confirmé un numéro dans une autre juridiction.
+elsewhere-may-be-interrupted = Avant le { $minute }, il se peut que le compte n'ait pas eu ce numéro sans interruption, car nos données font état d'une autre confirmation entre-temps.
 elsewhere-former-holder = Un compte avait confirmé le { $number }, mais il a de nouveau confirmé un numéro le { $minute }, avant la période visée par votre injonction. Nous ne pouvons donc pas affirmer qu'il avait ce numéro pendant cette période, et ne le désignons pas.
 
 ## failed_rule: Explanations and remedies that several rules share.
