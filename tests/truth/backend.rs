@@ -14,7 +14,7 @@ use crate::timeline::Stage;
 use crate::world::{Place, World};
 
 /// More endings than one group of vaults accepts in a day.
-const FLOOD: usize = 1_100;
+pub(crate) const FLOOD: usize = 1_100;
 
 /// An event that the edge refused, and the reason.
 pub(crate) type Refusal<'a> = (&'a Event, String);
@@ -24,14 +24,18 @@ pub(crate) struct Backend<'a> {
     pub(crate) story: &'a mut Story,
     pub(crate) random: &'a mut Random,
     pub(crate) tally: &'a mut Tally,
-    /// The jurisdiction whose budget for endings is used up today.
-    pub(crate) exhausted: Option<Place>,
+    /// The jurisdictions whose budgets for endings are used up today.
+    pub(crate) exhausted: Vec<Place>,
 }
 
 impl Backend<'_> {
-    /// Sends the events of a stage. Refusing a valid one is a fault. If a jurisdiction and the
-    /// number of its partitions are given, its budget for endings is used up on the way.
-    pub(crate) fn deliver(&mut self, stage: Stage, mut flood: Option<(Place, u16)>) -> Result<()> {
+    /// Sends the events of a stage. Refusing a valid one is a fault. If a jurisdiction and a
+    /// number are given, it gets so many further endings on the way.
+    pub(crate) fn deliver(
+        &mut self,
+        stage: Stage,
+        mut flood: Option<(Place, usize)>,
+    ) -> Result<()> {
         let mut queue = self.story.events.clone();
         queue.retain(|event| event.stage == stage);
         let earlier = self
@@ -43,8 +47,8 @@ impl Backend<'_> {
         self.random.shuffle(&mut queue);
         let after_flood = queue.len() * 2 / 3;
         while !queue.is_empty() {
-            if let Some((place, partitions)) = flood.take_if(|_| queue.len() <= after_flood) {
-                self.exhaust_budget(place, partitions)?;
+            if let Some((place, count)) = flood.take_if(|_| queue.len() <= after_flood) {
+                self.exhaust_budget(place, count)?;
             }
             let size = *self.random.pick(&[1, 10, 30, 40]);
             self.send(&queue.split_off(queue.len().saturating_sub(size)))?;
@@ -66,8 +70,11 @@ impl Backend<'_> {
             }
             _ => post(self.cluster, &batch)?,
         };
-        let is_over_budget =
-            |event: &Event| event.ends_in.is_some() && event.ends_in == self.exhausted;
+        let is_over_budget = |event: &Event| {
+            event
+                .ends_in
+                .is_some_and(|place| self.exhausted.contains(&place))
+        };
         let world = &mut self.story.world;
         for event in events.iter().filter(|event| is_over_budget(event)) {
             let account = &mut world.accounts[event.account];
@@ -93,9 +100,9 @@ impl Backend<'_> {
     }
 
     /// Ends the numbers of many accounts outside the world, as a migration does.
-    fn exhaust_budget(&mut self, place: Place, partitions: u16) -> Result<()> {
+    fn exhaust_budget(&mut self, place: Place, count: usize) -> Result<()> {
         let ended_at = iso(self.cluster.clock.now());
-        let lines: String = (0..FLOOD * usize::from(partitions))
+        let lines: String = (0..count)
             .map(|index| json!({"account": format!("migrated-{index}"), "residence": place, "ended_at": ended_at}))
             .map(|ending| format!("{ending}\n"))
             .collect();
@@ -104,7 +111,7 @@ impl Backend<'_> {
             status == 200 && reply["refused"] == 0,
             "the migration's endings were answered with {status}: {reply}"
         );
-        self.exhausted = Some(place);
+        self.exhausted.push(place);
         Ok(())
     }
 }

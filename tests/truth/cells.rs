@@ -46,12 +46,10 @@ pub(crate) fn parse_end(text: &str) -> Result<StatedEnd> {
         let bound = clause.trim_start_matches("ended by ");
         ended_by = Some(time::parse(bound.trim_end_matches(" at the latest"))?);
     }
+    let again = "the account confirmed a number again on ";
     for (before, after, cause) in [
-        (
-            "the account confirmed a number again on ",
-            "",
-            Doubt::ConfirmedAgain,
-        ),
+        (again, " (may be forged)", Doubt::MayHaveMoved),
+        (again, "", Doubt::ConfirmedAgain),
         ("end reported for ", " (unconfirmed)", Doubt::Unconfirmed),
         ("end reported for ", " (may be forged)", Doubt::MayBeForged),
     ] {

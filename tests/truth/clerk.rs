@@ -1,5 +1,6 @@
 //! Takes a signed order to its answer on the command line, and plays the reviewers for all orders.
 
+use std::collections::BTreeMap;
 use std::fs;
 
 use anyhow::{Context, Result, bail};
@@ -14,6 +15,9 @@ const CHECKLIST: &str = include_str!("../../config/checklist.txt");
 const FINDINGS: &str = include_str!("../../config/findings.json");
 const SAMPLE_ORDER: &str = include_str!("../../config/order.json");
 
+/// The targets for which the clerk was asked to choose a person, each with whether the clerk did.
+pub(crate) type Choices = BTreeMap<String, bool>;
+
 /// What the authority receives.
 pub(crate) struct Answer {
     /// The package, if any records were opened.
@@ -22,8 +26,7 @@ pub(crate) struct Answer {
     pub(crate) letter: Vec<u8>,
     /// The PDF of a letter that was written before the reviewers had decided.
     pub(crate) early_letter: Option<Vec<u8>>,
-    /// Whether the clerk was asked to choose among the people who fit a target.
-    pub(crate) was_asked: bool,
+    pub(crate) choices: Choices,
 }
 
 /// The files in which one request discloses its records.
@@ -217,8 +220,8 @@ impl Clerk<'_> {
                 command += &format!(" --subject {name}");
             }
         }
-        let (entered, was_asked) = if is_fruitless && !command.contains("--subject") {
-            (Vec::new(), false)
+        let (entered, choices) = if is_fruitless && !command.contains("--subject") {
+            (Vec::new(), Choices::new())
         } else {
             self.enter(&command)?
         };
@@ -244,7 +247,7 @@ impl Clerk<'_> {
             package: opened.map(|(_, package)| package),
             letter,
             early_letter: None,
-            was_asked,
+            choices,
         })
     }
 
@@ -273,14 +276,14 @@ impl Clerk<'_> {
             package: None,
             letter: self.letter(any, &whole, "pdf")?,
             early_letter,
-            was_asked: false,
+            choices: Choices::new(),
         })
     }
 
     /// Enters the order. If several people match a target, the clerk takes the first. Returns the
-    /// requests, and whether that happened.
-    fn enter(&self, command: &str) -> Result<(Vec<Request>, bool)> {
-        let mut command = command.to_owned();
+    /// requests, and those targets.
+    fn enter(&self, command: &str) -> Result<(Vec<Request>, Choices)> {
+        let (mut command, mut choices) = (command.to_owned(), Choices::new());
         for _ in 0..=self.order.targets.len() {
             let output = self.cluster.run("intake-1", &command)?;
             let entered = requests(&output.documents());
@@ -294,7 +297,12 @@ impl Clerk<'_> {
                 .and_then(|rest| rest.get(..16));
             match person {
                 Some(person) if entered.is_empty() && reason.contains("--person") => {
-                    command += &format!(" --person {person}")
+                    let mut subjects = self.order.targets.iter().map(Target::subject);
+                    let target = subjects
+                        .find(|subject| reason.contains(&format!("for {subject}, ")))
+                        .with_context(|| format!("no target is named in: {reason}"))?;
+                    command += &format!(" --person {person}@{target}");
+                    choices.insert(target, true);
                 }
                 // A search that leads to nobody leaves nothing to enter.
                 _ if entered.is_empty()
@@ -303,7 +311,7 @@ impl Clerk<'_> {
                 {
                     bail!("{}", output.stderr)
                 }
-                _ => return Ok((entered, command.contains("--person"))),
+                _ => return Ok((entered, choices)),
             }
         }
         bail!("`{command}` still asks for a person")

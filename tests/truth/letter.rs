@@ -266,8 +266,12 @@ impl<'b> Reader<'_, 'b> {
             }
         };
         self.marks.push(mark);
+        // The letter says this in a note on its first page.
+        let mut enclosed = self.enclosed.iter();
+        let filed = enclosed.find(|record| record.account == self.heading && record.fact == fact);
         self.records.push(Record {
             account: self.heading.clone(),
+            unbroken_from: filed.and_then(|record| record.unbroken_from),
             fact,
             may_be_forged: stored.contains("may be forged"),
             user: self.user,

@@ -14,6 +14,7 @@ mod cluster;
 mod damage;
 mod generator;
 mod import;
+mod late;
 mod letter;
 mod operator;
 mod orders;
@@ -40,7 +41,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use anyhow::{Context, Result, anyhow};
 use serde_json::Value;
 
-use crate::backend::Backend;
+use crate::backend::{Backend, FLOOD};
 use crate::clerk::{Answer, Clerk, Package};
 use crate::cluster::Cluster;
 use crate::damage::BadDisk;
@@ -134,14 +135,17 @@ impl Run {
         let start = story.world.during(Stage::History).from;
         let mut cluster = Cluster::start(program, setting("PORT")?, start)?;
         // One jurisdiction exceeds its budget for endings on the first day, and the other today.
-        let mut floods = [("FR", 1), ("DE", self.partitions)];
+        let mut floods = [("FR", FLOOD), ("DE", FLOOD)];
         floods.rotate_left(usize::from(self.seed.is_multiple_of(4)));
+        // Sometimes so many endings wait that they use up today's budget too.
+        let has_backlog = self.seed % 8 == 4;
+        floods[0].1 += usize::from(has_backlog) * FLOOD;
         let mut backend = Backend {
             cluster: &cluster,
             story: &mut story,
             random: &mut random,
             tally: &mut tally,
-            exhausted: None,
+            exhausted: Vec::new(),
         };
         std::thread::scope(|scope| {
             let growth = scope.spawn(|| operator::grow(&cluster, "DE", self.partitions));
@@ -157,13 +161,17 @@ impl Run {
         if self.partitions > 1 {
             cluster.restart()?;
         }
+        // Without a backlog, today's budget confirms all endings of the first day.
+        for account in &mut story.world.accounts {
+            account.endings_over_budget.retain(|_| has_backlog);
+        }
         let begin = |stage: Stage| cluster.clock.move_to(stage.window(now).from);
         let mut backend = Backend {
             cluster: &cluster,
             story: &mut story,
             random: &mut random,
             tally: &mut tally,
-            exhausted: None,
+            exhausted: Vec::from_iter(has_backlog.then_some(floods[0].0)),
         };
         backend.deliver(Stage::Present, Some(floods[1]))?;
         let bad_disk = self
@@ -173,6 +181,7 @@ impl Run {
         let changed_today = backend.act_today()?;
         begin(Stage::Late)?;
         backend.deliver(Stage::Late, None)?;
+        backend.report_late_ends()?;
         begin(Stage::Theft)?;
         backend.steal_and_declare()?;
         begin(Stage::Orders)?;
@@ -224,7 +233,10 @@ fn test_order(clerk: &Clerk<'_>) -> Tally {
     let mut judge = Judge {
         world,
         order,
-        was_asked: answer.as_ref().is_ok_and(|answer| answer.was_asked),
+        choices: answer
+            .as_ref()
+            .map(|answer| answer.choices.clone())
+            .unwrap_or_default(),
         tally: Tally::default(),
     };
     if let Err(error) = answer.and_then(|answer| check_answer(&mut judge, &answer)) {

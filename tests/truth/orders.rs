@@ -113,8 +113,8 @@ pub(crate) struct Order {
     pub(crate) is_typed: bool,
     /// The court gets a partial answer, and the reviewers then refuse the order.
     pub(crate) is_refused: bool,
-    /// If several people fit a target, the clerk of a typed order chooses nobody, and not the
-    /// first.
+    /// If several people fit a target, the clerk of a typed order chooses the first only for every
+    /// second such target, and otherwise nobody.
     pub(crate) is_cautious: bool,
 }
 
@@ -167,6 +167,24 @@ impl Order {
         stage == Stage::Theft || world.during(stage).from > self.issued_at
     }
 
+    /// Returns whether the order names a holding's number, and was issued while the provider knew of
+    /// the holding but not of its end. The end must then not rule the account out.
+    pub(crate) fn ignores_end(&self, world: &World, holding: &Holding) -> bool {
+        holding.has_late_end
+            && self.doubts(world, Stage::Late)
+            && self
+                .targets
+                .contains(&Target::Number(holding.number.clone()))
+    }
+
+    /// Returns whether a number of the account ended before the period, according to a report that was
+    /// stored after the order.
+    pub(crate) fn has_late_end(&self, world: &World, account: &Account) -> bool {
+        let mut holdings = account.holdings.iter();
+        self.doubts(world, Stage::Late)
+            && holdings.any(|holding| holding.has_late_end && holding.until() <= self.window.from)
+    }
+
     /// Returns the records that lead to an account from a number, or from one use of an address.
     pub(crate) fn links(
         &self,
@@ -176,6 +194,12 @@ impl Order {
         used: Use,
     ) -> Vec<Link> {
         let of_holding = |holding: &Holding| {
+            let is_kept = world.must_keep_holding(account, holding);
+            let mut holding = holding.clone();
+            if holding.has_late_end && self.doubts(world, Stage::Late) {
+                holding.end = End::Open;
+            }
+            let holding = &holding;
             let is_replaced = world.shows_takeover(holding, self.window.from, self.issued_at);
             // A record from after the order does not displace an earlier one.
             let is_lost = holding.lost_at() <= self.window.from
@@ -191,9 +215,7 @@ impl Order {
             (world.may_overlap(account, holding, self.window) && !is_replaced).then(|| Link {
                 fit: Fit::Exact,
                 stored: holding.stored,
-                is_certain: holding.overlaps(self.window)
-                    && !is_lost
-                    && world.must_keep_holding(account, holding),
+                is_certain: holding.overlaps(self.window) && !is_lost && is_kept,
             })
         };
         let of_login = |login: &Login| {
@@ -261,14 +283,15 @@ impl Order {
     }
 
     /// Returns which of the things that make an answer hard apply to a target.
-    fn difficulties(&self, world: &World, target: &Target) -> [bool; 7] {
+    fn difficulties(&self, world: &World, target: &Target) -> [bool; 8] {
         let possible = self.possible(world, target);
         let has_holding = |test: &dyn Fn(&Account, &Holding) -> bool| {
             possible.iter().any(|account| {
                 let mut holdings = account.holdings.iter();
                 holdings.any(|holding| {
                     (!target.needs_search() || holding.number == target.subject())
-                        && world.may_overlap(account, holding, self.window)
+                        && (world.may_overlap(account, holding, self.window)
+                            || holding.has_late_end)
                         && test(account, holding)
                 })
             })
@@ -282,7 +305,8 @@ impl Order {
             links.iter().any(|link| self.doubts(world, link.stored)),
             links.iter().all(|link| link.fit != Fit::Exact),
             target.uses()[0].at.is_some_and(Window::is_minute),
-            has_holding(&|_, holding| holding.forged_end.is_some()),
+            has_holding(&|_, holding| holding.forged_end.or(holding.forged_move).is_some()),
+            has_holding(&|_, holding| holding.has_late_end),
             has_holding(&|_, holding| matches!(holding.end, End::Moved(_))),
             has_holding(&|account, holding| account.may_be_unconfirmed(holding)),
         ]
@@ -462,7 +486,8 @@ impl Court<'_> {
         }
     }
 
-    /// Asks about numbers, or their accounts, whose end in DE is a move, over the budget or forged.
+    /// Asks about numbers, or their accounts, whose end in DE is a move, late, over the budget or
+    /// forged.
     fn about_doubtful_ends(&mut self, by_number: bool) -> Order {
         let to = self.story.world.now;
         let from = to - self.random.pick(&[DAY, 90 * DAY]);
@@ -476,7 +501,8 @@ impl Court<'_> {
                         .world
                         .is_past_retention("DE", holding.until(), Stage::Orders)
                     && (matches!(holding.end, End::Moved(_))
-                        || holding.forged_end.is_some()
+                        || holding.forged_end.or(holding.forged_move).is_some()
+                        || holding.has_late_end
                         || account.may_be_unconfirmed(holding))
             });
             candidates.extend(holdings.map(|holding| match by_number {
@@ -503,20 +529,12 @@ impl Court<'_> {
         let mut choices = 0;
         for target in candidates {
             let is_choice = order.may_need_choice(world, &target);
-            // The choice of a person counts for every target that leads to that person.
-            let is_entangled = order.targets.iter().any(|other| {
-                (is_choice || order.may_need_choice(world, other))
-                    && world.accounts.iter().any(|account| {
-                        let leads = |target| !order.all_links(world, account, target).is_empty();
-                        leads(&target) && leads(other)
-                    })
-            });
             let is_new = order
                 .targets
                 .iter()
                 .all(|other| !other.subject().eq_ignore_ascii_case(&target.subject()));
             // The policy lets an address stand for one person, whatever the number of its uses.
-            if is_entangled || is_choice && target.uses().len() > 1 {
+            if is_choice && target.uses().len() > 1 {
                 continue;
             }
             if order.targets.len() < count && is_new && !(is_choice && choices == 2) {

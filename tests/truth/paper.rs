@@ -6,7 +6,7 @@ use std::net::{IpAddr, SocketAddr};
 use anyhow::{Context, Result, ensure};
 
 use crate::browser::{Browser, attribute};
-use crate::clerk::{Answer, Clerk, Package, Request};
+use crate::clerk::{Answer, Choices, Clerk, Package, Request};
 use crate::cluster::{find, wait_for};
 use crate::orders::{Target, Use};
 use crate::time::{HOUR, MINUTE, Time, german, german_offset, iso};
@@ -15,8 +15,7 @@ struct Office<'a> {
     clerk: &'a Clerk<'a>,
     mila: Browser,
     noah: Browser,
-    /// Whether the console has asked the clerk to choose a person.
-    was_asked: bool,
+    choices: Choices,
 }
 
 pub(crate) fn answer_typed_order(clerk: &Clerk<'_>) -> Result<Answer> {
@@ -25,7 +24,7 @@ pub(crate) fn answer_typed_order(clerk: &Clerk<'_>) -> Result<Answer> {
         clerk,
         mila: Browser::sign_in(console, "mila")?,
         noah: Browser::sign_in(console, "noah")?,
-        was_asked: false,
+        choices: Choices::new(),
     };
     let case = office.type_order()?;
     let mut requests = office.enter()?;
@@ -58,7 +57,7 @@ pub(crate) fn answer_typed_order(clerk: &Clerk<'_>) -> Result<Answer> {
         package,
         letter: letter.body,
         early_letter: None,
-        was_asked: office.was_asked,
+        choices: office.choices,
     })
 }
 
@@ -179,19 +178,21 @@ impl Office<'_> {
     /// Enters the order on the current page. If several people match a target, the clerk takes the
     /// first, or nobody. The clerk never takes those whose records came after the order.
     fn enter(&mut self) -> Result<Vec<Request>> {
-        let mut choices: Vec<(String, String)> = self
-            .mila
-            .page
-            .split("<fieldset")
-            .filter(|group| !group.contains("They are left out unless you choose them"))
-            .filter_map(|group| {
-                let first = group.split("<input").nth(1)?;
-                let name = attribute(first, "name").filter(|name| name.starts_with("person-"))?;
-                Some((name, attribute(first, "value")?))
-            })
-            .collect();
-        self.was_asked |= !choices.is_empty();
-        choices.retain(|_| !self.clerk.order.is_cautious);
+        let order = self.clerk.order;
+        let offers = self.mila.page.split("<fieldset").filter_map(|group| {
+            let mut subjects = order.targets.iter().map(Target::subject);
+            let target =
+                subjects.find(|subject| group.contains(&format!("have used {subject}. ")))?;
+            let first = group.split("<input").nth(1)?;
+            let name = attribute(first, "name").filter(|name| name.starts_with("person-"))?;
+            Some((target, (name, attribute(first, "value")?)))
+        });
+        let mut choices = Vec::new();
+        for (position, (target, choice)) in offers.enumerate() {
+            let chooses = !order.is_cautious || position % 2 == 1;
+            self.choices.insert(target, chooses);
+            choices.extend(chooses.then_some(choice));
+        }
         let mut fields = vec![
             ("dual", "both"),
             ("conflict", "none"),
@@ -216,7 +217,8 @@ impl Office<'_> {
             .collect();
         requests.sort_by(|a, b| a.id.cmp(&b.id));
         requests.dedup_by(|a, b| a.id == b.id);
-        let has_nobody = self.was_asked && self.mila.page.contains("Nothing was entered.");
+        let has_nobody =
+            !self.choices.is_empty() && self.mila.page.contains("Nothing was entered.");
         ensure!(
             (has_nobody || !requests.is_empty())
                 && !self.mila.page.contains("It was not entered here"),

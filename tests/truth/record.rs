@@ -2,7 +2,7 @@
 
 use std::net::IpAddr;
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result, bail, ensure};
 use serde_json::Value;
 
 use crate::time::{self, Time};
@@ -29,6 +29,8 @@ pub(crate) enum Doubt {
     MayBeForged,
     /// The account confirmed a number in another jurisdiction.
     ConfirmedAgain,
+    /// A thief may have sent such a confirmation.
+    MayHaveMoved,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -85,6 +87,8 @@ pub(crate) struct Record {
     pub(crate) account: String,
     pub(crate) fact: Fact,
     pub(crate) may_be_forged: bool,
+    /// The minute before which the account may not have had the number without a break.
+    pub(crate) unbroken_from: Option<Time>,
     pub(crate) user: User,
     /// The answer's own words, for the report of a failure.
     pub(crate) text: String,
@@ -106,7 +110,18 @@ impl Record {
                 ended_by,
             };
             let end = match (time("confirmed_again"), record["doubtful_because"].as_str()) {
-                (Ok(at), _) => doubtful(Doubt::ConfirmedAgain, at),
+                (Ok(at), _) => {
+                    let last = time("last_confirmed_at").or_else(|_| time("at"))?;
+                    ensure!(
+                        time("at_least_until")? == time::minute(last) && record["until"].is_null(),
+                        "the number is not said to last until its last confirmation: {record}"
+                    );
+                    if record["confirmed_again_suspect"] == true {
+                        doubtful(Doubt::MayHaveMoved, at)
+                    } else {
+                        doubtful(Doubt::ConfirmedAgain, at)
+                    }
+                }
                 (_, Some("unconfirmed")) => doubtful(Doubt::Unconfirmed, time("doubtful_end")?),
                 (_, Some("theft")) => doubtful(Doubt::MayBeForged, time("doubtful_end")?),
                 (_, Some(other)) => bail!("the test does not know the doubt `{other}`"),
@@ -139,6 +154,7 @@ impl Record {
             account: text("account")?.to_owned(),
             fact,
             may_be_forged: record["suspect"] == true,
+            unbroken_from: time("unbroken_from").ok(),
             user,
             text: format!("records.json: {record}"),
         })

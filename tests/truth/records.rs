@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use crate::clerk::Choices;
 use crate::orders::{Order, Target};
 use crate::record::{Doubt, Fact, Record, StatedEnd};
 use crate::tally::{Class, Tally};
@@ -14,8 +15,7 @@ use crate::world::{Account, End, Holding, World};
 pub(crate) struct Judge<'a> {
     pub(crate) world: &'a World,
     pub(crate) order: &'a Order,
-    /// Whether the clerk was asked to choose among the people who fit a target.
-    pub(crate) was_asked: bool,
+    pub(crate) choices: Choices,
     pub(crate) tally: Tally,
 }
 
@@ -192,7 +192,7 @@ impl Judge<'_> {
                 .filter(|record| self.is_same(&record.account, account))
                 .map(|record| &record.fact)
                 .collect();
-            self.require_all(account, &facts, &false_numbers);
+            self.require_all(account, &facts, &false_numbers, links);
             self.require_two_users(account, records);
         }
     }
@@ -205,16 +205,17 @@ impl Judge<'_> {
             .iter()
             .map(|account| account.name.as_str())
             .collect();
+        let choice = self.choices.get(&target.subject()).copied();
         if is_named {
             let text = format!("somebody is named by default for {target:?}");
             self.require(
-                names.len() < 2 || self.was_asked,
+                choice.unwrap_or(names.len() < 2),
                 Class::Person,
                 &names,
                 &text,
             );
         } else {
-            let may_stay_open = self.was_asked && !order.is_clear(world, target);
+            let may_stay_open = choice.is_some() && !order.is_clear(world, target);
             let text = format!("nobody is named for {target:?}");
             self.require(
                 names.is_empty() || may_stay_open,
@@ -307,6 +308,20 @@ impl Judge<'_> {
         if fitting.is_empty() {
             fitting.clone_from(&own);
         }
+        if let Some(back) = record.unbroken_from {
+            let mut abroad = holdings.iter().filter(|other| other.place != order.forum);
+            let is_true = abroad.any(|other| {
+                let mut times = other.confirmations.iter();
+                times.any(|at| (*from..back).contains(at))
+            });
+            self.check(is_true, Class::Start, names, text);
+            // The stated end is then that of the holding with which the account came back.
+            fitting.clone_from(&own);
+            fitting.retain(|index| {
+                let holding = &holdings[*index];
+                minute(holding.start()) <= back && holding.confirmations.contains(last_confirmed)
+            });
+        }
         let class = match end {
             StatedEnd::NotReported => Class::NoEnd,
             _ => Class::End,
@@ -324,6 +339,7 @@ impl Judge<'_> {
                 minute(holding.last_confirmation()) < minute(at) && at < minute(order.window.from)
             });
             world.may_overlap(account, holding, order.window) && !(is_named && has_left)
+                || order.ignores_end(world, holding)
         });
         self.require(is_ordered, Class::Excess, names, text);
         Some(stored)
@@ -331,12 +347,24 @@ impl Judge<'_> {
 
     /// Requires every record of an account that the order covers and the provider must have. A
     /// number that was stated falsely does not count as missing too.
-    fn require_all(&mut self, account: &Account, facts: &[&Fact], false_numbers: &[&str]) {
+    fn require_all(
+        &mut self,
+        account: &Account,
+        facts: &[&Fact],
+        false_numbers: &[&str],
+        links: &BTreeSet<(String, String)>,
+    ) {
         let (world, order) = (self.world, self.order);
         let names = &[account.name.as_str()];
         for holding in &account.holdings {
+            let is_link = |(number, name): &(String, String)| {
+                *number == holding.number && self.is_same(name, account)
+            };
+            let is_ended_late = order.ignores_end(world, holding)
+                && holding.start() < order.window.to
+                && links.iter().any(is_link);
             let is_due = holding.place == order.forum
-                && holding.overlaps(order.window)
+                && (holding.overlaps(order.window) || is_ended_late)
                 && world.must_keep_holding(account, holding);
             if !is_due || false_numbers.contains(&holding.number.as_str()) {
                 continue;
@@ -417,13 +445,19 @@ fn reaches(stated: StatedEnd, holding: &Holding) -> bool {
 /// Returns whether the account's holding with this index ends as stated.
 fn ends_so(world: &World, account: &Account, index: usize, stated: StatedEnd) -> bool {
     let holding = &account.holdings[index];
-    if let Some(forged) = holding.forged_end {
-        return stated
-            == StatedEnd::Doubtful {
-                cause: Doubt::MayBeForged,
-                at: minute(forged),
-                ended_by: None,
-            };
+    for (forged, cause) in [
+        (holding.forged_end, Doubt::MayBeForged),
+        (holding.forged_move, Doubt::MayHaveMoved),
+    ] {
+        if let Some(at) = forged.map(minute) {
+            let ended_by = None;
+            return stated
+                == StatedEnd::Doubtful {
+                    cause,
+                    at,
+                    ended_by,
+                };
+        }
     }
     let next = account.holdings.get(index + 1);
     let has_same_number = next.is_some_and(|next| next.number == holding.number);
@@ -494,6 +528,7 @@ fn may_be_doubted(
         Doubt::MayBeForged => {
             is_after_move && holdings.any(|other| other.forged_end.map(minute) == Some(at))
         }
+        Doubt::MayHaveMoved => false,
         // Nobody can tell whether a confirmation abroad in the same minute came before or after.
         Doubt::ConfirmedAgain => {
             holdings.any(|other| other.place != holding.place && is_in(&other.confirmations))

@@ -136,17 +136,6 @@ impl Results {
                 is_at_home || !labels.is_empty() && !judge.has_data(target, order.forum);
             let text = format!("the letter has only {labels:?} for {target:?}");
             judge.require(is_answered, Class::Letters, &[], &text);
-            let mut holdings = judge
-                .world
-                .accounts
-                .iter()
-                .flat_map(|account| &account.holdings);
-            if holdings.any(|holding| holding.is_hidden && holding.number == target.subject()) {
-                let is_stated = self.says(target, None, Claim::MayBeHidden);
-                let text =
-                    format!("the letter does not say that a thief may have hidden {target:?}");
-                judge.require(is_stated, Class::Withheld, &[], &text);
-            }
             let kept_from = judge.world.during(Stage::Orders).from - KEPT_IN_DE;
             if is_at_home && order.forum == "DE" && order.window.from < kept_from {
                 let claims = [Claim::KeptAddresses, Claim::KeptNumbers];
@@ -175,7 +164,7 @@ impl Results {
                 StatedEnd::Doubtful { cause, .. } => match cause {
                     Doubt::Unconfirmed => Claim::Unconfirmed,
                     Doubt::MayBeForged => Claim::ForgedEnd,
-                    Doubt::ConfirmedAgain => Claim::LaterConfirmation,
+                    Doubt::ConfirmedAgain | Doubt::MayHaveMoved => Claim::LaterConfirmation,
                 },
             };
             let has = |claim| {
@@ -188,7 +177,8 @@ impl Results {
                 .numbers
                 .contains(&(record.account.clone(), record.fact.clone()))
                 && has(claim)
-                && (!record.may_be_forged || has(Claim::ForgedResult) && has(Claim::MayHideNumber));
+                && (record.unbroken_from.is_none() || has(Claim::Interrupted))
+                && (!record.may_be_forged || has(Claim::ForgedResult));
             let text = format!(
                 "the first page lacks the number or a reservation of {}",
                 record.text
@@ -206,6 +196,14 @@ impl Results {
             let is_late = all(&|link| world.during(link.stored).from > order.issued_at);
             let is_forged = all(&|link| link.stored == Stage::Theft);
             let is_shared = order.certain(world, target).len() > 1;
+            let mut own = account
+                .holdings
+                .iter()
+                .filter(|held| held.number == *subject);
+            let has_late_end = own.clone().any(|held| order.ignores_end(world, held))
+                && !own.any(|held| {
+                    minute(order.window.from) <= held.until() || account.may_be_unconfirmed(held)
+                });
             for (is_due, is_stated, subject) in [
                 (
                     is_late,
@@ -217,6 +215,11 @@ impl Results {
                     all(&|link| link.fit != Fit::Exact),
                     says(Claim::DoubtfulLink),
                     "the link is doubtful",
+                ),
+                (
+                    has_late_end,
+                    says(Claim::LateEnd),
+                    "an end was stored after the order",
                 ),
                 (is_shared, says(Claim::FitCount), "several accounts fit"),
             ] {
@@ -372,7 +375,7 @@ impl<'a, 'b> Row<'a, 'b> {
                     matches!(
                         end,
                         StatedEnd::Doubtful {
-                            cause: Doubt::ConfirmedAgain,
+                            cause: Doubt::ConfirmedAgain | Doubt::MayHaveMoved,
                             ..
                         }
                     )
@@ -394,11 +397,39 @@ impl<'a, 'b> Row<'a, 'b> {
                     Class::Forgery,
                 )
             }
-            (Claim::MayBeHidden, _) => {
-                let is_number = |named: &Target| matches!(named, Target::Number(_));
-                (order.targets.iter().any(is_number), Class::Forgery)
+            (Claim::LateEnd, values) => {
+                let mut is_true = order.has_late_end(world, self.truth()?);
+                if let [_, stored, issued] = values {
+                    is_true &= world.during(Stage::Late).contains(time::parse(stored)?)
+                        && time::parse(issued)? == order.issued_at;
+                }
+                (is_true, Class::Storage)
             }
-            (Claim::ForgedResult | Claim::MayHideNumber, _) => (
+            (Claim::UnnamedLateEnd, _) => {
+                let mut accounts = order.possible(world, target).into_iter();
+                (
+                    accounts.any(|account| order.has_late_end(world, account)),
+                    Class::Storage,
+                )
+            }
+            (Claim::Interrupted, [at, _]) => {
+                let at = Some(time::parse(at)?);
+                (
+                    self.records().any(|record| record.unbroken_from == at),
+                    Class::Start,
+                )
+            }
+            (claim @ (Claim::UnnamedLateLink | Claim::UnnamedForgedLink), _) => {
+                let accounts = order.possible(world, target).into_iter();
+                let mut links =
+                    accounts.flat_map(|account| order.all_links(world, account, target));
+                let is_true = links.any(|link| match claim {
+                    Claim::UnnamedLateLink => world.during(link.stored).from > order.issued_at,
+                    _ => link.stored == Stage::Theft,
+                });
+                (is_true, Class::Storage)
+            }
+            (Claim::ForgedResult, _) => (
                 self.records().any(|record| record.may_be_forged),
                 Class::Forgery,
             ),

@@ -8,10 +8,10 @@ use crate::backend::Backend;
 use crate::generator::{Event, Route};
 use crate::time::{MINUTE, Time, iso};
 use crate::timeline::Stage;
-use crate::world::{Holding, Login};
+use crate::world::{Holding, Login, Place};
 
-/// How many accounts get a false ending or a false number.
-const VICTIMS: usize = 4;
+/// How many accounts get a false ending, or a false number at home or abroad.
+const VICTIMS: usize = 5;
 /// How many logins of each rush are copied to another account.
 const COPIES: usize = 4;
 
@@ -39,6 +39,7 @@ impl Backend<'_> {
         for index in candidates {
             let moment = *self.random.pick(&self.story.moments);
             let account = &mut self.story.world.accounts[index];
+            let has_stayed = account.holdings.iter().all(|holding| holding.place == "DE");
             let Some(holding) = account
                 .current_mut()
                 .filter(|holding| holding.place == "DE")
@@ -46,16 +47,29 @@ impl Backend<'_> {
                 continue;
             };
             let at = moment.max(holding.last_confirmation() + 2 * MINUTE);
-            holding.forged_end = Some(at);
-            holding.is_hidden = events.len() % 3 == 1;
-            events.push(if holding.is_hidden {
+            let place = match events.len() % 3 {
+                0 => None,
+                2 if has_stayed => Some("FR"),
+                _ => Some("DE"),
+            };
+            if place == Some("FR") {
+                holding.forged_move = Some(at);
+            } else {
+                holding.forged_end = Some(at);
+            }
+            events.push(if let Some(place) = place {
                 let number = format!("+491715000{index:03}");
-                let holding = Holding::new(&number, "DE", at, Stage::Theft);
+                let holding = Holding::new(&number, place, at, Stage::Theft);
                 account.holdings.push(holding);
                 let body = json!({"phone": {"number": number, "confirmed_at": iso(at)}});
-                self.forge(index, at, Route::Records, body)
+                self.forge((index, place), at, Route::Records, body)
             } else {
-                self.forge(index, at, Route::Endings, json!({"ended_at": iso(at)}))
+                self.forge(
+                    (index, "DE"),
+                    at,
+                    Route::Endings,
+                    json!({"ended_at": iso(at)}),
+                )
             });
             if events.len() == VICTIMS {
                 break;
@@ -84,15 +98,21 @@ impl Backend<'_> {
                     stored: Stage::Theft,
                     ..login
                 });
-                events.push(self.forge(index, at, Route::Records, body));
+                events.push(self.forge((index, "DE"), at, Route::Records, body));
             }
         }
         events
     }
 
-    fn forge(&mut self, index: usize, at: Time, route: Route, mut body: Value) -> Event {
+    fn forge(
+        &mut self,
+        (index, place): (usize, Place),
+        at: Time,
+        route: Route,
+        mut body: Value,
+    ) -> Event {
         let account = &mut self.story.world.accounts[index];
-        body["residence"] = "DE".into();
+        body["residence"] = place.into();
         account
             .history
             .push((at, format!("the thief sends {body}")));
@@ -102,7 +122,7 @@ impl Backend<'_> {
             at,
             stage: Stage::Theft,
             route,
-            ends_in: (route == Route::Endings).then_some("DE"),
+            ends_in: (route == Route::Endings).then_some(place),
             body,
         }
     }

@@ -111,7 +111,7 @@ impl Backend<'_> {
         let at = self.story.world.now - 3 * MINUTE;
         let account = &self.story.world.accounts[index];
         if account.current().is_some() && account.history.iter().all(|(time, _)| *time < at) {
-            let event = self.change_number(index, place, at, true);
+            let event = self.change_number((index, Stage::Present), place, at, true);
             self.story.events.push(event);
         }
     }
@@ -119,16 +119,16 @@ impl Backend<'_> {
     fn confirm_in(&mut self, seconds: i64, index: usize, place: Place) -> Result<()> {
         let names_custody = self.random.percent(50);
         let at = self.cluster.clock.now() + seconds;
-        let event = self.change_number(index, place, at, names_custody);
+        let event = self.change_number((index, Stage::Present), place, at, names_custody);
         self.send(std::slice::from_ref(&event))?;
         self.story.events.push(event);
         Ok(())
     }
 
     /// Gives an account a new number, and returns the backend's report of it.
-    fn change_number(
+    pub(crate) fn change_number(
         &mut self,
-        index: usize,
+        (index, stage): (usize, Stage),
         place: Place,
         at: Time,
         names_custody: bool,
@@ -150,13 +150,15 @@ impl Backend<'_> {
         if let Some(former) = ends_in {
             body["former_custody"] = former.into();
         }
-        account.history.push((at, format!("confirms {body}")));
-        let holding = Holding::new(&number, place, at, Stage::Present);
+        account
+            .history
+            .push((at, format!("confirms {body} [{stage:?}]")));
+        let holding = Holding::new(&number, place, at, stage);
         account.holdings.push(holding);
         Event {
             account: index,
             at,
-            stage: Stage::Present,
+            stage,
             route: Route::Records,
             ends_in,
             body,

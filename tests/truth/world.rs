@@ -38,8 +38,10 @@ pub(crate) struct Holding {
     pub(crate) stored: Stage,
     /// The time at which the number ended or was replaced, according to the thief.
     pub(crate) forged_end: Option<Time>,
-    /// Whether that is a false number. It hides this one, and answers must say that it may.
-    pub(crate) is_hidden: bool,
+    /// The time at which the account confirmed a number abroad, according to the thief.
+    pub(crate) forged_move: Option<Time>,
+    /// Whether the provider was told of the end only in [`Stage::Late`].
+    pub(crate) has_late_end: bool,
 }
 
 impl Holding {
@@ -83,8 +85,7 @@ impl Holding {
 
     /// Returns whether an answer about the window must count the holding, if it is still stored.
     pub(crate) fn overlaps(&self, window: Window) -> bool {
-        let hidden_from = self.forged_end.filter(|_| self.is_hidden);
-        self.start() < window.to && window.from < hidden_from.unwrap_or(self.until())
+        self.start() < window.to && window.from < self.until()
     }
 }
 
