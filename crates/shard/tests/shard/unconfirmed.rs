@@ -310,7 +310,11 @@ fn an_unconfirmed_ending_is_shown_although_a_lower_bound_has_its_minute() {
     let mut world = ready();
     store(&mut world, Some(1), time(30, 0));
     end_over_budget(&mut world, 20);
-    store(&mut world, None, time(20, 5));
+    report(
+        &mut world,
+        EndingKind::ReplacedElsewhere(tag(2)),
+        time(20, 5),
+    );
     assert_eq!(
         doubts(&world, 25, 24),
         [(ago(20), Doubt::Unconfirmed, None)]
