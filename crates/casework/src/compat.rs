@@ -2,12 +2,14 @@
 //! that released programs pass.
 
 use bailiwick_api::cluster::VersionsInForce;
+use bailiwick_api::order::ReadOrder;
 use bailiwick_api::request::RequestView;
 use bailiwick_client::large_files::submit_large_file;
 use bailiwick_client::{CallFailure, Cluster, SendError, calls};
 use bailiwick_envelope::case::PendingStep;
+use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_policy::intake_note::IntakeNote;
-use bailiwick_types::{Jurisdiction, Name, ShardId};
+use bailiwick_types::{Category, Jurisdiction, Name, ShardId};
 
 /// The first command version in which approvers can assess a request that has ended.
 const READING_ENDED_ORDERS: u16 = 12;
@@ -58,6 +60,30 @@ pub(crate) async fn accepts_extensions(
         cluster.send(home, calls::READ_VERSIONS, &()).await,
         EXTENSIONS,
     )
+}
+
+/// Returns whether a request for phone numbers is on vaults in which a thief's number still hides the
+/// real one after the theft's declaration.
+pub(crate) async fn may_hide_numbers(
+    cluster: &Cluster,
+    view: &RequestView,
+    declared: &[DeclaredTheft],
+) -> bool {
+    let mut lines = view.request.scope.iter();
+    if !lines.any(|line| line.categories.contains(&Category::Phone))
+        || declared
+            .iter()
+            .all(|known| view.logged_at < known.theft.since)
+    {
+        return false;
+    }
+    // A recipient may not read the vaults' version, but they serve this call from the same one on.
+    let (shard, request) = (ShardId::home(view.request.jurisdiction), view.id);
+    let read = ReadOrder { shard, request };
+    let reply = cluster
+        .send(shard, calls::READ_DOUBTFUL_ENDINGS, &read)
+        .await;
+    matches!(reply, Err(SendError::TooOld(_)))
 }
 
 fn has_arrivals(reply: Result<VersionsInForce, SendError>) -> Result<bool, CallFailure> {

@@ -46,7 +46,7 @@ use crate::entry::Entered;
 use crate::link_notes::LinkNotes;
 
 /// A note is padded to a multiple of this length, which would otherwise show the vaults whether an
-/// account has numbers in another jurisdiction.
+/// account has numbers in another jurisdiction. They learn that only if it changes the selection.
 const PADDED_BYTES: usize = 4096;
 
 /// The details that intake passes to the recipient of a request. Fields that a later release adds

@@ -31,6 +31,7 @@ use bailiwick_types::{Category, Digest, RequestId, SubjectPseudonym, Timestamp};
 use super::encryption::AuthorityCertificate;
 use super::other_ports;
 use super::thefts::{Thefts, may_have_hidden, read_declared};
+use crate::compat::may_hide_numbers;
 use crate::confirmations::Confirmations;
 use crate::correspondence::OrderSaid;
 use crate::correspondence::accounts::{self, People, Person, subjects, unnamed};
@@ -121,7 +122,9 @@ impl Answer {
         };
         let declared = read_declared(cluster, view).await?;
         let mut answer = Self::with_note(profile, view, options, note.unwrap_or_default())?;
+        let hides_numbers = may_hide_numbers(cluster, view, &declared).await;
         answer.set_thefts(declared, view);
+        answer.cover.may_lack_records |= hides_numbers;
         let inquiry = answer.inquiry(view);
         answer.cover.losses = inquiry
             .losses(cluster, view.request.jurisdiction)
@@ -173,8 +176,9 @@ impl Answer {
     /// Returns a warning if a thief may have hidden records from the request.
     pub fn theft_warning(&self) -> Option<&'static str> {
         self.cover.may_lack_records.then_some(
-            "this request was entered between a theft and its declaration, so it may lack records. \
-             Its answer says so, and only a new request finds records that the thief had hidden",
+            "this request was entered between a theft and its declaration, or before the vaults' \
+             upgrade, so it may lack records. Its answer says so, and only a new request finds \
+             records that the thief had hidden",
         )
     }
 

@@ -13,6 +13,8 @@ use bailiwick_envelope::theft::{DeclaredTheft, Sender};
 use bailiwick_service::failure::{Failure, OrFail};
 use bailiwick_types::{ShardId, Timestamp};
 
+use crate::compat::may_hide_numbers;
+
 /// The declared thefts that concern some saved records.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Thefts {
@@ -102,7 +104,8 @@ pub async fn may_lack_records(cluster: &Cluster, view: &RequestView) -> Result<b
         return Ok(false);
     }
     let declared = ask_partitions(cluster, view).await?;
-    Ok(may_have_hidden(&declared, view.logged_at))
+    Ok(may_have_hidden(&declared, view.logged_at)
+        || may_hide_numbers(cluster, view, &declared).await)
 }
 
 /// Reads the thefts that are declared in the partitions of a request's subjects.

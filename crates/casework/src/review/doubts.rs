@@ -1,13 +1,15 @@
 //! Tells reviewers, before any record opens, that a phone number of a request's subjects has a
-//! reported end which the selection ignores.
+//! reported end which the selection ignores, or is left out on intake's word.
 
 use bailiwick_answer::Language;
 use bailiwick_answer::doubt::DoubtfulEnd;
 use bailiwick_api::request::RequestView;
 use bailiwick_api::schema::{Described, Object, Schemas};
 use bailiwick_client::Cluster;
+use bailiwick_client::extensions::read_extensions;
 use bailiwick_client::numbers::doubtful_endings;
 use bailiwick_envelope::request::Purpose;
+use futures::future::try_join;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -18,6 +20,10 @@ use crate::losses::READ_TIMEOUT;
 pub struct Doubts {
     /// The doubtful ends.
     pub ends: Vec<DoubtfulEnd>,
+    /// Whether the request leaves out a number, because intake has found that it was replaced in another
+    /// jurisdiction.
+    #[serde(default)]
+    pub has_replaced_number: bool,
     /// Whether the vaults did not answer in time.
     pub unknown: bool,
 }
@@ -28,22 +34,27 @@ impl Doubts {
         if !view.state.is_open() || view.request.purpose == Purpose::Search {
             return Self::default();
         }
-        let reading = doubtful_endings(cluster, view.request.jurisdiction, view.id);
-        match tokio::time::timeout(READ_TIMEOUT, reading).await {
-            Ok(Ok(endings)) => Self {
+        let reading = try_join(
+            doubtful_endings(cluster, view.request.jurisdiction, view.id),
+            read_extensions(cluster, &view.request),
+        );
+        match tokio::time::timeout(READ_TIMEOUT, Box::pin(reading)).await {
+            Ok(Ok((endings, extensions))) => Self {
                 ends: endings.iter().map(DoubtfulEnd::from).collect(),
+                has_replaced_number: extensions
+                    .is_some_and(|list| !list.carry_rules().replaced.is_empty()),
                 unknown: false,
             },
             _ => Self {
-                ends: Vec::new(),
                 unknown: true,
+                ..Self::default()
             },
         }
     }
 
     /// Returns whether there is nothing to tell.
     pub fn is_empty(&self) -> bool {
-        self.ends.is_empty() && !self.unknown
+        self.ends.is_empty() && !self.has_replaced_number && !self.unknown
     }
 
     /// Returns the fields for the command line.
@@ -53,7 +64,15 @@ impl Doubts {
             format!("an account may have given up its phone number: {mark}")
         };
         let unknown = self.unknown.then(|| "could not be checked".to_owned());
-        let texts = self.ends.iter().map(describe).chain(unknown);
+        let replaced = self.has_replaced_number.then(|| {
+            "a number is left out, because intake says that its account confirmed one in another jurisdiction before the period".to_owned()
+        });
+        let texts = self
+            .ends
+            .iter()
+            .map(describe)
+            .chain(replaced)
+            .chain(unknown);
         texts.map(|text| ("doubtful end", text)).collect()
     }
 }
@@ -71,6 +90,12 @@ impl Described for Doubts {
             .field::<String>(schemas, "ended_by", "A later end that is certain.", true)
             .finish(false);
         let mut schema = Object::new("The doubtful ends of the accounts' phone numbers.")
+            .field::<bool>(
+                schemas,
+                "has_replaced_number",
+                "True if a number is left out because it was replaced in another jurisdiction.",
+                false,
+            )
             .field::<bool>(
                 schemas,
                 "unknown",

@@ -10,11 +10,12 @@ use bailiwick_transport::Procedure;
 use bailiwick_types::{Jurisdiction, codec};
 
 /// The calls that a reviewer may make in their own jurisdictions. Each request begins with its shard.
-const IN_OWN_JURISDICTION: [Procedure; 12] = [
+const IN_OWN_JURISDICTION: [Procedure; 13] = [
     Procedure::Decide,
     Procedure::DecideHoldByPasskey,
     Procedure::LookAgain,
     Procedure::ReadDoubtfulEndings,
+    Procedure::ReadExtensions,
     Procedure::ReadHistory,
     Procedure::ReadHolds,
     Procedure::ReadLayout,

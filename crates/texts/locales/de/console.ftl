@@ -269,6 +269,7 @@ case-open-questions = { $missing ->
 
 case_doubts-name = Zweifelhaftes Ende einer Telefonnummer
 case_doubts-end = Ein Konto hat seine Telefonnummer möglicherweise aufgegeben: { $end }. Der Vorgang behandelt die Nummer als weiter genutzt, und die Antwort nennt den Zweifel.
+case_doubts-replaced = Der Vorgang lässt eine Telefonnummer aus. Nach Angaben der Rechtsabteilung hat ihr Konto vor dem Zeitraum in einem anderen Rechtsraum eine Nummer bestätigt.
 case_doubts-unknown = Das ließ sich nicht prüfen. Laden Sie die Seite neu, bevor Sie entscheiden.
 
 ## case_links: Tells reviewers what their approver has found about the records that link an order's

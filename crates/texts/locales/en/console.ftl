@@ -342,6 +342,8 @@ case_doubts-name = Doubtful end of a phone number
 # Values: $end
 case_doubts-end = An account may have given up its phone number: { $end }. The request treats the number as still in use, and the answer will state the doubt.
 
+case_doubts-replaced = The request leaves out a phone number. According to the legal team, its account confirmed a number in another jurisdiction before the period.
+
 case_doubts-unknown = This could not be checked. Load the page again before you decide.
 
 ## case_links: Tells reviewers what their approver has found about the records that link an order's

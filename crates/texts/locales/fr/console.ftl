@@ -265,6 +265,7 @@ case-open-questions = Une approbation exige une réponse à chaque question. Il 
 
 case_doubts-name = Fin douteuse d'un numéro de téléphone
 case_doubts-end = Un compte a peut-être abandonné son numéro de téléphone : { $end }. La demande traite le numéro comme encore utilisé, et la réponse mentionnera ce doute.
+case_doubts-replaced = La demande omet un numéro de téléphone. Selon le service juridique, son compte a confirmé un numéro dans un autre ressort avant la période.
 case_doubts-unknown = Cela n'a pas pu être vérifié. Rechargez la page avant de décider.
 
 ## case_links: Tells reviewers what their approver has found about the records that link an order's
