@@ -225,7 +225,7 @@ class Procedures(Installation):
         `kept`, `lost`, or `found` by somebody who objects to the recovery."""
         old, peer, members = self.admin(organisation), self.admin(other(organisation)), self.members(organisation)
         new, request = self.add_host(organisation, is_admin=True), f"{organisation}.succession"
-        self.copy(members[0], f"{self.folder(members[0])}/organisation.bundle", new)
+        self.copy(self.office("approver", organisation)[0], ACCEPTED, new, "organisation.bundle")
         self.run(new, "bailiwick org succeed organisation.bundle")
 
         def consent(name, command):
