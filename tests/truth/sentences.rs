@@ -117,7 +117,7 @@ const RESERVATIONS: &[(&str, Claim)] = &[
     ("This answer does not establish that this account used a port that your order names. ", Claim::DoubtfulLink),
     ("Accounts that fit {} equally well: {}. Our records {}. ", Claim::FitCount),
     ("Accounts that may fit {}: {}. Others used {}. ", Claim::FitCount),
-    ("Accounts that had {} one after another in the period: {}. An account's records {}. ", Claim::FitCount),
+    ("Accounts that had {} one after another, and may have had it in the period: {}. An account's records {}. ", Claim::FitCount),
     ("Further accounts that fit {} only by records that were stored after the order was issued, or that may be forged: {}. ", Claim::Rivals),
     ("In {} we keep IP addresses for {} days. At the time of our search, that meant from {} UTC. ", Claim::KeptAddresses),
     ("In {} we keep a phone number for {} days after its end. At the time of our search, that meant ends from {} UTC. ", Claim::KeptNumbers),

@@ -326,7 +326,7 @@ limits-records = Datensätzen
 
 links-chosen = Konten, die gleich gut zu { $target } passen: { $count }. Unsere Daten zeigen nicht, welches davon Ihre Anordnung meint.
 links-contested = Konten, die zu { $target } passen können: { $count }. Auch andere haben die Adresse benutzt, und unsere Daten weisen nicht eindeutig auf dieses Konto.
-links-successive = Konten, die { $target } im Zeitraum nacheinander hatten: { $count }. Die Daten eines Kontos können aus einer Zeit stammen, in der es diese Nummer nicht hatte.
+links-successive = Konten, die { $target } nacheinander hatten und im Zeitraum gehabt haben können: { $count }. Die Daten eines Kontos können aus einer Zeit stammen, in der es diese Nummer nicht hatte.
 links-rivals = Weitere Konten, die nur durch Datensätze zu { $target } passen, die nach Erlass der Anordnung gespeichert wurden oder gefälscht sein können: { $count }.
 links-unnamed-late = Ein Datensatz, der { $target } einem Konto zuordnet, wurde nach Erlass der Anordnung gespeichert.
 links-unnamed-suspect = Ein Datensatz, der { $target } einem Konto zuordnet, ist möglicherweise gefälscht. Er kann gespeichert worden sein, als Unbefugte Datensätze hinzufügen konnten.

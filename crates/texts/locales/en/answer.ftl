@@ -424,7 +424,7 @@ links-chosen = Accounts that fit { $target } equally well: { $count }. Our recor
 links-contested = Accounts that may fit { $target }: { $count }. Others used the address too, and our records do not single this one out.
 
 # Values: $target, $count (number)
-links-successive = Accounts that had { $target } one after another in the period: { $count }. An account's records can be from a time when it did not have this number.
+links-successive = Accounts that had { $target } one after another, and may have had it in the period: { $count }. An account's records can be from a time when it did not have this number.
 
 # Values: $target, $count (number)
 links-rivals = Further accounts that fit { $target } only by records that were stored after the order was issued, or that may be forged: { $count }.

@@ -330,7 +330,7 @@ limits-records = enregistrements
 
 links-chosen = Comptes correspondant aussi bien à { $target } : { $count }. Nos données n'établissent pas lequel est visé par votre injonction.
 links-contested = Comptes pouvant correspondre à { $target } : { $count }. D'autres ont aussi utilisé l'adresse, et nos données ne permettent pas d'isoler celui-ci.
-links-successive = Comptes ayant eu { $target } l'un après l'autre pendant la période : { $count }. Les données d'un compte peuvent dater d'un moment où il n'avait pas ce numéro.
+links-successive = Comptes ayant eu { $target } l'un après l'autre, et ayant pu l'avoir pendant la période : { $count }. Les données d'un compte peuvent dater d'un moment où il n'avait pas ce numéro.
 links-rivals = Autres comptes ne correspondant à { $target } que par des données stockées après l'émission de l'injonction, ou peut-être falsifiées : { $count }.
 links-unnamed-late = Une donnée qui rattache { $target } à un compte a été stockée après l'émission de l'injonction.
 links-unnamed-suspect = Une donnée qui rattache { $target } à un compte est peut-être falsifiée. Elle a pu être stockée alors qu'une personne non autorisée était en mesure d'ajouter des données.
