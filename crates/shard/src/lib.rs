@@ -23,6 +23,7 @@ mod compat;
 mod continuation;
 mod daily_budget;
 pub mod directory;
+pub mod history;
 mod holds;
 mod job;
 mod keys;

@@ -54,6 +54,15 @@ pub trait Disk: Send + Sync + 'static {
     /// Returns `NotFound`, or any other error from the operating system.
     fn rename(&self, from: &str, to: &str) -> io::Result<()>;
 
+    /// Gives a file's bytes a second name, which is durable after [`Disk::sync_directory`]. Later
+    /// writes may or may not show under both names. The default implementation makes a synced copy.
+    ///
+    /// # Errors
+    /// Returns `NotFound`, or any other error from the operating system.
+    fn link(&self, from: &str, to: &str) -> io::Result<()> {
+        copy(&*self.open(from)?, &*self.create(to)?)
+    }
+
     /// Makes the file names in a directory durable.
     ///
     /// # Errors
@@ -82,6 +91,17 @@ pub trait Disk: Send + Sync + 'static {
     fn boot_id(&self) -> Option<u64> {
         None
     }
+}
+
+fn copy(from: &dyn DiskFile, to: &dyn DiskFile) -> io::Result<()> {
+    const CHUNK_BYTES: u64 = 1 << 20;
+    let length = from.length()?;
+    for offset in (0..length).step_by(CHUNK_BYTES as usize) {
+        let mut chunk = vec![0; CHUNK_BYTES.min(length - offset) as usize];
+        from.read_at(offset, &mut chunk)?;
+        to.write_at(offset, &chunk)?;
+    }
+    to.sync_data()
 }
 
 /// An open file of a [`Disk`].
@@ -196,6 +216,16 @@ impl Disk for OsDisk {
 
     fn rename(&self, from: &str, to: &str) -> io::Result<()> {
         fs::rename(self.path(from), self.path(to))
+    }
+
+    fn link(&self, from: &str, to: &str) -> io::Result<()> {
+        match fs::hard_link(self.path(from), self.path(to)) {
+            // Some file systems have no hard links.
+            Err(error) if error.kind() != io::ErrorKind::AlreadyExists => {
+                copy(&*self.open(from)?, &*self.create(to)?)
+            }
+            linked => linked,
+        }
     }
 
     fn sync_directory(&self, directory: &str) -> io::Result<()> {

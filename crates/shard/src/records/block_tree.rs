@@ -123,6 +123,11 @@ impl Tree {
     }
 }
 
+/// Returns the number of blocks in the tree.
+pub(crate) fn size(store: &dyn ReadStore) -> Result<u64, StoreError> {
+    Ok(Tree::load(store)?.size)
+}
+
 /// Adds a block that has just been stored. `place` has its key period and its key.
 pub(super) fn add(
     machine: &mut Machine<'_>,

@@ -25,6 +25,7 @@ mod extensions;
 mod finding;
 mod growth;
 mod held_model;
+mod history;
 mod holds;
 mod home_proofs;
 mod indexes;

@@ -42,6 +42,11 @@ impl FileEntry {
         format!("{number:x}-{:x}-{:08x}", self.length(), index.checksum)
     }
 
+    /// Returns the table whose rows the file has.
+    pub fn table(&self) -> Table {
+        self.table
+    }
+
     /// Returns the file's length in bytes.
     pub fn length(&self) -> u64 {
         self.description.length()
@@ -74,6 +79,11 @@ impl PinnedStore {
     /// Returns the segment files.
     pub fn files(&self) -> &FileList {
         &self.list
+    }
+
+    /// Returns the path of one of [`PinnedStore::files`].
+    pub fn path(&self, file: &FileEntry) -> Option<String> {
+        Some(self.segments.get(&file.description.number)?.path())
     }
 
     /// Reads up to `limit` bytes of one of the files. Returns no bytes at its end. A read of the

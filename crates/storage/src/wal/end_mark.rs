@@ -9,7 +9,7 @@
 //! ```text
 //! mark  = segment u64 | offset u64 | boot u64 | closed u8 | state u8 | crc u32     little-endian
 //!         boot: the machine's boot in which the mark was written, or 0 if that is unknown
-//!         state: 0 intact, 1 uncertain, 2 lost
+//!         state: 0 intact, 1 uncertain, 2 lost, 3 reported as lost
 //!         crc: CRC32C of the bytes before it
 //! ```
 
@@ -27,12 +27,22 @@ const MARK_BYTES: usize = FIELD_BYTES + 4;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum LogEnd {
     /// The log has them all, unless the mark went back in time together with it.
-    Intact = 0,
+    Intact,
     /// The power was cut or the mark is unreadable, so a loss would not show.
-    Uncertain = 1,
+    Uncertain,
+    /// Another node says that the log has lost some of them.
+    Reported,
     /// The log has lost some of them.
-    Lost = 2,
+    Lost,
 }
+
+/// The states in the order of their codes. Earlier releases read an unknown code as uncertain.
+const STATES: [LogEnd; 4] = [
+    LogEnd::Intact,
+    LogEnd::Uncertain,
+    LogEnd::Lost,
+    LogEnd::Reported,
+];
 
 /// A segment's sequence number and a byte offset in it.
 pub(super) type Position = (u64, u64);
@@ -49,7 +59,8 @@ impl Mark {
     fn encode(self) -> Vec<u8> {
         let numbers = [self.synced.0, self.synced.1, self.boot];
         let mut bytes: Vec<u8> = numbers.into_iter().flat_map(u64::to_le_bytes).collect();
-        bytes.extend([u8::from(self.is_closed), self.state as u8]);
+        let code = STATES.iter().take_while(|state| **state != self.state);
+        bytes.extend([u8::from(self.is_closed), code.count() as u8]);
         bytes.extend(crc32c::crc32c(&bytes).to_le_bytes());
         bytes
     }
@@ -59,12 +70,11 @@ impl Mark {
         file.read_at(0, &mut bytes).ok()?;
         let (fields, crc) = bytes.split_at(FIELD_BYTES);
         let number = |at: usize| Some(u64::from_le_bytes(*fields[at..].first_chunk()?));
-        let states = [LogEnd::Intact, LogEnd::Uncertain, LogEnd::Lost];
         let mark = Self {
             synced: (number(0)?, number(8)?),
             boot: number(16)?,
             is_closed: fields[24] == 1,
-            state: *states.get(usize::from(fields[25]))?,
+            state: *STATES.get(usize::from(fields[25]))?,
         };
         (crc == crc32c::crc32c(fields).to_le_bytes()).then_some(mark)
     }

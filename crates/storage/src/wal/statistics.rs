@@ -43,6 +43,8 @@ pub struct WalStatistics {
     pub segments: u64,
     /// Bytes of all segments on disk now.
     pub segment_bytes: u64,
+    /// The part of those bytes that is still needed, and that writing the log anew would copy.
+    pub live_bytes: u64,
 }
 
 impl WalStatistics {

@@ -231,6 +231,7 @@ impl Writer {
         let statistics = &mut shared.lock().statistics;
         statistics.segments = self.segments.len() as u64;
         statistics.segment_bytes = self.total_bytes();
+        statistics.live_bytes = self.durable.total_live_bytes();
         statistics.moved_records = self.moved_records;
         statistics.deleted_segments = self.deleted_segments;
     }
