@@ -236,6 +236,27 @@ pub enum ReplicaCondition {
     Unknown,
 }
 
+/// A group whose leader refuses new records, because the disks are nearly full or its replica does
+/// not serve.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct RefusingGroup {
+    /// The group's shard.
+    pub shard: ShardId,
+    /// Whether it refuses orders too.
+    pub refuses_orders: bool,
+}
+
+impl RefusingGroup {
+    /// Describes a group that refuses new records.
+    pub fn new(shard: ShardId, refuses_orders: bool) -> Self {
+        Self {
+            shard,
+            refuses_orders,
+        }
+    }
+}
+
 /// The arguments of `Operation::ReportCommands`, by which a node reports the newest command version
 /// that it can apply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

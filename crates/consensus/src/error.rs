@@ -65,8 +65,9 @@ pub enum ProposeError {
     /// This node has no such group.
     #[error("this node has no group {0}")]
     NoSuchGroup(GroupId),
-    /// Too many proposals are under way in the group. Nothing was appended.
-    #[error("too many proposals in progress")]
+    /// Too many proposals are under way in the group, or its disks have no space for the command.
+    /// Nothing was appended.
+    #[error("too many proposals in progress, or too little disk space")]
     Overloaded,
     /// The command is longer than [`crate::Host::COMMAND_BYTES`].
     #[error("command too large: {length} bytes")]

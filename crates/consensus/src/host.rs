@@ -25,8 +25,10 @@ use crate::membership::member_id::{self, MemberId};
 use crate::network::links::{LinkError, Links};
 use crate::options::{HostOptions, RaftTimings};
 use crate::raft::{LogId, decode};
+use crate::repair::inquiry::LossReports;
 use crate::repair::log::open_log;
 use crate::repair::watch::DiskHealth;
+use crate::space::{self, DiskSpace};
 use crate::storage::group_machine::run_blocking;
 use crate::storage::log_store::write_durably;
 
@@ -45,6 +47,8 @@ pub struct Host {
     failure_detector: LeaderFailureDetector,
     confirmed_clock: ConfirmedClock,
     disk_health: DiskHealth,
+    disk_space: DiskSpace,
+    loss_reports: Arc<LossReports>,
     groups: RwLock<BTreeMap<GroupId, Arc<HostedGroup>>>,
     /// The members of each group according to the directory. They are accepted in addition to the
     /// members that the group's own log names.
@@ -88,6 +92,8 @@ impl Host {
     pub(crate) fn over(options: HostOptions, wal: Wal, links: Links) -> Arc<Self> {
         let host = Arc::new_cyclic(|myself| Self {
             disk_health: DiskHealth::new(&options),
+            disk_space: DiskSpace::new(&options),
+            loss_reports: Arc::new(LossReports::new(wal.clone())),
             options,
             wal,
             links: Arc::new(links),
@@ -108,7 +114,14 @@ impl Host {
         let compare = tokio::spawn(crate::consistency::exchange::watch(host.myself.clone()));
         let repair = tokio::spawn(crate::repair::watch::watch(host.myself.clone()));
         let scrub = tokio::spawn(crate::repair::scrub::watch(host.myself.clone()));
-        *lock(&host.tasks) = vec![maintenance, idle, compare, repair, scrub];
+        let notes = tokio::spawn(crate::repair::memory::save(host.myself.clone()));
+        let losses = tokio::spawn(crate::repair::memory::report(host.myself.clone()));
+        let mut tasks = vec![maintenance, idle, compare, repair, scrub, notes, losses];
+        if host.options.reserve_bytes > 0 {
+            tasks.push(tokio::spawn(space::measure(host.myself.clone())));
+            tasks.push(tokio::spawn(space::announce(host.myself.clone())));
+        }
+        *lock(&host.tasks) = tasks;
         host
     }
 
@@ -127,6 +140,14 @@ impl Host {
 
     pub(crate) fn disk_health(&self) -> &DiskHealth {
         &self.disk_health
+    }
+
+    pub(crate) fn disk_space(&self) -> &DiskSpace {
+        &self.disk_space
+    }
+
+    pub(crate) fn loss_reports(&self) -> &LossReports {
+        &self.loss_reports
     }
 
     pub(crate) fn timings(&self) -> &RaftTimings {
@@ -323,9 +344,9 @@ impl Host {
                 }
                 Some(group) => group,
                 None => {
-                    let group =
-                        HostedGroup::start(&self.options, &self.wal, &self.links, &spec).await?;
-                    let group = Arc::new(group);
+                    let (options, reports) = (&self.options, &self.loss_reports);
+                    let group = HostedGroup::start(options, &self.wal, &self.links, reports, &spec);
+                    let group = Arc::new(group.await?);
                     write(&self.groups).insert(spec.id, group.clone());
                     group
                 }
@@ -528,6 +549,7 @@ impl Host {
         Box::pin(async move {
             self.closed.store(true, Ordering::Release);
             self.failure_detector.end();
+            self.save_damage_notes().await;
             let _one = self.files_lock.lock().await;
             let tasks = std::mem::take(&mut *lock(&self.tasks));
             tasks.iter().for_each(JoinHandle::abort);
@@ -566,6 +588,9 @@ impl Host {
 pub(crate) fn prepare_disk(options: &HostOptions) -> Result<(), HostError> {
     configuration(GroupId::DIRECTORY, &options.timings)?;
     let disk = &*options.disk;
+    if let Err(error) = space::adjust_spare_file(disk, options.reserve_bytes) {
+        tracing::debug!(%error, "cannot adjust the spare file");
+    }
     disk.create_directory("groups")
         .map_err(HostError::storage)?;
     // Remove half-written record stores now. A full disk may have killed the process that was

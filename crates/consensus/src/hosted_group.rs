@@ -2,7 +2,7 @@
 //! its status.
 
 use std::collections::BTreeSet;
-use std::sync::atomic::AtomicU64;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
@@ -14,7 +14,7 @@ use openraft::raft::{TransferLeaderRequest, VoteRequest};
 use openraft::{Config, SnapshotPolicy};
 use tokio::sync::{Semaphore, watch};
 use tokio::task::JoinHandle;
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
 
 use crate::clock::log_clock::LogClock;
 use crate::consistency::comparison::Comparison;
@@ -29,9 +29,13 @@ use crate::network::links::Links;
 use crate::network::wire::{APPEND_ENTRIES, Target};
 use crate::options::{HostOptions, RaftTimings};
 use crate::raft::{Raft, Types, Vote, index_or_zero};
-use crate::repair::inquiry::{Inquirer, Inquiry, Question};
+use crate::repair::former_store::FormerStore;
+use crate::repair::inquiry::{Inquirer, Inquiry, LossReports, Question};
+use crate::repair::lost_entries::LostEntries;
+use crate::repair::memory::DAMAGE_NOTE;
 use crate::repair::store::LogEnds;
 use crate::repair::watch::RepairState;
+use crate::space::MemberSpace;
 use crate::storage::group_machine::{GroupMachine, MachineOptions, run_blocking};
 use crate::storage::laggards::{Laggards, OwnProgress};
 use crate::storage::log_store::LogStore;
@@ -67,6 +71,15 @@ pub(crate) struct HostedGroup {
     pub(crate) comparison: Comparison,
     pub(crate) repair: RepairState,
     pub(crate) inquiry: Arc<Inquiry>,
+    pub(crate) lost_entries: LostEntries,
+    pub(crate) former_store: FormerStore,
+    pub(crate) member_space: MemberSpace,
+    /// Whether the group's folder has the file [`DAMAGE_NOTE`].
+    has_damage_note: AtomicBool,
+    /// When the group was last seen to have a leader.
+    last_led: Mutex<Instant>,
+    /// [`RaftTimings::patience`].
+    patience: Duration,
     /// Lets one caller at a time have this replica's content replaced.
     pub(crate) rebuild_lock: tokio::sync::Mutex<()>,
     /// The nodes with diverged replicas to which this node is currently sending its content.
@@ -103,8 +116,6 @@ pub(crate) fn configuration(id: GroupId, timings: &RaftTimings) -> Result<Config
         // A former leader would otherwise stand for election as soon as it starts, even if its
         // replica is damaged or has not checked its log yet.
         enable_leader_restore: Some(false),
-        // A member's disk can lose synced writes. The leader then sends the entries again.
-        allow_log_reversion: Some(true),
         max_payload_entries: APPEND_ENTRIES,
         replication_lag_threshold: timings.snapshot_entries.saturating_mul(LAG_FACTOR),
         snapshot_policy: SnapshotPolicy::LogsSinceLast(timings.snapshot_entries),
@@ -113,13 +124,6 @@ pub(crate) fn configuration(id: GroupId, timings: &RaftTimings) -> Result<Config
         purge_batch_size: 1,
         ..Config::default()
     };
-    // On simulated disks that keep all synced writes, a log that goes back shows a bug.
-    #[cfg(test)]
-    let config = Config {
-        allow_log_reversion: Some(crate::simulation::damage::is_on()),
-        ..config
-    };
-    planted!(LostLogEnd => return Ok(Config { allow_log_reversion: None, ..config }));
     config
         .validate()
         .map_err(|error| HostError::Timings(error.to_string()))
@@ -131,6 +135,7 @@ impl HostedGroup {
         options: &HostOptions,
         wal: &Wal,
         links: &Arc<Links>,
+        reports: &Arc<LossReports>,
         spec: &GroupSpec,
     ) -> Result<Self, HostError> {
         let own_log = wal.group(spec.id);
@@ -159,10 +164,12 @@ impl HostedGroup {
             last_stamp: last_stamp.clone(),
             checkpoint_bytes: options.timings.checkpoint_bytes,
         };
-        let machine = run_blocking(move || {
+        let (machine, former_store, has_damage_note) = run_blocking(move || {
             let machine = GroupMachine::open(machine_options)?;
             machine.remove_leftovers()?;
-            Ok(machine)
+            let former_store = FormerStore::open(&machine)?;
+            let has_note = machine.disk().exists(&machine.path(DAMAGE_NOTE))?;
+            Ok((machine, former_store, has_note))
         })
         .await
         .map_err(HostError::storage)?;
@@ -175,7 +182,7 @@ impl HostedGroup {
             }
         };
         let is_blank = member_id::is_blank(&own_log.state());
-        let inquiry = Arc::new(Inquiry::new(wal.log_end(), is_blank, &options.timings));
+        let inquiry = Arc::new(Inquiry::new(reports, is_blank, &options.timings));
         let log = LogStore::new(
             own_log.clone(),
             machine.clone(),
@@ -199,16 +206,19 @@ impl HostedGroup {
         let raft = Raft::new(member.0, config, network.clone(), log, machine.clone())
             .await
             .map_err(|error| HostError::Stopped(spec.id, error.to_string()))?;
+        network.acknowledgements.set_raft(Some(raft.clone()));
         let (leadership, watcher) = watch_leadership(&raft, spec.kind, member);
         let further_copies = FurtherCopies::watch(&raft, options.timings.copies_patience);
         let inquirer = Inquirer {
             inquiry: inquiry.clone(),
+            reports: reports.clone(),
             question: Question {
                 target,
                 asker: member,
             },
             raft: raft.clone(),
             log: own_log,
+            machine: machine.clone(),
             links: links.clone(),
             timings: options.timings.clone(),
         };
@@ -231,6 +241,12 @@ impl HostedGroup {
             comparison: Comparison::default(),
             repair: RepairState::default(),
             inquiry,
+            lost_entries: LostEntries::default(),
+            former_store,
+            member_space: MemberSpace::default(),
+            has_damage_note: AtomicBool::new(has_damage_note),
+            last_led: Mutex::new(Instant::now()),
+            patience: options.timings.patience(),
             rebuild_lock: tokio::sync::Mutex::new(()),
             rebuilding: Mutex::default(),
             watcher,
@@ -240,9 +256,32 @@ impl HostedGroup {
         Ok(group)
     }
 
-    /// Allows the replica to stand for election only while it may serve its group.
+    pub(crate) fn has_damage_note(&self) -> bool {
+        self.has_damage_note.load(Ordering::Acquire)
+    }
+
+    pub(crate) fn set_damage_note(&self, exists: bool) {
+        self.has_damage_note.store(exists, Ordering::Release);
+    }
+
+    /// Returns whether the other replicas have had time for an election, and have found no leader.
+    fn lacks_leader(&self) -> bool {
+        let mut last_led = lock(&self.last_led);
+        if self
+            .since_contact()
+            .is_some_and(|since| since < self.patience)
+        {
+            *last_led = Instant::now();
+        }
+        last_led.elapsed() >= self.patience
+    }
+
+    /// Allows the replica to stand for election while it may serve its group. A replica with a
+    /// damaged store stands as a last resort: its log may be the longest, and then no other can
+    /// win. As the leader it serves nothing, but sends its entries and hands over.
     pub(crate) fn update_candidacy(&self) {
-        let may_lead = self.machine.serves() && self.inquiry.admits_candidacy();
+        let is_last_resort = self.lacks_leader() && self.machine.checks().agreement().serves();
+        let may_lead = (self.machine.serves() || is_last_resort) && self.inquiry.admits_candidacy();
         let switches = self.raft.runtime_config();
         // Setting the switch wakes the group, even if it is idle.
         if switches.is_elect_enabled() != may_lead {

@@ -28,6 +28,7 @@ mod raft;
 mod repair;
 #[cfg(test)]
 mod simulation;
+mod space;
 mod state_machine;
 mod storage;
 
@@ -44,7 +45,12 @@ pub use membership::report::{GroupReport, MemberReport};
 pub use membership::steps::{Judge, Step, Wanted, next_step};
 pub use options::{Clock, Fatal, HostOptions, Incarnations, Placement, RaftTimings, SystemClock};
 pub use raft::command_of_record;
-pub use state_machine::{Machines, StateMachine, machines_up_to, shard_layout, shard_machines};
+pub use repair::former_store::FORMER_STORE;
+pub use repair::memory::DAMAGE_NOTE;
+pub use space::{SPARE_FILE, Space};
+pub use state_machine::{
+    Fit, History, Machines, StateMachine, machines_up_to, shard_layout, shard_machines,
+};
 pub use storage::incoming::INCOMING_PREFIX;
 pub use storage::offline::{self, OfflineError, OfflineNode, Survey};
 pub use storage::replay::Replay;

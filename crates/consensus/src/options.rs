@@ -80,6 +80,9 @@ pub struct RaftTimings {
     /// After a power cut, how long a replica waits to hear from all other voters before it trusts
     /// the end of its log. With zero, it asks them only if it knows of a loss.
     pub inquiry_patience: Duration,
+    /// How long a replica waits for a silent voter after another node has said that this node's log
+    /// has lost entries. It then goes on, and has its group record a possible loss.
+    pub loss_patience: Duration,
 }
 
 impl Default for RaftTimings {
@@ -100,6 +103,7 @@ impl Default for RaftTimings {
             compare_period: Duration::from_secs(5),
             scrub_pause: Duration::from_secs(60),
             inquiry_patience: Duration::from_secs(60),
+            loss_patience: Duration::from_secs(60 * 60),
         }
     }
 }
@@ -147,6 +151,9 @@ pub struct HostOptions {
     /// Whether a damaged write-ahead log is set aside at the start, so that the node rejoins its
     /// groups as a new member. That needs other nodes. Without it, the node refuses to start.
     pub replaces_damaged_log: bool,
+    /// The free bytes that the node keeps for commands other than new records. With zero, it accepts
+    /// everything until the disk is full.
+    pub reserve_bytes: u64,
     /// The write-ahead log's options.
     pub wal: WalOptions,
     /// The record stores' options. `cache_bytes` is the total, which is divided among the stores.
@@ -175,6 +182,7 @@ impl HostOptions {
                 std::process::abort();
             }),
             replaces_damaged_log: false,
+            reserve_bytes: 0,
             wal: WalOptions::new(node),
             store: RecordStoreOptions {
                 cache_bytes: 64 << 20,

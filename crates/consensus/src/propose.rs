@@ -66,6 +66,9 @@ impl Host {
                     leader => ProposeError::NotLeader { leader },
                 });
             }
+            if !self.has_space_for(&group, &command) {
+                return Err(ProposeError::Overloaded);
+            }
             let _permit = group
                 .proposal_permits
                 .try_acquire()

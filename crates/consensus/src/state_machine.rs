@@ -3,14 +3,16 @@
 
 use std::sync::Arc;
 
-use bailiwick_shard::query::adopted_version;
+pub use bailiwick_shard::history::Fit;
+use bailiwick_shard::history::{self, Head};
+use bailiwick_shard::query::{adopted_version, losses};
 use bailiwick_shard::version::{too_new, version_of};
 use bailiwick_shard::{
     Command, CommandBody, CommandVersion, Feature, LARGE_LOOKED_UP, LARGE_QUEUES, LARGE_SCANNED,
 };
 use bailiwick_storage::{Access, Layout};
-use bailiwick_types::store::{ReadStore, StoreError, WriteStore};
-use bailiwick_types::{GroupId, Timestamp, codec};
+use bailiwick_types::store::{ReadStore, StoreError, Table, WriteStore};
+use bailiwick_types::{CommandKey, GroupId, Name, Timestamp, codec};
 
 use crate::group::GroupKind;
 
@@ -48,6 +50,16 @@ pub trait StateMachine: Send + Sync + 'static {
         false
     }
 
+    /// Returns whether the command brings new records, which a node refuses first when it lacks space.
+    fn is_block(&self, _command: &[u8]) -> bool {
+        false
+    }
+
+    /// Returns the access to the state's history, if it has one.
+    fn history(&self) -> Option<&dyn History> {
+        None
+    }
+
     /// Returns the tables that the group's store should keep in segment files. Returns `None` while
     /// a node could still be downgraded to a release that cannot read such files.
     ///
@@ -60,6 +72,36 @@ pub trait StateMachine: Send + Sync + 'static {
     ) -> Result<Option<Layout>, StoreError> {
         Ok(None)
     }
+}
+
+/// The part of a state that only ever grows, such as an audit log, and the record of its losses.
+pub trait History: Send + Sync {
+    /// Returns the only tables that [`History::head`] and [`History::compare`] read.
+    fn tables(&self) -> &[Table];
+
+    /// Returns a short summary of the store's history.
+    ///
+    /// # Errors
+    /// [`StoreError`] when the disk fails.
+    fn head(&self, store: &dyn ReadStore) -> Result<Vec<u8>, StoreError>;
+
+    /// Compares the store's history with the head of another store.
+    ///
+    /// # Errors
+    /// [`StoreError`] when the disk fails or the head is malformed.
+    fn compare(&self, store: &dyn ReadStore, head: &[u8]) -> Result<Fit, StoreError>;
+
+    /// Returns the command that records that the writes after `from` may be lost, or `None` if the
+    /// store already has a loss that covers the time `within`.
+    ///
+    /// # Errors
+    /// [`StoreError`] when the disk fails, or if not all replicas can apply such a command yet.
+    fn loss_command(
+        &self,
+        store: &dyn ReadStore,
+        from: Timestamp,
+        within: Timestamp,
+    ) -> Result<Option<Vec<u8>>, StoreError>;
 }
 
 /// A callback that returns the state machine for a kind of group.
@@ -110,8 +152,15 @@ impl StateMachine for Shard {
     }
 
     fn is_small_block(&self, command: &[u8]) -> bool {
-        let is_block = |command: Command| command.body.is_block();
-        command.len() <= BRIEF_BLOCK_BYTES && codec::decode::<Command>(command).is_ok_and(is_block)
+        command.len() <= BRIEF_BLOCK_BYTES && self.is_block(command)
+    }
+
+    fn is_block(&self, command: &[u8]) -> bool {
+        codec::decode::<Command>(command).is_ok_and(|command| command.body.is_block())
+    }
+
+    fn history(&self) -> Option<&dyn History> {
+        Some(self)
     }
 
     fn layout(&self, store: &dyn ReadStore, group: GroupId) -> Result<Option<Layout>, StoreError> {
@@ -119,6 +168,50 @@ impl StateMachine for Shard {
         // it.
         let has_segment_files = Feature::SegmentFiles.is_in(adopted_version(store)?);
         Ok(has_segment_files.then(|| shard_layout(group)))
+    }
+}
+
+fn store_error(error: impl std::fmt::Display) -> StoreError {
+    StoreError(error.to_string())
+}
+
+impl History for Shard {
+    fn tables(&self) -> &[Table] {
+        history::TABLES
+    }
+
+    fn head(&self, store: &dyn ReadStore) -> Result<Vec<u8>, StoreError> {
+        codec::encode(&Head::read(store)?).map_err(store_error)
+    }
+
+    fn compare(&self, store: &dyn ReadStore, head: &[u8]) -> Result<Fit, StoreError> {
+        let head: Head = codec::decode(head).map_err(store_error)?;
+        head.compare(store)
+    }
+
+    fn loss_command(
+        &self,
+        store: &dyn ReadStore,
+        from: Timestamp,
+        within: Timestamp,
+    ) -> Result<Option<Vec<u8>>, StoreError> {
+        let is_recorded = losses(store)?
+            .iter()
+            .any(|loss| loss.from <= within && loss.until.is_none_or(|until| within <= until));
+        if is_recorded {
+            return Ok(None);
+        }
+        if !Feature::Losses.is_in(adopted_version(store)?) {
+            return Err(store_error("not all vaults can record a loss yet"));
+        }
+        // A shard neither remembers this command's key nor logs a leaf for it.
+        let command = Command {
+            key: CommandKey([0; 16]),
+            salt: [0; 32],
+            by: "vault".parse::<Name>().map_err(store_error)?,
+            body: CommandBody::RecordLoss { from },
+        };
+        command.to_bytes().map(Some).map_err(store_error)
     }
 }
 

@@ -176,6 +176,7 @@ impl Vault {
             answer(calls::TRANSFER_GROUP, |m| self.transfer_group(m));
             reply(calls::CHECK_PLACEMENT, || self.check_placement());
             reply(READ_REPLICAS, || ready(Ok(self.read_replicas())));
+            reply(calls::READ_REFUSING_GROUPS, || ready(Ok(self.read_refusing_groups())));
             reply(calls::READ_REPLICA_FAULTS, || ready(Ok(self.read_replica_faults())));
             reply(calls::READ_BACKUPS, || ready(Ok(self.read_backups())));
             reply(calls::READ_BACKUP_CHECKS, || ready(Ok(self.read_backup_checks())));

@@ -23,6 +23,7 @@ use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
 use super::cluster::disk_file::DiskFile;
+use super::cluster::pressure::reserve_bytes;
 use super::cluster::relay::Relays;
 use super::cluster::services::ServiceBoard;
 use super::cluster::versions::Versions;
@@ -207,6 +208,7 @@ fn host_options(
     };
     options.store.cache_bytes = usize::from(config.cache_mib) << 20;
     options.hello = build.hello;
+    options.reserve_bytes = reserve_bytes(&config.data);
     // With fewer vaults, the others have no majority that could take this one back.
     options.replaces_damaged_log = config.seeds.len() >= 3;
     options.fatal = Arc::new(|reason| {

@@ -22,8 +22,6 @@ const DELAYS_MS: [u64; 3] = [5, 20, 200];
 const OFF_SECONDS: i64 = 15 * 60;
 /// How much earlier the first of several killed vaults is restarted.
 const HEAD_START: Duration = Duration::from_millis(300);
-/// The timeout for a vault to notice that its disk is full.
-const FULL_DISK_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// A kind of fault. "The leader" is the leader of the jurisdiction whose writes are measured.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -196,10 +194,9 @@ impl Fault {
             }
             Self::FullDisk => {
                 machines.fill_disk()?;
-                let ended = machines.ends(SMALL, FULL_DISK_TIMEOUT).await;
                 wait().await;
                 machines.enlarge_disk()?;
-                ended?;
+                // The vault has ended if it wrote before it could give up its spare file.
                 kill(machines, &[SMALL], Duration::ZERO).await?;
             }
             Self::LeaderApart

@@ -27,7 +27,6 @@ const NORMAL_DISK_SIZE: &str = "2g";
 const READY: Duration = Duration::from_secs(90);
 /// The timeout for `strace` to attach.
 const ATTACH_TIMEOUT: Duration = Duration::from_secs(10);
-const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// The cluster's machines. Its users get a separate `Stage`, so that they can keep working while
 /// faults are injected here.
@@ -239,16 +238,6 @@ impl Machines {
     async fn says_yes(&self, name: &str, path: &str) -> anyhow::Result<()> {
         let look = || async { Ok(self.answers(name, path).await?.then_some(())) };
         eventually(&format!("{name} at {path}"), READY, look).await
-    }
-
-    /// Waits until a process has exited by itself.
-    pub(super) async fn ends(&self, name: &str, patience: Duration) -> anyhow::Result<()> {
-        let until = tokio::time::Instant::now() + patience;
-        while self.answers(name, "/livez").await? {
-            ensure!(tokio::time::Instant::now() < until, "{name} still lives");
-            tokio::time::sleep(POLL_INTERVAL).await;
-        }
-        Ok(())
     }
 }
 

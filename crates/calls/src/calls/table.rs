@@ -54,6 +54,7 @@ calls! {
     READ_VERSIONS = ReadVersions: Call<(), cluster::VersionsInForce>;
     NAME_VOTERS = NameVoters: Call<approver::NameVoters, Accepted>;
     READ_FOLLOWERS = ReadFollowers: Call<(), Vec<approver::Unfollowed>>;
+    READ_REFUSING_GROUPS = ReadRefusingGroups: Call<(), Vec<cluster::RefusingGroup>>;
     READ_REPLICA_FAULTS = ReadReplicaFaults: Call<(), Vec<(bailiwick_types::GroupId, String)>>;
     READ_BACKUPS = ReadBackups: Call<(), Vec<services::BackupStatus>>;
     READ_BACKUP_CHECKS = ReadBackupChecks: Call<(), Vec<services::BackupChecks>>;

@@ -19,7 +19,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use bailiwick_api::approver::Unfollowed;
-use bailiwick_api::cluster::{GroupStatus, NodeStatus, VersionsInForce};
+use bailiwick_api::cluster::{GroupStatus, NodeStatus, RefusingGroup, VersionsInForce};
 use bailiwick_client::operator::Operator;
 use bailiwick_client::signing::read_root;
 use bailiwick_client::{CallFailure, Cluster, TrustFile, calls};
@@ -199,6 +199,9 @@ struct Document {
     /// The jurisdictions that lack a working group.
     #[serde(skip)]
     stopped: BTreeSet<Jurisdiction>,
+    /// The groups whose leaders refuse new records.
+    #[serde(skip)]
+    refusing: Vec<RefusingGroup>,
 }
 
 /// Whether the jurisdictions can do one of their jobs.
@@ -235,14 +238,18 @@ impl Ability {
 
 impl Document {
     /// Judges one job of the jurisdictions. A jurisdiction is unable if it lacks a working group,
-    /// if `can` returns `false` for its report, or if it has no report and `refuses` returns `true`.
+    /// if `can` returns `false` for its report, if it has no report and `refuses` returns `true`, or
+    /// if `is_affected` returns `true` for one of its refusing groups.
     fn ability(
         &self,
         can: fn(&JurisdictionRow) -> bool,
         refuses: fn(&UncheckedJurisdiction) -> bool,
+        is_affected: fn(&RefusingGroup) -> bool,
     ) -> Ability {
         let rows = self.system.iter().flat_map(|system| &system.jurisdictions);
         let mut unable = self.stopped.clone();
+        let refusing = self.refusing.iter().filter(|group| is_affected(group));
+        unable.extend(refusing.map(|group| group.shard.jurisdiction));
         unable.extend(
             rows.clone()
                 .filter(|row| !can(row))
@@ -274,6 +281,7 @@ impl Document {
         self.ability(
             |row| row.stores_records,
             UncheckedJurisdiction::refuses_records,
+            |_| true,
         )
     }
 
@@ -285,6 +293,7 @@ impl Document {
         match self.ability(
             |row| row.answers_orders,
             UncheckedJurisdiction::refuses_orders,
+            |group| group.refuses_orders,
         ) {
             Ability::No(codes) => {
                 waiting.extend(codes);
@@ -330,11 +339,20 @@ impl Document {
             .faults
             .iter()
             .map(|fault| format!("does not work: {}: {}", fault.group, fault.found));
+        let refusing = self.refusing.iter().map(|group| {
+            let work = if group.refuses_orders {
+                "records and orders"
+            } else {
+                "records"
+            };
+            format!("the leader of {} refuses new {work}", group.shard)
+        });
         ineligible
             .chain(self.down.iter().map(UnreachableNode::describe))
             .chain(self.faulty_replicas.iter().map(FaultyReplica::describe))
             .chain(at_risk)
             .chain(faults)
+            .chain(refusing)
             .collect()
     }
 
@@ -430,6 +448,7 @@ async fn read_status(
     let mut faulty_replicas = Vec::new();
     let mut backups = Vec::new();
     let mut may_not_lead = Vec::new();
+    let mut refusing: Vec<RefusingGroup> = Vec::new();
     for (node, answered) in statuses {
         match answered {
             Ok(mut status) => {
@@ -450,6 +469,8 @@ async fn read_status(
                 let asked = cluster.send_to_node(&node.address, calls::READ_REPLICA_FAULTS, &());
                 let faults = asked.await.unwrap_or_default();
                 faulty_replicas.extend(FaultyReplica::list(&status, faults));
+                let asked = cluster.send_to_node(&node.address, calls::READ_REFUSING_GROUPS, &());
+                refusing.extend(asked.await.unwrap_or_default());
                 backups.extend(BackupRow::read(cluster, &node.address, only).await);
                 nodes.push(status);
             }
@@ -462,6 +483,7 @@ async fn read_status(
     }
     may_not_lead
         .retain(|found| only.is_none_or(|jurisdiction| found.shard.jurisdiction == jurisdiction));
+    refusing.retain(|group| only.is_none_or(|only| group.shard.jurisdiction == only));
     for needs in services.iter_mut().flat_map(|all| &mut all.jurisdictions) {
         needs.frozen |= has_frozen_partition(&nodes, needs.jurisdiction);
     }
@@ -480,6 +502,7 @@ async fn read_status(
             .filter_map(|group| Some(group.shard?.jurisdiction))
             .collect(),
         faults,
+        refusing,
         bundles: Vec::new(),
         stores_records: None,
         answers_orders: None,

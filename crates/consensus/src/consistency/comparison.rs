@@ -399,9 +399,24 @@ impl HostedGroup {
         Ok(ReplicaReport {
             points: self.machine.points_after(after)?,
             agreement: self.machine.standing(),
-            is_whole: checks.covers_all_data(),
+            // The leader then starts the comparison that confirms the snapshot.
+            is_whole: checks.covers_all_data() && !self.former_store.exists(),
             content: self.comparison.state().content,
         })
+    }
+
+    /// Returns the nodes that have reported the digest of this replica's whole content since its last
+    /// snapshot. Each comes with whether its own content has been confirmed.
+    pub(crate) fn replicas_with_same_content(&self) -> Vec<(NodeId, bool)> {
+        let generation = self.machine.checks().generation();
+        let state = self.comparison.lock_digests(generation);
+        let own = state.content.filter(|content| content.digest.is_some());
+        state
+            .others
+            .iter()
+            .filter(|(_, known)| own.is_some() && known.report.content == own)
+            .map(|(node, known)| (*node, known.report.is_whole))
+            .collect()
     }
 
     /// Compares this replica with the other replicas' reports, and returns its new verdict.

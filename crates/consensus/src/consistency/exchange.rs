@@ -28,6 +28,7 @@ use crate::host::Host;
 use crate::hosted_group::HostedGroup;
 use crate::network::wire::{Target, refusal, refuse};
 use crate::raft::{decode, encode};
+use crate::repair::member_calls::MemberCall;
 use crate::storage::group_machine::run_blocking;
 
 /// The maximum number of groups for which one call asks another vault for its replicas' digests.
@@ -62,6 +63,8 @@ pub(crate) enum DigestCall {
     /// Asks the leader whether a voter other than the caller had the same content digest at or after
     /// this log index. The leader starts a comparison if it needs one.
     Confirm(Target, u64),
+    /// A call about losses, space or history.
+    Member(Target, MemberCall),
 }
 
 /// The query for one group in [`DigestCall::Report`].
@@ -191,6 +194,10 @@ impl Host {
                     .digest_contents_at(index, self.wal())
                     .is_ok();
                 encode(&is_to_come).map_err(malformed)
+            }
+            DigestCall::Member(target, call) => {
+                let group = self.target(from, target)?;
+                self.answer_member(from, &group, call).await
             }
             DigestCall::Send(target, above) => {
                 let group = self.target(from, target)?;

@@ -101,6 +101,10 @@ impl HostedGroup {
     /// still reach one voter that the others need for an election, and its heartbeats would stop
     /// that voter from voting. So it alternates between silence and heartbeats, in case it is still
     /// the only possible leader.
+    ///
+    /// openraft's `quorum_loss_probe_interval` does the same, but falls silent as soon as the lease
+    /// ends. An idle leader renews its lease just in time, so each late heartbeat would cost an
+    /// election. This waits twice as long.
     fn update_silence(&self, host: &Host) {
         let leads = self.leader() == Some(host.node());
         let silent = self

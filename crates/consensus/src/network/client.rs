@@ -37,6 +37,7 @@ use crate::network::wire::{
 };
 use crate::raft::{Types, Vote, decode, encode};
 use crate::repair::inquiry::Inquiry;
+use crate::repair::reversion::Acknowledgements;
 use crate::storage::group_machine::{GroupMachine, SnapshotData};
 
 /// The maximum number of unanswered appends from one group to one node. It equals the queue length
@@ -46,13 +47,14 @@ const APPENDS_UNDER_WAY: usize = 64;
 const STREAM_IDLE: Duration = Duration::from_secs(2);
 /// A stream counts as dead if an append gets no answer for this long. This is longer than a slow
 /// disk's sync. A dead peer is noticed earlier, through heartbeats.
-pub(super) const APPEND_STALL: Duration = Duration::from_secs(5);
+pub(crate) const APPEND_STALL: Duration = Duration::from_secs(5);
 
 /// The factory from which openraft gets a `Peer` for each other member of one group.
 #[derive(Clone)]
 pub(crate) struct Network {
-    pub(super) links: Arc<Links>,
-    pub(super) target: Target,
+    pub(crate) links: Arc<Links>,
+    pub(crate) target: Target,
+    pub(crate) acknowledgements: Arc<Acknowledgements>,
     known_members: Arc<KnownMembers>,
     inquiry: Arc<Inquiry>,
     pub(super) machine: GroupMachine,
@@ -74,6 +76,7 @@ impl Network {
         Self {
             links,
             target,
+            acknowledgements: Arc::default(),
             known_members,
             inquiry,
             machine,
@@ -86,6 +89,17 @@ impl Network {
     /// follower has answered.
     pub(crate) fn close(&self) {
         self.is_closed.send_replace(true);
+        self.acknowledgements.set_raft(None);
+    }
+
+    /// Fails while this replica must not act as a leader, because it has learnt of a loss since its
+    /// election.
+    fn check_leading(&self) -> Result<(), LinkError> {
+        if self.inquiry.admits_candidacy() {
+            Ok(())
+        } else {
+            Err(LinkError::Inquiring)
+        }
     }
 
     fn until_closed<'s, T>(&self, answers: impl Stream<Item = T> + Send + 's) -> BoxStream<'s, T> {
@@ -189,6 +203,7 @@ impl Peer {
         request: &AppendEntriesRequest<Types>,
         deadline: Duration,
     ) -> Result<AppendAnswer, LinkError> {
+        self.network.check_leading()?;
         let append = encode_append(request).map_err(LinkError::Malformed)?;
         // Prefix the addressee to the encoded append, so that bincode does not copy the commands
         // again.
@@ -203,7 +218,9 @@ impl Peer {
         {
             self.note_successor(message);
         }
-        decode(&reply?).map_err(LinkError::Malformed)
+        let answer = decode(&reply?).map_err(LinkError::Malformed)?;
+        let network = &self.network;
+        network.check_answer(self.to, request.vote, answer).await
     }
 
     /// Records the peer's new member id. A node sends it when it refuses a message addressed to its
@@ -313,10 +330,13 @@ impl RaftNetworkV2<Types> for Peer {
         cancel: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
         _option: RPCOption,
     ) -> Result<SnapshotResponse<Types>, StreamingError<Types>> {
+        let last = snapshot.meta.last_log_id;
         tokio::select! {
             closed = cancel => Err(closed.into()),
             sent = send_snapshot(&self.network, self.to, vote, snapshot) => {
-                sent.map_err(streaming_error)
+                let response = sent.map_err(streaming_error)?;
+                self.network.acknowledgements.note(self.to, vote, last);
+                Ok(response)
             }
         }
     }
@@ -416,11 +436,13 @@ impl Peer {
         // receiving future both know how many are outstanding.
         let (under_way, mut outstanding) = mpsc::channel::<()>(APPENDS_UNDER_WAY);
         let machine = &self.network.machine;
+        let vote = first.vote;
         let send = async move {
             let mut notices = CommitNotices::new();
             let mut follows_block = false;
             let mut next = Some(first);
             while let Some(request) = next {
+                self.network.check_leading()?;
                 let message = encode_append(&request).map_err(LinkError::Malformed)?;
                 if under_way.send(()).await.is_err() {
                     return Ok(StreamEnd::Closed);
@@ -451,6 +473,7 @@ impl Peer {
                     .map_err(|_| LinkError::Timeout)??
                     .ok_or(LinkError::Stream(StreamError::Reset))?;
                 let answer = decode(&message).map_err(LinkError::Malformed)?;
+                let answer = self.network.check_answer(self.to, vote, answer).await?;
                 if let Some(end) = forward(answer, answers).await {
                     return Ok::<_, LinkError>(Some(end));
                 }

@@ -42,6 +42,9 @@ pub(crate) enum LinkError {
     /// This node's replica may have lost entries, so it must not be elected yet.
     #[error("this replica is still checking its log against the others")]
     Inquiring,
+    /// The member lacks entries that it has acknowledged, and has not declared that.
+    #[error("the member has not declared the loss of its entries")]
+    UndeclaredLoss,
     /// Another snapshot is already being sent to the member.
     #[error("another snapshot is on its way")]
     Sending,
@@ -65,6 +68,7 @@ impl LinkError {
             | Self::Malformed(_)
             | Self::Differs
             | Self::Inquiring
+            | Self::UndeclaredLoss
             | Self::Sending
             | Self::Deposed => true,
             Self::Call(error) | Self::Stream(StreamError::Refused(error)) => !matches!(

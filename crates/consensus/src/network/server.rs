@@ -35,7 +35,7 @@ fn malformed(error: &io::Error) -> Refusal {
     refuse(refusal::MALFORMED, error.to_string())
 }
 
-pub(super) fn stopped(error: &impl std::fmt::Display) -> Refusal {
+pub(crate) fn stopped(error: &impl std::fmt::Display) -> Refusal {
     refuse(refusal::STOPPED, error.to_string())
 }
 
@@ -226,13 +226,13 @@ impl Host {
     }
 
     /// Checks a leader's Raft append: the group must be allowed on this node, the sender must be a
-    /// member, and no timestamp may be too far ahead. While a diverged replica is being replaced
-    /// from a snapshot, it also refuses the append, or removes its commit index so that the entries
-    /// are not applied.
-    fn check_append(
+    /// member, no timestamp may be too far ahead, and the entries must fit the committed ones and
+    /// the disk. While a diverged replica is being replaced from a snapshot, it also refuses the
+    /// append, or removes its commit index so that the entries are not applied.
+    async fn check_append(
         &self,
         from: NodeId,
-        group: &HostedGroup,
+        group: &Arc<HostedGroup>,
         request: &mut AppendEntriesRequest<Types>,
     ) -> Result<(), Refusal> {
         // Check for every append that the group is allowed on this node, because that can change
@@ -240,6 +240,15 @@ impl Host {
         self.check_placement(&group.kind)?;
         self.check_member(from, group)?;
         check_sender(from, &request.vote)?;
+        if !group.inquiry.admits_leaders() {
+            return Err(inquiring());
+        }
+        let ids = request.entries.iter().map(|entry| entry.log_id);
+        let ids = ids.chain(request.prev_log_id).collect();
+        self.check_leader_log(group, request.vote, ids).await?;
+        if !self.has_space_for_entries(group, request) {
+            return Err(refuse(refusal::SPACE, "the disk is nearly full"));
+        }
         group
             .clock
             .check(from, request, self.latest_stamp(), Instant::now())
@@ -276,7 +285,7 @@ impl Host {
                 .await
                 .map_err(|_| refuse(refusal::BACKLOG, "too many entries are not applied yet"))?;
         }
-        self.check_append(from, &group, &mut request)?;
+        self.check_append(from, &group, &mut request).await?;
         let appended = group
             .raft
             .append_entries(request)
@@ -340,14 +349,13 @@ impl Requests {
         self.group.wait_for_room().await;
         // Treat a broken connection like the end of the stream. The leader opens a new one.
         let message = self.receiver.recv().await.ok()??;
-        let checked = decode_append(message)
-            .map_err(|error| malformed(&error))
-            .and_then(|mut request| {
-                self.host
-                    .check_append(self.from, &self.group, &mut request)?;
-                Ok(request)
-            });
-        match checked {
+        let (host, from, group) = (&self.host, self.from, &self.group);
+        let checked = async move {
+            let mut request = decode_append(message).map_err(|error| malformed(&error))?;
+            host.check_append(from, group, &mut request).await?;
+            Ok::<_, Refusal>(request)
+        };
+        match checked.await {
             Ok(request) => Some(request),
             Err(refusal) => {
                 *lock(&self.refused) = Some(refusal);

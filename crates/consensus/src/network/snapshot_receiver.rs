@@ -38,7 +38,13 @@ impl Host {
         let group = self.addressed_to(from, to)?;
         check_sender(from, &head.vote)?;
         check_snapshot_length(head.length)?;
+        let last = head.meta.last_log_id.into_iter().collect();
+        self.check_leader_log(&group, head.vote, last).await?;
         let machine = &group.machine;
+        if group.keeps_lost_entries() && machine.checks().entries() == EntryHandling::Applied {
+            let text = "this replica has committed entries that the leader lacks";
+            return Err(refuse(refusal::DIFFERS, text));
+        }
         // A second snapshot from this sender would replace the file being loaded, and be deleted when that load ends.
         if machine.is_loading() {
             return Err(refuse(
@@ -57,13 +63,16 @@ impl Host {
                 SnapshotForm::Files => {
                     let files = receive_list(head.length, &mut receiver).await?;
                     let files =
-                        receive_files(machine, number, files, &mut sender, &mut receiver).await?;
+                        receive_files(self, machine, number, files, &mut sender, &mut receiver)
+                            .await?;
                     (files, decode(&next_message(&mut receiver).await?)?)
                 }
             };
             if length > SNAPSHOT_BYTES {
                 return Err(io::Error::other("the snapshot is too long"));
             }
+            // The rows take their space twice while they are loaded.
+            self.check_room(2 * length)?;
             receive_rows(machine, &rows, length, &mut receiver).await?;
             Ok(files)
         };
@@ -77,16 +86,28 @@ impl Host {
         // the snapshot was arriving.
         let group = self.addressed_to(from, to)?;
         check_rebuilt(&group, &head).await?;
+        let prepared = self.prepare_installation(from, &group, &head.meta, (&rows, &files));
+        let former = Box::pin(prepared).await?;
         let snapshot = Snapshot {
             meta: head.meta,
             snapshot: SnapshotData::Received { rows, files, turn },
         };
         let installed = group.raft.install_full_snapshot(head.vote, snapshot).await;
+        drop(former);
         let answer = reply(&installed.map_err(|error| stopped(&error))?)?;
         if sender.send(answer).await.is_ok() {
             let _ = sender.finish().await;
         }
         Ok(())
+    }
+
+    /// Fails if this many more bytes of a snapshot would take the space that the node needs.
+    fn check_room(&self, bytes: u64) -> io::Result<()> {
+        if self.has_room_for(bytes) {
+            return Ok(());
+        }
+        let text = format!("the disk has no room for {bytes} more bytes of the snapshot");
+        Err(io::Error::new(io::ErrorKind::StorageFull, text))
     }
 }
 
@@ -144,6 +165,7 @@ async fn receive_list(length: u64, receiver: &mut StreamReceiver) -> io::Result<
 /// Asks for the files of `list` that no earlier transfer has brought, and receives them. Each is
 /// verified and synced while the next one arrives.
 async fn receive_files(
+    host: &Host,
     machine: &GroupMachine,
     turn: u64,
     list: FileList,
@@ -152,6 +174,8 @@ async fn receive_files(
 ) -> io::Result<FileList> {
     let own = machine.clone();
     let (missing, list) = run_blocking(move || Ok((own.missing_files(&list)?, list))).await?;
+    let wanted = list.files.iter().zip(&missing).filter(|(_, is)| **is);
+    host.check_room(wanted.map(|(entry, _)| entry.length()).sum())?;
     sender
         .send(encode(&missing)?)
         .await
@@ -159,6 +183,7 @@ async fn receive_files(
     let mut complete = None;
     for (entry, is_missing) in list.files.iter().zip(missing) {
         if is_missing {
+            host.check_room(entry.length())?;
             let next = receive_file(machine.clone(), entry.clone(), turn, receiver);
             let (kept, next) = join(keep(complete.take()), next).await;
             kept?;

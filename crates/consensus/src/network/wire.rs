@@ -53,6 +53,8 @@ pub(crate) mod refusal {
     pub(crate) const INQUIRING: u16 = 12;
     /// This node's replica must apply its entries before it accepts more.
     pub(crate) const BACKLOG: u16 = 13;
+    /// This node's disk has no space for the entries or the snapshot.
+    pub(crate) const SPACE: u16 = 14;
 }
 
 /// Builds a refusal with a readable reason, for the other node's log messages.

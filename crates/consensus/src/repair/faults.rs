@@ -37,6 +37,11 @@ impl Host {
             let text = "the write-ahead log was damaged, and this replica has not rejoined yet";
             return Some(text.to_owned());
         }
+        if group.keeps_lost_entries() {
+            let text =
+                "this replica has committed entries that its group has lost, and does not serve";
+            return Some(text.to_owned());
+        }
         if let Some(fault) = group.inquiry.fault() {
             return Some(fault);
         }

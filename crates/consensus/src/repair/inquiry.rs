@@ -10,18 +10,24 @@
 //!
 //! | The log's end is | The replica waits |
 //! |---|---|
-//! | lost, by its own mark or by the leader's record of what it acknowledged | without a limit |
+//! | lost, by its own mark | without a limit |
+//! | reported as lost by the leader of any group | for [`RaftTimings::loss_patience`] |
 //! | uncertain | for [`RaftTimings::inquiry_patience`] |
 //! | intact, unless the whole folder went back in time | for one election timeout |
+//!
+//! All groups share one log, so a report from one group applies to all. It cannot be checked, so the
+//! wait has a limit, and the reporter itself is awaited only as if the end were uncertain. A replica
+//! that cannot rule out a loss in the end has its group [record one](super::lost_entries).
 //!
 //! A group's only voter has no other copy. If it knows of a loss, it does not lead, because it would
 //! deny records that it has acknowledged.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Duration;
 
-use bailiwick_storage::{GroupLog, LogEnd};
+use bailiwick_storage::{GroupLog, LogEnd, Wal};
 use bailiwick_transport::{CallError, Operation, Refusal};
 use bailiwick_types::NodeId;
 use bytes::Bytes;
@@ -29,8 +35,10 @@ use futures::future::join_all;
 use openraft::async_runtime::WatchReceiver;
 use openraft::raft::VoteRequest;
 use serde::{Deserialize, Serialize};
+use tokio::sync::watch;
 use tokio::time::{Instant, sleep};
 
+use crate::group::GroupKind;
 use crate::host::Host;
 use crate::locks::lock;
 use crate::membership::member_id::MemberId;
@@ -38,12 +46,13 @@ use crate::network::links::{LinkError, Links};
 use crate::network::wire::{Target, refusal, refuse};
 use crate::options::RaftTimings;
 use crate::raft::{LogId, Raft, Types, Vote, current_vote, decode, encode};
+use crate::repair::member_calls::MemberCall;
 use crate::repair::store::LogEnds;
-use crate::storage::group_machine::run_blocking;
+use crate::storage::group_machine::{GroupMachine, run_blocking};
 use crate::storage::log_store::write_durably;
 
 /// A member id that no node has. A vote for it uses up the replica's vote in a term.
-const NO_MEMBER: u64 = u64::MAX;
+pub(super) const NO_MEMBER: u64 = u64::MAX;
 
 /// The payload of `Operation::RaftMember` that asks for a [`Position`]. Earlier releases refuse it as
 /// malformed.
@@ -62,6 +71,9 @@ struct Position {
     voters: BTreeSet<NodeId>,
     /// The last entry that the asker has acknowledged, if this replica leads.
     acknowledged: Option<LogId>,
+    /// Whether its log has lost writes too. The asker learns that from a further call.
+    #[serde(skip)]
+    has_loss: bool,
 }
 
 impl Position {
@@ -72,15 +84,15 @@ impl Position {
                 term: state.vote_ref().leader_id.term,
                 last: state.log_ids.last().copied(),
                 voters: voters.map(|voter| MemberId(voter).node()).collect(),
-                acknowledged: None,
+                ..Self::default()
             }
         });
         position.await.map_err(io::Error::other)
     }
 
-    /// Returns whether this answer shows that the asker, which is at `own`, has lost entries. A
+    /// Returns whether this answer says that the asker, which is at `own`, has lost entries. A
     /// later leader may have truncated what an earlier one was told.
-    fn proves_loss(&self, own: &Self) -> bool {
+    fn reports_loss(&self, own: &Self) -> bool {
         self.term >= own.term && self.acknowledged > own.last
     }
 }
@@ -109,42 +121,135 @@ enum Stage {
     Over,
 }
 
-/// Decides what a replica may do while it checks its log against the others.
-#[derive(Debug)]
-pub(crate) struct Inquiry(Mutex<(Stage, LogEnd)>);
+/// Passes a leader's report of a loss on to all groups of this node.
+pub(crate) struct LossReports {
+    wal: Wal,
+    /// The nodes that have reported a loss since the start.
+    reporters: watch::Sender<BTreeSet<NodeId>>,
+}
 
-impl Default for Inquiry {
-    /// Returns the state of a replica that has nothing to check.
-    fn default() -> Self {
-        Self(Mutex::new((Stage::Over, LogEnd::Intact)))
+impl LossReports {
+    pub(crate) fn new(wal: Wal) -> Self {
+        let reporters = watch::Sender::default();
+        Self { wal, reporters }
+    }
+
+    /// Durably notes that node `from` says that this node has lost entries of a group, and begins
+    /// that group's `inquiry` anew.
+    pub(super) async fn add(
+        &self,
+        from: NodeId,
+        group: GroupKind,
+        inquiry: &Inquiry,
+    ) -> io::Result<()> {
+        tracing::error!(%group, leader = %from, "alarm: this replica has lost entries that it had acknowledged");
+        inquiry.state().accept_report();
+        let wal = self.wal.clone();
+        let saved = run_blocking(move || {
+            let end = wal.log_end().max(LogEnd::Reported);
+            wal.set_log_end(end).map_err(io::Error::other)
+        });
+        // Running groups must not wait for the disk, and a group that is starting must not miss both.
+        let announce = || {
+            self.reporters.send_modify(|reporters| {
+                reporters.insert(from);
+            });
+        };
+        announce();
+        let saved = saved.await;
+        announce();
+        saved
+    }
+
+    /// Returns whether a loss rests on the word of this node alone.
+    fn is_only_reporter(&self, node: NodeId) -> bool {
+        self.reporters.borrow().iter().eq([&node])
     }
 }
 
-impl Inquiry {
-    /// Returns the state in which a replica starts. It needs an [`Inquirer`] unless it is over.
-    pub(crate) fn new(end: LogEnd, is_blank: bool, timings: &RaftTimings) -> Self {
-        planted!(ForgetfulVoter => return Self::default());
-        let is_needless = is_blank && end == LogEnd::Intact;
-        if end != LogEnd::Lost && (is_needless || timings.inquiry_patience.is_zero()) {
-            return Self::default();
+#[derive(Debug)]
+struct State {
+    stage: Stage,
+    end: LogEnd,
+    /// Until then, a report from another group begins the inquiry anew even if it is over. It is
+    /// `None` once all voters have answered and the replica has caught up.
+    open_until: Option<Instant>,
+    reports: watch::Receiver<BTreeSet<NodeId>>,
+    /// The term of the replica's last entry, if its group has yet to record a possible loss.
+    unrecorded_loss: Option<u64>,
+}
+
+impl State {
+    fn accept_report(&mut self) {
+        if self.end < LogEnd::Reported {
+            (self.stage, self.end) = (Stage::Asking(Vec::new()), LogEnd::Reported);
         }
-        Self(Mutex::new((Stage::Asking(Vec::new()), end)))
+    }
+}
+
+/// Decides what a replica may do while it checks its log against the others.
+#[derive(Debug)]
+pub(crate) struct Inquiry(Mutex<State>);
+
+impl Inquiry {
+    /// Returns the state in which a replica starts. It needs an [`Inquirer`].
+    pub(crate) fn new(reports: &LossReports, is_blank: bool, timings: &RaftTimings) -> Self {
+        let receiver = reports.reporters.subscribe();
+        let end = reports.wal.log_end();
+        let patience = timings.inquiry_patience;
+        let mut state = State {
+            stage: Stage::Over,
+            end: LogEnd::Intact,
+            open_until: None,
+            reports: receiver,
+            unrecorded_loss: None,
+        };
+        planted!(ForgetfulVoter => return Self(Mutex::new(state)));
+        let is_needless = is_blank && end == LogEnd::Intact;
+        if end >= LogEnd::Reported || !(is_needless || patience.is_zero()) {
+            (state.stage, state.end) = (Stage::Asking(Vec::new()), end);
+        }
+        // A replica is blank, too, if the disk went back to a time before its group was created.
+        state.open_until = Some(Instant::now() + patience);
+        Self(Mutex::new(state))
+    }
+
+    /// Locks the state, and first applies the reports that other groups have had since.
+    fn state(&self) -> MutexGuard<'_, State> {
+        let mut state = lock(&self.0);
+        if state.reports.has_changed().unwrap_or(false) {
+            state.reports.mark_unchanged();
+            let is_open = state.open_until.is_some_and(|until| Instant::now() < until);
+            if is_open || !matches!(state.stage, Stage::Over) {
+                state.accept_report();
+            }
+        }
+        state
+    }
+
+    /// Moves on to `stage`, unless the doubt is no longer `end`. Returns whether it did.
+    fn advance(&self, end: LogEnd, stage: Stage) -> bool {
+        let mut state = self.state();
+        if state.end == end {
+            state.stage = stage;
+        }
+        state.end == end
     }
 
     /// Returns whether the replica may store a leader's entries or snapshot.
     pub(crate) fn admits_leaders(&self) -> bool {
-        matches!(lock(&self.0).0, Stage::CatchingUp(_) | Stage::Over)
+        matches!(self.state().stage, Stage::CatchingUp(_) | Stage::Over)
     }
 
-    /// Returns whether the replica may stand for election. A group's only voter wins without a request
-    /// that [`Self::admits_candidate`] could stop.
+    /// Returns whether the replica may stand for election, and lead. A group's only voter wins
+    /// without a request that [`Self::admits_candidate`] could stop.
     pub(crate) fn admits_candidacy(&self) -> bool {
-        self.log_end() != LogEnd::Lost || self.admits_leaders()
+        !self.has_loss() || self.admits_leaders()
     }
 
     /// Returns whether the replica may send or answer this request for a vote.
     pub(crate) fn admits_candidate(&self, request: &VoteRequest<Types>) -> bool {
-        match lock(&self.0).0 {
+        match self.state().stage {
             Stage::Asking(_) | Stage::Stranded => false,
             Stage::CatchingUp(furthest) => request.last_log_id >= furthest,
             Stage::Over => true,
@@ -153,18 +258,43 @@ impl Inquiry {
 
     /// Returns the doubt about the log that the replica has not resolved yet.
     pub(crate) fn log_end(&self) -> LogEnd {
-        lock(&self.0).1
+        self.state().end
+    }
+
+    /// Returns whether the log has lost writes, by its own mark or by a leader's word, and the
+    /// replica has not made up for them yet.
+    pub(crate) fn has_loss(&self) -> bool {
+        self.log_end() >= LogEnd::Reported
+    }
+
+    /// Returns the term of the replica's last entry at the inquiry, if the group may have lost later
+    /// ones and has not recorded that yet.
+    pub(super) fn unrecorded_loss(&self) -> Option<u64> {
+        self.state().unrecorded_loss
+    }
+
+    pub(super) fn note_recorded(&self) {
+        self.state().unrecorded_loss = None;
+    }
+
+    /// Returns the doubt with which the replica would have to start again after a crash.
+    fn lasting_doubt(&self) -> LogEnd {
+        let state = self.state();
+        match state.unrecorded_loss {
+            Some(_) => state.end.max(LogEnd::Reported),
+            None => state.end,
+        }
     }
 
     /// Says why the group cannot count on the replica, unless it is only starting.
     pub(crate) fn fault(&self) -> Option<String> {
-        let state = lock(&self.0);
-        let cause = match state.1 {
+        let state = self.state();
+        let cause = match state.end {
             LogEnd::Intact => return None,
             LogEnd::Uncertain => "may have lost",
-            LogEnd::Lost => "has lost",
+            LogEnd::Reported | LogEnd::Lost => "has lost",
         };
-        let condition = match &state.0 {
+        let condition = match &state.stage {
             Stage::Asking(silent) if !silent.is_empty() => {
                 let nodes: Vec<String> = silent.iter().map(|node| format!("node {node}")).collect();
                 format!("it has heard from {}", nodes.join(" and "))
@@ -181,30 +311,73 @@ impl Inquiry {
     }
 }
 
-/// The task that carries out one replica's inquiry.
+/// What a replica has found out by asking.
+struct Findings {
+    own: Position,
+    answers: Answers,
+    /// The voters that have not answered.
+    silent: Vec<NodeId>,
+    /// The doubt under which it asked.
+    end: LogEnd,
+}
+
+impl Findings {
+    /// Returns whether this replica and the `others` could have committed an entry on their own.
+    fn is_majority_with(&self, others: usize) -> bool {
+        let voters = latest_voters(&self.own, &self.answers).len();
+        voters > 0 && 2 * (others + 1) > voters
+    }
+
+    /// Returns whether an entry may have been committed that no answering voter still has.
+    fn may_have_lost_entries(&self) -> bool {
+        let forgetful = self.answers.values().filter(|answer| answer.has_loss);
+        let has_history = self
+            .answers
+            .values()
+            .chain([&self.own])
+            .any(|position| position.last.is_some_and(|last| last.leader_id.term > 0));
+        self.end >= LogEnd::Reported
+            && has_history
+            && self.is_majority_with(self.silent.len() + forgetful.count())
+    }
+}
+
+/// The task that carries out one replica's inquiries.
 pub(crate) struct Inquirer {
     pub(crate) inquiry: Arc<Inquiry>,
+    pub(crate) reports: Arc<LossReports>,
     pub(crate) question: Question,
     pub(crate) raft: Raft,
     pub(crate) log: GroupLog,
+    pub(crate) machine: GroupMachine,
     pub(crate) links: Arc<Links>,
     pub(crate) timings: RaftTimings,
 }
 
 impl Inquirer {
-    /// Runs the inquiry to its end. It stays unfinished if the group or its log stops.
+    /// Runs the inquiry, and runs it again whenever a report has reopened it. It stays unfinished if
+    /// the group or its log stops.
     pub(crate) async fn run(self) {
-        if let Err(error) = self.inquire().await {
-            tracing::warn!(group = %self.question.target.kind, %error, "cannot check this replica's log against the others");
+        let mut reports = self.reports.reporters.subscribe();
+        loop {
+            while !self.inquiry.admits_leaders() {
+                if let Err(error) = self.inquire().await {
+                    tracing::warn!(group = %self.question.target.kind, %error, "cannot check this replica's log against the others");
+                    return;
+                }
+            }
+            if reports.changed().await.is_err() {
+                return;
+            }
         }
     }
 
+    /// Runs one inquiry. It ends early if a report has reopened it.
     async fn inquire(&self) -> io::Result<()> {
-        if self.inquiry.admits_leaders() {
-            return Ok(());
-        }
         let begun = Instant::now();
-        let (own, answers) = self.ask_voters(begun).await?;
+        let findings = self.ask_voters(begun).await?;
+        let Findings { own, answers, .. } = &findings;
+        let end = findings.end;
         let term = answers.values().map(|answer| answer.term).max();
         if let Some(term) = term.filter(|term| *term > own.term) {
             // Only a transfer overrides the lease that a restarted replica grants its last leader.
@@ -216,26 +389,86 @@ impl Inquirer {
             self.raft.vote(request).await.map_err(io::Error::other)?;
         }
         let furthest = answers.values().filter_map(|answer| answer.last).max();
-        lock(&self.inquiry.0).0 = Stage::CatchingUp(furthest);
-        while self.stored_end().await? < furthest && self.is_patient(begun) {
-            sleep(self.timings.heartbeat / 5).await;
+        let note_loss = |last: Option<LogId>| {
+            let term = last.map_or(0, |last| last.leader_id.term);
+            self.inquiry.state().unrecorded_loss.get_or_insert(term);
+        };
+        if findings.may_have_lost_entries() {
+            note_loss(furthest.max(own.last));
         }
-        if self.inquiry.log_end() != LogEnd::Intact {
+        if !self.inquiry.advance(end, Stage::CatchingUp(furthest)) {
+            return Ok(());
+        }
+        let has_caught_up = self.catch_up(&findings, furthest).await?;
+        if !has_caught_up && end == LogEnd::Reported {
+            note_loss(self.stored_end().await?);
+        }
+        if end != LogEnd::Intact {
             // The doubt must not leave the disk before the entries that resolve it are there.
             let flushed = write_durably(|done| self.log.flush(done)).await;
             flushed.map_err(io::Error::other)?;
         }
-        *lock(&self.inquiry.0) = (Stage::Over, LogEnd::Intact);
+        let mut state = self.inquiry.state();
+        if state.end == end {
+            (state.stage, state.end) = (Stage::Over, LogEnd::Intact);
+            if end >= LogEnd::Reported || (has_caught_up && findings.silent.is_empty()) {
+                state.open_until = None;
+            }
+        }
         Ok(())
     }
 
-    fn is_patient(&self, begun: Instant) -> bool {
+    /// Returns how long a replica with the doubt `end` waits for these nodes.
+    fn patience(&self, end: LogEnd, awaited: &[NodeId]) -> Duration {
         let patience = self.timings.inquiry_patience;
-        match self.inquiry.log_end() {
-            LogEnd::Intact => begun.elapsed() < patience.min(self.timings.election_max),
-            LogEnd::Uncertain => begun.elapsed() < patience,
-            LogEnd::Lost => true,
+        let is_reporter = |node: &NodeId| self.reports.is_only_reporter(*node);
+        match end {
+            LogEnd::Intact => patience.min(self.timings.election_max),
+            LogEnd::Uncertain => patience,
+            LogEnd::Reported if awaited.iter().all(is_reporter) => patience,
+            LogEnd::Reported => self.timings.loss_patience,
+            LogEnd::Lost => Duration::MAX,
         }
+    }
+
+    /// Waits until the log reaches `furthest`. Returns `false` if the time is up first.
+    async fn catch_up(&self, findings: &Findings, furthest: Option<LogId>) -> io::Result<bool> {
+        let begun = Instant::now();
+        while self.inquiry.log_end() == findings.end {
+            let stored = self.stored_end().await?;
+            if stored >= furthest {
+                return Ok(true);
+            }
+            let ahead: Vec<NodeId> = findings
+                .answers
+                .iter()
+                .filter(|(_, answer)| answer.last > stored)
+                .map(|(node, _)| *node)
+                .collect();
+            let is_late = |patience: Duration| begun.elapsed() >= patience;
+            let committed = self.leader_commit();
+            if committed.is_some() && findings.end >= LogEnd::Reported {
+                // A leader has all committed entries, so a further end may be made up.
+                if stored >= committed && is_late(self.timings.inquiry_patience) {
+                    return Ok(true);
+                }
+            } else if is_late(self.patience(findings.end, &ahead)) {
+                break;
+            }
+            sleep(self.timings.heartbeat / 5).await;
+        }
+        Ok(false)
+    }
+
+    /// Returns the last entry that the leader has committed in its own term, if it is still heard.
+    fn leader_commit(&self) -> Option<LogId> {
+        if self.machine.recorders().since_heard()? >= self.timings.patience() {
+            return None;
+        }
+        let metrics = self.raft.metrics();
+        let metrics = metrics.borrow_watched();
+        let is_current = |entry: &LogId| entry.leader_id.term == metrics.current_term;
+        metrics.cluster_committed.filter(is_current)
     }
 
     async fn stored_end(&self) -> io::Result<Option<LogId>> {
@@ -243,33 +476,40 @@ impl Inquirer {
         Ok(run_blocking(move || LogEnds::read(&log)).await?.end())
     }
 
-    /// Asks until all other voters have answered or the time is up. Returns this replica's position
-    /// and the answers.
-    async fn ask_voters(&self, begun: Instant) -> io::Result<(Position, Answers)> {
+    /// Asks until all other voters have answered or the time is up.
+    async fn ask_voters(&self, begun: Instant) -> io::Result<Findings> {
         let mut answers = Answers::new();
         loop {
             // A new group's first voter learns the members only after it has started.
             let own = Position::read(&self.raft).await?;
             let asked = self.nodes_to_ask(&own, &answers);
-            let replies = join_all(asked.into_iter().map(|node| self.ask(node))).await;
-            answers.extend(replies.into_iter().flatten());
-            if self.inquiry.log_end() != LogEnd::Lost
-                && answers.values().any(|answer| answer.proves_loss(&own))
-            {
-                tracing::error!(group = %self.question.target.kind, "alarm: this replica has lost entries that it had acknowledged");
-                lock(&self.inquiry.0).1 = LogEnd::Lost;
+            let replies = asked.into_iter().map(|node| self.ask(node, &own));
+            for reply in join_all(replies).await {
+                answers.extend(reply?);
             }
             let mut silent = self.nodes_to_ask(&own, &answers);
             silent.retain(|node| !answers.contains_key(node));
             let is_complete = silent.is_empty() && !(answers.is_empty() && own.voters.is_empty());
-            let stage = if self.is_stranded(&latest_voters(&own, &answers)) {
-                Stage::Stranded
-            } else if is_complete || !self.is_patient(begun) {
-                return Ok((own, answers));
-            } else {
-                Stage::Asking(silent)
+            let is_stranded = self.is_stranded(&latest_voters(&own, &answers));
+            let end = self.inquiry.log_end();
+            let findings = Findings {
+                own,
+                answers,
+                silent,
+                end,
             };
-            lock(&self.inquiry.0).0 = stage;
+            // Otherwise every majority has a voter that has answered.
+            let is_needed = findings.is_majority_with(findings.silent.len());
+            let awaited = if is_needed { &findings.silent[..] } else { &[] };
+            let stage = if is_stranded {
+                Stage::Stranded
+            } else if is_complete || begun.elapsed() >= self.patience(end, awaited) {
+                return Ok(findings);
+            } else {
+                Stage::Asking(findings.silent)
+            };
+            answers = findings.answers;
+            self.inquiry.advance(end, stage);
             sleep(self.timings.heartbeat / 2).await;
         }
     }
@@ -289,20 +529,32 @@ impl Inquirer {
         self.inquiry.log_end() == LogEnd::Lost && voters.iter().eq([&self.question.asker.node()])
     }
 
-    async fn ask(&self, voter: NodeId) -> Option<(NodeId, Position)> {
-        let payload = encode(&self.question).ok()?;
-        let patience = self.timings.election_min;
+    /// Asks one voter for its position, and passes on its report of a loss at once.
+    async fn ask(&self, voter: NodeId, own: &Position) -> io::Result<Option<(NodeId, Position)>> {
+        let (target, patience) = (self.question.target, self.timings.election_min);
+        let payload = encode(&self.question)?;
         let asked = self
             .links
             .call(voter, Operation::RaftMember, payload, patience);
-        match asked.await {
-            Ok(answer) => Some((voter, decode(&answer).ok()?)),
+        let answer: Option<Position> = match asked.await {
+            Ok(answer) => decode(&answer).ok(),
             // An earlier release can never answer, and waiting for it would stop an upgrade.
             Err(LinkError::Call(CallError::Refused { code, .. })) if code == refusal::MALFORMED => {
-                Some((voter, Position::default()))
+                Some(Position::default())
             }
             Err(_) => None,
+        };
+        let Some(mut answer) = answer else {
+            return Ok(None);
+        };
+        if !self.inquiry.has_loss() && answer.reports_loss(own) {
+            self.reports.add(voter, target.kind, &self.inquiry).await?;
         }
+        if self.inquiry.has_loss() {
+            let asked = MemberCall::HasLoss.send::<bool>(&self.links, voter, target, patience);
+            answer.has_loss = asked.await.unwrap_or(false);
+        }
+        Ok(Some((voter, answer)))
     }
 }
 
@@ -330,9 +582,9 @@ impl Host {
     pub(super) async fn save_log_end(&self) -> io::Result<()> {
         let saved = self.wal().log_end();
         let groups = self.all();
-        let doubts = groups.iter().map(|group| group.inquiry.log_end());
+        let doubts = groups.iter().map(|group| group.inquiry.lasting_doubt());
         let worst = doubts.max().unwrap_or(LogEnd::Intact);
-        if saved.max(worst) == LogEnd::Lost {
+        if saved.max(worst) >= LogEnd::Reported {
             self.note_damage();
         }
         let is_open = |id| groups.iter().any(|group| group.id == id);
@@ -350,23 +602,23 @@ mod tests {
     use crate::raft::log_id;
 
     #[test]
-    fn only_a_current_leader_can_prove_a_loss() {
+    fn only_a_current_leader_can_report_a_loss() {
         let own = Position {
             term: 4,
             last: Some(log_id(3, 7)),
             ..Position::default()
         };
-        let proves = |term, acknowledged| {
+        let reports = |term, acknowledged| {
             let answer = Position {
                 term,
                 acknowledged,
                 ..Position::default()
             };
-            answer.proves_loss(&own)
+            answer.reports_loss(&own)
         };
-        assert!(proves(4, Some(log_id(4, 8))));
-        assert!(!proves(4, Some(log_id(3, 7))), "nothing is missing");
-        assert!(!proves(3, Some(log_id(3, 9))), "term 4 has truncated it");
-        assert!(!proves(5, None), "a follower knows nothing");
+        assert!(reports(4, Some(log_id(4, 8))));
+        assert!(!reports(4, Some(log_id(3, 7))), "nothing is missing");
+        assert!(!reports(3, Some(log_id(3, 9))), "term 4 has truncated it");
+        assert!(!reports(5, None), "a follower knows nothing");
     }
 }

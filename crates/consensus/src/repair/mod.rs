@@ -12,8 +12,13 @@
 //!   again. [`inquiry`] keeps its replicas from voting for a shorter log meanwhile.
 
 pub(crate) mod faults;
+pub(crate) mod former_store;
 pub(crate) mod inquiry;
 pub(crate) mod log;
+pub(crate) mod lost_entries;
+pub(crate) mod member_calls;
+pub(crate) mod memory;
+pub(crate) mod reversion;
 pub(crate) mod scrub;
 pub(crate) mod store;
 pub(crate) mod watch;

@@ -5,6 +5,7 @@ use std::io;
 use bailiwick_storage::{GroupLog, RecordStore, StoreFault};
 
 use crate::raft::{LogId, decode, entry, index_or_zero};
+use crate::repair::memory::noted_damage;
 use crate::storage::group_machine::{AppliedState, MachineOptions};
 
 /// The two ends of a group's Raft log.
@@ -62,7 +63,12 @@ pub(crate) fn open_store(options: &MachineOptions) -> io::Result<(RecordStore, A
             let files = store.check_files().map_err(io::Error::other);
             match files.and_then(|()| AppliedState::load(&store.read())) {
                 Ok(applied) => match options.log.mismatch(applied.last) {
-                    None => return Ok((store, applied)),
+                    None => {
+                        if let Some(damage) = noted_damage(&*options.disk, &options.directory)? {
+                            store.mark_damaged(&damage);
+                        }
+                        return Ok((store, applied));
+                    }
                     Some(mismatch) => format!("{path} is damaged: {mismatch}"),
                 },
                 Err(error) => store.damage().ok_or(error)?,

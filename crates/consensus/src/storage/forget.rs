@@ -48,6 +48,11 @@ impl Host {
                 .await
                 .map_err(|_| stopped(format!("timed out removing the log up to entry {upto}")))?
                 .map_err(|error| stopped(error.to_string()))?;
+            // The log ends the process if it cannot copy the entries that are still needed.
+            if self.options().reserve_bytes > 0 && free / 2 < self.log_statistics().live_bytes {
+                let text = "the disk has too little free space to rewrite the log";
+                return Err(HostError::Storage(text.to_owned()));
+            }
             write_durably(|done| self.wal().forget_purged(done)).await?;
             // Rewrite one store at a time, and skip a group that was removed meanwhile, because
             // rewriting would recreate its files.
@@ -57,9 +62,12 @@ impl Host {
                 return Ok(false);
             }
             let machine = group.machine.clone();
-            run_blocking(move || machine.rewrite(free))
-                .await
-                .map_err(HostError::storage)
+            let is_rewritten = run_blocking(move || machine.rewrite(free)).await;
+            if group.former_store.exists() {
+                let text = "the former store stays until a second voter confirms the snapshot";
+                return Err(HostError::Storage(text.to_owned()));
+            }
+            is_rewritten.map_err(HostError::storage)
         })
     }
 

@@ -232,6 +232,21 @@ impl GroupMachine {
         *self.0.applied_index.borrow()
     }
 
+    /// Returns the last applied entry, and the log time at that entry.
+    pub(crate) fn position(&self) -> (Option<LogId>, Timestamp) {
+        let applied = self.applied();
+        (applied.last, applied.log_time)
+    }
+
+    pub(crate) fn state_machine(&self) -> &Arc<dyn StateMachine> {
+        &self.0.options.machine
+    }
+
+    /// Returns the size in bytes of the applied entries whose rows are not on disk yet.
+    pub(crate) fn unflushed_bytes(&self) -> u64 {
+        self.0.bytes_since.load(Ordering::Relaxed)
+    }
+
     /// Returns whether any entry has ever been applied to the store.
     pub(crate) fn has_applied(&self) -> bool {
         self.applied().last.is_some()

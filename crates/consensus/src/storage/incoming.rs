@@ -43,6 +43,11 @@ impl Default for IncomingFiles {
 }
 
 impl IncomingFiles {
+    /// Keeps transfers from beginning while the result exists. Returns `None` if one is running.
+    pub(crate) fn try_pause(&self) -> Option<OwnedMutexGuard<Option<Instant>>> {
+        self.left_since.clone().try_lock_owned().ok()
+    }
+
     /// Tells the running transfer to give way, and waits until it has.
     pub(crate) async fn begin(&self) -> Turn {
         let mut number = 0;
@@ -151,7 +156,7 @@ impl GroupMachine {
 
     /// Removes all received files, if no transfer has run for `patience`.
     pub(crate) async fn remove_abandoned_files(&self, patience: Duration) -> io::Result<()> {
-        let Ok(mut left_since) = self.incoming().left_since.clone().try_lock_owned() else {
+        let Some(mut left_since) = self.incoming().try_pause() else {
             return Ok(());
         };
         if left_since.is_some_and(|since| since.elapsed() >= patience) {
@@ -165,7 +170,10 @@ impl GroupMachine {
     }
 
     /// Durably removes the group's files whose names match, and returns the other names.
-    fn remove_files(&self, matches: impl Fn(&str) -> bool) -> io::Result<BTreeSet<String>> {
+    pub(crate) fn remove_files(
+        &self,
+        matches: impl Fn(&str) -> bool,
+    ) -> io::Result<BTreeSet<String>> {
         let disk = self.disk();
         let (unwanted, others): (BTreeSet<String>, BTreeSet<String>) = disk
             .list(self.directory())?

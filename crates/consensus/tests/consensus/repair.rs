@@ -76,6 +76,48 @@ async fn a_damaged_leader_hands_over_and_waits_for_a_confirmed_copy() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_damaged_replica_with_the_longest_log_passes_it_on_and_remembers_its_damage() {
+    let timings = RaftTimings {
+        scrub_pause: Duration::from_millis(200),
+        checkpoint_period: Duration::from_secs(3600),
+        ..quick()
+    };
+    let mut cluster = Cluster::new(3, timings, false).await;
+    cluster.machine = Arc::new(FileKeeper);
+    cluster.start_voters().await;
+    cluster.propose(&[1; 2000]).await;
+    let leader = cluster.leader().await;
+    let (damaged, behind) = (leader % 3 + 1, (leader + 1) % 3 + 1);
+    cluster.stop(behind).await;
+    cluster.propose(b"meanwhile").await;
+    until("the follower to have applied both", || {
+        (cluster.local_rows(damaged).len() == 2).then_some(())
+    })
+    .await;
+    cluster.host(damaged).snapshot(GROUP).await.unwrap();
+    cluster.stop(leader).await;
+    flip_bit(&cluster, damaged);
+    until("the damage to be found", || {
+        cluster.host(damaged).is_damaged(GROUP).then_some(())
+    })
+    .await;
+
+    // No scrub finds the damage again.
+    cluster.timings.scrub_pause = Duration::from_secs(3600);
+    cluster.stop(damaged).await;
+    for node in [behind, damaged] {
+        cluster.start(node).await;
+        cluster.ensure(node).await;
+    }
+    assert!(cluster.host(damaged).is_damaged(GROUP));
+    until("the sound replica to lead", || {
+        cluster.host(behind).is_leader(GROUP).then_some(())
+    })
+    .await;
+    assert_eq!(cluster.propose(b"afterwards").await, 2);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_replica_that_has_lost_the_end_of_its_log_elects_no_leader_without_it() {
     // Only a known loss makes a replica wait for longer than this.
     let timings = RaftTimings {

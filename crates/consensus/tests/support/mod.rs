@@ -2,6 +2,7 @@
 //! blocked and clocks that can be shifted.
 #![allow(clippy::unwrap_used, dead_code, unreachable_pub)] // A test that cannot go on has failed; not all use all.
 
+pub mod chronicle;
 pub mod slow_loader;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -246,6 +247,8 @@ pub struct Cluster {
     pub disks: BTreeMap<u64, SimulatedDisk>,
     /// The disks of the nodes that load a snapshot only when the test allows it.
     pub slow_loaders: BTreeMap<u64, Arc<SlowLoader>>,
+    /// The space that the nodes that are started from now on keep for other commands than blocks.
+    pub reserve_bytes: u64,
     /// Whether the hosts connect to each other directly rather than through proxies.
     direct: bool,
     size: u64,
@@ -322,6 +325,7 @@ impl Cluster {
             severed: BTreeMap::new(),
             disks: BTreeMap::new(),
             slow_loaders: BTreeMap::new(),
+            reserve_bytes: 0,
             direct,
             size,
             ports: Vec::new(),
@@ -386,6 +390,7 @@ impl Cluster {
         let mut options = HostOptions::new(NodeId(id), file(format!("data{id}")), tls.clone());
         options.timings = self.timings.clone();
         options.clock = clock.clone();
+        options.reserve_bytes = self.reserve_bytes;
         options.severed = self.severed.get(&id).cloned().unwrap_or_default();
         if let Some(disk) = self.disks.get(&id) {
             options.disk = disk.shared();

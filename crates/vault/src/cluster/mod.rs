@@ -6,6 +6,7 @@ mod directory;
 pub(crate) mod disk_file;
 mod joining;
 mod peers;
+pub(super) mod pressure;
 mod readiness;
 pub(super) mod relay;
 pub(super) mod services;

@@ -37,6 +37,10 @@ impl Health for Vault {
         missing
     }
 
+    fn degraded(&self) -> Vec<String> {
+        self.space_faults()
+    }
+
     fn has_damage(&self) -> bool {
         self.host.has_damaged_log()
             || self

@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use bailiwick_api::placement::{FolderReport, Violation};
-use bailiwick_consensus::INCOMING_PREFIX;
+use bailiwick_consensus::{DAMAGE_NOTE, FORMER_STORE, INCOMING_PREFIX, SPARE_FILE};
 use bailiwick_service::files;
 use bailiwick_shard::audit::ShardAudit;
 use bailiwick_shard::directory::{self, ClusterView};
@@ -44,6 +44,7 @@ const OWN_FILES: &[&str] = &[
     "note.key",
     "lock",
     "wal.end",
+    SPARE_FILE,
     super::backup::abandoned_nodes::ABANDONED,
     crate::DISK_FILE,
     crate::PUBLISHED,
@@ -301,10 +302,15 @@ impl Inspection {
     }
 
     fn group_file(&mut self, name: &str, group: GroupId, file: &str, stopped: bool) {
-        if is_segment_of("records.redb", file) || file.starts_with(INCOMING_PREFIX) {
+        if file == DAMAGE_NOTE {
+            return;
+        }
+        let stores = ["records.redb", FORMER_STORE];
+        let is_segment = stores.iter().any(|store| is_segment_of(store, file));
+        if is_segment || file.starts_with(INCOMING_PREFIX) {
             return self.store_segment(name, group);
         }
-        let is_store = file == "records.redb";
+        let is_store = stores.contains(&file);
         let is_snapshot = file.contains(".snapshot");
         if !is_store && !is_snapshot && file != UNFINISHED_STORE {
             self.report_violation(name, "not a file of a group");
@@ -365,7 +371,7 @@ impl Inspection {
     /// names that. For the directory's store, it also keeps the directory.
     fn inspect_store(&mut self, name: &str, group: GroupId) -> NamedShard {
         let view = self.store(name)?;
-        if group == GroupId::DIRECTORY {
+        if group == GroupId::DIRECTORY && !name.ends_with(FORMER_STORE) {
             self.directory = directory::description(&view)?;
         }
         let Some(info) = query::shard_info(&view)? else {

@@ -1,0 +1,81 @@
+//! The calls by which the members of a group tell each other about losses and lack of space, and
+//! check each other's history. They travel as [`DigestCall::Member`], which earlier releases refuse
+//! as malformed.
+
+use std::io;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bailiwick_transport::{Operation, Refusal};
+use bailiwick_types::NodeId;
+use bytes::Bytes;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+
+use crate::consistency::exchange::DigestCall;
+use crate::host::Host;
+use crate::hosted_group::HostedGroup;
+use crate::network::links::{LinkError, Links};
+use crate::network::wire::{Target, refusal, refuse};
+use crate::raft::{LogId, decode, encode};
+use crate::repair::lost_entries::LossClaim;
+use crate::space::Space;
+
+/// A call from one member of a group to another. New variants must be appended.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) enum MemberCall {
+    /// Asks whether the receiver has been shown that its log lost writes, and has not made up for
+    /// them yet. The answer is a `bool`.
+    HasLoss,
+    /// The leader of this term says that the receiver has acknowledged this entry. The answer is a
+    /// `bool`: whether the receiver declares that it has lost the entry.
+    Acknowledged(u64, LogId),
+    /// Asks the leader to record that the group may have lost committed entries.
+    RecordLoss(LossClaim),
+    /// Asks how the receiver's store relates to this head of a history. The answer is a `Fit`.
+    CompareHistory(Vec<u8>),
+    /// Tells the leader that the caller lacks space. The answer is a `bool`: whether the group
+    /// still accepts records.
+    LacksSpace(Space),
+}
+
+impl MemberCall {
+    /// Sends the call to a node, and decodes its answer.
+    pub(crate) async fn send<T: DeserializeOwned>(
+        self,
+        links: &Links,
+        to: NodeId,
+        target: Target,
+        deadline: Duration,
+    ) -> Result<T, LinkError> {
+        let payload = encode(&DigestCall::Member(target, self)).map_err(LinkError::Malformed)?;
+        let answer = links.call(to, Operation::RaftDigest, payload, deadline);
+        decode(&answer.await?).map_err(LinkError::Malformed)
+    }
+}
+
+impl Host {
+    /// Answers a call from the member on node `from`.
+    pub(crate) async fn answer_member(
+        &self,
+        from: NodeId,
+        group: &Arc<HostedGroup>,
+        call: MemberCall,
+    ) -> Result<Bytes, Refusal> {
+        let answer = async {
+            match call {
+                MemberCall::HasLoss => encode(&group.inquiry.has_loss()),
+                MemberCall::Acknowledged(term, entry) => {
+                    encode(&self.declare_reversion(from, group, term, entry).await?)
+                }
+                MemberCall::RecordLoss(claim) => {
+                    encode(&self.record_loss(from, group, claim).await?)
+                }
+                MemberCall::CompareHistory(head) => encode(&group.compare_history(head).await?),
+                MemberCall::LacksSpace(space) => encode(&self.note_shortage(from, group, space)),
+            }
+        };
+        let failed = |error: io::Error| refuse(refusal::STOPPED, error.to_string());
+        Box::pin(answer).await.map_err(failed)
+    }
+}

@@ -1,0 +1,142 @@
+//! Tests what happens when a node's whole disk goes back in time while the only other copy of a
+//! command is away.
+#![allow(clippy::unwrap_used)] // A test that cannot go on has failed.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use bailiwick_consensus::{GroupSpec, RaftTimings};
+use bailiwick_storage::SimulatedDisk;
+use bailiwick_types::{GroupId, NodeId};
+use bytes::Bytes;
+use tokio::time::Instant;
+
+use crate::support::chronicle::{Chronicle, LOSS};
+use crate::support::{Cluster, GROUP, quick, until};
+
+const HOLDER: u64 = 1;
+const FORGETFUL: u64 = 2;
+const ABSENT: u64 = 3;
+const LOSS_PATIENCE: Duration = Duration::from_secs(3);
+
+/// Starts a group in which only the holder and the forgetful node have the last command. Returns it
+/// with the forgetful node's disk from before that command.
+async fn cluster_with_two_copies() -> (Cluster, SimulatedDisk) {
+    let timings = RaftTimings {
+        inquiry_patience: Duration::from_secs(1),
+        loss_patience: LOSS_PATIENCE,
+        ..quick()
+    };
+    let mut cluster = Cluster::new(4, timings, false).await;
+    cluster.machine = Arc::new(Chronicle::default());
+    cluster.disks.insert(FORGETFUL, SimulatedDisk::new(1));
+    cluster.start_voters().await;
+    cluster.propose(b"everywhere").await;
+    wait_for_rows(&cluster, &[b"everywhere"]).await;
+    cluster.stop(FORGETFUL).await;
+    let earlier = cluster.disks[&FORGETFUL].durable_copy();
+    cluster.start(FORGETFUL).await;
+    cluster.ensure(FORGETFUL).await;
+    cluster.propose(b"again").await;
+    wait_for_rows(&cluster, &[b"everywhere", b"again"]).await;
+    cluster.stop(ABSENT).await;
+    cluster.propose(b"on two disks").await;
+    wait_for_rows(&cluster, &[b"everywhere", b"again", b"on two disks"]).await;
+    (cluster, earlier)
+}
+
+/// Waits until the running voters have exactly these rows.
+async fn wait_for_rows(cluster: &Cluster, rows: &[&[u8]]) {
+    until("the voters to have the rows", || {
+        let mut voters = cluster.nodes.keys().filter(|node| **node <= 3);
+        voters
+            .all(|node| cluster.local_rows(*node) == rows)
+            .then_some(())
+    })
+    .await;
+}
+
+async fn revert(cluster: &mut Cluster, earlier: SimulatedDisk) {
+    cluster.stop(HOLDER).await;
+    cluster.stop(FORGETFUL).await;
+    cluster.disks.insert(FORGETFUL, earlier);
+    cluster.start(FORGETFUL).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_loss_that_one_group_reports_holds_for_all_groups_but_not_for_ever() {
+    let (mut cluster, earlier) = cluster_with_two_copies().await;
+    // Node 4 leads another group, and so remembers what the forgetful node has acknowledged.
+    let other = GroupSpec {
+        id: GroupId(2),
+        voters: vec![NodeId(4)],
+        learners: vec![NodeId(FORGETFUL)],
+        ..cluster.spec()
+    };
+    cluster.start(4).await;
+    for node in [FORGETFUL, 4] {
+        let host = cluster.host(node);
+        host.ensure_group(other.clone()).await.unwrap();
+    }
+    until("the learner to have caught up", || {
+        let report = cluster.host(4).group_report(other.id)?;
+        (report.member(NodeId(FORGETFUL))?.trailing == Some(0)).then_some(())
+    })
+    .await;
+    let command = Bytes::from_static(b"other");
+    cluster.host(4).propose(other.id, command).await.unwrap();
+    revert(&mut cluster, earlier).await;
+    let host = cluster.host(FORGETFUL).clone();
+    host.ensure_group(other).await.unwrap();
+    let begun = Instant::now();
+    cluster.ensure(FORGETFUL).await;
+    until("the report to reach the first group", || {
+        let fault = host.replica_fault(GROUP)?;
+        fault.contains("has lost the end of its log").then_some(())
+    })
+    .await;
+
+    // The report outlasts a restart, even without the node that made it.
+    drop(host);
+    cluster.stop(4).await;
+    cluster.stop(FORGETFUL).await;
+    for node in [ABSENT, FORGETFUL] {
+        cluster.start(node).await;
+        cluster.ensure(node).await;
+    }
+    let fault = cluster.host(FORGETFUL).replica_fault(GROUP).unwrap();
+    assert!(fault.contains("has lost the end of its log"), "{fault}");
+
+    // The report could be false, so the group goes on in the end, and records the loss.
+    cluster.leader().await;
+    assert!(begun.elapsed() >= LOSS_PATIENCE);
+    wait_for_rows(&cluster, &[b"everywhere", b"again", LOSS]).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_replica_that_kept_lost_entries_has_the_loss_recorded_and_is_not_overwritten() {
+    let (mut cluster, earlier) = cluster_with_two_copies().await;
+    revert(&mut cluster, earlier).await;
+    cluster.ensure(FORGETFUL).await;
+    cluster.start(ABSENT).await;
+    cluster.ensure(ABSENT).await;
+    // No node knows of the loss yet.
+    assert_eq!(cluster.propose(b"instead").await, 2);
+
+    cluster.start(HOLDER).await;
+    cluster.ensure(HOLDER).await;
+    let recorded: [&[u8]; 4] = [b"everywhere", b"again", b"instead", LOSS];
+    until("the loss to be recorded", || {
+        (cluster.local_rows(ABSENT) == recorded).then_some(())
+    })
+    .await;
+    let holder = cluster.host(HOLDER);
+    let fault = until("the holder to stop", || holder.replica_fault(GROUP)).await;
+    assert!(fault.contains("entries that its group has lost"), "{fault}");
+    let kept = crate::support::rows(&holder.inspect(GROUP).unwrap());
+    assert_eq!(kept[2..], [b"on two disks"]);
+
+    holder.rebuild_replica(GROUP).await.unwrap();
+    wait_for_rows(&cluster, &recorded).await;
+    assert_eq!(holder.replica_fault(GROUP), None);
+}
