@@ -64,9 +64,9 @@ impl KeyHolder {
             Err(Fault::Denied(denial)) if denial.status() == StatusCode::FORBIDDEN => {
                 ProxiedReply::NotAuthorised
             }
-            // The key holder may have stopped after it had passed the call on.
             Err(Fault::Denied(denial)) => ProxiedReply::Unanswered {
-                outcome_unknown: true,
+                outcome_unknown: denial.status() == StatusCode::BAD_GATEWAY
+                    || denial.code == "outcome_unknown",
                 last: denial.reason,
             },
         }

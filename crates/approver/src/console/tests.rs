@@ -6,7 +6,6 @@ use bailiwick_disclosure::{Seat, TrustFile};
 use bailiwick_envelope::approval::{Approval, ApprovalStatement, Decision, RefusalCode};
 use bailiwick_envelope::{IdentityKey, SigningKey};
 use bailiwick_keyholder::reviewers::protocol::Place;
-use bailiwick_keyholder::reviewers::{OWN_ACTIONS, REPORTED_ACTIONS};
 use bailiwick_service::access::table::APPROVER;
 use bailiwick_testkit::requests::{in_review, request};
 use bailiwick_types::{Digest, Name, Role, Slot, Timestamp};
@@ -78,10 +77,6 @@ fn every_route_of_the_approver_has_a_rule() {
         .map(|route| route.action());
     let differences = APPROVER.differences(routed);
     assert!(differences.is_empty(), "{differences:#?}");
-    for action in APPROVER.rules.iter().filter_map(|rule| rule.logged) {
-        let is_known = OWN_ACTIONS.contains(&action) || REPORTED_ACTIONS.contains(&action);
-        assert!(is_known, "the key holder would not log {action}");
-    }
 }
 
 #[test]

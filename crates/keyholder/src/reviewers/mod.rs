@@ -4,8 +4,8 @@
 //!
 //! # Security
 //! The console is trusted to say which person is reading, and the trust file says whether that
-//! person may. No order or file leaves this process before the access log has an entry for it. The
-//! console gets no key, and `vault_calls` lists the only calls that it can make.
+//! person may. No order, file or decision leaves this process before the access log has an entry
+//! for it. The console gets no key, and `vault_calls` lists the only calls that it can make.
 
 mod case;
 mod holds;
@@ -44,20 +44,6 @@ use protocol::{Fault, Json, Question};
 pub use seat::check_author;
 pub use second_look::revocable_decision;
 pub(crate) use socket::serve_questions;
-
-/// The actions that this module writes to the access log itself. A console reports the others.
-pub const OWN_ACTIONS: [&str; 2] = [READ_ORDER, READ_ORIGINAL];
-const READ_ORDER: &str = "read-order";
-const READ_ORIGINAL: &str = "read-original";
-/// The actions that a console may have written to the access log.
-pub const REPORTED_ACTIONS: [&str; 6] = [
-    "decide",
-    "decide-hold",
-    "list-holds",
-    "read-hold",
-    "send-objection",
-    "take-back",
-];
 
 /// A function that starts to listen on the console's socket, for a cluster with this trust domain.
 pub type SocketServer =
@@ -181,7 +167,7 @@ impl ReviewService {
             Question::Case(place, request) => {
                 let reviewer = reviewer_in(place)?;
                 let case = Box::pin(self.read_case(&reviewer, &places, request)).await?;
-                self.record(person, READ_ORDER, format!("{place}/{request}"))
+                self.record(person, "read-order", format!("{place}/{request}"))
                     .await?;
                 encode(Ok(case))
             }
@@ -189,7 +175,7 @@ impl ReviewService {
                 let reviewer = reviewer_in(place)?;
                 let file = self.read_file(reviewer.trust, request, number).await?;
                 let object = format!("{place}/{request}/{number}");
-                self.record(person, READ_ORIGINAL, object).await?;
+                self.record(person, "read-original", object).await?;
                 encode(Ok(Json(file)))
             }
             Question::Possible(place, request) => {
@@ -198,21 +184,15 @@ impl ReviewService {
             }
             Question::Objection(place, request, answers) => {
                 let reviewer = reviewer_in(place)?;
+                self.record(person, "send-objection", format!("{place}/{request}"))
+                    .await?;
                 encode(self.send_objection(&reviewer, request, answers).await)
             }
             Question::HoldRecords(place, hold) => {
                 let reviewer = reviewer_in(place)?;
                 encode(self.count_held_accounts(&reviewer, hold).await)
             }
-            Question::Record(action, object) if REPORTED_ACTIONS.contains(&action.as_str()) => {
-                encode(self.record(person, &action, object).await)
-            }
-            Question::Record(..) => {
-                return Err(Denial::input("action", "unknown", "no such action").into());
-            }
-            Question::Vault(call) => {
-                encode(Ok(vault_calls::forward(&self.cluster, &places, call).await))
-            }
+            Question::Vault(call) => encode(self.forward(person, &places, call).await),
         })
     }
 

@@ -47,8 +47,6 @@ pub enum Question {
     Objection(Jurisdiction, RequestId, String),
     /// How many accounts of a new hold have records. The answer is an `Option<u32>`.
     HoldRecords(Jurisdiction, HoldId),
-    /// Writes an action and its object to the access log. The answer is `()`.
-    Record(String, String),
     /// Passes a call on to the vaults. The answer is a `ProxiedReply`.
     Vault(ProxiedCall),
 }

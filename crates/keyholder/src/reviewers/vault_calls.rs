@@ -4,15 +4,21 @@
 //! That certificate also fetches records and logs releases, so only the calls below are passed on.
 //! Each of them reads what a reviewer's pages show, or hands in a reviewer's own signature.
 
-use bailiwick_client::Cluster;
+use bailiwick_api::hold::{DecideHoldByPasskey, ReadHolds, WhichHolds};
+use bailiwick_api::request::{Decide, FindRequests, LookAgain};
 use bailiwick_client::proxy::{self, ProxiedCall, ProxiedReply};
 use bailiwick_transport::Procedure;
-use bailiwick_types::{Jurisdiction, codec};
+use bailiwick_types::codec::{self, CodecError};
+use bailiwick_types::{Jurisdiction, Name};
+
+use super::ReviewService;
+use super::protocol::Fault;
 
 /// The calls that a reviewer may make in their own jurisdictions. Each request begins with its shard.
 const IN_OWN_JURISDICTION: [Procedure; 13] = [
     Procedure::Decide,
     Procedure::DecideHoldByPasskey,
+    Procedure::FindRequests,
     Procedure::LookAgain,
     Procedure::ReadDoubtfulEndings,
     Procedure::ReadExtensions,
@@ -26,23 +32,26 @@ const IN_OWN_JURISDICTION: [Procedure; 13] = [
     Procedure::SearchCases,
 ];
 
-/// The calls that find the requests for the same order in other jurisdictions.
-const ANYWHERE: [Procedure; 2] = [Procedure::Directory, Procedure::FindRequests];
-
-/// Makes a call for a person who is a reviewer in `places`, if that person may make it.
-pub(super) async fn forward(
-    cluster: &Cluster,
-    places: &[Jurisdiction],
-    call: ProxiedCall,
-) -> ProxiedReply {
-    if !is_allowed(&call, places) {
-        tracing::warn!(
-            procedure = call.procedure,
-            "refusing a call that a console may not make"
-        );
-        return ProxiedReply::NotAuthorised;
+impl ReviewService {
+    /// Makes a call for a person who is a reviewer in `places`, if that person may make it.
+    pub(super) async fn forward(
+        &self,
+        person: &Name,
+        places: &[Jurisdiction],
+        call: ProxiedCall,
+    ) -> Result<ProxiedReply, Fault> {
+        if !is_allowed(&call, places) {
+            tracing::warn!(%person, procedure = call.procedure, "refusing a call that a console may not make");
+            return Ok(ProxiedReply::NotAuthorised);
+        }
+        let Ok(entry) = access_entry(&call) else {
+            return Ok(ProxiedReply::Malformed);
+        };
+        if let Some((action, object)) = entry {
+            self.record(person, action, object).await?;
+        }
+        Ok(proxy::forward(&self.cluster, call).await)
     }
-    proxy::forward(cluster, call).await
 }
 
 fn is_allowed(call: &ProxiedCall, places: &[Jurisdiction]) -> bool {
@@ -51,33 +60,74 @@ fn is_allowed(call: &ProxiedCall, places: &[Jurisdiction]) -> bool {
         places.contains(&shard.jurisdiction)
             && codec::encode(&shard).is_ok_and(|start| call.payload.starts_with(&start))
     });
-    Procedure::from_code(call.procedure).is_some_and(|procedure| {
-        ANYWHERE.contains(&procedure) || is_own && IN_OWN_JURISDICTION.contains(&procedure)
-    })
+    match Procedure::from_code(call.procedure) {
+        Some(Procedure::Directory) => true,
+        // A case's page shows the requests for the same order in other jurisdictions.
+        Some(Procedure::FindRequests) if !is_own => {
+            codec::decode::<FindRequests>(&call.payload).is_ok_and(|find| find.subjects.is_empty())
+        }
+        Some(procedure) => is_own && IN_OWN_JURISDICTION.contains(&procedure),
+        None => false,
+    }
+}
+
+/// Returns the action and the object with which the access log records a call, if it does.
+fn access_entry(call: &ProxiedCall) -> Result<Option<(&'static str, String)>, CodecError> {
+    let Some((procedure, shard)) = Procedure::from_code(call.procedure).zip(call.shard) else {
+        return Ok(None);
+    };
+    let place = shard.jurisdiction;
+    Ok(Some(match procedure {
+        Procedure::Decide => {
+            let Decide { approval, .. } = codec::decode(&call.payload)?;
+            ("decide", format!("{place}/{}", approval.statement.request))
+        }
+        Procedure::LookAgain => {
+            let LookAgain { look, .. } = codec::decode(&call.payload)?;
+            ("take-back", format!("{place}/{}", look.statement.request))
+        }
+        Procedure::DecideHoldByPasskey => {
+            let DecideHoldByPasskey { decision, .. } = codec::decode(&call.payload)?;
+            (
+                "decide-hold",
+                format!("{place}/{}", decision.statement.hold),
+            )
+        }
+        Procedure::ReadHolds => match codec::decode::<ReadHolds>(&call.payload)?.which {
+            WhichHolds::One(hold) => ("read-hold", format!("{place}/{hold}")),
+            WhichHolds::After(_) => ("list-holds", place.to_string()),
+        },
+        _ => return Ok(None),
+    }))
 }
 
 #[cfg(test)]
 mod tests {
-    use bailiwick_types::ShardId;
+    use bailiwick_types::{Digest, HoldId, ShardId, SubjectPseudonym};
+    use serde::Serialize;
 
     use super::*;
 
+    fn shards() -> [ShardId; 2] {
+        ["FR", "DE"].map(|code| ShardId::home(code.parse().expect("a state")))
+    }
+
+    fn call(procedure: Procedure, shard: ShardId, request: &impl Serialize) -> ProxiedCall {
+        ProxiedCall {
+            shard: Some(shard),
+            procedure: procedure.code(),
+            payload: codec::encode(request).expect("a request").into(),
+        }
+    }
+
     #[test]
     fn a_console_cannot_act_as_its_approver_or_read_another_jurisdiction() {
-        let [french, german] =
-            ["FR", "DE"].map(|code| ShardId::home(code.parse().expect("a state")));
-        let passes = |procedure: Procedure, routed: ShardId, named: ShardId| {
-            let call = ProxiedCall {
-                shard: Some(routed),
-                procedure: procedure.code(),
-                payload: codec::encode(&named).expect("a shard").into(),
-            };
-            is_allowed(&call, &[french.jurisdiction])
-        };
+        let [french, german] = shards();
+        let passes = |call: ProxiedCall| is_allowed(&call, &[french.jurisdiction]);
         for procedure in IN_OWN_JURISDICTION {
-            assert!(passes(procedure, french, french), "{procedure}");
-            assert!(!passes(procedure, german, german), "{procedure}");
-            assert!(!passes(procedure, french, german), "{procedure}");
+            assert!(passes(call(procedure, french, &french)), "{procedure}");
+            assert!(!passes(call(procedure, german, &german)), "{procedure}");
+            assert!(!passes(call(procedure, french, &german)), "{procedure}");
         }
         for procedure in [
             Procedure::LookUpAccounts,
@@ -85,7 +135,41 @@ mod tests {
             Procedure::ReadOrder,
             Procedure::SubmitObjection,
         ] {
-            assert!(!passes(procedure, french, french), "{procedure}");
+            assert!(!passes(call(procedure, french, &french)), "{procedure}");
+        }
+        let mut find = FindRequests {
+            shard: german,
+            subjects: Vec::new(),
+            order: Some(Digest([1; 32])),
+        };
+        assert!(passes(call(Procedure::FindRequests, german, &find)));
+        find.subjects.push(SubjectPseudonym(Default::default()));
+        assert!(!passes(call(Procedure::FindRequests, german, &find)));
+    }
+
+    #[test]
+    fn a_console_cannot_read_holds_or_decide_without_an_entry_in_the_access_log() {
+        let [shard, _] = shards();
+        let hold = HoldId(Default::default());
+        for (which, expected) in [
+            (WhichHolds::One(hold), ("read-hold", format!("FR/{hold}"))),
+            (
+                WhichHolds::After(Some(hold)),
+                ("list-holds", "FR".to_owned()),
+            ),
+        ] {
+            let read = call(Procedure::ReadHolds, shard, &ReadHolds { shard, which });
+            assert_eq!(access_entry(&read).expect("a request"), Some(expected));
+        }
+        for procedure in [
+            Procedure::Decide,
+            Procedure::DecideHoldByPasskey,
+            Procedure::LookAgain,
+        ] {
+            assert!(
+                access_entry(&call(procedure, shard, &shard)).is_err(),
+                "{procedure}"
+            );
         }
     }
 }
