@@ -2,12 +2,13 @@
 # Builds the Debian package, the plain archive and the container image, with a bill of materials and checksums.
 # README.md in this folder lists the tools that it needs.
 #
-#     deploy/package/build.sh [--program FILE] [--out FOLDER]
+#     deploy/package/build.sh [--program FILE] [--keyholder FOLDER] [--out FOLDER]
 set -euo pipefail
 umask 022
 here=$(cd "$(dirname "$0")" && pwd)
 source=$(cd "$here/../.." && pwd)
 program=
+keyholder=
 out=$source/target/packages
 
 fail() {
@@ -18,8 +19,9 @@ fail() {
 while [ $# -gt 0 ]; do
     case $1 in
     --program) program=$(realpath -e "${2:?--program needs a file}") ;;
+    --keyholder) keyholder=$(realpath -e "${2:?--keyholder needs a folder}") ;;
     --out) out=$(realpath -m "${2:?--out needs a folder}") ;;
-    *) fail "unknown option $1: the options are --program FILE and --out FOLDER" ;;
+    *) fail "unknown option $1: the options are --program FILE, --keyholder FOLDER and --out FOLDER" ;;
     esac
     shift 2
 done
@@ -32,8 +34,13 @@ if [ -z "$program" ]; then
     cargo build --profile dist --locked --package bailiwick-cli
     program=$(realpath "${CARGO_TARGET_DIR:-target}/dist/bailiwick")
 fi
+if [ -z "$keyholder" ]; then
+    keyholder=$(realpath -m "${CARGO_TARGET_DIR:-target}/keyholder/programs")
+    "$here/build-keyholder.sh" "$keyholder"
+fi
 version=$(sed -n '0,/^version = /s/^version = "\(.*\)"/\1/p' Cargo.toml)
 [ "$("$program" --version | head -n 1)" = "bailiwick $version" ] || fail "$program is not version $version"
+[ "$("$keyholder/bailiwick-keyholder" --version)" = "bailiwick-keyholder $version" ] || fail "$keyholder is not version $version"
 # All files get the time of the last commit, so that the same program gives the same packages.
 export SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
 maintainer=${DEBFULLNAME:-Bailiwick maintainers}" <${DEBEMAIL:-maintainers@bailiwick.example}>"
@@ -51,6 +58,7 @@ lay_out() {
     local share=$root/usr/share
     install -D -m 0755 "$program" "$root/usr/bin/bailiwick"
     strip --remove-section=.comment --remove-section=.note "$root/usr/bin/bailiwick"
+    install -m 0755 -t "$root/usr/bin" "$keyholder"/bailiwick-{keyholder,sandbox}
     install -D -m 0644 -t "$root/lib/systemd/system" deploy/systemd/*.service deploy/systemd/*.timer
     install -D -m 0644 deploy/systemd/bailiwick.sysusers "$root/usr/lib/sysusers.d/bailiwick.conf"
     install -D -m 0644 deploy/systemd/bailiwick.tmpfiles "$root/usr/lib/tmpfiles.d/bailiwick.conf"
@@ -58,7 +66,9 @@ lay_out() {
     cp -r config deploy/{prometheus,grafana,shippers,desktop,mail} "$share/bailiwick"
 
     "$program" manual-pages "$share/man/man1"
+    cp "$here/bailiwick-keyholder.1" "$share/man/man1"
     gzip -9n "$share"/man/man1/*
+    ln -s bailiwick-keyholder.1.gz "$share/man/man1/bailiwick-sandbox.1.gz"
     mkdir -p "$share"/{bash-completion/completions,zsh/vendor-completions,fish/vendor_completions.d}
     "$program" completions bash >"$share/bash-completion/completions/bailiwick"
     "$program" completions zsh >"$share/zsh/vendor-completions/_bailiwick"
@@ -82,13 +92,13 @@ build_archive() {
         gzip -n >"$out/$name.tar.gz"
 }
 
-# The image has the program, the shared libraries that it needs and their licences. Its settings come from the last stage
+# The image has the programs, the shared libraries that they need and their licences. Its settings come from the last stage
 # of the Containerfile.
 build_image() {
     local image=$work/image/image
     local buildah=(buildah --root "$work/storage" --runroot "$work/run" --storage-driver vfs)
     mkdir -p "$image"/{etc/bailiwick,var/lib/bailiwick,usr/bin,usr/share/doc/bailiwick}
-    cp "$root/usr/bin/bailiwick" "$image/usr/bin"
+    cp "$root"/usr/bin/* "$image/usr/bin"
     cp LICENSE "$docs"/{libraries.txt,bill-of-materials.cdx.json} "$image/usr/share/doc/bailiwick"
     for library in $(ldd "$program" | grep -o '/[^ ]*'); do
         cp --dereference --parents "$library" "$image"
@@ -108,7 +118,7 @@ build_deb() {
     # dpkg-shlibdeps works only beside a source package's control file.
     mkdir -p "$work/debian" "$root/DEBIAN"
     echo "Source: bailiwick" >"$work/debian/control"
-    depends=$(cd "$work" && dpkg-shlibdeps -O "$root/usr/bin/bailiwick" | sed 's/^shlibs:Depends=//')
+    depends=$(cd "$work" && dpkg-shlibdeps -O "$root"/usr/bin/* | sed 's/^shlibs:Depends=//')
     {
         printf 'Package: bailiwick\nVersion: %s\nArchitecture: %s\nMaintainer: %s\n' "$version" "$architecture" "$maintainer"
         printf 'Installed-Size: %s\nDepends: %s, ' "$size" "$depends"

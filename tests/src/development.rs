@@ -29,6 +29,14 @@ impl Development {
     /// # Errors
     /// Fails with the cluster's output if it does not come up.
     pub async fn start(binary: &str) -> anyhow::Result<Self> {
+        Self::start_with(binary, &[]).await
+    }
+
+    /// Works like [`Self::start`], with further environment variables for all processes.
+    ///
+    /// # Errors
+    /// As [`Self::start`].
+    pub async fn start_with(binary: &str, variables: &[(&str, &str)]) -> anyhow::Result<Self> {
         let mut folder = tempfile::tempdir()?;
         folder.disable_cleanup(std::env::var_os(KEEP).is_some());
         let data = folder.path().join("dev");
@@ -37,6 +45,7 @@ impl Development {
         command
             .args(["dev", "--port", &free_ports()?.to_string(), "--data"])
             .arg(&data)
+            .envs(variables.iter().copied())
             .env_remove("BAILIWICK_PROFILE");
         let processes = Group::start(command, &log)?;
         let said = || std::fs::read_to_string(&log);

@@ -4,7 +4,7 @@
 //! reviewers of each committee approve it, and the answer is opened. A clerk then enters a second
 //! order from its file. A reviewer objects, the rights panel decides, all approve, the clerk takes
 //! the answer, and a court annuls the order. A third order arrives by e-mail, as courts send them.
-//! Every page on the way is inspected.
+//! Every page on the way is inspected. The approvers are key holders, as in the package.
 //!
 //! In the second test, a legal team does each kind of its work without a terminal. Then it covers
 //! readers: a new reviewer, people with other languages and time zones, and the public.
@@ -121,12 +121,16 @@ struct Story<'a> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_order_is_decided_and_answered_in_a_browser() -> anyhow::Result<()> {
-    in_a_browser(async |story, cluster| story.tell(cluster).await).await
+    let key_holders = [("BAILIWICK_TEST_KEY_HOLDERS", "1")];
+    in_a_browser(&key_holders, async |story, cluster| {
+        story.tell(cluster).await
+    })
+    .await
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn pages_are_for_every_reader() -> anyhow::Result<()> {
-    in_a_browser(async |story, cluster| {
+    in_a_browser(&[], async |story, cluster| {
         // The team has its own browser, because the readers start without being signed in.
         let browser = Browser::start().await?;
         let mut team = Story {
@@ -146,10 +150,12 @@ async fn pages_are_for_every_reader() -> anyhow::Result<()> {
 }
 
 async fn in_a_browser(
+    variables: &[(&str, &str)],
     tell: impl AsyncFnOnce(&mut Story<'_>, &Development) -> anyhow::Result<()>,
 ) -> anyhow::Result<()> {
     let binary = env!("CARGO_BIN_EXE_bailiwick-process");
-    let (cluster, browser) = tokio::try_join!(Development::start(binary), Browser::start())?;
+    let (cluster, browser) =
+        tokio::try_join!(Development::start_with(binary, variables), Browser::start())?;
     let mut story = Story {
         browser: &browser,
         faults: Vec::new(),

@@ -593,9 +593,17 @@ const TEXTUAL: [&str; 6] = ["String", "&str", "Cow", "Box<str>", "Arc<str>", "Na
 #[test]
 fn no_label_can_carry_text() -> anyhow::Result<()> {
     let mut labels = 0;
-    let mut folders = ["service", "vault", "approver", "edge", "desk", "witness"]
-        .map(|name| project().join("crates").join(name).join("src"))
-        .to_vec();
+    let mut folders = [
+        "daemon",
+        "service",
+        "vault",
+        "keyholder",
+        "edge",
+        "desk",
+        "witness",
+    ]
+    .map(|name| project().join("crates").join(name).join("src"))
+    .to_vec();
     while let Some(folder) = folders.pop() {
         for entry in std::fs::read_dir(&folder)? {
             let path = entry?.path();

@@ -5,7 +5,7 @@
 //! and sign statements, and also serves the rights panel.
 //!
 //! ```text
-//! browser --https--> console --socket, JSON--> the approver          --> vaults
+//! browser --https--> console --socket--------> the approver          --> vaults
 //! browser --https--> console --socket, JSON--> the intake desk       --> vaults
 //!                            --socket, JSON--> `bailiwick disclose serve`, which has the recipient's key
 //! ```
@@ -128,6 +128,11 @@ impl Console {
         }))
     }
 
+    /// Sets the routes that this process runs if the service behind the socket is a key holder.
+    pub fn set_own_routes(&self, routes: Router) {
+        self.upstream.set_own_routes(routes);
+    }
+
     /// Returns the router for all pages. They are below `config.base`, which is empty except in a
     /// development cluster.
     pub fn router(self: &Arc<Self>) -> Router {
@@ -216,7 +221,7 @@ pub fn run_with(
             .transpose()?;
         let console = Console::open(config, None)?;
         if let Some(routes) = own_routes {
-            console.upstream.set_own_routes(routes);
+            console.set_own_routes(routes);
         }
         let listener = TcpListener::bind(&listen)
             .await

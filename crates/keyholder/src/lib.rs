@@ -16,7 +16,7 @@
 //! program      reads the command line of `bailiwick-keyholder`
 //! ```
 //!
-//! docs/explanation/audit.md says in which order to read it.
+//! docs/auditors/key-holder.md says in which order to read it.
 
 pub mod config;
 mod deprecated;

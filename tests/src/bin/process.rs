@@ -4,6 +4,9 @@
 //! If a vault's folder has a file named `build`, the vault simulates another release. With the
 //! content `earlier` it knows only the first version of the commands and of the protocol. With
 //! `later` it also speaks the next version of the protocol.
+//!
+//! If the variable `BAILIWICK_TEST_KEY_HOLDERS` is set, an approver runs as `bailiwick-keyholder`,
+//! with this program as its sandbox.
 
 use std::ffi::OsString;
 use std::path::Path;
@@ -18,6 +21,12 @@ use bailiwick_vault::VaultOptions;
 
 fn main() -> ExitCode {
     let arguments: Vec<OsString> = std::env::args_os().collect();
+    let has_key_holders = std::env::var_os("BAILIWICK_TEST_KEY_HOLDERS").is_some();
+    if has_key_holders && arguments.get(1).is_some_and(|verb| verb == "approver") {
+        let sandbox = OsString::from("--sandbox=/proc/self/exe");
+        let arguments = arguments.into_iter().skip(2).chain([sandbox]);
+        return bailiwick_approver::program::main_with(arguments);
+    }
     let Some((options, build)) = other_build(&arguments) else {
         return bailiwick_cli::main_with(arguments);
     };

@@ -31,6 +31,13 @@ fn units() -> anyhow::Result<Vec<PathBuf>> {
     Ok(units)
 }
 
+/// Replaces a unit's programs, which are not installed here.
+fn without_programs(unit: &str) -> String {
+    unit.replace("/usr/bin/bailiwick-keyholder", "/usr/bin/true")
+        .replace("/usr/bin/bailiwick", "/usr/bin/true")
+        .replace("/usr/bin/mbsync", "/usr/bin/true")
+}
+
 /// Parses the number after `Overall exposure level for <unit>:`.
 fn exposure(analysis: &str) -> anyhow::Result<f64> {
     let line = analysis
@@ -88,7 +95,7 @@ fn a_service_with_a_console_is_exposed_as_promised() -> anyhow::Result<()> {
         for part in parts {
             text.push_str(&std::fs::read_to_string(shipped("systemd").join(part))?);
         }
-        std::fs::write(&unit, text.replace("/usr/bin/bailiwick", "/usr/bin/true"))?;
+        std::fs::write(&unit, without_programs(&text))?;
         let level = rate(&unit)?;
         ensure!(level <= EXPOSURE, "{name} is at {level}");
         let output = super::run(
@@ -120,11 +127,8 @@ fn a_unit_without_hardening_is_seen() -> anyhow::Result<()> {
 fn systemd_understands_every_line() -> anyhow::Result<()> {
     let folder = tempfile::tempdir()?;
     for unit in units()? {
-        // Replace the programs that are not installed here. A template unit is verified as an
-        // instance.
-        let text = std::fs::read_to_string(&unit)?
-            .replace("/usr/bin/bailiwick", "/usr/bin/true")
-            .replace("/usr/bin/mbsync", "/usr/bin/true");
+        // A template unit is verified as an instance.
+        let text = without_programs(&std::fs::read_to_string(&unit)?);
         let name = unit.file_name().context("a name")?.to_string_lossy();
         let copy = folder.path().join(name.replace('@', "@workflow"));
         std::fs::write(&copy, text)?;

@@ -24,6 +24,7 @@ use std::sync::Arc;
 
 use anyhow::Context;
 use axum::Router;
+use bailiwick_approver::console::KeyHolder;
 use bailiwick_casework::profile::read_trust;
 use bailiwick_client::TrustFile;
 use bailiwick_console::{Console, ConsoleConfig, EnrolledPerson, Serves, write_people};
@@ -155,7 +156,10 @@ fn console(
         log: LogSection::default(),
         base: format!("/{person}"),
     };
-    Ok(Console::open(config, Some(Arc::new(passkey)))?.router())
+    let key_holder = KeyHolder::Socket(config.socket.clone());
+    let console = Console::open(config, Some(Arc::new(passkey)))?;
+    console.set_own_routes(bailiwick_approver::console::router(key_holder));
+    Ok(console.router())
 }
 
 #[cfg(test)]
