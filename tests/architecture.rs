@@ -262,8 +262,29 @@ fn the_modules_of_the_ceremony_do_not_import_each_other_in_a_cycle() {
     assert_no_import_cycle("ceremony", ["bundle", "roster"]);
 }
 
+#[test]
+fn a_vaults_backups_import_no_module_that_is_in_a_cycle() {
+    let arrows = module_imports("vault");
+    let used = reachable(&arrows, "archive");
+    assert!(used.contains("snapshots"), "the imports were read");
+    for module in used {
+        let is_in_cycle = reachable(&arrows, module).contains(module);
+        assert!(!is_in_cycle, "{module} is part of a cycle: {arrows:#?}");
+    }
+}
+
 /// Checks the top-level modules of a crate. The first of `known` must import the second.
 fn assert_no_import_cycle(package: &str, known: [&str; 2]) {
+    let arrows = module_imports(package);
+    assert!(arrows[known[0]].contains(known[1]), "the imports were read");
+    for module in arrows.keys() {
+        let is_in_cycle = reachable(&arrows, module).contains(module.as_str());
+        assert!(!is_in_cycle, "{module} is part of a cycle: {arrows:#?}");
+    }
+}
+
+/// Returns the top-level modules that each top-level module of a crate imports.
+fn module_imports(package: &str) -> Arrows {
     let folder = root().join("crates").join(package).join("src");
     let mut code: BTreeMap<String, String> = BTreeMap::new();
     for file in sources(&folder) {
@@ -297,11 +318,7 @@ fn assert_no_import_cycle(package: &str, known: [&str; 2]) {
         used.remove(module);
         arrows.insert(module.clone(), used);
     }
-    assert!(arrows[known[0]].contains(known[1]), "the imports were read");
-    for module in arrows.keys() {
-        let is_in_cycle = reachable(&arrows, module).contains(module.as_str());
-        assert!(!is_in_cycle, "{module} is part of a cycle: {arrows:#?}");
-    }
+    arrows
 }
 
 #[test]
