@@ -80,9 +80,11 @@ impl Host {
     /// [`HostError`] when the log cannot be opened or the timings contradict each other.
     pub fn start(options: HostOptions) -> Result<Arc<Self>, HostError> {
         prepare_disk(&options)?;
-        let wal = open_log(&options, || {
-            Wal::open(options.disk.clone(), options.wal.clone())
-        })?;
+        let wal = open_log(
+            &options,
+            || Wal::open(options.disk.clone(), options.wal.clone()),
+            || Wal::salvage(options.disk.clone(), options.wal.clone()),
+        )?;
         let pool = Pool::new(options.tls.clone(), pool_options(&options));
         Ok(Self::over(options, wal, Links::new(pool)))
     }
@@ -229,6 +231,12 @@ impl Host {
         *write(&self.listed) = members;
     }
 
+    /// Returns whether the directory names a node as a member of a group. All nodes are in its own.
+    pub(crate) fn is_listed(&self, node: NodeId, id: GroupId) -> bool {
+        let listed = read(&self.listed);
+        id == GroupId::DIRECTORY || listed.get(&id).is_some_and(|nodes| nodes.contains(&node))
+    }
+
     /// Returns whether `group` accepts messages from node `from`.
     pub(crate) fn is_member(&self, from: NodeId, group: &HostedGroup) -> bool {
         if group.id == GroupId::DIRECTORY {
@@ -344,6 +352,7 @@ impl Host {
                 }
                 Some(group) => group,
                 None => {
+                    Box::pin(self.restore_entries(&spec)).await?;
                     let (options, reports) = (&self.options, &self.loss_reports);
                     let group = HostedGroup::start(options, &self.wal, &self.links, reports, &spec);
                     let group = Arc::new(group.await?);
@@ -561,6 +570,7 @@ impl Host {
                 let machine = group.machine.clone();
                 drop(group);
                 machine.store().stop_maintenance();
+                machine.past_states().pause();
                 let in_use = async {
                     while machine.is_shared() {
                         sleep(SHUTDOWN_POLL).await;

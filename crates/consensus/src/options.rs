@@ -148,8 +148,8 @@ pub struct HostOptions {
     pub machines: Machines,
     /// The callback that ends the process when the disk fails.
     pub fatal: Fatal,
-    /// Whether a damaged write-ahead log is set aside at the start, so that the node rejoins its
-    /// groups as a new member. That needs other nodes. Without it, the node refuses to start.
+    /// Whether a damaged write-ahead log is salvaged at the start, so that the node asks the
+    /// other voters for the records that it has lost. Without it, the node refuses to start.
     pub replaces_damaged_log: bool,
     /// The free bytes that the node keeps for commands other than new records. With zero, it accepts
     /// everything until the disk is full.

@@ -1,20 +1,24 @@
 //! Tells damage from other failures of the disk, and remembers it.
 //!
 //! A file is *damaged* if it no longer returns the bytes that were written to it: it is missing,
-//! too short, unreadable, or fails a checksum. Trying again does not help, so the store's content
-//! must be replaced. A failed write or a full disk is not damage.
+//! too short, unreadable, or fails a checksum. Trying again does not help, so the lost rows
+//! must come from another replica. A failed write or a full disk is not damage.
 
 use std::io;
-use std::sync::{Arc, OnceLock};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
 
+use bailiwick_types::store::StoreError;
 use rustix::io::Errno;
 
+use crate::lock::lock_ignoring_poison;
+
 /// The reason that a record store could not be read or written. It succeeds
-/// [`StoreError`](bailiwick_types::store::StoreError), which is only a text, and converts to it.
+/// [`StoreError`], which is only a text, and converts to it.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum StoreFault {
-    /// A file is damaged, so the store's content must be replaced.
+    /// A file is damaged, so the store must be repaired.
     #[error("record store: {0}")]
     Damaged(String),
     /// Something else failed, and the files may well be sound.
@@ -59,25 +63,103 @@ pub(crate) fn read_error(
 /// The first damage that was found in a store's files. Clones share it. A store gets a new one when
 /// its content is replaced, so that a late reader of the old files cannot mark the new ones.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct FirstDamage(Arc<OnceLock<String>>);
+pub(crate) struct FirstDamage(Arc<Mutex<Findings>>);
+
+#[derive(Debug, Default)]
+struct Findings {
+    description: Option<String>,
+    /// Whether the redb file is affected. It lists the other files, so no row can be trusted then.
+    is_total: bool,
+    /// The number of times that damage was noted.
+    count: u64,
+}
 
 impl FirstDamage {
-    pub(crate) fn get(&self) -> Option<&str> {
-        self.0.get().map(String::as_str)
+    pub(crate) fn get(&self) -> Option<String> {
+        lock_ignoring_poison(&self.0).description.clone()
     }
 
+    /// Returns the description if the whole content must be replaced.
+    pub(crate) fn total(&self) -> Option<String> {
+        let findings = lock_ignoring_poison(&self.0);
+        findings.description.clone().filter(|_| findings.is_total)
+    }
+
+    /// Notes damage in a segment file.
     pub(crate) fn set(&self, description: &str) {
-        self.0
-            .get_or_init(|| crate::compat::with_damage_mark(description));
+        self.add(description, false);
     }
 
-    /// Remembers the result's error if it is damage, and returns the result.
+    /// Notes damage that only a replacement of the whole content can repair.
+    pub(crate) fn set_total(&self, description: &str) {
+        self.add(description, true);
+    }
+
+    fn add(&self, description: &str, is_total: bool) {
+        let mut findings = lock_ignoring_poison(&self.0);
+        if findings.description.is_none() || (is_total && !findings.is_total) {
+            findings.description = Some(crate::compat::with_damage_mark(description));
+        }
+        findings.is_total |= is_total;
+        findings.count += 1;
+    }
+
+    /// Forgets the damage unless it is total, and returns whether it did.
+    pub(crate) fn clear(&self) -> bool {
+        let mut findings = lock_ignoring_poison(&self.0);
+        if !findings.is_total {
+            findings.description = None;
+        }
+        !findings.is_total
+    }
+
+    /// Remembers the result's error if it is damage in a segment file, and returns the result.
     pub(crate) fn note<T>(&self, result: Result<T, StoreFault>) -> Result<T, StoreFault> {
-        result.inspect_err(|error| {
-            if let StoreFault::Damaged(description) = error {
-                self.set(description);
-            }
-        })
+        if let Err(StoreFault::Damaged(description)) = &result {
+            self.set(description);
+        }
+        result
+    }
+
+    /// Works like [`FirstDamage::note`] for the redb file.
+    pub(crate) fn note_total<T>(&self, result: Result<T, StoreFault>) -> Result<T, StoreFault> {
+        if let Err(StoreFault::Damaged(description)) = &result {
+            self.set_total(description);
+        }
+        result
+    }
+
+    /// Runs `work`, and fails if a read may have failed meanwhile, even if `work` went on.
+    pub(crate) fn guard<T>(
+        &self,
+        work: impl FnOnce() -> Result<T, StoreError>,
+    ) -> Result<T, StoreError> {
+        let before = lock_ignoring_poison(&self.0).count;
+        let value = work()?;
+        let findings = lock_ignoring_poison(&self.0);
+        if findings.is_total || findings.count != before {
+            let description = findings.description.clone().unwrap_or_default();
+            return Err(StoreFault::Damaged(description).into());
+        }
+        Ok(value)
+    }
+}
+
+/// Whether a read of one segment file has found damage. Clones share the answer.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Suspicion(Arc<AtomicBool>);
+
+impl Suspicion {
+    pub(crate) fn is_raised(&self) -> bool {
+        self.0.load(Ordering::Acquire)
+    }
+
+    /// Raises the suspicion if the fault is damage, and returns the fault.
+    pub(crate) fn note(&self, fault: StoreFault) -> StoreFault {
+        if matches!(fault, StoreFault::Damaged(_)) {
+            self.0.store(true, Ordering::Release);
+        }
+        fault
     }
 }
 

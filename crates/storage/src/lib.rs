@@ -42,7 +42,8 @@ pub use compat::is_damage;
 pub use damage::StoreFault;
 pub use disk::{Disk, DiskFile, OsDisk};
 pub use record_store::{
-    FileEntry, FileList, PinnedStore, RecordStore, RecordStoreOptions, Scrub, StoreView, UNFINISHED,
+    Corrections, DurableState, FileEntry, FileList, PinnedStore, RecordStore, RecordStoreOptions,
+    Salvage, Scrub, StoreView, UNFINISHED,
 };
 pub use runs::{Access, Layout, is_segment_of, segment_owner};
 pub use simulated_disk::SimulatedDisk;

@@ -7,13 +7,15 @@
 //! of small tables to the redb file, in one transaction. After a crash the store is back at its last
 //! commit, and the write-ahead log still has the later commands.
 //!
-//! Every byte is verified when it is read. The first damage stops all changes to the files, until
-//! the store's content is replaced.
+//! Every byte is verified when it is read. Damage stops the background work, until the damaged
+//! tables are mended or the store's content is replaced.
 //!
 //! Reads use snapshots, which neither writes nor checkpoints disturb. Every call may block on the
 //! disk, so do not call them on async workers.
 
+mod durable_state;
 mod maintenance;
+mod mending;
 mod repair;
 mod rewriting;
 mod scrub;
@@ -39,6 +41,8 @@ use crate::runs::{Catalogue, Folder, Layout, RunWriter, Target};
 pub use crate::store_view::StoreView;
 use crate::store_view::{Base, SharedLayer, Transaction, read_layer};
 
+pub use durable_state::DurableState;
+pub use mending::{Corrections, Salvage};
 use rewriting::Changes;
 pub use scrub::Scrub;
 pub use transfer::{FileEntry, FileList, PinnedStore};
@@ -141,11 +145,19 @@ impl Inner {
         lock_ignoring_poison(&self.replaced).retain(|database| Arc::strong_count(database) > 1);
     }
 
-    /// Fails if the store's files must not be changed.
+    /// Fails if the store's existing files must not be rewritten or removed.
     fn check_usable(&self) -> Result<(), StoreFault> {
-        let path = &self.folder.store_path;
         if let Some(damage) = self.read_state().base.damage().get() {
-            return Err(StoreFault::Damaged(damage.to_owned()));
+            return Err(StoreFault::Damaged(damage));
+        }
+        self.check_writable()
+    }
+
+    /// Fails if the store must not commit. A damaged segment file does not prevent that.
+    fn check_writable(&self) -> Result<(), StoreFault> {
+        let path = &self.folder.store_path;
+        if let Some(damage) = self.read_state().base.damage().total() {
+            return Err(StoreFault::Damaged(damage));
         }
         if self.is_broken.load(Ordering::SeqCst) {
             return Err(StoreFault::Failed(format!(
@@ -166,7 +178,7 @@ impl Inner {
         change: impl FnOnce(&mut RedbWriter<'_>, &mut Catalogue) -> Result<T, E>,
         publish: impl FnOnce(&mut State),
     ) -> Result<T, E> {
-        self.check_usable()?;
+        self.check_writable()?;
         let before = self.base();
         let database = before.redb.database();
         let transaction = begin(database)?;
@@ -305,7 +317,7 @@ impl RecordStore {
         // redb wraps the errors of its backend in its own, so the backend notes damage here.
         let damage = FirstDamage::default();
         Self::open_files(disk, path, options, &damage).map_err(|fault| match damage.get() {
-            Some(description) => StoreFault::Damaged(description.to_owned()),
+            Some(description) => StoreFault::Damaged(description),
             None => fault,
         })
     }
@@ -376,9 +388,12 @@ impl RecordStore {
     /// A [`StoreError`] that names the first file that is missing or cut off.
     pub fn check_files(&self) -> Result<(), StoreError> {
         let base = self.inner.base();
-        let mut segments = base.catalogue.segments();
-        let lengths = segments.try_for_each(|segment| segment.check_length());
-        Ok(base.damage().note(lengths)?)
+        let mut result = Ok(());
+        // Go on after an error, so that a repair knows of all such files.
+        for segment in base.catalogue.segments() {
+            result = result.and(base.damage().note(segment.check_length()));
+        }
+        Ok(result?)
     }
 
     /// Durably makes the store keep its large tables in segment files. Their existing rows move
@@ -420,7 +435,8 @@ impl RecordStore {
     /// transaction runs at a time.
     ///
     /// # Errors
-    /// Returns the error from `change`, or a [`StoreError`] if the disk fails.
+    /// Returns the error from `change`, or a [`StoreError`] if the disk fails. Also fails if a read
+    /// has found damage meanwhile, because `change` may have ignored that.
     pub fn write<T>(
         &self,
         change: impl FnOnce(&mut dyn WriteStore) -> Result<T, StoreError>,
@@ -429,8 +445,10 @@ impl RecordStore {
             self.checkpoint()?;
         }
         let _writing = lock_ignoring_poison(&self.inner.writing);
-        let mut transaction = Transaction::new(self.read());
-        let value = change(&mut transaction)?;
+        let view = self.read();
+        let damage = view.base.damage().clone();
+        let mut transaction = Transaction::new(view);
+        let value = damage.guard(|| change(&mut transaction))?;
         let sequence = transaction.commit();
         self.inner.state_mut().sequence = sequence;
         Ok(value)

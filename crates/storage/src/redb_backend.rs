@@ -221,7 +221,7 @@ impl StorageBackend for Backend {
 
     fn read(&self, offset: u64, out: &mut [u8]) -> Result<(), io::Error> {
         // Note the damage here, because redb reports only "previous I/O error" to later callers.
-        let read = self.0.damage.note(self.0.read(offset, out));
+        let read = self.0.damage.note_total(self.0.read(offset, out));
         read.map_err(io::Error::other)
     }
 

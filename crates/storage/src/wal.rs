@@ -17,6 +17,7 @@ mod format;
 mod inspect;
 mod recovery;
 mod repair;
+mod salvage;
 mod shared;
 mod statistics;
 mod stepwise;
@@ -35,6 +36,7 @@ use crate::disk::{Disk, DiskFile};
 use durable::Location;
 use end_mark::EndMark;
 use format::Kind;
+use recovery::RecoveredLog;
 use shared::{PendingRecord, SharedState, Slot, State};
 use writer::Writer;
 
@@ -42,7 +44,7 @@ pub use end_mark::LogEnd;
 pub use error::{Damage, WalError};
 pub use format::MAXIMUM_PAYLOAD_BYTES;
 pub use inspect::{SegmentContents, inspect_entries};
-pub use repair::{SET_ASIDE, set_aside, set_aside_files};
+pub use repair::{SET_ASIDE, set_aside_files};
 pub use statistics::{SYNC_LATENCY_BOUNDS_US, WalStatistics};
 pub use stepwise::{LogWriter, WrittenBatch};
 
@@ -138,7 +140,21 @@ impl Wal {
     /// [`WalError::UnsupportedVersion`], naming the file, if the node must not start with this log.
     /// Returns [`WalError::Io`] if the disk fails.
     pub fn open(disk: Arc<dyn Disk>, options: WalOptions) -> Result<Self, WalError> {
-        let (writer, mut owner) = Self::recover(disk, options)?;
+        let recovered = recovery::recover(&*disk, &options)?;
+        Self::with_thread(Self::resume(disk, options, recovered)?)
+    }
+
+    /// Works like [`Wal::open`] for a damaged log. It keeps all sound records, and writes them anew.
+    /// The groups' logs may then have gaps, and [`set_aside_files`] lists a file.
+    ///
+    /// # Errors
+    /// As [`Wal::open`], except for damage.
+    pub fn salvage(disk: Arc<dyn Disk>, options: WalOptions) -> Result<Self, WalError> {
+        let recovered = salvage::salvage(&*disk, &options)?;
+        Self::with_thread(Self::resume(disk, options, recovered)?)
+    }
+
+    fn with_thread((writer, mut owner): (Writer, ThreadOwner)) -> Result<Self, WalError> {
         let for_thread = Arc::clone(&owner.shared);
         let thread = std::thread::Builder::new()
             .name("wal".to_owned())
@@ -159,20 +175,42 @@ impl Wal {
         disk: Arc<dyn Disk>,
         options: WalOptions,
     ) -> Result<(Self, LogWriter), WalError> {
-        let (writer, owner) = Self::recover(disk, options)?;
-        let writer = LogWriter::new(writer, Arc::clone(&owner.shared));
-        let owner = Arc::new(owner);
-        Ok((Self { owner }, writer))
+        let recovered = recovery::recover(&*disk, &options)?;
+        Self::resume(disk, options, recovered).map(Self::without_thread)
     }
 
-    fn recover(
+    /// Works like [`Wal::open_stepwise`] for a damaged log.
+    ///
+    /// # Errors
+    /// As [`Wal::salvage`].
+    pub fn salvage_stepwise(
         disk: Arc<dyn Disk>,
         options: WalOptions,
+    ) -> Result<(Self, LogWriter), WalError> {
+        let recovered = salvage::salvage(&*disk, &options)?;
+        Self::resume(disk, options, recovered).map(Self::without_thread)
+    }
+
+    fn without_thread((writer, owner): (Writer, ThreadOwner)) -> (Self, LogWriter) {
+        let writer = LogWriter::new(writer, Arc::clone(&owner.shared));
+        let owner = Arc::new(owner);
+        (Self { owner }, writer)
+    }
+
+    fn resume(
+        disk: Arc<dyn Disk>,
+        options: WalOptions,
+        recovered: RecoveredLog,
     ) -> Result<(Writer, ThreadOwner), WalError> {
-        let recovered = recovery::recover(&*disk, &options)?;
         let is_new = recovered.last_batch == 0;
         let end = recovery::end_of(&recovered.segments);
-        let end_mark = Arc::new(EndMark::open(&*disk, &options, end, is_new)?);
+        let end_mark = Arc::new(EndMark::open(
+            &*disk,
+            &options,
+            end,
+            is_new,
+            recovered.has_lost_end,
+        )?);
         let (directory, cache_bytes) = (options.directory.clone(), options.cache_bytes);
         let mut writer = Writer::new(Arc::clone(&disk), options, recovered, Arc::clone(&end_mark));
         let shared = Arc::new(writer.initial_shared_state(cache_bytes));

@@ -127,7 +127,11 @@ pub(crate) async fn verify_files(store: &RecordStore, writes: impl Fn() -> u64) 
         let writes_before = writes();
         match scrub_step(scrub, store.clone()).await? {
             Some((rest, _)) => scrub = rest,
-            None => return Ok(()),
+            None => {
+                return store
+                    .damage()
+                    .map_or(Ok(()), |damage| Err(io::Error::other(damage)));
+            }
         }
         if writes() != writes_before {
             tokio::time::sleep(begun.elapsed() * PAUSE).await;

@@ -27,8 +27,9 @@ use crate::error::AdministerError;
 use crate::host::Host;
 use crate::hosted_group::HostedGroup;
 use crate::network::wire::{Target, refusal, refuse};
-use crate::raft::{decode, encode};
 use crate::repair::member_calls::MemberCall;
+use crate::raft::{LogId, decode, encode};
+use crate::repair::ranges::RangeQuestion;
 use crate::storage::group_machine::run_blocking;
 
 /// The maximum number of groups for which one call asks another vault for its replicas' digests.
@@ -65,6 +66,10 @@ pub(crate) enum DigestCall {
     Confirm(Target, u64),
     /// A call about losses, space or history.
     Member(Target, MemberCall),
+    /// Asks for the rows of a range as they were after an entry, to mend the caller's store.
+    Range(Target, LogId, RangeQuestion),
+    /// Asks for the entry with this index, which the caller's damaged log has lost.
+    Entry(Target, u64),
 }
 
 /// The query for one group in [`DigestCall::Report`].
@@ -120,6 +125,7 @@ impl Host {
         for group in groups {
             let said = said.remove(&group.id).unwrap_or_default();
             let answered: Vec<NodeId> = said.keys().copied().collect();
+            group.release_past_states(&answered, 2 * self.timings().compare_period);
             if answered.is_empty() {
                 group.note_laggards(&answered);
                 continue;
@@ -207,6 +213,18 @@ impl Host {
             DigestCall::Confirm(target, since) => {
                 let group = self.target(from, target)?;
                 encode(&self.confirm_content(&group, from, since)?).map_err(malformed)
+            }
+            DigestCall::Range(target, at, question) => {
+                let group = self.target(from, target)?;
+                self.answer_range(&group, at, question)
+                    .await
+                    .map_err(failed)
+            }
+            DigestCall::Entry(target, index) => {
+                if self.find_group(target.group).is_some() || !self.is_listed(from, target.group) {
+                    self.target(from, target)?;
+                }
+                self.answer_entry(target, index).await.map_err(failed)
             }
         }
     }

@@ -14,7 +14,7 @@
 //! - The digest is a command in the log. Replicas of older releases would have to apply it.
 //! - A disputed group keeps working. An acknowledged block could then be on only one disk.
 //! - Repair is automatic. The wrong side may hold records that no other replica has. Only a replica
-//!   that has found its own files damaged is rebuilt without an operator; see [`crate::repair`].
+//!   that has found its own files damaged is repaired without an operator; see [`crate::repair`].
 
 pub(crate) mod agreement;
 pub(crate) mod comparison;

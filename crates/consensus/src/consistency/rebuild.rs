@@ -1,6 +1,6 @@
 //! Repairs diverged replicas. If there is no majority, an operator chooses the correct replica. The
 //! operator then has each wrong replica replace its content with the leader's. A damaged replica
-//! takes the same way by itself.
+//! that cannot be mended takes the same way by itself.
 //!
 //! The content arrives as a Raft snapshot. The snapshot must be ahead of everything that the
 //! replica has applied, and must reach the end of the replica's log. The replica's vote and
@@ -31,6 +31,10 @@ use crate::membership::member_id::MemberId;
 use crate::network::client::Network;
 use crate::network::snapshot_sender::{install_patience, send_snapshot};
 use crate::network::wire::{refusal, refuse};
+use crate::repair::ranges::Copies;
+use crate::repair::tables::MendError;
+use crate::storage::group_machine::run_blocking;
+use crate::storage::incoming::INCOMING_PREFIX;
 
 /// The minimum time to wait for the leader's snapshot.
 const SNAPSHOT_DEADLINE: Duration = Duration::from_secs(60 * 60);
@@ -106,11 +110,12 @@ impl Host {
     }
 
     /// Replaces the content of this node's replica with the leader's. Data that only this replica
-    /// had is lost.
+    /// had is lost. A replica with damaged pages takes only their rows if it can, even if just one
+    /// other voter has them.
     ///
     /// # Errors
-    /// Returns an [`AdministerError`]. It is `Refused` if the replica is still serving or no other
-    /// replica leads, and `Unknown` if no snapshot arrived in time.
+    /// Returns an [`AdministerError`]. It is `Refused` if the replica is still serving, the copy does
+    /// not fit, or no other replica leads, and `Unknown` if no snapshot arrived in time.
     pub fn rebuild_replica(&self, id: GroupId) -> BoxFuture<'_, Result<(), AdministerError>> {
         Box::pin(async move {
             let group = self.administrable_group(id)?;
@@ -118,6 +123,12 @@ impl Host {
                 let text = "this replica differs from no other one; there is nothing to rebuild";
                 return Err(AdministerError::Refused(text.to_owned()));
             }
+            if group.machine.checks().agreement().serves()
+                && let Err(error) = Box::pin(self.mend_store(&group, Copies::One)).await
+            {
+                tracing::info!(group = %group.kind, %error, "the damaged replica is not mended");
+            }
+            group.update_candidacy();
             self.rebuild(&group, None).await
         })
     }
@@ -129,11 +140,13 @@ impl Host {
         group: &Arc<HostedGroup>,
         source: Option<NodeId>,
     ) -> Result<(), AdministerError> {
-        let generation = group.machine.checks().generation();
         let _one = group.rebuild_lock.lock().await;
+        let generation = group.machine.checks().generation();
         if group.machine.serves() {
             return Ok(());
         }
+        let room = self.check_room_for_copy(group).await;
+        room.map_err(|error| AdministerError::Refused(error.to_string()))?;
         let rebuilding = RebuildGuard::begin(group);
         let deadline = Instant::now() + snapshot_patience(group.machine.store_bytes());
         // Tolerate a short time without a leader: a replica that was just chosen has yet to be
@@ -158,6 +171,28 @@ impl Host {
         group.update_candidacy();
         tracing::info!(group = %group.kind, "this replica now has the leader's content");
         Ok(())
+    }
+
+    /// Fails if a copy of the whole store does not fit on the disk. The old files stay until the copy is
+    /// complete, and it is about as large as they are.
+    pub(crate) async fn check_room_for_copy(&self, group: &HostedGroup) -> Result<(), MendError> {
+        let machine = group.machine.clone();
+        let needed = run_blocking(move || {
+            // The stand-in for a store that failed to open does not know its files.
+            let names = machine.disk().list(machine.directory())?;
+            let bytes_of = |prefix: &str| -> u64 {
+                let names = names.iter().filter(|name| name.starts_with(prefix));
+                let files = names.filter_map(|name| machine.disk().open(&machine.path(name)).ok());
+                files.filter_map(|file| file.length().ok()).sum()
+            };
+            Ok(bytes_of("records.redb").saturating_sub(bytes_of(INCOMING_PREFIX)))
+        })
+        .await?;
+        if self.has_room_for(needed) {
+            return Ok(());
+        }
+        let mib = needed.div_ceil(1 << 20);
+        Err(MendError::NoRoom { mib })
     }
 
     /// Asks the leader to send its content, unless it is already doing so. The request is repeated,

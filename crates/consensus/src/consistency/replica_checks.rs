@@ -118,7 +118,13 @@ impl Checks {
         *lock(&self.entries) = entries;
     }
 
-    /// Returns a counter that increases whenever a snapshot replaces the replica's content.
+    /// Notes that the replica has applied the entries that it had skipped.
+    pub(crate) fn begin_generation(&self) {
+        self.generation.fetch_add(1, Ordering::AcqRel);
+    }
+
+    /// Returns a counter that increases whenever a snapshot replaces the replica's content, or a
+    /// damaged replica has caught up.
     pub(crate) fn generation(&self) -> u64 {
         self.generation.load(Ordering::Acquire)
     }

@@ -9,6 +9,8 @@ use openraft::async_runtime::WatchReceiver;
 use crate::consistency::replica_checks::EntryHandling;
 use crate::host::Host;
 use crate::hosted_group::HostedGroup;
+use crate::locks::lock;
+use crate::repair::tables::MendError;
 
 /// How long a replica may make no progress, or wait for its disk, before that is a fault.
 pub(super) const STALL: Duration = Duration::from_secs(30);
@@ -54,15 +56,21 @@ impl Host {
         Some(format!("this replica cannot merge its files: {failure}"))
     }
 
-    fn describe_repair(&self, group: &HostedGroup) -> &'static str {
+    fn describe_repair(&self, group: &HostedGroup) -> String {
         if group.machine.checks().entries() != EntryHandling::Applied {
-            return "is being rebuilt";
+            return "is being rebuilt".to_owned();
+        }
+        let obstacle = lock(&group.repair.obstacle).clone();
+        match obstacle {
+            None => return "is being repaired".to_owned(),
+            Some(MendError::NeedsCopy) => {}
+            Some(obstacle) => return obstacle.to_string(),
         }
         match self.acting_leader(group) {
             Some(leader) if leader != self.node() => {
-                "will be rebuilt once a second voter confirms the leader's copy"
+                "will be rebuilt once a second voter confirms the leader's copy".to_owned()
             }
-            _ => "no sound replica leads the group",
+            _ => "no sound replica leads the group".to_owned(),
         }
     }
 
@@ -72,7 +80,7 @@ impl Host {
             .is_some_and(|group| group.machine.is_damaged())
     }
 
-    /// Returns whether this node has lost its write-ahead log to damage, and has not rejoined all
+    /// Returns whether this node's write-ahead log was damaged, and the node has not rejoined all
     /// its groups yet.
     pub fn has_damaged_log(&self) -> bool {
         self.disk_health().has_damaged_log.load(Ordering::Acquire)

@@ -1,10 +1,10 @@
-//! Replaces a damaged write-ahead log with an empty one, and removes the old files once the node is
-//! a member of all its groups again.
+//! Salvages a damaged write-ahead log, and remembers that until the node is a member of all its groups
+//! again.
 
 use std::io;
 
 use bailiwick_storage::WalError;
-use bailiwick_storage::wal::{set_aside, set_aside_files};
+use bailiwick_storage::wal::set_aside_files;
 use bailiwick_types::GroupId;
 
 use crate::error::{HostError, with_causes};
@@ -14,31 +14,31 @@ use crate::hosted_group::HostedGroup;
 use crate::options::HostOptions;
 use crate::storage::group_machine::run_blocking;
 
-/// Opens the node's log with `open`. A damaged log is set aside first, if the options allow that.
+/// Opens the node's log with `open`, or with `salvage` if it is damaged and the options allow that.
 pub(crate) fn open_log<T>(
     options: &HostOptions,
-    open: impl Fn() -> Result<T, WalError>,
+    open: impl FnOnce() -> Result<T, WalError>,
+    salvage: impl FnOnce() -> Result<T, WalError>,
 ) -> Result<T, HostError> {
     match open() {
         Err(error) if error.is_damage() && options.replaces_damaged_log => {
             let error = with_causes(&error);
             tracing::error!(
                 error,
-                "alarm: the write-ahead log is damaged; this node rejoins its groups with an empty one"
+                "alarm: the write-ahead log is damaged; this node keeps the sound records, and asks the others for the rest"
             );
-            set_aside(&*options.disk, &options.wal).map_err(HostError::storage)?;
-            open().map_err(HostError::storage)
+            salvage().map_err(HostError::storage)
         }
         opened => opened.map_err(HostError::storage),
     }
 }
 
-/// Returns whether the disk has a log that was set aside.
+/// Returns whether the log was damaged, and not all groups have recovered from that.
 pub(crate) fn has_damaged_log(options: &HostOptions) -> io::Result<bool> {
     Ok(!set_aside_files(&*options.disk, &options.wal)?.is_empty())
 }
 
-/// Returns whether a log that was set aside may have had votes or entries of the group.
+/// Returns whether a damaged log may have lost all records of the group.
 pub(crate) fn was_in_damaged_log(options: &HostOptions, group: GroupId) -> io::Result<bool> {
     Ok(options.disk.exists(&group_directory(group))? && has_damaged_log(options)?)
 }
@@ -52,8 +52,8 @@ impl HostedGroup {
 }
 
 impl Host {
-    /// Removes the log that was set aside if every stored group has taken this node back, and
-    /// returns whether it did. The files must not stay, because they have records that get erased.
+    /// Removes the files that say that the log was damaged if every stored group has taken this node
+    /// back, and returns whether it did.
     pub(super) async fn remove_damaged_log(&self) -> io::Result<bool> {
         let is_back = |id: &GroupId| self.find_group(*id).is_some_and(|group| group.is_listed());
         if !self.stored_groups()?.iter().all(is_back) {
@@ -67,7 +67,7 @@ impl Host {
             options.disk.sync_directory(&options.wal.directory)
         })
         .await?;
-        tracing::info!("this node has rejoined all its groups, and removed its damaged log");
+        tracing::info!("all groups have recovered from the damage of the write-ahead log");
         Ok(true)
     }
 }

@@ -3,14 +3,15 @@
 //!
 //! A pass reads 8 MiB a second, or as much more as it needs to end within eight hours. The pause
 //! after it is a hundred times as long, but at most eight hours. Every byte is therefore read at
-//! least once a day, and those of a small node every few minutes.
+//! least once a day, and those of a small node every few minutes. Damage seldom comes alone, so a
+//! repair ends the pause.
 
 use std::io;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use bailiwick_storage::{RecordStore, Scrub, Wal};
-use tokio::time::{Instant, sleep, sleep_until};
+use tokio::time::{Instant, sleep_until, timeout};
 
 use crate::error::with_causes;
 use crate::host::Host;
@@ -35,10 +36,11 @@ fn reading_time(bytes: u64, total: u64) -> Duration {
 pub(crate) async fn watch(host: Weak<Host>) {
     let mut pause = Duration::ZERO;
     loop {
-        let Some(least) = host.upgrade().map(|host| host.timings().scrub_pause) else {
-            return;
-        };
-        sleep(pause.max(least)).await;
+        let Some(strong) = host.upgrade() else { return };
+        let least = strong.timings().scrub_pause;
+        let repairs = strong.disk_health().repairs.clone();
+        drop(strong);
+        let _ = timeout(pause.max(least), repairs.notified()).await;
         let begun = Instant::now();
         scrub_all(&host).await;
         pause = LONGEST_PASS.min(begun.elapsed() * PAUSE_FACTOR);
@@ -70,7 +72,7 @@ async fn scrub_all(host: &Weak<Host>) {
 async fn scrub_group(group: &Weak<HostedGroup>, total: u64) -> io::Result<()> {
     let sound_store = || {
         let store = group.upgrade()?.machine.store().clone();
-        (!store.is_damaged()).then_some(store)
+        (!store.needs_replacement()).then_some(store)
     };
     let mut next = sound_store().map(|store| Scrub::new(&store));
     while let Some(scrub) = next.take()
@@ -85,14 +87,16 @@ async fn scrub_group(group: &Weak<HostedGroup>, total: u64) -> io::Result<()> {
     Ok(())
 }
 
-/// Runs one step of a scrub. Returns the scrub with the number of bytes read, or `None` at its end.
+/// Runs one step of a scrub. Returns the scrub with the number of bytes read, or `None` at its end. A
+/// damaged segment file is no error, because the store notes it and the other files must be read too.
 pub(crate) async fn scrub_step(
     mut scrub: Scrub,
     store: RecordStore,
 ) -> io::Result<Option<(Scrub, u64)>> {
-    run_blocking(move || {
-        let bytes = scrub.step(&store).map_err(io::Error::other)?;
-        Ok(bytes.map(|bytes| (scrub, bytes)))
+    run_blocking(move || match scrub.step(&store) {
+        Ok(bytes) => Ok(bytes.map(|bytes| (scrub, bytes))),
+        Err(_) if store.is_damaged() && !store.needs_replacement() => Ok(Some((scrub, 0))),
+        Err(error) => Err(io::Error::other(error)),
     })
     .await
 }
@@ -100,7 +104,7 @@ pub(crate) async fn scrub_step(
 impl Host {
     /// Reads one segment of the write-ahead log, and returns the number of bytes read. Damage in
     /// records that are no longer needed is removed by writing the log anew. Other damage ends the
-    /// process, because only a start can replace the log.
+    /// process, because only a start can salvage the log.
     async fn scrub_log(&self, segment: u64) -> u64 {
         let wal: Wal = self.wal().clone();
         let error = match run_blocking(move || Ok(wal.scrub(segment))).await {

@@ -1,4 +1,4 @@
-//! Opens a group's record store, or a stand-in for it if it is damaged or does not fit the log.
+//! Opens a group's record store, or a stand-in for it if its redb file is damaged or does not fit the log.
 
 use std::io;
 
@@ -60,12 +60,17 @@ pub(crate) fn open_store(options: &MachineOptions) -> io::Result<(RecordStore, A
     let path = format!("{}/records.redb", options.directory);
     let damage = match RecordStore::try_open(&options.disk, &path, &options.store) {
         Ok(store) => {
-            let files = store.check_files().map_err(io::Error::other);
-            match files.and_then(|()| AppliedState::load(&store.read())) {
+            // The store notes a missing segment file, which can be mended.
+            if let Err(error) = store.check_files()
+                && !store.is_damaged()
+            {
+                return Err(io::Error::other(error));
+            }
+            match AppliedState::load(&store.read()) {
                 Ok(applied) => match options.log.mismatch(applied.last) {
                     None => {
                         if let Some(damage) = noted_damage(&*options.disk, &options.directory)? {
-                            store.mark_damaged(&damage);
+                            store.suspect_files(&damage);
                         }
                         return Ok((store, applied));
                     }

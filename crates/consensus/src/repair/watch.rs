@@ -1,32 +1,46 @@
-//! Watches this node's replicas for damage and for lack of progress, and has damaged ones rebuilt.
+//! Watches this node's replicas for damage and for lack of progress, and repairs damaged ones.
 
+use std::io;
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering};
-use std::sync::{Arc, Weak};
+use std::sync::{Arc, Mutex, Weak};
 use std::time::Duration;
 
+use bailiwick_storage::{RecordStore, Scrub};
 use bailiwick_transport::Refusal;
 use bailiwick_types::NodeId;
+use futures::future::join;
 use openraft::async_runtime::WatchReceiver;
-use tokio::time::sleep;
+use tokio::sync::Notify;
+use tokio::time::{Instant, sleep};
 
-use crate::consistency::comparison::Confirmation;
+use crate::consistency::comparison::{Confirmation, Content};
 use crate::consistency::exchange::DigestCall;
 use crate::host::Host;
 use crate::hosted_group::HostedGroup;
+use crate::locks::lock;
 use crate::network::wire::{refusal, refuse};
 use crate::options::HostOptions;
 use crate::raft::{decode, index_or_zero};
 use crate::repair::faults::STALL;
 use crate::repair::log::has_damaged_log;
+use crate::repair::ranges::Copies;
+use crate::repair::scrub::scrub_step;
+use crate::repair::tables::MendError;
 
 /// How often the replicas are checked. A damaged one refuses calls at once, without this check.
 const CHECK_PERIOD: Duration = Duration::from_millis(250);
+/// The whole store is copied after this many attempts in a row have ended with that advice. A voter
+/// may refuse one attempt only because it has just made a checkpoint.
+const ATTEMPTS_BEFORE_COPY: u32 = 3;
 
 /// The damage that this process knows of on its disk.
 pub(crate) struct DiskHealth {
     pub(super) has_damaged_log: AtomicBool,
     /// The time of the latest damage in microseconds since 1970, or 0.
     pub(super) last_damage_us: AtomicU64,
+    /// Tells the scrub that a replica has been repaired.
+    pub(super) repairs: Arc<Notify>,
+    pub(super) opened_at: Instant,
 }
 
 impl DiskHealth {
@@ -37,6 +51,8 @@ impl DiskHealth {
         Self {
             has_damaged_log: AtomicBool::new(has_damaged_log),
             last_damage_us: AtomicU64::new(last_damage.unwrap_or(0)),
+            repairs: Arc::default(),
+            opened_at: Instant::now(),
         }
     }
 }
@@ -46,6 +62,8 @@ impl DiskHealth {
 pub(crate) struct RepairState {
     /// Whether a task is repairing the replica.
     has_task: AtomicBool,
+    /// Why the latest attempt has not repaired the replica.
+    pub(super) obstacle: Mutex<Option<MendError>>,
     /// The index of the last applied entry at the previous check.
     applied: AtomicU64,
     /// The number of consecutive checks at which the replica was behind and had applied nothing.
@@ -98,10 +116,13 @@ pub(crate) async fn watch(host: Weak<Host>) {
     }
 }
 
-/// Hands over a damaged replica's leadership and has it rebuilt. Ends when the replica is sound or
-/// gone.
+/// Hands over a damaged replica's leadership and repairs it. Ends when the replica is sound or gone.
 async fn repair(host: Weak<Host>, group: Weak<HostedGroup>) {
+    if let Err(error) = find_damaged_files(&group).await {
+        tracing::warn!(%error, "checking a record store failed");
+    }
     let mut noticed_at = None;
+    let mut refusals = 0;
     loop {
         let (Some(host), Some(group)) = (host.upgrade(), group.upgrade()) else {
             return;
@@ -109,27 +130,65 @@ async fn repair(host: Weak<Host>, group: Weak<HostedGroup>) {
         if host.is_closed() {
             return;
         }
-        if !group.machine.is_damaged() {
-            tracing::info!(group = %group.kind, "this replica is repaired and serves again");
-            group.update_candidacy();
-            group.repair.has_task.store(false, Ordering::Release);
-            return;
-        }
-        host.hand_over_leadership(&group).await;
         let (_, last) = group.log_ends().await;
         let since = *noticed_at.get_or_insert(last);
         // A replica that also differs from the others may have records that they lack. An operator
         // decides about those.
-        if group.machine.checks().agreement().serves()
+        let may_repair = group.machine.is_damaged() && group.machine.checks().agreement().serves();
+        let mend = async {
+            match may_repair {
+                true => host.mend_store(&group, Copies::Two).await.err(),
+                false => None,
+            }
+        };
+        let hand_over = async {
+            if group.machine.is_damaged() {
+                host.hand_over_leadership(&group).await;
+            }
+        };
+        let ((), obstacle) = Box::pin(join(hand_over, mend)).await;
+        refusals = match obstacle {
+            Some(MendError::NeedsCopy) => refusals + 1,
+            _ => 0,
+        };
+        let needs_copy = refusals >= ATTEMPTS_BEFORE_COPY
+            || (may_repair && group.machine.store().needs_replacement());
+        let shortage = match needs_copy {
+            true => host.check_room_for_copy(&group).await.err(),
+            false => None,
+        };
+        let may_copy = needs_copy && shortage.is_none();
+        *lock(&group.repair.obstacle) = shortage.or(obstacle);
+        if may_copy
             && let Some(leader) = host.confirmed_leader(&group, since).await
             && let Err(error) = host.rebuild(&group, Some(leader)).await
         {
             tracing::warn!(group = %group.kind, %error, "a damaged replica is not rebuilt yet");
         }
+        if !group.machine.is_damaged() {
+            tracing::info!(group = %group.kind, "this replica is repaired and serves again");
+            group.update_candidacy();
+            *lock(&group.repair.obstacle) = None;
+            group.repair.has_task.store(false, Ordering::Release);
+            host.disk_health().repairs.notify_one();
+            return;
+        }
         let pause = host.timings().compare_period / 5;
         drop((host, group));
         sleep(pause).await;
     }
+}
+
+/// Reads all of a store's files at full speed if it does not know which is damaged, as after a restart.
+async fn find_damaged_files(group: &Weak<HostedGroup>) -> io::Result<()> {
+    let store = || Some(group.upgrade()?.machine.store().clone());
+    let is_unknown =
+        |store: &RecordStore| !store.needs_replacement() && store.damaged_tables().is_empty();
+    let mut next = store().filter(is_unknown).map(|store| Scrub::new(&store));
+    while let Some((scrub, store)) = next.take().zip(store()) {
+        next = scrub_step(scrub, store).await?.map(|(scrub, _)| scrub);
+    }
+    Ok(())
 }
 
 impl HostedGroup {
@@ -153,7 +212,18 @@ impl Host {
         let leader = group.leader().filter(|leader| *leader != self.node())?;
         let call = DigestCall::Confirm(group.target(), since);
         let answer = self.ask_digests(leader, &call).await?;
-        decode::<bool>(&answer).ok()?.then_some(leader)
+        // The leader starts the comparison, but only each voter's own report counts.
+        let voters = group.voters();
+        let others = group.replica_comparison(self.node()).others;
+        let contents: Vec<(NodeId, Content)> = others
+            .iter()
+            .filter(|other| voters.contains(&other.node) && other.agreement.serves())
+            .filter_map(|other| Some((other.node, other.content?)))
+            .filter(|(_, content)| content.index >= since && content.digest.is_some())
+            .collect();
+        let (_, of_leader) = contents.iter().find(|(node, _)| *node == leader)?;
+        let copies = contents.iter().filter(|(_, content)| content == of_leader);
+        (decode::<bool>(&answer).ok()? && copies.count() >= 2).then_some(leader)
     }
 
     /// Answers [`DigestCall::Confirm`], and starts the comparison that it needs.

@@ -218,9 +218,11 @@ impl Node {
             }
         });
         prepare_disk(&options)?;
-        let (wal, writer) = open_log(&options, || {
-            Wal::open_stepwise(faulty(options.disk.clone()), options.wal.clone())
-        })?;
+        let (wal, writer) = open_log(
+            &options,
+            || Wal::open_stepwise(faulty(options.disk.clone()), options.wal.clone()),
+            || Wal::salvage_stepwise(faulty(options.disk.clone()), options.wal.clone()),
+        )?;
         tokio::spawn(write_log(
             self.clone(),
             writer,

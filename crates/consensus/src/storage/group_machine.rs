@@ -13,7 +13,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use bailiwick_storage::{
-    Disk, FileEntry, FileList, RecordStore, RecordStoreOptions, SnapshotReader, StoreView,
+    Disk, FileEntry, FileList, GroupLog, RecordStore, RecordStoreOptions, SnapshotReader, StoreView,
 };
 use bailiwick_types::store::{ReadStore, StoreError, Table, WriteStore};
 use bailiwick_types::{GroupId, Timestamp};
@@ -36,6 +36,7 @@ use crate::raft::{
     Entry, LogId, Outcome, SnapshotMeta, StoredMembership, Types, decode, encode, index_or_zero,
     record_length,
 };
+use crate::repair::past_states::{PastStates, read_entries};
 use crate::repair::store::{LogEnds, open_store};
 use crate::state_machine::StateMachine;
 use crate::storage::background::BackgroundWork;
@@ -156,6 +157,8 @@ struct Inner {
     store: RecordStore,
     background: BackgroundWork,
     applied: Mutex<AppliedState>,
+    /// Held while entries are applied or skipped, or a snapshot is installed.
+    applying: Mutex<()>,
     applied_index: watch::Sender<u64>,
     /// The index of the first entry that the store could lose in a power cut.
     durable_before: AtomicU64,
@@ -176,6 +179,7 @@ struct Inner {
     incoming: IncomingFiles,
     recent_entries: RecentEntries,
     backlog: Backlog,
+    past_states: PastStates,
 }
 
 /// One group's record store together with the state machine that writes to it. Clones share the
@@ -206,6 +210,7 @@ impl GroupMachine {
             store,
             background: BackgroundWork::default(),
             applied: Mutex::new(applied),
+            applying: Mutex::default(),
             applied_index: watch::Sender::new(index),
             durable_before: AtomicU64::new(before),
             bytes_since: AtomicU64::new(0),
@@ -220,6 +225,7 @@ impl GroupMachine {
             incoming: IncomingFiles::default(),
             recent_entries: RecentEntries::default(),
             backlog: Backlog::default(),
+            past_states: PastStates::default(),
         })))
     }
 
@@ -302,6 +308,18 @@ impl GroupMachine {
         &self.0.backlog
     }
 
+    /// Returns the earlier states that are kept for the repair of other replicas.
+    pub(crate) fn past_states(&self) -> &PastStates {
+        &self.0.past_states
+    }
+
+    /// Returns a view once no batch is being applied. A damaged store then stays at that entry until
+    /// it is repaired. Blocks the thread.
+    pub(crate) fn view_between_entries(&self) -> StoreView {
+        let _applying = lock(&self.0.applying);
+        self.view()
+    }
+
     /// Returns the record store, for writing rows that do not come from applied entries.
     pub(crate) fn store(&self) -> &RecordStore {
         &self.0.store
@@ -357,11 +375,13 @@ impl GroupMachine {
         // Only one flush to disk runs at a time. A caller that had to wait skips its own flush if
         // the other covered its entries, even though more were applied meanwhile.
         let mut last = lock(&self.0.checkpointing);
+        // Read this before checking for damage, so that it counts no skipped entry.
+        let before = self.applied().next_index();
         if self.0.durable_before.load(Ordering::Acquire) >= wanted || self.is_damaged() {
             return Ok(());
         }
-        let before = self.applied().next_index();
         self.0.bytes_since.store(0, Ordering::Relaxed);
+        self.keep_past_state();
         match self
             .follow_layout()
             .and_then(|()| self.0.store.checkpoint())
@@ -420,7 +440,11 @@ impl GroupMachine {
         if !self.0.store.uses_files() && self.store_bytes() > MAX_REWRITE_BYTES.min(free / 2) {
             return Ok(false);
         }
-        self.0.store.rewrite().map_err(io::Error::other)?;
+        // Earlier states would keep the deleted rows on the disk.
+        self.0.past_states.pause();
+        let rewritten = self.0.store.rewrite();
+        self.0.past_states.resume();
+        rewritten.map_err(io::Error::other)?;
         Ok(true)
     }
 
@@ -447,7 +471,7 @@ impl GroupMachine {
             let machine = self.clone();
             run_blocking(move || machine.checkpoint()).await?;
         }
-        // A damaged store is going to be replaced, and the next start sees that it is behind.
+        // A damaged store then has to be replaced, and the next start sees that it is behind.
         if self.0.durable_before.load(Ordering::Acquire) <= index && !self.is_damaged() {
             return Err(io::Error::other(
                 "the log cannot be purged ahead of the record store",
@@ -458,15 +482,69 @@ impl GroupMachine {
 
     /// Applies entries in one transaction. Blocks.
     fn apply_batch(&self, entries: &[Entry]) -> io::Result<Vec<Outcome>> {
+        let _applying = lock(&self.0.applying);
         if self.is_damaged() {
             return Ok(self.skip_batch(entries));
         }
         let begun = Instant::now();
         let mut applied = self.applied().clone();
+        let outcomes = match self.write_entries(&mut applied, entries) {
+            Ok(outcomes) => outcomes,
+            Err(_) if self.is_damaged() => return Ok(self.skip_batch(entries)),
+            Err(error) => return Err(self.failed(&error)),
+        };
+        self.set_applied(applied);
+        self.hand_over_view();
+        self.0.recorders.apply.record(begun.elapsed());
+        Ok(outcomes)
+    }
+
+    /// Applies the entries that a damaged replica has skipped, until one needs a damaged page. The
+    /// replica serves again if it catches up and no damage is left. Returns `false` if the log no
+    /// longer has the entries. Blocks the thread.
+    pub(crate) fn apply_skipped(&self, log: &GroupLog) -> io::Result<bool> {
+        let mut batch_entries = BATCH_ENTRIES as u64;
+        loop {
+            let _applying = lock(&self.0.applying);
+            if !self.is_damaged() {
+                return Ok(true);
+            }
+            self.keep_past_state();
+            let mut stored = AppliedState::load(&self.view())?;
+            let (next, end) = (stored.next_index(), self.applied().next_index());
+            if next >= end {
+                if self.0.store.damaged_tables().is_empty() {
+                    // Proposals that were skipped must see this before they see a sound store.
+                    self.0.checks.begin_generation();
+                    self.set_applied(stored);
+                    self.0.store.clear_damage();
+                }
+                return Ok(true);
+            }
+            let entries = read_entries(log, next, end.min(next + batch_entries))?;
+            if entries.is_empty() {
+                return Ok(false);
+            }
+            match self.write_entries(&mut stored, &entries) {
+                Ok(_) => {}
+                // Come as close as possible to the entry that fails.
+                Err(_) if entries.len() > 1 => batch_entries = entries.len() as u64 / 2,
+                Err(_) if !self.0.store.damaged_tables().is_empty() => return Ok(true),
+                Err(error) => return Err(io::Error::other(error)),
+            }
+        }
+    }
+
+    /// Writes the effects of entries to the store, which must be at `applied`, in one transaction.
+    fn write_entries(
+        &self,
+        applied: &mut AppliedState,
+        entries: &[Entry],
+    ) -> Result<Vec<Outcome>, StoreError> {
         let digest = self.0.checks.running();
         let machine = &self.0.options.machine;
         let mut bytes = 0;
-        let result = self.0.store.write(|store| {
+        let (outcomes, digest) = self.0.store.write(|store| {
             let mut digest = match digest {
                 Some(digest) => digest,
                 None => RunningDigest::begin(store, applied.next_index())?,
@@ -489,10 +567,10 @@ impl GroupMachine {
                     continue;
                 });
                 outcomes.push(digest.apply_with(store, entry, |store| {
-                    apply_entry(&mut applied, machine.as_ref(), store, entry)
+                    apply_entry(applied, machine.as_ref(), store, entry)
                 })?);
             }
-            let row = encode(&applied).map_err(|error| StoreError(error.to_string()))?;
+            let row = encode(&*applied).map_err(|error| StoreError(error.to_string()))?;
             planted!(RepeatedApply => {
                 let row = encode(&*self.applied()).map_err(|error| StoreError(error.to_string()))?;
                 store.put(APPLIED_TABLE, APPLIED_KEY, &row)?;
@@ -500,25 +578,13 @@ impl GroupMachine {
             });
             store.put(APPLIED_TABLE, APPLIED_KEY, &row)?;
             digest.save(store)?;
-            // No outcome may rest on a read that failed, even if the state machine went on.
-            match self.0.store.damage() {
-                Some(damage) => Err(StoreError(damage)),
-                None => Ok((outcomes, digest)),
-            }
-        });
-        let (outcomes, digest) = match result {
-            Ok(batch) => batch,
-            Err(_) if self.is_damaged() => return Ok(self.skip_batch(entries)),
-            Err(error) => return Err(self.failed(&error)),
-        };
+            Ok((outcomes, digest))
+        })?;
         self.0
             .bytes_since
             .fetch_add(bytes as u64, Ordering::Relaxed);
         self.0.bytes.fetch_add(bytes as u64, Ordering::Relaxed);
         self.0.checks.set_running(Some(digest));
-        self.set_applied(applied);
-        self.hand_over_view();
-        self.0.recorders.apply.record(begun.elapsed());
         Ok(outcomes)
     }
 
@@ -606,6 +672,10 @@ impl GroupMachine {
                 "the snapshot's log position differs from the announced one",
             ));
         }
+        let _applying = lock(&self.0.applying);
+        // The earlier states may be wrong, and the log will not continue them.
+        self.0.past_states.pause();
+        self.0.past_states.resume();
         let path_of = |entry: &FileEntry| self.incoming_path(entry);
         let replaced = self
             .0

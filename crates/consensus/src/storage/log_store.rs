@@ -122,7 +122,7 @@ impl LogStore {
                 let log = self.log.clone();
                 let read = run_blocking(move || Ok(log.read(range, max_bytes))).await?;
                 read.map_err(|error| {
-                    // Only the next start can replace a damaged log.
+                    // Only the next start can salvage a damaged log.
                     if error.is_damage() {
                         (self.fatal)(&format!("write-ahead log: {}", with_causes(&error)));
                     }

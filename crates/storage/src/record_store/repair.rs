@@ -1,6 +1,7 @@
-//! The state of a store whose files are damaged, and the way out of it.
+//! The state of a store whose files are damaged, and the replacement of its whole content.
 //!
-//! A damaged store changes no file, because its files may be the last copy of most of its rows. Only
+//! Damaged segment files can be [mended](RecordStore::mend). A store whose redb file is damaged
+//! changes no file, because its files may be the last copy of most of its rows. Only
 //! [`RecordStore::replace`] works. It writes a new redb file and renames it over the old one, so a
 //! crash leaves either the damaged store or the complete new one.
 
@@ -35,14 +36,13 @@ impl RecordStore {
             redb: Arc::new(RedbSnapshot::take(&Arc::new(RedbFile::in_memory()?))?),
             catalogue: Arc::default(),
         };
-        base.damage().set(damage);
+        base.damage().set_total(damage);
         Ok(Self::with_base(folder, base, options))
     }
 
     /// Describes the first damage that any read of the store's files has found.
     pub fn damage(&self) -> Option<String> {
-        let state = self.inner.read_state();
-        state.base.damage().get().map(str::to_owned)
+        self.inner.read_state().base.damage().get()
     }
 
     /// Returns whether [`RecordStore::damage`] has a value.
@@ -50,8 +50,19 @@ impl RecordStore {
         self.inner.is_damaged()
     }
 
-    /// Marks the store as damaged for a reason that only its owner can see, such as lost commits.
+    /// Returns whether only [`RecordStore::replace`] can repair the store.
+    pub fn needs_replacement(&self) -> bool {
+        self.inner.read_state().base.damage().total().is_some()
+    }
+
+    /// Marks the whole store as damaged for a reason that only its owner can see, such as lost commits.
     pub fn mark_damaged(&self, damage: &str) {
+        self.inner.read_state().base.damage().set_total(damage);
+    }
+
+    /// Marks the store as damaged in an unknown segment file, because an earlier process said so. A
+    /// [`Scrub`](super::Scrub) finds the file.
+    pub fn suspect_files(&self, damage: &str) {
         self.inner.read_state().base.damage().set(damage);
     }
 }

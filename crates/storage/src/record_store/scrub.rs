@@ -36,20 +36,22 @@ impl Scrub {
     ///
     /// # Errors
     /// [`StoreError`] if the disk fails. If a file is damaged, [`RecordStore::damage`] says so too.
+    /// The next step goes on with the next segment file.
     pub fn step(&mut self, store: &RecordStore) -> Result<Option<u64>, StoreError> {
         let base = store.inner.base();
         Ok(base.damage().note(self.read_next(store, &base))?)
     }
 
     fn read_next(&mut self, store: &RecordStore, base: &Base) -> Result<Option<u64>, StoreFault> {
-        if let Some(page) = self.next_page {
+        if let Some(page) = self.next_page.take() {
             // The open file stays readable after its name is gone.
             let folder = &store.inner.folder;
             let exists = folder.disk.exists(&folder.store_path);
             if !exists.map_err(store_error)? {
-                return Err(damaged(&folder.store_path, "the file is missing"));
+                let fault = damaged(&folder.store_path, "the file is missing");
+                return base.damage().note_total(Err(fault));
             }
-            let step = base.redb.database().scrub(page)?;
+            let step = base.damage().note_total(base.redb.database().scrub(page))?;
             self.next_page = step.map(|(_, next)| next);
             return Ok(Some(step.map_or(0, |(bytes, _)| bytes)));
         }

@@ -4,6 +4,7 @@
 use std::ops::Bound;
 use std::sync::Arc;
 
+use super::index::Extent;
 use super::page::Decoder;
 use super::segment::{OpenSegment, Segment, damaged_extent_error};
 use crate::damage::{StoreFault, read_error};
@@ -81,6 +82,11 @@ impl SegmentCursor {
         self.decoder.is_at_end()
     }
 
+    fn damaged(&self, page: Extent) -> StoreFault {
+        let fault = damaged_extent_error(&self.opened.path, page);
+        self.opened.suspicion.note(fault)
+    }
+
     /// Verifies a page, and moves to before its first row.
     fn load(&mut self, page: usize) -> Result<(), StoreFault> {
         self.has_row = false;
@@ -104,12 +110,13 @@ impl SegmentCursor {
             self.buffer_offset = extent.start();
             let file = &self.opened.file;
             file.read_at(extent.start(), &mut self.buffer)
-                .map_err(read_error("reading", &self.opened.path))?;
+                .map_err(read_error("reading", &self.opened.path))
+                .map_err(|fault| self.opened.suspicion.note(fault))?;
         }
         let start = (extent.start() - self.buffer_offset) as usize;
         let end = start + extent.length as usize;
         if start == end || crc32c::crc32c(&self.buffer[start..end]) != extent.checksum {
-            return Err(damaged_extent_error(&self.opened.path, extent));
+            return Err(self.damaged(extent));
         }
         self.decoder.begin_page(start, end);
         self.page = page;
@@ -133,7 +140,7 @@ impl Source for SegmentCursor {
         }
         if self.decoder.advance(&self.buffer).is_none() {
             let extent = self.opened.index.pages[self.page];
-            return Err(damaged_extent_error(&self.opened.path, extent));
+            return Err(self.damaged(extent));
         }
         self.rows_read += 1;
         self.has_row = true;

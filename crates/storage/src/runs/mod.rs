@@ -7,6 +7,7 @@
 //! - [`page`], [`index`] and [`segment`] define and read the files, and [`writer`] writes them.
 //! - [`catalogue`] lists each table's runs, and [`folder`] names and removes the files.
 //! - [`merging`] keeps the number of runs small, and [`purging`] removes deleted rows.
+//! - [`salvaging`] saves the sound pages of a damaged file.
 
 mod catalogue;
 mod cursor;
@@ -16,6 +17,7 @@ mod layout;
 pub(crate) mod merging;
 mod page;
 pub(crate) mod purging;
+pub(crate) mod salvaging;
 mod segment;
 mod writer;
 

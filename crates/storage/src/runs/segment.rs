@@ -22,7 +22,7 @@ use super::cursor::SegmentCursor;
 use super::folder::{Claim, Folder, Slot};
 use super::index::{Extent, Index};
 use super::layout::Layout;
-use crate::damage::{StoreFault, damaged, read_error, wrong_checksum};
+use crate::damage::{StoreFault, Suspicion, damaged, read_error, wrong_checksum};
 use crate::disk::{Disk, DiskFile};
 use crate::filter::{Filter, KeyHash};
 use crate::lock::lock_ignoring_poison;
@@ -31,7 +31,7 @@ use crate::merge::{LookupResult, Source};
 const MAGIC: &[u8; 8] = b"BWKROWS\n";
 /// The format version, which is that of the record store as a whole.
 const VERSION: u32 = 3;
-const HEADER_BYTES: usize = 16;
+pub(super) const HEADER_BYTES: usize = 16;
 /// A filter is loaded after one lookup for this many of its bytes. Until then, reading pages is
 /// cheaper.
 const FILTER_BYTES_PER_LOOKUP: u32 = 8192;
@@ -79,13 +79,15 @@ pub(crate) struct Segment {
     must_zero: AtomicBool,
     /// Whether the file may be longer than this version, because of an unfinished erasure.
     pub(super) must_trim: AtomicBool,
+    suspicion: Suspicion,
 }
 
 /// An open segment file with its index.
 pub(super) struct OpenSegment {
-    pub(super) file: Box<dyn DiskFile>,
+    pub(super) file: Arc<dyn DiskFile>,
     pub(super) path: String,
     pub(super) index: Index,
+    pub(super) suspicion: Suspicion,
 }
 
 impl Segment {
@@ -99,8 +101,26 @@ impl Segment {
             idle: AtomicU32::new(0),
             must_zero: AtomicBool::new(description.must_zero),
             must_trim: AtomicBool::new(false),
+            suspicion: Suspicion::default(),
             description,
         }
+    }
+
+    /// Returns another segment for the same file, which is read through `opened` and never closed.
+    pub(super) fn with_open_file(
+        &self,
+        description: Description,
+        opened: Arc<OpenSegment>,
+    ) -> Self {
+        Self {
+            opened: Arc::new(Mutex::new(Some(opened))),
+            ..Self::new(&self.folder, Arc::clone(&self.claim), description)
+        }
+    }
+
+    /// Returns whether a read of the file has found damage.
+    pub(crate) fn is_suspect(&self) -> bool {
+        self.suspicion.is_raised()
     }
 
     /// Checks the length and the index of a file that another replica has sent, syncs it, and gives
@@ -159,8 +179,11 @@ impl Segment {
         if let Some(opened) = &*lock_ignoring_poison(&self.opened) {
             return Ok(Arc::clone(opened));
         }
-        let opened = OpenSegment::new(&*self.folder.disk, self.path(), &self.description)?;
-        let opened = Arc::new(opened);
+        let opened = OpenSegment::new(&*self.folder.disk, self.path(), &self.description);
+        let opened = Arc::new(OpenSegment {
+            suspicion: self.suspicion.clone(),
+            ..opened.map_err(|fault| self.suspicion.note(fault))?
+        });
         *lock_ignoring_poison(&self.opened) = Some(Arc::clone(&opened));
         self.folder
             .note_opened(&self.opened, opened.index.memory_bytes());
@@ -227,8 +250,11 @@ impl Segment {
             return Ok(None);
         }
         let opened = self.open()?;
-        let filter = Filter::from_bytes(&read(&*opened.file, &opened.path, extent)?)
-            .ok_or_else(|| damaged_extent_error(&opened.path, extent))?;
+        let filter = read(&*opened.file, &opened.path, extent)
+            .and_then(|bytes| {
+                Filter::from_bytes(&bytes).ok_or_else(|| damaged_extent_error(&opened.path, extent))
+            })
+            .map_err(|fault| self.suspicion.note(fault))?;
         let answer = question(&filter);
         self.set_filter(Some(filter));
         Ok(Some(answer))
@@ -252,14 +278,21 @@ impl Segment {
     pub(crate) fn check_length(&self) -> Result<(), StoreFault> {
         let path = self.path();
         let length = self.folder.disk.open(&path).and_then(|file| file.length());
-        if length.map_err(read_error("opening", &path))? < self.description.length() {
-            return Err(damaged(&path, "it was cut off"));
-        }
-        Ok(())
+        let fault = match length {
+            Ok(length) if length >= self.description.length() => return Ok(()),
+            Ok(_) => damaged(&path, "it was cut off"),
+            Err(error) => read_error("opening", &path)(error),
+        };
+        Err(self.suspicion.note(fault))
     }
 
     /// Opens the file anew, and verifies every byte that this version uses, bypassing all caches.
     pub(crate) fn scrub(&self, layout: &Layout) -> Result<(), StoreFault> {
+        let verified = self.verify_file(layout);
+        verified.map_err(|fault| self.suspicion.note(fault))
+    }
+
+    fn verify_file(&self, layout: &Layout) -> Result<(), StoreFault> {
         let path = self.path();
         let file = self.folder.disk.open(&path);
         let file = file.map_err(read_error("opening", &path))?;
@@ -346,7 +379,12 @@ impl OpenSegment {
         let index = Index::from_bytes(&read(&*file, &path, description.index)?)
             .filter(|index| index.pages.iter().chain(&index.retired).all(is_inside))
             .ok_or_else(|| damaged_extent_error(&path, description.index))?;
-        Ok(Self { file, path, index })
+        Ok(Self {
+            file: Arc::from(file),
+            path,
+            index,
+            suspicion: Suspicion::default(),
+        })
     }
 
     fn verify(&self, description: &Description) -> Result<(), StoreFault> {
@@ -423,7 +461,7 @@ pub(super) fn file_header(owner: u32) -> Vec<u8> {
 }
 
 /// Reads a part of a file, and verifies its checksum.
-fn read(file: &dyn DiskFile, path: &str, extent: Extent) -> Result<Vec<u8>, StoreFault> {
+pub(super) fn read(file: &dyn DiskFile, path: &str, extent: Extent) -> Result<Vec<u8>, StoreFault> {
     let mut bytes = vec![0; extent.length as usize];
     file.read_at(extent.start(), &mut bytes)
         .map_err(read_error("reading", path))?;

@@ -106,6 +106,7 @@ impl EndMark {
         options: &WalOptions,
         end: Position,
         is_new: bool,
+        has_lost_end: bool,
     ) -> Result<Self, WalError> {
         let (directory, path) = location(options);
         let failed = |error| WalError::io("opening", &path, error);
@@ -116,6 +117,7 @@ impl EndMark {
         let file = file.map_err(failed)?;
         let boot = disk.boot_id();
         let state = match Mark::read(&*file) {
+            _ if has_lost_end => LogEnd::Lost,
             Some(mark) => mark.judge(end, boot),
             None if is_new => LogEnd::Intact,
             None => LogEnd::Uncertain,
@@ -185,15 +187,6 @@ impl Wal {
         let end_mark = &self.owner.end_mark;
         end_mark.write_durably(|mark| mark.state = state)
     }
-}
-
-/// Durably removes the mark of a log that is not open.
-pub(super) fn remove(disk: &dyn Disk, options: &WalOptions) -> io::Result<()> {
-    let (directory, path) = location(options);
-    if disk.exists(&path)? {
-        disk.remove(&path)?;
-    }
-    disk.sync_directory(directory)
 }
 
 /// Returns the mark's directory and path. It lies beside the log's directory, such as `wal.end`.

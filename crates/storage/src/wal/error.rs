@@ -20,7 +20,7 @@ pub enum WalError {
         source: Arc<io::Error>,
     },
     /// The bytes on disk are not those that were written. The node may have acknowledged data that
-    /// is now unreadable, so it must never again take part in its groups as the same member.
+    /// is now unreadable, so it must ask the other voters before it takes part in its groups again.
     #[error("{file} is damaged at offset {offset}: {reason}")]
     Damaged {
         /// The segment's path on the disk.

@@ -72,7 +72,7 @@ impl Kind {
     }
 }
 
-/// A decoded log record whose checksum has been verified.
+/// A decoded log record.
 #[derive(Debug)]
 pub(super) struct Record<'a> {
     pub(super) group: GroupId,
@@ -141,15 +141,18 @@ pub(super) fn encode_record(
 
 /// Decodes the record at the start of `bytes`, or returns `None` if it is incomplete or invalid.
 pub(super) fn decode_record(bytes: &[u8]) -> Option<Record<'_>> {
+    decode_unverified(bytes)
+        .filter(|record| Some(checksum(&bytes[..record.length()])) == u32_at(bytes, 4))
+}
+
+/// Works like [`decode_record`], but accepts a wrong checksum.
+pub(super) fn decode_unverified(bytes: &[u8]) -> Option<Record<'_>> {
     let length = u32_at(bytes, 0)? as usize;
     let kind = Kind::from_byte(*bytes.get(12)?)?;
     if length > MAXIMUM_PAYLOAD_BYTES {
         return None;
     }
     let record = bytes.get(..RECORD_HEADER_BYTES + length)?;
-    if checksum(record) != u32_at(record, 4)? {
-        return None;
-    }
     Some(Record {
         group: GroupId(u32_at(record, 8)?),
         kind,

@@ -9,7 +9,7 @@
 //! file, and bit rot leaves no such hole.
 //!
 //! Recovery never skips damage, because the node would forget entries that it has acknowledged.
-//! [`super::repair`] describes what the node does instead.
+//! Only [`super::salvage`] does that.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -20,13 +20,13 @@ use bytes::Bytes;
 use super::durable::{DurableRecords, Location};
 use super::end_mark::Position;
 use super::error::{Damage, WalError};
-use super::format::{self, HEADER_BYTES, Kind};
+use super::format::{self, HEADER_BYTES, Kind, Record};
 use super::repair::SETTING_ASIDE;
 use super::{WalOptions, segment_path};
 use crate::disk::{Disk, DiskFile};
 
 /// The unit in which disks write.
-const SECTOR_BYTES: usize = 512;
+pub(super) const SECTOR_BYTES: usize = 512;
 
 /// An open segment file and its length.
 pub(super) struct Segment {
@@ -41,6 +41,25 @@ pub(super) struct RecoveredLog {
     pub(super) segments: BTreeMap<u64, Segment>,
     /// The number of the last batch; 0 when there is none.
     pub(super) last_batch: u64,
+    /// Whether damage may have taken a vote or a group's last entry.
+    pub(super) has_lost_end: bool,
+}
+
+impl RecoveredLog {
+    /// Applies the record at an offset of a segment.
+    pub(super) fn apply(&mut self, record: &Record<'_>, segment: u64, offset: usize) {
+        let location = Location {
+            segment,
+            offset: offset as u64,
+            length: u32::try_from(record.length()).expect("payloads are limited"),
+        };
+        let payload = match record.kind {
+            Kind::Entry | Kind::Moved | Kind::Truncate => Bytes::new(),
+            _ => Bytes::copy_from_slice(record.payload),
+        };
+        self.durable
+            .apply(record.group, record.kind, record.index, &payload, location);
+    }
 }
 
 /// Returns the position after the last valid record of the segments.
@@ -73,20 +92,28 @@ pub(super) fn recover(disk: &dyn Disk, options: &WalOptions) -> Result<Recovered
     Ok(recovered)
 }
 
-/// Returns the segments' sequence numbers in ascending order, and fails if one is missing in
-/// between.
-fn segment_sequences(disk: &dyn Disk, options: &WalOptions) -> Result<Vec<u64>, WalError> {
+/// Returns the segments' sequence numbers in ascending order.
+pub(super) fn list_segments(disk: &dyn Disk, options: &WalOptions) -> Result<Vec<u64>, WalError> {
     let names = disk
         .list(&options.directory)
         .map_err(|error| WalError::io("listing", &options.directory, error))?;
-    if names.iter().any(|name| name == SETTING_ASIDE) {
-        return Err(damage_error(&options.directory, 0, Damage::Batch));
-    }
     let mut sequences: Vec<u64> = names
         .iter()
         .filter_map(|name| u64::from_str_radix(name.strip_suffix(".wal")?, 16).ok())
         .collect();
     sequences.sort_unstable();
+    Ok(sequences)
+}
+
+/// Works like [`list_segments`], and fails if a segment is missing in between.
+fn segment_sequences(disk: &dyn Disk, options: &WalOptions) -> Result<Vec<u64>, WalError> {
+    let is_half_set_aside = disk
+        .exists(&format!("{}/{SETTING_ASIDE}", options.directory))
+        .map_err(|error| WalError::io("listing", &options.directory, error))?;
+    if is_half_set_aside {
+        return Err(damage_error(&options.directory, 0, Damage::Batch));
+    }
+    let sequences = list_segments(disk, options)?;
     for pair in sequences.windows(2) {
         if pair[0] + 1 != pair[1] {
             let file = segment_path(&options.directory, pair[0] + 1);
@@ -138,7 +165,7 @@ impl Recovery<'_> {
             // only after the header is synced.
             return self.remove_unfinished(&path);
         }
-        self.check_header(&path, sequence, &bytes)?;
+        check_header(self.options, &path, sequence, &bytes)?;
         let scanned = self.apply_records(&path, sequence, &bytes)?;
         let is_reserve = is_last && bytes[scanned.end..].iter().all(|byte| *byte == 0);
         if scanned.end < bytes.len() && !is_reserve {
@@ -174,29 +201,6 @@ impl Recovery<'_> {
             .map_err(|error| WalError::io("removing", path, error))
     }
 
-    fn check_header(&self, path: &str, sequence: u64, bytes: &[u8]) -> Result<(), WalError> {
-        let header =
-            format::decode_header(bytes).ok_or_else(|| damage_error(path, 0, Damage::Header))?;
-        if header.version != format::VERSION {
-            return Err(WalError::UnsupportedVersion {
-                file: path.to_owned(),
-                found: header.version,
-                supported: format::VERSION,
-            });
-        }
-        if header.node != self.options.node {
-            return Err(WalError::WrongNode {
-                file: path.to_owned(),
-                expected: self.options.node,
-                found: header.node,
-            });
-        }
-        if header.sequence != sequence {
-            return Err(damage_error(path, 0, Damage::Sequence));
-        }
-        Ok(())
-    }
-
     /// Applies a segment's records, up to its end or the first invalid record.
     fn apply_records(
         &mut self,
@@ -220,25 +224,39 @@ impl Recovery<'_> {
             } else if scanned.last_batch_at.is_none() {
                 return Err(damage_error(path, scanned.end, Damage::Batch));
             }
-            let location = Location {
-                segment: sequence,
-                offset: scanned.end as u64,
-                length: u32::try_from(record.length()).expect("payloads are limited"),
-            };
-            let payload = match record.kind {
-                Kind::Entry | Kind::Moved => Bytes::new(),
-                _ => Bytes::copy_from_slice(record.payload),
-            };
-            let group = record.group;
-            let kind = record.kind;
-            let index = record.index;
-            recovered
-                .durable
-                .apply(group, kind, index, &payload, location);
+            recovered.apply(&record, sequence, scanned.end);
             scanned.end += record.length();
         }
         Ok(scanned)
     }
+}
+
+pub(super) fn check_header(
+    options: &WalOptions,
+    path: &str,
+    sequence: u64,
+    bytes: &[u8],
+) -> Result<(), WalError> {
+    let header =
+        format::decode_header(bytes).ok_or_else(|| damage_error(path, 0, Damage::Header))?;
+    if header.version != format::VERSION {
+        return Err(WalError::UnsupportedVersion {
+            file: path.to_owned(),
+            found: header.version,
+            supported: format::VERSION,
+        });
+    }
+    if header.node != options.node {
+        return Err(WalError::WrongNode {
+            file: path.to_owned(),
+            expected: options.node,
+            found: header.node,
+        });
+    }
+    if header.sequence != sequence {
+        return Err(damage_error(path, 0, Damage::Sequence));
+    }
+    Ok(())
 }
 
 /// The offsets at which a segment's valid records end and its last batch starts.

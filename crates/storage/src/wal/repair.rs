@@ -1,22 +1,19 @@
-//! Finds damage in a running write-ahead log, and moves a damaged one out of the way.
-//!
-//! A damaged log cannot be fixed, because it is unknown which votes and entries it has lost. Its
-//! node has to begin an empty one, and rejoin its groups as a new member. The old files are kept
-//! until then, because they may have the last copy of an entry.
+//! Finds damage in a running write-ahead log, and lists the files that say that a log was damaged.
 
 use std::cmp::Ordering;
 use std::io;
 
 use super::error::{Damage, WalError};
 use super::format::{self, HEADER_BYTES};
-use super::{Wal, WalOptions, end_mark, segment_path};
+use super::{Wal, WalOptions, segment_path};
 use crate::damage::is_loss;
 use crate::disk::Disk;
 
-/// The suffix of the files of a log that was set aside.
+/// The suffix of the files that say that a log was damaged. Release 1.1.0 gave it to the segments of
+/// such a log, and began an empty one.
 pub const SET_ASIDE: &str = ".damaged";
-/// The name of an empty file that exists while segments are being set aside. The remaining ones
-/// could otherwise pass for a whole log after a crash.
+/// The name of an empty file that release 1.1.0 kept while it renamed the segments. The remaining
+/// ones could otherwise pass for a whole log after a crash.
 pub(super) const SETTING_ASIDE: &str = "unfinished.damaged";
 
 impl WalError {
@@ -78,28 +75,7 @@ impl Wal {
     }
 }
 
-/// Durably renames all segments of a log that is not open, so that the next one begins empty.
-///
-/// # Errors
-/// Returns any error of the disk. The log then fails to open as damaged, and this can be repeated.
-pub fn set_aside(disk: &dyn Disk, options: &WalOptions) -> io::Result<()> {
-    let directory = &options.directory;
-    let marker = format!("{directory}/{SETTING_ASIDE}");
-    disk.create(&marker)?.sync_data()?;
-    disk.sync_directory(directory)?;
-    for name in disk.list(directory)? {
-        if name.ends_with(".wal") {
-            let path = format!("{directory}/{name}");
-            disk.rename(&path, &format!("{path}{SET_ASIDE}"))?;
-        }
-    }
-    disk.sync_directory(directory)?;
-    end_mark::remove(disk, options)?;
-    disk.remove(&marker)?;
-    disk.sync_directory(directory)
-}
-
-/// Returns the paths of the files that [`set_aside`] has kept.
+/// Returns the paths of the files that say that the log was damaged. The log's owner removes them.
 ///
 /// # Errors
 /// Fails if the log's directory cannot be listed.

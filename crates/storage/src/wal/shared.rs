@@ -76,7 +76,8 @@ impl Command {
     }
 }
 
-/// One log entry in the in-memory state.
+/// One log entry in the in-memory state. The default stands for one that a salvaged log has lost.
+#[derive(Default)]
 pub(super) struct Slot {
     pub(super) serial: u64,
     /// The payload, which is in memory until it is on disk, and afterwards while it is cached.
@@ -401,14 +402,22 @@ impl State {
 fn groups_on_disk(durable: &DurableRecords) -> BTreeMap<GroupId, Group> {
     let mut groups = BTreeMap::new();
     for (id, on_disk) in &durable.groups {
-        let slots = on_disk.entries.values().map(|location| Slot {
-            serial: 0,
-            payload: None,
-            payload_bytes: (location.length as usize).saturating_sub(RECORD_HEADER_BYTES),
-            location: Some(*location),
+        let first = on_disk.entries.keys().next().copied().unwrap_or(0);
+        let end = on_disk
+            .entries
+            .keys()
+            .next_back()
+            .map_or(0, |last| last + 1);
+        let slots = (first..end).map(|index| match on_disk.entries.get(&index) {
+            Some(location) => Slot {
+                payload_bytes: (location.length as usize).saturating_sub(RECORD_HEADER_BYTES),
+                location: Some(*location),
+                ..Slot::default()
+            },
+            None => Slot::default(),
         });
         let group = Group {
-            first: on_disk.entries.keys().next().copied().unwrap_or(0),
+            first,
             slots: slots.collect(),
             purged: on_disk
                 .purged

@@ -1,9 +1,9 @@
 //! Tests that damage in any file is an error and never a wrong row, and that it can be repaired.
 
-use bailiwick_storage::wal::{LogEnd, set_aside, set_aside_files};
+use bailiwick_storage::wal::{LogEnd, set_aside_files};
 use bailiwick_storage::{
-    Access, FileList, Layout, RecordStore, RecordStoreOptions, Scrub, SimulatedDisk, StoreFault,
-    is_damage,
+    Access, Corrections, FileList, Layout, RecordStore, RecordStoreOptions, Scrub, SimulatedDisk,
+    StoreFault, Wal, is_damage,
 };
 use bailiwick_types::GroupId;
 use bailiwick_types::store::{ALL_KEYS, ReadStore, Row, StoreError, Table};
@@ -166,35 +166,126 @@ fn a_damaged_store_keeps_its_files_until_it_is_replaced() {
 }
 
 #[test]
-fn a_damaged_log_is_found_while_it_runs_and_never_opens_half_set_aside() {
-    for operations in 0.. {
-        let disk = SimulatedDisk::new(operations);
-        let wal = common::open(&disk, 400).expect("opens");
-        for index in 0..12 {
-            common::append(&wal.group(GroupId(1)), index..index + 1, 1).expect("written");
-        }
-        let scrub = || {
-            let mut segments = wal.segments().into_iter();
-            segments.try_for_each(|segment| wal.scrub(segment).map(drop))
-        };
-        scrub().expect("sound");
-        disk.flip_bit("wal/0000000000000002.wal", 60, 0);
-        assert!(scrub().expect_err("damaged").is_damage());
-        wal.close();
-
-        disk.fail_power_after(operations);
-        let is_done = set_aside(&disk, &common::options(400)).is_ok();
-        disk.crash_torn();
-        match common::open(&disk, 400) {
-            Ok(wal) => assert_eq!(wal.groups(), []),
-            Err(error) => assert!(!is_done && error.is_damage(), "{error}"),
-        }
-        if is_done {
-            let files = set_aside_files(&disk, &common::options(400)).expect("listed");
-            assert!(files.len() > 2, "{files:?}");
-            return;
+fn a_table_is_mended_from_the_rows_of_its_lost_pages_alone() {
+    let erased = vec![30; 20];
+    let mut expected = rows();
+    expected.retain(|(key, _)| *key != erased);
+    let prepare = |disk: &SimulatedDisk| {
+        let store = filled(disk);
+        let deleted = store.write_durably(|store| store.delete(LARGE, &erased));
+        deleted.expect("written");
+    };
+    let sound = SimulatedDisk::new(0);
+    prepare(&sound);
+    let mut power_cuts = 0..;
+    let mut fetched = Vec::new();
+    for path in sound.paths().iter().filter(|path| path.ends_with(".rows")) {
+        let offsets = used_offsets(&sound, path, 97).into_iter();
+        for offset in offsets.map(Some).chain([Some(17), None]) {
+            let disk = SimulatedDisk::new(0);
+            prepare(&disk);
+            match offset {
+                Some(offset) => assert!(disk.flip_bit(path, offset, 0)),
+                None => {
+                    disk.lose_file(path);
+                }
+            }
+            let mut mend = |power_cut: Option<u64>| {
+                let store = open(&disk).expect("opens");
+                if scrub(&store).is_ok() {
+                    return;
+                }
+                assert!(!store.needs_replacement() && !store.clear_damage());
+                assert_eq!(store.damaged_tables(), [LARGE]);
+                let salvage = store.read().salvage(LARGE).expect("salvaged");
+                let left = salvage.view.scan(LARGE, ALL_KEYS, usize::MAX);
+                let left = left.expect("readable");
+                let lost = expected.iter().filter(|row| !left.contains(row));
+                let revived = left.iter().filter(|row| !expected.contains(row));
+                let corrections: Corrections = lost
+                    .map(|(key, value)| (key.clone(), Some(value.clone())))
+                    .chain(revived.map(|(key, _)| (key.clone(), None)))
+                    .collect();
+                let is_in_gap = |key: &Vec<u8>| salvage.gaps.iter().any(|gap| gap.contains(key));
+                assert!(corrections.keys().all(is_in_gap), "{path} {offset:?}");
+                // The erased row is outdated, and nobody has it any more.
+                let had_erased_row = is_in_gap(&erased) && !corrections.contains_key(&erased);
+                assert_eq!(salvage.matches_lost_pages(&corrections), !had_erased_row);
+                let mut fewer = corrections.clone();
+                assert!(fewer.pop_last().is_none() || !salvage.matches_lost_pages(&fewer));
+                fetched.push(corrections.len());
+                if let Some(operations) = power_cut {
+                    disk.fail_power_after(operations);
+                }
+                let is_mended = store.mend(&salvage, &corrections).is_ok();
+                assert!(is_mended || power_cut.is_some());
+                assert_eq!(store.clear_damage(), is_mended);
+            };
+            mend(power_cuts.next().map(|count| count % 20));
+            disk.crash_torn();
+            mend(None);
+            disk.crash();
+            let store = open(&disk).expect("opens");
+            scrub(&store).expect("sound");
+            assert_eq!(read_all(&store).expect("sound")[1], expected);
         }
     }
+    assert!(fetched.contains(&0) && fetched.contains(&1), "{fetched:?}");
+}
+
+#[test]
+fn a_salvaged_log_keeps_all_sound_records_and_knows_whether_it_may_have_lost_an_end() {
+    const SEGMENT: &str = "wal/0000000000000001.wal";
+    let (idle, busy) = (GroupId(2), GroupId(1));
+    let write = |disk: &SimulatedDisk| {
+        let wal = common::open(disk, 800).expect("opens");
+        let vote = |done| wal.group(busy).save_vote(common::vote(1), done);
+        common::call_and_wait(vote).expect("written");
+        common::append(&wal.group(idle), 0..1, 1).expect("written");
+        for index in 0..12 {
+            common::append(&wal.group(busy), index..index + 1, 1).expect("written");
+        }
+        wal
+    };
+    let sound = SimulatedDisk::new(0);
+    write(&sound).close();
+    let length = sound.content(SEGMENT).expect("a segment").len() as u64;
+    let mut gaps = 0;
+    for offset in (0..length).step_by(3) {
+        let disk = SimulatedDisk::new(offset);
+        let wal = write(&disk);
+        disk.flip_bit(SEGMENT, offset, offset as u8 % 8);
+        assert!(wal.scrub(1).expect_err("damaged").is_damage());
+        wal.close();
+        assert!(common::open(&disk, 800).expect_err("damaged").is_damage());
+
+        let salvage = || Wal::salvage(disk.shared(), common::options(800));
+        disk.fail_power_after(offset % 40);
+        drop(salvage());
+        disk.crash_torn();
+        let wal = common::open(&disk, 800).or_else(|_| salvage());
+        let wal = wal.expect("salvaged");
+        let log = wal.group(busy);
+        let has_ends = log.state().vote.is_some() && wal.group(idle).state().last.is_some();
+        assert_eq!(wal.log_end() == LogEnd::Lost, !has_ends, "{offset}");
+        let mut missing = common::records(1, 0..12, 1);
+        missing.retain(|record| {
+            let read = log.read(record.index..record.index + 1, 1);
+            read.expect("readable").is_empty()
+        });
+        assert!(missing.len() <= 1, "{offset}");
+        for record in missing {
+            common::call_and_wait(|done| log.fill(record, done)).expect("filled");
+            gaps += 1;
+        }
+        wal.close();
+        let wal = common::open(&disk, 800).expect("sound");
+        let entries = wal.group(busy).read(0..12, usize::MAX);
+        assert_eq!(entries.expect("readable"), common::records(1, 0..12, 1));
+        let marks = set_aside_files(&disk, &common::options(800));
+        assert_eq!(marks.expect("listed").len(), 1);
+    }
+    assert!(gaps > 50, "{gaps}");
 }
 
 #[test]
@@ -202,7 +293,7 @@ fn a_log_knows_whether_it_has_lost_its_end() {
     const SEGMENT: &str = "wal/0000000000000001.wal";
     let disk = SimulatedDisk::new(1);
     let open = || common::open(&disk, 1 << 20).expect("opens");
-    let append = |wal: &bailiwick_storage::Wal, index| {
+    let append = |wal: &Wal, index| {
         common::append(&wal.group(GroupId(1)), index..index + 1, 1).expect("written");
     };
     let wal = open();

@@ -1,0 +1,330 @@
+//! Closes the gaps in one group's part of a salvaged log, before the group starts.
+//!
+//! The walk goes backwards from the last entry. Two entries of one term come from one leader's log, so
+//! each accepted entry vouches for its predecessor in the same term. A missing entry comes from the
+//! other voters, and so does one at a change of term if a truncation may be lost. An entry that the
+//! store already has is purged instead. If two voters do not have an entry, the log is cut off there,
+//! and counts as one that has lost its end.
+
+use std::collections::BTreeSet;
+use std::io;
+
+use bailiwick_storage::{GroupLog, GroupState, LogEnd, LogRecord, RecordStore};
+use bailiwick_types::NodeId;
+use bytes::Bytes;
+use futures::future::join_all;
+use serde::{Deserialize, Serialize};
+use tokio::time::sleep;
+
+use crate::consistency::exchange::DigestCall;
+use crate::error::HostError;
+use crate::group::{GroupSpec, group_directory};
+use crate::host::Host;
+use crate::membership::member_id::{self, MemberId};
+use crate::network::wire::Target;
+use crate::options::HostOptions;
+use crate::raft::{LogId, decode, encode, entry};
+use crate::storage::group_machine::{AppliedState, run_blocking};
+use crate::storage::log_store::write_durably;
+
+/// A silent voter is awaited this many times as long as one that is still repairing its own log.
+const SILENCE_FACTOR: u32 = 10;
+
+/// What a node's log has at one index.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct EntryCopy {
+    /// The entry's id and record.
+    entry: Option<(LogId, Vec<u8>)>,
+    /// The id of the entry after it.
+    next: Option<LogId>,
+    /// Whether the node has not started the group yet, and so may still close gaps of its own.
+    is_starting: bool,
+}
+
+impl EntryCopy {
+    /// Returns whether this is the entry that precedes `later` in every log that has `later`.
+    fn precedes(&self, later: LogId) -> bool {
+        self.entry.as_ref().is_some_and(|(id, _)| {
+            id.index.checked_add(1) == Some(later.index)
+                && (id.leader_id == later.leader_id || self.next == Some(later))
+        })
+    }
+}
+
+/// Returns the record before `later`, if another voter has it there and a second copy is the same.
+fn agreed_record(own: Option<&[u8]>, copies: &[EntryCopy], later: LogId) -> Option<Bytes> {
+    let is_confirmed = |record: &[u8]| {
+        let others = copies.iter().filter_map(|copy| copy.entry.as_ref());
+        others.filter(|(_, other)| other == record).count() + usize::from(own == Some(record)) >= 2
+    };
+    copies
+        .iter()
+        .filter(|copy| copy.precedes(later))
+        .filter_map(|copy| copy.entry.as_ref())
+        .filter(|(_, record)| is_confirmed(record))
+        .map(|(id, record)| (*id, Bytes::copy_from_slice(record)))
+        .find(|(id, record)| entry(record).is_ok_and(|entry| entry.log_id == *id))
+        .map(|(_, record)| record)
+}
+
+/// Returns the id and record of an entry, unless the log lacks it.
+async fn read_entry(log: &GroupLog, index: u64) -> io::Result<Option<(LogId, Bytes)>> {
+    let log = log.clone();
+    run_blocking(move || {
+        let records = log.read(index..index.saturating_add(1), 1);
+        let record = records.map_err(io::Error::other)?.pop();
+        record
+            .map(|record| Ok((entry(&record.payload)?.log_id, record.payload)))
+            .transpose()
+    })
+    .await
+}
+
+/// Returns the position of a group's store, unless it cannot be read. Blocks the thread.
+fn stored_position(options: &HostOptions, spec: &GroupSpec) -> Option<AppliedState> {
+    let path = format!("{}/records.redb", group_directory(spec.id));
+    options.disk.exists(&path).ok().filter(|exists| *exists)?;
+    let store = RecordStore::try_open(&options.disk, &path, &options.store).ok()?;
+    AppliedState::load(&store.read()).ok()
+}
+
+/// The repair of one group's log.
+struct LogRepair<'a> {
+    host: &'a Host,
+    target: Target,
+    log: GroupLog,
+    voters: BTreeSet<NodeId>,
+    /// The last entry that the store has.
+    applied: Option<LogId>,
+    /// Whether entries may be outdated, because a truncation may be lost.
+    may_be_outdated: bool,
+}
+
+impl Host {
+    /// Makes a group's log consistent again, if the write-ahead log was salvaged. This waits for the
+    /// other voters only if the log lacks an entry that the store lacks too.
+    pub(crate) async fn restore_entries(&self, spec: &GroupSpec) -> Result<(), HostError> {
+        let log = self.wal().group(spec.id);
+        if !self.has_damaged_log() || log.state() == GroupState::default() {
+            return Ok(());
+        }
+        if log.state().vote.is_none() {
+            // The member id was stored with the vote.
+            member_id::assign(self.options(), &log, spec, false).await?;
+        }
+        let (options, own_spec) = (self.options().clone(), spec.clone());
+        let stored = run_blocking(move || Ok(stored_position(&options, &own_spec))).await;
+        let stored = stored.map_err(HostError::storage)?.unwrap_or_default();
+        let members = stored.membership.membership().voter_ids();
+        let mut voters: BTreeSet<NodeId> = members.map(|id| MemberId(id).node()).collect();
+        if voters.is_empty() {
+            voters = self.links().nodes();
+        }
+        voters.remove(&self.node());
+        let repair = LogRepair {
+            host: self,
+            target: Target {
+                group: spec.id,
+                kind: spec.kind,
+            },
+            log,
+            voters,
+            applied: stored.last,
+            may_be_outdated: self.wal().log_end() == LogEnd::Lost,
+        };
+        repair.run().await.map_err(HostError::storage)
+    }
+
+    /// Answers [`DigestCall::Entry`] from a member, even if the group has not started here yet.
+    pub(crate) async fn answer_entry(&self, target: Target, index: u64) -> io::Result<Bytes> {
+        let log = self.wal().group(target.group);
+        let entry = read_entry(&log, index).await?;
+        let next = read_entry(&log, index.saturating_add(1)).await?;
+        encode(&EntryCopy {
+            entry: entry.map(|(id, record)| (id, record.to_vec())),
+            next: next.map(|(id, _)| id),
+            is_starting: self.has_damaged_log() && self.find_group(target.group).is_none(),
+        })
+    }
+}
+
+impl LogRepair<'_> {
+    async fn run(&self) -> io::Result<()> {
+        let later = self.restore_unapplied().await?;
+        self.check_applied(later).await?;
+        // openraft applies entries up to the hint at once, so it must name an entry of this log.
+        let hint = self.log.state().committed;
+        let committed = hint
+            .map(|hint| decode::<Option<LogId>>(&hint))
+            .transpose()?
+            .flatten();
+        if let Some(committed) = committed.filter(|id| Some(*id) > self.applied)
+            && read_entry(&self.log, committed.index)
+                .await?
+                .is_none_or(|(id, _)| id != committed)
+        {
+            self.log.save_committed(encode(&self.applied)?);
+        }
+        let flushed = write_durably(|done| self.log.flush(done)).await;
+        flushed.map_err(io::Error::other)
+    }
+
+    /// Returns the first index that is not purged.
+    fn start(&self) -> u64 {
+        self.log.state().purged.map_or(0, |(upto, _)| upto + 1)
+    }
+
+    fn follows(&self, own: LogId, later: Option<LogId>) -> bool {
+        !self.may_be_outdated || later.is_none_or(|later| later.leader_id == own.leader_id)
+    }
+
+    /// Restores the entries that the store lacks, and returns the id of the first one that is left.
+    async fn restore_unapplied(&self) -> io::Result<Option<LogId>> {
+        let start = self.start().max(self.applied.map_or(0, |id| id.index + 1));
+        let end = self.log.state().last.map_or(0, |last| last + 1);
+        let mut later = None;
+        for index in (start..end).rev() {
+            let own = read_entry(&self.log, index).await?;
+            let own_id = own.as_ref().map(|(id, _)| *id);
+            if own_id.is_some_and(|id| self.follows(id, later)) {
+                later = own_id;
+                continue;
+            }
+            let own_record = own.as_ref().map(|(_, record)| &record[..]);
+            if let Some(next) = later
+                && let Some(payload) = self.fetch(index, own_record, next).await?
+            {
+                later = Some(entry(&payload)?.log_id);
+                let record = LogRecord { index, payload };
+                let filled = write_durably(|done| self.log.fill(record, done)).await;
+                filled.map_err(io::Error::other)?;
+                tracing::info!(group = %self.target.kind, index, "restored an entry of the damaged log");
+                continue;
+            }
+            self.cut_off_after(own_id.map(|_| index).or(index.checked_sub(1)))
+                .await?;
+            later = own_id;
+            if self.log.state().last.is_none() {
+                break;
+            }
+        }
+        Ok(later)
+    }
+
+    /// Purges the entries that the store has, up to the last one that is missing or may be outdated.
+    /// `later` is the entry after the store's last one.
+    async fn check_applied(&self, mut later: Option<LogId>) -> io::Result<()> {
+        let Some(applied) = self.applied.filter(|id| id.index >= self.start()) else {
+            return Ok(());
+        };
+        let own = read_entry(&self.log, applied.index)
+            .await?
+            .map(|(id, _)| id);
+        if own != Some(applied) {
+            let is_outdated = |later: LogId| {
+                later < applied || own.is_some_and(|own| own.leader_id == later.leader_id)
+            };
+            if later.is_some_and(is_outdated) {
+                self.cut_off_after(Some(applied.index)).await?;
+            }
+            return self.purge(applied).await;
+        }
+        later = own;
+        for index in (self.start()..applied.index).rev() {
+            let own = read_entry(&self.log, index).await?.map(|(id, _)| id);
+            if !own.is_some_and(|own| self.follows(own, later)) {
+                return self.purge(later.unwrap_or(applied)).await;
+            }
+            later = own;
+        }
+        Ok(())
+    }
+
+    async fn purge(&self, upto: LogId) -> io::Result<()> {
+        let marker = encode(&upto)?;
+        let purged = write_durably(|done| self.log.purge(upto.index, marker, done)).await;
+        purged.map_err(io::Error::other)
+    }
+
+    async fn cut_off_after(&self, last: Option<u64>) -> io::Result<()> {
+        tracing::error!(group = %self.target.kind, last, "alarm: two voters do not have an entry that this log has lost; the log now ends before it");
+        let wal = self.host.wal().clone();
+        run_blocking(move || wal.set_log_end(LogEnd::Lost).map_err(io::Error::other)).await?;
+        let truncated = write_durably(|done| self.log.truncate_after(last, done)).await;
+        truncated.map_err(io::Error::other)
+    }
+
+    /// Asks for the record before `later`, until the voters agree or no better answer can be expected.
+    async fn fetch(
+        &self,
+        index: u64,
+        own: Option<&[u8]>,
+        later: LogId,
+    ) -> io::Result<Option<Bytes>> {
+        let host = self.host;
+        let call = encode(&DigestCall::Entry(self.target, index))?;
+        loop {
+            let mut calls = Vec::new();
+            for voter in &self.voters {
+                calls.push(host.ask_for_repair(*voter, call.clone()));
+            }
+            let mut copies: Vec<EntryCopy> = Vec::new();
+            for reply in join_all(calls).await.into_iter().flatten() {
+                copies.push(
+                    reply
+                        .and_then(|bytes| decode(&bytes).ok())
+                        .unwrap_or_default(),
+                );
+            }
+            if let Some(record) = agreed_record(own, &copies, later) {
+                return Ok(Some(record));
+            }
+            let factor = if copies.len() < self.voters.len() {
+                SILENCE_FACTOR
+            } else {
+                u32::from(copies.iter().any(|copy| copy.is_starting))
+            };
+            if host.disk_health().opened_at.elapsed() >= host.timings().inquiry_patience * factor {
+                return Ok(None);
+            }
+            if host.is_closed() {
+                return Err(io::Error::other("the host is shutting down"));
+            }
+            sleep(host.timings().heartbeat).await;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use openraft::EntryPayload;
+
+    use super::*;
+    use crate::raft::{Entry, log_id, record};
+
+    #[test]
+    fn an_entry_needs_two_copies_and_must_lead_to_the_next_one() {
+        let copy = |term, next_term| {
+            let entry = Entry {
+                log_id: log_id(term, 7),
+                payload: EntryPayload::Blank,
+            };
+            EntryCopy {
+                entry: Some((entry.log_id, record(&entry).expect("encodes").to_vec())),
+                next: Some(log_id(next_term, 8)),
+                is_starting: false,
+            }
+        };
+        let term_of = |own: Option<EntryCopy>, copies: &[EntryCopy]| {
+            let own = own.and_then(|own| own.entry).map(|(_, record)| record);
+            let record = agreed_record(own.as_deref(), copies, log_id(3, 8))?;
+            Some(entry(&record).expect("decodes").log_id.leader_id.term)
+        };
+        assert_eq!(term_of(None, &[copy(3, 4), copy(3, 4)]), Some(3));
+        assert_eq!(term_of(None, &[copy(2, 3), copy(2, 2)]), Some(2));
+        assert_eq!(term_of(Some(copy(2, 3)), &[copy(2, 3)]), Some(2));
+        assert_eq!(term_of(None, &[copy(3, 3)]), None, "one voter's word");
+        assert_eq!(term_of(Some(copy(1, 3)), &[copy(2, 3)]), None);
+        assert_eq!(term_of(None, &[copy(2, 2), copy(2, 2)]), None, "outdated");
+    }
+}
