@@ -1,9 +1,13 @@
 //! Damages the files of one vault while the test goes on, and checks that the cluster notices and
 //! repairs that without an operator. The vault leads each group when its files are damaged.
 //!
-//! Each replica is damaged once, in the first page of every segment file. Some of those files may
-//! no longer be in use, but the cluster's restart has made a checkpoint, so others are. A check
-//! reads all their pages, and so does a merge that replaces them first.
+//! Each replica is damaged once, where it must be found:
+//!
+//! - The stopped vault's replica of DE loses a bit in every copy of one row of its redb file. One of
+//!   them is in use, and a start verifies the whole file. The vault needs a copy of the whole store.
+//! - The running vault's replica of FR is damaged in the first page of every segment file. Some of
+//!   those files may no longer be in use, but the cluster's restart has made a checkpoint, so others
+//!   are. A check reads all their pages, and so does a merge that replaces them first.
 
 use std::fs::{self, File};
 use std::io::{self, ErrorKind};
@@ -20,6 +24,8 @@ const HEADER_BYTES: u64 = 16;
 /// The least length of a page: one row with its lengths, and with a key of one byte.
 const SHORTEST_PAGE_BYTES: u64 = 5;
 const BLOCK_BYTES: u64 = 4096;
+/// The key of the row with a store's position in the log, which every redb file has.
+const APPLIED_KEY: &[u8] = b"applied";
 /// The messages that a vault logs about one of its replicas.
 const NOTICED: &str = "this replica is damaged";
 const REPAIRED: &str = "this replica is repaired";
@@ -50,7 +56,7 @@ impl<'a> BadDisk<'a> {
         };
         disk.take_the_lead(GERMANY)?;
         cluster.kill_vault(&disk.vault)?;
-        disk.damage_files(GERMANY)?;
+        disk.damage_small_tables(GERMANY)?;
         cluster.start_vault(&disk.vault)?;
         Ok(disk)
     }
@@ -113,6 +119,21 @@ impl<'a> BadDisk<'a> {
         ensure!(!files.is_empty(), "{folder} has no segment file");
         files.sort();
         Ok(files)
+    }
+
+    /// Flips a bit in every copy of a row in the group's redb file.
+    fn damage_small_tables(&mut self, (_, number): Group) -> Result<()> {
+        let name = format!("dev/{}/data/groups/{number}/records.redb", self.vault);
+        let path = self.cluster.path(&name);
+        let mut bytes = fs::read(&path)?;
+        let copies: Vec<usize> = (0..bytes.len())
+            .filter(|offset| bytes[*offset..].starts_with(APPLIED_KEY))
+            .collect();
+        ensure!(!copies.is_empty(), "{name} has no position in the log");
+        for offset in copies {
+            bytes[offset + self.random.index(APPLIED_KEY.len())] ^= 1 << self.random.index(8);
+        }
+        Ok(fs::write(path, bytes)?)
     }
 
     /// Damages each segment file of the group once.

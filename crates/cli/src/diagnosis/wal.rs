@@ -57,8 +57,8 @@ fn segments(folder: &Path) -> Finding {
     let found = format!("{} segments, {mebibytes} MiB", numbers.len());
     if let Some(gap) = numbers.windows(2).find(|pair| pair[1] != pair[0] + 1) {
         let found = format!("segment {:016x}.wal is missing", gap[0] + 1);
-        let remedy = "check the disk; at its next start the node sets its log aside and rejoins its \
-                      groups, if the cluster has at least three vaults";
+        let remedy = "check the disk; at its next start the node asks the other voters for what it \
+                      has lost, if the cluster has at least three vaults";
         return Finding::fail("write-ahead log", found, remedy);
     }
     if bytes > LARGE_WAL_BYTES {

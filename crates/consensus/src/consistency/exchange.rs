@@ -27,8 +27,8 @@ use crate::error::AdministerError;
 use crate::host::Host;
 use crate::hosted_group::HostedGroup;
 use crate::network::wire::{Target, refusal, refuse};
-use crate::repair::member_calls::MemberCall;
 use crate::raft::{LogId, decode, encode};
+use crate::repair::member_calls::MemberCall;
 use crate::repair::ranges::RangeQuestion;
 use crate::storage::group_machine::run_blocking;
 

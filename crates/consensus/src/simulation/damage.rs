@@ -1,5 +1,6 @@
 //! Damages any file of one node: it flips bits, zeroes pages, undoes synced writes and deletes files,
 //! while the node runs or just before it starts. It also takes the whole disk back in time.
+//! [`super::scattered_damage`] damages all nodes instead.
 //!
 //! Two checks go with that. A read from the node must fail or give the rows of a sound replica, and
 //! in the end a copy of its disk must have no damage. The copy is read so that the check cannot
@@ -17,15 +18,16 @@ use tokio::time::sleep;
 
 use super::history::Place;
 use super::node::{End, Node};
-use super::{Cluster, faults, growth, ms};
+use super::{Cluster, faults, ms};
 use crate::group::group_directory;
 use crate::repair::store::LogEnds;
 use crate::storage::group_machine::{APPLIED_TABLE, AppliedState};
 
-/// The environment variable that switches damage on.
+/// The environment variable that switches damage on: `1` for one node, or [`ALL_NODES`].
 pub(super) const DAMAGE: &str = "BAILIWICK_DAMAGE";
-/// The node whose disk is bad.
-const VICTIM: NodeId = NodeId(2);
+pub(super) const ALL_NODES: &str = "all";
+/// The node whose disk is bad in every way.
+pub(super) const VICTIM: NodeId = NodeId(2);
 const PAGE_BYTES: usize = 4096;
 /// The kind of damage that undoes a file's latest writes. There are four kinds, numbered from 0.
 const LOST_WRITES: u64 = 1;
@@ -36,15 +38,19 @@ pub(crate) fn is_on() -> bool {
     *IS_ON
 }
 
+/// Returns whether this process damages the disks of all nodes.
+pub(super) fn hits_all_nodes() -> bool {
+    std::env::var(DAMAGE).is_ok_and(|value| value == ALL_NODES)
+}
+
 /// Returns whether the node's disk is bad.
 pub(super) fn is_victim(node: NodeId) -> bool {
-    is_on() && node == VICTIM
+    is_on() && (node == VICTIM || hits_all_nodes())
 }
 
 /// Damages one file after another until the faults end.
 pub(super) async fn damage_files(cluster: Arc<Cluster>) {
     let node = cluster.node(VICTIM).unwrap();
-    growth::wait_for_all_voters(&cluster).await;
     while cluster.is_stormy() {
         // A lost write matters most if one other node has the only further copy.
         let absent = cluster
@@ -108,7 +114,13 @@ async fn lose_writes_before_an_election(
     }
 }
 
-fn damage_file(cluster: &Cluster, node: &Node, path: &str, earlier: &SimulatedDisk, kind: u64) {
+pub(super) fn damage_file(
+    cluster: &Cluster,
+    node: &Node,
+    path: &str,
+    earlier: &SimulatedDisk,
+    kind: u64,
+) {
     let Some(content) = node.disk.content(path) else {
         return;
     };
@@ -150,7 +162,7 @@ fn damage_file(cluster: &Cluster, node: &Node, path: &str, earlier: &SimulatedDi
 
 /// Reads all rows of the node's replicas, and compares them with a sound replica that has applied
 /// the same commands.
-fn compare_reads(cluster: &Cluster, node: &Node) {
+pub(super) fn compare_reads(cluster: &Cluster, node: &Node) {
     for group in &cluster.groups {
         let read = |node: &Node| {
             let view = node.host()?.read_local(group.id).ok()?;
@@ -188,19 +200,25 @@ fn rows(view: &StoreView) -> Result<Vec<(Table, Row)>, StoreError> {
     Ok(all)
 }
 
-/// Opens and reads a copy of the bad disk, and returns the first damage that it has.
-pub(super) fn check_disk(cluster: &Cluster) -> Result<(), Box<dyn Error + Send + Sync>> {
-    let node = cluster.node(VICTIM).unwrap();
+/// Opens and reads a copy of each bad disk, and returns the first damage that one has.
+pub(super) fn check_disks(cluster: &Cluster) -> Result<(), String> {
+    let mut victims = cluster.nodes.values().filter(|node| is_victim(node.id));
+    victims.try_for_each(|node| {
+        check_disk(cluster, node).map_err(|error| format!("node {}: {error}", node.id))
+    })
+}
+
+fn check_disk(cluster: &Cluster, node: &Node) -> Result<(), Box<dyn Error + Send + Sync>> {
     let copy = node.disk.durable_copy();
     // The log does not sync its mark. A kernel writes it back soon, but the simulated disk never does.
     let mark = node.disk.content("wal.end").unwrap_or_default();
     copy.overwrite("wal.end", 0, &mark);
     let disk = copy.shared();
-    let (wal, _writer) = Wal::open_stepwise(disk.clone(), WalOptions::new(VICTIM))?;
+    let (wal, _writer) = Wal::open_stepwise(disk.clone(), WalOptions::new(node.id))?;
     if wal.log_end() == LogEnd::Lost {
         return Err("the log has lost its end".into());
     }
-    for group in cluster.groups_on_node(VICTIM) {
+    for group in cluster.groups_on_node(node.id) {
         let path = format!("{}/records.redb", group_directory(group.id));
         let store = RecordStore::open(&disk, &path, &RecordStoreOptions::default())?;
         store.check_files()?;

@@ -60,6 +60,11 @@ pub(super) async fn start(cluster: &Arc<Cluster>, node: &Arc<Node>) {
             return;
         }
     };
+    if host.has_damaged_log() {
+        // A group whose log has a gap waits for other nodes, which the caller may have to start.
+        tokio::spawn(open_groups(cluster.clone(), node.clone(), host));
+        return;
+    }
     for group in &cluster.groups {
         if !is_in_order(&host, group.id) {
             let text = format!(
@@ -69,6 +74,10 @@ pub(super) async fn start(cluster: &Arc<Cluster>, node: &Arc<Node>) {
             cluster.history.record_violation(text);
         }
     }
+    open_groups(cluster.clone(), node.clone(), host).await;
+}
+
+async fn open_groups(cluster: Arc<Cluster>, node: Arc<Node>, host: Arc<Host>) {
     for group in cluster.groups_on_node(node.id) {
         let Err(error) = host
             .ensure_group(spec(&group, &cluster.entry(&group)))
@@ -90,7 +99,7 @@ pub(super) async fn start(cluster: &Arc<Cluster>, node: &Arc<Node>) {
         } else {
             End::PowerCut
         };
-        return cluster.end(node, how);
+        return cluster.end(&node, how);
     }
 }
 

@@ -14,9 +14,8 @@ use bailiwick_types::{KeyId, ShardId, SubjectPseudonym};
 use tokio::time::sleep;
 
 use super::clients::carry_out;
-use super::node::Node;
 use super::records::{self, BEGINNING};
-use super::{Cluster, Group, POLL_INTERVAL, directory, ms};
+use super::{Cluster, Group, POLL_INTERVAL, ms};
 use crate::locks::lock;
 
 /// The environment variable that switches growth on.
@@ -37,22 +36,6 @@ pub(super) fn is_on() -> bool {
 /// Returns whether the run still waits for the added partition's first records.
 pub(super) fn is_pending(cluster: &Cluster) -> bool {
     is_on() && lock(&cluster.counts).added_records == 0
-}
-
-/// Waits until all voters of the added partition have joined it. Before that, a damaged file needs an
-/// operator (docs/explanation/reliability.md, "Simulation").
-pub(super) async fn wait_for_all_voters(cluster: &Cluster) {
-    for group in cluster.groups.iter().filter(|group| group.is_added()) {
-        let has_joined = |node: Arc<Node>| {
-            let replica = node.host().and_then(|host| host.find_group(group.id));
-            replica.is_some_and(|replica| replica.is_listed())
-        };
-        while !directory::is_settled(cluster, group)
-            || !cluster.members(group).into_iter().all(has_joined)
-        {
-            sleep(POLL_INTERVAL).await;
-        }
-    }
 }
 
 /// Returns one of the subjects whose addresses a shard accepts.
@@ -86,6 +69,7 @@ pub(super) async fn add_partition(cluster: &Arc<Cluster>, added: &Group) -> Opti
     cluster.note(|| format!("{} is added", added.shard));
     cluster.enter(added, |entry| entry.voters.clone_from(&added.voters));
     send(added, "genesis", records::genesis(added.shard)).await?;
+    send(added, "adoption", records::adoption()).await?;
 
     let issued = read(cluster, home, |view| query::certificates(view).ok()?.pop()).await?;
     let growth = CommandBody::Grow {

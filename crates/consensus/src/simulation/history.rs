@@ -15,7 +15,7 @@ use bailiwick_types::store::{ReadStore, StoreError, Table, WriteStore};
 use bailiwick_types::{Digest, GroupId, ShardId, Timestamp};
 
 use crate::locks::lock;
-use crate::state_machine::{StateMachine, shard_layout};
+use crate::state_machine::{self, StateMachine, shard_layout};
 
 /// The table for the hash chain. Neither the state machines nor this crate use its number.
 const CHAIN: Table = Table::new(u16::MAX - 1);
@@ -219,6 +219,14 @@ impl StateMachine for CheckedStateMachine {
 
     fn is_small_block(&self, command: &[u8]) -> bool {
         self.machine.is_small_block(command)
+    }
+
+    fn is_block(&self, command: &[u8]) -> bool {
+        self.machine.is_block(command)
+    }
+
+    fn history(&self) -> Option<&dyn state_machine::History> {
+        self.machine.history()
     }
 
     /// Gives the first group small segment files, so that its snapshots are sent as files. The other

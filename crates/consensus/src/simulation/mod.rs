@@ -31,6 +31,7 @@ mod node;
 pub(crate) mod planted;
 mod records;
 mod run;
+mod scattered_damage;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hasher};
@@ -38,6 +39,7 @@ use std::ops::Range;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use bailiwick_shard::query;
 use bailiwick_transport::TlsIdentity;
 use bailiwick_types::{GroupId, NodeId, ShardId, Timestamp, VaultNode};
 use tokio::sync::{mpsc, watch};
@@ -50,12 +52,15 @@ use self::history::{History, Place};
 use self::network::Network;
 use self::node::{DiskLatency, End, Node};
 use self::records::BEGINNING;
+use self::scattered_damage::DamagedPlaces;
 use crate::group::{GroupKind, GroupSpec};
 use crate::locks::lock;
 use crate::options::{Clock, RaftTimings};
 
 /// How long faults are injected, in simulated time.
 const STORM: Duration = Duration::from_secs(5);
+/// The same if all nodes are damaged, which needs segment files.
+const LONG_STORM: Duration = Duration::from_secs(9);
 /// The time after the last fault within which all groups must have recovered.
 const RECOVERY: Duration = Duration::from_secs(60);
 /// How often to check whether the groups have started or recovered.
@@ -101,6 +106,10 @@ struct Counts {
     damaged_others: u64,
     reverted_disks: u64,
     compared_reads: u64,
+    /// The times that an operator had to accept a single copy.
+    operator_calls: u64,
+    /// The groups that have recorded that they may have lost entries.
+    declared_losses: u64,
     /// The records that an added partition has acknowledged.
     added_records: u64,
 }
@@ -133,6 +142,7 @@ struct Cluster {
     phase: watch::Sender<Phase>,
     failed: mpsc::UnboundedSender<FailedProcess>,
     counts: Mutex<Counts>,
+    damaged_places: Mutex<DamagedPlaces>,
     /// Cloned for each command that a client is waiting for, so that its reference count shows
     /// whether any is pending.
     waiting: Arc<()>,
@@ -338,6 +348,7 @@ impl Cluster {
 
     /// Compares a group's replicas with each other and with the recorded history.
     fn compare(&self, group: &Group) {
+        let mut is_loss_declared = false;
         for node in self.members(group) {
             let host = node.host().unwrap();
             let view = host.read_local(group.id).unwrap();
@@ -352,6 +363,12 @@ impl Cluster {
                 let text = format!("node {id} lacks commands of {shard} that were acknowledged");
                 self.history.record_violation(text);
             }
+            is_loss_declared |= !query::losses(&view).unwrap().is_empty();
+        }
+        self.count(|counts| counts.declared_losses += u64::from(is_loss_declared));
+        if is_loss_declared && !damage::is_on() {
+            let text = format!("{} declares a loss, although no disk is bad", group.shard);
+            self.history.record_violation(text);
         }
     }
 }
@@ -415,6 +432,7 @@ impl Cluster {
             phase: watch::Sender::new(Phase::Beginning),
             failed,
             counts: Mutex::default(),
+            damaged_places: Mutex::default(),
             waiting: Arc::default(),
             begun: Instant::now(),
             trace: Mutex::default(),
@@ -456,7 +474,9 @@ async fn live(seed: u64, is_told: bool) -> run::Report {
     }
     cluster.phase.send_replace(Phase::Storm);
     let storm = tokio::spawn(faults::go_wrong(cluster.clone()));
-    if damage::is_on() {
+    if damage::hits_all_nodes() {
+        tokio::spawn(scattered_damage::damage_all_nodes(cluster.clone()));
+    } else if damage::is_on() {
         tokio::spawn(damage::damage_files(cluster.clone()));
     }
     let mut clients = Vec::new();
@@ -483,6 +503,8 @@ async fn live(seed: u64, is_told: bool) -> run::Report {
     }
     sleep(if growth::is_on() {
         growth::STORM
+    } else if damage::hits_all_nodes() {
+        LONG_STORM
     } else {
         STORM
     })
@@ -522,9 +544,9 @@ async fn catch_up(cluster: &Arc<Cluster>) {
     }
 }
 
-/// Restarts all nodes, then checks that every group accepts commands and that its replicas converge
-/// to the same content.
-async fn calm_down(cluster: &Arc<Cluster>) {
+/// Restarts all nodes, and waits until every group accepts commands and all replicas are sound and have
+/// caught up. Returns the problem if that takes too long.
+async fn recover(cluster: &Arc<Cluster>) -> Option<&'static str> {
     let recovered = async {
         while cluster.nodes.values().any(|node| node.process().is_none()) {
             keep_nodes_running(cluster).await;
@@ -534,7 +556,7 @@ async fn calm_down(cluster: &Arc<Cluster>) {
         }
         for group in &cluster.groups {
             let before = cluster.history.known(group.shard);
-            while cluster.history.known(group.shard) <= before {
+            while !cluster.is_over() && cluster.history.known(group.shard) <= before {
                 keep_nodes_running(cluster).await;
             }
         }
@@ -548,20 +570,33 @@ async fn calm_down(cluster: &Arc<Cluster>) {
     };
     // Damage that nothing reads stays until the node's own scrub finds it.
     let repaired = async {
-        while damage::is_on()
-            && let Err(damage) = damage::check_disk(cluster)
-        {
+        while let Err(damage) = damage::check_disks(cluster) {
             cluster.note(|| format!("not repaired yet: {damage}"));
             sleep(REPAIR_POLL_INTERVAL).await;
             catch_up(cluster).await;
         }
     };
-    let problem = if timeout(RECOVERY, recovered).await.is_err() {
+    if timeout(RECOVERY, recovered).await.is_err() {
         Some("not whole")
     } else {
         let repaired = timeout(RECOVERY, repaired).await;
         repaired.is_err().then_some("not repaired")
-    };
+    }
+}
+
+/// Lets the cluster recover, and checks that each group's replicas have the same content.
+async fn calm_down(cluster: &Arc<Cluster>) {
+    let mut problem = recover(cluster).await;
+    // The first replica that an operator repairs may be one that another is waiting for.
+    for _ in 0..2 {
+        if problem.is_some()
+            && damage::hits_all_nodes()
+            && scattered_damage::call_operator(cluster).await
+        {
+            cluster.count(|counts| counts.operator_calls += 1);
+            problem = recover(cluster).await;
+        }
+    }
     if let Some(problem) = problem {
         cluster.describe();
         let text = format!("{problem} after {} s without a fault", RECOVERY.as_secs());

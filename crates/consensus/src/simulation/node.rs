@@ -236,6 +236,10 @@ impl Node {
         };
         let host = Host::over(options, wal, Links::over(Box::new(way)));
         host.set_peers(cluster.peers());
+        if host.has_damaged_log() {
+            // A vault reads these from its own directory before it opens any other group.
+            host.set_members(cluster.listed());
+        }
         let listener = Listener {
             host: host.clone(),
             alive: is_alive,

@@ -11,8 +11,8 @@ use bailiwick_envelope::header::{
 use bailiwick_envelope::offer::KeyOffer;
 use bailiwick_envelope::{EncapsulationKey, IdentityKey, SUITE, SigningKey, sha256};
 use bailiwick_shard::{
-    CertificatePlan, Command, CommandBody, CommitteePlan, Outcome, PlannedMember, PlannedPeriod,
-    query,
+    CertificatePlan, Command, CommandBody, CommandVersion, CommitteePlan, Outcome, PlannedMember,
+    PlannedPeriod, query,
 };
 use bailiwick_types::store::MemoryStore;
 use bailiwick_types::{
@@ -122,6 +122,11 @@ pub(super) fn genesis(shard: ShardId) -> CommandBody {
     }
 }
 
+/// Returns the command that lets a shard use all features, among them the record of a loss.
+pub(super) fn adoption() -> CommandBody {
+    CommandBody::Adopt(CommandVersion::NEWEST)
+}
+
 /// Returns the commands that take a shard from genesis to its first key certificate, and the id of
 /// the certificate's key period.
 pub(super) fn setup_commands(shard: ShardId) -> (Vec<Bytes>, KeyId) {
@@ -137,6 +142,7 @@ pub(super) fn setup_commands(shard: ShardId) -> (Vec<Bytes>, KeyId) {
         }
     };
     take("system", "genesis".to_owned(), genesis(shard), &mut store);
+    take("system", "adoption".to_owned(), adoption(), &mut store);
     for edge in EDGES {
         let key = IdentityKey::of(&edge_key(edge));
         let edge = name(edge);

@@ -10,9 +10,9 @@ use std::time::{Duration, Instant};
 
 use bailiwick_transport::{TlsFiles, TlsIdentity};
 
-use super::damage::{self, DAMAGE};
+use super::damage::{ALL_NODES, DAMAGE};
 use super::faults::MOVES;
-use super::growth::{self, GROWTH};
+use super::growth::GROWTH;
 use super::planted::{Fault, PLANTED};
 use super::{Counts, environment, live};
 use crate::locks::lock;
@@ -115,20 +115,22 @@ fn a_seed_holds() {
         damaged_others,
         reverted_disks,
         compared_reads,
+        operator_calls,
+        declared_losses,
         added_records,
     } = report.counts;
     println!(
         "{REPORT}digest={} seconds={} acknowledged={acknowledged} records={records} reads={reads} kills={kills} \
          power_cuts={power_cuts} damaged_logs={damaged_logs} damaged_tables={damaged_tables} \
          damaged_segments={damaged_segments} damaged_others={damaged_others} reverted_disks={reverted_disks} \
-         compared_reads={compared_reads} added_records={added_records}",
+         compared_reads={compared_reads} operator_calls={operator_calls} declared_losses={declared_losses} \
+         added_records={added_records}",
         report.digest,
         report.lasted.as_secs(),
     );
-    let switches: String = [(DAMAGE, damage::is_on()), (GROWTH, growth::is_on())]
+    let switches: String = [DAMAGE, GROWTH]
         .into_iter()
-        .filter_map(|(name, is_on)| is_on.then_some([name, "=1 "]))
-        .flatten()
+        .filter_map(|name| Some(format!("{name}={} ", std::env::var(name).ok()?)))
         .collect();
     assert!(
         report.violations.is_empty(),
@@ -137,8 +139,8 @@ fn a_seed_holds() {
     );
 }
 
-/// Runs a seed in a process of its own. One seed in five also damages files, and another adds a
-/// partition.
+/// Runs a seed in a process of its own. One seed in five also damages one node's files, one in ten
+/// those of all nodes, and one in five adds a partition.
 fn run_in_subprocess(seed: u64, fault: Option<Fault>) -> Output {
     let mut command = Command::new(std::env::current_exe().unwrap());
     command
@@ -155,8 +157,12 @@ fn run_in_subprocess(seed: u64, fault: Option<Fault>) -> Output {
     if fault == Some(Fault::ReturningMember) {
         command.env(MOVES, "1");
     }
-    if fault.map_or(seed % 5 == 4, Fault::needs_damage) {
-        command.env(DAMAGE, "1");
+    if std::env::var_os(DAMAGE).is_none() {
+        if fault.map_or(seed % 5 == 4, Fault::needs_damage) {
+            command.env(DAMAGE, "1");
+        } else if fault.is_none() && seed % 10 == 3 {
+            command.env(DAMAGE, ALL_NODES);
+        }
     }
     if fault.is_none() && seed % 5 == 2 {
         command.env(GROWTH, "1");

@@ -4,15 +4,20 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::support::{Cluster, FileKeeper, GROUP, quick, until};
+use crate::support::{Cluster, FileKeeper, GROUP, ROWS, quick, until};
 use bailiwick_consensus::{GroupSpec, OfflineNode, RaftTimings};
 use bailiwick_storage::SimulatedDisk;
+use bailiwick_types::store::ReadStore;
 use bailiwick_types::{GroupId, NodeId};
 
 const COMMANDS: u8 = 8;
 
-/// Changes one bit in a node's largest segment file.
+/// Changes one bit in the first page of a node's largest segment file.
 fn flip_bit(cluster: &Cluster, node: u64) {
+    flip_bit_at(cluster, node, 500);
+}
+
+fn flip_bit_at(cluster: &Cluster, node: u64, offset: u64) {
     use std::os::unix::fs::FileExt;
     let files = std::fs::read_dir(cluster.data(node).join("groups/1")).unwrap();
     let largest = files
@@ -22,8 +27,8 @@ fn flip_bit(cluster: &Cluster, node: u64) {
     let mut options = std::fs::OpenOptions::new();
     let file = options.read(true).write(true).open(largest.unwrap().path());
     let (file, mut byte) = (file.unwrap(), [0]);
-    file.read_exact_at(&mut byte, 500).unwrap();
-    file.write_all_at(&[byte[0] ^ 1], 500).unwrap();
+    file.read_exact_at(&mut byte, offset).unwrap();
+    file.write_all_at(&[byte[0] ^ 1], offset).unwrap();
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -73,6 +78,125 @@ async fn a_damaged_leader_hands_over_and_waits_for_a_confirmed_copy() {
     let rows = cluster.local_rows(damaged);
     assert_eq!(rows.len(), usize::from(COMMANDS) + 1);
     assert_eq!(rows, cluster.local_rows(sound));
+}
+
+/// Returns a cluster whose replicas each have one file with three pages.
+async fn cluster_with_three_pages() -> Cluster {
+    let timings = RaftTimings {
+        checkpoint_period: Duration::from_secs(3600),
+        ..quick()
+    };
+    let mut cluster = Cluster::new(3, timings, false).await;
+    cluster.machine = Arc::new(FileKeeper);
+    cluster.start_voters().await;
+    for number in 0..COMMANDS {
+        cluster.propose(&[number; 2000]).await;
+    }
+    until_all_have(&cluster, COMMANDS.into()).await;
+    for node in 1..=3 {
+        cluster.host(node).snapshot(GROUP).await.unwrap();
+    }
+    cluster
+}
+
+/// Waits until all replicas are sound and have this many commands, and compares them.
+async fn until_all_have(cluster: &Cluster, count: usize) {
+    let all = until("all replicas to be sound and complete", || {
+        let views = (1..=3).map(|node| cluster.host(node).read_local(GROUP).ok());
+        let rows = views.map(|view| view?.scan_prefix(ROWS, &[], usize::MAX).ok());
+        let all: Vec<_> = rows.collect::<Option<_>>()?;
+        all.iter().all(|rows| rows.len() == count).then_some(all)
+    })
+    .await;
+    assert!(all[0] == all[1] && all[1] == all[2]);
+}
+
+/// No replica is sound, so no snapshot can help. A command reads the last row, so the replica that has
+/// lost the last page stops there while the others go on.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn replicas_that_have_lost_different_pages_mend_each_other() {
+    let cluster = cluster_with_three_pages().await;
+    let leader = cluster.leader().await;
+    let (stuck, other) = (leader % 3 + 1, (leader + 1) % 3 + 1);
+    for (node, offset) in [(leader, 500), (other, 7000), (stuck, 13_000)] {
+        flip_bit_at(&cluster, node, offset);
+    }
+    cluster.propose(b"meanwhile").await;
+    cluster.host(leader).snapshot(GROUP).await.unwrap();
+    until_all_have(&cluster, usize::from(COMMANDS) + 1).await;
+    assert!((1..=3).all(|node| cluster.host(node).last_damage().is_some()));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_only_copy_of_a_page_is_taken_only_on_an_operators_word() {
+    let cluster = cluster_with_three_pages().await;
+    for node in [1, 2] {
+        flip_bit(&cluster, node);
+        let view = cluster.host(node).read_local(GROUP).unwrap();
+        assert!(view.scan_prefix(ROWS, &[], usize::MAX).is_err());
+    }
+    until("both replicas to say what they wait for", || {
+        let fault = |node| cluster.host(node).replica_fault(GROUP);
+        let waits = |fault: String| fault.contains("have not confirmed the lost rows");
+        [1, 2]
+            .map(fault)
+            .into_iter()
+            .all(|fault| fault.is_some_and(waits))
+            .then_some(())
+    })
+    .await;
+    cluster.host(1).rebuild_replica(GROUP).await.unwrap();
+    until_all_have(&cluster, COMMANDS.into()).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn logs_that_have_lost_different_entries_complete_each_other() {
+    const SEGMENT: &str = "wal/0000000000000001.wal";
+    let timings = RaftTimings {
+        checkpoint_period: Duration::from_secs(3600),
+        ..quick()
+    };
+    let mut cluster = Cluster::new(3, timings, false).await;
+    cluster.disks = (1..=3)
+        .map(|node| (node, SimulatedDisk::new(node)))
+        .collect();
+    cluster.start_voters().await;
+    for number in 1..=4 {
+        cluster.propose(&[number; 100]).await;
+    }
+    // A replica applies an entry before its own log has synced it.
+    let disks = cluster.disks.clone();
+    let after_power_cut: Vec<SimulatedDisk> = until("all logs to have the last command", || {
+        let has_it = |copy: &SimulatedDisk| {
+            let bytes = copy.content(SEGMENT).unwrap();
+            bytes.windows(100).any(|bytes| bytes == [4; 100])
+        };
+        disks
+            .values()
+            .map(|disk| Some(disk.durable_copy()).filter(has_it))
+            .collect()
+    })
+    .await;
+    for (node, copy) in (1..=3).zip(after_power_cut) {
+        cluster.stop(node).await;
+        let bytes = copy.content(SEGMENT).unwrap();
+        let offset = bytes
+            .windows(100)
+            .position(|bytes| bytes == [node as u8; 100]);
+        copy.flip_bit(SEGMENT, offset.unwrap() as u64 + 50, 0);
+        cluster.disks.insert(node, copy);
+    }
+    for node in 1..=3 {
+        cluster.start(node).await;
+        let members = cluster.spec().voters.into_iter().collect();
+        cluster.host(node).set_members([(GROUP, members)].into());
+        assert!(cluster.host(node).has_damaged_log());
+    }
+    for node in 1..=3 {
+        cluster.ensure(node).await;
+    }
+    assert_eq!(cluster.propose(b"afterwards").await, 4);
+    until_all_have(&cluster, 5).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

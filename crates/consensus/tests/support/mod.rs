@@ -390,6 +390,7 @@ impl Cluster {
         let mut options = HostOptions::new(NodeId(id), file(format!("data{id}")), tls.clone());
         options.timings = self.timings.clone();
         options.clock = clock.clone();
+        options.replaces_damaged_log = true;
         options.reserve_bytes = self.reserve_bytes;
         options.severed = self.severed.get(&id).cloned().unwrap_or_default();
         if let Some(disk) = self.disks.get(&id) {

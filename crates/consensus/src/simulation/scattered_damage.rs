@@ -1,0 +1,249 @@
+//! Damages every node's disk in different places, and plays the operator when only one copy is left.
+//!
+//! A row or an entry is damaged on at most one node, so the cluster must heal by itself. The disk of
+//! [`VICTIM`] also goes back in time or loses whole files, often during a repair. That can leave a row on
+//! one disk. The operator may act only after [`has_single_copy`] has counted that.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use bailiwick_storage::{RecordStore, RecordStoreOptions, Scrub, SimulatedDisk, inspect_entries};
+use bailiwick_types::NodeId;
+use bailiwick_types::store::{ALL_KEYS, ReadStore, Table};
+use tokio::time::sleep;
+
+use super::damage::{VICTIM, compare_reads, damage_file};
+use super::node::{End, Node};
+use super::{Cluster, Group, REPAIR_POLL_INTERVAL, faults, ms};
+use crate::hosted_group::HostedGroup;
+use crate::locks::lock;
+use crate::storage::group_machine::AppliedState;
+
+/// The store of the only group that has segment files.
+const STORE: &str = "groups/1/records.redb";
+
+type RowName = (Table, Vec<u8>);
+
+/// The rows and the entries that have been damaged, each with the node on which that happened.
+#[derive(Default)]
+pub(super) struct DamagedPlaces {
+    rows: BTreeMap<RowName, NodeId>,
+    entries: BTreeMap<Vec<u8>, NodeId>,
+}
+
+/// Damages all nodes again and again, until the faults end.
+pub(super) async fn damage_all_nodes(cluster: Arc<Cluster>) {
+    let victim = cluster.node(VICTIM).unwrap();
+    loop {
+        let earlier = victim.disk.durable_copy();
+        sleep(cluster.chance.time(&ms(500, 2500))).await;
+        if !cluster.is_stormy() {
+            return;
+        }
+        let hits_logs = cluster.chance.one_in(3);
+        let ends_all = hits_logs && cluster.chance.one_in(2);
+        for node in cluster.nodes.values() {
+            if node.process().is_some() && (ends_all || cluster.chance.one_in(6)) {
+                faults::end(&cluster, node, End::Killed);
+            }
+            if hits_logs {
+                damage_entry(&cluster, node);
+            } else {
+                damage_rows(&cluster, node);
+            }
+        }
+        // The reads find the damage, and the repairs begin.
+        if cluster.chance.one_in(2) {
+            compare_reads(&cluster, &victim);
+        }
+        sleep(cluster.chance.time(&ms(50, 600))).await;
+        match cluster.chance.within(0..8) {
+            _ if !cluster.is_stormy() => return,
+            0 | 1 => {
+                faults::end(&cluster, &victim, End::Killed);
+                cluster.note(|| format!("the disk of node {VICTIM} goes back in time"));
+                cluster.count(|counts| counts.reverted_disks += 1);
+                victim.disk.revert_to(&earlier);
+            }
+            2 => {
+                if let Some(path) = cluster.chance.pick(&victim.disk.paths()) {
+                    damage_file(
+                        &cluster,
+                        &victim,
+                        path,
+                        &earlier,
+                        cluster.chance.within(0..4),
+                    );
+                }
+            }
+            _ => {}
+        }
+    }
+}
+
+/// Flips a bit in one of the last entries of a node's log that two other logs have too.
+fn damage_entry(cluster: &Cluster, node: &Node) {
+    let entries_of = |node: &Node| {
+        let mut entries = Vec::new();
+        for path in node
+            .disk
+            .paths()
+            .iter()
+            .filter(|path| path.ends_with(".wal"))
+        {
+            let bytes = node.disk.content(path).unwrap_or_default();
+            inspect_entries(&bytes, |_, payload| {
+                let offset = payload.as_ptr().addr() - bytes.as_ptr().addr();
+                entries.push((payload.to_vec(), path.clone(), offset));
+            });
+        }
+        entries
+    };
+    let others: Vec<BTreeSet<Vec<u8>>> = cluster
+        .nodes
+        .values()
+        .filter(|other| other.id != node.id)
+        .map(|other| {
+            entries_of(other)
+                .into_iter()
+                .map(|(payload, ..)| payload)
+                .collect()
+        })
+        .collect();
+    let mut places = lock(&cluster.damaged_places);
+    let mut entries = entries_of(node);
+    entries.retain(|(payload, ..)| {
+        let copies = others.iter().filter(|other| other.contains(payload));
+        copies.count() >= 2 && !places.entries.contains_key(payload)
+    });
+    let last = &entries[entries.len().saturating_sub(30)..];
+    let Some((payload, path, start)) = cluster.chance.pick(last) else {
+        return;
+    };
+    let offset = *start as u64 + cluster.chance.within(0..payload.len() as u64);
+    places.entries.insert(payload.clone(), node.id);
+    node.disk.flip_bit(path, offset, offset as u8);
+    cluster.note(|| format!("{path} of node {} has a flipped bit ({offset})", node.id));
+    cluster.count(|counts| counts.damaged_logs += 1);
+}
+
+/// Damages one segment file of a node, unless that would hit a row that is damaged on another.
+fn damage_rows(cluster: &Cluster, node: &Node) {
+    let mut paths = node.disk.paths();
+    paths.retain(|path| path.starts_with(STORE) && path.ends_with(".rows"));
+    let Some(path) = cluster.chance.pick(&paths) else {
+        return;
+    };
+    let length = node.disk.content(path).map_or(0, |bytes| bytes.len());
+    let offset = cluster.chance.within(0..length as u64 + 1);
+    let kind = cluster.chance.within(0..6);
+    let damage = |disk: &SimulatedDisk| match kind {
+        0 => disk.lose_file(path),
+        1 => disk.overwrite(path, offset as usize, &[0; 512]),
+        _ => {
+            disk.flip_bit(path, offset, offset as u8);
+        }
+    };
+    let copy = node.disk.durable_copy();
+    let Some(before) = readable_on(&copy) else {
+        return;
+    };
+    damage(&copy);
+    let after = readable_on(&copy).unwrap_or_default();
+    let mut places = lock(&cluster.damaged_places);
+    let is_elsewhere = |row: &RowName| places.rows.get(row).is_some_and(|other| *other != node.id);
+    if before.difference(&after).any(is_elsewhere) {
+        return;
+    }
+    let lost = before.difference(&after);
+    places.rows.extend(lost.map(|row| (row.clone(), node.id)));
+    damage(&node.disk);
+    let rows = before.len().saturating_sub(after.len());
+    cluster.note(|| {
+        format!(
+            "{path} of node {} loses {rows} rows ({kind}, {offset})",
+            node.id
+        )
+    });
+    cluster.count(|counts| counts.damaged_segments += 1);
+}
+
+/// Returns the rows that can be read from a copy of a disk.
+fn readable_on(disk: &SimulatedDisk) -> Option<BTreeSet<RowName>> {
+    let store = RecordStore::open(&disk.shared(), STORE, &RecordStoreOptions::default());
+    let store = store.ok()?;
+    let mut scrub = Scrub::new(&store);
+    while !matches!(scrub.step(&store), Ok(None)) {}
+    readable_rows(&store)
+}
+
+/// Returns the rows that can be read from a store that knows all of its damage.
+fn readable_rows(store: &RecordStore) -> Option<BTreeSet<RowName>> {
+    let view = (!store.needs_replacement()).then(|| store.read())?;
+    let mut names = BTreeSet::new();
+    for table in view.tables().ok()? {
+        let rows = view
+            .salvage(table)
+            .ok()?
+            .view
+            .scan(table, ALL_KEYS, usize::MAX);
+        names.extend(rows.ok()?.into_iter().map(|(key, _)| (table, key)));
+    }
+    Some(names)
+}
+
+/// Returns whether some row of a group is in fewer than two stores. That is so if a damaged row has no
+/// two other copies, or if fewer than two stores come as far as the furthest one is now.
+async fn has_single_copy(cluster: &Cluster, group: &Group) -> bool {
+    let replicas = || -> Vec<Arc<HostedGroup>> {
+        let hosts = cluster.nodes.values().filter_map(|node| node.host());
+        hosts.filter_map(|host| host.find_group(group.id)).collect()
+    };
+    let position = |replica: &Arc<HostedGroup>| {
+        let is_lost = replica.machine.store().needs_replacement();
+        let applied = AppliedState::load(&replica.machine.view()).ok();
+        applied
+            .filter(|_| !is_lost)
+            .and_then(|applied| applied.last)
+    };
+    let furthest = replicas().iter().map(position).max().flatten();
+    sleep(REPAIR_POLL_INTERVAL).await;
+    let replicas = replicas();
+    let current = replicas
+        .iter()
+        .filter(|replica| position(replica) >= furthest);
+    if current.count() < 2 {
+        return true;
+    }
+    let stores = replicas.iter().map(|replica| replica.machine.store());
+    let readable: Vec<BTreeSet<RowName>> = stores.filter_map(readable_rows).collect();
+    let copies = |row: &RowName| readable.iter().filter(|rows| rows.contains(row)).count();
+    // Other rows may just be on their way to a second store.
+    let places = lock(&cluster.damaged_places);
+    places.rows.keys().any(|row| copies(row) == 1)
+}
+
+/// Has damaged replicas accept a single copy, in those groups that have no second one. Returns whether
+/// there was such a replica.
+pub(super) async fn call_operator(cluster: &Arc<Cluster>) -> bool {
+    let mut is_called = false;
+    for group in &cluster.groups {
+        let hosts = cluster.nodes.values().filter_map(|node| node.host());
+        let damaged: Vec<_> = hosts.filter(|host| host.is_damaged(group.id)).collect();
+        if damaged.is_empty() || !has_single_copy(cluster, group).await {
+            continue;
+        }
+        is_called = true;
+        for host in damaged {
+            let result = host.rebuild_replica(group.id).await;
+            let node = host.node();
+            cluster.note(|| {
+                format!(
+                    "the operator rebuilds {} on node {node}: {result:?}",
+                    group.shard
+                )
+            });
+        }
+    }
+    is_called
+}
