@@ -365,7 +365,10 @@ pub(super) async fn order(desk: Call<Desk>, asked: OfRequest) -> Result<KeptOrde
         .inbox
         .of_request(asked.jurisdiction, asked.request)
         .ok_or_else(no_such_arrival)?;
-    Ok(KeptOrder::new(entry.order, id))
+    let (unread, _) = desk.inbox.measure(|reply| reply.is_unread_reply(id));
+    let mut kept = KeptOrder::new(entry.order, id);
+    kept.has_unread_mail = Some(unread > 0);
+    Ok(kept)
 }
 
 pub(super) async fn order_file(desk: Call<Desk>, asked: OfOrderFile) -> Result<OrderFile, Problem> {

@@ -5,6 +5,7 @@
 //! inbox/<arrival>/case      the arrival, as JSON
 //! inbox/<arrival>/<number>  each of its files
 //! inbox/<arrival>/<id>      the attachment of an e-mail that waits to be sent
+//! inbox/<arrival>/unwanted  a mark that stands while the arrival is being added or deleted
 //! ```
 //!
 //! Everything is encrypted, so a copy of the data folder alone reveals no order. The module
@@ -30,6 +31,8 @@ use super::mail::MailRecord;
 use super::user_notice::NoticeRecord;
 
 const CASE: &str = "case";
+/// The mark without which the desk never deletes the files of an arrival that lacks its `case`.
+const UNWANTED: &str = "unwanted";
 /// The room that an arrival takes in addition to its files, for the clerk's notes and the orders.
 const CASE_BYTES: u64 = 2 * ORDER_BYTES as u64;
 
@@ -127,6 +130,12 @@ pub(super) struct Inbox {
     pub(super) unreadable: usize,
 }
 
+/// Returns whether an arrival's folder is marked for deletion, or has no original to lose.
+fn is_unwanted(folder: &Path) -> bool {
+    folder.join(UNWANTED).exists()
+        || std::fs::read_dir(folder).is_ok_and(|mut files| files.next().is_none())
+}
+
 impl Inbox {
     /// Reads the inbox of a data folder. It will accept new arrivals up to a total of `max_bytes`.
     pub(super) fn open(
@@ -160,6 +169,7 @@ impl Inbox {
                 .and_then(|json| Ok(serde_json::from_slice::<Arrival>(&json)?))
             {
                 Ok(mut arrival) => {
+                    inbox.remove_file(id, UNWANTED)?;
                     arrival.bytes = inbox.size(id, arrival.files.len());
                     // The files are never encrypted again, so they can have an older key.
                     if !arrival.files.is_empty() && inbox.read(id, "0").is_err() {
@@ -167,10 +177,11 @@ impl Inbox {
                     }
                     inbox.lock().insert(id, arrival);
                 }
-                // The desk stopped before it had stored this arrival completely and confirmed it,
-                // so remove the remains.
-                Err(error) if error.kind() == io::ErrorKind::NotFound => {
-                    std::fs::remove_dir_all(entry.path())?
+                // The desk stopped while it was adding or deleting this arrival.
+                Err(error)
+                    if error.kind() == io::ErrorKind::NotFound && is_unwanted(&entry.path()) =>
+                {
+                    std::fs::remove_dir_all(entry.path())?;
                 }
                 Err(_) => inbox.unreadable += 1,
             }
@@ -252,14 +263,18 @@ impl Inbox {
         }
         files::create_private_folder(&self.folder)?;
         files::create_private_folder(&self.folder.join(id.to_string()))?;
+        self.mark_unwanted(id)?;
         for (number, file) in contents.iter().enumerate() {
             self.write(id, &number.to_string(), file)?;
         }
+        // An e-mail that calls itself urgent counts as an emergency until a clerk has saved its form.
+        let mut notes = ArrivalNotes::default();
+        notes.emergency = mail.is_emergency();
         let arrival = Arrival {
             title,
             received_at,
             files: contents.iter().map(|file| sha256(file)).collect(),
-            notes: ArrivalNotes::default(),
+            notes,
             entries: Vec::new(),
             searches: Vec::new(),
             assignee: None,
@@ -269,6 +284,7 @@ impl Inbox {
             bytes: needed as u64,
         };
         self.write(id, CASE, &serde_json::to_vec(&arrival)?)?;
+        self.remove_file(id, UNWANTED)?;
         // The sender may delete its copy now, so the arrival's own folder must survive a power cut.
         files::sync_folder(&self.folder)?;
         self.lock().insert(id, arrival);
@@ -359,10 +375,22 @@ impl Inbox {
     }
 
     pub(super) fn remove(&self, id: Digest) -> io::Result<()> {
-        // Without this file, the next start deletes the rest.
+        // After these two steps, the next start deletes the rest.
+        self.mark_unwanted(id)?;
         self.remove_file(id, CASE)?;
         self.lock().remove(&id);
-        std::fs::remove_dir_all(self.folder.join(id.to_string()))
+        let folder = self.folder.join(id.to_string());
+        for entry in std::fs::read_dir(&folder)? {
+            let entry = entry?;
+            if entry.file_name() != UNWANTED {
+                std::fs::remove_file(entry.path())?;
+            }
+        }
+        std::fs::remove_dir_all(folder)
+    }
+
+    fn mark_unwanted(&self, id: Digest) -> io::Result<()> {
+        std::fs::write(self.folder.join(format!("{id}/{UNWANTED}")), [])
     }
 
     /// Deletes one of an arrival's files, if it exists.
@@ -462,6 +490,24 @@ mod tests {
             inbox.get(id).map(|arrival| arrival.received_at),
             Some(MONDAY)
         );
+        Ok(())
+    }
+
+    #[test]
+    fn originals_stay_when_their_case_file_is_lost() -> io::Result<()> {
+        let data = tempfile::tempdir()?;
+        let inbox = open(data.path(), &[1]);
+        let [lost, half_deleted] = [b"one", b"two"].map(|file| add(&inbox, file).expect("room"));
+        inbox.mark_unwanted(half_deleted)?;
+        for id in [lost, half_deleted] {
+            inbox.remove_file(id, CASE)?;
+        }
+        let inbox = open(data.path(), &[1]);
+        assert_eq!(
+            (inbox.read(lost, "0")?, inbox.unreadable),
+            (b"one".to_vec(), 1)
+        );
+        assert!(inbox.read(half_deleted, "0").is_err());
         Ok(())
     }
 

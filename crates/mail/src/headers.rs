@@ -3,6 +3,9 @@
 
 /// The maximum size of a `Message-ID` that is repeated in a reply.
 const MESSAGE_ID_BYTES: usize = 250;
+const RESULTS: &str = "authentication-results";
+/// The value of `--authserv-id` for a server that writes no name, as Exchange Online does.
+const UNNAMED_SERVER: &str = "none";
 
 /// An e-mail's unfolded headers in lower case, and its undecoded body.
 pub(crate) struct Headers<'a> {
@@ -39,19 +42,45 @@ impl<'a> Headers<'a> {
         named.map(|(_, value)| value.as_str())
     }
 
-    /// Returns whether `server` states that DMARC passed for the domain of `address`. Only the top
-    /// header counts, because the sender may have written the others.
+    /// Returns whether `server` states that DMARC passed for the domain of `address`. Some servers
+    /// name the parent domain that has the policy.
     pub(crate) fn is_authenticated(&self, server: &str, address: &str) -> bool {
-        let top = self.all("authentication-results").next();
-        let results = without_comments(top.unwrap_or_default());
-        let mut results = results.split(';').map(str::split_whitespace);
-        let id = results.next().and_then(|mut words| words.next());
         let domain = address.rsplit('@').next().unwrap_or_default();
-        let from = format!("header.from={domain}");
+        let is_sender = |checked: &str| {
+            checked == domain || (checked.contains('.') && domain.ends_with(&format!(".{checked}")))
+        };
         self.all("from").count() == 1
-            && id.is_some_and(|id| id.eq_ignore_ascii_case(server))
-            && results
-                .any(|mut words| words.next() == Some("dmarc=pass") && words.any(|it| it == from))
+            && self.dmarc_result(server).is_some_and(|result| {
+                let mut words = result.split_whitespace();
+                words.next() == Some("dmarc=pass")
+                    && words.any(|word| word.strip_prefix("header.from=").is_some_and(is_sender))
+            })
+    }
+
+    /// Returns the first DMARC result in the headers that `server` has written in a row at the top.
+    /// The sender may have written any later one.
+    fn dmarc_result(&self, server: &str) -> Option<String> {
+        let is_unnamed = server == UNNAMED_SERVER;
+        let is_own = |value: &String| {
+            let first = value.split([';', ' ', '\t']).find(|word| !word.is_empty());
+            first.is_some_and(|word| {
+                word.eq_ignore_ascii_case(server) || (is_unnamed && word.contains('='))
+            })
+        };
+        self.fields
+            .iter()
+            .skip_while(|(name, _)| name != RESULTS)
+            .take_while(|(name, _)| name == RESULTS)
+            // Nothing tells a second header without a name from the sender's own.
+            .take(if is_unnamed { 1 } else { usize::MAX })
+            .map(|(_, value)| without_comments(value))
+            .take_while(is_own)
+            .find_map(|value| {
+                let mut results = value.split(';').map(str::trim);
+                results
+                    .find(|result| result.starts_with("dmarc="))
+                    .map(str::to_owned)
+            })
     }
 
     /// Returns whether the e-mail is an automatic reply, a report or mail from a list.
@@ -61,7 +90,11 @@ impl<'a> Headers<'a> {
             "precedence" => ["bulk", "junk", "list", "auto_reply"].contains(&value.trim()),
             "return-path" => value.trim() == "<>",
             "content-type" => value.trim().starts_with("multipart/report"),
-            "list-id" | "x-autoreply" | "x-auto-response-suppress" => true,
+            "list-id" | "x-autoreply" => true,
+            // Exchange's distribution lists suppress absence notes on people's e-mails too.
+            "x-auto-response-suppress" => value
+                .split(',')
+                .any(|kind| ["all", "autoreply"].contains(&kind.trim())),
             _ => false,
         })
     }

@@ -7,7 +7,7 @@ use std::time::UNIX_EPOCH;
 
 use anyhow::ensure;
 use bailiwick_casework::mail::parcel::receipts_in;
-use bailiwick_casework::mail::service::Incoming;
+use bailiwick_casework::mail::service::{Incoming, thread_id};
 use bailiwick_casework::mail::{is_address, with_attachments};
 use bailiwick_envelope::order::ORIGINALS_BYTES;
 use bailiwick_envelope::sha256;
@@ -20,7 +20,8 @@ use crate::headers::Headers;
 /// The part of an oversized e-mail that the desk gets. It has the headers and the start of the text.
 const EXCERPT_BYTES: usize = 64 << 10;
 const MAX_TITLE_CHARS: usize = 180;
-/// The maximum number of the desk's e-mails to which one e-mail can refer.
+const CASE_NUMBER_DIGITS: usize = 8;
+/// The maximum number of e-mails, and of case numbers, to which one e-mail can refer.
 const MAX_REFERENCES: usize = 32;
 /// The words in a subject that make the desk tell the clerks at once.
 const URGENT: [&str; 6] = [
@@ -113,6 +114,22 @@ fn parse(file: &[u8], written: Timestamp, server: Option<&str>) -> Option<Incomi
             || (lower_subject.split(|letter: char| !letter.is_alphabetic())).any(is_urgent),
         message_id: headers.message_id(),
         references,
+        thread: ["in-reply-to", "references"]
+            .into_iter()
+            .flat_map(|name| headers.all(name))
+            .flat_map(|ids| ids.split('<').filter_map(|rest| rest.split_once('>')))
+            .map(|(id, _)| thread_id(id))
+            .take(MAX_REFERENCES)
+            .collect(),
+        case_numbers: format!("{subject} {}", mail.text)
+            .split(|letter: char| !letter.is_alphanumeric())
+            .filter(|word| {
+                word.len() == CASE_NUMBER_DIGITS
+                    && word.bytes().all(|byte| byte.is_ascii_hexdigit())
+            })
+            .map(str::to_ascii_lowercase)
+            .take(MAX_REFERENCES)
+            .collect(),
         receipts: receipts_in(&format!("{subject}\n{}", mail.text)),
         files: files.iter().map(|it| BASE64_STANDARD.encode(it)).collect(),
         address: is_address(&address).then_some(address),

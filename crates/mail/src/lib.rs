@@ -53,8 +53,9 @@ pub struct MailOptions {
     /// The address of that mailbox, from which e-mails are sent.
     #[arg(long, value_name = "ADDRESS", value_parser = address)]
     pub from: String,
-    /// The name with which your own mail server begins its Authentication-Results headers. Without it, no sender counts as
-    /// authenticated, and no e-mail is acknowledged.
+    /// The name with which your own mail server begins its Authentication-Results headers, or `none` for
+    /// Microsoft 365, which writes no name. Without it, no sender counts as authenticated,
+    /// and no e-mail is acknowledged.
     #[arg(long, value_name = "NAME")]
     pub authserv_id: Option<String>,
     /// Write e-mails into this folder instead of sending them, for trials.

@@ -14,8 +14,9 @@ use crate::MailOptions;
 const SENDMAIL_TIMEOUT: Duration = Duration::from_secs(60);
 /// How often to check whether `sendmail` has ended.
 const POLL: Duration = Duration::from_millis(20);
-/// The exit codes of `sysexits.h` that blame the e-mail itself: its data, its user and its host.
-const PERMANENT: [i32; 3] = [65, 67, 68];
+/// The exit codes of `sysexits.h` that blame the e-mail itself: its data and its user. An unknown
+/// host is not among them, because a failed DNS look-up has the same code.
+const PERMANENT: [i32; 2] = [65, 67];
 /// The number of base64 characters in a line.
 const LINE: usize = 76;
 

@@ -4,7 +4,7 @@ use std::cell::{Cell, RefCell};
 use std::path::Path;
 
 use bailiwick_casework::mail::parcel::receipts_in;
-use bailiwick_casework::mail::service::{Incoming, Outgoing};
+use bailiwick_casework::mail::service::{Incoming, Outgoing, thread_id};
 use bailiwick_envelope::order::ORIGINALS_BYTES;
 use bailiwick_intake::Mail;
 use bailiwick_types::Timestamp;
@@ -102,10 +102,44 @@ fn only_our_own_servers_top_header_authenticates() {
         format!("{ours} spf=none (x; dmarc=pass header.from=ag.example )\n"),
         format!("{ours} spf=none smtp.mailfrom=\"; dmarc=pass header.from=ag.example \"\n"),
         format!("{PASSED}From: post@ag.example\n"),
+        format!("{ours} arc=none\nReceived: by mx.example.org\n{PASSED}"),
+        PASSED.replace("ag.example", "g.example"),
+        PASSED.replace("ag.example", "example"),
+        PASSED.replace("mx.example.org", "spf=pass"),
     ] {
         let mail = read(format!("{forged}{ORDER}"));
         assert!(!mail.is_authenticated, "{forged}");
     }
+}
+
+#[test]
+fn the_headers_of_the_large_mail_services_authenticate() {
+    let is_authenticated = |server, results: &str| {
+        let file = format!("{results}From: post@court.ag.example\n\n");
+        headers::Headers::parse(file.as_bytes()).is_authenticated(server, "post@court.ag.example")
+    };
+    let several = format!("Authentication-Results: mx.example.org; arc=none\n{PASSED}");
+    assert!(is_authenticated("mx.example.org", &several));
+    let unnamed = "Authentication-Results: spf=softfail (sender IP is 192.0.2.1);dmarc=pass action=none header.from=ag.example\n";
+    assert!(is_authenticated("none", unnamed));
+    assert!(!is_authenticated("none", PASSED));
+    assert!(!is_authenticated(
+        "none",
+        &format!("Authentication-Results: spf=none\n{unnamed}")
+    ));
+    for (kinds, is_automatic) in [("DR, OOF", false), ("All", true)] {
+        let mail = read(format!("X-Auto-Response-Suppress: {kinds}\n{ORDER}"));
+        assert_eq!(mail.is_automatic, is_automatic);
+    }
+}
+
+#[test]
+fn a_follow_up_names_its_thread_and_our_case_numbers() {
+    let mail = read(
+        "From: post@ag.example\nSubject: Ihr Zeichen 1A2B3C4D\nReferences: <aB@ag.example>\n\nSee 5e6f7a8b/123.\n",
+    );
+    assert_eq!(mail.thread, [thread_id("<Ab@ag.example>")]);
+    assert_eq!(mail.case_numbers, ["1a2b3c4d", "5e6f7a8b"]);
 }
 
 #[test]
@@ -177,6 +211,7 @@ fn the_desk_learns_how_sendmail_ended() -> anyhow::Result<()> {
         ("exit 75", Outcome::Deferred),
         ("exit 0", Outcome::Deferred),
         ("exit 67", Outcome::Refused),
+        ("exit 68", Outcome::Deferred),
         (save.as_str(), Outcome::Accepted),
     ] {
         let desk = NotingDesk::default();

@@ -202,6 +202,9 @@ shapes! {
         pub order: String,
         /// The arrival from which the order was entered.
         pub arrival: Digest,
+        /// Whether an e-mail about the order is unread. The console opens no records meanwhile.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub has_unread_mail: Option<bool>,
     }
 
     /// Selects authorities from the desk's own register. Without parameters, it selects all.
@@ -312,7 +315,11 @@ impl OrderFile {
 impl KeptOrder {
     /// Creates the reply for an order that was entered from `arrival`.
     pub fn new(order: String, arrival: Digest) -> Self {
-        Self { order, arrival }
+        Self {
+            order,
+            arrival,
+            has_unread_mail: None,
+        }
     }
 }
 

@@ -109,6 +109,9 @@ pub struct MailItem {
     pub at: Timestamp,
     /// The arrival to which the e-mail belongs, and whether its order has been entered.
     pub case: Option<(Digest, bool)>,
+    /// Whether a registered authority has called it urgent, in a verified e-mail.
+    #[serde(default)]
+    pub is_emergency: bool,
 }
 
 /// The reason that a [`MailItem`] is listed.

@@ -1,5 +1,6 @@
 //! The messages between a desk and `bailiwick mail`, which calls the desk on a Unix socket.
 
+use bailiwick_envelope::sha256;
 use bailiwick_types::{Digest, Timestamp};
 use serde::{Deserialize, Serialize};
 
@@ -26,10 +27,26 @@ pub struct Incoming {
     pub message_id: Option<String>,
     /// The ids of the desk's e-mails to which this one refers.
     pub references: Vec<Digest>,
+    /// The [`thread_id`] of every e-mail to which this one refers.
+    #[serde(default)]
+    pub thread: Vec<Digest>,
+    /// The words in the subject and the text that have the form of a case number, in lower case.
+    #[serde(default)]
+    pub case_numbers: Vec<String>,
     /// The SHA-256 of each receipt code in the subject and the text.
     pub receipts: Vec<Digest>,
     /// The small attachments, followed by the e-mail itself, in base64.
     pub files: Vec<String>,
+}
+
+/// Returns the digest by which replies to the e-mail with this `Message-ID` are recognised.
+pub fn thread_id(message_id: &str) -> Digest {
+    sha256(
+        message_id
+            .trim_matches(['<', '>'])
+            .to_ascii_lowercase()
+            .as_bytes(),
+    )
 }
 
 /// The mail service's regular call, which the desk answers with the next [`Outgoing`], if any.

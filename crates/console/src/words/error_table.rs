@@ -38,6 +38,7 @@ pub(super) fn for_code(code: &str, field: &str) -> Option<Text> {
         ("vaults_not_told", _) => CODE_VAULTS_NOT_TOLD,
         ("unread_reply", "notice") => CODE_UNREAD_REPLY_NOTICE,
         ("inbox_full", _) => CODE_INBOX_FULL,
+        ("conflict", "file") => crate::texts::case_mail::UNREAD,
         ("conflict", "from") => CODE_CONFLICT_FROM,
         ("conflict", "received_at") => CODE_CONFLICT_RECEIVED_AT,
         ("future", "received_at") => CODE_FUTURE_RECEIVED_AT,

@@ -226,10 +226,7 @@ pub(crate) async fn send(
         is_noted: false,
     };
     let mailroom = desk.mailroom.clone();
-    let is_new = desk.in_inbox(move |_| mailroom.post(id, dispatch, &file));
-    if !is_new.await? {
-        let reason = "this form has been sent before: see the case's page";
-        return Err(conflict("id", "mailed_before", reason));
-    }
+    desk.in_inbox(move |_| mailroom.post(id, dispatch, &file))
+        .await??;
     Ok(Nothing {})
 }

@@ -5,7 +5,7 @@ use std::io;
 use std::time::Duration;
 
 use bailiwick_answer::Language;
-use bailiwick_casework::mail::service::Incoming;
+use bailiwick_casework::mail::service::{Incoming, thread_id};
 use bailiwick_casework::mail::{Delivery, ItemKind, MailItem, MailKind, SentMail, addresses};
 use bailiwick_policy::Register;
 use bailiwick_policy::vocabulary::AuthorityStatus;
@@ -50,7 +50,8 @@ impl Mailroom {
         {
             return Ok(Ok(()));
         }
-        let reply_to = self.join_case(mail, now)?;
+        let answered = self.join_case(mail, now)?;
+        let reply_to = answered.or_else(|| self.find_quoted_case(mail));
         let address = mail.address.as_deref().unwrap_or_default();
         let authority = register.authorities().find(|entry| {
             entry.status == AuthorityStatus::Active
@@ -61,25 +62,40 @@ impl Mailroom {
             let reason = "too much mail from unknown or unverified senders waits: have it sorted";
             return Ok(Err(NoRoom(reason)));
         }
+        let sender = authority
+            .filter(|_| mail.is_authenticated)
+            .map(|entry| entry.name.clone());
+        // Another sender gets the usual acknowledgement, and so cannot test whether a case exists.
+        let is_follow_up = answered.is_some()
+            || reply_to.is_some_and(|case| self.is_own_case(case, sender.as_ref()));
         let id = Digest(bailiwick_random::bytes());
         let received_at = mail.received_at.min(now);
         let is_acknowledged = mail.is_authenticated
             && !mail.is_automatic
             && !address.is_empty()
-            && reply_to.is_none()
+            && !is_follow_up
             && state.may_acknowledge(address, authority.is_some(), now);
         let language = authority.map_or(Language::English, |it| Language::of_state(it.forum));
         let record = MailRecord {
             fingerprint,
             is_aside: authority.is_none() || reply_to.is_some(),
             is_untrusted,
-            is_bounce: mail.is_bounce && reply_to.is_some(),
+            is_bounce: mail.is_bounce && answered.is_some(),
+            confirms_receipt: mail.receipts.iter().any(|code| {
+                self.find_dispatch(|sent| sent.receipt == Some(*code))
+                    .is_some()
+            }),
+            thread_id: mail.message_id.as_deref().map(thread_id),
+            sender,
             is_urgent: mail.is_urgent && authority.is_some(),
             reply_to,
             dispatches: Vec::from_iter(
                 is_acknowledged.then(|| acknowledgement(mail, id, received_at, language, now)),
             ),
         };
+        if let Some(case) = reply_to.filter(|_| !record.is_bounce && !record.confirms_receipt) {
+            self.stop_answers(case, now)?;
+        }
         let warning = if mail.is_authenticated {
             ""
         } else {
@@ -94,24 +110,6 @@ impl Mailroom {
             state.acknowledged.push(counted);
         }
         Ok(Ok(()))
-    }
-
-    /// Returns the case of the desk's e-mail that `mail` confirms or refers to, and records a
-    /// confirmation or a bounce there. Only that e-mail's readers know its random id and its code.
-    fn join_case(&self, mail: &Incoming, now: Timestamp) -> io::Result<Option<Digest>> {
-        let confirmed = (mail.receipts.iter())
-            .filter_map(|code| self.find_dispatch(|it| it.receipt == Some(*code)));
-        let mut case = None;
-        for (arrival, dispatch) in confirmed {
-            self.advance(arrival, dispatch.mail.id, Delivery::Confirmed, now)?;
-            case = case.or(Some(arrival));
-        }
-        let referred =
-            (mail.references.iter()).find_map(|id| self.find_dispatch(|it| it.mail.id == *id));
-        if let Some((arrival, dispatch)) = referred.as_ref().filter(|_| mail.is_bounce) {
-            self.advance(*arrival, dispatch.mail.id, Delivery::Bounced, now)?;
-        }
-        Ok(case.or(referred.map(|(arrival, _)| arrival)))
     }
 
     fn has_room_for_untrusted(&self, files: &[Vec<u8>]) -> bool {
@@ -132,6 +130,7 @@ impl Mailroom {
                 title: failure.to.clone(),
                 at: failure.changed_at,
                 case: Some((id, !arrival.entries.is_empty())),
+                is_emergency: false,
             }));
         }
         items.sort_by_key(|item| item.at);
@@ -148,6 +147,7 @@ impl Mailroom {
                 Some(_) => ItemKind::Reply,
             },
             case: arrival.mail.reply_to.and_then(case),
+            is_emergency: arrival.mail.is_emergency(),
             title: arrival.title,
             at: arrival.received_at,
         };

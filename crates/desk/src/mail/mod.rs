@@ -3,6 +3,7 @@
 //!
 //! ```text
 //! incoming   a new order, a reply to a case, or an e-mail of an unknown sender
+//! threads    the case to which an e-mail belongs
 //! outgoing   the e-mails that wait to be sent, and what becomes of them
 //! socket     the calls of the mail service
 //! clerks     the calls of the console
@@ -16,6 +17,7 @@ mod outgoing;
 pub(super) mod socket;
 #[cfg(test)]
 mod tests;
+mod threads;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -23,7 +25,7 @@ use std::time::{Duration, Instant};
 
 use bailiwick_casework::mail::service::Outgoing;
 use bailiwick_casework::mail::{Delivery, MailKind, SentMail};
-use bailiwick_types::{Digest, Timestamp};
+use bailiwick_types::{Digest, Name, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use super::inbox::{Arrival, Inbox};
@@ -45,6 +47,12 @@ pub(super) struct MailRecord {
     /// Whether anybody could have sent the e-mail, and no clerk has taken it as an order.
     is_untrusted: bool,
     is_bounce: bool,
+    /// Whether the e-mail quotes the receipt code of an answer, which its sender has therefore opened.
+    confirms_receipt: bool,
+    /// The id by which replies to the e-mail are recognised.
+    thread_id: Option<Digest>,
+    /// The registered authority that has sent the e-mail, if the mail server vouches for that.
+    sender: Option<Name>,
     /// Whether a registered authority calls the e-mail urgent.
     pub(super) is_urgent: bool,
     /// The arrival to whose case the e-mail belongs.
@@ -77,7 +85,20 @@ impl Dispatch {
     }
 }
 
+impl MailRecord {
+    /// Returns whether a registered authority calls the e-mail urgent, and has really sent it.
+    pub(super) fn is_emergency(&self) -> bool {
+        self.is_urgent && self.sender.is_some()
+    }
+}
+
 impl Arrival {
+    /// Returns whether the arrival is an e-mail about `case` that may correct or withdraw its order,
+    /// and that no clerk has read.
+    pub(super) fn is_unread_reply(&self, case: Digest) -> bool {
+        self.mail.reply_to == Some(case) && !self.mail.is_bounce && self.is_unsorted()
+    }
+
     /// Returns whether the arrival is an e-mail that a clerk has yet to sort.
     pub(super) fn is_unsorted(&self) -> bool {
         self.mail.is_aside && self.entries.is_empty() && self.closed_at.is_none()

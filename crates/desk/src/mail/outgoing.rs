@@ -4,9 +4,11 @@
 use std::io;
 use std::time::{Duration, Instant};
 
+use axum::http::StatusCode;
 use bailiwick_answer::Language;
 use bailiwick_casework::mail::service::{Outcome, Outgoing, Report};
 use bailiwick_casework::mail::{Delivery, MailKind};
+use bailiwick_service::http::Problem;
 use bailiwick_types::{Digest, Timestamp};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
@@ -19,6 +21,33 @@ pub(super) const CLERKS_PATIENCE: Duration = Duration::from_secs(10 * 60);
 /// How long an acknowledgement may wait.
 const PATIENCE: Duration = Duration::from_secs(24 * 3600);
 pub(super) const RETRY_AFTER: Duration = Duration::from_secs(30);
+
+/// The reason that the desk does not send a clerk's e-mail.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum NotPosted {
+    /// The desk has an e-mail with the same id.
+    Repeated,
+    /// The e-mail has records, and no clerk has read a reply about its case.
+    UnreadReply,
+}
+
+impl From<NotPosted> for Problem {
+    fn from(reason: NotPosted) -> Self {
+        let (field, code, reason) = match reason {
+            NotPosted::Repeated => (
+                "id",
+                "mailed_before",
+                "this form has been sent before: see the case's page",
+            ),
+            NotPosted::UnreadReply => (
+                "file",
+                "conflict",
+                "an e-mail about this case is unread: see the case's page",
+            ),
+        };
+        Self::new(StatusCode::CONFLICT, field, code, reason)
+    }
+}
 
 /// Returns the subject of every e-mail about a case.
 pub(super) fn subject(language: Language, number: &str) -> String {
@@ -82,22 +111,25 @@ impl Mailroom {
         self.dispatches(is_wanted).pop()
     }
 
-    /// Adds a clerk's e-mail to an arrival. Returns false if the desk has one with the same id.
+    /// Adds a clerk's e-mail to an arrival, unless it must not be sent.
     pub(super) fn post(
         &self,
         arrival: Digest,
         dispatch: Dispatch,
         file: &[u8],
-    ) -> io::Result<bool> {
+    ) -> io::Result<Result<(), NotPosted>> {
         let _state = lock(&self.state);
         let id = dispatch.mail.id;
         if self.find_dispatch(|it| it.mail.id == id).is_some() {
-            return Ok(false);
+            return Ok(Err(NotPosted::Repeated));
+        }
+        if self.is_held_back(arrival, &dispatch) {
+            return Ok(Err(NotPosted::UnreadReply));
         }
         self.inbox.write(arrival, &id.to_string(), file)?;
         self.inbox
             .update(arrival, |stored| stored.mail.dispatches.push(dispatch))?;
-        Ok(true)
+        Ok(Ok(()))
     }
 
     /// Adds a notice to one of the provider's own people. It replaces an unsent one with its subject.

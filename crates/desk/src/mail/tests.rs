@@ -3,7 +3,7 @@
 use std::io;
 
 use bailiwick_casework::mail::ItemKind;
-use bailiwick_casework::mail::service::{Incoming, Outcome, Report};
+use bailiwick_casework::mail::service::{Incoming, Outcome, Report, thread_id};
 use bailiwick_envelope::sha256;
 use bailiwick_policy::Register;
 use bailiwick_threshold::DecapsulationKey;
@@ -93,6 +93,7 @@ fn post_answer(room: &Mailroom, arrival: Digest, number: u8) -> io::Result<bool>
         is_noted: false,
     };
     room.post(arrival, dispatch, b"PK")
+        .map(|posted| posted.is_ok())
 }
 
 /// Returns the arrival of an order that has been acknowledged, and whose answer is due.
@@ -239,6 +240,78 @@ fn a_request_is_answered_only_while_its_e_mail_is_delivered() -> io::Result<()> 
     room.inbox
         .forget_closed(std::time::Duration::ZERO, Timestamp(u64::MAX))?;
     assert_eq!(room.items(|it| it.mail.reply_to == Some(arrival)).len(), 3);
+    Ok(())
+}
+
+#[test]
+fn no_answer_leaves_while_a_follow_up_is_unread() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let room = open(&data);
+    let order = Incoming {
+        message_id: Some("<Order@tribunal.example>".to_owned()),
+        ..from(COURT)
+    };
+    let arrival = deliver(&room, &order);
+    let acknowledgement = send_all(&room)[0].id;
+    let number = vec![arrival.short()];
+    let follow_ups = [
+        Incoming {
+            references: vec![acknowledgement],
+            ..from(COURT)
+        },
+        Incoming {
+            thread: vec![thread_id("order@tribunal.example")],
+            ..from(COURT)
+        },
+        Incoming {
+            case_numbers: number.clone(),
+            ..from(COURT)
+        },
+        Incoming {
+            case_numbers: number,
+            ..from("stranger@example.org")
+        },
+    ];
+    for (answer, follow_up) in (1..).zip(&follow_ups) {
+        assert!(post_answer(&room, arrival, answer)?);
+        let reply = deliver(&room, follow_up);
+        assert_eq!(
+            delivery(&room, answer),
+            Delivery::Failed,
+            "it was still waiting"
+        );
+        assert!(!post_answer(&open(&data), arrival, 100)?);
+        room.sort(reply, false, MONDAY)?;
+    }
+    assert_eq!(
+        room.inbox.measure(Arrival::is_waiting).0,
+        1,
+        "only the order"
+    );
+    let [to_stranger] = &send_all(&room)[..] else {
+        panic!("only the stranger is acknowledged");
+    };
+    assert!(to_stranger.to != COURT && !to_stranger.text.contains(arrival.short().as_str()));
+    Ok(())
+}
+
+#[test]
+fn only_a_verified_authority_can_announce_an_emergency() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let room = open(&data);
+    for (address, is_authenticated, is_emergency) in [
+        (COURT, true, true),
+        (COURT, false, false),
+        ("stranger@example.org", true, false),
+    ] {
+        let mail = Incoming {
+            is_urgent: true,
+            is_authenticated,
+            ..from(address)
+        };
+        let arrival = room.inbox.get(deliver(&room, &mail)).expect("an arrival");
+        assert_eq!(arrival.notes.emergency, is_emergency);
+    }
     Ok(())
 }
 

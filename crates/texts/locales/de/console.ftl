@@ -109,6 +109,7 @@ arrival-time-needs-day = Welcher Tag gilt für { $typed }? Ergänzen Sie das Dat
 arrival-time-outside-period = Die Zeit in { $typed } liegt außerhalb des Zeitraums der Anordnung. Prüfen Sie beide, auch die Zeitzonen.
 arrival-search-to-preserve = Die Daten zu einer Nummer oder Adresse lassen sich erst nach einer Suche sichern. Füllen Sie die übrigen Felder des Formulars aus, tragen Sie die Suche ein, und sichern Sie danach erneut.
 arrival-not-searched-here = Nach den Nummern und Adressen wurde hier noch nicht gesucht. Führen Sie diese Suche aus, und sichern Sie danach erneut. Wird sie abgelehnt oder gibt es nichts zu durchsuchen, teilen Sie das der Behörde mit.
+arrival-cannot-be-preserved = Datensätze zu { $account } in { $jurisdiction } können nicht gesichert werden, weil die dortigen Regeln keine Sicherung erlauben. Teilen Sie das der Behörde mit.
 arrival-compare = Die Kennungen mit dem Original vergleichen
 arrival-compare-hint = Es wurden keine Datensätze gefunden. Bevor ein Schreiben das mitteilt, vergleicht eine zweite Person jedes Konto, jede Nummer, jede Adresse und den Zeitraum mit dem Original. Weicht etwas ab, tragen Sie die Anordnung neu ein.
 arrival-subjects-with-records = Davon mit Datensätzen hier (eine UUID zählt je Schreibweise einmal)
@@ -302,6 +303,8 @@ case_mail-more = Weitere E-Mails erscheinen, wenn diese gesichtet sind.
 case_mail-take = Das ist eine neue Anordnung
 case_mail-discard = Verwerfen
 case_mail-noted = Von der Liste nehmen
+case_mail-unread = Eine E-Mail zu diesem Vorgang ist ungelesen und kann die Anordnung berichtigen oder zurücknehmen. Daten werden erst geöffnet oder versandt, wenn sie gelesen und von der Liste genommen ist.
+case_mail-held-back = Die Daten werden zurückgehalten
 case_mail-to-case = Vorgang öffnen
 case_mail-correspondence = E-Mails
 case_mail-column-e-mail = Nachricht
@@ -1197,7 +1200,7 @@ order_case-opened = Ergebnis der geöffneten Daten
 order_case-not-entered = Für einige Kennungen gibt es keinen Vorgang. Tragen Sie die Anordnung für sie ein, sonst steht im Schreiben, dass nicht gesucht wurde.
 order_case-download = Antwort herunterladen
 order_case-download-partial = Teilantwort herunterladen
-order_case-annex-iii = Wird ein Teil einer europäischen Anordnung abgelehnt, braucht die Behörde auch das Formular nach Anhang III. Erstellen Sie es auf der Seite dieses Teils.
+order_case-annex-iii = Wird ein Teil einer europäischen Anordnung abgelehnt, braucht die Behörde auch das Formular nach Anhang III. Eine Antwort per E-Mail enthält es. Sonst erstellen Sie es auf der Seite dieses Teils.
 
 ## page_errors: The texts of the error pages, which explain each error and how to recover from it.
 

@@ -148,6 +148,10 @@ arrival-time-outside-period = The time in { $typed } is outside the order's peri
 
 arrival-search-to-preserve = The records behind a number or an address can be preserved only after a search. Fill in the other fields of the order's form, enter the search, and preserve again once it has run.
 arrival-not-searched-here = The numbers and addresses have not been searched for here. Run that search, and preserve again. If it is refused or has no records to examine, tell the authority.
+
+# Values: $account, $jurisdiction
+arrival-cannot-be-preserved = Records of { $account } in { $jurisdiction } cannot be preserved, because its policy allows no holds. Tell the authority.
+
 arrival-compare = Compare the targets with the original
 arrival-compare-hint = No records were found. Before a letter says so, a colleague of the clerk who entered the order compares each account, number and address, and the period, with the original. If something differs, enter the order again.
 arrival-subjects-with-records = Of these, with records here (a UUID counts once for each letter case)
@@ -395,6 +399,8 @@ case_mail-more = More e-mails appear when these are sorted.
 case_mail-take = This is a new order
 case_mail-discard = Discard
 case_mail-noted = Take off the list
+case_mail-unread = An e-mail about this case is unread, and may correct or withdraw the order. No records are opened or sent until a clerk has read it and taken it off the list.
+case_mail-held-back = The records are held back
 case_mail-to-case = Open the case
 case_mail-correspondence = E-mails
 case_mail-column-e-mail = E-mail
@@ -1480,7 +1486,7 @@ order_case-opened = Result of the opened records
 order_case-not-entered = No request covers some of the targets. Enter the order for them, or the letter says that they were not searched.
 order_case-download = Download the answer
 order_case-download-partial = Download a partial answer
-order_case-annex-iii = If part of a European order is refused, the authority also needs the form of Annex III. Write it on that part's page.
+order_case-annex-iii = If part of a European order is refused, the authority also needs the form of Annex III. An e-mailed answer includes it. Otherwise, write it on that part's page.
 
 ## page_errors: The texts of the error pages, which explain each error and how to recover from it.
 

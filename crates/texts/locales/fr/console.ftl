@@ -109,6 +109,7 @@ arrival-time-needs-day = Quel jour vaut pour { $typed } ? Ajoutez la date avant
 arrival-time-outside-period = L'heure de { $typed } est hors de la période de l'injonction. Vérifiez les deux, et leurs fuseaux horaires.
 arrival-search-to-preserve = Les données liées à un numéro ou à une adresse ne peuvent être conservées qu'après une recherche. Remplissez les autres champs du formulaire, saisissez la recherche, puis conservez à nouveau une fois celle-ci effectuée.
 arrival-not-searched-here = Les numéros et adresses n'ont pas été recherchés ici. Effectuez cette recherche, puis conservez à nouveau. Si elle est refusée ou n'a aucune donnée à examiner, informez-en l'autorité.
+arrival-cannot-be-preserved = Les données de { $account } dans la juridiction { $jurisdiction } ne peuvent pas être conservées, car ses règles ne le permettent pas. Informez-en l'autorité.
 arrival-compare = Comparer les cibles à l'original
 arrival-compare-hint = Aucune donnée n'a été trouvée. Avant qu'une lettre le dise, un collègue de la personne qui a saisi l'injonction compare à l'original chaque compte, numéro et adresse, ainsi que la période. En cas d'écart, saisissez à nouveau l'injonction.
 arrival-subjects-with-records = Dont avec des données ici (un UUID compte une fois par casse)
@@ -298,6 +299,8 @@ case_mail-more = D'autres courriels apparaîtront une fois ceux-ci triés.
 case_mail-take = C'est une nouvelle injonction
 case_mail-discard = Supprimer
 case_mail-noted = Retirer de la liste
+case_mail-unread = Un courriel sur ce dossier n'a pas été lu, et peut corriger ou retirer la demande. Aucune donnée n'est ouverte ni envoyée avant qu'il ait été lu et retiré de la liste.
+case_mail-held-back = Les données sont retenues
 case_mail-to-case = Ouvrir le dossier
 case_mail-correspondence = Courriels
 case_mail-column-e-mail = Courriel
@@ -1193,7 +1196,7 @@ order_case-opened = Résultat des données ouvertes
 order_case-not-entered = Certains identifiants ne sont couverts par aucune demande. Saisissez l'injonction pour eux, sinon la lettre dira qu'ils n'ont pas été recherchés.
 order_case-download = Télécharger la réponse
 order_case-download-partial = Télécharger une réponse partielle
-order_case-annex-iii = Si une partie d'une injonction européenne est refusée, l'autorité doit aussi recevoir le formulaire de l'annexe III. Rédigez-le sur la page de cette partie.
+order_case-annex-iii = Si une partie d'une injonction européenne est refusée, l'autorité doit aussi recevoir le formulaire de l'annexe III. Une réponse par courriel le contient. Sinon, rédigez-le sur la page de cette partie.
 
 ## page_errors: The texts of the error pages, which explain each error and how to recover from it.
 

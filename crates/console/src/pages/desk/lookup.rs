@@ -110,6 +110,24 @@ impl Lookup {
         lines
     }
 
+    /// Names each of `accounts` that has records, or may have some, in a jurisdiction that allows no holds.
+    pub(super) fn unprotected(
+        &self,
+        language: Language,
+        accounts: &[String],
+        jurisdiction: Jurisdiction,
+    ) -> Vec<String> {
+        let is_unchecked = self.places().unknown.contains(&jurisdiction);
+        accounts
+            .iter()
+            .filter(|account| is_account(account))
+            .filter(|account| {
+                is_unchecked || self.places_with_records(account).contains(&jurisdiction)
+            })
+            .map(|account| arrival::cannot_be_preserved(language, account, jurisdiction.as_str()))
+            .collect()
+    }
+
     fn account_line(&self, language: Language, account: &str) -> String {
         let found = self.places_with_records(account);
         // An earlier release of the desk says only whether any of the accounts has records.
@@ -208,6 +226,26 @@ mod tests {
             assert_eq!(
                 lookup.account_line(Language::English, "ada"),
                 "ada may have records in DE, where it could not be checked."
+            );
+        }
+    }
+
+    #[test]
+    fn a_preservation_names_the_accounts_that_it_cannot_protect() {
+        let france: Jurisdiction = "FR".parse().expect("a state");
+        let found = r#"{"found": ["FR"], "empty": [], "unknown": [], "with_records": ["ada"]}"#;
+        let accounts = ["ada".to_owned(), "bob".to_owned()];
+        for (reply, count) in [
+            (serde_json::from_str(found).expect("a reply"), 1),
+            (LookupReply::unknown(france), 2),
+        ] {
+            let lookup = Lookup {
+                replies: vec![(france, reply)],
+            };
+            let lines = lookup.unprotected(Language::English, &accounts, france);
+            assert!(
+                lines.len() == count && lines[0].contains("ada in FR"),
+                "{lines:?}"
             );
         }
     }

@@ -257,6 +257,8 @@ async fn order_page(
             let targets = ask.accounts.clone();
             let lookup = Lookup::for_order(&visit, &office, id, &draft, ask).await;
             let mut lines = lookup.lines(visit.language, &targets, !people.is_empty());
+            let warnings = preservation::unprotected(&visit, &office, &lookup, &targets).await?;
+            lines.extend(warnings.into_iter().flat_map(|warning| warning.lines));
             lines.extend(found::lines(visit.language, &people, true));
             let pending = preservation::unsearched(&search, &people);
             if (people.is_empty() || !pending.is_empty())

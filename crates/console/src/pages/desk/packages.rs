@@ -12,6 +12,7 @@ use bailiwick_api::desk::{EnteredRequest, OfRequest, TaskList};
 use bailiwick_api::packages::{PackageLine, PackageList, ToOpen};
 use bailiwick_types::RequestId;
 
+use super::office::mailbox;
 use super::upload::{is_form, receive};
 use crate::Console;
 use crate::page_error::PageError;
@@ -161,6 +162,13 @@ pub(crate) async fn open(
 /// Has the recipient open a request's records, and redirects to the list of answers.
 pub(super) async fn open_records(visit: &Visit, asked: &ToOpen) -> Result<Response, PageError> {
     let upstream = upstream(&visit.console)?;
+    let of = OfRequest {
+        jurisdiction: asked.jurisdiction,
+        request: asked.request,
+    };
+    if let Some(refusal) = mailbox::refuse_while_unread(visit, &of).await? {
+        return Ok(refusal);
+    }
     let _: PackageList = upstream.post(&visit.person, "/v1/packages", asked).await?;
     let next = visit.console.address("/packages");
     Ok(Redirect::to(&next).into_response())

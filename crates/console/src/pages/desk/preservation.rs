@@ -19,6 +19,7 @@ use bailiwick_types::{Digest, Jurisdiction, RejectionCode, Timestamp};
 
 use super::entry::{EntryResult, entered_page, not_done};
 use super::found::SearchResults;
+use super::lookup::Lookup;
 use super::office::holds;
 use super::order::reject_outdated;
 use super::{arrival, found, lists};
@@ -76,6 +77,30 @@ pub(super) fn lookup_for(order: &Draft) -> Result<AskedHoldings, PageError> {
         to: clock::now().into(),
         reference: order.value("reference").unwrap_or_default().to_owned(),
     })
+}
+
+/// Returns a warning for each jurisdiction that has records of `accounts`, but allows no holds.
+pub(super) async fn unprotected(
+    visit: &Visit,
+    office: &OfficeDetail,
+    lookup: &Lookup,
+    accounts: &[String],
+) -> Result<Vec<EntryResult>, PageError> {
+    let mut warnings = Vec::new();
+    for jurisdiction in &office.jurisdictions {
+        let lines = lookup.unprotected(visit.language, accounts, *jurisdiction);
+        if !lines.is_empty()
+            && lists::policy(visit, *jurisdiction)
+                .await?
+                .is_none_or(|policy| policy.law().is_none())
+        {
+            warnings.push(EntryResult {
+                lines,
+                ..unsearched_result(visit, *jurisdiction)
+            });
+        }
+    }
+    Ok(warnings)
 }
 
 /// Returns an account's id without the mark with which an order says that it is one.
@@ -173,6 +198,9 @@ pub(crate) async fn enter(
             .iter()
             .map(|place| unsearched_result(&visit, *place)),
     );
+    let office: OfficeDetail = visit.get("/v1/office?titles=false").await?;
+    let lookup = Lookup::for_order(&visit, &office, id, &draft, lookup_for(&stand.filled)?).await;
+    results.extend(unprotected(&visit, &office, &lookup, names).await?);
     if !is_taken || awaits_search || !pending.is_empty() {
         return Ok(entered_page(
             &visit,

@@ -49,6 +49,7 @@ struct RequestPage {
     /// The visitor's own next steps, and those of other people, each under its heading.
     steps: Vec<(&'static str, Vec<Step>)>,
     has_own_step: bool,
+    has_unread_mail: bool,
     /// The rules that the approvers cited against the order.
     failed: Vec<RuleObjection>,
     sections: Vec<Section>,
@@ -125,31 +126,40 @@ pub(super) async fn incomplete(
     Ok((StatusCode::UNPROCESSABLE_ENTITY, shown).into_response())
 }
 
-/// Combines a request with its order and the id of its arrival, if the desk has it. The desk keeps only the orders that were
-/// entered through its console.
+/// Reads a request's order from the desk, which keeps only those that were entered through its console.
+pub(super) async fn kept_order(
+    visit: &Visit,
+    of: &OfRequest,
+) -> Result<Option<KeptOrder>, PageError> {
+    match visit
+        .get(&format!("{}/order", visit.upstream_path(of)))
+        .await
+    {
+        Err(PageError::NotFound) => Ok(None),
+        // The rights panel may read only the orders that have come before it.
+        Err(PageError::Refused { status, .. }) if status == StatusCode::FORBIDDEN => Ok(None),
+        kept => kept.map(Some),
+    }
+}
+
+/// Combines a request with its order, if the desk has that.
 async fn with_order(
     visit: &Visit,
     of: &OfRequest,
     detail: RequestDetail,
-) -> Result<(CaseFile, Option<Digest>), PageError> {
+) -> Result<(CaseFile, Option<KeptOrder>), PageError> {
     let mut file = as_case(detail);
-    let path = format!("{}/order", visit.upstream_path(of));
-    let kept: KeptOrder = match visit.get(&path).await {
-        Err(PageError::NotFound) => return Ok((file, None)),
-        // The rights panel may read only the orders that have come before it.
-        Err(PageError::Refused { status, .. }) if status == StatusCode::FORBIDDEN => {
-            return Ok((file, None));
-        }
-        kept => kept?,
+    let Some(kept) = kept_order(visit, of).await? else {
+        return Ok((file, None));
     };
     file.order = Order::parse(&kept.order).ok().map(|order| OrderSheet {
         accounts: order.scope.subjects,
         files: Vec::new(),
-        text: Some(kept.order),
+        text: Some(kept.order.clone()),
         refusal: None,
         policies: Vec::new(),
     });
-    Ok((file, Some(kept.arrival)))
+    Ok((file, Some(kept)))
 }
 
 async fn request_page(
@@ -159,7 +169,9 @@ async fn request_page(
     signer: &SignerDetail,
     open: Option<&OpenInput>,
 ) -> Result<RequestPage, PageError> {
-    let (mut file, arrival) = with_order(visit, of, detail).await?;
+    let (mut file, kept) = with_order(visit, of, detail).await?;
+    let arrival = kept.as_ref().map(|kept| kept.arrival);
+    let has_unread_mail = kept.is_some_and(|kept| kept.has_unread_mail == Some(true));
     let objections = objections::read(visit, of, &mut file).await?;
     let events = timeline(visit, of, &file).await;
     let failed = rules::explain_cited_rules(visit, &file).await;
@@ -217,6 +229,7 @@ async fn request_page(
         shell: Shell::for_visit(visit, visit.say(case::TITLE)),
         has_own_step: standing.steps.iter().any(|next| next.is_yours),
         assignment: assignment.map(|(id, it)| AssignmentForm::new(visit, id, it)),
+        has_unread_mail,
         to_mark_done,
         steps,
         failed,

@@ -9,8 +9,9 @@ use axum::http::StatusCode;
 use axum::response::{IntoResponse, Redirect, Response};
 use bailiwick_answer::Language;
 use bailiwick_answer::order::Outline;
+use bailiwick_answer::pdf::print_letter;
 use bailiwick_api::cases::OrderCase;
-use bailiwick_api::desk::{Nothing, OfRequest};
+use bailiwick_api::desk::{LetterKind, LetterPart, LetterText, Nothing, OfRequest};
 use bailiwick_casework::disclose::encryption::AuthorityCertificate;
 use bailiwick_casework::mail::parcel::Parcel;
 use bailiwick_casework::mail::{CaseMail, MAILED_FILE_BYTES, NewMail};
@@ -34,13 +35,17 @@ pub(in crate::pages::desk) fn path(visit: &Visit, of: &OfRequest) -> String {
     format!("{}/mail", visit.upstream_path(of))
 }
 
-fn path_of_case(visit: &Visit, case: &OrderCase) -> Result<String, PageError> {
+/// Returns the request by which the desk finds a case's correspondence.
+pub(super) fn first_request(case: &OrderCase) -> Result<OfRequest, PageError> {
     let first = case.requests.first().ok_or(PageError::NotFound)?;
-    let of = OfRequest {
+    Ok(OfRequest {
         jurisdiction: first.jurisdiction,
         request: first.id,
-    };
-    Ok(path(visit, &of))
+    })
+}
+
+fn path_of_case(visit: &Visit, case: &OrderCase) -> Result<String, PageError> {
+    Ok(path(visit, &first_request(case)?))
 }
 
 /// Reads the file of the authority's certificate, if there is one. An unreadable file counts as an
@@ -142,8 +147,8 @@ pub(super) fn add_table(visit: &Visit, sheet: &mut Sheet, mail: &CaseMail) {
     }
 }
 
-/// Fetches the answer's letter and the data files of each opened request. The inner error says why the
-/// answer cannot be mailed. A repeated answer must have all its records again.
+/// Fetches the answer's letter, the data files of each opened request, and the forms for refused parts.
+/// The inner error says why the answer cannot be mailed. A repeated answer must have all its records again.
 async fn files(
     visit: &Visit,
     case: OrderCase,
@@ -174,6 +179,21 @@ async fn files(
             format!("records-{}.zip", case_number(request)),
             package.into(),
         ));
+    }
+    for detail in case
+        .requests
+        .iter()
+        .filter(|detail| order_case::needs_annex_iii(&outline, detail))
+    {
+        let asked = LetterPart {
+            kind: LetterKind::AnnexIii,
+            language: None,
+        };
+        let path = format!("/v1/letters/{}/{}", detail.jurisdiction, detail.id);
+        let form: LetterText = visit.post(&path, &asked).await?;
+        let printed = tokio::task::spawn_blocking(move || print_letter(&form.text).bytes);
+        let name = format!("annex-iii-{}.pdf", case_number(detail.id));
+        files.push((name, printed.await.map_err(|_| PageError::Away)?));
     }
     let (name, _, letter) = order_case::letter(visit, case, outline).await?;
     files.insert(0, (name.to_owned(), letter));

@@ -4,15 +4,18 @@
 use std::time::Duration;
 
 use askama::Template;
+use axum::http::StatusCode;
 use axum::response::{IntoResponse, Redirect, Response};
-use bailiwick_api::desk::{ArrivalDetail, Nothing};
+use bailiwick_api::desk::{ArrivalDetail, Nothing, OfRequest};
 use bailiwick_casework::mail::{ItemKind, MailItem, Mailbox, Sorting};
 use bailiwick_service::clock;
 use bailiwick_types::Digest;
 use serde::Deserialize;
 
+use super::sheet::{Part, Sheet, link};
 use crate::page_error::PageError;
 use crate::pages::case::facts::{Value, instant};
+use crate::pages::desk::request::kept_order;
 use crate::pages::{Shell, page};
 use crate::visit::{Fields, Visit};
 use crate::words::office::mail as w;
@@ -124,6 +127,30 @@ pub(super) async fn sort(
     Ok(Redirect::to(&visit.console.address(&next)).into_response())
 }
 
+/// Returns whether an e-mail about a request's order is unread.
+pub(super) async fn has_unread(visit: &Visit, of: &OfRequest) -> Result<bool, PageError> {
+    let kept = kept_order(visit, of).await?;
+    Ok(kept.is_some_and(|kept| kept.has_unread_mail == Some(true)))
+}
+
+/// Says that an e-mail about the case is unread, and leads to it.
+pub(super) fn warn_of_unread(visit: &Visit, sheet: &mut Sheet) {
+    sheet.note(visit.say(w::UNREAD));
+    sheet.add(Part::Links(vec![link(visit, "/mail", visit.say(w::SORT))]));
+}
+
+/// Returns the page that a clerk gets in place of a request's records while an e-mail about its order is unread.
+pub(in crate::pages::desk) async fn refuse_while_unread(
+    visit: &Visit,
+    of: &OfRequest,
+) -> Result<Option<Response>, PageError> {
+    Ok(has_unread(visit, of).await?.then(|| {
+        let mut sheet = Sheet::below(visit, w::HELD_BACK, "/");
+        warn_of_unread(visit, &mut sheet);
+        (StatusCode::CONFLICT, sheet.show()).into_response()
+    }))
+}
+
 /// Describes all e-mails to be sorted as one arrival, for a row of the task list. Returns `None` if
 /// there are none and e-mail works, or if the desk has no mail service.
 pub(crate) async fn as_one_arrival(visit: &Visit) -> Option<ArrivalDetail> {
@@ -135,11 +162,13 @@ pub(crate) async fn as_one_arrival(visit: &Visit) -> Option<ArrivalDetail> {
         }
         oldest => (visit.say(w::TITLE), oldest?),
     };
-    Some(ArrivalDetail::new(
+    let mut all = ArrivalDetail::new(
         Digest::default(),
         format!("{title} ({})", mailbox.items.len()),
         since.into(),
         since.plus(PATIENCE).into(),
         Vec::new(),
-    ))
+    );
+    all.notes.emergency = mailbox.items.iter().any(|item| item.is_emergency);
+    Some(all)
 }

@@ -14,9 +14,9 @@ use bailiwick_types::{Digest, RequestState};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use serde::Deserialize;
 
-use super::case_mail;
 use super::erasure::languages;
 use super::sheet::{Form, Link, Part, Row, Sheet, attachment, link};
+use super::{case_mail, mailbox};
 use crate::page_error::PageError;
 use crate::pages::case::facts::Value;
 use crate::pages::cases::case_number;
@@ -67,6 +67,18 @@ fn awaits_comparison(outline: &Outline, detail: &RequestDetail) -> bool {
             && matches!(part.status, Status::NoData { .. })
             && !part.is_compared
     })
+}
+
+/// Returns whether the letter refuses a part of a European order, which takes the form of Annex III.
+pub(super) fn needs_annex_iii(outline: &Outline, detail: &RequestDetail) -> bool {
+    let instrument = detail.case.as_ref().map(|case| &case.instrument);
+    detail.state == RequestState::Refused
+        && detail.wrongly_entered != Some(true)
+        && instrument.and_then(Certificate::of).is_some()
+        && outline
+            .parts
+            .iter()
+            .any(|part| part.request == detail.id && matches!(part.status, Status::Refused(_)))
 }
 
 /// Builds the row of a request. `task` takes the place of its own next step.
@@ -143,6 +155,9 @@ pub(super) async fn show(
         name: visit.say(if is_sent { cases::ANSWER_SENT } else { name }),
         meaning: visit.say(meaning),
     });
+    if mailbox::has_unread(&visit, &case_mail::first_request(&case)?).await? {
+        mailbox::warn_of_unread(&visit, &mut sheet);
+    }
     sheet.subheading(visit.say(w::PARTS));
     let columns = [
         w::PART,
@@ -179,11 +194,11 @@ pub(super) async fn show(
     }
 
     sheet.subheading(visit.say(desk::ANSWER));
-    let needs_form = case.requests.iter().any(|detail| {
-        let instrument = detail.case.as_ref().map(|case| &case.instrument);
-        detail.state == RequestState::Refused && instrument.and_then(Certificate::of).is_some()
-    });
-    if needs_form {
+    if case
+        .requests
+        .iter()
+        .any(|detail| needs_annex_iii(&outline, detail))
+    {
         sheet.text(visit.say(w::ANNEX_III));
     }
     let options = languages().map(|(tag, name)| Choice::new(tag, name, false));
@@ -242,6 +257,12 @@ pub(super) async fn download(
     let language = Some(query.language.as_str()).filter(|code| !code.is_empty());
     let language = language.map(parse_field::<Language>).transpose()?;
     let (case, outline) = read(&visit, id, language).await?;
+    if outline.opened().next().is_some()
+        && let Some(refusal) =
+            mailbox::refuse_while_unread(&visit, &case_mail::first_request(&case)?).await?
+    {
+        return Ok(refusal);
+    }
     let (name, kind, file) = letter(&visit, case, outline).await?;
     Ok(attachment(name, kind, file))
 }
