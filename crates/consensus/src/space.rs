@@ -88,10 +88,10 @@ pub(crate) fn adjust_spare_file(disk: &dyn Disk, reserve: u64) -> io::Result<()>
     let Some(free) = disk.free_bytes().filter(|_| reserve > 0) else {
         return Ok(());
     };
-    let exists = disk.exists(SPARE_FILE)?;
-    if exists && free < 2 * FULL_BYTES {
+    let length = disk.open(SPARE_FILE).and_then(|file| file.length()).ok();
+    if length.is_some() && free < 2 * FULL_BYTES {
         disk.remove(SPARE_FILE)?;
-    } else if !exists && free > reserve.saturating_add(2 * SPARE_BYTES) {
+    } else if length != Some(SPARE_BYTES) && free > reserve.saturating_add(2 * SPARE_BYTES) {
         // A file system that compresses would store zeros in no space.
         let mut bytes = vec![0; 1 << 20];
         bailiwick_random::fill(&mut bytes);

@@ -92,7 +92,7 @@ pub trait History: Send + Sync {
     fn compare(&self, store: &dyn ReadStore, head: &[u8]) -> Result<Fit, StoreError>;
 
     /// Returns the command that records that the writes after `from` may be lost, or `None` if the
-    /// store already has a loss that covers the time `within`.
+    /// store already has a loss that lasts from then until the time `within`.
     ///
     /// # Errors
     /// [`StoreError`] when the disk fails, or if not all replicas can apply such a command yet.
@@ -195,9 +195,11 @@ impl History for Shard {
         from: Timestamp,
         within: Timestamp,
     ) -> Result<Option<Vec<u8>>, StoreError> {
+        // A leader that does not know the start gives zero, which must not widen a recorded loss.
+        let start = if from == Timestamp(0) { within } else { from };
         let is_recorded = losses(store)?
             .iter()
-            .any(|loss| loss.from <= within && loss.until.is_none_or(|until| within <= until));
+            .any(|loss| loss.from <= start && loss.until.is_none_or(|until| within <= until));
         if is_recorded {
             return Ok(None);
         }

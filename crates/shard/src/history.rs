@@ -1,6 +1,7 @@
 //! Summarises the parts of a shard that only ever grow: its audit log, and its tree of blocks. A
 //! replica uses this to check that a snapshot continues the state that it already has.
 
+use bailiwick_envelope::continuation::next_origin;
 use bailiwick_tlog::{self as tlog, Hash};
 use bailiwick_types::store::{ReadStore, StoreError, Table};
 use serde::{Deserialize, Serialize};
@@ -12,6 +13,9 @@ use crate::state::tables::{BLOCK_NODES, LOG_NODES, STATE, STORED};
 
 /// The only tables that this module reads.
 pub const TABLES: &[Table] = &[STATE, STORED, LOG_NODES, BLOCK_NODES];
+
+/// The most restarts of an audit log that a replica may have missed.
+const MISSED_ORIGINS: usize = 16;
 
 /// The sizes and root hashes of a shard's audit log and of its tree of blocks.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -72,16 +76,28 @@ impl Head {
     }
 
     /// Compares a store with this head. A recovery can restart the audit log under a new origin, so
-    /// logs of two origins are not compared. Their blocks still are.
+    /// a store with one of the next origins is compared only by its blocks.
     ///
     /// # Errors
     /// [`StoreError`] when the disk fails.
     pub fn compare(&self, store: &dyn ReadStore) -> Result<Fit, StoreError> {
         let other = Self::read(store)?;
         let blocks = self.blocks.compare(store, BLOCK_NODES, other.blocks.size)?;
-        if other.origin.is_some() && other.origin != self.origin {
-            return Ok(blocks);
-        }
-        Ok(blocks.max(self.log.compare(store, LOG_NODES, other.log.size)?))
+        let log = match (&self.origin, &other.origin) {
+            (Some(own), Some(other)) if follows(other, own) => Fit::Continues,
+            (Some(own), Some(other)) if follows(own, other) => Fit::Shorter,
+            (Some(own), Some(other)) if own != other => Fit::Contradicts,
+            _ => self.log.compare(store, LOG_NODES, other.log.size)?,
+        };
+        Ok(blocks.max(log))
     }
+}
+
+/// Returns whether restarts of the log with the origin `earlier` lead to the origin `later`.
+fn follows(later: &str, earlier: &str) -> bool {
+    std::iter::successors(Some(next_origin(earlier)), |origin| {
+        Some(next_origin(origin))
+    })
+    .take(MISSED_ORIGINS)
+    .any(|origin| origin == later)
 }

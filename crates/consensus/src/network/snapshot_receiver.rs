@@ -15,6 +15,7 @@ use crate::hosted_group::HostedGroup;
 use crate::network::server::{check_sender, reply, stopped};
 use crate::network::wire::{Addressee, SnapshotForm, SnapshotHead, refusal, refuse};
 use crate::raft::{decode, encode};
+use crate::repair::lost_entries::contradicted;
 use crate::storage::group_machine::{GroupMachine, SnapshotData, run_blocking};
 use crate::storage::incoming::{PartialFile, ROWS_PREFIX};
 
@@ -42,8 +43,7 @@ impl Host {
         self.check_leader_log(&group, head.vote, last).await?;
         let machine = &group.machine;
         if group.keeps_lost_entries() && machine.checks().entries() == EntryHandling::Applied {
-            let text = "this replica has committed entries that the leader lacks";
-            return Err(refuse(refusal::DIFFERS, text));
+            return Err(contradicted());
         }
         // A second snapshot from this sender would replace the file being loaded, and be deleted when that load ends.
         if machine.is_loading() {

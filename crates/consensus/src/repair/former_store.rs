@@ -56,7 +56,7 @@ pub(crate) struct FormerStore {
 #[derive(Clone, Copy)]
 struct Doubt {
     since: Instant,
-    /// The sender of the latest snapshot, or `None` if the process has restarted since.
+    /// The sender of the snapshots, or `None` if there were several or the process has restarted.
     sender: Option<NodeId>,
 }
 
@@ -258,7 +258,8 @@ impl Host {
                 return Ok(None);
             }
             if fit != Fit::Continues && is_confirmed {
-                return Err(self.keep_lost_entries(group, applied.leader_id.term).await);
+                group.claim_loss(applied.leader_id.term);
+                return Err(self.keep_lost_entries(group).await);
             }
             if fit != Fit::Continues || (said(Fit::Contradicts) && !is_confirmed) {
                 tracing::error!(group = %group.kind, node = %from, "alarm: refusing a snapshot whose history contradicts this replica's or another voter's");
@@ -277,9 +278,10 @@ impl Host {
         };
         let mut doubt = lock(&group.former_store.doubt);
         if pinned.is_some() || doubt.is_some() {
+            let is_only_sender = doubt.is_none_or(|earlier| earlier.sender == Some(from));
             *doubt = Some(Doubt {
                 since: Instant::now(),
-                sender: Some(from),
+                sender: is_only_sender.then_some(from),
             });
         }
         Ok(pinned)

@@ -3,8 +3,8 @@
 //!
 //! A leader always has all committed entries, unless a voter forgot them and then helped to elect
 //! it. There are two signs of that. A replica that kept the entries finds that the leader's log
-//! contradicts them. It then refuses the leader's entries and stops serving, so that an operator can
-//! save its records. Or an [inquiry](super::inquiry) ends without having ruled out a loss.
+//! contradicts them. It then refuses the leader's entries. If a second voter follows that leader, it
+//! also stops serving, until an operator has saved its records. Or an [inquiry](super::inquiry) ends without having ruled out a loss.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -12,6 +12,7 @@ use std::sync::{Arc, Mutex};
 
 use bailiwick_transport::Refusal;
 use bailiwick_types::{NodeId, Timestamp};
+use futures::future::join_all;
 use openraft::async_runtime::WatchReceiver;
 use serde::{Deserialize, Serialize};
 
@@ -89,7 +90,28 @@ fn contradiction(own: Vote, committed: LogId, leader: Vote, entries: &[LogId]) -
     entries.iter().any(excludes).then_some(term)
 }
 
+/// Returns the refusal for a leader that lacks committed entries.
+pub(crate) fn contradicted() -> Refusal {
+    let text = "this replica has committed entries that the leader lacks";
+    refuse(refusal::DIFFERS, text)
+}
+
 impl HostedGroup {
+    /// Answers [`MemberCall::Follows`].
+    pub(super) fn follows(&self, leader: Vote) -> bool {
+        let has_claim = lock(&self.lost_entries.0).claim.is_some();
+        !has_claim && self.machine.serves() && self.raft.metrics().borrow_watched().vote == leader
+    }
+
+    /// Notes that the leader lacks entries of this replica. `term` is that of the [`LossClaim`].
+    pub(super) fn claim_loss(&self, term: u64) {
+        let time = self.machine.log_time();
+        let mut state = lock(&self.lost_entries.0);
+        if state.claim.replace(LossClaim { term, time }).is_none() {
+            tracing::error!(group = %self.kind, "alarm: the leader lacks committed entries, which this replica still has");
+        }
+    }
+
     /// Returns whether the replica has stopped serving because it has entries that the leader lacks.
     pub(crate) fn keeps_lost_entries(&self) -> bool {
         let has_claim = lock(&self.lost_entries.0).claim.is_some();
@@ -140,7 +162,12 @@ impl Host {
         if has_two_leaders && group.inquiry.has_loss() {
             return Ok(());
         }
-        let refusal = self.keep_lost_entries(group, term).await;
+        group.claim_loss(term);
+        // A leader that lies must not be able to stop all sound replicas.
+        if group.machine.checks().agreement().serves() && !self.is_followed(group, leader).await {
+            return Err(contradicted());
+        }
+        let refusal = self.keep_lost_entries(group).await;
         if has_two_leaders {
             // The entries of the two leaders look alike, so the term has to end.
             let other = MemberId(leader.leader_id.voted_for);
@@ -149,17 +176,20 @@ impl Host {
         Err(refusal)
     }
 
+    /// Returns whether a second voter follows the leader with this vote.
+    async fn is_followed(&self, group: &HostedGroup, leader: Vote) -> bool {
+        let mut others = group.voters();
+        others.remove(&self.node());
+        others.remove(&MemberId(leader.leader_id.voted_for).node());
+        let (target, patience) = (group.target(), self.timings().election_min);
+        let ask =
+            |node| MemberCall::Follows(leader).send::<bool>(self.links(), node, target, patience);
+        let answers = join_all(others.into_iter().map(ask)).await;
+        answers.into_iter().any(|answer| answer.unwrap_or(false))
+    }
+
     /// Stops a replica that has entries which its group has lost, and returns the leader's refusal.
-    /// `term` is that of the [`LossClaim`].
-    pub(super) async fn keep_lost_entries(&self, group: &Arc<HostedGroup>, term: u64) -> Refusal {
-        let time = group.machine.log_time();
-        let is_new = {
-            let mut state = lock(&group.lost_entries.0);
-            state.claim.replace(LossClaim { term, time }).is_none()
-        };
-        if is_new {
-            tracing::error!(group = %group.kind, "alarm: the group has lost committed entries, which this replica still has");
-        }
+    pub(super) async fn keep_lost_entries(&self, group: &Arc<HostedGroup>) -> Refusal {
         if group.machine.checks().agreement().serves() {
             let index = group.machine.applied_index();
             let stopping = self.apply_agreement(group, Agreement::Differs { index });
@@ -167,8 +197,7 @@ impl Host {
                 return stopped(&error);
             }
         }
-        let text = "this replica has committed entries that the leader lacks";
-        refuse(refusal::DIFFERS, text)
+        contradicted()
     }
 
     /// Has the leader record the losses that this replica knows of. Call it periodically.

@@ -17,7 +17,7 @@ use crate::host::Host;
 use crate::hosted_group::HostedGroup;
 use crate::network::links::{LinkError, Links};
 use crate::network::wire::{Target, refusal, refuse};
-use crate::raft::{LogId, decode, encode};
+use crate::raft::{LogId, Vote, decode, encode};
 use crate::repair::lost_entries::LossClaim;
 use crate::space::Space;
 
@@ -30,6 +30,9 @@ pub(crate) enum MemberCall {
     /// The leader of this term says that the receiver has acknowledged this entry. The answer is a
     /// `bool`: whether the receiver declares that it has lost the entry.
     Acknowledged(u64, LogId),
+    /// Asks whether the receiver serves, and follows the leader with this vote without having found a
+    /// contradiction. The answer is a `bool`.
+    Follows(Vote),
     /// Asks the leader to record that the group may have lost committed entries.
     RecordLoss(LossClaim),
     /// Asks how the receiver's store relates to this head of a history. The answer is a `Fit`.
@@ -68,6 +71,7 @@ impl Host {
                 MemberCall::Acknowledged(term, entry) => {
                     encode(&self.declare_reversion(from, group, term, entry).await?)
                 }
+                MemberCall::Follows(leader) => encode(&group.follows(leader)),
                 MemberCall::RecordLoss(claim) => {
                     encode(&self.record_loss(from, group, claim).await?)
                 }

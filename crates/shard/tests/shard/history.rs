@@ -41,6 +41,13 @@ fn a_fork_shows_in_the_log_or_in_the_blocks() {
         assert_eq!(fit(&first, &common), Fit::Shorter);
         assert_eq!(fit(&first, &second), Fit::Contradicts);
     }
+    let mut restarted = common.clone();
+    let reason = "restored".to_owned();
+    let outcome = restarted.by("operator", CommandBody::BeginAnew { reason });
+    assert_eq!(outcome, Outcome::Accepted);
+    assert_eq!(fit(&common, &restarted), Fit::Continues);
+    assert_eq!(fit(&restarted, &common), Fit::Shorter);
+    assert_eq!(fit(&with_block(1), &restarted), Fit::Shorter);
     assert_eq!(fit(&World::blank(), &common), Fit::Continues);
     assert_eq!(fit(&common, &World::blank()), Fit::Shorter);
 }
