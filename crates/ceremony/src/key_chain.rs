@@ -68,6 +68,11 @@ impl Roster {
         last.map_or(0, |position| position + 1)
     }
 
+    /// Returns the keys since the last recovery, from any of which a further one may start.
+    pub(crate) fn replaceable_signers(&self) -> Vec<IdentityKey> {
+        self.signers().split_off(self.final_successions())
+    }
+
     /// Returns the successions from the first one on that `accepted` lacks.
     pub(crate) fn successions_after(&self, accepted: &Self) -> &[Succession] {
         let pairs = self.successions.iter().zip(&accepted.successions);

@@ -8,7 +8,7 @@ use crate::bundle::Bundle;
 use crate::error::CeremonyError;
 use crate::roster::organisation_code;
 use crate::succession::Terms;
-use crate::validity::{LIST_DAYS, days};
+use crate::validity::days;
 
 /// How many days a machine waits, so that people can notice a recovery by an impostor. It leaves three
 /// weeks of the lost authority's last [revocation list](crate::LIST_DAYS) for the other steps.
@@ -34,16 +34,15 @@ impl Wait {
         self.since.plus(days(RECOVERY_DAYS))
     }
 
-    /// Returns a line for the health report of a machine with this accepted bundle. There is none once
-    /// the machine has followed the successor, or after 30 days, when the recovery seems abandoned.
-    pub fn alert(&self, accepted: &Bundle, now: Timestamp) -> Option<String> {
+    /// Returns a line for the health report of a machine with this accepted bundle. The alert lasts for
+    /// as long as the recovery can still take effect, because the wait counts for that long.
+    pub fn alert(&self, accepted: &Bundle) -> Option<String> {
         let Terms { from, to, .. } = self.terms;
-        let roster = accepted
-            .rosters()
-            .both()
+        let rosters = accepted.rosters().both();
+        let roster = rosters
             .into_iter()
-            .find(|roster| roster.signers().contains(&from))?;
-        if roster.signers().contains(&to) || now > self.since.plus(days(LIST_DAYS)) {
+            .find(|roster| roster.replaceable_signers().contains(&from))?;
+        if roster.signers().contains(&to) {
             return None;
         }
         let objection = roster.objection_to(&self.terms);

@@ -66,7 +66,7 @@ impl SuccessionRequest {
     /// Returns whether the request is to replace this roster's key, or a former key that a recovery can
     /// still start from.
     pub fn replaces(&self, roster: &Roster) -> bool {
-        roster.signers()[roster.final_successions()..].contains(&self.terms.from)
+        roster.replaceable_signers().contains(&self.terms.from)
     }
 
     /// Describes how the old key objects to the request, if this roster shows that it does.

@@ -40,10 +40,15 @@ impl<'a> SuccessionRule<'a> {
     }
 
     /// Returns the rule for the other organisation's folder and machines, which have accepted `peer`.
-    pub(crate) fn for_peer(own: &Roster, peer: &'a Roster, peer_file: Option<&str>) -> Self {
+    /// `own_keys` must lack the keys that a recovery has replaced, because a thief may have those.
+    pub(crate) fn for_peer(
+        own_keys: Vec<IdentityKey>,
+        peer: &'a Roster,
+        peer_file: Option<&str>,
+    ) -> Self {
         Self {
             accepted: peer,
-            others: own.signers(),
+            others: own_keys,
             endorsed: Some(peer.approver_quorum()),
             needs_agreement: peer.attestation(peer_file).is_some(),
             needs_endorsement: false,
@@ -93,10 +98,7 @@ impl<'a> SuccessionRule<'a> {
     /// Returns the organisation's keys that may have signed the endorsed quorum. A key that was replaced
     /// before the last recovery or endorsement may be in other hands.
     fn keys_in_office(&self) -> Vec<IdentityKey> {
-        let mut keys = self
-            .accepted
-            .signers()
-            .split_off(self.accepted.final_successions());
+        let mut keys = self.accepted.replaceable_signers();
         let endorsed = self.endorsed.as_ref().map(|quorum| quorum.key);
         let first = keys.iter().position(|key| Some(*key) == endorsed);
         keys.split_off(first.unwrap_or(0))

@@ -234,7 +234,7 @@ impl BundleWatch {
     fn report_recoveries(&self) {
         let accepted = self.accepted.borrow().clone();
         if let Some(accepted) = accepted {
-            self.member.report_recoveries(&accepted, clock::now());
+            self.member.report_recoveries(&accepted);
         }
     }
 

@@ -379,16 +379,15 @@ fn the_old_keys_objection_alerts_everybody_and_blocks_nothing() {
     let first = counsel.publish_bundle();
     let mut candidate = Candidate::new(first.clone(), None, 3);
     let wait = Wait::start(&candidate.request, now());
-    assert!(!wait.alert(&first, now()).unwrap().contains("objects"));
+    assert!(!wait.alert(&first).unwrap().contains("objects"));
 
     let objection = counsel.publish().unwrap();
     candidate.base = objection.bundle.unwrap();
     provider.accept(&objection.roster);
     let providers_bundle = provider.publish_bundle();
     for accepted in [&candidate.base, &providers_bundle] {
-        assert!(wait.alert(accepted, now()).unwrap().contains("objects"));
+        assert!(wait.alert(accepted).unwrap().contains("objects"));
     }
-    assert_eq!(wait.alert(&first, now().plus(days(31))), None);
 
     candidate.take_over(&LEGAL, &[&provider]).unwrap();
     let proposal = provider.accept(&candidate.side.publish_roster());
@@ -399,7 +398,7 @@ fn the_old_keys_objection_alerts_everybody_and_blocks_nothing() {
     );
     let recovered = candidate.side.publish_bundle();
     recovered.check_replaces(&candidate.base, now()).unwrap();
-    assert_eq!(wait.alert(&recovered, now()), None);
+    assert_eq!(wait.alert(&recovered), None);
 
     // A request cannot hide the objection by claiming a version that the old key has not signed.
     candidate.request.terms.version = 1 << 60;

@@ -64,11 +64,11 @@ impl MemberFolder {
     }
 
     /// Updates this process's alerts, and logs the new ones.
-    pub(crate) fn report_recoveries(&self, accepted: &Bundle, now: Timestamp) {
+    pub(crate) fn report_recoveries(&self, accepted: &Bundle) {
         let lines: Vec<String> = self
             .waits()
             .iter()
-            .filter_map(|wait| wait.alert(accepted, now))
+            .filter_map(|wait| wait.alert(accepted))
             .collect();
         let mut reported = ALERTS.lock().unwrap_or_else(PoisonError::into_inner);
         for line in lines.iter().filter(|line| !reported.contains(line)) {

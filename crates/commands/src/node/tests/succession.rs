@@ -211,11 +211,8 @@ fn each_machine_follows_a_recovery_after_its_own_wait_whatever_a_thief_has_signe
         panic!("the machine must have begun one wait");
     };
     assert!(
-        wait.alert(
-            &machines[2].joined.accepted().unwrap(),
-            bailiwick_client::now()
-        )
-        .is_some()
+        wait.alert(&machines[2].joined.accepted().unwrap())
+            .is_some()
     );
 
     // The approver that has pinned the thief's key leaves it, also after a restart.
