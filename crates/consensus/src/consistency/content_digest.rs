@@ -122,16 +122,15 @@ pub(crate) async fn digest_contents(
 /// pauses like [`digest_contents`].
 pub(crate) async fn verify_files(store: &RecordStore, writes: impl Fn() -> u64) -> io::Result<()> {
     let mut scrub = Scrub::new(store);
+    let mut damage: Option<String> = None;
     loop {
         let begun = Instant::now();
         let writes_before = writes();
-        match scrub_step(scrub, store.clone()).await? {
+        let step = scrub_step(scrub, store.clone()).await?;
+        damage = damage.or_else(|| store.damage());
+        match step {
             Some((rest, _)) => scrub = rest,
-            None => {
-                return store
-                    .damage()
-                    .map_or(Ok(()), |damage| Err(io::Error::other(damage)));
-            }
+            None => return damage.map_or(Ok(()), |damage| Err(io::Error::other(damage))),
         }
         if writes() != writes_before {
             tokio::time::sleep(begun.elapsed() * PAUSE).await;

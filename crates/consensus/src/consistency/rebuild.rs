@@ -124,7 +124,7 @@ impl Host {
                 return Err(AdministerError::Refused(text.to_owned()));
             }
             if group.machine.checks().agreement().serves()
-                && let Err(error) = Box::pin(self.mend_store(&group, Copies::One)).await
+                && let Err(error) = Box::pin(self.mend_store(&group, Copies::One, true)).await
             {
                 tracing::info!(group = %group.kind, %error, "the damaged replica is not mended");
             }

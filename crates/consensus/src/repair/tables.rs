@@ -69,13 +69,14 @@ struct TableRepair<'a> {
 }
 
 impl Host {
-    /// Makes one attempt to mend all known damage of a replica's store. The replica serves again if
-    /// none is left. Otherwise it applies as many skipped entries as it can, so that the next attempt
-    /// asks for a recent state.
+    /// Makes one attempt to mend all known damage of a replica's store. It then applies as many skipped
+    /// entries as it can, so that a further attempt asks for a recent state. If no damage is left and it
+    /// `may_resume`, the replica serves again.
     pub(crate) async fn mend_store(
         &self,
         group: &HostedGroup,
         copies: Copies,
+        may_resume: bool,
     ) -> Result<(), MendError> {
         let _one = group.rebuild_lock.lock().await;
         if !group.machine.is_damaged() {
@@ -100,7 +101,7 @@ impl Host {
             result = result.and(repair.run().await);
         }
         let (machine, log) = (group.machine.clone(), self.wal().group(group.id));
-        match run_blocking(move || machine.apply_skipped(&log)).await? {
+        match run_blocking(move || machine.apply_skipped(&log, may_resume)).await? {
             true => result,
             false => Err(MendError::NeedsCopy),
         }

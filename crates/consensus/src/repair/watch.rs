@@ -123,6 +123,7 @@ async fn repair(host: Weak<Host>, group: Weak<HostedGroup>) {
     }
     let mut noticed_at = None;
     let mut refusals = 0;
+    let begun = Instant::now();
     loop {
         let (Some(host), Some(group)) = (host.upgrade(), group.upgrade()) else {
             return;
@@ -135,9 +136,14 @@ async fn repair(host: Weak<Host>, group: Weak<HostedGroup>) {
         // A replica that also differs from the others may have records that they lack. An operator
         // decides about those.
         let may_repair = group.machine.is_damaged() && group.machine.checks().agreement().serves();
+        // A repair can take milliseconds. Unless the replica is needed, it stays out of service until the
+        // others and a running check have heard of its damage, and so does not come and go with each file.
+        let others = group.replica_comparison(host.node()).others;
+        let may_resume = begun.elapsed() >= 2 * host.timings().compare_period
+            || others.iter().any(|other| !other.agreement.serves());
         let mend = async {
             match may_repair {
-                true => host.mend_store(&group, Copies::Two).await.err(),
+                true => host.mend_store(&group, Copies::Two, may_resume).await.err(),
                 false => None,
             }
         };

@@ -499,10 +499,10 @@ impl GroupMachine {
         Ok(outcomes)
     }
 
-    /// Applies the entries that a damaged replica has skipped, until one needs a damaged page. The
-    /// replica serves again if it catches up and no damage is left. Returns `false` if the log no
-    /// longer has the entries. Blocks the thread.
-    pub(crate) fn apply_skipped(&self, log: &GroupLog) -> io::Result<bool> {
+    /// Applies the entries that a damaged replica has skipped, until one needs a damaged page. If it
+    /// `may_resume`, the replica serves again once it has caught up and no damage is left. Returns
+    /// `false` if the log no longer has the entries. Blocks the thread.
+    pub(crate) fn apply_skipped(&self, log: &GroupLog, may_resume: bool) -> io::Result<bool> {
         let mut batch_entries = BATCH_ENTRIES as u64;
         loop {
             let _applying = lock(&self.0.applying);
@@ -513,7 +513,7 @@ impl GroupMachine {
             let mut stored = AppliedState::load(&self.view())?;
             let (next, end) = (stored.next_index(), self.applied().next_index());
             if next >= end {
-                if self.0.store.damaged_tables().is_empty() {
+                if may_resume && self.0.store.damaged_tables().is_empty() {
                     // Proposals that were skipped must see this before they see a sound store.
                     self.0.checks.begin_generation();
                     self.set_applied(stored);
