@@ -148,6 +148,9 @@ pub struct BackupChecks {
     pub rehearsed_at: Option<Timestamp>,
     /// Whether the leader's key belongs to no region, although the cluster has several.
     pub is_key_shared: bool,
+    /// Whether the leader checks only names and sizes, because its bucket lists no digests and may
+    /// not be read.
+    pub checks_only_sizes: bool,
 }
 
 /// A service that is connected to a vault.

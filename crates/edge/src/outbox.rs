@@ -6,7 +6,7 @@
 //! beginning again, so an entry must be safe to deliver twice.
 //!
 //! Each write begins with the line `{"outbox_format":2}`, which applies to the lines after it. Each
-//! entry follows a line with its checksum. Release 1.1.0 wrote neither.
+//! line follows one with its checksum. Release 1.1.0 wrote neither.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File, OpenOptions};
@@ -30,13 +30,24 @@ const FORMAT: u32 = 2;
 enum Mark {
     /// The version of the following entries.
     OutboxFormat(u32),
-    /// The checksum of the next entry.
+    /// The checksum of the next line.
     Checksum(u32),
 }
 
 fn checksum(line: &[u8]) -> u32 {
     let [a, b, c, d, ..] = sha256(line.trim_ascii_end()).0;
     u32::from_be_bytes([a, b, c, d])
+}
+
+/// Appends a value after its checksum. Each starts a new line, so that a write that a crash cut short
+/// spoils no later one.
+fn push_line(lines: &mut Vec<u8>, value: &impl Serialize) -> io::Result<()> {
+    let line = serde_json::to_vec(value)?;
+    lines.push(b'\n');
+    serde_json::to_writer(&mut *lines, &Mark::Checksum(checksum(&line)))?;
+    lines.push(b'\n');
+    lines.extend(line);
+    Ok(())
 }
 
 /// A folder of queues. All methods block.
@@ -63,15 +74,10 @@ impl Outbox {
         entries: &[T],
         limit: u64,
     ) -> io::Result<()> {
-        // Each entry starts a new line, so that a write that a crash cut short spoils no later one.
-        let mut lines = vec![b'\n'];
-        serde_json::to_writer(&mut lines, &Mark::OutboxFormat(FORMAT))?;
+        let mut lines = Vec::new();
+        push_line(&mut lines, &Mark::OutboxFormat(FORMAT))?;
         for entry in entries {
-            let line = serde_json::to_vec(entry)?;
-            lines.push(b'\n');
-            serde_json::to_writer(&mut lines, &Mark::Checksum(checksum(&line)))?;
-            lines.push(b'\n');
-            lines.extend(line);
+            push_line(&mut lines, entry)?;
         }
         let writing = self.lock();
         if self.bytes(queue) >= limit {
@@ -133,7 +139,7 @@ impl Outbox {
                     .is_none_or(|sum| sum == checksum(&line));
                 match serde_json::from_slice::<Mark>(&line) {
                     Ok(Mark::Checksum(sum)) => next_checksum = Some(sum),
-                    Ok(Mark::OutboxFormat(format)) if format <= FORMAT => {}
+                    Ok(Mark::OutboxFormat(format)) if format <= FORMAT || !is_intact => {}
                     Ok(_) if !entries.is_empty() => break,
                     Ok(Mark::OutboxFormat(format)) => {
                         return Err(io::Error::other(format!(
@@ -207,12 +213,12 @@ mod tests {
         fs::write(&file, "\n[1]")?;
         outbox.push("q", &[[2]], 1000)?;
         let written = fs::read_to_string(&file)?;
-        assert!(
-            written.starts_with("\n[1]\n{\"outbox_format\":2}\n") && written.ends_with("\n[2]")
-        );
+        assert!(written.contains("\n{\"outbox_format\":2}\n") && written.ends_with("\n[2]"));
         // An entry with a changed bit is still JSON, but must not be delivered.
         outbox.push("q", &[[4]], 1000)?;
-        let written = fs::read_to_string(&file)?.replace("[4]", "[5]");
+        let written = fs::read_to_string(&file)?
+            .replace("[4]", "[5]")
+            .replacen(":2}", ":6}", 1);
         fs::write(&file, written + "\n{\"outbox_format\":3}\n[3]")?;
 
         let (entries, offset) = outbox.read::<[u8; 1]>("q", 0, 10)?;

@@ -18,6 +18,7 @@ pub(super) struct BackupRow {
     pub(super) damaged_at: Option<String>,
     pub(super) rehearsed_at: Option<String>,
     pub(super) shared_key: bool,
+    pub(super) checks_only_sizes: bool,
 }
 
 impl BackupRow {
@@ -52,6 +53,7 @@ impl BackupRow {
                     damaged_at: text(checks.damaged_at),
                     rehearsed_at: text(checks.rehearsed_at),
                     shared_key: checks.is_key_shared,
+                    checks_only_sizes: checks.checks_only_sizes,
                 }
             })
             .collect()
@@ -98,6 +100,10 @@ pub(super) fn describe_backups(rows: &[BackupRow]) -> Vec<String> {
     let mut lines: Vec<_> = rows.iter().map(BackupRow::describe).collect();
     lines.sort();
     lines.extend(describe_rehearsals(rows));
+    if rows.iter().any(|row| row.checks_only_sizes) {
+        let line = "backups: only names and sizes are checked, because a bucket lists no digests and the vaults may not read it";
+        lines.push(line.to_owned());
+    }
     if rows.iter().any(|row| row.shared_key) {
         let line = "backups: a key is not tied to one region; docs/backup.md explains how to give each region its own";
         lines.push(line.to_owned());

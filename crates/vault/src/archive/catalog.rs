@@ -8,6 +8,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
+use std::ops::Range;
 
 use anyhow::{Context, bail, ensure};
 use bailiwick_service::backup_key::BackupKey;
@@ -19,7 +20,7 @@ use super::increment::Increment;
 use super::name::{ObjectName, StoredFile, folder_of};
 use super::objects::download;
 use super::target::Target;
-use super::{DAY_SECONDS, MAX_LEAD_SECONDS};
+use super::{DAY_SECONDS, MAX_BEHIND_SECONDS, MAX_LEAD_SECONDS};
 use crate::backup::SnapshotHeader;
 
 /// The time that a bucket's lifecycle rule may take to delete an expired object.
@@ -50,7 +51,9 @@ pub(super) struct Catalog<'a> {
     /// The first place is in the region that is being restored.
     places: Vec<Place<'a>>,
     clusters: BTreeSet<ClusterId>,
-    listed: BTreeSet<(ClusterId, Option<ShardId>)>,
+    /// The groups that have files in any target.
+    shards: BTreeSet<(ClusterId, ShardId)>,
+    listed: BTreeSet<(usize, ClusterId, Option<ShardId>)>,
     objects: Copies,
     /// Whether a listed file was made with another key.
     has_foreign: bool,
@@ -83,6 +86,7 @@ impl<'a> Catalog<'a> {
             until,
             places,
             clusters: BTreeSet::new(),
+            shards: BTreeSet::new(),
             listed: BTreeSet::new(),
             objects: Copies::new(),
             has_foreign: false,
@@ -103,6 +107,11 @@ impl<'a> Catalog<'a> {
                 .filter_map(|text| StoredFile::parse(text))
                 .collect();
             self.clusters.extend(files.iter().map(|file| file.cluster));
+            self.shards.extend(
+                files
+                    .iter()
+                    .filter_map(|file| Some((file.cluster, file.shard?))),
+            );
             let ahead = files
                 .iter()
                 .filter(|file| file.time > now + MAX_LEAD_SECONDS)
@@ -155,10 +164,19 @@ impl<'a> Catalog<'a> {
         cluster: ClusterId,
         shard: Option<ShardId>,
     ) -> anyhow::Result<()> {
-        if !self.listed.insert((cluster, shard)) {
-            return Ok(());
-        }
-        for place in 0..self.places.len() {
+        self.list_in(0..self.places.len(), cluster, shard).await
+    }
+
+    async fn list_in(
+        &mut self,
+        places: Range<usize>,
+        cluster: ClusterId,
+        shard: Option<ShardId>,
+    ) -> anyhow::Result<()> {
+        for place in places {
+            if !self.listed.insert((place, cluster, shard)) {
+                continue;
+            }
             let listed = self.places[place]
                 .target
                 .list(&folder_of(cluster, shard))
@@ -225,6 +243,40 @@ impl<'a> Catalog<'a> {
         self.places
             .first()
             .is_some_and(|own| own.region == self.region(location))
+    }
+
+    /// Returns the groups that the restored region was backing up to the end, although `view` lacks
+    /// them or does not allow them there. The other groups must be listed.
+    pub(super) async fn omitted_groups(
+        &mut self,
+        view: &ClusterView,
+    ) -> anyhow::Result<BTreeSet<ShardId>> {
+        let Some(own) = self.places.first().map(|own| own.region) else {
+            return Ok(BTreeSet::new());
+        };
+        let is_omitted = |shard: &ShardId| {
+            !view.may_hold(shard.jurisdiction, own)
+                || view.groups.iter().all(|group| group.shard != *shard)
+        };
+        for (cluster, shard) in self.shards.clone() {
+            if cluster == view.cluster && is_omitted(&shard) {
+                self.list_in(0..1, cluster, Some(shard)).await?;
+            }
+        }
+        // With the key for any region, a shared target would make every group look like this region's.
+        let is_shared = self
+            .objects
+            .values()
+            .any(|locations| locations.iter().filter(|at| !at.has_region_key).count() > 1);
+        let objects =
+            self.select(|name, region| name.cluster == view.cluster && region == own && !is_shared);
+        let newest = objects.keys().next_back().map_or(0, |name| name.time);
+        Ok(objects
+            .keys()
+            .filter(|name| newest - name.time <= MAX_BEHIND_SECONDS)
+            .filter_map(|name| name.shard)
+            .filter(is_omitted)
+            .collect())
     }
 
     /// Returns the regions from which a jurisdiction may be restored. Its groups must be listed.

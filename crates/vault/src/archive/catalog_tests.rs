@@ -5,7 +5,7 @@ use std::path::Path;
 
 use bailiwick_service::backup_key::{self, BackupKey};
 use bailiwick_service::config::BackupSection;
-use bailiwick_shard::directory::{ClusterView, JurisdictionEntry, JurisdictionState};
+use bailiwick_shard::directory::{ClusterView, GroupEntry, JurisdictionEntry, JurisdictionState};
 use bailiwick_types::{Digest, GroupId, NodeId, Region, Timestamp};
 
 use super::catalog::Catalog;
@@ -140,6 +140,19 @@ async fn another_region_can_neither_supply_a_group_nor_allow_itself_to() -> anyh
         "{refusal}"
     );
     assert_eq!(catalog.regions_of(&widened, france, true).await?, both);
+
+    let mut catalog = Catalog::open(&sections, &key, None)?;
+    catalog.survey(103).await?;
+    let home = shard("FR").expect("a shard");
+    for (allowed, is_listed, is_omitted) in
+        [("eu", true, false), ("us", true, true), ("eu", false, true)]
+    {
+        let mut view = directory(&[allowed], &[]);
+        view.groups
+            .extend(is_listed.then(|| GroupEntry::new(genuine.group, home, Vec::new())));
+        let omitted = catalog.omitted_groups(&view).await?;
+        assert_eq!(omitted.contains(&home), is_omitted, "{allowed} {is_listed}");
+    }
 
     write(section(folder, "eu", "eu"), 104, "FR", &["eu", "us"]).await;
     assert_eq!(

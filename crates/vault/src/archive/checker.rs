@@ -81,7 +81,12 @@ impl Vault {
         let every = uploader.section.every_seconds;
         let result = self.inspect_backup(uploader, group, chain, depth).await;
         let error = result.as_ref().err().map(|error| format!("{error:#}"));
-        if depth == Depth::Reading && result.as_ref().is_err_and(is_refusal) {
+        let is_refused = result.as_ref().is_err_and(is_refusal);
+        if depth == Depth::Reading {
+            self.backups
+                .update(group.id, |backup| backup.is_unreadable = is_refused);
+        }
+        if depth == Depth::Reading && is_refused {
             tracing::warn!(group = %group.kind, error, "the bucket lists no digests, and this vault may not read it, so only the sizes of its objects are checked");
             return longest_pause(depth);
         }

@@ -148,11 +148,14 @@ pub(super) async fn download(
         };
         Some((number, key.open(place, sealed)?))
     };
-    let Some((count, last)) = open(target.get(object).await?, true) else {
+    let Some((count, last)) = open(target.get_for_restore(object).await?, true) else {
         return Ok(false);
     };
     for expected in 0..count {
-        match open(target.get(&part_name(object, expected)).await?, false) {
+        match open(
+            target.get_for_restore(&part_name(object, expected)).await?,
+            false,
+        ) {
             Some((number, data)) if number == expected => output.write_all(&data)?,
             _ => return Ok(false),
         }

@@ -62,6 +62,8 @@ pub(super) struct GroupBackup {
     pub(super) wants_base: bool,
     /// Whether the objects must be read, because the target lists no digests.
     pub(super) needs_reading: bool,
+    /// Whether the bucket refused the last attempt to read them.
+    pub(super) is_unreadable: bool,
     /// The last chain that has passed a check.
     pub(super) verified: Option<Chain>,
     pub(super) checked_at: u64,
@@ -169,6 +171,7 @@ impl Vault {
             checks.damaged_at = time(backup.damaged_at);
             checks.rehearsed_at = time(backup.rehearsed_at);
             checks.is_key_shared = is_key_shared;
+            checks.checks_only_sizes = backup.needs_reading && backup.is_unreadable;
             checks
         };
         self.led_groups().iter().map(describe).collect()

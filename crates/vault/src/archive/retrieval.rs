@@ -3,7 +3,7 @@
 //! Every restored vault must arrive at the same files. A damaged or missing object therefore makes
 //! the retrieval choose another route, but a target or disk that fails makes it stop.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
@@ -180,36 +180,42 @@ impl<'a> Reader<'a> {
         cluster: Option<ClusterId>,
         scope: Scope<'_>,
     ) -> anyhow::Result<ClusterView> {
-        let mut view = match scope {
+        let whole = match scope {
             Scope::StoppedVault(config) => {
                 let view = lacking_groups(config)?;
                 self.list_directory(view.cluster).await?;
                 view
             }
-            Scope::NewVault(node, nodes) => {
+            Scope::NewVault(_, nodes) => {
                 let mut rows = verify(&self.directory(cluster).await?)?.directory_rows()?;
-                let mut view = relocate(&mut rows, nodes.to_vec())?;
-                let here: BTreeSet<_> = (view.groups.iter())
-                    .filter(|group| group.voters.contains(&node))
-                    .map(|group| group.shard.jurisdiction)
-                    .collect();
-                view.groups
-                    .retain(|group| here.contains(&group.shard.jurisdiction));
-                view
+                relocate(&mut rows, nodes.to_vec())?
             }
-            Scope::Region(region) => {
+            Scope::Region(_) => {
                 let snapshot = verify(&self.directory(cluster).await?)?;
-                let mut view = snapshot.directory.context("the directory is empty")?;
-                let may_be_here =
-                    |group: &&GroupEntry| view.may_hold(group.shard.jurisdiction, region);
-                view.groups = view.groups.iter().filter(may_be_here).cloned().collect();
-                view
+                snapshot.directory.context("the directory is empty")?
             }
         };
+        let mut view = whole.clone();
+        view.groups.retain(|group| match scope {
+            Scope::StoppedVault(_) => true,
+            Scope::NewVault(node, _) => whole.groups.iter().any(|other| {
+                other.shard.jurisdiction == group.shard.jurisdiction && other.voters.contains(&node)
+            }),
+            Scope::Region(region) => whole.may_hold(group.shard.jurisdiction, region),
+        });
         for group in &view.groups {
             self.catalog.list(view.cluster, Some(group.shard)).await?;
         }
         self.catalog.check_key_and_time()?;
+        if self.has_foreign_directory {
+            for shard in self.catalog.omitted_groups(&whole).await? {
+                self.result.faults.push(format!(
+                    "{} has a current backup in this region, but the directory's backup does not \
+                     place it here, and may be forged",
+                    subject(Some(shard))
+                ));
+            }
+        }
         if let Scope::Region(region) = scope {
             let is_here = |node: &NodeId| view.node(*node).is_some_and(|n| n.region == *region);
             let belongs = |group: &&GroupEntry| {

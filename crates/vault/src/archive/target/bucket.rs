@@ -20,7 +20,7 @@ use rusty_s3::{Credentials, S3Action, UrlStyle};
 use serde::Deserialize;
 use zeroize::Zeroizing;
 
-use super::request::{Entry, LastingFault, OBJECT_BYTES, retry};
+use super::request::{Entry, LastingFault, OBJECT_BYTES, PAUSES_MS, retry};
 
 /// How long a signed request is valid, which is also how far the vault's clock may be behind.
 const SIGNATURE_VALIDITY: Duration = Duration::from_secs(900);
@@ -129,7 +129,10 @@ impl Bucket {
         let mut entries: Vec<Entry> = Vec::new();
         let (mut token, mut can_skip) = (None, true);
         for _ in 0..MAX_PAGES {
-            let page = retry(|| self.list_page(prefix, start.as_deref(), token.as_deref())).await?;
+            let page = retry(PAUSES_MS, || {
+                self.list_page(prefix, start.as_deref(), token.as_deref())
+            })
+            .await?;
             can_skip &= page
                 .contents
                 .first()

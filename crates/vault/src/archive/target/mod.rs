@@ -15,7 +15,7 @@ use crate::snapshots::space;
 use bucket::Bucket;
 use folder::Folder;
 pub(super) use request::{Entry, LastingFault};
-use request::{OBJECT_BYTES, retry};
+use request::{OBJECT_BYTES, PAUSES_MS, RESTORE_PAUSES_MS, retry};
 
 /// A folder or bucket. Every call has a deadline, and none blocks the runtime.
 pub struct Target(Storage);
@@ -50,8 +50,8 @@ impl Target {
         check_name(name)?;
         ensure!(bytes.len() <= OBJECT_BYTES, "{name} is too large");
         match &self.0 {
-            Storage::Folder(folder) => retry(|| folder.put(name, bytes.clone())).await,
-            Storage::Bucket(bucket) => retry(|| bucket.put(name, bytes.clone())).await,
+            Storage::Folder(folder) => retry(PAUSES_MS, || folder.put(name, bytes.clone())).await,
+            Storage::Bucket(bucket) => retry(PAUSES_MS, || bucket.put(name, bytes.clone())).await,
         }
         .with_context(|| format!("cannot write to {self}"))
     }
@@ -74,10 +74,19 @@ impl Target {
     /// # Errors
     /// Fails if the target refuses or does not answer.
     pub async fn get(&self, name: &str) -> anyhow::Result<Option<Bytes>> {
+        self.get_with(PAUSES_MS, name).await
+    }
+
+    /// Works like [`Target::get`], but outlasts an outage of nearly two minutes.
+    pub(super) async fn get_for_restore(&self, name: &str) -> anyhow::Result<Option<Bytes>> {
+        self.get_with(RESTORE_PAUSES_MS, name).await
+    }
+
+    async fn get_with(&self, pauses_ms: &[u64], name: &str) -> anyhow::Result<Option<Bytes>> {
         check_name(name)?;
         match &self.0 {
-            Storage::Folder(folder) => retry(|| folder.get(name)).await,
-            Storage::Bucket(bucket) => retry(|| bucket.get(name)).await,
+            Storage::Folder(folder) => retry(pauses_ms, || folder.get(name)).await,
+            Storage::Bucket(bucket) => retry(pauses_ms, || bucket.get(name)).await,
         }
         .with_context(|| format!("cannot read {name} from {self}"))
     }
@@ -90,7 +99,7 @@ impl Target {
     pub async fn list(&self, prefix: &str) -> anyhow::Result<Vec<String>> {
         check_prefix(prefix)?;
         let names = match &self.0 {
-            Storage::Folder(folder) => retry(|| folder.list(prefix, |_| true)).await,
+            Storage::Folder(folder) => retry(PAUSES_MS, || folder.list(prefix, |_| true)).await,
             Storage::Bucket(bucket) => bucket.list(prefix, None, |_| None).await.map(names_of),
         };
         self.sort(names)
@@ -101,7 +110,7 @@ impl Target {
         check_prefix(prefix)?;
         let start = format!("{prefix}{start}");
         let mut entries = match &self.0 {
-            Storage::Folder(folder) => retry(|| folder.list_after(prefix, &start)).await,
+            Storage::Folder(folder) => retry(PAUSES_MS, || folder.list_after(prefix, &start)).await,
             Storage::Bucket(bucket) => bucket.list(prefix, Some(start.clone()), |_| None).await,
         }
         .with_context(|| format!("cannot list {self}"))?;
@@ -114,7 +123,10 @@ impl Target {
     pub(super) async fn survey(&self) -> anyhow::Result<Vec<String>> {
         let names = match &self.0 {
             Storage::Folder(folder) => {
-                retry(|| folder.list("", |path| !path.ends_with("/parts"))).await
+                retry(PAUSES_MS, || {
+                    folder.list("", |path| !path.ends_with("/parts"))
+                })
+                .await
             }
             Storage::Bucket(bucket) => bucket.list("", None, name_after_folder).await.map(names_of),
         };

@@ -6,12 +6,10 @@ use std::time::Duration;
 /// The size of the largest object: 16 MiB of content, and room for its header. It bounds the memory
 /// of every call.
 pub(super) const OBJECT_BYTES: usize = 17 << 20;
-/// The pauses before a request is sent again.
-const RETRY_PAUSES: [Duration; 3] = [
-    Duration::from_millis(250),
-    Duration::from_secs(1),
-    Duration::from_secs(5),
-];
+/// The pauses in milliseconds before a request is sent again.
+pub(super) const PAUSES_MS: &[u64] = &[250, 1000, 5000];
+/// The same for a download by a restore, which would otherwise begin again from nothing.
+pub(super) const RESTORE_PAUSES_MS: &[u64] = &[250, 1000, 5000, 15_000, 30_000, 60_000];
 
 /// What a listing says about one object.
 #[derive(Clone, Debug)]
@@ -29,16 +27,19 @@ pub(crate) struct LastingFault(pub(super) String);
 
 /// Repeats a request that has failed for a cause that may pass. One lost request must end neither a
 /// base of many parts nor a restore.
-pub(super) async fn retry<T, Request>(request: impl Fn() -> Request) -> anyhow::Result<T>
+pub(super) async fn retry<T, Request>(
+    pauses_ms: &[u64],
+    request: impl Fn() -> Request,
+) -> anyhow::Result<T>
 where
     Request: Future<Output = anyhow::Result<T>>,
 {
-    for pause in RETRY_PAUSES {
+    for pause in pauses_ms {
         match request().await {
             Err(error) if !error.is::<LastingFault>() => {}
             outcome => return outcome,
         }
-        tokio::time::sleep(pause).await;
+        tokio::time::sleep(Duration::from_millis(*pause)).await;
     }
     request().await
 }

@@ -164,7 +164,7 @@ pub(super) fn verify(options: &VerifyOptions, output: Output) -> Result<(), Fail
             &temporary.0
         }
     };
-    let what = "the backup is not sound";
+    let what = "the backup could not be read";
     let retrieval = retrieve(source, Scope::Region(region), &options.files, work, what)?;
     let files = [options.files.as_slice(), &retrieval.files].concat();
     print(&verify_files(&files)?, output);
@@ -181,7 +181,7 @@ pub(super) fn verify(options: &VerifyOptions, output: Output) -> Result<(), Fail
         }),
         None => Ok(()),
         Some(fault) => Err(Failure::refused(
-            what,
+            "the backup is not sound",
             fault,
             "the table shows what a restore would reach; `bailiwick status` shows whether the \
              vaults still write backups",
