@@ -166,7 +166,11 @@ pub fn run(
         vault.serve_public().await?;
         tracing::info!(node = %vault.config.node, listen = vault.config.listen, "vault node is up");
         let entered = match vault.wait_to_join().await {
-            Ok(joins) => vault.start_directory(joins).await,
+            // A directory whose log is damaged can wait minutes for the other vaults.
+            Ok(joins) => stop
+                .run_until_cancelled(vault.start_directory(joins))
+                .await
+                .unwrap_or_else(|| Err(anyhow::anyhow!("the vault was stopped"))),
             Err(refusal) => Err(refusal),
         };
         // These tasks are aborted when the set is dropped.

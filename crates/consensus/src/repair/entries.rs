@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 use std::io;
 
 use bailiwick_storage::{GroupLog, GroupState, LogEnd, LogRecord, RecordStore};
-use bailiwick_types::NodeId;
+use bailiwick_types::{GroupId, NodeId};
 use bytes::Bytes;
 use futures::future::join_all;
 use serde::{Deserialize, Serialize};
@@ -101,8 +101,9 @@ struct LogRepair<'a> {
 }
 
 impl Host {
-    /// Makes a group's log consistent again, if the write-ahead log was salvaged. This waits for the
-    /// other voters only if the log lacks an entry that the store lacks too.
+    /// Makes a group's log consistent again, if the write-ahead log was salvaged. This needs the other
+    /// voters only if the log lacks an entry that the store lacks too. The directory waits for them. Any
+    /// other group fails with [`HostError::LacksEntries`] meanwhile, so that it does not hold up the rest.
     pub(crate) async fn restore_entries(&self, spec: &GroupSpec) -> Result<(), HostError> {
         let log = self.wal().group(spec.id);
         if !self.has_damaged_log() || log.state() == GroupState::default() {
@@ -132,7 +133,10 @@ impl Host {
             applied: stored.last,
             may_be_outdated: self.wal().log_end() == LogEnd::Lost,
         };
-        repair.run().await.map_err(HostError::storage)
+        repair.run().await.map_err(|error| match error.kind() {
+            io::ErrorKind::WouldBlock => HostError::LacksEntries(spec.id),
+            _ => HostError::storage(error),
+        })
     }
 
     /// Answers [`DigestCall::Entry`] from a member, even if the group has not started here yet.
@@ -287,8 +291,8 @@ impl LogRepair<'_> {
             if host.disk_health().opened_at.elapsed() >= host.timings().inquiry_patience * factor {
                 return Ok(None);
             }
-            if host.is_closed() {
-                return Err(io::Error::other("the host is shutting down"));
+            if host.is_closed() || self.target.group != GroupId::DIRECTORY {
+                return Err(io::ErrorKind::WouldBlock.into());
             }
             sleep(host.timings().heartbeat).await;
         }

@@ -132,6 +132,7 @@ impl Host {
         at: LogId,
         question: RangeQuestion,
     ) -> io::Result<Bytes> {
+        let _one = group.repair.answering.lock().await;
         let (machine, log) = (group.machine.clone(), self.wal().group(group.id));
         run_blocking(move || {
             if machine.store().needs_replacement() || !machine.checks().agreement().serves() {

@@ -62,6 +62,8 @@ impl DiskHealth {
 pub(crate) struct RepairState {
     /// Whether a task is repairing the replica.
     has_task: AtomicBool,
+    /// Lets the replica answer one question about a range at a time, because each can take seconds.
+    pub(super) answering: tokio::sync::Mutex<()>,
     /// Why the latest attempt has not repaired the replica.
     pub(super) obstacle: Mutex<Option<MendError>>,
     /// The index of the last applied entry at the previous check.

@@ -13,6 +13,7 @@ use tokio::time::sleep;
 use super::directory::{Entry, spec};
 use super::node::{DiskLatency, End, Node};
 use super::{Cluster, Group, ms, us};
+use crate::error::HostError;
 use crate::host::Host;
 use crate::raft::{LogId, entry};
 
@@ -60,13 +61,9 @@ pub(super) async fn start(cluster: &Arc<Cluster>, node: &Arc<Node>) {
             return;
         }
     };
-    if host.has_damaged_log() {
-        // A group whose log has a gap waits for other nodes, which the caller may have to start.
-        tokio::spawn(open_groups(cluster.clone(), node.clone(), host));
-        return;
-    }
     for group in &cluster.groups {
-        if !is_in_order(&host, group.id) {
+        // A salvaged log may have outdated entries until its group has started.
+        if !host.has_damaged_log() && !is_in_order(&host, group.id) {
             let text = format!(
                 "node {} has an entry of an earlier term behind a later one in {}",
                 node.id, group.shard
@@ -74,10 +71,6 @@ pub(super) async fn start(cluster: &Arc<Cluster>, node: &Arc<Node>) {
             cluster.history.record_violation(text);
         }
     }
-    open_groups(cluster.clone(), node.clone(), host).await;
-}
-
-async fn open_groups(cluster: Arc<Cluster>, node: Arc<Node>, host: Arc<Host>) {
     for group in cluster.groups_on_node(node.id) {
         let Err(error) = host
             .ensure_group(spec(&group, &cluster.entry(&group)))
@@ -87,6 +80,10 @@ async fn open_groups(cluster: Arc<Cluster>, node: Arc<Node>, host: Arc<Host>) {
         };
         if !node.runs(&host) {
             return;
+        }
+        // The directory tries again.
+        if matches!(error, HostError::LacksEntries(_)) {
+            continue;
         }
         // A node that could not open one of its groups is useless, so restart it.
         let has_power = !node.disk.has_no_power();
@@ -99,7 +96,7 @@ async fn open_groups(cluster: Arc<Cluster>, node: Arc<Node>, host: Arc<Host>) {
         } else {
             End::PowerCut
         };
-        return cluster.end(&node, how);
+        return cluster.end(node, how);
     }
 }
 

@@ -29,6 +29,8 @@ pub(crate) struct LostPart {
     pub(crate) keys: Range<Vec<u8>>,
     /// The checksum of the page, or of the index, which has those of all pages.
     checksum: u32,
+    /// The bytes of the pages. Many subsets of the rows could give the checksum, but none this length.
+    length: u32,
     is_whole_file: bool,
 }
 
@@ -57,12 +59,14 @@ impl LostPart {
                 checksum: crc32c::crc32c(&page),
             };
             if !self.is_whole_file {
-                return extent.checksum == self.checksum;
+                return (extent.checksum, extent.length) == (self.checksum, self.length);
             }
             index.push(extent, first_key);
             offset = offset.wrapping_add(extent.length);
         }
-        self.is_whole_file && crc32c::crc32c(&index.to_bytes()) == self.checksum
+        let length = offset.wrapping_sub(HEADER_BYTES as u32);
+        self.is_whole_file
+            && (crc32c::crc32c(&index.to_bytes()), length) == (self.checksum, self.length)
     }
 }
 
@@ -72,9 +76,12 @@ impl Remains {
         let end = [segment.last_key(), &[0]].concat();
         let opened = match segment.open() {
             Err(StoreFault::Damaged(_)) => {
+                let Description { index, filter, .. } = segment.description;
+                let pages_end = filter.unwrap_or(index).offset;
                 let file = LostPart {
                     keys: segment.first_key().to_vec()..end,
-                    checksum: segment.description.index.checksum,
+                    checksum: index.checksum,
+                    length: pages_end.saturating_sub(HEADER_BYTES as u32),
                     is_whole_file: true,
                 };
                 return Ok(Self {
@@ -98,6 +105,7 @@ impl Remains {
                     lost.push(LostPart {
                         keys: first_key.to_vec()..next_key.unwrap_or(&end).to_vec(),
                         checksum: extent.checksum,
+                        length: extent.length,
                         is_whole_file: false,
                     });
                 }

@@ -7,6 +7,9 @@
 //! | the payload of a hint, or of a vote that was replaced | None. |
 //! | anything else | The log's end counts as lost, because a vote, a last entry or a truncation may be gone. |
 //!
+//! No checksum covers a header alone. It is believed if its length leads to a sound record and its group
+//! exists, so several wrong bits in only its kind or index could hide the loss of a vote or a last entry.
+//!
 //! A payload can contain bytes that look like a record. After damage, recovery therefore goes on only
 //! where the damaged record's length leads, or else at the mark of a later batch.
 
