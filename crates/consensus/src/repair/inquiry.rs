@@ -313,6 +313,7 @@ impl Inquiry {
 
 /// What a replica has found out by asking.
 struct Findings {
+    node: NodeId,
     own: Position,
     answers: Answers,
     /// The voters that have not answered.
@@ -324,8 +325,8 @@ struct Findings {
 impl Findings {
     /// Returns whether this replica and the `others` could have committed an entry on their own.
     fn is_majority_with(&self, others: usize) -> bool {
-        let voters = latest_voters(&self.own, &self.answers).len();
-        voters > 0 && 2 * (others + 1) > voters
+        let voters = latest_voters(&self.own, &self.answers);
+        voters.contains(&self.node) && 2 * (others + 1) > voters.len()
     }
 
     /// Returns whether an entry may have been committed that no answering voter still has.
@@ -493,6 +494,7 @@ impl Inquirer {
             let is_stranded = self.is_stranded(&latest_voters(&own, &answers));
             let end = self.inquiry.log_end();
             let findings = Findings {
+                node: self.question.asker.node(),
                 own,
                 answers,
                 silent,

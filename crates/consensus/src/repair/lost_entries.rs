@@ -218,9 +218,13 @@ impl Host {
         {
             lock(&group.lost_entries.0).is_recorded = true;
         }
-        if let Some(term) = group.inquiry.unrecorded_loss() {
+        if let Some(term) = group.inquiry.unrecorded_loss()
+            && self.acting_leader(group).is_some()
+        {
             let time = self.now().max(time);
-            if self.send_claim(group, LossClaim { term, time }).await {
+            // The leader takes only a voter's word.
+            let is_voter = group.voters().contains(&self.node());
+            if !is_voter || self.send_claim(group, LossClaim { term, time }).await {
                 group.inquiry.note_recorded();
             }
         }
