@@ -296,6 +296,23 @@ mod tests {
     }
 
     #[test]
+    fn a_file_of_an_earlier_release_does_not_answer_findings() {
+        let file = |count| -> String {
+            let questions = all_questions().take(count);
+            questions
+                .map(|question| format!("{question} yes\n"))
+                .collect()
+        };
+        for (count, answers_findings) in [(14, false), (15, false), (16, true)] {
+            assert_eq!(check_approval(&file(count)), Ok(()));
+            assert_eq!(
+                check_findings_answered(&file(count)).is_ok(),
+                answers_findings
+            );
+        }
+    }
+
+    #[test]
     fn interrupted_checklist_resumes_with_saved_answers() {
         let folder = tempfile::tempdir().expect("a folder");
         let profile = folder.path().join("anna.toml");

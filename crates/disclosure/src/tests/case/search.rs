@@ -3,6 +3,7 @@
 
 use bailiwick_envelope::assessment::AssessedDisposition;
 use bailiwick_envelope::change::LoggedOrder;
+use bailiwick_envelope::extensions::{CarryRules, RequestProperties};
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_envelope::ticket::OrderTicket;
@@ -11,6 +12,7 @@ use bailiwick_types::{Category, Minute, Role};
 use super::super::world::{Case, NOON, World, seat, subject};
 use super::story::{Filing, POLICY, Story};
 use crate::case::{CaseRefusal, KnownCase};
+use crate::checks::DoubtfulRecords;
 use crate::found::SearchResultRefusal;
 use crate::refusal::ReleaseRefusal;
 use crate::subjects::SubjectRefusal;
@@ -106,6 +108,30 @@ fn a_search_and_what_follows_are_one_order() {
     assert_eq!(officer.unwrap().earlier_orders, 0);
     story.approve(&case);
     story.run_release_checks(&case).unwrap();
+
+    // Attack: the number was stored after the officer had signed, and intake does not say so, or
+    // gives the vaults another date than the order's.
+    let (subjects, _) = story
+        .world
+        .assemble_case(&case, seat(Role::Workflow, 1))
+        .unwrap();
+    let issued_at = subjects.issued_at().unwrap();
+    for (has_findings, cutoff, refusal) in [
+        (false, None, Some(SubjectRefusal::FindingsNotStated)),
+        (true, None, None),
+        (true, Some(issued_at), None),
+        (true, Some(NOON), Some(SubjectRefusal::OrderDate)),
+    ] {
+        let mut properties = RequestProperties::under_keys(1);
+        properties.has_findings = has_findings;
+        let mut rules = CarryRules::default();
+        rules.ended_late.extend(cutoff.map(|_| subject(1)));
+        rules.issued_at = cutoff.unwrap_or_default();
+        let mut request = case.request.clone();
+        let list = properties.bind_with_rules(&mut request, [1; 32], &rules);
+        let verified = DoubtfulRecords::verify(&subjects, &request, list.as_ref());
+        assert_eq!(verified.err(), refusal);
+    }
 }
 
 /// An order counts once against its officer's daily limit on emergencies, even if it takes a search
