@@ -15,7 +15,7 @@ use super::ReviewService;
 use super::protocol::Fault;
 
 /// The calls that a reviewer may make in their own jurisdictions. Each request begins with its shard.
-const IN_OWN_JURISDICTION: [Procedure; 13] = [
+const IN_OWN_JURISDICTION: [Procedure; 14] = [
     Procedure::Decide,
     Procedure::DecideHoldByPasskey,
     Procedure::FindRequests,
