@@ -51,7 +51,7 @@ impl Mailroom {
 
     /// Returns the case whose number `mail` quotes, or else the one whose e-mail it answers.
     pub(super) fn find_quoted_case(&self, mail: &Incoming) -> Option<Digest> {
-        let is_quoted = |id: Digest| mail.case_numbers.iter().any(|number| *number == id.short());
+        let is_quoted = |id: Digest| mail.case_numbers.contains(&id.short());
         let matches = self.inbox.collect(|id, arrival| {
             let has_number = is_quoted(id)
                 || arrival

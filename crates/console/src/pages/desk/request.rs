@@ -16,7 +16,7 @@ use bailiwick_envelope::order::attachments_digest;
 use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_policy::Order;
 use bailiwick_types::account::number_or_address;
-use bailiwick_types::{Digest, RequestState};
+use bailiwick_types::RequestState;
 use serde::Deserialize;
 
 use super::assignment::{self, AssignmentForm};
