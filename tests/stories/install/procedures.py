@@ -43,10 +43,9 @@ class Procedures(Installation):
     def renew_certificates(self):
         """operators/certificates.md, "Certificate renewal", five days before the backend's certificate ends."""
         def names_backend():
-            require(self.put("caller", "+33199004999"), "the backend can store no record")
+            wait_for(lambda: self.put("caller", "+33199004999"), "the backend can store no record")
             return any("the certificate of the backend backend-1 expires" in line for line in self.status()[1]["problems"])
 
-        self.store_number()
         for organisation in COMMITTEES:
             self.run(self.admin(organisation), "bailiwick org renew")
             self.repeat(self.admin(organisation), "bailiwick org publish")
@@ -54,7 +53,7 @@ class Procedures(Installation):
             # People fetch their certificates with their next command.
             for name in self.members(organisation):
                 if not self.hosts[name].services and name not in self.office("backend"):
-                    self.hosts[name].run("bailiwick request list")
+                    self.hosts[name].run("bailiwick key show FR")
         if self.is_backend_due():
             wait_for(names_backend, "status does not name the backend")
         self.hand_out("provider", self.office("backend"))
