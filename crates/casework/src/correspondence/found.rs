@@ -63,6 +63,11 @@ pub fn not_entered(path: &Path, error: FoundError) -> Failure {
                 ),
             )
         }
+        FoundError::UnknownTarget => Failure::usage(
+            what,
+            error.to_string(),
+            "write --person as DIGITS@TARGET, with the target as the order has it",
+        ),
         FoundError::OtherTimes => Failure::refused(
             what,
             error.to_string(),

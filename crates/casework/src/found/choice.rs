@@ -17,6 +17,19 @@ pub fn choice_for(digits: &str, target: &str) -> String {
     format!("{digits}{SEPARATOR}{target}")
 }
 
+/// Refuses a choice for a target that is not among the order's `subjects`.
+pub(super) fn check_targets(choices: &[String], subjects: &[String]) -> Result<(), FoundError> {
+    let ordered: Vec<Identifier> = subjects
+        .iter()
+        .filter_map(|text| Identifier::parse(text))
+        .collect();
+    let is_known = choices
+        .iter()
+        .filter_map(|choice| choice.split_once(SEPARATOR))
+        .all(|(_, named)| Identifier::parse(named).is_some_and(|named| ordered.contains(&named)));
+    is_known.then_some(()).ok_or(FoundError::UnknownTarget)
+}
+
 /// Returns the digits of those among the `choices` that count for `target`. `results` has the people
 /// of every target that is being entered.
 pub(super) fn of_target(
@@ -103,5 +116,12 @@ mod tests {
         let addresses = TARGETS[..2].iter().map(|it| (*it).to_owned()).collect();
         let unclear = FoundError::SeveralTargets("01010101".to_owned(), addresses);
         assert_eq!(counts_for("01010101"), Err(unclear));
+
+        let check = |choice: &str| check_targets(&[choice.to_owned()], &TARGETS.map(str::to_owned));
+        assert_eq!(check("01010101@203.0.113.7"), Ok(()));
+        assert_eq!(
+            check("01010101@203.0.113.8"),
+            Err(FoundError::UnknownTarget)
+        );
     }
 }

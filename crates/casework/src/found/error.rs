@@ -23,6 +23,9 @@ pub enum FoundError {
     /// The person with these digits can be chosen for each of these targets, and the choice names none.
     #[error("a chosen person fits several numbers or addresses: add @ and the one that you mean")]
     SeveralTargets(String, Vec<String>),
+    /// A choice names a number or an address that the order does not.
+    #[error("a chosen person is followed by @, but not by one of the order's numbers or addresses")]
+    UnknownTarget,
     /// Others used the order's addresses, but nobody with a port that the order names.
     #[error("the logins from the order's address have other ports than the order names")]
     OtherPorts,
@@ -48,7 +51,9 @@ impl From<FoundError> for Problem {
             FoundError::OtherOrder => ("found", "other_order"),
             FoundError::OtherPorts => ("found", "other_ports"),
             FoundError::OtherTimes => ("found", "other_times"),
-            FoundError::Choice(_) | FoundError::SeveralTargets(..) => ("people", "choice"),
+            FoundError::Choice(_) | FoundError::SeveralTargets(..) | FoundError::UnknownTarget => {
+                ("people", "choice")
+            }
             FoundError::TooMany(_) => ("enter.subjects", "length"),
         };
         Self::input(field, code, &error.to_string())

@@ -36,6 +36,7 @@ impl FoundFile {
             let named = Identifier::parse(subject);
             asked.as_ref().is_none_or(|asked| asked.contains(&named))
         };
+        choice::check_targets(chosen, &order.scope.subjects)?;
         let mut results = self.people_of(order, key)?;
         results.retain(|(subject, _)| is_asked(subject));
         let mut proofs = Vec::new();

@@ -119,8 +119,8 @@
 //! 116   -    LOSSES            "open" or "closed"                           its start, or a list of Loss
 //! 122   -    UNCONFIRMED_REPORTS  as in NUMBER_REPORTS                      Report
 //! 123   -    UNCONFIRMED_QUEUE    arrival u64 | the key in table 122        the subject
-//! 124   -    ENDING_ACCEPTANCES   index of the leaf u64                     EndingAcceptance
 //!                              (empty)                                      QueueRow
+//! 124   -    ENDING_ACCEPTANCES   complement of the leaf's index u64        EndingAcceptance
 //! 130   -    SIGNER_ROSTERS    role u8 | slot u8                            RosterRow
 //! 141   -    ROSTER_EXTENSIONS role u8 | slot u8                            Extensions
 //! 131   -    ROOT              (empty)                                      Root

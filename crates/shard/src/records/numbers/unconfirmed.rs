@@ -29,6 +29,8 @@ use crate::state::tables::{ENDING_ACCEPTANCES, STATE, UNCONFIRMED_QUEUE, UNCONFI
 
 /// The most endings that one command confirms.
 const CONFIRMED_PER_STEP: usize = 1_000;
+/// The most acceptances that one reply has.
+const ACCEPTANCES_LISTED: usize = 1_000;
 /// The number of endings that may wait in a group without phone records.
 const WAITING_AT_LEAST: u64 = 100_000;
 /// Each phone record adds room for this many, so that a migration can end every number: one ending
@@ -140,7 +142,7 @@ pub(crate) fn accept(machine: &mut Machine<'_>, until: Timestamp) -> Result<Outc
     write(
         machine.store,
         ENDING_ACCEPTANCES,
-        &leaf.to_be_bytes(),
+        &(!leaf).to_be_bytes(),
         &acceptance,
     )?;
     QueueRow::change(machine, |queue| {
@@ -201,13 +203,13 @@ pub fn summary(store: &dyn ReadStore) -> Result<UnconfirmedEndings, StoreError> 
     Ok(summary)
 }
 
-/// Returns the operators' acceptances, oldest first. The audit log has the hash of each.
+/// Returns the operators' latest acceptances, newest first. The audit log has the hash of each.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
 pub fn acceptances(store: &dyn ReadStore) -> Result<Vec<EndingAcceptance>, StoreError> {
     store
-        .scan_prefix(ENDING_ACCEPTANCES, &[], usize::MAX)?
+        .scan_prefix(ENDING_ACCEPTANCES, &[], ACCEPTANCES_LISTED)?
         .iter()
         .map(|(_, row)| parse(ENDING_ACCEPTANCES, row))
         .collect()
