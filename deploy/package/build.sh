@@ -60,6 +60,7 @@ lay_out() {
     strip --remove-section=.comment --remove-section=.note "$root/usr/bin/bailiwick"
     install -m 0755 -t "$root/usr/bin" "$keyholder"/bailiwick-{keyholder,sandbox}
     install -D -m 0644 -t "$root/lib/systemd/system" deploy/systemd/*.service deploy/systemd/*.timer
+    install -D -m 0644 deploy/systemd/bailiwick-approver-keyholder.conf "$root/lib/systemd/system/bailiwick-approver@.service.d/10-keyholder.conf"
     install -D -m 0644 deploy/systemd/bailiwick.sysusers "$root/usr/lib/sysusers.d/bailiwick.conf"
     install -D -m 0644 deploy/systemd/bailiwick.tmpfiles "$root/usr/lib/tmpfiles.d/bailiwick.conf"
     install -D -m 0644 -t "$share/bailiwick/systemd" deploy/systemd/*-console.conf

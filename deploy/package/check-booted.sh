@@ -28,6 +28,9 @@ join() {
             journalctl --quiet --output cat --lines 20 --unit "$unit"
             return 1
         fi
+        if [[ $unit == bailiwick-approver@* ]]; then
+            [[ $(systemctl show --value --property ExecStart "$unit") == *path=/usr/bin/bailiwick-keyholder* ]]
+        fi
         echo "$unit is active"
     done
     # shellcheck disable=SC2086

@@ -80,14 +80,15 @@ fn a_service_with_a_console_is_exposed_as_promised() -> anyhow::Result<()> {
     for (name, parts) in [
         (
             "bailiwick-approver@workflow.service",
-            [
+            &[
                 "bailiwick-approver@.service",
+                "bailiwick-approver-keyholder.conf",
                 "bailiwick-approver-console.conf",
-            ],
+            ][..],
         ),
         (
             "bailiwick-desk.service",
-            ["bailiwick-desk.service", "bailiwick-desk-console.conf"],
+            &["bailiwick-desk.service", "bailiwick-desk-console.conf"][..],
         ),
     ] {
         let unit = folder.path().join(name);

@@ -181,6 +181,8 @@ class Host:
         text = (UNITS / re.sub(r"@.*\.", "@.", unit)).read_text()
         if unit.endswith(".timer") or (unit in self.services and self.services[unit].poll() is None):
             return
+        if unit.startswith("bailiwick-approver@"):
+            text += (UNITS / "bailiwick-approver-keyholder.conf").read_text()
         # With the variable below, the tests' program runs the key holder in place of `bailiwick approver`.
         text = text.replace("/usr/bin/bailiwick-keyholder", "/usr/bin/bailiwick approver")
         text = text.replace("%i", instance[1] if instance else "").replace("/usr/bin/bailiwick", "/home/bin/bailiwick")
@@ -191,7 +193,7 @@ class Host:
         log = self.path(f"/run/{unit}.log")
         with log.open("a") as file:
             options = dict(env=self.environment() | {"HOME": "/", "BAILIWICK_TEST_KEY_HOLDERS": "1"}, stdin=subprocess.DEVNULL, stdout=file, stderr=file)
-            if "ExecStartPre" in settings:
+            if settings.get("ExecStartPre"):
                 checked = subprocess.run(prefix + shlex.split(settings["ExecStartPre"]), **options)
                 require(checked.returncode == 0, f"{self.name}: {unit} does not start:\n{log.read_text()}")
             self.services[unit] = subprocess.Popen(prefix + shlex.split(settings["ExecStart"]), **options)
