@@ -263,7 +263,7 @@ impl Organisation {
         );
         if let Some(accepted) = self.peer() {
             let accepted_file = self.state.peer_file.as_deref();
-            SuccessionRule::for_peer(self.roster().replaceable_signers(), accepted, accepted_file)
+            SuccessionRule::for_peer(self.roster(), accepted, accepted_file)
                 .check(&roster, Document::Roster)?;
             if !roster.is_newer_than(accepted) && roster != *accepted {
                 return Err(CeremonyError::PlayedBack {

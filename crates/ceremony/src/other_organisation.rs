@@ -58,14 +58,7 @@ impl Bundle {
              program, and accept that roster again with `bailiwick org trust`"
         );
         self.peer.check_chain()?;
-        // This organisation may have consented before a recovery that the machine sees only now.
-        let own_keys = self
-            .own
-            .signers()
-            .into_iter()
-            .skip(accepted.own.final_successions())
-            .collect();
-        SuccessionRule::for_peer(own_keys, &accepted.peer, accepted.peer_file.as_deref())
+        SuccessionRule::for_peer(&self.own, &accepted.peer, accepted.peer_file.as_deref())
             .check(&self.peer, Document::Roster)
             .map_err(|error| {
                 CeremonyError::Invalid(format!("the bundle replaces {organisation}: {error}"))

@@ -40,17 +40,24 @@ impl<'a> SuccessionRule<'a> {
     }
 
     /// Returns the rule for the other organisation's folder and machines, which have accepted `peer`.
-    /// `own_keys` must lack the keys that a recovery has replaced, because a thief may have those.
-    pub(crate) fn for_peer(
-        own_keys: Vec<IdentityKey>,
-        peer: &'a Roster,
-        peer_file: Option<&str>,
-    ) -> Self {
+    pub(crate) fn for_peer(own: &Roster, peer: &'a Roster, peer_file: Option<&str>) -> Self {
+        let attestation = peer.attestation(peer_file);
+        // A key that a recovery has replaced may be stolen. It may also have consented before that,
+        // so it counts until the peer's roster shows that the peer knows of the recovery.
+        let known = attestation
+            .as_ref()
+            .and_then(|attestation| attestation.accepted.as_ref());
+        let replaceable = own.replaceable_signers();
+        let knows_recovery = known.is_some_and(|quorum| replaceable.contains(&quorum.key));
         Self {
             accepted: peer,
-            others: own_keys,
+            others: if knows_recovery {
+                replaceable
+            } else {
+                own.signers()
+            },
             endorsed: Some(peer.approver_quorum()),
-            needs_agreement: peer.attestation(peer_file).is_some(),
+            needs_agreement: attestation.is_some(),
             needs_endorsement: false,
         }
     }

@@ -446,6 +446,15 @@ fn the_other_organisation_and_its_machines_leave_a_thiefs_successor_for_the_quor
     assert!(owner.side.organisation.awaits_endorsement());
     owner.side.accept(&provider.publish_roster());
     assert!(!owner.side.organisation.awaits_endorsement());
+
+    // From now on, the stolen key's consent is worth nothing for a successor of the provider.
+    let stranger = Candidate::new(provider.publish_bundle(), None, 5);
+    let keys = [signing_key(&provider), signing_key(&counsel)];
+    let (roster, _) = stranger.forge(stranger.request.terms, &keys);
+    assert_refused(
+        owner.side.organisation.examine(&roster),
+        "the other organisation",
+    );
 }
 
 #[test]
